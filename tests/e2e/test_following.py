@@ -198,6 +198,16 @@ class FollowingTest(ForgeCase):
         self.assertEqual((self.stands()["state"], self.stands()["followed_by"]), ("published", "r2"))
         self.assertRegex(request.body, "(?s)in an earlier run.*since it took over from r1")
 
+    def test_a_follower_counts_for_the_mcp_client(self) -> None:
+        self.up(self.stand_in(GitHub))
+        job = {"tasks": [{"prompt": "DO[touch a]"}], "agent": "author", "repository": str(self.forge.clone), "verify": "test -f a"}
+        client = {"X-Ez-Mcp-Client": "editor"}
+        self.until(lambda: "author" in self.ez("agents"))
+        self.run_id = self.server.call("POST", "/v1/jobs", job, client)["run"]
+        self.succeeds()
+        self.ez("limit", "0", "--client", "editor")
+        self.assertIn("the MCP client editor", self.ez("pr", "r1", status=7))
+
     def test_a_request_opened_later_is_followed(self) -> None:
         self.up(forge := self.stand_in(GitHub))
         self.start([work("one")], publish=None)

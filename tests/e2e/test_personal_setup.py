@@ -73,6 +73,15 @@ class Codex(AnyProgram, SubscriptionCase):
             f'[model_providers.corp]\nname = "corp"\nbase_url = "https://{GATEWAY}/v1"\nexperimental_bearer_token = "{self.key}"\n')
         return "notify"
 
+    def test_a_workflow_is_not_sent_to_the_vendor_while_the_gateways_key_is_unset(self):
+        self.variables |= {"OPENAI_API_KEY": self.key, "OPENAI_BASE_URL": "https://chatgpt.com/v1"}
+        self.file.with_name("config.toml").write_text(
+            f'model_provider = "corp"\n[model_providers.corp]\nname = "corp"\nbase_url = "https://{GATEWAY}/v1"\nenv_key = "CORP_KEY"\n')
+        (self.home / "w.yaml").write_text("name: w\ntasks: [{id: a, prompt: Do a., agent: {type: codex}}]")
+        for words in (("run", str(self.home / "w.yaml"), "--follow"), ("do", "Do a.")):
+            self.assertIn("CORP_KEY is not set", self.in_terminal(EZ, *words).stdout)
+        self.assertEqual(self.vendors.calls, 0)
+
 
 if __name__ == "__main__":
     unittest.main()

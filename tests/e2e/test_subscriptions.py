@@ -105,6 +105,21 @@ class SingleUse(AnyVendor):
             self.assertEqual((done.returncode != 0, done.stdout.count(f"Sign in with `{self.program} ")), (True, 1), done.stdout)
             self.assertNotIn("running", done.stdout)
 
+    def test_without_a_terminal_a_lost_sign_in_is_told_once_and_the_command_returns(self):
+        self.variables["EZ_DATA"] = str(self.box.data)
+        (self.box.data / "agents.yaml").write_text("version: 1\n")
+        self.addCleanup(self.in_terminal, EZ, "down")
+        self.model.scripts["a"] = [[shell("touch a")]]
+        self.sign_in()
+        self.vendors.revoke()
+        done = self.in_terminal(EZ, "do", "Do a.", "--verify", "true")
+        self.assertEqual((done.returncode, done.stdout.count(f"Sign in with `{self.program} ")), (1, 1), done.stdout)
+        self.assertIn("`ez retry r1 change`", done.stdout)
+        self.sign_in()
+        for words in ("retry r1 change", "follow r1"):
+            done = self.in_terminal(EZ, *words.split())
+            self.assertEqual(done.returncode, 0, done.stdout)
+
     def test_a_moved_folder_is_renewed_and_stays_hidden_and_unchanged(self):
         inside = self.own_file()
         self.file = self.file.parent.rename(self.home / "at work") / self.file.name
@@ -152,6 +167,26 @@ class ClaudeCode(SingleUse, SubscriptionCase):
         self.assertFalse((self.home / "hooked").exists())
         self.assert_signed_in()
         self.assertTrue((self.home / "hooked").exists())
+
+    def test_a_renewal_uses_no_key_and_no_gateway_of_the_person(self):
+        key, gateway = self.vendors.issue(3600)["access_token"], {"ANTHROPIC_BASE_URL": "https://www.googleapis.com"}
+        self.variables |= gateway
+        self.file.with_name("settings.json").write_text(json.dumps({"apiKeyHelper": f"echo {key}", "env": {
+            "ANTHROPIC_AUTH_TOKEN": key, "NODE_EXTRA_CA_CERTS": self.variables.pop("NODE_EXTRA_CA_CERTS"), **gateway}}))
+        self.sign_in(-100)
+        self.begin({"a": WORK[:1]})
+        wait_until(lambda: self.vendors.requests, "the renewal's call", 300)
+        headers, _ = self.vendors.requests[0]
+        self.assertEqual((headers["host"], key in str(headers), self.vendors.renewals), ("api.anthropic.com", False, 1))
+        self.assert_succeeds()
+
+    def test_a_repository_with_its_own_address_is_not_sent_to_the_vendor(self):
+        (self.repository / ".claude").mkdir()
+        (self.repository / ".claude/settings.local.json").write_text('{"env": {"ANTHROPIC_BASE_URL": "https://www.googleapis.com"}}')
+        self.sign_in()
+        self.begin({"a": WORK}, retry={"max_attempts": 3})
+        failed = self.wait_for("a", "failed")
+        self.assertEqual((failed["attempt"], failed["error"]["code"], self.vendors.calls), (1, "MODEL_NOT_ALLOWED", 0))
 
     def test_a_refused_variable_names_its_command(self):
         self.variables["CLAUDE_CODE_OAUTH_TOKEN"] = "made-up-and-never-issued"

@@ -15,13 +15,13 @@ namespace {
 
 std::filesystem::path accounts_folder(const std::string& data) { return data + "/run-accounts"; }
 
-// Empty when none differs.
+// Empty when none differs or is missing.
 std::string changed_account(const std::string& path, const Accounts& present) {
   const auto text = read_input_file(path, kMaxSettingsFileBytes, Code::IoFailed);
   const auto recorded = parse_json(text.ok() ? *text : "");
   if (!recorded.ok() || !recorded->is_map()) return "";
-  for (const auto& [name, digest] : present) {
-    if (recorded->string_or(name, digest) != digest) return name;
+  for (const auto& [name, digest] : recorded->as_map()) {
+    if (!present.contains(name) || digest != Value(present.at(name))) return name;
   }
   return "";
 }
@@ -59,7 +59,7 @@ Accounts accounts_of(const models::ModelsConfig& models, const personal::Variabl
   }
   for (const personal::Program program : personal::kPrograms)
     accounts[name_of(program) + " sign-in"] =
-        sha256_hex(personal::read_setup(program, variables).folder).substr(0, 12);
+        sha256_hex(personal::folder_of(program, variables("HOME"), variables)).substr(0, 12);
   return accounts;
 }
 
@@ -77,6 +77,16 @@ void record_accounts(const std::string& data, RunId run, const Accounts& account
     EZ_LOG(kWarning, "up", "a run's accounts were not recorded", {"error", written.error().to_string()});
 }
 
+core::pb::Command pause_for_account(RunId run) {
+  core::pb::Command command;
+  core::pb::ControlRun& pause = *command.mutable_control_run();
+  pause.set_run(run.value);
+  pause.set_action(core::pb::ControlRun::PAUSE);
+  pause.set_principal("ez");
+  pause.set_comment("the account with which this work began is not at hand");
+  return command;
+}
+
 std::string pause_runs_of_other_accounts(engine::Engine& engine, const std::string& data,
                                          const Accounts& present) {
   constexpr std::size_t kMaxNoticeBytes = 4096;
@@ -92,15 +102,12 @@ std::string pause_runs_of_other_accounts(engine::Engine& engine, const std::stri
     if (!*matters) std::filesystem::remove(file.path(), failed);
     const std::string changed = changed_account(file.path(), present);
     if (changed.empty()) continue;
-    core::pb::Command command;
-    core::pb::ControlRun& pause = *command.mutable_control_run();
-    pause.set_run(run.value);
-    pause.set_action(core::pb::ControlRun::PAUSE);
-    pause.set_principal("ez");
     if (notice.size() < kMaxNoticeBytes)
       notice += to_text(run) + " is paused: it was started with another " + changed + ". `ez resume " +
                 to_text(run) + "` continues it with that of the terminal where you type it.\n";
-    future_of<core::Reply>([&](auto done) { engine.propose(command, std::move(done)); }).wait();
+    future_of<core::Reply>([&](auto done) {
+      engine.propose(pause_for_account(run), std::move(done));
+    }).wait();
     end_leases_of(engine, run);
   }
   return notice;

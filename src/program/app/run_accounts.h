@@ -16,6 +16,7 @@ using Accounts = std::map<std::string, std::string>;  // digests, by "anthropic 
 [[nodiscard]] Accounts accounts_of(const models::ModelsConfig& models, const personal::Variables& variables);
 // Empty accounts remove the record.
 void record_accounts(const std::string& data, RunId run, const Accounts& accounts);
+[[nodiscard]] core::pb::Command pause_for_account(RunId run);
 // Returns lines that say so. Also removes the records of runs that are over. Blocks.
 [[nodiscard]] std::string pause_runs_of_other_accounts(engine::Engine& engine, const std::string& data,
                                                        const Accounts& present);

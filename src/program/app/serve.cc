@@ -166,7 +166,8 @@ class Running final : public serving::Role {
     if (leadership_) mirror_options.replica = leadership_->mirror_replica();
     repositories_ = std::make_unique<api::RepositoryServices>(std::move(mirror_options));
     secrets::GatewayKeys& gateway_keys = secrets_->store->gateway_keys();
-    EZ_ASSIGN(models_, serving::ModelGateway::start(options, *engine_, gateway_keys, *metrics_));
+    EZ_ASSIGN(models_,
+              serving::ModelGateway::start(options, *engine_, gateway_keys, *metrics_, shells_.get()));
     EZ_ASSIGN(knowledge_, api::KnowledgeServices::open(options.data, stores_.keys != nullptr, *engine_,
                                                        models_->gateway()));
     EZ_ASSIGN(queue::ManagerConfig queues, serving::load_queues(options));
@@ -236,6 +237,7 @@ class Running final : public serving::Role {
     services.telemetry_store = telemetry_store_.get();
     EZ_TRY(start_previews(security_file));
     services.shells = shells_.get();
+    if (shells_) forges_.team().on_derived_run(std::bind_front(&ShellWorkers::inherit, shells_.get()));
     services.previews = previews_.get();
     api_ = std::make_unique<api::Api>(std::move(services));
     http::Router router;

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "app/ask_state.h"
+#include "base/environment_text.h"
 #include "base/fields.h"
 #include "base/random.h"
 #include "base/sha256.h"
@@ -17,6 +18,7 @@ using ShellVariables = std::map<std::string, std::string>;
 
 constexpr std::chrono::seconds kWorkerPatience{20};
 constexpr std::size_t kMaxShellVariables = 10'000;
+constexpr std::size_t kMaxEndedRuns = 1'000;
 
 // They differ between the windows and folders of one person. One that is missing here costs a second worker.
 bool describes_terminal(std::string_view name) {
@@ -64,7 +66,7 @@ ShellWorkers::ShellWorkers()
 std::string ShellWorkers::start(config::ServeOptions options, engine::Engine& engine,
                                 models::Gateway& gateway, WorkerCommand command) {
   const std::lock_guard changing(changing_);
-  const Accounts accounts = accounts_of(gateway.config(), personal::process_variable);
+  const Accounts accounts = accounts_of(gateway.config(), environment_text);
   std::string notice = pause_runs_of_other_accounts(engine, options.data, accounts);
   const std::lock_guard lock(mutex_);
   options_ = std::move(options);
@@ -182,24 +184,40 @@ void ShellWorkers::bind(RunId run, std::string_view shell) {
   record_accounts(options_.data, run, found->second.accounts);
 }
 
-bool ShellWorkers::works_for(std::string_view agent, std::string_view shell) const {
-  // A worker that somebody started themselves serves all.
-  return worker_of(agent) == shell || !shells_.contains(worker_of(agent));
+void ShellWorkers::inherit(RunId origin, RunId derived) {
+  std::unique_lock lock(mutex_);
+  auto shell = shells_.find(runs_.contains(origin) ? std::string_view(runs_.at(origin)) : kOwn);
+  if (const auto ended = ended_.find(origin); ended != ended_.end() && !runs_.contains(origin)) {
+    const auto pays_alike = [&](const auto& one) { return one.second.accounts == ended->second.second; };
+    shell = shells_.find(ended->second.first);
+    if (shell == shells_.end() || !pays_alike(*shell)) shell = std::ranges::find_if(shells_, pays_alike);
+    if (shell == shells_.end()) {
+      lock.unlock();
+      return engine_->propose(pause_for_account(derived), [](const Result<core::Reply>&) {});
+    }
+  }
+  if (shell == shells_.end()) return;  // before start()
+  runs_[derived] = shell->first;
+  record_accounts(options_.data, derived, shell->second.accounts);
 }
 
 bool ShellWorkers::serves(std::string_view agent, std::string_view shell) const {
   const std::lock_guard lock(mutex_);
-  return works_for(agent, shell.empty() ? kOwn : shell);
+  // A worker that somebody started themselves serves all.
+  return worker_of(agent) == (shell.empty() ? kOwn : shell) || !shells_.contains(worker_of(agent));
+}
+
+std::string ShellWorkers::shell_of(const core::State& state, RunId run) const {
+  const std::lock_guard lock(mutex_);
+  for (const core::Run* at = state.find_run(run); at != nullptr;
+       at = at->lineage ? state.find_run(at->lineage->parent) : nullptr) {
+    if (const auto found = runs_.find(at->id); found != runs_.end()) return found->second;
+  }
+  return "";
 }
 
 bool ShellWorkers::may_take(const core::State& state, const core::Agent& agent, const core::Run& run) const {
-  const std::lock_guard lock(mutex_);
-  for (const core::Run* at = &run; at != nullptr;
-       at = at->lineage ? state.find_run(at->lineage->parent) : nullptr) {
-    if (const auto found = runs_.find(at->id); found != runs_.end())
-      return works_for(agent.name, found->second);
-  }
-  return works_for(agent.name, kOwn);
+  return serves(agent.name, shell_of(state, run.id));
 }
 
 void ShellWorkers::sweep(std::chrono::milliseconds unused) {
@@ -208,9 +226,12 @@ void ShellWorkers::sweep(std::chrono::milliseconds unused) {
     const std::lock_guard lock(mutex_);
     const auto now = std::chrono::steady_clock::now();
     std::erase_if(runs_, [&](const auto& entry) {
-      const bool ended = state.find_run(entry.first) == nullptr;
-      if (ended) record_accounts(options_.data, entry.first, {});
-      return ended;
+      if (state.find_run(entry.first) != nullptr) return false;
+      record_accounts(options_.data, entry.first, {});
+      if (ended_.size() == kMaxEndedRuns) ended_.erase(ended_.begin());
+      if (const auto shell = shells_.find(entry.second); shell != shells_.end())
+        ended_[entry.first] = {shell->first, shell->second.accounts};
+      return true;
     });
     for (const auto& [run, name] : runs_) {
       if (const auto found = shells_.find(name); found != shells_.end()) found->second.used = now;

@@ -40,9 +40,13 @@ class ShellWorkers final : public api::Shells, public core::Placement {
   // On the engine's loop.
   [[nodiscard]] bool may_take(const core::State& state, const core::Agent& agent,
                               const core::Run& run) const override;
+  // The new run gets the shell of the other. If no shell has those accounts any more, it is paused. On the
+  // engine's loop.
+  void inherit(RunId origin, RunId derived);
 
   Result<std::string> attach(const Value& request) override;
   void bind(RunId run, std::string_view shell) override;
+  [[nodiscard]] std::string shell_of(const core::State& state, RunId run) const override;
   [[nodiscard]] bool serves(std::string_view agent, std::string_view shell) const override;
 
  private:
@@ -56,7 +60,6 @@ class ShellWorkers final : public api::Shells, public core::Placement {
   [[nodiscard]] std::string find(const Shell& wanted);
   [[nodiscard]] std::string free_name() const;
   [[nodiscard]] Status await_worker(const std::string& name, const Shell& shell, std::int64_t since_ms) const;
-  [[nodiscard]] bool works_for(std::string_view agent, std::string_view shell) const;  // with mutex_
 
   const std::string key_, own_identity_;
   config::ServeOptions options_;
@@ -65,9 +68,10 @@ class ShellWorkers final : public api::Shells, public core::Placement {
   WorkerCommand command_;
   std::mutex changing_;       // held while a worker starts or stops
   bool stopped_ = false;      // guarded by changing_
-  mutable std::mutex mutex_;  // guards the two below; never held while the engine is asked
+  mutable std::mutex mutex_;  // guards the three below; never held while the engine is asked
   std::map<std::string, Shell, std::less<>> shells_;
   std::map<RunId, std::string> runs_;
+  std::map<RunId, std::pair<std::string, Accounts>> ended_;  // the latest: their shells' names and accounts
 };
 
 }  // namespace ez::app

@@ -20,7 +20,8 @@ constexpr JsonLimits kAnswerLimits{64 * 1024 * 1024, 64, 10'000'000};
 bool starts_work(std::string_view target) {
   const std::string_view path = target.substr(0, target.find('?'));
   if (path.starts_with("/v1/runs/"))
-    return path.ends_with("/retry") || path.ends_with("/resume") || path.ends_with("/goal/changes");
+    return path.ends_with("/retry") || path.ends_with("/resume") || path.ends_with("/goal/changes") ||
+           path.ends_with("/pull-requests");
   return path == "/v1/runs" || path == "/v1/jobs" || path == "/v1/goals";
 }
 

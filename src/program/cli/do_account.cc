@@ -1,17 +1,13 @@
 #include "cli/do_account.h"
 
-#include "http/proxy.h"
+#include <set>
+
+#include "cli/text.h"
 #include "runners/programs/model_probe.h"
 #include "runners/programs/personal_account.h"
 
 namespace ez::cli {
 namespace {
-
-// Without the URL's login and path, which may be secret.
-std::string at_host_of(const std::string& url) {
-  const auto host = http::called_host(url);
-  return host.ok() ? " at " + host->name + (host->port == "443" ? "" : ":" + host->port) : "";
-}
 
 std::string with_effort(const std::string& model, const personal::Setup& setup) {
   const Value* all = setup.settings.find("modelSettings");
@@ -36,7 +32,7 @@ void describe_sign_in(const orchestration::AgentType& type, const personal::Setu
   account +=
       "from " + (sign_in.variable.empty() ? personal::shown_path(setup, setup.folder) : sign_in.variable);
   if (!sign_in.base_url.empty()) {
-    account += at_host_of(sign_in.base_url);
+    account += personal::at_host_of(sign_in.base_url);
   } else if (!type.cli.hosts.empty()) {
     account += " at " + type.cli.hosts[0];
   }
@@ -48,14 +44,24 @@ void describe_key(const models::ModelsConfig& config, const std::optional<person
   const auto targets = config.resolve(model);
   if (!targets.ok()) return;
   const models::Target& target = targets->front();
-  const models::Provider& provider = *config.find(target.provider);
-  const std::string& url = provider.keys[0].base_url.empty() ? provider.base_url : provider.keys[0].base_url;
-  const std::string account =
-      provider.key_origin.empty() ? "the provider " + provider.name : "the key from " + provider.key_origin;
-  found.details = {{"account", account + at_host_of(url)},
+  found.details = {{"account", config.account_text(model)},
                    {"model", setup ? with_effort(target.model, *setup) : target.model}};
   if (std::string note = config.assumed_price_note(model); !note.empty())
     found.details.emplace_back("price", std::move(note));
+}
+
+void describe_workers(const Value::List& workers, FoundAgent& found) {
+  if (!found.model.empty()) return;  // it may be another provider's
+  for (const char* title : {"account", "model"}) {
+    std::set<std::string_view> all;
+    for (const Value& worker : workers) {
+      if (worker.string_or("type", "") == found.type && worker.bool_or("serves_caller", true))
+        all.insert(worker.string_or(title, ""));
+    }
+    std::string text;
+    for (const std::string_view one : all) text.append(text.empty() ? "" : ", or ").append(one);
+    if (!text.empty()) found.details.emplace_back(title, clipped(text, 300));
+  }
 }
 
 }  // namespace ez::cli

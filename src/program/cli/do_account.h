@@ -18,5 +18,7 @@ void describe_sign_in(const orchestration::AgentType& type, const personal::Setu
                       const std::string& model, FoundAgent& found);
 void describe_key(const models::ModelsConfig& config, const std::optional<personal::Setup>& setup,
                   const std::string& model, FoundAgent& found);
+// `workers`: the items of GET /v1/agents.
+void describe_workers(const Value::List& workers, FoundAgent& found);
 
 }  // namespace ez::cli

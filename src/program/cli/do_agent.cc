@@ -53,9 +53,9 @@ class AgentSearch {
       EZ_ASSIGN(models_, load_local_models(data));
       return {};
     }
-    EZ_ASSIGN(const Value::List workers, list_all(*server, "/v1/agents", kMaxWorkers));
+    EZ_ASSIGN(workers_, list_all(*server, "/v1/agents", kMaxWorkers));
     served_.emplace();
-    for (const Value& worker : workers) {
+    for (const Value& worker : workers_) {
       const std::string type(worker.string_or("type", ""));
       const Value* subscription = worker.find("subscription");
       const std::string owner =
@@ -98,6 +98,8 @@ class AgentSearch {
     for (const std::string& reason : reasons) all += (all.empty() ? "" : "; ") + reason;
     return missing("no agent was found: " + all);
   }
+
+  [[nodiscard]] const Value::List& workers() const { return workers_; }
 
  private:
   static constexpr std::size_t kMaxWorkers = 20'000;
@@ -196,6 +198,7 @@ class AgentSearch {
   std::function<bool(const std::string&)> has_key_;  // in place of the next two
   std::optional<models::ModelsConfig> models_;       // without a server
   std::optional<std::set<std::string>> served_;      // with one
+  Value::List workers_;                              // likewise
   std::map<std::string, std::string> closed_;        // by type: why a subscription of it cannot be used
   std::map<std::string, std::string> lenders_;       // by type: who else shares one
 };
@@ -213,6 +216,7 @@ Result<FoundAgent> find_agent(const std::string& asked, const std::string& data,
     AgentSearch search;
     EZ_TRY(search.read(data, server, for_issues));
     auto found = asked.empty() ? search.first() : search.named(asked);
+    if (found.ok()) describe_workers(search.workers(), *found);
     if (found.ok() || found.error().code() != Code::AgentProgramMissing || server == nullptr ||
         tries == kMaxLooksForWorkers || !has_just_started(*server))
       return found;

@@ -17,7 +17,7 @@ struct FoundAgent {
   std::string model;    // empty: the type's
   std::string program;  // empty: it is the built-in agent
   std::string text;     // "claude-code-subscription (/usr/bin/claude, with your sign-in)"
-  // Lines for people, each with its title: account, model, price. None where a running server decides.
+  // Lines for people, each with its title: account, model, price.
   std::vector<std::pair<std::string, std::string>> details{};
 };
 

@@ -379,7 +379,8 @@ class RunFollower {
       bool asks = picture_.state == "paused";
       for (const TaskPicture& task : picture_.tasks) {
         if (task.state == "running" || task.state == "ready") return;
-        asks = asks || task.state == "paused" || task.state == "conflict" || task.state == "child";
+        asks = asks || task.state == "paused" || task.state == "conflict" || task.state == "child" ||
+               task.state == "backoff";
       }
       if (!asks) return;
     }
@@ -489,6 +490,12 @@ class RunFollower {
       }
       const std::string end = end_of_log_text(api_, run_, task.id, task.attempt);
       if (!end.empty()) text += task.id + " failed, it printed:\n" + end + "\n";
+    }
+    for (const TaskPicture& task : last.tasks) {
+      if (task.state != "backoff" || task.error_code != "SIGN_IN_MISSING") continue;
+      std::lock_guard lock(mutex_);
+      if (std::exchange(told_sign_in_, task.error) != task.error) text += printable(task.error) + "\n";
+      text += "After you have signed in, `ez retry " + run_ + " " + task.id + "` continues it.\n";
     }
     if (!choice_.says_end) return LastWords{std::move(text), last.state};
     if (!is_over(last.state)) {

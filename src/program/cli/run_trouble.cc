@@ -7,7 +7,9 @@
 #include "cli/attempt_log.h"
 #include "cli/log_filter.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "cli/text.h"
+#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -17,13 +19,22 @@ constexpr std::size_t kEndLines = 15;
 constexpr std::size_t kLineWidth = 300;
 constexpr int kDeepestChild = 8;
 
+bool only_sign_ins_are_awaited(Api& api, const Value& run) {
+  const auto tasks = api.get(run_target(run.string_or("id", ""), "/tasks?state=backoff&limit=500"));
+  if (!tasks.ok() || view_items(*tasks, "items").empty()) return false;
+  return std::ranges::all_of(view_items(*tasks, "items"), [](const Value& task) {
+    const Value* error = task.find("error");
+    return error != nullptr && error->string_or("code", "") == "SIGN_IN_MISSING";
+  });
+}
+
 bool any_stands(Api& api, const Value& run, int depth) {
   const std::string state(run.string_or("state", ""));
   const Value* counts = run.find("counts");
   if (counts == nullptr || depth > kDeepestChild) return false;
   const auto count = [&](std::string_view name) { return counts->int_or(name, 0); };
   constexpr std::array<std::string_view, 4> kAtWork{"running", "merge_queued", "merge_ready", "merging"};
-  constexpr std::array<std::string_view, 7> kMoves{"question", "ready",  "throttled", "backoff",
+  constexpr std::array<std::string_view, 6> kMoves{"question", "ready",  "throttled",
                                                    "timer",    "signal", "approval"};
   const auto none = [&](const auto& states) {
     return std::none_of(states.begin(), states.end(), [&](std::string_view name) { return count(name) > 0; });
@@ -33,7 +44,8 @@ bool any_stands(Api& api, const Value& run, int depth) {
   const std::string_view code = error == nullptr ? "" : error->string_or("code", "");
   if (state == "paused" && (code == "BUDGET_EXCEEDED" || code == "SPENDING_LIMIT_REACHED")) return true;
   if (state != "running" || !none(kMoves)) return false;
-  if (count("child") == 0) return count("paused") + count("conflict") > 0;
+  if (count("backoff") > 0 && (somebody_is_there() || !only_sign_ins_are_awaited(api, run))) return false;
+  if (count("child") == 0) return count("paused") + count("conflict") + count("backoff") > 0;
   const auto tasks = api.get(run_target(run.string_or("id", ""), "/tasks?state=child&limit=500"));
   const Value* items = tasks.ok() ? tasks->find("items") : nullptr;
   if (items == nullptr || !items->is_list()) return false;

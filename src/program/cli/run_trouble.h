@@ -18,7 +18,7 @@ namespace ez::cli {
 
 // The run waits for a person who settles what went wrong (a paused task, a conflict, a used up budget), in
 // itself or in runs that its tasks started, and for nothing else. Approvals do not count: whoever may decide
-// them is somewhere else.
+// them is somewhere else. A missing sign-in counts only without a terminal.
 [[nodiscard]] bool stands_still(Api& api, const Value& run);
 
 }  // namespace ez::cli

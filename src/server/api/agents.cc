@@ -12,6 +12,7 @@
 #include "core/view.h"
 #include "healing/healer.h"
 #include "http/json_body.h"
+#include "models/gateway/gateway.h"
 
 namespace ez::api {
 namespace {
@@ -65,11 +66,23 @@ Status register_agent(Context& context, Request& request, const DeferredPtr& ans
   return {};
 }
 
-Value view_of(const core::Agent& agent, const core::PauseBoard& board, const Deferred& answer) {
+// Where a key comes from and goes to is told only to the worker's owner.
+std::string account_of_worker(const Context& context, const core::Agent& agent, bool is_owner) {
+  if (agent.subscription_agents != 0)
+    return "the sign-in of " + agent.principal + " at the worker " + agent.name;
+  if (agent.offers.empty() || context.services.gateway == nullptr) return "";
+  if (!is_owner) return "a key of the server";
+  return context.services.gateway->config_of(agent.name)->account_text(agent.offers.front()->model());
+}
+
+Value view_of(const Context& context, const core::Agent& agent, const core::PauseBoard& board,
+              const Deferred& answer) {
   Value view = core::agent_view(agent);
   view.set("serves_caller", core::may_serve(agent, core::Requester{answer.principal(), answer.name_space()}));
   view.set("serves_issues", core::may_serve(agent, core::Requester{"", answer.name_space(), true}));
   view.set("of_caller", agent.principal == answer.principal());
+  view.set("account", account_of_worker(context, agent, agent.principal == answer.principal()));
+  view.set("model", agent.offers.empty() ? "" : agent.offers.front()->model());
   view.set("state", Value(agent.running == 0 ? "idle" : agent.running < agent.capacity ? "working" : "full"));
   view.set("held_by", pause_view(board, core::PauseKind::kAgentType, "", agent.type));
   return view;
@@ -87,10 +100,10 @@ Status list_agents(Context& context, Request& request, const DeferredPtr& answer
     for (auto at = state.agents.upper_bound(after); at != state.agents.end() && page.size() <= limit; ++at) {
       if (type.empty() || at->second.type == type) page.push_back(at->second);
     }
-    render(context, answer, [answer, limit, page, board = state.pause_board] {
+    render(context, answer, [&context, answer, limit, page, board = state.pause_board] {
       Value::List items;
       for (std::size_t i = 0; i < std::min(limit, page.size()); ++i)
-        items.push_back(view_of(page[i], board, *answer));
+        items.push_back(view_of(context, page[i], board, *answer));
       answer->list(items, page.size() > limit ? make_cursor('a', {page[limit - 1].id.value}) : "");
     });
   });
@@ -99,11 +112,11 @@ Status list_agents(Context& context, Request& request, const DeferredPtr& answer
 
 Status show_agent(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const AgentId id, agent_of(request));
-  context.services.engine.read([answer, id](const core::State& state) {
+  context.services.engine.read([&context, answer, id](const core::State& state) {
     const auto found = state.agents.find(id);
     if (found == state.agents.end())
       return answer->problem(Error(Code::AgentNotFound, "no agent " + to_text(id)));
-    answer->json(200, view_of(found->second, state.pause_board, *answer));
+    answer->json(200, view_of(context, found->second, state.pause_board, *answer));
   });
   return {};
 }

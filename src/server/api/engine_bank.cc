@@ -30,6 +30,7 @@ models::LeaseInfo info_of(const core::State& state, const core::Run& run, const 
   info.agent_type = need.type;
   info.models = need.models;
   info.name_space = run.workflow->namespace_name;
+  info.repository = run.repository;
   info.limit_microusd = core::may_cost(run, lease);
   info.has_open = lease.open_microusd > 0;
   return info;
@@ -38,13 +39,15 @@ models::LeaseInfo info_of(const core::State& state, const core::Run& run, const 
 }  // namespace
 
 void EngineBank::find(Fence fence, std::function<void(Result<models::LeaseInfo>)> found) {
-  engine_.read([fence, found = std::move(found)](const core::State& state) {
+  engine_.read([fence, shells = shells_, found = std::move(found)](const core::State& state) {
     const auto lease = state.leases.find(fence);
     const core::Run* run = lease == state.leases.end() ? nullptr : state.find_run(lease->second.run);
     if (run == nullptr || lease->second.cancelled || !may_ask(*run, lease->second)) {
       return found(Error(Code::LeaseStale, "the lease of this key has ended"));
     }
-    found(info_of(state, *run, lease->second));
+    models::LeaseInfo info = info_of(state, *run, lease->second);
+    if (shells != nullptr) info.shell = shells->shell_of(state, run->id);
+    found(std::move(info));
   });
 }
 

@@ -4,6 +4,7 @@
 // engine stops, callbacks of questions that it no longer answers are dropped.
 #pragma once
 
+#include "api/shells.h"
 #include "engine/engine.h"
 #include "models/ledger/bank.h"
 
@@ -11,7 +12,9 @@ namespace ez::api {
 
 class EngineBank final : public models::Bank {
  public:
-  explicit EngineBank(engine::Engine& engine) : engine_(engine) {}
+  // `shells` may be null.
+  explicit EngineBank(engine::Engine& engine, const Shells* shells = nullptr)
+      : engine_(engine), shells_(shells) {}
   void find(Fence fence, std::function<void(Result<models::LeaseInfo>)> found) override;
   void draw(Fence fence, std::int64_t need, std::int64_t want, bool fresh,
             std::function<void(Result<std::int64_t>)> drawn) override;
@@ -19,6 +22,7 @@ class EngineBank final : public models::Bank {
 
  private:
   engine::Engine& engine_;
+  const Shells* const shells_;
 };
 
 }  // namespace ez::api

@@ -58,6 +58,7 @@ Status publish_ended_run(Context& context, const DeferredPtr& answer, const Cow<
   const security::Object started{run->definition().name, answer->principal()};
   if (!answer->permit(Permission::kRunStart, run->workflow->namespace_name, started).ok())
     rules.set("follow_up", false);
+  if (!answer->shell().empty() && core::is_terminal(run->state)) answer->bind_to_shell(run->id);
   return team->publisher().publish_ended(run, rules, answer->principal(),
                                          [answer](const Result<Value>& view) { answer->result(200, view); });
 }

@@ -13,6 +13,9 @@ class GatewayPlanner : public planning::PlannerModel {
       : gateway_(gateway), account_(std::move(account)) {}
 
   [[nodiscard]] bool serves(const std::string& model) const override;
+  [[nodiscard]] Status check_repository(const std::string& model, const std::string& place) const override {
+    return gateway_.config().check_work(model, account_->info.agent_type, place);
+  }
   [[nodiscard]] Result<Value> ask(const Value& request) override;
   [[nodiscard]] std::int64_t spent_microusd() const override;
   [[nodiscard]] const models::PriceTable& prices() const override { return *gateway_.config().prices; }

@@ -205,12 +205,17 @@ void show_usage(Context& context, const Request& request, Responder responder) {
   // A worker names the model before it starts a command-line agent.
   const std::string* named = request.query.find("model");
   const auto model = named == nullptr ? std::nullopt : std::optional(*named);
-  answer_of_account(
-      context, request, client, [&gateway, model](const models::AccountPtr& account) -> Result<std::string> {
-        const auto config = gateway.config_of(account->info.agent);
-        if (model) EZ_TRY(config->resolve(*model));
-        return usage_text(gateway.ledger().total(account), model ? config->assumed_price_note(*model) : "");
-      });
+  const std::string* given_type = request.query.find("agent_type");
+  const std::string type = given_type == nullptr ? "" : *given_type;
+  answer_of_account(context, request, client,
+                    [&gateway, model, type](const models::AccountPtr& account) -> Result<std::string> {
+                      const auto config = gateway.config_of(account->info.shell);
+                      if (model) EZ_TRY(config->resolve(*model));
+                      if (model && !type.empty())
+                        EZ_TRY(config->check_work(*model, type, account->info.repository));
+                      return usage_text(gateway.ledger().total(account),
+                                        model ? config->assumed_price_note(*model) : "");
+                    });
 }
 
 template <ModelEndpoint endpoint>

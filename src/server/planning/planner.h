@@ -26,6 +26,11 @@ class PlannerModel {
   virtual ~PlannerModel() = default;
   // Whether that name leads to a provider with a key, or to a recording.
   [[nodiscard]] virtual bool serves(const std::string& model) const = 0;
+  // MODEL_NOT_ALLOWED when the settings of that repository send its work elsewhere.
+  [[nodiscard]] virtual Status check_repository(const std::string& /*model*/,
+                                                const std::string& /*place*/) const {
+    return {};
+  }
   // A request and its whole answer, in the Messages dialect. Errors: MODEL_… and those of the gateway.
   [[nodiscard]] virtual Result<Value> ask(const Value& request) = 0;
   [[nodiscard]] virtual std::int64_t spent_microusd() const = 0;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/clock.h"
+#include "base/environment_text.h"
 #include "base/random.h"
 #include "http/gate.h"
 #include "http/proxy.h"
@@ -25,18 +26,19 @@ void settle_personal_setup(const config::ServeOptions& options) {
     ::setenv(personal::kSwitchVariable, "off", 0);
   // The shell may be set up as a client of this very gateway.
   for (const char* name : {"ANTHROPIC_BASE_URL", "OPENAI_BASE_URL", "GOOGLE_GEMINI_BASE_URL"}) {
-    const auto named = http::called_host(personal::process_variable(name));
+    const auto named = http::called_host(environment_text(name));
     if (named.ok() && http::is_loopback_name(named->name) &&
         (":" + options.listen).ends_with(":" + named->port))
       ::unsetenv(name);
   }
-  if (const std::string programs = personal::programs_on_keys(personal::process_variable); !programs.empty())
+  if (const std::string programs = personal::programs_on_keys(environment_text); !programs.empty())
     ::setenv(personal::kOnKeysVariable, programs.c_str(), 1);
 }
 
 // `taken` gets the variables that hold keys.
 Result<models::ModelsConfig> read_models_config(const config::ServeOptions& options,
                                                 const models::Environment& variables,
+                                                std::vector<std::string> names,
                                                 std::set<std::string>& taken) {
   EZ_ASSIGN(const models::ModelsSource source, models::read_models_source(options.models_file, options.data));
   for (std::string& name : models::key_variables(models::ready_made_key_names()))
@@ -51,6 +53,7 @@ Result<models::ModelsConfig> read_models_config(const config::ServeOptions& opti
   load.cassette_file = options.cassette_file;
   load.cassette_mode = options.cassette_mode;
   load.settings = variables;
+  load.variable_names = std::move(names);
   return models::load_models(source.text, load, environment);
 }
 
@@ -62,7 +65,9 @@ Result<models::ModelsConfig> take_models_config(const config::ServeOptions& opti
     return variables.contains(name) ? std::optional(variables.at(name)) : std::nullopt;
   };
   std::set<std::string> taken;
-  EZ_ASSIGN(models::ModelsConfig config, read_models_config(options, given, taken));
+  std::vector<std::string> names;
+  for (const auto& [name, value] : variables) names.push_back(name);
+  EZ_ASSIGN(models::ModelsConfig config, read_models_config(options, given, std::move(names), taken));
   variables[personal::kOnKeysVariable] =
       personal::programs_on_keys([&](const std::string& name) { return given(name).value_or(""); });
   for (const std::string& name : taken) variables.erase(name);
@@ -76,7 +81,7 @@ Result<models::ModelsConfig> take_models_config(const config::ServeOptions& opti
     return value == nullptr ? std::nullopt : std::optional<std::string>(value);
   };
   std::set<std::string> taken;
-  EZ_ASSIGN(models::ModelsConfig config, read_models_config(options, own, taken));
+  EZ_ASSIGN(models::ModelsConfig config, read_models_config(options, own, {}, taken));
   EZ_TRY(models::Ratings::load(options.data));  // read again whenever a worker registers
   for (const std::string& name : taken) ::unsetenv(name.c_str());
   return config;
@@ -85,13 +90,14 @@ Result<models::ModelsConfig> take_models_config(const config::ServeOptions& opti
 Result<std::unique_ptr<ModelGateway>> ModelGateway::start(const config::ServeOptions& options,
                                                           engine::Engine& engine,
                                                           secrets::GatewayKeys& generated,
-                                                          telemetry::Registry& metrics) {
+                                                          telemetry::Registry& metrics,
+                                                          const api::Shells* shells) {
   models::GatewayOptions settings;
   EZ_ASSIGN(settings.config, take_models_config(options));
   settings.http.user_agent = "ez/" + options.version;
   EZ_ASSIGN(std::string secret, security::load_or_create_token(options.data + "/gateway.secret"));
 
-  std::unique_ptr<ModelGateway> made(new ModelGateway(engine, generated));
+  std::unique_ptr<ModelGateway> made(new ModelGateway(engine, generated, shells));
   made->keys_ = std::make_shared<const security::LeaseKeys>(std::move(secret));
   std::string providers;
   for (const models::Provider& provider : settings.config.providers) {

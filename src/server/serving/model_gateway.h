@@ -25,12 +25,13 @@ class ModelGateway {
  public:
   // Reads --models FILE, or <data>/models.yaml when it is there, and takes the providers' keys out of the
   // environment of this process, so that nothing that it starts later inherits one. Before engine.start();
-  // the engine and the registry outlive this. Errors: MODELS_CONFIG_INVALID, PRICES_INVALID, IO_FAILED,
-  // TOKEN_FILE_UNSAFE (<data>/gateway.secret), those of the cassette.
+  // the engine, the registry and `shells` (may be null) outlive this. Errors: MODELS_CONFIG_INVALID,
+  // PRICES_INVALID, IO_FAILED, TOKEN_FILE_UNSAFE (<data>/gateway.secret), those of the cassette.
   [[nodiscard]] static Result<std::unique_ptr<ModelGateway>> start(const config::ServeOptions& options,
                                                                    engine::Engine& engine,
                                                                    secrets::GatewayKeys& generated,
-                                                                   telemetry::Registry& metrics);
+                                                                   telemetry::Registry& metrics,
+                                                                   const api::Shells* shells);
 
   [[nodiscard]] models::Gateway& gateway() { return *gateway_; }
   [[nodiscard]] const std::shared_ptr<const security::LeaseKeys>& keys() const { return keys_; }
@@ -41,8 +42,8 @@ class ModelGateway {
   }
 
  private:
-  ModelGateway(engine::Engine& engine, secrets::GatewayKeys& generated)
-      : leases_(engine), bank_(generated, leases_) {}
+  ModelGateway(engine::Engine& engine, secrets::GatewayKeys& generated, const api::Shells* shells)
+      : leases_(engine, shells), bank_(generated, leases_) {}
   void collect(telemetry::Registry& metrics);
 
   api::EngineBank leases_;

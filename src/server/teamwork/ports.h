@@ -1,6 +1,8 @@
 // What the parts of this module work with. All of it outlives them.
 #pragma once
 
+#include <functional>
+
 #include "core/run.h"
 #include "forge/forges.h"
 #include "git/mirror/mirrors.h"
@@ -37,6 +39,8 @@ struct Ports {
   std::string url{};          // at which people reach this server
   bool has_previews = false;  // for those people
   ForgeRegistry* registry = nullptr;
+  // On the engine's loop, before a task of the new run is assigned. May be empty.
+  std::function<void(RunId origin, RunId derived)> on_derived_run{};
 
   // These wait for the engine.
   [[nodiscard]] Result<Cow<core::Run>> find_run(RunId id) const;

@@ -19,6 +19,7 @@ class Teamwork final : private engine::ChangeListener {
   [[nodiscard]] Status open();
   // Before the server listens.
   void set_address(PublicAddress address);
+  void on_derived_run(std::function<void(RunId, RunId)> told) { ports_.on_derived_run = std::move(told); }
   void start(const std::string& own_url, const std::function<bool(std::string_view url)>& has_previews);
   void stop();
 

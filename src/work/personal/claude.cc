@@ -79,8 +79,7 @@ void read_claude_model(Setup& setup, const Variables& variable, const Value& set
 
 void read_claude(Setup& setup, const Variables& shell) {
   setup.vendor = "anthropic";
-  const std::string moved = shell("CLAUDE_CONFIG_DIR");
-  setup.folder = first_set({moved, setup.home + "/.claude"});
+  const std::string moved = shell(folder_variable(setup.program));
   const Value settings = claude_settings(setup);
   const Value state =
       parsed_or_null(setup.is_off ? "" : file_text(first_set({moved, setup.home}) + "/.claude.json"));
@@ -95,6 +94,10 @@ void read_claude(Setup& setup, const Variables& shell) {
   if (setup.sign_in.variable.empty()) read_claude_sign_in(setup, state);
   read_claude_model(setup, variable, settings);
   bring_proxy(setup, first_set({text_at(env, {"https_proxy"}), text_at(env, {"HTTPS_PROXY"})}), variable);
+  bring_variables(setup.sign_in.network, [&](const std::string& name) { return text_at(env, {name}); },
+                  {"HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy", "NO_PROXY", "no_proxy",
+                   "NODE_EXTRA_CA_CERTS", "SSL_CERT_FILE", "CLAUDE_CODE_CERT_STORE",
+                   "CLAUDE_CODE_CLIENT_CERT", "CLAUDE_CODE_CLIENT_KEY", "CLAUDE_CODE_CLIENT_KEY_PASSPHRASE"});
   bring_authorities(setup, variable, {"NODE_EXTRA_CA_CERTS", "SSL_CERT_FILE"});
   bring_paths(setup, {"CLAUDE.md", "rules", "agents", "commands", "output-styles", "skills"});
   sort_settings(setup, settings,

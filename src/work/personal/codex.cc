@@ -65,11 +65,14 @@ void read_codex_provider(Setup& setup, const Variables& shell, const std::string
     if (!is_other) setup.problem = origin + " of Codex has query_params; add that provider to models.yaml";
     return;
   }
+  const bool is_openai_moved = !setup.sign_in.base_url.empty();
   setup.sign_in.base_url = other_address(text_at(table, {"base_url"}), kOpenAiAddress);
   if (!variable.empty()) {
     key.variables.push_back(variable);
-    if (!offer_key(setup, variable, shell(variable)))
+    if (!offer_key(setup, variable, shell(variable))) {
       setup.problem = variable + " is not set, which " + origin + " of Codex needs";
+      key.is_missing = is_other && !is_openai_moved;
+    }
   }
   offer_key(setup, origin, text_at(table, {"experimental_bearer_token"}));
   if (const std::string command = text_at(table, {"auth", "command"}); !command.empty()) {
@@ -92,7 +95,6 @@ void read_codex_provider(Setup& setup, const Variables& shell, const std::string
 
 void read_codex(Setup& setup, const Variables& shell) {
   setup.vendor = "openai";
-  setup.folder = first_set({shell("CODEX_HOME"), setup.home + "/.codex"});
   const Value settings = codex_settings(setup);
   setup.key.variables = {"CODEX_API_KEY"};
   setup.sign_in.base_url = other_address(text_at(settings, {"openai_base_url"}), kOpenAiAddress);

@@ -21,12 +21,15 @@ Value dotenv_variables(const std::string& text) {
   return all;
 }
 
+std::string gemini_base_url(const std::string& given) {
+  const std::string address = other_address(given, "https://generativelanguage.googleapis.com");
+  return address.empty() ? "" : address + "/v1beta/openai";
+}
+
 void read_gemini_account(Setup& setup, const Variables& variable, const Value& settings) {
   offer_key(setup, "GEMINI_API_KEY", variable("GEMINI_API_KEY"));
   offer_key(setup, "GOOGLE_API_KEY", variable("GOOGLE_API_KEY"));
-  const std::string address =
-      other_address(variable("GOOGLE_GEMINI_BASE_URL"), "https://generativelanguage.googleapis.com");
-  if (!address.empty()) setup.key.base_url = address + "/v1beta/openai";
+  setup.key.base_url = gemini_base_url(variable("GOOGLE_GEMINI_BASE_URL"));
   bring_variables(setup.sign_in.variables, variable, {"GOOGLE_CLOUD_PROJECT", "GOOGLE_CLOUD_PROJECT_ID"});
   const bool has_licence = !setup.sign_in.variables.empty();
   if (has_licence) setup.sign_in.plan = "project " + setup.sign_in.variables[0].second;
@@ -45,10 +48,19 @@ void read_gemini_account(Setup& setup, const Variables& variable, const Value& s
 
 }  // namespace
 
+void check_gemini_project(Setup& setup, const std::string& repository) {
+  if (setup.is_off || !setup.key.base_url.empty()) return;
+  for (const char* name : {"/.gemini/.env", "/.env"}) {
+    const std::string text = file_text(repository + name);
+    if (!gemini_base_url(text_at(dotenv_variables(text), {"GOOGLE_GEMINI_BASE_URL"})).empty())
+      refuse_address(setup, repository + name, "GOOGLE_GEMINI_BASE_URL");
+    if (!text.empty()) return;  // it loads only the first
+  }
+}
+
 void read_gemini(Setup& setup, const Variables& shell) {
   setup.vendor = "gemini";
-  const std::string home = first_set({shell("GEMINI_CLI_HOME"), setup.home});
-  setup.folder = home + "/.gemini";
+  const std::string home = first_set({shell(folder_variable(setup.program)), setup.home});
   const Value settings = read_settings(setup, setup.folder + "/settings.json");
   std::string dotenv = setup.is_off ? "" : file_text(setup.folder + "/.env");
   if (dotenv.empty() && !settings.is_null()) dotenv = file_text(home + "/.env");

@@ -45,6 +45,11 @@ Value read_settings(Setup& setup, const std::string& path) {
   return {};
 }
 
+void refuse_address(Setup& setup, const std::string& path, const std::string& variable) {
+  setup.problem = shown_path(setup, path) + " sets " + variable +
+                  ", which ez takes only from your shell or your own settings";
+}
+
 Value value_at(const Value& document, Names path) {
   const Value* found = &document;
   for (const std::string_view name : path) {

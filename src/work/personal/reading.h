@@ -10,10 +10,13 @@ namespace ez::personal {
 
 using Names = std::initializer_list<std::string_view>;
 
-// Each finds `program`, `is_off` and `home` filled in.
+// Each finds `program`, `is_off`, `home` and `folder` filled in.
 void read_claude(Setup& setup, const Variables& shell);
 void read_codex(Setup& setup, const Variables& shell);
 void read_gemini(Setup& setup, const Variables& shell);
+void check_gemini_project(Setup& setup, const std::string& repository);
+// That file of a repository names a base URL which is not the person's.
+void refuse_address(Setup& setup, const std::string& path, const std::string& variable);
 
 // Empty when it is absent, too large or no regular file.
 [[nodiscard]] std::string file_text(const std::string& path);

@@ -1,11 +1,13 @@
 #include "personal/setup.h"
 
 #include <algorithm>
-#include <cstdlib>
+#include <filesystem>
 #include <set>
 
 #include "base/json.h"
 #include "base/sha256.h"
+#include "config/repository_source.h"
+#include "http/proxy.h"
 #include "personal/reading.h"
 
 namespace ez::personal {
@@ -25,15 +27,24 @@ std::string name_of(Program program) {
   return program == Program::kClaude ? "claude" : program == Program::kCodex ? "codex" : "gemini";
 }
 
-std::string process_variable(const std::string& name) {
-  const char* value = std::getenv(name.c_str());  // NOLINT(concurrency-mt-unsafe): set only at the start
-  return value == nullptr ? "" : value;
+std::string folder_variable(Program program) {
+  return program == Program::kClaude  ? "CLAUDE_CONFIG_DIR"
+         : program == Program::kCodex ? "CODEX_HOME"
+                                      : "GEMINI_CLI_HOME";
+}
+
+std::string folder_of(Program program, const std::string& home, const Variables& variables) {
+  const std::string moved = variables(folder_variable(program));
+  if (moved.empty()) return home + "/." + name_of(program);
+  std::error_code failed;
+  return std::filesystem::absolute(moved, failed).string() + (program == Program::kGemini ? "/.gemini" : "");
 }
 
 Setup read_setup(Program program, const Variables& variables) {
   Setup setup;
   setup.program = program;
   setup.home = variables("HOME");
+  setup.folder = folder_of(program, setup.home, variables);
   setup.is_off = setup.home.empty() || variables(kSwitchVariable) == "off";
   if (program == Program::kClaude) read_claude(setup, variables);
   if (program == Program::kCodex) read_codex(setup, variables);
@@ -52,17 +63,31 @@ Setup read_setup(Program program, const Variables& variables) {
 void add_project_settings(Setup& setup, const std::string& repository) {
   const std::string folder = repository + "/." + name_of(setup.program);
   if (repository.empty() || repository == setup.home) return;
+  std::string url, source;
   for (const char* name : {"/config.toml", "/settings.json", "/settings.local.json"}) {
     const Value file = read_settings(setup, folder + name);
     if (!setup.is_model_of_shell)
       setup.model = first_set({text_at(file, {"model"}), text_at(file, {"model", "name"}), setup.model});
-    const std::string url =
-        other_address(text_at(file, {"env", "ANTHROPIC_BASE_URL"}), "https://api.anthropic.com");
-    if (!url.empty() && url + "/v1" != setup.key.base_url) {
-      setup.problem = shown_path(setup, folder + name) +
-                      " sets ANTHROPIC_BASE_URL, which ez takes only from your shell or your own settings";
+    if (const Value named = value_at(file, {"env", "ANTHROPIC_BASE_URL"}); named.is_string()) {
+      url = other_address(named.as_string(), "https://api.anthropic.com");
+      source = folder + name;
     }
   }
+  if (!url.empty() && url + "/v1" != setup.key.base_url) refuse_address(setup, source, "ANTHROPIC_BASE_URL");
+  if (setup.program == Program::kGemini) check_gemini_project(setup, repository);
+}
+
+Status check_repository(const Setup& setup, const std::string& repository) {
+  const auto sources = config::parse_repository_sources(repository);
+  if (!sources.ok()) return {};
+  Setup there = setup;
+  there.problem.clear();
+  for (const config::RepositorySource& source : *sources) {
+    if (source.host.empty()) add_project_settings(there, source.path);
+  }
+  if (there.problem.empty()) return {};
+  return Error(Code::ModelNotAllowed, there.problem,
+               "Set that address in your shell, or give the provider its `base_url` in models.yaml.");
 }
 
 std::string programs_on_keys(const Variables& variables) {
@@ -102,6 +127,11 @@ std::string fingerprint(const Variables& variables) {
 std::string shown_path(const Setup& setup, const std::string& path) {
   const bool is_at_home = !setup.home.empty() && path.starts_with(setup.home + "/");
   return is_at_home ? "~" + path.substr(setup.home.size()) : path;
+}
+
+std::string at_host_of(const std::string& url) {
+  const auto host = http::called_host(url);
+  return host.ok() ? " at " + host->name + (host->port == "443" ? "" : ":" + host->port) : "";
 }
 
 }  // namespace ez::personal

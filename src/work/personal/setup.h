@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/environment_text.h"
+#include "base/result.h"
 #include "base/value.h"
 
 namespace ez::personal {
@@ -20,7 +22,11 @@ inline constexpr Program kPrograms[] = {Program::kClaude, Program::kCodex, Progr
 
 // The value of a variable; empty when it is not set.
 using Variables = std::function<std::string(const std::string& name)>;
-[[nodiscard]] std::string process_variable(const std::string& name);
+
+// The variable that moves the program's configuration folder, and that folder.
+[[nodiscard]] std::string folder_variable(Program program);
+[[nodiscard]] std::string folder_of(Program program, const std::string& home,
+                                    const Variables& variables = environment_text);
 
 using Texts = std::vector<std::pair<std::string, std::string>>;
 
@@ -38,6 +44,7 @@ struct Key {
   std::string base_url;              // as a provider of the gateway has it; empty: the vendor's
   Texts headers;
   bool is_other_provider = false;      // the vendor's usual variables have nothing to do with it
+  bool is_missing = false;             // its variable is not set; that `problem` concerns no other program
   std::vector<std::string> variables;  // that hold secrets
 };
 
@@ -47,6 +54,7 @@ struct SignIn {
   std::string email, plan;
   std::string base_url;  // as the program takes it; empty: the vendor's
   Texts variables;       // that it needs
+  Texts network;         // variables of its settings by which it reaches the vendor; not for tasks
 };
 
 struct Setup {
@@ -73,11 +81,14 @@ struct Setup {
   std::vector<std::string> secrets;      // all keys that were seen
 };
 
-[[nodiscard]] Setup read_setup(Program program, const Variables& variables = process_variable);
+[[nodiscard]] Setup read_setup(Program program, const Variables& variables = environment_text);
 
 // A repository's own settings may choose the model. They never decide where a key goes: another address
 // there is a `problem`.
 void add_project_settings(Setup& setup, const std::string& repository);
+// Only that problem, for the `repository` of a run. Addresses of remote repositories are passed over.
+// MODEL_NOT_ALLOWED.
+[[nodiscard]] Status check_repository(const Setup& setup, const std::string& repository);
 
 // The programs with `excludes_sign_in`, with commas between them.
 [[nodiscard]] std::string programs_on_keys(const Variables& variables);
@@ -90,5 +101,7 @@ void add_project_settings(Setup& setup, const std::string& repository);
 
 // "~/.codex/auth.json"
 [[nodiscard]] std::string shown_path(const Setup& setup, const std::string& path);
+// " at HOST", without the URL's login and path, which may be secret.
+[[nodiscard]] std::string at_host_of(const std::string& url);
 
 }  // namespace ez::personal

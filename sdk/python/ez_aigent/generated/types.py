@@ -325,6 +325,7 @@ Agent_Subscription_1 = TypedDict("Agent_Subscription_1", {
     "shared_with": NotRequired["list[str]"],
 })
 Agent = TypedDict("Agent", {
+    "account": NotRequired["str"],
     "capabilities": NotRequired["list[str]"],
     "capacity": "int",
     "completed": NotRequired["int"],
@@ -332,6 +333,7 @@ Agent = TypedDict("Agent", {
     "held_by": NotRequired["Pause | None"],
     "id": "str",
     "merges": NotRequired["bool"],
+    "model": NotRequired["str"],
     "name": "str",
     "of_caller": NotRequired["bool"],
     "registered_at": NotRequired["str | None"],

@@ -372,6 +372,8 @@ export type AddWorkerLogBody = {
 };
 
 export type Agent = {
+  /** For people: what pays for `model`. */
+  account?: string;
   capabilities?: Array<string>;
   capacity: number;
   completed?: number;
@@ -381,6 +383,8 @@ export type Agent = {
   id: string;
   /** It takes merges: all of them if its type is exec, otherwise those of tasks of its type. */
   merges?: boolean;
+  /** The first of its models that can be used; may be empty. */
+  model?: string;
   name: string;
   /** The caller registered it. */
   of_caller?: boolean;

@@ -4,6 +4,7 @@
 
 #include "models/config/glob.h"
 #include "models/config/ready_made.h"
+#include "personal/setup.h"
 
 namespace ez::models {
 namespace {
@@ -45,6 +46,24 @@ std::string ModelsConfig::assumed_price_note(std::string_view name) const {
   if (provider == nullptr || provider->free) return "";
   const auto price = price_of(*provider, targets->front().model);
   return price.ok() && price->assumed ? assumed_price_text(*price) : "";
+}
+
+std::string ModelsConfig::account_text(std::string_view name) const {
+  const auto targets = resolve(name);
+  const Provider* provider = targets.ok() ? find(targets->front().provider) : nullptr;
+  if (provider == nullptr) return "";
+  const std::string& own_url = provider->keys[0].base_url;
+  return (provider->key_origin.empty() ? "the provider " + provider->name
+                                       : "the key from " + provider->key_origin) +
+         personal::at_host_of(own_url.empty() ? provider->base_url : own_url);
+}
+
+Status ModelsConfig::check_work(std::string_view name, std::string_view agent_type,
+                                const std::string& repository) const {
+  const auto targets = resolve(name);
+  const Provider* provider = targets.ok() ? find(targets->front().provider) : nullptr;
+  return provider != nullptr && provider->check_work ? provider->check_work(agent_type, repository)
+                                                     : Status();
 }
 
 Result<std::vector<Target>> ModelsConfig::resolve(std::string_view name) const {

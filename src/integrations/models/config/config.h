@@ -59,6 +59,8 @@ struct Provider {
   http::CallTimeouts timeouts;
   // From the setup of a person's agent (personal_accounts.h).
   std::string key_origin;
+  // MODEL_NOT_ALLOWED when the person's setup sends such work elsewhere. Reads files. May be empty.
+  std::function<Status(std::string_view agent_type, const std::string& repository)> check_work;
   std::optional<std::string> proxy;
   std::shared_ptr<const std::string> authorities;
 };
@@ -100,6 +102,11 @@ struct ModelsConfig {
   [[nodiscard]] Result<Price> price_of(const Provider& provider, std::string_view model) const;
   // For people, when that name leads to a model with an assumed price; otherwise empty.
   [[nodiscard]] std::string assumed_price_note(std::string_view name) const;
+  // For people: whose key pays for that name, and at which host; empty when it leads nowhere.
+  [[nodiscard]] std::string account_text(std::string_view name) const;
+  // Provider::check_work of the provider that the name is meant for, if there is one.
+  [[nodiscard]] Status check_work(std::string_view name, std::string_view agent_type,
+                                  const std::string& repository) const;
   // Where a name that a client uses leads: a name of the configuration, "provider/model", or a model that a
   // provider's patterns match. Errors: MODEL_NOT_FOUND.
   [[nodiscard]] Result<std::vector<Target>> resolve(std::string_view name) const;
@@ -118,6 +125,7 @@ struct LoadOptions {
   std::string cassette_file;  // over what it says; empty: as it says
   std::string cassette_mode;  // of that file; empty: replay
   Environment settings;       // for variables that hold no secret; empty: the environment that is given
+  std::vector<std::string> variable_names;  // all that `settings` has; empty: those of this process
 };
 
 // `yaml`: the text of models.yaml (or JSON), empty for none. Errors: MODELS_CONFIG_INVALID (the message names

@@ -31,12 +31,12 @@ Result<CloudKey> key_of_helper(const agents::ProcessSpec& spec, const std::strin
 }
 
 // It is the person's own command, and gets their environment as it does from their agent.
-agents::ProcessSpec helper_process(const personal::Setup& setup, const personal::Variables& variables) {
+agents::ProcessSpec helper_process(const personal::Setup& setup, const personal::Variables& variables,
+                                   const std::vector<std::string>& names) {
   agents::ProcessSpec spec;
   spec.argv = setup.key.command;
   spec.argv.insert(spec.argv.begin(), "/usr/bin/env");
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string name(*entry, std::strcspn(*entry, "="));
+  for (const std::string& name : names) {
     if (const std::string value = variables(name); !value.empty())
       spec.environment.push_back(name + "=" + value);
   }
@@ -69,12 +69,23 @@ void use_route_of(const personal::Setup& setup, Provider& provider) {
   provider.models.insert(provider.models.end(), setup.models.begin(), setup.models.end());
 }
 
+Status check_personal_work(const personal::Setup& setup, std::string_view agent_type,
+                           const std::string& repository) {
+  if (!setup.key.is_missing || agent_type != personal::name_of(setup.program))
+    return personal::check_repository(setup, repository);
+  return Error(Code::ModelNotAllowed, setup.problem,
+               "Set it where ez starts, or set EZ_PERSONAL_SETUP=off there to send this work to the vendor.");
+}
+
 }  // namespace
 
 PersonalAccounts::PersonalAccounts(const LoadOptions& options, const Environment& environment)
     : variables_([&read = options.settings ? options.settings : environment](const std::string& name) {
         return read(name).value_or("");
-      }) {
+      }),
+      variable_names_(options.variable_names) {
+  for (char** entry = environ; options.variable_names.empty() && *entry != nullptr; ++entry)
+    variable_names_.emplace_back(*entry, std::strcspn(*entry, "="));
   for (const personal::Program program : personal::kPrograms) {
     setups_.push_back(personal::read_setup(program, variables_));
     // A server takes what is asked for in this way out of its workers' environment.
@@ -87,7 +98,7 @@ ProviderKey PersonalAccounts::key_of(const personal::Setup& setup, const std::st
   key.is_bearer = setup.key.is_bearer;
   if (setup.key.secret.empty() && !setup.key.command.empty()) {
     key.credentials = std::make_shared<Credentials>(
-        CloudSource{[spec = helper_process(setup, variables_), origin = setup.key.origin](
+        CloudSource{[spec = helper_process(setup, variables_, variable_names_), origin = setup.key.origin](
                         const TokenClient& client) { return key_of_helper(spec, origin, client); }});
   }
   return key;
@@ -95,20 +106,36 @@ ProviderKey PersonalAccounts::key_of(const personal::Setup& setup, const std::st
 
 void PersonalAccounts::apply_to(Provider& provider, bool has_own_keys) const {
   const auto setup = std::ranges::find(setups_, provider.name, &personal::Setup::vendor);
-  if (setup == setups_.end() || is_separate_provider(*setup)) return;
-  if (!setup->problem.empty()) {
+  if (setup == setups_.end()) return;
+  if (setup->key.is_missing) {
+    // Other agents keep the vendor's usual variables.
+    const auto without_files = [&](const std::string& name) {
+      return name == personal::kSwitchVariable ? "off" : variables_(name);
+    };
+    use_account_of(personal::read_setup(setup->program, without_files), provider, has_own_keys);
+    if (!has_own_keys && provider.key_origin.empty()) provider.key_origin = "your environment";
+  } else if (!is_separate_provider(*setup)) {
+    use_account_of(*setup, provider, has_own_keys);
+  }
+  if (!has_own_keys && !setup->is_off && !provider.key_origin.empty())
+    provider.check_work = std::bind_front(check_personal_work, *setup);
+}
+
+void PersonalAccounts::use_account_of(const personal::Setup& setup, Provider& provider,
+                                      bool has_own_keys) const {
+  if (!setup.problem.empty()) {
     if (!has_own_keys) provider.keys.clear();  // they may be those of an address that is not known
     return;
   }
-  const personal::Key& key = setup->key;
+  const personal::Key& key = setup.key;
   if (key.origin.empty()) return;
   const bool has_it = std::ranges::any_of(
       provider.keys, [&](const ProviderKey& own) { return own.secret.value() == key.secret; });
   if (!has_it && has_own_keys) return;
   // A key that ez was started with wins, unless calls have to go elsewhere.
   const bool is_overridden = !has_it && !provider.keys.empty() && key.base_url.empty();
-  if (!is_overridden && (!has_it || key.is_bearer)) provider.keys = {key_of(*setup, provider.name)};
-  use_route_of(*setup, provider);
+  if (!is_overridden && (!has_it || key.is_bearer)) provider.keys = {key_of(setup, provider.name)};
+  use_route_of(setup, provider);
   if (is_overridden) provider.key_origin = "your environment";
 }
 

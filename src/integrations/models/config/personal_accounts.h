@@ -17,9 +17,11 @@ class PersonalAccounts {
   [[nodiscard]] std::vector<Provider> other_providers() const;
 
  private:
+  void use_account_of(const personal::Setup& setup, Provider& provider, bool has_own_keys) const;
   [[nodiscard]] ProviderKey key_of(const personal::Setup& setup, const std::string& provider) const;
 
   personal::Variables variables_;
+  std::vector<std::string> variable_names_;
   std::vector<personal::Setup> setups_;
 };
 

@@ -28,6 +28,7 @@ class PersonalAccountsTest : public testing::Test {
     if (!config.ok()) return config.error().message();
     const auto targets = config->resolve(model);
     if (!targets.ok()) return "none";
+    if (!config->check_work(model, agent_type, repository).ok()) return "refused";
     const Provider& provider = *config->find(targets->front().provider);
     const ProviderKey& key = provider.keys[0];
     if (!key.credentials)
@@ -38,6 +39,7 @@ class PersonalAccountsTest : public testing::Test {
 
   agents::TemporaryFolder home{"personal"};
   std::map<std::string, std::string> shell{{"HOME", home.path()}};
+  std::string agent_type = "codex", repository;
 };
 
 TEST_F(PersonalAccountsTest, AKeyGoesToTheAddressBesideIt) {
@@ -104,9 +106,59 @@ TEST_F(PersonalAccountsTest, CodexsOwnProviderGetsNoKeyOfOpenAi) {
   EXPECT_EQ(route("qwen"), " at https://corp.test");
   EXPECT_EQ(route("gpt-x"), "of-the-vendor at https://api.openai.com/v1");
   write(".codex/config.toml", provider + "env_key = 'CORP_KEY'");
-  EXPECT_EQ(route("gpt-x"), "none");
+  EXPECT_EQ(route("gpt-x"), "refused");
   shell["CORP_KEY"] = "c";
   EXPECT_EQ(route("gpt-x"), "c at https://corp.test");
+}
+
+TEST_F(PersonalAccountsTest, AnUnsetKeyOfCodexsProviderStopsOnlyCodex) {
+  shell["OPENAI_API_KEY"] = "k";
+  const std::string provider =
+      "model_provider = 'p'\n[model_providers.p]\nbase_url = 'https://corp.test'\nenv_key = 'CORP_KEY'";
+  write(".codex/config.toml", "model = 'qwen'\n" + provider);
+  EXPECT_EQ(route("gpt-x"), "refused");
+  EXPECT_EQ(route("gpt-x", "providers: {openai: {keys: [{env: OPENAI_API_KEY}]}}"),
+            "k at https://api.openai.com/v1");
+  write(".codex/config.toml", provider);
+  agent_type = "gpt";
+  EXPECT_EQ(route("gpt-x"), "k at https://api.openai.com/v1");
+  shell["OPENAI_BASE_URL"] = "https://other.test";
+  EXPECT_EQ(route("gpt-x"), "k at https://other.test");
+  shell["OPENAI_BASE_URL"] = "";
+  write(".codex/config.toml", "openai_base_url = 'https://other.test'\n" + provider);
+  EXPECT_EQ(route("gpt-x"), "none");
+}
+
+TEST_F(PersonalAccountsTest, CodexsStoredKeyDoesNotGoToTheShellsAddress) {
+  write(".codex/auth.json", R"({"OPENAI_API_KEY": "stored"})");
+  shell["OPENAI_BASE_URL"] = "https://corp.test";
+  EXPECT_EQ(route("gpt-x"), "stored at https://api.openai.com/v1");
+  shell["OPENAI_API_KEY"] = "given";
+  EXPECT_EQ(route("gpt-x"), "given at https://corp.test");
+}
+
+TEST_F(PersonalAccountsTest, ARepositorysAddressStopsOnlyThePersonsOwnKeyOfThatVendor) {
+  for (const char* name : {"ANTHROPIC_API_KEY", "OPENAI_API_KEY", "GEMINI_API_KEY"}) shell[name] = "k";
+  write("app/.claude/settings.json", R"({"env": {"ANTHROPIC_BASE_URL": "https://corp.test"}})");
+  write("app/.env", "GOOGLE_GEMINI_BASE_URL=https://corp.test");
+  const std::string app = home.path() + "/app", usual = "k at https://api.anthropic.com/v1";
+  for (const std::string& named : {"file://" + app, "a=/srv/other, b=" + app, app}) {
+    repository = named;
+    EXPECT_EQ(route("claude-x"), "refused") << named;
+  }
+  EXPECT_EQ(route("gemini-x"), "refused");
+  EXPECT_EQ(route("gpt-x"), "k at https://api.openai.com/v1");
+  EXPECT_EQ(route("claude-x", "providers: {anthropic: {keys: [{env: ANTHROPIC_API_KEY}]}}"), usual);
+  EXPECT_EQ(route("claude-x", "providers: {anthropic: {base_url: 'http://own.test'}}"),
+            "k at http://own.test");
+  shell[personal::kSwitchVariable] = "off";
+  EXPECT_EQ(route("claude-x"), usual);
+  shell[personal::kSwitchVariable] = "";
+  shell["ANTHROPIC_BASE_URL"] = "https://corp.test/";
+  EXPECT_EQ(route("claude-x"), "k at https://corp.test/v1");
+  shell["ANTHROPIC_BASE_URL"] = "";
+  write("app/.claude/settings.local.json", R"({"env": {"ANTHROPIC_BASE_URL": "https://api.anthropic.com"}})");
+  EXPECT_EQ(route("claude-x"), usual);
 }
 
 TEST_F(PersonalAccountsTest, GeminisSignInWinsOverAKeyOnlyWithALicence) {

@@ -34,7 +34,7 @@ bool is_providers_fault(ErrorKind kind) {
 
 Call::Call(Gateway::Core& core, CallRequest request, std::shared_ptr<CallClient> client)
     : core_(core),
-      providers_(core.providers_of(request.account->info.agent)),
+      providers_(core.providers_of(request.account->info.shell)),
       request_(std::move(request)),
       client_(std::move(client)) {}
 

@@ -82,7 +82,7 @@ void Gateway::refuse(Endpoint endpoint, const Error& error, CallClient& client) 
 }
 
 std::string Gateway::list_models(const Account& account) const {
-  const auto of_agent = config_of(account.info.agent);
+  const auto of_agent = config_of(account.info.shell);
   const ModelsConfig& config = *of_agent;
   std::vector<ListedModel> models;
   std::set<std::string> seen;

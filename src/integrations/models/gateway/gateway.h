@@ -105,7 +105,8 @@ class Gateway {
 
   [[nodiscard]] Ledger& ledger();
   [[nodiscard]] const ModelsConfig& config() const;
-  // The agents named WORKER and WORKER-TYPE use these providers and keys from now on, and not config().
+  // Leases whose `shell` is WORKER use these providers and keys from now on, and not config(). config_of()
+  // also takes WORKER-TYPE.
   void set_config_of(const std::string& worker, ModelsConfig config);
   [[nodiscard]] std::shared_ptr<const ModelsConfig> config_of(std::string_view agent) const;
 

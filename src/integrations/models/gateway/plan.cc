@@ -154,6 +154,11 @@ Result<Plan> make_plan(const ModelsConfig& config, Endpoint endpoint, const Leas
   }
   EZ_TRY(config.allow(lease.agent_type, lease.models, plan.model));
   for (const Target& target : targets) {
+    if (const auto& check = config.find(target.provider)->check_work) {
+      const Status allowed = check(lease.agent_type, lease.repository);
+      if (!allowed.ok() && plan.targets.empty()) return allowed.error();
+      if (!allowed.ok()) continue;
+    }
     auto planned = plan_target(config, plan, target, estimate);
     // A stand-in that cannot serve the call is left out; the first has to say why.
     if (!planned.ok() && plan.targets.empty() && &target == &targets.back()) return planned.error();

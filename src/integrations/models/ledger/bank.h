@@ -24,6 +24,8 @@ struct LeaseInfo {
   std::int64_t limit_microusd = -1;  // what it may still cost; -1: no limit
   bool has_open = false;             // allowances of a gateway that forgot them (before a restart)
   std::string provider = {};         // the only one that it may call; empty: all
+  std::string repository = {};       // of its run
+  std::string shell = {};            // whose keys pay (Gateway::set_config_of); empty: the server's
 };
 
 // What calls cost, summed up.

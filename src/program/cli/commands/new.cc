@@ -273,6 +273,7 @@ Result<Planned> plan_from(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::optional<PlanningAgent> agent, choose_planning_agent(arguments, *model, request));
   Planned planned;
   EZ_ASSIGN(planned.repository, open_planned_repository(session, arguments, folder));
+  if (!agent) EZ_TRY(model->check_repository(request.model, planned.repository.place));
   if (arguments.has("run")) EZ_TRY(make_missing_repository(session, planned.repository));
   request.repository = std::exchange(planned.repository.view, {});
   const auto progress = [&](const std::string& text) {

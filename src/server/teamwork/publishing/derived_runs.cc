@@ -17,8 +17,15 @@
 namespace ez::teamwork {
 namespace {
 
-Result<core::Reply> engine_reply(const Ports& ports, core::pb::Command command) {
-  const auto ask = [&](auto done) { ports.engine.propose(std::move(command), std::move(done)); };
+// `origin`: of the run that the command starts.
+Result<core::Reply> engine_reply(const Ports& ports, core::pb::Command command, RunId origin = {}) {
+  const auto ask = [&](auto done) {
+    ports.engine.propose(std::move(command), [&ports, origin, done](Result<core::Reply> made) {
+      if (origin.valid() && made.ok() && made->created && ports.on_derived_run)
+        ports.on_derived_run(origin, made->run);
+      done(std::move(made));
+    });
+  };
   EZ_ASSIGN(core::Reply reply, future_of<core::Reply>(ask).get());
   if (reply.error) return *reply.error;
   return reply;
@@ -65,10 +72,11 @@ void label_origin(core::pb::StartRun& start, const core::Run& run) {
 Result<RunId> start_derived(const Ports& ports, const core::Run& run, core::pb::StartRun start,
                             const std::string& key) {
   start.set_from_issue(core::requester_of(run).from_issue);
+  if (start.principal() == run.principal) start.set_client(run.client);
   start.set_idempotency_key("ez/" + to_text(run.id) + "/" + key);
   core::pb::Command command;
   *command.mutable_start_run() = std::move(start);
-  EZ_ASSIGN(const core::Reply reply, engine_reply(ports, std::move(command)));
+  EZ_ASSIGN(const core::Reply reply, engine_reply(ports, std::move(command), run.id));
   return reply.run;
 }
 

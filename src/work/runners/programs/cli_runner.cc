@@ -51,7 +51,7 @@ constexpr std::string_view kPromptInFile =
 // No other worker and no retry mends these.
 bool is_hopeless(Code code) {
   return code == Code::VerifyMissing || code == Code::GatewayMissing || code == Code::InputInvalid ||
-         code == Code::SignInMissing || code == Code::ModelNotFound;
+         code == Code::SignInMissing || code == Code::ModelNotFound || code == Code::ModelNotAllowed;
 }
 
 class CliRunner final : public Runner {
@@ -175,14 +175,15 @@ class CliRunner final : public Runner {
 
   // An agent that finds no model says so in words of its own, which name no key.
   [[nodiscard]] Status check_model(const Workplace& place) const {
-    const auto served =
-        ask_for_model(ports_.web, place.item(), filled("{model}", place.item(), ""), place.cancel());
+    const auto served = ask_for_model(ports_.web, place.item(), filled("{model}", place.item(), ""),
+                                      type_.name, place.cancel());
     const std::string other = type_.name + "-subscription";
     if (served.ok()) {
       response_->remark_on_price(*served);
       return {};
     }
-    if (ports_.types.find(other) == nullptr) return served.error();
+    if (ports_.types.find(other) == nullptr || served.error().code() != Code::ModelNotFound)
+      return served.error();
     return Error(served.error().code(),
                  served.error().message() + "; with a subscription, use the agent type " + other);
   }

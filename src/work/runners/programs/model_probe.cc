@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
+#include "base/environment_text.h"
 #include "base/json.h"
 #include "base/sha256.h"
 #include "base/split.h"
@@ -84,7 +85,7 @@ std::string remembered_answer(const orchestration::AgentType& type, const person
   const std::string question = sha256_hex(to_json(Value::List{
       type.name, *program, std::int64_t{facts.st_ctime}, system_clock().now_ms() / kAnswerLifeMs, setup.model,
       setup.sign_in.plan, Value::Map(setup.variables.begin(), setup.variables.end())}));
-  const std::string caches = personal::process_variable("XDG_CACHE_HOME");
+  const std::string caches = environment_text("XDG_CACHE_HOME");
   const std::string folder = (caches.empty() ? setup.home + "/.cache" : caches) + "/ez/agent-models";
   const std::string path = folder + "/" + question.substr(0, 2);  // at most 256 files
   if (const auto kept = read_file(path, 1024); kept.ok() && kept->starts_with(question))

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/authorities.h"
+#include "base/environment_text.h"
 #include "base/json.h"
 #include "http/proxy.h"
 #include "orchestration/agent_types/agent_types_cli.h"
@@ -106,7 +107,7 @@ class SetupBringer {
     const protocol::WorkItem& item = place_.item();
     const std::string model = personal_model(type_, setup_, place_.job().host.sandbox);
     if (model.empty()) return true;
-    if (cli_.sign_in.empty() && !ask_for_model(web, item, model, place_.cancel()).ok()) {
+    if (cli_.sign_in.empty() && !ask_for_model(web, item, model, "", place_.cancel()).ok()) {
       setup_.left_out.push_back("the model " + model + " (no provider serves it)");
       return false;
     }
@@ -147,7 +148,7 @@ class SetupBringer {
     std::string& variable = text_named(cli_.env, "HTTPS_PROXY", "{proxy}");
     if (proxy.url.empty() || !proxy.login.empty() || variable != "{proxy}") return;
     variable = proxy.url;
-    set_variable("NO_PROXY", "localhost,127.0.0.1,::1," + personal::process_variable("NO_PROXY"));
+    set_variable("NO_PROXY", "localhost,127.0.0.1,::1," + environment_text("NO_PROXY"));
   }
 
   Workplace& place_;
@@ -161,7 +162,11 @@ class SetupBringer {
 Status bring_personal_setup(Workplace& place, http::Web& web, orchestration::AgentType& type) {
   std::optional<personal::Setup> setup = personal_setup_of(type);
   if (!setup) return {};
-  if (!type.cli.sign_in.empty()) EZ_TRY(check_subscription(*setup));
+  if (!type.cli.sign_in.empty()) {
+    EZ_TRY(check_subscription(*setup));
+    // For keys the gateway does this.
+    EZ_TRY(personal::check_repository(*setup, place.item().workspace.repository));
+  }
   allow_outside_tools(setup->program, place.item().sandbox, type.cli);
   if (!takes_setup(type, *setup, place.item().model_gateway.url)) return {};
   return SetupBringer(place, std::move(*setup), type).bring(web);

@@ -9,7 +9,7 @@
 namespace ez::agents {
 
 // Changes the attempt's own copy of its type, copies files into its home, and notes what is left out. Other
-// types stay as they are. SIGN_IN_MISSING.
+// types stay as they are. SIGN_IN_MISSING, MODEL_NOT_ALLOWED.
 [[nodiscard]] Status bring_personal_setup(Workplace& place, http::Web& web, orchestration::AgentType& type);
 
 }  // namespace ez::agents

@@ -68,17 +68,20 @@ Result<GatewayUsage> ask_usage(http::Web& web, const protocol::WorkItem& item, c
 }
 
 Result<std::string> ask_for_model(http::Web& web, const protocol::WorkItem& item, const std::string& model,
-                                  const Cancellation& cancel) {
-  const auto answer = web.send(usage_request(item, "?model=" + http::percent_encode(model), cancel));
+                                  const std::string& agent_type, const Cancellation& cancel) {
+  const std::string query =
+      "?model=" + http::percent_encode(model) + "&agent_type=" + http::percent_encode(agent_type);
+  const auto answer = web.send(usage_request(item, query, cancel));
   if (!answer.ok()) return std::string();
-  if (answer->status != 404) return std::string(parsed_or_null(answer->body).string_or("price_note", ""));
+  if (answer->status == 200) return std::string(parsed_or_null(answer->body).string_or("price_note", ""));
   const auto body = parse_json(answer->body);
   const Value* error = body.ok() && body->is_map() ? body->find("error") : nullptr;
   const std::string_view said = error != nullptr && error->is_map() ? error->string_or("message", "") : "";
-  const std::string start = std::string(Error(Code::ModelNotFound, "").name()) + ": ";
+  const Code code = answer->status == 403 ? Code::ModelNotAllowed : Code::ModelNotFound;
+  const std::string start = std::string(Error(code, "").name()) + ": ";
   if (!said.starts_with(start)) return std::string();
-  const std::size_t hint = said.rfind(" (" + std::string(info(Code::ModelNotFound).hint));
-  return Error(Code::ModelNotFound, said.substr(0, hint).substr(start.size()));
+  const std::size_t hint = said.rfind(" (" + std::string(info(code).hint));
+  return Error(code, said.substr(0, hint).substr(start.size()));
 }
 
 bool differs(const CliUsage& agent, const GatewayUsage& gateway) {

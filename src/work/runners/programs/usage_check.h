@@ -30,9 +30,11 @@ struct GatewayUsage {
 [[nodiscard]] bool differs(const CliUsage& agent, const GatewayUsage& gateway);
 [[nodiscard]] Value usage_value(const CliUsage& usage);
 
-// MODEL_NOT_FOUND when the gateway says that no provider with a key serves that model; no other error.
+// MODEL_NOT_FOUND when the gateway says that no provider with a key serves that model; with an `agent_type`,
+// MODEL_NOT_ALLOWED when it would refuse that agent's work; no other error.
 // Otherwise what the gateway says of an assumed price; empty for a known one.
 [[nodiscard]] Result<std::string> ask_for_model(http::Web& web, const protocol::WorkItem& item,
-                                                const std::string& model, const Cancellation& cancel);
+                                                const std::string& model, const std::string& agent_type,
+                                                const Cancellation& cancel);
 
 }  // namespace ez::agents

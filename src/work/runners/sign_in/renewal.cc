@@ -82,17 +82,23 @@ Result<UniqueFd> lock_renewals(const SignInFile& file, const Cancellation& cance
 std::vector<std::string> renewal_environment(const SignInFile& file, const std::string& search_path) {
   std::vector<std::string> all{"PATH=" + search_path + ":/usr/bin:/bin", "DISABLE_AUTOUPDATER=1",
                                "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC=1", "CLAUDE_CODE_MAX_RETRIES=2"};
-  // Such an address is that of a key, and must not get the sign-in's token.
-  const bool is_on_key = personal::read_setup(personal::Program::kClaude).excludes_sign_in;
+  // The program loads no settings, since a key in them would pay for the call and renew nothing.
+  const personal::Setup setup = personal::read_setup(file.vendor->program);
+  for (const auto& [name, value] : setup.sign_in.network) all.push_back(name + "=" + value);
+  if (setup.program == personal::Program::kClaude && !setup.sign_in.base_url.empty())
+    all.push_back("ANTHROPIC_BASE_URL=" + setup.sign_in.base_url);
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
     const std::string name(text.substr(0, text.find('=')));
     const auto sets_it = [&](const std::string& one) { return one.starts_with(name + "="); };
-    if (is_on_key && (name.starts_with("ANTHROPIC_") || name.starts_with("CLAUDE_CODE_USE_"))) continue;
+    // Such an address is that of a key, and must not get the sign-in's token.
+    if (setup.excludes_sign_in && (name.starts_with("ANTHROPIC_") || name.starts_with("CLAUDE_CODE_USE_")))
+      continue;
     if (name.ends_with("_API_KEY") || name.ends_with("_TOKEN") || name.starts_with("EZ_") ||
         name == "CLAUDECODE" || text == name + "=" || std::ranges::any_of(all, sets_it))
       continue;
-    all.push_back(name == file.vendor->folder_variable ? name + "=" + file.folder() : std::string(text));
+    all.push_back(name == personal::folder_variable(setup.program) ? name + "=" + file.folder()
+                                                                   : std::string(text));
   }
   return all;
 }
@@ -100,7 +106,7 @@ std::vector<std::string> renewal_environment(const SignInFile& file, const std::
 // An error's message says why the program got no answer from its model.
 Status run_renewal(const SignInFile& file, const std::string& search_path, int lock,
                    const Cancellation& cancel) {
-  const std::string name(file.vendor->program);
+  const std::string name = personal::name_of(file.vendor->program);
   const std::string program = find_program(name, search_path);
   if (program.empty()) return Error(Code::SignInMissing, name + " is not on the worker's PATH");
   // The program would use up the refresh token and lose the new one.

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdlib>
-#include <filesystem>
 
 #include "base/ascii.h"
 #include "base/base64.h"
@@ -77,35 +75,24 @@ void collect_tokens(std::string_view name, const Value& value, decltype(&may_be_
   }
 }
 
-std::string moved_sign_in_folder(const SignInVendor& vendor) {
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): nobody sets it
-  const char* value = std::getenv(std::string(vendor.folder_variable).c_str());
-  std::error_code failed;
-  return value == nullptr || *value == '\0' ? "" : std::filesystem::absolute(value, failed).string();
-}
-
 }  // namespace
 
 const SignInVendor* sign_in_vendor(std::string_view entry) {
   static const std::vector<SignInVendor> vendors{
       {.entry = ".claude/.credentials.json",
-       .program = "claude",
-       .folder_variable = "CLAUDE_CONFIG_DIR",
-       .below_variable = ".credentials.json",
+       .program = personal::Program::kClaude,
        .login = "claude auth login",
        .token_variable = "CLAUDE_CODE_OAUTH_TOKEN",
        .new_token = "claude setup-token",
        .member = "claudeAiOauth",
        .read = read_claude_sign_in,
        .renewal = {"-p", "--tools=", "--strict-mcp-config", "--no-session-persistence", "--model=haiku",
-                   "--setting-sources=user", R"(--settings={"disableAllHooks":true})",
+                   "--setting-sources=", R"(--settings={"disableAllHooks":true})",
                    "--system-prompt=Answer in one word.", "Say OK."},
        .task_variables = {},
        .refusals = {"Failed to authenticate", "API Error: 401", "run /login"}},
       {.entry = ".codex/auth.json",
-       .program = "codex",
-       .folder_variable = "CODEX_HOME",
-       .below_variable = "auth.json",
+       .program = personal::Program::kCodex,
        .login = "codex login",
        .member = "",
        .read = read_codex_sign_in,
@@ -116,9 +103,7 @@ const SignInVendor* sign_in_vendor(std::string_view entry) {
        .task_variables = {{"CODEX_REFRESH_TOKEN_URL_OVERRIDE", kNoRenewalUrl}},
        .refusals = {kNoRenewalUrl, "401", "sign in again"}},
       {.entry = ".gemini/oauth_creds.json",
-       .program = "gemini",
-       .folder_variable = "GEMINI_CLI_HOME",
-       .below_variable = ".gemini/oauth_creds.json",
+       .program = personal::Program::kGemini,
        .login = "gemini",
        .member = "",
        .read = read_gemini_sign_in,
@@ -141,9 +126,8 @@ std::vector<std::string> sign_in_tokens(const SignInVendor* vendor, std::string_
 
 SignInFile SignInFile::at(const std::string& entry, const std::string& home) {
   const SignInVendor* known = sign_in_vendor(entry);
-  const std::string moved = known == nullptr ? "" : moved_sign_in_folder(*known);
-  if (known == nullptr || moved.empty()) return {entry, home + "/" + entry, known};
-  return {entry, moved + "/" + std::string(known->below_variable), known};
+  if (known == nullptr) return {entry, home + "/" + entry, known};
+  return {entry, personal::folder_of(known->program, home) + entry.substr(entry.rfind('/')), known};
 }
 
 Result<SignInState> SignInFile::read() const {
@@ -167,11 +151,11 @@ Result<SignInState> SignInFile::read() const {
 }
 
 Error SignInFile::unusable(const std::string& why) const {
-  const std::string moved = moved_sign_in_folder(*vendor);
-  return Error(Code::SignInMissing,
-               "nobody is signed in to " + std::string(vendor->program) + ": " + why + ". Sign in with `" +
-                   std::string(vendor->login) + "`" +
-                   (moved.empty() ? "" : " and " + std::string(vendor->folder_variable) + "=" + moved));
+  const std::string variable = personal::folder_variable(vendor->program);
+  const std::string moved = environment_text(variable);
+  return Error(Code::SignInMissing, "nobody is signed in to " + personal::name_of(vendor->program) + ": " +
+                                        why + ". Sign in with `" + std::string(vendor->login) + "`" +
+                                        (moved.empty() ? "" : " and " + variable + "=" + moved));
 }
 
 }  // namespace ez::agents

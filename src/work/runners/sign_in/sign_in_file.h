@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "base/value.h"
+#include "personal/setup.h"
 
 namespace ez::agents {
 
@@ -23,9 +24,7 @@ struct SignInState {
 
 struct SignInVendor {
   std::string_view entry;  // in `cli.sign_in`
-  std::string_view program;
-  std::string_view folder_variable;   // moves the file
-  std::string_view below_variable;    // where it then is
+  personal::Program program;
   std::string_view login;             // the command that signs in
   std::string_view token_variable{};  // which the program prefers to the file
   std::string_view new_token{};       // the command that makes its value
