@@ -30,7 +30,7 @@ class Planners(ModelGoalCase):
         self.assert_heard("plan", "# A repository", "there is no requirement Z", "no task that can run completes A", "your default holds: yes")
         self.assert_heard("check-A", "passes before any work")
         self.assert_heard("again", "The plan has no B.")
-        self.assertNotIn("Mend the work", self.model.heard["plan"] + self.model.heard["check-A"])
+        self.assertNotIn("without weakening the check", self.model.heard["plan"] + self.model.heard["check-A"])
         self.assertEqual([self.model.turns(name) for name in ("plan", "check-A")], [list(range(6)), [0, 1, 2, 3]])
 
     def play_spent_budget(self) -> None:

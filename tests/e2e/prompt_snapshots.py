@@ -7,6 +7,7 @@ from typing import Any
 from harness import ROOT
 
 SNAPSHOTS = ROOT / "tests/prompts"
+TEXTS = ROOT / "src/engine/prompts/texts"
 
 
 def text_of(content: Any) -> str:
@@ -23,3 +24,14 @@ def assert_snapshot(case: unittest.TestCase, name: str, messages: list[str]) -> 
         path.write_text(text)
     case.maxDiff = None
     case.assertEqual(path.read_text(), text, "if the change is meant, run `make prompts`")
+
+
+def prompt_files() -> dict[str, str]:
+    return {str(path.relative_to(TEXTS).with_suffix("")): path.read_text()[:-1].replace("\\\n", "") for path in TEXTS.rglob("*.md")}
+
+
+def assert_paragraph(case: unittest.TestCase, name: str, sent: str) -> None:
+    """A snapshot of one prompt file within `sent`, for the test of another feature that reaches it."""
+    pattern = ".*?".join(map(re.escape, re.split(r"\{\{\w+\}\}", prompt_files()[name])))
+    case.assertRegex(sent, "(?s)" + pattern)
+    assert_snapshot(case, name.replace("/", "-"), re.findall(pattern, sent, re.DOTALL)[:1])

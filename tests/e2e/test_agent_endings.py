@@ -67,9 +67,6 @@ class EndingTest(unittest.TestCase):
         self.assertEqual(self.ended()["output"], {"n": 1})
         self.assertEqual(git(self.repository, "show", f"ez/{self.run_id}:half"), "kept")
         self.assertEqual(self.play("builtin")["output"], {"summary": "Ten. Which one do you mean?", "outcome": "answered"})
-        # Recordings from before there were outcomes have to match.
-        recorded = json.loads(self.cassette.read_text().splitlines()[1])["request"]["body"]
-        self.assertEqual(["outcome" in json.dumps(body["tools"][-1]) for body in (self.provider.requests[0], recorded)], [True, False])
 
     def test_programs(self):
         task = self.play("shell", f"printf kept | tee half > /ez/artifacts/notes; {BLOCKED}; exit 1", output_schema=SCHEMA)
@@ -79,6 +76,15 @@ class EndingTest(unittest.TestCase):
         self.assert_blocked(self.play("editor"))
         for word, stated in (("answered", {"outcome": "answered"}), ("done", {})):
             self.assertEqual(self.play("shell", f"echo Ten.; echo EZ-OUTCOME: {word}")["output"], {"summary": "Ten.", **stated})
+
+    def test_a_reply_to_feedback_is_added_to_the_summary(self):
+        self.provider.script += [("write_file", {"path": "half", "content": ""}), ("finish", {"summary": "Add halves", "outcome": "done"}),
+                                 ("write_file", {"path": "whole", "content": ""}), ("finish", {"summary": "It was missing.", "outcome": "answered"})]
+        script = "if [ -e half ]; then touch whole; echo It was missing.; else touch half; echo Add halves; fi"
+        summary = "Add halves\n\nAfter feedback: It was missing."
+        for agent in ("builtin", "shell"):
+            self.assertEqual(self.play(agent, script, verify="test -e whole")["output"], {"summary": summary})
+            self.assertIn(summary, git(self.repository, "log", "--format=%B", f"ez/{self.run_id}"))
 
 
 if __name__ == "__main__":

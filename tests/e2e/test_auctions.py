@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from harness import EZ, Problem, Sandbox, Server, ez, git, make_repository, wait_until
+from prompt_snapshots import assert_paragraph
 
 HERE = Path(__file__).resolve().parent
 
@@ -125,6 +126,7 @@ class A2aTest(AuctionCase):
         run = self.ended()
         self.assertEqual((git(repository, "show", f"ez/{self.run_id}:word"), run["cost_microusd"]), ("good\n", 300_000))
         self.assertIn("cheap@door-cheap tried this task", run["tasks"][0]["output"]["told"])
+        assert_paragraph(self, "team/bids", run["tasks"][0]["output"]["call"])
         for prompt in ("TASK_STATE_AUTH_REQUIRED No access.", "TASK_STATE_COMPLETED No access.\nEZ-OUTCOME: blocked"):
             self.offer(str(repository), prompt=prompt, verify="grep -q good word", agent={"type": "solid"}, retry={"max_attempts": 1}, worth=50)
             [task] = self.server.wait_for_run(self.run_id, 120)["tasks"]

@@ -3,6 +3,7 @@ import json
 import unittest
 
 from harness import git, make_repository, wait_until
+from prompt_snapshots import assert_paragraph
 from scripted_agents import ScriptedAgents
 
 PRICE = {"script": "echo 100 > price", "verify": "grep -qx 100 price"}
@@ -42,7 +43,7 @@ class FinalCheckTest(ScriptedAgents):
 
     def test_the_merge_that_broke_a_check_is_found_and_repaired_before_the_tree_is_used(self):
         other = {name: {"run": f"touch {name}"} for name in ("a", "b", "c")}
-        self.start({"price": PRICE, "a": other["a"], "label": {**BREAKS, "script": REPAIRS}, "b": other["b"], "c": other["c"],
+        self.start({"price": PRICE, "a": other["a"], "label": {**BREAKS, "script": "cat $PROMPT > told; " + REPAIRS}, "b": other["b"], "c": other["c"],
                     "deploy": {"workspace": "read", "run": "grep -qx 100 price", "on_failure": "fail"}})
         run = self.end()
         tasks = self.tasks()
@@ -51,6 +52,7 @@ class FinalCheckTest(ScriptedAgents):
                          {"price": 1, "a": 1, "label": 2, "b": 1, "c": 1, "deploy": 1})
         self.assertEqual(tasks["price"]["final_check"], {"commit": run["head"], "passed": True, "clean": True})
         self.assertIn("repaired", [remark["kind"] for remark in tasks["label"]["remarks"]])
+        assert_paragraph(self, "feedback/repair", self.merged("told"))
         self.assertIn("the merge of label broke the check", self.ez("logs", self.run_id, "price"))
         self.assertIn(f"passed on {run['head'][:12]}", self.ez("proof", self.run_id))
 

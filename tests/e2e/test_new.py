@@ -10,7 +10,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import planner_cassette
 from harness import EZ, Problem, Sandbox, Server, ez, git, make_repository, wait_until
 from planner_cassette import CALLS, GOOD, NOT_VALID, ONLY_WORDS, SUMMARY
-from prompt_snapshots import assert_snapshot, text_of
+from prompt_snapshots import assert_paragraph, assert_snapshot, text_of
 from terminal import Terminal
 
 KEYS = ("CLAUDE_API_KEY", "ANTHROPIC_API_KEY", "OPENAI_API_KEY", "DEEPSEEK_API_KEY", "MISTRAL_API_KEY", "GEMINI_API_KEY",
@@ -227,11 +227,13 @@ class NewTest(unittest.TestCase):
             if grep -q 'long: .* cannot fail' $0; then answer=good
             elif grep -q 'An earlier plan .* no requirement' $0; then answer=bad
             else echo Nothing.; exit; fi
-            cp $answer.json $EZ_OUTPUT""")
+            python3 -c 'import json, sys; plan = json.load(sys.stdin); plan["edits"][-1]["prompt"] += sys.argv[1]; print(json.dumps(plan))' \
+              "$(grep 'An earlier plan' $0)" < $answer.json > $EZ_OUTPUT""")
         done = self.new("a shop of ${{ chairs", "--json")
         report = json.loads(done.stdout)
         self.assertEqual((report.get("planner"), report.get("answers")), ("own", 3), done.stdout)
         self.assertIn("long " * 4000, (self.here / report["file"]).read_text())
+        assert_paragraph(self, "new/again", (self.here / report["file"]).read_text())
         self.assertEqual(git(self.here, "status", "--porcelain"), "?? a-shop-of-chairs.yaml\n")
         self.assertEqual([*self.temporary.iterdir(), *self.box.data.iterdir()], [self.box.data / "agents.yaml"])
 

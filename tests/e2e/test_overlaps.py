@@ -5,6 +5,7 @@ import unittest
 from typing import Any
 
 from harness import Problem, git, make_repository, wait_until
+from prompt_snapshots import assert_paragraph
 from scripted_agents import ScriptedAgents
 
 EDITS = {"red": "sed -i s/black/red/ style", "wide": "sed -i s/narrow/wide/ style"}
@@ -53,7 +54,7 @@ class OverlapTest(ScriptedAgents):
         self.let_go("wide")
         conflict = self.in_state("conflict")["conflict"]
         log = self.ez("logs", self.run_id, "wide")
-        self.assertIn("(task red) is changing the same lines of style", log)
+        assert_paragraph(self, "feedback/overlap", log)
         for part in (f"overlap: red of {self.run_id} changes the same lines of style", "> Make the box red.", "has the file"):
             self.assertIn(part, log)
         for part in ("Make the box red.", "Make the box wide.", "+box(red, narrow)", "+box(black, wide)", "merged word by word"):

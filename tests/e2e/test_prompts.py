@@ -4,19 +4,17 @@ import re
 import unittest
 from typing import Any
 
+import browser_tools
 from forge_case import ForgeCase
 from harness import ROOT, Sandbox, Server, ez, git, make_repository, wait_until
 from llm_provider import Provider
-from prompt_snapshots import SNAPSHOTS, assert_snapshot, text_of
+from prompt_snapshots import SNAPSHOTS, assert_paragraph, assert_snapshot, prompt_files, text_of
 from test_forge_setup import AdministeredGitHub
+from test_untested_hunks import PROJECT, VERIFY, WEAK
+from test_untrusted_outputs import FRAMED
 
-TEXTS = ROOT / "src/engine/prompts/texts"
 FINISH = ("finish", {"summary": "Done."})
-# Paragraphs that no run with a snapshot reaches.
-WITHOUT_SNAPSHOT = {
-    "agent/context-lost", "agent/machine-restarted", "agent/summarize", "endings/question", "feedback/check-failed-resumed", "feedback/overlap",
-    "feedback/processes-ended", "feedback/repair", "feedback/untested", "goal/closing-task", "goal/untrusted", "new/again", "task/knowledge",
-    "task/place-prepared", "task/repositories", "team/bids"}
+PAGE = "<h1>Shop</h1><button onclick='this.innerText = `Sold`'>Buy</button>"
 
 
 def shell(command: str) -> tuple:
@@ -27,11 +25,9 @@ def answers(**output: Any) -> tuple:
     return "finish", {"output": output}
 
 
-def prompt_files() -> dict[str, str]:
-    return {str(path.relative_to(TEXTS).with_suffix("")): path.read_text()[:-1].replace("\\\n", "") for path in TEXTS.rglob("*.md")}
+class PromptCase(unittest.TestCase):
+    has_browser = False
 
-
-class SentPromptsTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.box = Sandbox()
@@ -40,13 +36,17 @@ class SentPromptsTest(unittest.TestCase):
         cls.addClassCleanup(cls.provider.close)
         cls.shown = cls.box.root / "shown"
         cls.shown.mkdir()
+        shown = f"{cls.shown},{browser_tools.shown()}" if cls.has_browser else str(cls.shown)
         cls.box.data.mkdir()
         keeps_prompt = 'cp $0 told-$(ls | grep -c told); echo {} > $EZ_OUTPUT; echo Done.'
         (cls.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {
             "model": {"runner": "llm", "models": ["scripted-1"], "limits": {"max_output_tokens": 1000, "checks": 2, "max_turns": 12}},
+            "small": {"runner": "llm", "models": ["scripted-1"], "limits": {"max_output_tokens": 1000, "context_tokens": 8000}},
+            "script": {"runner": "cli", "cli": {"events": "text", "command": ["bash", "-c", 'eval "$DO"', "{prompt_file}"]}},
+            "keeper": {"runner": "cli", "cli": {"command": ["bash", "-c", "echo 'test -s word' > /ez/out/check.sh; cat $0 > word; echo Done.", "{prompt_file}"]}},
             "program": {"runner": "cli", "cli": {"events": "text", "command": ["bash", "-c", keeps_prompt, "{prompt_file}"]}}}}))
         cls.server = Server(cls.box.data, agents=2, wrapper=["env", "EZ_TEST_KEY=key-of-the-test"], extra=[
-            "--models", cls.provider.configure(cls.box.root), "--agent-types", "exec,model,program", "--show", str(cls.shown)]).start()
+            "--models", cls.provider.configure(cls.box.root), "--agent-types", "exec,model,small,script,keeper,program", "--show", shown]).start()
         cls.addClassCleanup(cls.server.stop)
         wait_until(lambda: "model" in {one["type"] for one in cls.server.call("GET", "/v1/agents")["items"]}, "the workers")
 
@@ -67,6 +67,86 @@ class SentPromptsTest(unittest.TestCase):
         view = self.server.wait_for_run(run) if run else {"state": state}
         assert_snapshot(self, self.name, [text_of(request["messages"][-1]["content"]) for request in self.provider.requests])
         self.assertEqual(view["state"], state, view.get("error"))
+
+    def commit(self, files: dict[str, str]) -> None:
+        for name, text in files.items():
+            (self.repository / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.repository / name).write_text(text)
+        git(self.repository, "add", "-A")
+        git(self.repository, "commit", "-qm", "files")
+
+    def all_told(self) -> str:
+        return "\n".join(text_of(request["messages"][-1]["content"]) for request in self.provider.requests)
+
+    def summary(self, run: str) -> str:
+        view = self.server.wait_for_run(run, 120)
+        self.assertEqual(view["state"], "succeeded", view.get("error"))
+        return self.server.call("GET", f"/v1/runs/{run}/tasks/word")["output"]["summary"]
+
+
+class ProductPromptsTest(PromptCase):
+    has_browser = True
+
+    def test_product(self):
+        self.commit({".ez/environment.yaml": "product: {run: exec python3 -m http.server -b 127.0.0.1 $PORT}\n", "page": PAGE})
+        script = "/ez/check > /dev/null || echo red; cp page index.html; /ez/check && /ez/browser / \"await page.getByText('Buy').click()\""
+        verify = 'curl -fsS "$EZ_PRODUCT_URL" | grep -c Shop'
+        self.assert_told(self.start([shell(script), FINISH], verify=verify))
+        self.assertRegex(self.summary(self.start([], agent={"type": "script"}, env={"DO": script}, verify=verify)), '(?s)^red\n1\n.*button "Sold"')
+
+
+class SentPromptsTest(PromptCase):
+    def test_check_command(self):
+        self.assert_told(self.start([shell("cd /tmp; /ez/check"), shell("echo yes | tee word > other; /ez/check"), FINISH],
+                                    verify="test -s word | cat\necho \"it's there\"", top={"gate": "test -s other", "environment": {"setup": "true"}}))
+
+    def test_question_and_changed_test(self):
+        self.commit({"tests/test_word.sh": "test 1 = 1\n"})
+        self.assert_told(self.start([("finish", {"summary": "Which word should I use?"}), shell("echo true > tests/test_word.sh"), FINISH,
+                                     shell("git show HEAD:tests/test_word.sh > tests/test_word.sh"), FINISH], verify="sh tests/test_word.sh"))
+
+    def test_untested_change(self):
+        self.commit(PROJECT)
+        self.assert_told(self.start([shell(WEAK), FINISH], verify=VERIFY))
+
+    def test_full_context(self):
+        self.summary(self.start([shell("seq 5000"), FINISH], agent={"type": "small"}, top={"repository": None}))
+        for name in ("agent/summarize", "agent/context-lost"):
+            assert_paragraph(self, name, self.all_told())
+
+    def test_left_process(self):
+        script = "if [ -e half ]; then touch word; cat $0; else touch half; tail -f half > /tmp/a 2>&1 & until pgrep -x tail; do :; done; fi"
+        assert_paragraph(self, "feedback/processes-ended", self.summary(self.start([], agent={"type": "script"}, env={"DO": script}, verify="test -e word")))
+
+    def test_repositories(self):
+        self.assert_told(self.start([FINISH], sandbox={"network": ["npm"]}, top={"repository": None, "repositories": {"app": str(self.repository)}}))
+
+    def test_only_related_work_is_told(self):
+        for prompt in ("Add rounding to the invoice totals.", "Add a dark theme to the login page.", "Test the rounding of invoice totals."):
+            self.provider.requests.clear()
+            self.summary(self.start([shell(f"echo yes > file{len(prompt)}"), FINISH], prompt=prompt, knowledge="on"))
+            self.assertEqual("earlier work" in self.all_told(), prompt.startswith("Test"), prompt)
+            self.assertEqual("search_solutions" in json.dumps(self.provider.requests[0]["tools"]), not prompt.startswith("Add rounding"))
+        self.assert_told(None)
+
+    def test_no_outcome(self):
+        for second, status in (({"outcome": "answered"}, 0), ({}, 1)):
+            self.provider.requests.clear()
+            self.provider.script[:] = [("finish", {"summary": "It is ten."}), ("finish", {"summary": "It is ten.", **second})]
+            done = ez("do", "How many?", "--agent", "model", "--verify", "test -s numbers.txt", data=self.box.data, cwd=self.repository)
+            self.assertEqual((done.returncode, "It is ten." in done.stdout), (status, True), done.stdout + done.stderr)
+        assert_paragraph(self, "endings/outcome-missing", self.all_told())
+
+    def test_untrusted_goal(self):
+        run = self.start([("finish", {"summary": "No.", "outcome": "blocked"})], prompt=FRAMED, top={"goal": {}})
+        wait_until(lambda: self.server.run(run)["state"] != "running" or self.server.run(run)["tasks"][0]["state"] == "paused", "the planner's end")
+        assert_paragraph(self, "goal/untrusted", self.all_told())
+
+    def test_closing_task(self):
+        self.commit({"specs/001-a/tasks.md": "- [ ] T001 Write a word\n", "specs/001-a/spec.md": "- **FR-001**: There is another word.\n"})
+        done = ez("goal", "@specs/001-a/tasks.md", "--agent", "keeper", "--yes", data=self.box.data, cwd=self.repository)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        assert_paragraph(self, "goal/closing-task", git(self.repository, "log", "--all", "--patch"))
 
     def test_built_in_agent(self):
         self.assert_told(self.start([FINISH, FINISH, FINISH, shell("echo yes > word"), FINISH], dependencies=["first"], verify="test -s word",
@@ -102,16 +182,18 @@ class SentPromptsTest(unittest.TestCase):
         self.assert_told(self.start([shell("echo yes > word"), FINISH, answers(verdict="could_not_try", reason="No time.")],
                                     accept={"agent": "model", "scenarios": ["A reader sees a word."]}), "failed")
 
-    def assert_told_of_merge(self, first: str, then: str, **keys: Any) -> None:
+    def assert_told_of_merge(self, first: str, then: str, **keys: Any) -> str:
         """The work of the script `first` is merged while the agent works. The next agent runs `then`."""
         merged = self.shown / self.name
-        run = self.start([shell(f"echo yes > word; until [ -e {merged} ]; do sleep 0.05; done"), FINISH, shell(then), FINISH],
+        run = self.start([shell(f"echo yes > word; until [ -e {merged} ]; do sleep 0.05; done"), FINISH, shell(then),
+                          ("finish", {"summary": "Kept both."})],
                          before=({"id": "first", "approval": {"message": "Go?"}, "run": first},), verify="test -s word && ! grep -s no other", **keys)
         wait_until(lambda: self.provider.requests, "the agent's start")
         self.server.call("POST", f"/v1/runs/{run}/tasks/first/approve", {})
         wait_until(lambda: self.server.run(run)["tasks"][0]["state"] == "succeeded", "the first merge")
         merged.touch()
         self.assert_told(run)
+        return run
 
     def test_resolver(self):
         self.assert_told_of_merge("echo no > word", "echo yes no > word", resolver={"agent": {"type": "model"}})
@@ -120,7 +202,8 @@ class SentPromptsTest(unittest.TestCase):
         self.assert_told_of_merge("echo no > other", "echo yes > other", resolver={"agent": {"type": "model"}})
 
     def test_conflict(self):
-        self.assert_told_of_merge("echo no > word", "echo yes no > word", retry={"max_attempts": 2, "backoff": "10ms"})
+        run = self.assert_told_of_merge("echo no > word", "echo yes no > word", retry={"max_attempts": 2, "backoff": "10ms"})
+        self.assertEqual(self.summary(run), "Done.\n\nAfter feedback: Kept both.")
 
     def test_goal_that_holds(self):
         writes = "echo '%s' > /ez/out/output.json"
@@ -132,6 +215,8 @@ class SentPromptsTest(unittest.TestCase):
         self.assert_told(self.start([FINISH, ("add_requirement", {"id": "A", "text": "There is a word.", "how": "In the file word."}), FINISH,
                                      ("add_task", {"id": "write", "prompt": "Write it.", "requirements": ["A"]}), FINISH,
                                      shell("echo 'grep -q yes word' > /ez/out/check.sh"), FINISH, shell("echo yes > word"), FINISH], top={"goal": {}}))
+        shared, own = self.provider.requests[-1]["messages"][0]["content"]
+        self.assertEqual(("cache_control" in shared, "Write it." in shared["text"], "Write it." in own["text"]), (True, False, True))
 
 
 class SentIssuePromptsTest(ForgeCase):
@@ -165,7 +250,7 @@ class TextFilesTest(unittest.TestCase):
     def test_each_file_is_in_a_snapshot(self):
         sent = "".join(path.read_text() for path in SNAPSHOTS.iterdir())
         missing = {name for name, text in prompt_files().items() if not all(part in sent for part in re.split(r"\{\{\w+\}\}", text))}
-        self.assertEqual(missing, WITHOUT_SNAPSHOT)
+        self.assertEqual(missing, set())
 
 
 if __name__ == "__main__":

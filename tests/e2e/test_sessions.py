@@ -10,6 +10,7 @@ import unittest
 from collections.abc import Callable
 
 from harness import git, wait_until
+from prompt_snapshots import assert_paragraph
 from talking import Step, Talking
 
 KILLS = int(os.environ.get("EZ_KILLS", "3"))
@@ -95,7 +96,7 @@ class BuiltIn(Talking):
         gate.set()
         self.start_worker()
         self.assert_done(1, [0, 1, 1, 2])
-        self.assertIn("The machine was restarted", self.provider.bill[2].request)
+        assert_paragraph(self, "agent/machine-restarted", self.provider.bill[2].request)
 
     def test_it_works_on_while_the_server_is_upgraded(self) -> None:
         self.play_upgrade()

@@ -96,6 +96,7 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
   }
   return Value::Map{{"specifications", Value::List(files.begin(), files.end())},
                     {"commit", run.head},
+                    {"tests", project_tests_request(run)},
                     {"must_fail", std::move(must_fail)}};
 }
 

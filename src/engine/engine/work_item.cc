@@ -158,6 +158,14 @@ void set_conversation(WorkItem& item, const core::Task& task, const orchestratio
   }
 }
 
+// So that the agent can run it. A gate that cannot be made fails the merge, not the attempt.
+void show_gate(WorkItem& item, const core::Run& run, UntrustedFlow& flow) {
+  const auto gate = gate_script(run, {});
+  if (gate.ok() && *gate != std::string_view(item.verify) &&
+      keep_from_shell(flow, *run.definition().gate, *gate, "gate").ok())
+    item.conversation.set("gate", *gate);
+}
+
 // The task's check as a command that changes nothing.
 void make_baseline(WorkItem& item) {
   item.run_command = std::exchange(item.verify, {});
@@ -271,7 +279,10 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   }
   if (leased && task.rechecks) return make_final_check(item, run, task, flow);
   if (task.get().selection) set_selection(item, run, task);
-  if (run.definition().gate && !lease.merge && !item.checks.is_null()) item.checks.set("gated", true);
+  if (run.definition().gate && !lease.merge && !item.checks.is_null()) {
+    item.checks.set("gated", true);
+    if (definition.prompt) show_gate(item, run, flow);
+  }
   return lease.merge ? add_gate(item, run, flow) : Status();
 }
 

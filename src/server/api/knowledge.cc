@@ -196,14 +196,15 @@ Status brief_attempt(Context& context, Request& request, const DeferredPtr& answ
   if (kind == knowledge::Search::kBriefing && !search.empty())
     fields.fail("search", "must be solutions or lessons");
   EZ_TRY(fields.done());
-  return post_to_knowledge(context, answer, &KnowledgeServices::attempts,
-                           [&context, key, kind, text](knowledge::Service& service) -> Result<Value> {
-                             const auto lease = context.services.lease_keys->read(key);
-                             if (!lease) return Error(Code::LeaseStale, "that is not the key of a lease");
-                             EZ_ASSIGN(const knowledge::Briefing briefing,
-                                       service.tell(lease->fence, kind, text));
-                             return Value(Value::Map{{"text", briefing.text}, {"given", briefing.given}});
-                           });
+  return post_to_knowledge(
+      context, answer, &KnowledgeServices::attempts,
+      [&context, key, kind, text](knowledge::Service& service) -> Result<Value> {
+        const auto lease = context.services.lease_keys->read(key);
+        if (!lease) return Error(Code::LeaseStale, "that is not the key of a lease");
+        EZ_ASSIGN(const knowledge::Briefing briefing, service.tell(lease->fence, kind, text));
+        return Value(
+            Value::Map{{"text", briefing.text}, {"given", briefing.given}, {"blank", briefing.is_blank}});
+      });
 }
 
 }  // namespace

@@ -8,11 +8,6 @@
 namespace ez::jobs {
 namespace {
 
-// A worker that does not know the baseline leaves no output.
-constexpr std::string_view kBaselineNote =
-    "${{ tasks.baseline.output != null && has(tasks.baseline.output.note) ? tasks.baseline.output.note : '' "
-    "}}";
-
 Value task_defaults(int attempts) {
   return Value::Map{{"on_failure", "fail"}, {"retry", Value::Map{{"max_attempts", attempts}}}};
 }
@@ -31,10 +26,9 @@ Value baseline_task(const std::string& check, const std::string& asked) {
 Value change_task(const Request& request, const Change& change, const std::string& prompt,
                   const std::string& check) {
   const std::string& verify = change.verify.empty() ? check : change.verify;
-  const std::string_view note = check.empty() ? "" : kBaselineNote;
   Value task = Value::Map{{"id", change.id},
                           {"agent", agent_value(request.agent)},
-                          {"prompt", prompt + "\n\n" + std::string(note) + prompts::text("endings/subject")},
+                          {"prompt", prompt},
                           {"verify", Template::escape(verify.empty() ? "true" : verify)}};
   Value::List after(change.after.begin(), change.after.end());
   if (!check.empty()) after.emplace(after.begin(), orchestration::kBaselineTask);

@@ -51,13 +51,13 @@ Briefing write_briefing(const Findings& findings, std::size_t max_tokens) {
     out.given.emplace_back(line.name);
   };
   // In turns, so that no kind takes all the room.
-  const auto& [lessons, solutions, refusals] = findings;
+  const auto& [lessons, solutions, refusals, is_blank] = findings;
   for (std::size_t i = 0; i < lessons.size() || i < solutions.size() || i < refusals.size(); ++i) {
     if (i < lessons.size()) add(lesson_line(lessons[i]));
     if (i < solutions.size()) add(solution_line(solutions[i].first, solutions[i].second));
     if (i < refusals.size()) add(refusal_line(refusals[i]));
   }
-  return out.given.empty() ? Briefing() : out;
+  return out.given.empty() ? Briefing{"", {}, is_blank} : out;
 }
 
 }  // namespace ez::knowledge

@@ -11,6 +11,8 @@ constexpr std::size_t kFoundLessons = 10;
 constexpr std::size_t kFoundRefusals = 3;
 constexpr std::size_t kCandidateTasks = 64;  // those of the asking run are among them
 constexpr double kLeastTermScore = 0.05;
+// For what an agent gets without asking. Two sentences with one word in common stay below it.
+constexpr double kLeastBriefingScore = 0.2;
 constexpr double kLeastModelScore = 0.4;
 constexpr double kLeastRefusalScore = 0.1;
 
@@ -70,12 +72,19 @@ Result<Findings> Graph::find(const Search& search) {
     findings.lessons = lessons_in_turn(lists);
   }
   const auto place = indexes_.find({search.name_space, search.repository});
+  const auto is_of_other_run = [&](const auto& task) { return !is_of_run(task.second, search.run); };
+  findings.is_blank =
+      search.same.empty() &&
+      (place == indexes_.end() ||
+       (place->second.lessons.size() == 0 && std::ranges::none_of(place->second.tasks, is_of_other_run)));
   if (place == indexes_.end()) return findings;
   const Indexes& indexes = place->second;
   if (search.kind == Search::kLessons || search.repository.empty()) return findings;
 
+  const bool is_asked = search.kind == Search::kSolutions;
   std::map<std::string, double> sums;
-  add_ranks(indexes.solved.nearest(terms, kCandidateTasks), kLeastTermScore, sums);
+  add_ranks(indexes.solved.nearest(terms, kCandidateTasks), is_asked ? kLeastTermScore : kLeastBriefingScore,
+            sums);
   add_ranks(indexes.vectors.nearest(search.vector, kCandidateTasks), kLeastModelScore, sums);
   std::vector<Hit> solved, refused;
   for (const auto& [id, sum] : sums) {
@@ -83,7 +92,8 @@ Result<Findings> Graph::find(const Search& search) {
   }
   for (const auto& [moment, about] : indexes.refused) {
     const double shared = overlap(terms, about);
-    if (shared >= kLeastRefusalScore && !is_of_run(moment.second, search.run))
+    if (shared >= (is_asked ? kLeastRefusalScore : kLeastBriefingScore) &&
+        !is_of_run(moment.second, search.run))
       offer_hit(refused, kFoundRefusals, moment.second, shared);
   }
   memory.unlock();

@@ -11,6 +11,7 @@
 #include "checks/workspace_state.h"
 #include "git/workspace/changes.h"
 #include "git/workspace/git_diff.h"
+#include "prompts/prompts.h"
 #include "workplace/job/tree_secrets.h"
 
 namespace ez::agents {
@@ -108,7 +109,7 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   told_doubts_ = true;
   place_.log().note(doubts_text(last_));
   return mend(Error(Code::CheckRefused, doubts_text(last_)),
-              last_.details + "\nIf the task calls for just this, leave it as it is: a person will decide.");
+              last_.details + "\n" + prompts::text("feedback/doubts"));
 }
 
 Status WorkJudge::examine_unless_unchanged(const checks::WorkChanges& changes, const std::string& earlier) {

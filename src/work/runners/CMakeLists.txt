@@ -1,2 +1,2 @@
-ez_module(runners DEPS base prompts languages expression protocol orchestration environments http sandbox personal git workplace
+ez_module(runners DEPS base prompts languages project expression protocol orchestration environments http sandbox personal git workplace
           checks config LIBS re2)

@@ -111,6 +111,14 @@ std::string find_program_in(const SandboxImage& image, std::string_view name, st
   return "";
 }
 
+std::string search_path_of(const SandboxSpec& spec) {
+  std::string value;
+  for (const auto& [name, text] : spec.environment) {
+    if (name == "PATH") value = text;
+  }
+  return value;
+}
+
 std::string shell_of(const SandboxImage& image) {
   return is_program_in(image, "/bin/bash") ? "/bin/bash" : "/bin/sh";
 }

@@ -33,5 +33,7 @@ namespace ez::agents {
 
 // /bin/bash where there is one, otherwise /bin/sh.
 [[nodiscard]] std::string shell_of(const SandboxImage& image);
+// The PATH that the command gets.
+[[nodiscard]] std::string search_path_of(const SandboxSpec& spec);
 
 }  // namespace ez::agents

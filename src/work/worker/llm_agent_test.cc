@@ -67,7 +67,7 @@ TEST_F(LlmAgentTest, AFailedCheckGoesBackToTheModel) {
       {finish(), call("write_file", {{"path", "good.txt"}, {"content", "x"}}), finish("mended")});
   const protocol::TaskResult done = run(work, model);
   ASSERT_EQ(done.outcome, protocol::Outcome::kSucceeded) << done.error_message;
-  EXPECT_EQ(to_json(done.output), R"({"summary":"mended"})");
+  EXPECT_EQ(to_json(done.output), R"({"summary":"done\n\nAfter feedback: mended"})");
   EXPECT_THAT(last_results(model.requests()[1]),
               AllOf(HasSubstr("The task's check has failed"), HasSubstr("looking for good.txt")));
 }

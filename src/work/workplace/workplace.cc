@@ -91,8 +91,20 @@ void Workplace::note_not_given(const std::string& text) {
 
 void Workplace::stop_product() { product_.reset(); }
 
+Status Workplace::offer_product() {
+  EZ_ASSIGN(offers_product_, provide_product("ez-accept", true));
+  return {};
+}
+
+Result<std::unique_ptr<ProductOnDemand>> Workplace::serve_product(SandboxSpec& spec) {
+  if (!offers_product_ || product_) return std::unique_ptr<ProductOnDemand>();
+  return ProductOnDemand::open({[this] { return start_product(); }, [this] { stop_product(); }}, spec);
+}
+
 Result<bool> Workplace::provide_product(std::string_view text, bool may_wait) {
-  const ProductUse use = product_use_of(text);
+  ProductUse use = product_use_of(text);
+  if (offers_product_ && (text.find("/ez/check") != text.npos || text.find("/ez/browser") != text.npos))
+    use.acceptance = true;
   if (use.acceptance && !has_acceptance_tools_) {
     EZ_TRY(write_acceptance_tools(ez_dir()));
     has_acceptance_tools_ = true;

@@ -14,6 +14,7 @@
 
 namespace ez::agents {
 
+class ProductOnDemand;
 class RunningProduct;
 
 struct PlaceOptions {
@@ -56,6 +57,10 @@ class Workplace {
   // stop_product() or stop(). Null: the tree has none. The errors of RunningProduct::start().
   [[nodiscard]] Result<RunningProduct*> start_product();
   void stop_product();
+  // From now on, an agent's /ez/check and /ez/browser can have the product started.
+  [[nodiscard]] Status offer_product();
+  // After that, for a command that is not run by run_shell(), while the result lives. Null: there is no need.
+  [[nodiscard]] Result<std::unique_ptr<ProductOnDemand>> serve_product(SandboxSpec& spec);
 
   [[nodiscard]] const Job& job() const { return job_; }
   [[nodiscard]] const protocol::WorkItem& item() const { return job_.item; }
@@ -104,6 +109,7 @@ class Workplace {
   std::vector<std::string> not_given_;
   bool over_disk_ = false;
   bool has_acceptance_tools_ = false;
+  bool offers_product_ = false;
   bool seeded_ = false;
   std::optional<Error> product_failure_;  // that kept the last script from running
   ServicesResponse services_;

@@ -5,15 +5,17 @@ const { AgentEvent, DefaultRequestHandler, InMemoryTaskStore } = require("@a2a-j
 const { UserBuilder, agentCardHandler, jsonRpcHandler } = require("@a2a-js/sdk/server/express");
 
 function executor(price, word) {
+  let call;
   return {
     async execute({ userMessage, taskId, contextId }, bus) {
       const { offer, order } = userMessage.parts[1].content.value;
       if (offer) {
+        call = userMessage.parts[0].content.value;
         const data = { price_microusd: price, time_ms: 600000, chance_percent: 90 };
         bus.publish(AgentEvent.message(Message.fromJSON({ messageId: taskId, role: "ROLE_AGENT", parts: [{ data }] })));
       } else {
         const patch = { text: `--- /dev/null\n+++ b/word\n@@ -0,0 +1 @@\n+${word}\n`, mediaType: "text/x-diff" };
-        const artifact = { artifactId: "work", parts: [patch, { data: { told: order.findings } }] };
+        const artifact = { artifactId: "work", parts: [patch, { data: { told: order.findings, call } }] };
         const status = { state: "TASK_STATE_COMPLETED" };
         // A prompt "TASK_STATE_... words" says how to end.
         const [, state, text] = userMessage.parts[0].content.value.match(/^(TASK_STATE_\w+) (.*)/s) ?? [];

@@ -881,6 +881,7 @@ GenerateGatewayKeyBody = TypedDict("GenerateGatewayKeyBody", {
     "ttl_s": NotRequired["int"],
 })
 GetAttemptKnowledgeAnswer = TypedDict("GetAttemptKnowledgeAnswer", {
+    "blank": NotRequired["bool"],
     "given": "list[str]",
     "text": "str",
 })

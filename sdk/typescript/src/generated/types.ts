@@ -1099,6 +1099,8 @@ export type GenerateGatewayKeyBody = {
 };
 
 export type GetAttemptKnowledgeAnswer = {
+  /** Nothing is known of the repository yet. */
+  blank?: boolean;
   given: Array<string>;
   text: string;
 };

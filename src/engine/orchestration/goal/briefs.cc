@@ -109,8 +109,7 @@ std::string check_writer_brief(const Goal& goal, Index index, const std::string&
   });
   if (owner != goal.steps.end())
     add_section(out, "What the other agent is asked", owner->prompt, kMaxDescriptionInTask);
-  add_description(out, description, kMaxDescriptionInTask);
-  return out;
+  return out + shared_brief(Role::kCheck, description);
 }
 
 std::string worker_brief(const Goal& goal, const Step& step, const std::string& description) {
@@ -118,13 +117,19 @@ std::string worker_brief(const Goal& goal, const Step& step, const std::string& 
   std::string owned;
   for (const Index index : step.requirements) owned += in_full(goal.requirements[index]);
   add_section(out, "Requirements that hold after this task", owned, kMaxDescriptionInPlan / 2);
+  return out + shared_brief(Role::kWork, description);
+}
+
+}  // namespace
+
+std::string shared_brief(Role role, const std::string& description) {
+  std::string out;
   add_description(out, description, kMaxDescriptionInTask);
+  if (role == Role::kCheck) return out + "\n\n## Writing checks\n\n" + prompts::text("goal/check-rules");
   return out + "\n\n" +
          prompts::text("goal/worker",
                        {{"requirements_file", kRequirementsPath}, {"findings_file", kFindingsFile}});
 }
-
-}  // namespace
 
 std::string brief_of(const Goal& goal, Index step, const std::string& description, const std::string& means) {
   const Role role = goal.steps[step].role;

@@ -12,5 +12,7 @@ inline constexpr std::string_view kFindingsFile = "findings.txt";              /
 // The whole prompt of a step that has an agent. `means`: a sentence about the money and time that are left.
 [[nodiscard]] std::string brief_of(const Goal& goal, Index step, const std::string& description,
                                    const std::string& means);
+// The part of it that all check writers, or all implementers, of a goal have in common.
+[[nodiscard]] std::string shared_brief(Role role, const std::string& description);
 
 }  // namespace ez::orchestration::goals

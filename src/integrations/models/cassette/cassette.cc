@@ -35,7 +35,8 @@ class MemoryCassette final : public Cassette {
     std::size_t number = 0;
     {
       const std::lock_guard<std::mutex> lock(mutex_);
-      const auto found = by_hash_.find(hash);
+      auto found = by_hash_.find(hash);
+      if (found == by_hash_.end()) found = by_hash_.find(turn_key(path, body, PromptWording::kCurrent));
       if (found == by_hash_.end() && rules_.by_task()) {
         return Error(Code::CassetteMiss, "the cassette has no answer for the task \"" + request.task +
                                              "\" at " + std::string(path));
@@ -44,7 +45,7 @@ class MemoryCassette final : public Cassette {
       if (!scopes_.contains(std::string(scope)) && scopes_.size() >= limits_.max_scopes) {
         return Error(Code::PayloadTooLarge, "the cassette is played in too many runs at once");
       }
-      std::size_t& next = scopes_[std::string(scope)][hash];
+      std::size_t& next = scopes_[std::string(scope)][found->first];
       if (next >= found->second.size()) {
         return Error(Code::CassetteMiss,
                      "the cassette answers this request " + std::to_string(found->second.size()) +
@@ -147,6 +148,8 @@ class MemoryCassette final : public Cassette {
     }
     bytes_ += bytes;
     by_hash_[entry.hash].push_back(entries_.size());
+    if (const std::string key = turn_key(entry.path, entry.body, PromptWording::kEarlier); !key.empty())
+      by_hash_[key].push_back(entries_.size());
     entries_.push_back(std::move(entry));
     return {};
   }

@@ -244,6 +244,16 @@ TEST(Cassette, LimitsHold) {
   EXPECT_EQ(narrow->record(broken, answer({"1"}), {}, nullptr).error().code(), Code::JsonInvalid);
 }
 
+TEST(Cassette, PromptsOfEarlierReleasesMatchByTaskAndTurn) {
+  const auto cassette = make();
+  add(*cassette, ask("Add a.\n\n## Place\n\nOld words.", R"(,"system":"old")"), answer({"1"}));
+  add(*cassette, ask("Add c.\n\n## Workspace\n\nNew words."), answer({"2"}));
+  EXPECT_TRUE(cassette->play("r", ask("Add a.\n\n## Workspace\n\nNew words."), {}).ok());
+  EXPECT_FALSE(cassette->play("r", ask("Add a.\n\n## Workspace\n\nOnce more."), {}).ok());
+  EXPECT_FALSE(cassette->play("s", ask("Add b.\n\n## Workspace\n\nNew words."), {}).ok());
+  EXPECT_FALSE(cassette->play("s", ask("Add c.\n\n## Workspace\n\nOther words."), {}).ok());
+}
+
 class CassetteOnDisk : public ::testing::Test {
  protected:
   void SetUp() override {

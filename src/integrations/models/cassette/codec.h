@@ -59,6 +59,10 @@ struct CassetteEntry {
 
 // sha256 over "METHOD path\n" and the compact JSON of the body.
 [[nodiscard]] std::string request_hash(std::string_view method, std::string_view path, const Value& body);
+// Which turn of which task a canonical request is, whatever ez's own text and tools say. Recordings with the
+// prompts of earlier releases are found by it. Empty: the request has no prompt in that wording.
+enum class PromptWording { kEarlier, kCurrent };
+[[nodiscard]] std::string turn_key(std::string_view path, const Value& body, PromptWording wording);
 // The path without its query.
 [[nodiscard]] std::string_view plain_path(std::string_view path);
 

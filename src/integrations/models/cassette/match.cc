@@ -7,9 +7,7 @@
 #include "base/sha256.h"
 #include "base/split.h"
 #include "base/utf8.h"
-#include "base/value_members.h"
 #include "models/cassette/codec.h"
-#include "prompts/prompts.h"
 
 namespace ez::models {
 
@@ -27,33 +25,6 @@ constexpr std::string_view kMediaTypeMembers[] = {"media_type", "mimeType", "mim
 constexpr std::string_view kAlwaysIgnored[] = {
     "metadata",      "user",  "safety_identifier",     "prompt_cache_key", "stream_options", "service_tier",
     "cache_control", "store", "prompt_cache_retention"};
-
-// Sentences of ez's own prompts, each with the wording that older recordings have and that the canonical form
-// keeps.
-const Substitutions& reworded_sentences() {
-  static const Substitutions sentences{
-      {"/workspace is empty; the files that you leave there are kept as artifacts.",
-       "/workspace is empty and thrown away afterwards."},
-      {"Long files are given in parts. Shows an image (PNG, JPEG, GIF, WebP). Takes paths below /ez too.",
-       "Long files are given in parts."},
-      {"\n\n" + prompts::text("endings/outcome-line"), ""}};
-  return sentences;
-}
-
-// The schema of the tool `finish` as older recordings have it; none for any other value.
-std::optional<Value> without_outcome(const Value& schema) {
-  static const std::string choices = prompts::text("endings/outcome-tool");
-  const Value& properties = member_at(schema, "properties");
-  if (member_at(properties, "outcome").string_or("description", "") != choices) return std::nullopt;
-  Value::Map members = properties.as_map();
-  std::erase_if(members, [](const auto& member) { return member.first == "outcome"; });
-  Value::List required = list_at(schema, "required");
-  std::erase(required, Value("outcome"));
-  Value older = schema;
-  older.set("properties", std::move(members));
-  if (schema.find("required") != nullptr) older.set("required", std::move(required));
-  return older;
-}
 
 Error bad_rules(std::string_view what) {
   return {Code::CassetteDamaged, "the rules of the cassette: " + std::string(what)};
@@ -104,8 +75,7 @@ Result<MatchRules> MatchRules::parse(const Value& rules) {
 Value MatchRules::walk(const Value& value, const Substitutions& substitutions, int depth) const {
   if (depth > kMaxDepth) return {};
   if (value.is_string()) {
-    std::string text =
-        substituted(substituted(value.as_string(), reworded_sentences(), false), substitutions, false);
+    std::string text = substituted(value.as_string(), substitutions, false);
     for (const auto& pattern : patterns_->all) re2::RE2::GlobalReplace(&text, *pattern, "~");
     return Value(std::move(text));
   }
@@ -116,7 +86,6 @@ Value MatchRules::walk(const Value& value, const Substitutions& substitutions, i
     return Value(std::move(out));
   }
   if (value.is_map()) {
-    if (const auto older = without_outcome(value)) return walk(*older, substitutions, depth);
     Value::Map out;
     for (const auto& [key, member] : value.as_map()) {
       if (key == "cache_control") continue;  // at any depth

@@ -7,7 +7,6 @@
 #include "base/json.h"
 #include "base/json_schema.h"
 #include "base/name_list.h"
-#include "prompts/prompts.h"
 #include "runners/work/exec_runner.h"
 #include "sandbox/files.h"
 
@@ -32,7 +31,7 @@ class A2aRunner final : public Runner {
                    {"verify", std::string(item.verify)},
                    {"output_schema", item.output_schema},
                    {"findings", item.findings},
-                   {"ending", prompts::text("endings/outcome-line")},
+                   {"ending", ending_prompt()},
                    {"payment_microusd", item.budget_microusd ? Value(*item.budget_microusd) : Value()}});
     const Value data(Value::Map{{"order", order}});
     EZ_ASSIGN(

@@ -9,7 +9,9 @@
 #include <memory>
 
 #include "base/json.h"
+#include "prompts/prompts.h"
 #include "runners/conversation/conversation.h"
+#include "runners/conversation/equipment.h"
 #include "runners/conversation/session_files.h"
 #include "runners/conversation/standing_instructions.h"
 #include "runners/llm/attempt_log.h"
@@ -23,6 +25,7 @@
 #include "runners/llm/replay.h"
 #include "runners/llm/transcript.h"
 #include "runners/mcp/mcp_tools.h"
+#include "workplace/job/tree_secrets.h"
 
 namespace ez::agents {
 namespace {
@@ -63,6 +66,7 @@ class LlmRunner final : public Runner {
     response_ = &response;
     Status done = begin(request);
     if (done.ok()) done = drive_to_end(place);
+    if (done.ok()) done = demand_outcome(place);
     if (!done.ok() && is_final(done.error().code())) response_->final = true;
     return done;
   }
@@ -77,9 +81,7 @@ class LlmRunner final : public Runner {
                      Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
                                 {"message", failure.message()},
                                 {"text", shortened(text, 64 * 1024)}});
-    tell(is_about_gaps(failure) ? gaps_prompt(failure, text) + " Then call finish again."
-         : has_handed_in_       ? refusal_prompt(failure, text) + " Then call finish again."
-                                : check_prompt(place.item(), failure, text));
+    tell(feedback_prompt(failure, text, has_handed_in_ != nullptr));
     show_pictures(failure.message() + "\n" + text);
     const Status done = drive_to_end(place);
     if (done.ok()) return true;
@@ -143,6 +145,7 @@ class LlmRunner final : public Runner {
     EZ_TRY(add_agent_tools(tools_, request));
     for (const char* name : {"read_file", "write_file", "ask_person"}) tools_.allow_repeat(name);
     has_handed_in_ = request.has_handed_in;
+    EZ_ASSIGN(equipment_, equip_agent(place));
     mcp_ = std::make_unique<McpTools>(place, ports_);
     EZ_TRY(mcp_->add_to(tools_, item.mcp));
     return resume(item, settings) ? Status() : start(place, std::move(settings));
@@ -166,8 +169,8 @@ class LlmRunner final : public Runner {
     const protocol::WorkItem& item = place.item();
     EZ_ASSIGN(const StandingInstructions standing, standing_instructions(place, {}));
     const std::string system = system_prompt(ports_.types, type_) + talk_->tool_prompt() + standing.prompt;
-    const bool prepared = place.workspace().ground() != nullptr;
-    const std::string task = task_prompt(item, PromptReader::kLoop, prepared) + briefing_section(place.job());
+    const std::string task =
+        task_prompt(item, PromptReader::kLoop, equipment_) + briefing_section(place.job());
     transcript_->add("start",
                      Value::Map{{"run", item.run},
                                 {"task", item.task},
@@ -228,6 +231,27 @@ class LlmRunner final : public Runner {
       done = drive(place);
     }
     return done;
+  }
+
+  // Where a job of `ez do` has changed nothing, only the outcome tells an answer from giving up.
+  Status demand_outcome(Workplace& place) {
+    if (place.item().workflow != "do" || place.item().workspace.mode != "write" ||
+        place.item().conversation.bool_or("recorded", false))
+      return {};
+    for (bool told = false; loop_->ending().lacks_outcome; told = true) {
+      EZ_TRY(keep_secrets_out(place.workspace(), place.job().secrets));
+      EZ_ASSIGN(const Commit changes, place.job().host.workspaces.snapshot(place.workspace()));
+      if (!changes.id.empty() || !changes.in_modules.empty()) break;
+      if (told)
+        return AgentEnding{AgentOutcome::kBlocked,
+                           "the agent changed nothing and stated no outcome: " + loop_->summary()}
+            .status();
+      const Value earlier = AgentEnding{AgentOutcome::kAnswered, loop_->summary()}.output();
+      tell(prompts::text("endings/outcome-missing"));
+      EZ_TRY(drive(place));
+      keep_summary(place, earlier, *response_);
+    }
+    return {};
   }
 
   Status drive(Workplace& place) {
@@ -350,6 +374,7 @@ class LlmRunner final : public Runner {
   std::unique_ptr<ModelClient> client_;
   std::unique_ptr<McpTools> mcp_;
   std::unique_ptr<PictureStore> pictures_;
+  Equipment equipment_;
   ToolBox tools_;
   std::function<bool()> has_handed_in_;
   const AttemptSecrets* secrets_ = nullptr;

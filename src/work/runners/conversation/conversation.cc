@@ -17,8 +17,8 @@ constexpr std::size_t kMaxWordsBytes = 48 * 1024;  // given to an agent at once
 constexpr std::size_t kMaxPersonsOutput = 2 * 1024;
 
 constexpr std::string_view kAskSchema = R"({"type": "object", "required": ["question"], "properties": {
-  "question": {"type": "string", "description": "the question, with what is needed to answer it"},
-  "choices": {"type": "array", "items": {"type": "string"}, "description": "possible answers"},
+  "question": {"type": "string"},
+  "choices": {"type": "array", "items": {"type": "string"}},
   "default": {"type": "string", "description": "what you will do when nobody answers in time"}}})";
 
 std::string transcript_of(const Workplace& place) {
@@ -32,7 +32,8 @@ Value words_of_ez(const std::string& text) {
 // As agents and the log get it.
 std::string said_text(const Value& said) {
   const std::string_view kind = said.string_or("kind", "");
-  const std::string by(said.string_or("by", ""));
+  std::string by(said.string_or("by", ""));
+  if (by == "token:local") by = "The person";
   const std::string text(said.string_or("text", ""));
   if (kind == "question") return "You asked: " + text;
   if (kind == "take") return by + " has taken the workspace over.";
@@ -217,13 +218,12 @@ Status Conversation::offer_tool(ToolBox& box) {
   };
   return box.add(
       "ask_person",
-      "Asks the person who wants this task done. Only for what the task and the repository do not say, "
-      "and where a wrong guess would waste the work. Name a default whenever one is safe.",
-      schema, ask);
+      "Asks the person what neither the task nor the repository says. Give a default if one is safe.", schema,
+      ask);
 }
 
 std::string Conversation::tool_prompt() const {
-  return has_tool_ ? "\n" + prompts::text("agent/may-ask") : "";
+  return "\n" + (has_tool_ ? prompts::text("agent/may-ask") : prompts::text("agent/may-not-ask"));
 }
 
 bool Conversation::ask_in_words(const std::string& text) {

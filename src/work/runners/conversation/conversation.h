@@ -46,7 +46,7 @@ class Conversation {
 
   // Adds ask_person where the agent may ask.
   [[nodiscard]] Status offer_tool(ToolBox& box);
-  // What the agent has to know of that tool; empty without it.
+  // What the agent does about an unclear task, with that tool or without.
   [[nodiscard]] std::string tool_prompt() const;
   // For an agent that ended with a question in its text: whether a person gets it.
   [[nodiscard]] bool ask_in_words(const std::string& text);

@@ -135,8 +135,7 @@ Result<std::vector<std::string>> restore_what_applies(const Workspace& workspace
   return files;
 }
 
-std::string diff_of_work(const Workspace& workspace, const Value& work,
-                         const std::vector<std::string>& files) {
+std::string diff_of_work(const Workspace& workspace, const Value& work) {
   const std::string base = object_in(work, "base");
   const std::string commit = object_in(work, "commit");
   if (base.empty() || commit.empty() || workspace.git() == nullptr) return "";
@@ -144,14 +143,12 @@ std::string diff_of_work(const Workspace& workspace, const Value& work,
     return "";
   GitCall call;
   call.arguments = {"diff-tree", "--stat", "--patch", "--no-ext-diff", "--no-textconv", base, commit};
-  if (!files.empty()) call.arguments.emplace_back("--");
-  for (const std::string& file : files) call.arguments.push_back(":(top,literal)" + file);
   call.max_output_bytes = kMaxEarlierDiff;
   const auto diff = workspace.git()->run(call);
   if (!diff.ok() || diff->out.empty()) return "";
-  return "These changes of the last attempt (commit " + commit.substr(0, 12) + ") are " +
-         (files.empty() ? "not" : "not all") + " in the workspace:\n\n" +
-         shortened(diff->out, kMaxEarlierDiff) + (diff->cut ? "\n[and more]" : "");
+  return "These changes of the last attempt (commit " + commit.substr(0, 12) +
+         ") are not in the workspace:\n\n" + shortened(diff->out, kMaxEarlierDiff) +
+         (diff->cut ? "\n[and more]" : "");
 }
 
 }  // namespace ez::agents

@@ -15,8 +15,7 @@ namespace ez::agents {
 // The same, but where the changes conflict the tree stays as it is, without markers. Gives those files.
 [[nodiscard]] Result<std::vector<std::string>> restore_what_applies(const Workspace& workspace,
                                                                     const Value& work);
-// Those changes for a prompt, shortened; empty when there are none to show. `files`: only of these.
-[[nodiscard]] std::string diff_of_work(const Workspace& workspace, const Value& work,
-                                       const std::vector<std::string>& files = {});
+// Those changes for a prompt, shortened; empty when there are none to show.
+[[nodiscard]] std::string diff_of_work(const Workspace& workspace, const Value& work);
 
 }  // namespace ez::agents

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/shortened.h"
 #include "base/split.h"
+#include "prompts/prompts.h"
 
 namespace ez::agents {
 
@@ -26,6 +27,10 @@ Value AgentEnding::output(std::size_t most_bytes) const {
   Value said(Value::Map{{"summary", shortened(summary, most_bytes)}});
   if (outcome == AgentOutcome::kAnswered) said.set("outcome", "answered");
   return said;
+}
+
+std::string ending_prompt() {
+  return prompts::text("endings/outcome-line", {{"summary", prompts::text("endings/summary")}});
 }
 
 AgentEnding read_agent_ending(std::string_view last_words) {

@@ -18,12 +18,16 @@ enum class AgentOutcome : std::uint8_t { kDone, kAnswered, kBlocked };
 struct AgentEnding {
   AgentOutcome outcome = AgentOutcome::kDone;
   std::string summary;
+  bool lacks_outcome = false;  // `finish` was called without one
 
   // AGENT_BLOCKED with the summary as its message.
   [[nodiscard]] Status status() const;
   // Of a task whose agent gives no output of its own.
   [[nodiscard]] Value output(std::size_t most_bytes = 12 * 1024) const;
 };
+
+// How to end, for an agent without the tool `finish`.
+[[nodiscard]] std::string ending_prompt();
 
 // By the last line "EZ-OUTCOME: WORD" that is not quoted; the summary is the rest. Done without such a line.
 [[nodiscard]] AgentEnding read_agent_ending(std::string_view last_words);

@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "prompts/prompts.h"
-
 namespace ez::agents {
 namespace {
 
@@ -19,7 +17,7 @@ TEST(AgentEnding, IsReadAsModelsWriteIt) {
 }
 
 TEST(AgentEnding, IsNotGuessedFromProseOrQuotations) {
-  const std::string asked = prompts::text("endings/outcome-line");
+  const std::string asked = ending_prompt();
   for (const char* text :
        {"", "I am blocked.", "Outcome: blocked", "> EZ-OUTCOME: blocked",
         "```\nEZ-OUTCOME: blocked\n```\nThat is the log.", "EZ-OUTCOME: WORD", asked.c_str()}) {

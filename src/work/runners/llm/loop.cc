@@ -7,6 +7,7 @@
 #include "base/sha256.h"
 #include "prompts/prompts.h"
 #include "runners/llm/pictures.h"
+#include "runners/llm/prompts.h"
 
 namespace ez::agents {
 namespace {
@@ -56,9 +57,22 @@ Value result_block(const ToolCall& call, const ToolAnswer& answer) {
   return block;
 }
 
+// The text that a task shares with others becomes a block of its own, which the provider caches for them.
+void mark_shared_text(Value& first_message) {
+  Value::List blocks = first_message.find("content")->as_list();
+  const std::string task(blocks.front().string_or("text", ""));
+  const std::size_t end = task.find(kOwnTaskHeading);
+  if (end == std::string::npos || end <= task.find_first_not_of(" \t\r\n")) return;
+  blocks.front() = text_block(task.substr(end));
+  blocks.insert(blocks.begin(), text_block(task.substr(0, end)));
+  blocks.front().set("cache_control", Value::Map{{"type", "ephemeral"}});
+  first_message.set("content", std::move(blocks));
+}
+
 // The last block of the last message is where the provider's cache of the conversation may end.
 Value::List marked_for_cache(Value::List messages) {
   if (messages.empty()) return messages;
+  mark_shared_text(messages.front());
   const Value* content = messages.back().find("content");
   if (content == nullptr || !content->is_list() || content->as_list().empty()) return messages;
   Value::List blocks = content->as_list();
@@ -68,7 +82,7 @@ Value::List marked_for_cache(Value::List messages) {
 }
 
 Value finish_schema(const std::optional<JsonSchema>& output) {
-  Value schema = object_schema({{"summary", "string", "what was done, in a few sentences"}});
+  Value schema = object_schema({{"summary", "string", prompts::text("endings/summary")}});
   Value properties = *schema.find("properties");
   if (output) properties.set("output", output->source());
   properties.set("outcome", Value::Map{{"type", "string"},
@@ -84,10 +98,9 @@ Value finish_schema(const std::optional<JsonSchema>& output) {
 
 Loop::Loop(LoopSettings settings, std::string system, std::string task, Value tools)
     : settings_(std::move(settings)), system_(std::move(system)), task_(std::move(task)), tools_([&] {
-        tools.push(
-            Value::Map{{"name", kFinishTool},
-                       {"description", "Says that the task is done. Call it alone, as the last thing."},
-                       {"input_schema", finish_schema(settings_.output_schema)}});
+        tools.push(Value::Map{{"name", kFinishTool},
+                              {"description", "Ends your work. Call it alone."},
+                              {"input_schema", finish_schema(settings_.output_schema)}});
         return std::move(tools);
       }()) {
   EZ_CHECK(!settings_.models.empty(), "a loop needs a model");
@@ -200,6 +213,8 @@ ToolAnswer Loop::finish_call(const ToolCall& call, bool others_failed) {
     const auto outcome = agent_outcome_named(call.input.string_or("outcome", ""));
     if (!outcome) return tool_error("the outcome is done, answered or blocked");
     ending.outcome = *outcome;
+  } else {
+    ending.lacks_outcome = ending.outcome == AgentOutcome::kDone;
   }
   if (settings_.output_schema && ending.outcome != AgentOutcome::kBlocked) {
     const Value* output = call.input.find("output");
@@ -213,7 +228,7 @@ ToolAnswer Loop::finish_call(const ToolCall& call, bool others_failed) {
     output_ = *output;
   }
   ending_ = std::move(ending);
-  return {"accepted", false, std::nullopt};
+  return {"received", false, std::nullopt};
 }
 
 void Loop::answered(const std::vector<ToolAnswer>& answers) {

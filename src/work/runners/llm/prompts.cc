@@ -2,21 +2,26 @@
 
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "base/json.h"
 #include "base/shortened.h"
 #include "base/untrusted.h"
+#include "orchestration/baseline.h"
 #include "orchestration/file/check_rules.h"
-#include "orchestration/file/scenarios.h"
+#include "orchestration/goal/briefs.h"
 #include "prompts/prompts.h"
+#include "runners/work/runner.h"
 
 namespace ez::agents {
 namespace {
 
 // Of one dependency. A whole workspace would not fit into the command line of an agent.
 constexpr std::size_t kMaxNamedArtifacts = 100;
+constexpr std::size_t kMaxQuotedCheck = 2 * 1024;
+constexpr std::size_t kMaxFeedbackText = 16 * 1024;
 
 void section(std::string& out, std::string_view title, const std::string& text) {
-  out += "\n\n## " + std::string(title) + "\n\n" + text;
+  out += "\n\n## " + std::string(title) + "\n\n" + std::string(strip(text));
 }
 
 bool says_something(const Value& value) {
@@ -61,25 +66,49 @@ class DataForAgent {
   Value untrusted_;
 };
 
-}  // namespace
-
-std::string system_prompt(const orchestration::AgentTypes& types, const orchestration::AgentType& type) {
-  std::string out = types.system_prompt;
-  if (!type.system_prompt.empty()) out += (out.empty() ? "" : "\n") + type.system_prompt;
-  return out.empty() ? "You are a software engineer." : out;
+std::string with_shared_text_first(const protocol::WorkItem& item) {
+  namespace goals = orchestration::goals;
+  std::string out = item.prompt;
+  if (const std::string_view role = item.goal.string_or("role", ""); role == "work" || role == "check") {
+    const std::string shared = goals::shared_brief(role == "work" ? goals::Role::kWork : goals::Role::kCheck,
+                                                   std::string(item.goal.string_or("description", "")));
+    if (const std::size_t at = out.rfind(shared); at != std::string::npos)
+      out = std::string(strip(shared)).append(kOwnTaskHeading) + out.erase(at, shared.size());
+  }
+  while (!out.empty() && (out.back() == '\n' || out.back() == ' ')) out.pop_back();
+  return out;
 }
 
-std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, bool prepared) {
-  std::string out = item.prompt;
-  while (!out.empty() && (out.back() == '\n' || out.back() == ' ')) out.pop_back();
-  const DataForAgent data(item);
-  // The inputs of a goal are its description, which its prompts have.
-  if (says_something(item.inputs) && item.goal.is_null()) section(out, "Inputs", data.inputs(item.inputs));
-  if (!item.item.is_null()) {
-    section(out, "Item", data.item(item.item) + " (number " + to_json(item.index) + ")");
-  }
+// ez's own run of the check before the work; null in other workflows.
+const protocol::Dependency* baseline_of_job(const protocol::WorkItem& item) {
+  const auto found = item.dependencies.find(std::string(orchestration::kBaselineTask));
+  if (found == item.dependencies.end()) return nullptr;
+  const Value& output = found->second.output;
+  const bool is_ours =
+      output.find("passed") != nullptr && output.find("note") != nullptr && output.as_map().size() == 2;
+  return is_ours ? &found->second : nullptr;
+}
+
+// The inputs of a goal or a job are in its prompt, and the repository is /workspace to the agent.
+Value inputs_worth_telling(const protocol::WorkItem& item) {
+  if (!item.goal.is_null()) return {};
+  const bool is_job = item.workflow == "do" || baseline_of_job(item) != nullptr;
+  // Recordings of earlier releases are recognised by their inputs.
+  if (!item.inputs.is_map() || (item.conversation.bool_or("recorded", false) && !is_job)) return item.inputs;
+  Value::Map inputs = item.inputs.as_map();
+  std::erase_if(inputs, [&](const auto& input) {
+    if (!input.second.is_string()) return false;
+    const std::string& text = input.second.as_string();
+    if (is_job && (input.first == "repo" || item.prompt.find(text) != std::string::npos)) return true;
+    return !text.empty() && text == item.workspace.repository;
+  });
+  return inputs;
+}
+
+std::string earlier_tasks_text(const protocol::WorkItem& item, const DataForAgent& data) {
   std::string earlier;
   for (const auto& [task, dependency] : item.dependencies) {
+    if (&dependency == baseline_of_job(item)) continue;
     earlier += "- " + task + " (" + dependency.state + ")";
     const bool untrusted = data.is_untrusted_task(task);
     if (untrusted && (!dependency.output_blob.empty() || !dependency.artifacts.empty()))
@@ -94,53 +123,92 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, boo
       earlier +=
           "  - " + std::to_string(count - kMaxNamedArtifacts) + " more in /ez/dependencies/" + task + "\n";
   }
-  if (!earlier.empty()) section(out, "Earlier tasks", earlier);
-  if (!item.findings.empty()) {
-    section(out, "Before you", prompts::text("task/tried-before", {{"findings", item.findings}}));
-  }
-  std::string place;
-  if (item.workspace.mode == "write") {
-    place = prompts::text("task/place-write");
-  } else if (item.workspace.mode == "read") {
-    place = prompts::text("task/place-read");
-  } else {
-    place = prompts::text("task/place-none");
-  }
-  if (!item.sandbox.hosts.empty()) {
-    place += " Of the network, commands reach only this, through the proxy that is set:";
-    for (const std::string& host : item.sandbox.hosts) place += " " + host;
-    place += ".";
-  }
-  if (prepared) place += " " + prompts::text("task/place-prepared");
-  place += reader == PromptReader::kLoop ? " Files for people go into /ez/artifacts (by run_command)."
-                                         : " Files for people go into /ez/artifacts.";
-  section(out, "Place", place);
-  const std::vector<std::string> accept = orchestration::check_rules_of(item.checks).scenarios;
-  if (!item.verify.empty() && (accept.empty() || std::string_view(item.verify) != orchestration::kNoOwnCheck))
-    section(out, "Check", prompts::text("task/check", {{"check", shortened(item.verify, kMaxShownOutput)}}));
-  std::string scenarios;
-  for (const std::string& scenario : accept) scenarios += "\n- " + scenario;
-  if (!scenarios.empty()) {
-    section(out, "Acceptance", prompts::text("task/acceptance", {{"scenarios", scenarios}}));
-  }
-  if (!item.output_schema.is_null()) {
-    section(out, "Output",
-            reader == PromptReader::kLoop
-                ? prompts::text("task/output-tool")
-                : prompts::text("task/output-file", {{"schema", to_json(item.output_schema)}}));
-  }
+  return earlier;
+}
+
+std::string workspace_text(const protocol::WorkItem& item, const Equipment& equipment) {
+  std::string out = item.workspace.mode == "write"  ? prompts::text("task/place-write")
+                    : item.workspace.mode == "read" ? prompts::text("task/place-read")
+                                                    : prompts::text("task/place-none");
+  if (equipment.is_prepared) out += " " + prompts::text("task/place-prepared");
+  out += " " + prompts::text("task/artifacts");
+  std::string hosts;
+  for (const std::string& host : item.sandbox.hosts) hosts += (hosts.empty() ? "" : ", ") + host;
+  if (!item.sandbox.network)
+    out += " " + (hosts.empty() ? prompts::text("task/network-none")
+                                : prompts::text("task/network-list", {{"hosts", hosts}}));
+  if (!equipment.layout.empty()) out += "\n\n" + equipment.layout;
+  if (equipment.has_browser) out += "\n\n" + prompts::text("task/browser");
   return out;
 }
 
-std::string refusal_prompt(const Error& failure, const std::string& advice) {
-  return prompts::text("feedback/refused",
-                       {{"reason", shortened(failure.message(), 16 * 1024)}, {"advice", advice}});
+std::string checks_section_text(const protocol::WorkItem& item, const Equipment& equipment) {
+  std::string out = prompts::text("task/check");
+  for (const AgentCheck& check : equipment.checks) {
+    const std::string script(strip(check.script));
+    out += "\n- " + check.title + ":";
+    // Scripts that ez has put together begin with a comment.
+    if (script.starts_with("# ") || script.size() > kMaxQuotedCheck) {
+      out += " see " + check.path;
+    } else {
+      out += script.find_first_of("`\n") == std::string::npos ? " `" + script + "`"
+                                                              : "\n```\n" + script + "\n```";
+    }
+  }
+  const protocol::Dependency* baseline = baseline_of_job(item);
+  if (baseline != nullptr && !baseline->output.bool_or("passed", true))
+    out += "\n\n" + prompts::text("task/failed-before");
+  return out;
 }
 
-std::string check_prompt(const protocol::WorkItem& item, const Error& failure, const std::string& text) {
-  return prompts::text("feedback/check-failed", {{"failure", failure.message()},
-                                                 {"check", shortened(item.verify, kMaxShownOutput)},
-                                                 {"printed", shortened(text, 16 * 1024)}});
+}  // namespace
+
+std::string system_prompt(const orchestration::AgentTypes& types, const orchestration::AgentType& type) {
+  std::string out = types.system_prompt;
+  if (!type.system_prompt.empty()) out += (out.empty() ? "" : "\n") + type.system_prompt;
+  return out.empty() ? "You are a software engineer." : out;
+}
+
+std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, const Equipment& equipment) {
+  std::string out = with_shared_text_first(item);
+  const DataForAgent data(item);
+  if (const Value inputs = inputs_worth_telling(item); says_something(inputs))
+    section(out, "Inputs", data.inputs(inputs));
+  if (!item.item.is_null()) {
+    section(out, "Item", data.item(item.item) + " (number " + to_json(item.index) + ")");
+  }
+  if (const std::string earlier = earlier_tasks_text(item, data); !earlier.empty())
+    section(out, "Earlier tasks", earlier);
+  if (!item.findings.empty()) section(out, "Earlier attempt", item.findings);
+  section(out, "Workspace", workspace_text(item, equipment));
+  if (!equipment.checks.empty()) section(out, "Check", checks_section_text(item, equipment));
+  std::string scenarios;
+  for (const std::string& scenario : orchestration::check_rules_of(item.checks).scenarios)
+    scenarios += "\n- " + scenario;
+  if (!scenarios.empty()) {
+    section(out, "Acceptance", prompts::text("task/acceptance", {{"scenarios", scenarios}}));
+  }
+  // The built-in agent has the schema in its tool `finish`.
+  if (!item.output_schema.is_null() && reader == PromptReader::kProgram)
+    section(out, "Output", prompts::text("task/output-file", {{"schema", to_json(item.output_schema)}}));
+  return out;
+}
+
+std::string feedback_prompt(const Error& failure, const std::string& text, bool hands_in) {
+  if (is_about_gaps(failure))
+    return prompts::text("feedback/untested", {{"gaps", failure.message()}, {"hunks", text}});
+  const std::string reason = shortened(failure.message(), kMaxFeedbackText);
+  const std::string details = shortened(strip(text), kMaxFeedbackText);
+  std::string out;
+  if (hands_in) {
+    out = prompts::text("feedback/refused", {{"reason", reason}, {"advice", details}});
+  } else if (failure.code() == Code::CheckRefused) {
+    out = prompts::text("feedback/objection", {{"reason", reason}, {"details", details}});
+  } else {
+    out = prompts::text("feedback/check-failed",
+                        {{"failure", reason}, {"printed", details.empty() ? "" : "\n\n" + details}});
+  }
+  return std::string(strip(out)) + "\n" + prompts::text("feedback/reply");
 }
 
 }  // namespace ez::agents

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "orchestration/agent_types/agent_types.h"
 #include "protocol/work_item.h"
@@ -16,15 +17,29 @@ inline constexpr std::size_t kMaxShownOutput = 8 * 1024;  // of one dependency's
 // Who works with it: our own loop, or a program with tools of its own.
 enum class PromptReader { kLoop, kProgram };
 
-// The prompt with what belongs to it: inputs, the item of a for_each, results of earlier tasks, the check,
-// and what is to be given back. `prepared`: the workspace stands on a prepared environment.
-[[nodiscard]] std::string task_prompt(const protocol::WorkItem& item,
-                                      PromptReader reader = PromptReader::kLoop, bool prepared = false);
+struct AgentCheck {
+  std::string title;
+  std::string path;  // in the sandbox
+  std::string script;
+  bool is_in_other = false;  // another check runs it
+};
 
-// The user's turn after a check that failed.
-[[nodiscard]] std::string check_prompt(const protocol::WorkItem& item, const Error& failure,
-                                       const std::string& text);
-// For what a caller refuses that judges the agent's files itself (RunnerRequest::has_handed_in).
-[[nodiscard]] std::string refusal_prompt(const Error& failure, const std::string& advice);
+struct Equipment {
+  std::string layout;
+  std::vector<AgentCheck> checks;  // that /ez/check runs
+  bool is_prepared = false;        // the workspace stands on a prepared environment
+  bool has_browser = false;
+};
+
+// What stands before this in a task's prompt is the same for other tasks, so providers can cache it.
+inline constexpr std::string_view kOwnTaskHeading = "\n\n## Your task\n\n";
+
+// The prompt with what belongs to it: inputs, the item of a for_each, results of earlier tasks, the
+// workspace, the checks, and what is to be given back.
+[[nodiscard]] std::string task_prompt(const protocol::WorkItem& item, PromptReader reader,
+                                      const Equipment& equipment);
+
+// For the arguments of Runner::fix(). `hands_in`: as RunnerRequest::has_handed_in.
+[[nodiscard]] std::string feedback_prompt(const Error& failure, const std::string& text, bool hands_in);
 
 }  // namespace ez::agents

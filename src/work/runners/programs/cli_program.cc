@@ -26,14 +26,6 @@ std::string cli_search_path(const std::vector<std::string>& shown, const std::st
   return path + rest;
 }
 
-std::string search_path_of(const SandboxSpec& spec) {
-  std::string value;
-  for (const auto& [name, text] : spec.environment) {
-    if (name == "PATH") value = text;
-  }
-  return value;
-}
-
 Result<CliProgram> locate_cli_program(const orchestration::AgentType& type, const Sandbox& sandbox,
                                       const SandboxSpec& spec) {
   const std::string& name = type.cli.command[0];

@@ -18,7 +18,6 @@ struct CliProgram {
 // Where the sandbox finds programs: of each folder of `shown` itself, its `bin` and its `node_modules/.bin`,
 // then `rest`.
 [[nodiscard]] std::string cli_search_path(const std::vector<std::string>& shown, const std::string& rest);
-[[nodiscard]] std::string search_path_of(const SandboxSpec& spec);
 
 // For a command like `spec`. An image's own program comes before that of PATH. AGENT_PROGRAM_MISSING.
 [[nodiscard]] Result<CliProgram> locate_cli_program(const orchestration::AgentType& type,

@@ -10,9 +10,9 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/json_schema.h"
-#include "checks/run_check.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "prompts/prompts.h"
+#include "runners/conversation/equipment.h"
 #include "runners/conversation/standing_instructions.h"
 #include "runners/llm/ending.h"
 #include "runners/llm/prompts.h"
@@ -33,6 +33,7 @@
 #include "sandbox/files.h"
 #include "sandbox/leftovers.h"
 #include "sandbox/sandbox_image.h"
+#include "workplace/product/product_on_demand.h"
 
 namespace ez::agents {
 namespace {
@@ -78,9 +79,7 @@ class CliRunner final : public Runner {
       return false;
     --checks_left_;
     log_->note("the check's result goes to the agent, which is started again");
-    const std::string found = is_about_gaps(failure) ? gaps_prompt(failure, text)
-                              : has_handed_in_       ? refusal_words(failure, text)
-                                                     : check_words(failure, text);
+    const std::string found = feedback_words(failure, text);
     transcript_->add(is_about_gaps(failure) ? "gaps" : "check_failed",
                      Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
                                 {"message", failure.message()},
@@ -115,20 +114,12 @@ class CliRunner final : public Runner {
   }
 
  private:
-  [[nodiscard]] std::string check_words(const Error& failure, const std::string& text) const {
-    const std::string printed = shortened(text, checks::kMaxCheckText);
-    return (session_->resumes() ? prompts::text("feedback/check-failed-resumed",
-                                                {{"failure", failure.message()}, {"printed", printed}})
-                                : prompts::text("feedback/check-failed-restarted",
-                                                {{"failure", failure.message()}, {"printed", printed}})) +
-           (left_.empty() ? ""
-                          : "\n\n" + prompts::text("feedback/processes-ended",
-                                                   {{"processes", names_of_leftovers(left_)}}));
-  }
-
-  [[nodiscard]] std::string refusal_words(const Error& failure, const std::string& advice) const {
-    return (session_->resumes() ? "" : "You have worked on this task before; your files are in /ez/out. ") +
-           refusal_prompt(failure, advice);
+  [[nodiscard]] std::string feedback_words(const Error& failure, const std::string& text) const {
+    std::string words = session_->resumes() ? "" : prompts::text("agent/restarted") + " ";
+    words += feedback_prompt(failure, text, has_handed_in_ != nullptr);
+    if (left_.empty() || failure.code() != Code::VerifyFailed) return words;
+    return words + "\n\n" +
+           prompts::text("feedback/processes-ended", {{"processes", names_of_leftovers(left_)}});
   }
 
   Status begin(const RunnerRequest& request) {
@@ -153,6 +144,7 @@ class CliRunner final : public Runner {
     sign_in_.emplace(place, type_, *response_);
     has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
     EZ_TRY(check_home(place.workspace()));
+    EZ_ASSIGN(equipment_, equip_agent(place));
     EZ_TRY(start_mcp(request));
     if (sends_spans(place)) otel_text_ = filled(type_.cli.otel, item, "");
     for (const auto& [path, text] : type_.cli.files) {
@@ -239,11 +231,10 @@ class CliRunner final : public Runner {
   }
 
   [[nodiscard]] std::string prompt(const Workplace& place, const std::string& more) const {
-    std::string text =
-        task_prompt(place.item(), PromptReader::kProgram, place.workspace().ground() != nullptr);
-    text += briefing_section(place.job()) + standing_.prompt + "\n\n" + prompts::text("endings/outcome-line");
+    std::string text = task_prompt(place.item(), PromptReader::kProgram, equipment_);
+    text += briefing_section(place.job()) + standing_.prompt + "\n\n## How to work";
     for (const std::string& part :
-         {type_.system_prompt, ports_.types.cli_prompt + talk_->tool_prompt(), more}) {
+         {type_.system_prompt, ports_.types.cli_prompt + talk_->tool_prompt(), ending_prompt(), more}) {
       if (!part.empty()) text += "\n\n" + part;
     }
     return text;
@@ -411,8 +402,10 @@ class CliRunner final : public Runner {
     };
     if (acp) EZ_TRY(acp->attach(spec));
     left_.clear();
+    EZ_ASSIGN(auto product, place.serve_product(spec));
     auto ran = place.run_command(
         std::move(spec), milliseconds(0), [&](std::string_view bytes) { heard(out, bytes); }, &left_);
+    product.reset();
     ways_out.clear();
     proxy.reset();
     if (bridge_) bridge_->rest();  // whoever is alive could still change what is checked and committed
@@ -534,6 +527,7 @@ class CliRunner final : public Runner {
   Transcript* transcript_ = nullptr;
   std::optional<CliSession> session_;
   StandingInstructions standing_;
+  Equipment equipment_;
   std::unique_ptr<AttemptLog> log_;
   std::optional<CliUsage> usage_;  // of all its lives
   std::optional<AttemptSignIn> sign_in_;

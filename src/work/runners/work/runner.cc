@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "base/shortened.h"
-#include "prompts/prompts.h"
+#include "sandbox/files.h"
 
 namespace ez::agents {
 
@@ -27,8 +28,28 @@ void RunnerResponse::remark_on_price(const std::string& note) {
   if (!note.empty() && std::ranges::count(remarks, remark) == 0) remarks.push_back(remark);
 }
 
-std::string gaps_prompt(const Error& gaps, const std::string& text) {
-  return prompts::text("feedback/untested", {{"gaps", gaps.message()}, {"hunks", text}});
+Value summary_output(const Workplace& place, const RunnerResponse& response) {
+  const bool is_agents_own =
+      !place.item().output_schema.is_null() || open_beneath(place.ez_dir() + "/out", "output.json").ok();
+  return response.output && !is_agents_own ? *response.output : Value();
+}
+
+void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& response) {
+  constexpr std::size_t kMaxSummaryBytes = 12 * 1024;
+  const Value now = summary_output(place, response);
+  std::string summary(strip(earlier.string_or("summary", "")));
+  if (summary.empty() || now.find("summary") == nullptr) return;
+  const std::string_view reply = strip(now.string_or("summary", ""));
+  if (reply.starts_with(summary)) {
+    summary = reply;
+  } else if (summary.find(reply) == std::string::npos) {
+    summary.append("\n\nAfter feedback: ") += reply;
+  }
+  Value::Map members = now.as_map();
+  // Work that was done does not become an answer because the feedback needed no change.
+  if (earlier.find("outcome") == nullptr)
+    std::erase_if(members, [](const auto& member) { return member.first == "outcome"; });
+  response.output.emplace(std::move(members)).set("summary", shortened(summary, kMaxSummaryBytes));
 }
 
 std::string briefing_section(const Job& job) {

@@ -75,7 +75,11 @@ struct RunnerPorts {
 
 // Whether fix() is given untested parts of work that has passed, in place of a failure.
 [[nodiscard]] inline bool is_about_gaps(const Error& failure) { return failure.code() == Code::ReviewNeeded; }
-[[nodiscard]] std::string gaps_prompt(const Error& gaps, const std::string& text);
+
+// The response's output where ez has made it from the agent's last words; otherwise null.
+[[nodiscard]] Value summary_output(const Workplace& place, const RunnerResponse& response);
+// The agent has replied to feedback on the work of which `earlier` was that output: its reply is added to it.
+void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& response);
 
 // The end of an agent's prompt; empty when the knowledge graph gives it nothing.
 [[nodiscard]] std::string briefing_section(const Job& job);

@@ -88,7 +88,9 @@ class Attempt {
 
   Result<bool> fix(const Error& failure, const std::string& text) {
     if (is_about_gaps(failure)) return add_tests(failure, text);
+    const Value earlier = summary_output(*place_, work_->response);
     EZ_ASSIGN(const bool again, work_->fix(failure, text));
+    keep_summary(*place_, earlier, work_->response);
     if (again && work_->response.output) EZ_TRY(output());
     return again;
   }

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/name_list.h"
 #include "base/sha256.h"
+#include "base/value_members.h"
 #include "orchestration/file/check_rules.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
@@ -76,21 +77,30 @@ class SessionRunner final : public Runner {
                         {"prompt", sha256_hex(item_.prompt)},
                         {"base", place().workspace().start()},
                         {"end", "interrupted"}};
+    // Its next summary is a reply to what was found in that work.
+    if (kept && goes_on(kept->state) && kept->state.string_or("prompt", "") == sha256_hex(item_.prompt))
+      state_.set("summary", member_at(kept->state, "summary"));
     if (store_ != nullptr)
       note_failure(store_->make_durable(item_.fence, place().workspace().root(), talk_->transcript()));
     save_in_workspace(nullptr);
     EZ_TRY(talk_->wait_for_server());
-    return inner_.work(*request_, response);
+    EZ_TRY(inner_.work(*request_, response));
+    has_worked_ = true;
+    keep_summary(place(), member_at(state_, "summary"), response);
+    return {};
   }
 
   Result<bool> fix(const RunnerRequest&, RunnerResponse& response, const Error& failure,
                    const std::string& text) override {
+    note_summary(response);
+    save_in_workspace(nullptr);
     return inner_.fix(*request_, response, failure, text);
   }
 
   void finish(const RunnerRequest& request, RunnerResponse& response) override {
     inner_.finish(request_ ? *request_ : request, response);
     if (!talk_) return;
+    if (has_worked_) note_summary(response);
     files_ = pack_session_files(place().ez_dir(),
                                 [this](std::string text) { return talk_->without_secrets(std::move(text)); });
     save_in_workspace(&files_);
@@ -130,6 +140,14 @@ class SessionRunner final : public Runner {
            talk_->has_session() && files_.size() <= kMaxAcceptedSessionBytes && resumes() && !is_recorded() &&
            has_one_author(item_) && item_.quorum.is_null() &&
            result.artifacts.size() < protocol::kMaxArtifacts;
+  }
+
+  void note_summary(const RunnerResponse& response) {
+    const Value output = summary_output(place(), response);
+    Value kept =
+        Value::Map{{"summary", talk_->without_secrets(std::string(output.string_or("summary", "")))}};
+    if (const Value* outcome = output.find("outcome")) kept.set("outcome", *outcome);
+    state_.set("summary", std::move(kept));
   }
 
   void note_failure(const Status& status) {
@@ -226,8 +244,9 @@ class SessionRunner final : public Runner {
       return words + "The workspace was set back; make the changes again. " +
              diff_of_work(workspace, kept.state);
     if (!conflicts->empty()) {
-      return words + prompts::text("agent/restored-in-part", {{"files", name_list(*conflicts)}}) + " " +
-             diff_of_work(workspace, kept.state, *conflicts);
+      return words + prompts::text("agent/restored-in-part",
+                                   {{"files", name_list(*conflicts)},
+                                    {"commit", kept.state.string_or("commit", "").substr(0, 12)}});
     }
     if (kept.state.string_or("base", "") != workspace.start())
       words += "Work of other tasks was merged meanwhile. ";
@@ -248,11 +267,10 @@ class SessionRunner final : public Runner {
   void brief_session(const Value& state) {
     if (is_this_attempt(state)) return;
     if (state.string_or("end", "") == "failed" && !item_.findings.empty())
-      talk_->brief(item_.findings + "\n\nThis is your next attempt: go on, and mend that.");
-    if (state.string_or("end", "") == "accepted") {
-      talk_->brief((item_.findings.empty() ? "Your work could not be merged." : item_.findings) +
-                   "\n\nThis is your next attempt: go on, and fix that.");
-    }
+      talk_->brief(item_.findings + "\n\nGo on with your task, and fix that.");
+    if (state.string_or("end", "") == "accepted")
+      talk_->brief(item_.findings.empty() ? "Your work could not be merged. Go on, and fix that."
+                                          : item_.findings);
     if (state.string_or("prompt", "") != sha256_hex(item_.prompt))
       talk_->brief("The task now reads:\n\n" + item_.prompt);
   }
@@ -265,6 +283,7 @@ class SessionRunner final : public Runner {
   std::optional<Conversation> talk_;
   Value state_;
   std::string files_;
+  bool has_worked_ = false;  // the agent has come to an end that was no question
   bool has_untold_changes_ = false;
 };
 

@@ -30,8 +30,10 @@ Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
         (taken.error().code() != Code::PlanInvalid && taken.error().code() != Code::CheckRefused))
       return taken;
     place.log().note(taken.error().message());
+    const Value earlier = summary_output(place, response);
     EZ_ASSIGN(const bool again, agent_->fix(*request_, response, taken.error(), how_to_fix(place)));
     if (!again) return taken;
+    keep_summary(place, earlier, response);
   }
 }
 

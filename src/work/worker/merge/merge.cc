@@ -219,8 +219,14 @@ class Merge {
   }
 
   [[nodiscard]] std::string conflict_findings(const MergeResult& merged) const {
-    return prompts::text("feedback/conflict") + "\n" + other_intents(merged.base) + "\n" +
-           shortened(unsettled_ + merged.conflict, protocol::kMaxFindings / 2);
+    // To the author, "ours" would be its own side.
+    constexpr std::string_view kOurs = "\n## Ours:";
+    std::string others = other_intents(merged.base);
+    for (std::size_t at = others.find(kOurs); at != std::string::npos; at = others.find(kOurs, at))
+      others.replace(at, kOurs.size(), "\n## Merged meanwhile:");
+    return prompts::text("feedback/conflict",
+                         {{"others", others},
+                          {"conflict", shortened(unsettled_ + merged.conflict, protocol::kMaxFindings / 2)}});
   }
 
   [[nodiscard]] std::string other_intents(const std::string& ours) const {

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kMaxSubject = 72;
 constexpr std::size_t kMaxBody = 4'000;
-constexpr std::size_t kLeastSubjectWords = 3;
+constexpr std::size_t kLeastSubjectWords = 2;
 
 bool is_conventional(const std::string& subject) {
   static const RE2 form(R"(^(feat|fix|docs|style|refactor|perf|test|build|ci|chore|revert)(\([^)]*\))?!?: )");

@@ -11,6 +11,7 @@ TEST(CommitMessage, TakesTheSummarysFirstLineOrElseThePrompt) {
             "Round totals once\n\nThe cart rounded each line.");
   EXPECT_EQ(commit_message({prompt, "I have made the following changes:\n- one", {}}),
             "Totals are rounded twice; fix that\n\nI have made the following changes:\n- one");
+  EXPECT_EQ(commit_message({prompt, "Fix rounding", {}}), "Fix rounding");
   EXPECT_EQ(commit_message({"", "", {}}), "");
   EXPECT_EQ(commit_message({std::string(100, 'x'), "", {}}), std::string(69, 'x') + "...");
 }

@@ -60,11 +60,13 @@ Status AttemptKnowledge::add_tools(ToolBox& box) {
   const auto searching = [this](const char* what) {
     return [this, what](const Value& input) { return search(what, input.string_or("query", "")); };
   };
-  EZ_TRY(box.add("search_solutions",
-                 "Finds earlier tasks of this repository: what solved them, why attempts were refused.",
-                 query, searching("solutions")));
-  EZ_TRY(box.add("search_lessons", "Finds what agents and people have noted about this repository.", query,
-                 searching("lessons")));
+  if (!is_blank_) {
+    EZ_TRY(box.add("search_solutions",
+                   "Finds earlier tasks of this repository: what solved them, why attempts were refused.",
+                   query, searching("solutions")));
+    EZ_TRY(box.add("search_lessons", "Finds what agents and people have noted about this repository.", query,
+                   searching("lessons")));
+  }
   return box.add(
       "note_lesson",
       "Notes a lasting fact about this repository that would have saved you time, for later agents.",
@@ -79,6 +81,7 @@ Result<std::string> AttemptKnowledge::ask(const std::string& what, std::string_v
   const Value* given = answer.find("given");
   if (given == nullptr || !given->is_list())
     return Error(Code::ServerUnreachable, "the answer names nothing");
+  if (what.empty()) is_blank_ = answer.bool_or("blank", false);
   std::string names;
   for (const Value& name : given->as_list()) {
     if (!name.is_string() || std::count(given_.begin(), given_.end(), name) > 0) continue;

@@ -37,6 +37,7 @@ class AttemptKnowledge {
   Job job_;
   KnowledgePort* const graph_;
   std::string briefing_;
+  bool is_blank_ = false;  // a search would find nothing
   std::mutex mutex_;
   Value::List given_, lessons_;
   std::size_t searches_ = 0;

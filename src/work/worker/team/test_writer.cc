@@ -24,7 +24,7 @@ protocol::WorkItem writer_item(const protocol::WorkItem& task) {
   item.findings = task.findings;
   item.prompt = prompts::text("team/test-writer", {{"check", task.verify}, {"task", task.prompt}});
   // So a test that passes goes back to its writer like any failed check.
-  item.verify = "set +e\n(\nset -e\n" + task.verify + "\n)\ntest $? -ne 0  # the test has to fail";
+  item.verify = "# the test has to fail\nset +e\n(\nset -e\n" + task.verify + "\n)\ntest $? -ne 0";
   item.output_schema = *parse_json(kWriterSchema);
   return item;
 }

@@ -1,0 +1,139 @@
+#include "runners/conversation/equipment.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/split.h"
+#include "base/value_members.h"
+#include "expression/expression.h"
+#include "orchestration/file/check_rules.h"
+#include "orchestration/file/scenarios.h"
+#include "project/project.h"
+#include "runners/conversation/layout.h"
+#include "sandbox/files.h"
+#include "sandbox/sandbox_image.h"
+#include "workplace/product/product_use.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::size_t kMaxListedPathBytes = 32 * 1024 * 1024;
+constexpr std::size_t kMaxBrowserProbeBytes = 1'000;
+
+std::string layout_in(const Workspace& workspace) {
+  if (workspace.git() == nullptr) return "";
+  GitCall list = workspace.git_call({"ls-files", "-z"});
+  list.max_output_bytes = kMaxListedPathBytes;
+  const auto listed = workspace.git()->text(list);
+  return listed.ok() ? repository_layout(split_ended<std::string_view>(*listed, '\0')) : "";
+}
+
+std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
+  const protocol::WorkItem& item = place.item();
+  std::vector<AgentCheck> all;
+  const auto add = [&](const char* title, const char* file, std::string_view script) {
+    if (!script.empty() && script != orchestration::kNoOwnCheck &&
+        std::ranges::count(all, script, &AgentCheck::script) == 0)
+      all.push_back({title, std::string("/ez/checks/") + file, std::string(script)});
+  };
+  add("this task's check", "task.sh", item.verify);
+  if (item.checks.bool_or("gated", false) && item.workspace.mode == "write") {
+    add(item.goal.is_null() ? "the check of every merge" : "the requirements that hold already", "merge.sh",
+        item.conversation.string_or("gate", ""));
+  }
+  if (const Value& tests = member_at(item.goal, "tests"); !tests.is_null()) {
+    std::string command(tests.string_or("command", ""));
+    if (command.empty()) command = project::look_at_project(place.workspace().tree()).check();
+    const bool in_gate = tests.bool_or("in_gate", false);
+    add(in_gate ? "among those, the project's tests" : "the project's tests, where only new failures count",
+        "tests.sh", command);
+    if (in_gate && !all.empty() && all.back().path.ends_with("tests.sh")) all.back().is_in_other = true;
+  }
+  return all;
+}
+
+// Several agents may work in one place, one after the other.
+void show_ez_path(Workplace& place, const std::string& name) {
+  if (std::ranges::count(place.sandbox_spec().mounts, "/ez/" + name, &SandboxMount::target) == 0)
+    place.show({place.ez_dir() + "/" + name, "/ez/" + name, false});
+}
+
+Status add_ez_command(Workplace& place, const std::string& name, const std::string& script) {
+  EZ_TRY(write_file(place.ez_dir() + "/" + name, "#!/bin/sh\n" + script, 0755));
+  show_ez_path(place, name);
+  return {};
+}
+
+// The login shell of an agent may have another search path than the checks.
+std::string path_assignment(const SandboxSpec& spec) {
+  std::string line = "export PATH=";
+  append_shell_word(line, search_path_of(spec));
+  return line + "\n";
+}
+
+Status add_check_command(Workplace& place, const std::vector<AgentCheck>& checks, bool has_product) {
+  const SandboxSpec spec = place.sandbox_spec();
+  const std::string shell = shell_of(spec.image);
+  EZ_TRY(make_folders(place.ez_dir() + "/checks"));
+  show_ez_path(place, "checks");
+  std::string script = path_assignment(spec) + "cd /workspace || exit\nstatus=0\n";
+  for (const AgentCheck& check : checks) {
+    EZ_TRY(write_file(place.workspace().root() + check.path, check.script + "\n"));
+    if (check.is_in_other) continue;
+    const ProductUse use = product_use_of(check.script);
+    if (has_product && use.address && !use.live) script += "/ez/acceptance/with-product ";
+    script += shell + (shell == "/bin/bash" ? " -eo pipefail " : " -e ") + check.path +
+              " < /dev/null || { status=$?; echo \"FAILED: " + check.title + "\"; }\n";
+  }
+  return add_ez_command(place, "check", script + "exit $status\n");
+}
+
+// A task may be the one that writes the product.
+bool involves_product(const Workplace& place, const std::vector<AgentCheck>& checks) {
+  const protocol::WorkItem& item = place.item();
+  if (item.sandbox.network || item.workspace.mode != "write") return false;
+  const auto uses_it = [](const AgentCheck& check) {
+    const ProductUse use = product_use_of(check.script);
+    return use.address || use.acceptance;
+  };
+  if (std::ranges::any_of(checks, uses_it) || !orchestration::check_rules_of(item.checks).scenarios.empty())
+    return true;
+  const auto found = find_product(item, place.workspace().tree());
+  return found.ok() && found->has_value();
+}
+
+bool can_start_browser(Workplace& place) {
+  SandboxSpec spec = place.sandbox_spec();
+  spec.argv = {"/ez/acceptance/ez-accept", "--probe", "browser"};
+  std::string said;
+  const auto ran = place.run_command(std::move(spec), std::chrono::minutes(1), [&](std::string_view bytes) {
+    said += bytes.substr(0, kMaxBrowserProbeBytes - said.size());
+  });
+  if (ran.ok() && ran->process.succeeded()) return true;
+  place.log().note("the agent gets no browser; it " + std::string(strip(said)));
+  return false;
+}
+
+}  // namespace
+
+Result<Equipment> equip_agent(Workplace& place) {
+  // A recording cannot repeat what depends on the machine, or on the order of merges.
+  const bool is_recorded = place.item().conversation.bool_or("recorded", false);
+  Equipment out;
+  out.is_prepared = place.workspace().ground() != nullptr;
+  if (!is_recorded) out.layout = layout_in(place.workspace());
+  out.checks = checks_for_agent(place);
+  bool has_product = involves_product(place, out.checks);
+  if (const Status offered = has_product ? place.offer_product() : Status(); !offered.ok()) {
+    place.log().note("the agent cannot start the product: " + offered.error().message());
+    has_product = false;
+  }
+  if (!out.checks.empty()) EZ_TRY(add_check_command(place, out.checks, has_product));
+  out.has_browser = has_product && !is_recorded && can_start_browser(place);
+  if (out.has_browser)
+    EZ_TRY(add_ez_command(place, "browser",
+                          path_assignment(place.sandbox_spec()) + "exec ez-accept --look \"$@\"\n"));
+  return out;
+}
+
+}  // namespace ez::agents
