@@ -1,8 +1,11 @@
 #!/usr/bin/env python3
-"""What `ez do` adds to an agent and a check that take no time, on a repository of 10,000 files. EZ_BINARY names the ez."""
+"""What `ez do` adds to an agent and a check that take no time, on a repository of 10,000 files; how soon a step shows in the terminal,
+and how soon a follow-up reaches the agent. EZ_BINARY names the ez."""
 import argparse
 import json
 import os
+import re
+import select
 import statistics
 import subprocess
 import sys
@@ -11,8 +14,48 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from harness import EZ, Sandbox, git, make_repository  # noqa: E402
+from terminal import Terminal  # noqa: E402
 
 AGENT = {"runner": "cli", "cli": {"command": ["sh", "-c", "echo $EZ_RUN >> src/0/0; echo Change one file", "{prompt_file}"]}}
+STEPS = 20
+# It reports calls as Claude Code does, each with the time at which it is made.
+STEPPING = f"""for i in $(seq {STEPS}); do
+  printf '%s%s%s\\n' '{{"type":"assistant","message":{{"content":[{{"type":"tool_use","name":"Bash","input":{{"command":"at-' $(date +%s%N) '"}} }}]}} }}'
+  sleep 0.$((i % 4))3
+done
+echo $EZ_RUN >> src/0/0
+echo '{{"type":"result","subtype":"success","result":"Change one file"}}'
+"""
+STEPPER = {"runner": "cli", "cli": {"command": ["sh", "-c", STEPPING, "{prompt_file}"], "events": "claude-code"}}
+
+
+def watch(repository: Path, data: Path, *arguments: str) -> tuple[float, list[float]]:
+    """In a terminal: seconds until the agent's first step, and milliseconds from each step until it is shown."""
+    began = time.time_ns()
+    terminal = Terminal([EZ, "do", *arguments], env={"EZ_DATA": str(data)}, cwd=repository)
+    shown: dict[int, int] = {}
+    try:
+        while terminal.process.poll() is None:
+            select.select([terminal.master], [], [], 0.1)
+            terminal.pump()
+            for made in re.findall(rb"at-(\d{19})", terminal.raw):
+                shown.setdefault(int(made), time.time_ns())
+        if terminal.process.returncode != 0 or len(shown) != STEPS:
+            sys.exit(terminal.screen)
+    finally:
+        terminal.close()
+    return (min(shown) - began) / 1e9, [(at - made) / 1e6 for made, at in shown.items()]
+
+
+def conversation(repository: Path, data: Path, rounds: int) -> dict[str, float]:
+    delays = watch(repository, data, "Change one file", "--verify", "true", "--agent", "stepper")[1]
+    starts = []
+    for _ in range(rounds):
+        start, more = watch(repository, data, "--continue", "Change it again")
+        starts.append(start)
+        delays += more
+    return {"step_median_ms": round(statistics.median(delays)), "step_longest_ms": round(max(delays)),
+            "follow_up_median_s": round(statistics.median(starts), 2), "follow_up_longest_s": round(max(starts), 2)}
 
 
 def once(repository: Path, data: Path) -> tuple[float, float]:
@@ -37,7 +80,7 @@ def main() -> None:
     box = Sandbox()
     try:
         box.data.mkdir()
-        (box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"instant": AGENT}}))
+        (box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"instant": AGENT, "stepper": STEPPER}}))
         repository = make_repository(box.root / "repo")
         for number in range(options.files):
             path = repository / f"src/{number % 100}/{number}"
@@ -50,7 +93,8 @@ def main() -> None:
         cold = once(repository, box.data)[1]
         firsts, ends = zip(*(once(repository, box.data) for _ in range(options.rounds)), strict=True)
         print(json.dumps({"files": options.files, "with_setup_s": round(cold, 2), "first_line_ms": round(statistics.median(firsts) * 1000),
-                          "median_s": round(statistics.median(ends), 2), "longest_s": round(max(ends), 2)}))
+                          "median_s": round(statistics.median(ends), 2), "longest_s": round(max(ends), 2),
+                          **conversation(repository, box.data, options.rounds)}))
     finally:
         box.close()
 

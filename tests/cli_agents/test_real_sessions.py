@@ -7,10 +7,11 @@ from pathlib import Path
 from packages import npm_agents
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "e2e"))
-from talking import Step, Talking  # noqa: E402
+from at_terminal import AtTerminal  # noqa: E402
+from talking import Step  # noqa: E402
 
 
-class ClaudeCode(Talking):
+class ClaudeCode(AtTerminal):
     agent = "claude-code"
 
     def shown(self) -> list[Path]:
@@ -18,6 +19,9 @@ class ClaudeCode(Talking):
 
     def test_question_and_message(self) -> None:
         self.play_question_and_message()
+
+    def test_dialogue_in_a_terminal(self) -> None:
+        self.play_dialogue()
 
     def test_imports_and_servers_of_the_repository(self) -> None:
         servers = '{"mcpServers": {"schema": {"command": "python3", "args": ["mirror.py", "once-by-server"]}}}'

@@ -15,18 +15,18 @@ SEQUENCE = re.compile(rb"\x1b\[([?0-9;]*)([A-Za-z])")
 
 
 class Terminal:
-    def __init__(self, argv: list[str], rows: int = 24, columns: int = 80, env: dict | None = None):
+    def __init__(self, argv: list[str], rows: int = 24, columns: int = 80, env: dict | None = None, cwd=None):
         self.master, slave = pty.openpty()
         self.resize(rows, columns)
         self.before = termios.tcgetattr(slave)
         self.slave = slave
-        environment = {name: value for name, value in os.environ.items() if name != "NO_COLOR"}
+        environment = {name: value for name, value in os.environ.items() if name not in ("NO_COLOR", "CI")}
         environment.update({"TERM": "xterm-256color", "LANG": "C.UTF-8", **(env or {})})
         self.raw = b""
         self.pending = b""
         self.modes: set[bytes] = set()  # private modes that are on
         self.overflow = False  # a line or a row lay outside of the screen
-        self.process = subprocess.Popen(argv, stdin=slave, stdout=slave, stderr=slave, env=environment,
+        self.process = subprocess.Popen(argv, stdin=slave, stdout=slave, stderr=slave, env=environment, cwd=cwd,
                                         start_new_session=True, preexec_fn=self._take)
 
     @staticmethod
@@ -113,6 +113,8 @@ class Terminal:
                 line = self.lines[row].ljust(column)
                 self.lines[row] = (line[:column] + part + line[column + len(part):])[:self.columns]
                 self.cursor[1] = min(column + len(part), self.columns)
+                if b"?7" in self.modes and column + len(part) > self.columns:
+                    self._write("\r\n" + part[self.columns - column:])
 
     @property
     def screen(self) -> str:
@@ -139,11 +141,17 @@ class Terminal:
         now = termios.tcgetattr(self.slave)
         return now == self.before and b"?1049" not in self.modes and b"?25" in self.modes and b"?7" in self.modes
 
-    def wait(self) -> int:
+    def wait_until(self, condition, what: str):
+        """Reads on meanwhile: a program stands still when its terminal is full."""
         try:
-            return self.process.wait(timeout=60)
-        finally:
-            self.pump()
+            wait_until(lambda: self.pump() or condition(), what)
+        except AssertionError as error:
+            raise AssertionError(f"{error}\n{self.screen}") from None
+
+    def wait(self) -> int:
+        self.wait_until(lambda: self.process.poll() is not None, "its end")
+        self.pump()
+        return self.process.returncode
 
     def close(self):
         if self.process.poll() is None:

@@ -5,6 +5,7 @@ import unittest
 
 from goal_case import GoalCase, checked, plans, requirement, task, writes_check
 from harness import EZ, Problem, git
+from terminal import Terminal
 
 
 class GoalCommandTest(GoalCase):
@@ -70,6 +71,14 @@ class GoalCommandTest(GoalCase):
         self.assertIn(f"ez approve {self.run_id} approve-1", self.type_in("show", self.run_id))
         self.ez("reject", self.run_id, "approve-1")
         self.assertIsNone(self.end("cancelled")["run"]["head"])
+
+    def test_a_plan_is_accepted_in_the_terminal(self):
+        self.agents(plan_1=plans(checked("A"), task("a", "A")), a="echo yes > A")
+        terminal = Terminal([EZ, "goal", "Files say yes", "--agent", "author", "--data", self.box.data], rows=50, cwd=self.repository)
+        self.addCleanup(terminal.close)
+        self.assertIn("+ requirement A: The file A says yes.\n      checked by: ", terminal.wait_for("Go ahead?"))
+        terminal.press("y\r")
+        self.assertEqual(terminal.wait(), 0, terminal.screen)
 
     def test_bad_input_is_refused_before_anything_is_started(self):
         runs = len(self.server.call("GET", "/v1/runs")["items"])

@@ -185,8 +185,8 @@ class QueueSurvey {
     const std::string size = std::to_string(one.size);
     if (held.span() == 0) return {"merging", "being merged by itself"};
     if (held.trial()) {
-      return {"trial", "being checked in a trial of " + size + ", on top of the " +
-                           std::to_string(one.first) + " ahead"};
+      return {"trial", one.first == 0 ? "testing, first in the queue"
+                                      : "testing, behind " + std::to_string(one.first) + " in the queue"};
     }
     if (held.verdict() == pb::QueuePlace::PASSED || !task_of(state_, holder).get().landing_head.empty())
       return {"landing", "passed, and landing"};

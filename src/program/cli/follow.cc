@@ -1,28 +1,20 @@
 #include "cli/follow.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <atomic>
 #include <condition_variable>
 #include <cstdlib>
-#include <deque>
-#include <map>
 #include <mutex>
 #include <optional>
 #include <set>
 #include <thread>
 
-#include "base/clock.h"
-#include "base/cost_text.h"
 #include "base/json.h"
-#include "base/stop_signals.h"
-#include "cli/agent_advice.h"
-#include "cli/frame.h"
-#include "cli/install_progress.h"
-#include "cli/queue_text.h"
-#include "cli/run_picture.h"
+#include "cli/job_ending.h"
+#include "cli/run_display.h"
+#include "cli/run_news.h"
 #include "cli/run_trouble.h"
+#include "cli/step_streams.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
@@ -34,76 +26,65 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds kFrameTime{100};   // at most ten frames a second
-constexpr milliseconds kIdleTick{1'000};  // elapsed times go on although nothing happens
 constexpr std::int64_t kDetailsEveryMs = 700;
 constexpr std::size_t kTasksPerDetail = 500;  // larger runs are asked for less often, in proportion
-constexpr std::size_t kMaxNotes = 10'000;
-constexpr std::size_t kMaxLogEnds = 3;  // that are shown; the others are a command away
+constexpr std::size_t kMaxLogEnds = 3;        // that are shown; the others are a command away
 constexpr milliseconds kLook{1'000};
-constexpr std::int64_t kReadyPatienceMs = 2'500;  // an agent that is about to come, comes
-constexpr std::int64_t kAskAgainMs = 30'000;
-constexpr int kAskedAtOnce = 3;
-constexpr std::int64_t kFirstForecastMs = 2'000;  // the pause doubles from one forecast to the next
-constexpr std::int64_t kForecastEveryMs = 30'000;
 
 class RunFollower {
  public:
   RunFollower(Session& session, Api& api, std::string run, const FollowChoice& choice)
       : session_(session),
-        api_(api),
-        run_(std::move(run)),
         choice_(choice),
-        types_(orchestration::builtin_agent_types()) {
-    limits_.color = wants_color();
-    limits_.unicode = writes_utf8();
-  }
+        state_(api, std::move(run)),
+        dialogue_(state_.picture),
+        display_(state_, dialogue_, choice_, session.out) {}
 
   Result<Followed> follow() {
-    std::thread events([this] { read_events(); });
-    std::thread details([this] { look_closer(); });
-    int signal = 0;
-    {
-      std::optional<Screen> screen;
-      if (choice_.show == FollowChoice::Show::kLive) screen.emplace(STDOUT_FILENO);
-      while (signal == 0 && !ended()) {
-        signal = signals_.wait_for(kIdleTick);
-        show(screen ? &*screen : nullptr);
-        if (signal == 0 && screen) signal = rest_of_frame();
-      }
-      if (signal == 0 && stands() && !asks_) last_words_ = describe_end();  // while calls are possible
-      if (signal != 0 || stands()) api_.cancel();
-      {
-        std::lock_guard lock(mutex_);
-        stopping_ = true;
-      }
-      detail_wake_.notify_all();
-      events.join();
-      details.join();
-      show(screen ? &*screen : nullptr);
-    }
+    const int signal = watch();
+    display_.close();
     if (signal != 0) {
       say_goodbye();
-      return Followed{true, picture_.state};
+      return Followed{true, state_.picture.state};
     }
-    if (asks_) return Followed{false, picture_.state, true, true};
-    if (!stands() && !failure_.ok()) return failure_.error();
-    if (!last_words_) last_words_ = describe_end();
+    if (asks_) return Followed{false, state_.picture.state, true, true};
     if (!last_words_->ok()) return last_words_->error();
     session_.out << (*last_words_)->text;
-    return Followed{false, (*last_words_)->state, stands()};
+    return Followed{false, (*last_words_)->state, stands_};
   }
 
  private:
-  // Changes come in bursts; they are drawn together.
-  int rest_of_frame() {
-    const auto until = std::chrono::steady_clock::now() + kFrameTime;
-    while (true) {
-      const auto left = std::chrono::duration_cast<milliseconds>(until - std::chrono::steady_clock::now());
-      if (left.count() <= 0) return 0;
-      if (const int signal = signals_.wait_for(left); signal != 0) return signal;
-      if (ended()) return 0;
+  // Gives the signal that ended it, or 0. No other thread outlives it.
+  int watch() {
+    Attendant attendant(state_, dialogue_, choice_);
+    StepStreams steps(
+        state_, [this](const TaskPicture& task, const LogStep& step) { display_.add_step(task, step); });
+    std::thread events([this] { read_events(); });
+    std::thread details([this] { look_closer(); });
+    int signal = 0;
+    while (signal == 0 && !ended()) {
+      signal = display_.wait();
+      display_.read_keys(attendant);
+      attendant.wake();
+      display_.show();
+      std::lock_guard lock(state_.mutex);
+      if (choice_.show == FollowChoice::Show::kLive || (lines() && state_.picture.is_job())) steps.update();
     }
+    if (signal == 0 && !asks_) {
+      steps.drain();
+      display_.let_typing_end(attendant);
+      last_words_ = stands() || failure_.ok() ? describe_end() : failure_.error();
+    }
+    attendant.drain();
+    state_.api.cancel();
+    {
+      std::lock_guard lock(state_.mutex);
+      stopping_ = true;
+    }
+    detail_wake_.notify_all();
+    events.join();
+    details.join();
+    return signal;
   }
 
   struct LastWords {
@@ -112,54 +93,27 @@ class RunFollower {
   };
 
   bool ended() {
-    std::lock_guard lock(mutex_);
+    std::lock_guard lock(state_.mutex);
     return ended_ || stands_;
   }
   bool stands() {
-    std::lock_guard lock(mutex_);
+    std::lock_guard lock(state_.mutex);
     return stands_;
-  }
-
-  void note(const std::string& text) {
-    std::lock_guard lock(mutex_);
-    if (notes_.size() < kMaxNotes) notes_.push_back(text);
-  }
-
-  void show(Screen* screen) {
-    std::deque<std::string> notes;
-    std::vector<std::string> frame;
-    {
-      std::lock_guard lock(mutex_);
-      notes.swap(notes_);
-      if (screen != nullptr && !picture_.id.empty()) {
-        const TerminalSize size = terminal_size();
-        limits_.width = size.columns;
-        limits_.height = size.rows > 1 ? size.rows - 1 : 1;
-        frame = draw_frame(picture_, system_clock().now_ms(), limits_);
-      }
-    }
-    if (screen == nullptr) {
-      if (choice_.show == FollowChoice::Show::kNothing) return;
-      for (const std::string& text : notes) session_.out << text << "\n";
-      session_.out.flush();
-      return;
-    }
-    for (const std::string& text : notes) screen->print_above(text);
-    screen->draw(frame);
   }
 
   // --- the thread of events
 
   void read_events() {
-    const Status status = api_.stream(run_target(run_, "/events"), "", [this](const ApiEvent& event) {
-      take(event);
-      signals_.wake();
-      return event.name != "end";
-    });
-    std::lock_guard lock(mutex_);
+    const Status status =
+        state_.api.stream(run_target(state_.run, "/events"), "", [this](const ApiEvent& event) {
+          take(event);
+          state_.signals.wake();
+          return event.name != "end";
+        });
+    std::lock_guard lock(state_.mutex);
     ended_ = true;
     if (!status.ok() && status.error().code() != Code::CallCancelled) failure_ = status;
-    signals_.wake();
+    state_.signals.wake();
   }
 
   void take(const ApiEvent& event) {
@@ -168,18 +122,17 @@ class RunFollower {
       if (!view.ok()) return;
       std::vector<std::string> waiting;
       {
-        std::lock_guard lock(mutex_);
+        std::lock_guard lock(state_.mutex);
         if (event.name == "snapshot") {
-          chooses_ = view->bool_or("chooses_agents", false);
-          picture_.take_run(*view);
+          state_.picture.take_run(*view);
         } else if (const Value* tasks = view->find("tasks"); tasks != nullptr && tasks->is_list()) {
-          for (const Value& task : tasks->as_list()) picture_.take_task(task);
+          for (const Value& task : tasks->as_list()) state_.picture.take_task(task);
         }
-        if (event.name == "snapshot" && picture_.state == "paused" &&
-            picture_.error_code == "BUDGET_EXCEEDED" && notes_.size() < kMaxNotes) {
-          notes_.push_back(stamped(notice_line("budget_exceeded", *view)));
+        if (event.name == "snapshot" && state_.picture.state == "paused" &&
+            state_.picture.error_code == "BUDGET_EXCEEDED") {
+          state_.add_news(notice_line("budget_exceeded", *view));
         }
-        for (const TaskPicture& task : picture_.tasks) {
+        for (const TaskPicture& task : state_.picture.tasks) {
           if (waits_for_person(task.state)) waiting.push_back(task.id);
         }
       }
@@ -189,12 +142,12 @@ class RunFollower {
     if (event.name == "notice") return noticed(event);
     std::string task;
     {
-      std::lock_guard lock(mutex_);
-      const std::string before = picture_.state;
-      const TaskPicture* found = picture_.take_event(event);
+      std::lock_guard lock(state_.mutex);
+      const std::string before = state_.picture.state;
+      const TaskPicture* found = state_.picture.take_event(event);
       if (found != nullptr) task = found->id;
-      if (picture_.state != before && picture_.state == "paused") {
-        if (lines()) notes_.push_back(stamped("run " + run_ + " paused"));
+      if (state_.picture.state != before && state_.picture.state == "paused") {
+        if (lines()) state_.add_news("run " + state_.run + " paused");
       }
       details_wanted_ = true;
     }
@@ -202,282 +155,205 @@ class RunFollower {
     if (!task.empty()) changed(task);
   }
 
-  [[nodiscard]] bool lines() const { return choice_.show == FollowChoice::Show::kLines; }
-  static std::string stamped(const std::string& text) {
-    return clock_text(system_clock().now_ms()) + "  " + text;
+  [[nodiscard]] bool lines() const { return display_.prints_lines(); }
+
+  // The dialogue or the ending of `ez do` says why the task has stopped. With the lock.
+  [[nodiscard]] bool is_explained_elsewhere(const TaskPicture& task) const {
+    if (choice_.converses && waits_for_person(task.state)) return true;
+    return !choice_.says_end && state_.picture.is_change_job() &&
+           (task.state == "failed" || waits_for_person(task.state));
   }
 
   // Warnings and the end of the money are told whether tasks are shown live or as lines.
   void noticed(const ApiEvent& event) {
     const auto data = parse_json(event.data);
-    const auto view = api_.get(run_target(run_, "?tasks=false"));
+    const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
     if (!data.ok() || !view.ok()) return;
     if (const std::string line = notice_line(data->string_or("kind", ""), *view); !line.empty())
-      note(stamped(line));
-    std::lock_guard lock(mutex_);
+      state_.tell(line);
+    std::lock_guard lock(state_.mutex);
     details_wanted_ = true;
     detail_wake_.notify_all();
+  }
+
+  // For the end of its log.
+  bool wants_reason(const std::string& state) {
+    std::lock_guard lock(state_.mutex);
+    return choice_.show == FollowChoice::Show::kLive && (state == "failed" || state == "paused") &&
+           told_ends_.size() < kMaxLogEnds;
   }
 
   // A task has another state: a line about it, and the approval when that was asked for.
   void changed(const std::string& id) {
     std::string state;
     {
-      std::lock_guard lock(mutex_);
-      state = picture_.find(id)->state;
+      std::lock_guard lock(state_.mutex);
+      state = state_.picture.find(id)->state;
     }
     if (choice_.until_it_asks && (state == "approval" || state == "question")) {
       asks_ = true;
-      std::lock_guard lock(mutex_);
+      std::lock_guard lock(state_.mutex);
       stands_ = true;
       return;
     }
     const bool needs_reason = state == "failed" || state == "backoff" || waits_for_person(state);
-    if (lines() && needs_reason) {  // events do not carry errors and messages
-      const auto view = api_.get(task_target(run_, id));
-      std::lock_guard lock(mutex_);
-      if (view.ok() && view->string_or("state", "") == state) picture_.take_task(*view);
+    if (lines() ? needs_reason : wants_reason(state)) {  // events do not carry errors and messages
+      const auto view = state_.api.get(task_target(state_.run, id));
+      std::lock_guard lock(state_.mutex);
+      if (view.ok() && view->string_or("state", "") == state) state_.picture.take_task(*view);
     }
     if (lines()) {
-      std::lock_guard lock(mutex_);
-      const TaskPicture& changed = *picture_.find(id);
+      std::lock_guard lock(state_.mutex);
+      const TaskPicture& changed = *state_.picture.find(id);
       const bool is_told = state == "backoff" && changed.error_code == "SIGN_IN_MISSING" &&
                            std::exchange(told_sign_in_, changed.error) == changed.error;
-      const std::string line = is_told ? id + " waits for the sign-in" : change_line(picture_, changed);
-      if (!line.empty() && notes_.size() < kMaxNotes) notes_.push_back(stamped(line));
+      const std::string line = is_told                           ? id + " waits for the sign-in"
+                               : is_explained_elsewhere(changed) ? stop_line(changed)
+                                                                 : change_line(state_.picture, changed);
+      if (!line.empty()) state_.add_news(line);
     }
     if (state == "succeeded" && id == orchestration::kBaselineTask) tell_setup_failures(id);
     if (state == "running") tell_choice(id);
     if (state == "signal" && id == orchestration::review_task(1)) tell_pull_requests();
     if (state == "failed" || state == "paused") tell_end_of_log(id, state);
     if (choice_.approve && state == "approval") {
-      const auto decided = api_.post(task_target(run_, id, "/approve"),
-                                     Value(Value::Map{{"comment", Value("approved by ez run --approve")}}));
-      note(stamped(decided.ok() ? id + " approved, because of --approve"
-                                : id + " could not be approved: " + decided.error().to_string()));
+      const auto decided =
+          state_.api.post(task_target(state_.run, id, "/approve"),
+                          Value(Value::Map{{"comment", Value("approved by ez run --approve")}}));
+      state_.tell(decided.ok() ? id + " approved, because of --approve"
+                               : id + " could not be approved: " + decided.error().to_string());
     }
   }
 
   // At once, so that the person can stop the run before it costs money.
   void tell_setup_failures(const std::string& id) {
-    const auto view = api_.get(task_target(run_, id));
+    const auto view = state_.api.get(task_target(state_.run, id));
     if (!view.ok()) return;
     for (const Value& remark : view_items(*view, "remarks")) {
       if (remark.string_or("kind", "") == "setup_failures")
-        note(stamped(printable(remark.string_or("text", ""))));
+        state_.tell(printable(remark.string_or("text", "")));
     }
   }
 
   void tell_pull_requests() {
-    const auto view = api_.get(run_target(run_, "/pull-requests"));
+    const auto view = state_.api.get(run_target(state_.run, "/pull-requests"));
     if (!view.ok()) return;
     for (const Value& request : view->find("requests")->as_list())
-      note(stamped(printable(request.string_or("url", "")) +
-                   " is open; the run follows it until it is merged or closed"));
+      state_.tell(printable(request.string_or("url", "")) +
+                  " is open; the run follows it until it is merged or closed");
   }
 
   // Who was chosen and why; events do not carry that.
   void tell_choice(const std::string& id) {
-    if (!chooses_ || choice_.show == FollowChoice::Show::kNothing) return;
-    const auto view = api_.get(task_target(run_, id));
+    if (!state_.picture.chooses_agents || choice_.show == FollowChoice::Show::kNothing) return;
+    const auto view = state_.api.get(task_target(state_.run, id));
     const Value* selection = view.ok() ? view->find("selection") : nullptr;
-    if (selection != nullptr) note(stamped(id + ": " + printable(selection->string_or("text", ""))));
+    if (selection != nullptr) state_.tell(id + ": " + printable(selection->string_or("text", "")));
   }
 
   // Whether the end of its log is to be shown, now and never again. With the lock.
   bool wants_end(const TaskPicture& task) {
+    // These errors say all that there is to say.
+    if (task.error_code == "AGENT_BLOCKED" || task.error_code == "AGENT_ASKED" ||
+        task.error_code == "REJECTED")
+      return false;
     return choice_.show != FollowChoice::Show::kNothing && !task.is_group &&
            told_ends_.size() < kMaxLogEnds && told_ends_.insert(task.id).second;
   }
 
   // The reason of a failure stands in what the task printed last.
   void tell_end_of_log(const std::string& id, const std::string& state) {
-    std::int64_t attempt = 0;
-    {
-      std::lock_guard lock(mutex_);
-      const TaskPicture* task = picture_.find(id);
-      if (!wants_end(*task)) return;
-      attempt = task->attempt;
-    }
-    const std::string text = end_of_log_text(api_, run_, id, attempt);
-    if (!text.empty()) note(lines() ? text : id + " " + state + ", it printed:\n" + text);
+    std::unique_lock lock(state_.mutex);
+    const TaskPicture task = *state_.picture.find(id);
+    if (!wants_end(task)) return;
+    const std::string told = is_explained_elsewhere(task) ? task.error_code : "";
+    lock.unlock();
+    const std::string text = end_of_log_text(state_.api, state_.run, id, task.attempt, told);
+    lock.lock();
+    if (!text.empty()) state_.add_note(lines() ? text : id + " " + state + ", it printed:\n" + text);
   }
 
   // --- the thread that looks closer: agents, errors, messages, costs, which events leave out; tasks that
   // nobody can do; a run that nobody can help
 
   void look_closer() {
-    const bool live = choice_.show == FollowChoice::Show::kLive;
-    std::unique_lock lock(mutex_);
+    const bool live = choice_.show == FollowChoice::Show::kLive || choice_.converses;
+    RunNews news(state_, choice_.told_dangers);
+    std::unique_lock lock(state_.mutex);
     while (!stopping_) {
       detail_wake_.wait_for(lock, kLook, [&] { return stopping_ || (live && details_wanted_); });
       if (stopping_) return;
-      const bool fetch = live && std::exchange(details_wanted_, false);
+      // Costs grow and changes move up in the queue without an event.
+      const auto moves = [](const TaskPicture& task) {
+        return is_in_merge_queue(task.state) || (is_at_work(task) && has_agent(task));
+      };
+      const bool fetch =
+          live && (std::exchange(details_wanted_, false) || std::ranges::any_of(state_.picture.tasks, moves));
       lock.unlock();
-      const auto view = fetch ? api_.get(run_target(run_)) : Result<Value>(Value());
-      look_for_agents();
-      look_for_installs();
+      const auto view = fetch ? state_.api.get(run_target(state_.run)) : Result<Value>(Value());
+      if (choice_.show != FollowChoice::Show::kNothing) news.look(lines());
       look_for_people();
-      look_for_final_check();
-      look_at_merge_queue();
-      look_ahead();
       lock.lock();
       if (fetch && view.ok()) take_details(*view);
-      const auto pause = milliseconds(kDetailsEveryMs *
-                                      static_cast<std::int64_t>(1 + picture_.tasks.size() / kTasksPerDetail));
+      const auto pause = milliseconds(
+          kDetailsEveryMs * static_cast<std::int64_t>(1 + state_.picture.tasks.size() / kTasksPerDetail));
       if (fetch) detail_wake_.wait_for(lock, pause, [&] { return stopping_; });
-    }
-  }
-
-  // Tasks that have been ready for a while although no agent could ever take them.
-  void look_for_agents() {
-    const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
-    std::vector<std::string> asked;
-    {
-      std::lock_guard lock(mutex_);
-      if (choice_.show == FollowChoice::Show::kNothing || picture_.state != "running") return;
-      for (const TaskPicture& task : picture_.tasks) {
-        if (task.state != "ready" && task.state != "merge_ready") {
-          ask_at_ms_.erase(task.id);
-          continue;
-        }
-        std::int64_t& at = ask_at_ms_.try_emplace(task.id, now_ms + kReadyPatienceMs).first->second;
-        if (at > now_ms || asked.size() == kAskedAtOnce) continue;
-        at = now_ms + kAskAgainMs;
-        asked.push_back(task.id);
-      }
-    }
-    for (const std::string& task : asked) {
-      const std::string said = nobody_can(api_, run_, task, types_);
-      if (said.empty() || !told_agents_.insert(said.substr(task.size())).second) continue;
-      note(stamped(said));
-      signals_.wake();
-    }
-  }
-
-  void look_for_installs() {
-    if (choice_.show == FollowChoice::Show::kNothing) return;
-    std::vector<InstallProgress::Attempt> running;
-    {
-      std::lock_guard lock(mutex_);
-      for (const TaskPicture& task : picture_.tasks) {
-        if (task.state == "running" && !task.is_group && task.attempt > 0)
-          running.push_back({task.id, task.attempt});
-      }
-    }
-    for (const std::string& line :
-         installs_.look(api_, run_, running, system_clock().monotonic_us() / 1000)) {
-      note(stamped(line));
-      signals_.wake();
     }
   }
 
   void look_for_people() {
     if (!choice_.until_it_stands) return;
+    const bool has_person = choice_.converses && !is_background_job();
+    bool postponed = false;
     {
-      std::lock_guard lock(mutex_);
-      bool asks = picture_.state == "paused";
-      for (const TaskPicture& task : picture_.tasks) {
+      std::lock_guard lock(state_.mutex);
+      bool asks = state_.picture.state == "paused";
+      for (const TaskPicture& task : state_.picture.tasks) {
         if (task.state == "running" || task.state == "ready") return;
-        asks = asks || task.state == "paused" || task.state == "conflict" || task.state == "child" ||
-               task.state == "backoff";
+        if (dialogue_.is_new(task) && (has_person || (task.state == "question" && choice_.takes_defaults)))
+          return;
+        postponed = postponed || dialogue_.is_postponed(task);
+        asks = asks || postponed || task.state == "paused" || task.state == "conflict" ||
+               task.state == "child" || task.state == "backoff";
       }
       if (!asks) return;
     }
-    const auto view = api_.get(run_target(run_, "?tasks=false"));
-    if (!view.ok() || !stands_still(api_, *view)) return;
-    std::lock_guard lock(mutex_);
+    const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
+    if (!view.ok() || !stands_still(state_.api, *view, postponed)) return;
+    std::lock_guard lock(state_.mutex);
     stands_ = true;
-    signals_.wake();
+    state_.signals.wake();
   }
 
-  // No event tells of it, and no task is at work meanwhile.
-  void look_for_final_check() {
-    {
-      std::lock_guard lock(mutex_);
-      const auto rests = [](const TaskPicture& task) {
-        return is_done(task.state) || task.state == "waiting";
-      };
-      if (choice_.show == FollowChoice::Show::kNothing || picture_.state != "running" ||
-          !std::ranges::all_of(picture_.tasks, rests))
-        return;
-    }
-    const auto view = api_.get(run_target(run_, "?tasks=false"));
-    const Value* check = view.ok() ? view->find("final_check") : nullptr;
-    if (check == nullptr || check->string_or("state", "") != "running") return;
-    const std::string commit(check->string_or("commit", ""));
-    if (std::exchange(told_final_tree_, commit) == commit) return;
-    note(stamped("the checks of the merged tasks run on the final tree " + printable(commit.substr(0, 12))));
-    signals_.wake();
-  }
-
-  // A change also moves up without an event of its own.
-  void look_at_merge_queue() {
-    const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
-    bool queued = false;
-    {
-      std::lock_guard lock(mutex_);
-      queued = std::ranges::any_of(picture_.tasks, is_in_merge_queue, &TaskPicture::state);
-      details_wanted_ = details_wanted_ || queued;
-    }
-    if (!lines() || !queue_news_.is_due(queued, now_ms)) return;
-    const auto view = api_.get(run_target(run_, "?tasks=false"));
-    const std::string line = view.ok() ? queue_news_.line(*view, now_ms) : "";
-    if (line.empty()) return;
-    note(stamped(line));
-    signals_.wake();
-  }
-
-  // The forecast again, each time that budget or deadline come into danger.
-  void look_ahead() {
-    const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
-    {
-      std::lock_guard lock(mutex_);
-      if (!chooses_ || choice_.show == FollowChoice::Show::kNothing || picture_.state != "running") return;
-    }
-    if (now_ms < forecast_at_ms_) return;
-    forecast_at_ms_ = now_ms + forecast_pause_ms_;
-    forecast_pause_ms_ = std::min(2 * forecast_pause_ms_, kForecastEveryMs);
-    const auto forecast = api_.get(run_target(run_, "/forecast"));
-    if (!forecast.ok() || forecast->bool_or("workers_coming", false)) return;
-    const Dangers before = std::exchange(dangers_, dangers_of(*forecast));
-    if ((!dangers_.budget || before.budget) && (!dangers_.deadline || before.deadline)) return;
-    std::string text = forecast_text(*forecast);
-    text.pop_back();
-    note(stamped(text));
-    signals_.wake();
-  }
-
-  // The view and the events race: a task is taken over only when both agree on its state.
+  // The view and the events race: a task is taken over only when both agree on its state and attempt.
   void take_details(const Value& view) {
-    picture_.cost_microusd = view.int_or("cost_microusd", picture_.cost_microusd);
-    picture_.cost_note = subscription_note(view);
-    picture_.budget_microusd = view.int_or("budget_microusd", 0);
-    picture_.error = error_text(view);
+    state_.picture.take_figures(view);
+    state_.picture.error = error_text(view);
     const Value* tasks = view.find("tasks");
     if (tasks == nullptr || !tasks->is_list()) return;
     for (const Value& task : tasks->as_list()) {
-      const TaskPicture* known = picture_.find(task.string_or("id", ""));
-      if (known == nullptr || known->state == task.string_or("state", "")) {
-        picture_.take_task(task);
+      const TaskPicture* known = state_.picture.find(task.string_or("id", ""));
+      if (known == nullptr ||
+          (known->state == task.string_or("state", "") && known->attempt == task.int_or("attempt", 0))) {
+        state_.picture.take_task(task);
       } else {
         details_wanted_ = true;
       }
     }
-    picture_.take_merge_queue(view);
-    signals_.wake();
+    state_.picture.take_merge_queue(view);
+    state_.signals.wake();
   }
 
   // --- the end
 
   void say_goodbye() {
     if (choice_.show == FollowChoice::Show::kNothing) return;
-    session_.out << "Stopped following; run " << run_ << " goes on. `ez follow " << run_
-                 << "` follows it again, `ez cancel " << run_ << "` cancels it.\n";
+    session_.out << "Stopped following; run " << state_.run << " goes on. `ez follow " << state_.run
+                 << "` follows it again, `ez cancel " << state_.run << "` cancels it.\n";
   }
 
   Result<LastWords> describe_end() {
-    EZ_ASSIGN(const Value view, api_.get(run_target(run_)));
+    EZ_ASSIGN(const Value view, state_.api.get(run_target(state_.run)));
     RunPicture last;
     last.take_run(view);
     if (choice_.show == FollowChoice::Show::kNothing) return LastWords{to_json(view) + "\n", last.state};
@@ -485,60 +361,51 @@ class RunFollower {
     for (const TaskPicture& task : last.tasks) {  // those that ended before there was an event
       if (task.state != "failed") continue;
       {
-        std::lock_guard lock(mutex_);
+        std::lock_guard lock(state_.mutex);
         if (!wants_end(task)) continue;
       }
-      const std::string end = end_of_log_text(api_, run_, task.id, task.attempt);
+      const std::string end = end_of_log_text(state_.api, state_.run, task.id, task.attempt);
       if (!end.empty()) text += task.id + " failed, it printed:\n" + end + "\n";
     }
     for (const TaskPicture& task : last.tasks) {
       if (task.state != "backoff" || task.error_code != "SIGN_IN_MISSING") continue;
-      std::lock_guard lock(mutex_);
+      std::lock_guard lock(state_.mutex);
       if (std::exchange(told_sign_in_, task.error) != task.error) text += printable(task.error) + "\n";
-      text += "After you have signed in, `ez retry " + run_ + " " + task.id + "` continues it.\n";
+      text += "After you have signed in, `ez retry " + state_.run + " " + task.id + "` continues it.\n";
     }
     if (!choice_.says_end) return LastWords{std::move(text), last.state};
+    if (choice_.show == FollowChoice::Show::kLive && last.is_change_job()) {
+      EZ_ASSIGN(const std::string ending, do_ending_text(state_.api, view, "", true));
+      return LastWords{text + ending, last.state};
+    }
     if (!is_over(last.state)) {
-      text += "Run " + run_ +
+      text += "Run " + state_.run +
               " stands still until a person decides, and nobody can be asked here (no terminal).\n" +
-              "  ez show " + run_ + "   ez retry " + run_ + "   ez cancel " + run_ + "\n";
+              "  ez show " + state_.run + "   ez retry " + state_.run + "   ez cancel " + state_.run + "\n";
       return LastWords{std::move(text), last.state};
     }
-    EZ_ASSIGN(const Value costs, api_.get(run_target(run_, "/costs")));
+    EZ_ASSIGN(const Value costs, state_.api.get(run_target(state_.run, "/costs")));
     last.take_costs(costs);
-    return LastWords{text + summary_text(last, limits_), last.state};
+    return LastWords{text + summary_text(last, {.color = wants_color(), .unicode = writes_utf8()}),
+                     last.state};
   }
 
   Session& session_;
-  Api& api_;
-  const std::string run_;
   const FollowChoice choice_;
-  StopSignals signals_;
-  FrameLimits limits_;
+  FollowState state_;
+  Dialogue dialogue_;
+  RunDisplay display_;
   std::atomic<bool> asks_{false};
-  std::mutex mutex_;
   std::condition_variable detail_wake_;
-  // Guarded by mutex_ while the threads live:
-  RunPicture picture_;
+  // Guarded by the state's lock while the threads live:
   std::string told_sign_in_;
-  std::deque<std::string> notes_;  // lines that wait to be printed
   bool ended_ = false;
   bool stands_ = false;
   bool stopping_ = false;
   bool details_wanted_ = true;
-  bool chooses_ = false;             // written by the thread that reads events
   std::set<std::string> told_ends_;  // tasks whose last lines were shown
   Status failure_;
-  // Of the thread that looks closer:
-  std::map<std::string, std::int64_t> ask_at_ms_;  // for ready tasks: when to ask why nobody takes them
-  std::set<std::string> told_agents_;
-  InstallProgress installs_;
-  QueueNews queue_news_;
-  std::string told_final_tree_;
-  std::int64_t forecast_at_ms_ = 0;
-  std::int64_t forecast_pause_ms_ = kFirstForecastMs;
-  Dangers dangers_ = choice_.told_dangers;
-  const orchestration::AgentTypes types_;
+  // Of the main thread:
   std::optional<Result<LastWords>> last_words_;
 };
 
@@ -553,6 +420,7 @@ FollowChoice follow_choice(const Arguments& arguments) {
     choice.show = FollowChoice::Show::kNothing;
   } else {
     choice.show = !plain && is_live_terminal() ? FollowChoice::Show::kLive : FollowChoice::Show::kLines;
+    choice.converses = has_keyboard();
   }
   return choice;
 }

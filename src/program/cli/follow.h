@@ -12,8 +12,10 @@ namespace ez::cli {
 struct FollowChoice {
   enum class Show { kLive, kLines, kNothing };
   Show show = Show::kLines;
-  bool approve = false;  // answers approvals with yes (not conflicts and paused tasks), and says so
-  // Nobody can be asked here: ends when the run waits for nothing but a person who settles what went wrong.
+  bool approve = false;         // answers approvals with yes (not conflicts and paused tasks), and says so
+  bool converses = false;       // the person answers, decides and steers here
+  bool takes_defaults = false;  // nobody does: an agent's question gets its default at once
+  // Ends when the run waits for nothing but a person who is not here, or who decides later.
   bool until_it_stands = false;
   bool until_it_asks = false;  // ends as soon as a task waits for an answer or an approval
   bool says_end = true;        // false: the caller sums the run up
@@ -31,8 +33,8 @@ struct Followed {
 [[nodiscard]] FollowChoice follow_choice(const Arguments& arguments);
 
 // Returns when the run is over or a signal came. Prints the end of the log of what fails, and the summary at
-// the end (or, with kNothing, the run's view as JSON). Two threads of its own while it lasts: one reads
-// events, one fetches what events leave out.
+// the end (or, with kNothing, the run's view as JSON). It has threads of its own while it lasts, and
+// cancels all calls of `api` at its end.
 [[nodiscard]] Result<Followed> follow_run(Session& session, Api& api, const std::string& run,
                                           const FollowChoice& choice);
 

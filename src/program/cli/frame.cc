@@ -44,14 +44,10 @@ std::string_view state_word(const TaskPicture& task) {
   const std::string& state = task.state;
   if (has_queue_text(task)) return task.is_being_merged ? "merging" : "merge";
   if (state == "approval") return "approval?";
+  if (state == "conflict" && is_review_code(task.error_code)) return "review?";
   if (state == "merge_queued" || state == "merge_ready") return "merge";
   if (state == "backoff") return "retries";
   return state;
-}
-
-std::string colored(const std::string& text, std::string_view color, const FrameLimits& limits) {
-  if (!limits.color || color.empty() || text.empty()) return text;
-  return "\x1b[" + std::string(color) + "m" + text + "\x1b[0m";
 }
 
 std::string symbol(std::string_view state, const FrameLimits& limits) {
@@ -93,8 +89,8 @@ struct Line {
   int rank = 0;      // which lines stay when there is no room: the larger ones
 };
 
-constexpr int kRankDone = 0, kRankWaiting = 1, kRankReady = 2, kRankTrouble = 3, kRankAlive = 4,
-              kRankPerson = 5;
+constexpr int kRankDone = 0, kRankWaiting = 1, kRankOutput = 2, kRankReady = 3, kRankStep = 4,
+              kRankTrouble = 5, kRankAlive = 6, kRankPerson = 7;
 
 int rank_of(const TaskPicture& task) {
   if (waits_for_person(task.state)) return kRankPerson;
@@ -126,7 +122,7 @@ class Drawing {
   std::vector<std::string> draw() {
     std::vector<std::string> out;
     out.push_back(head());
-    out.push_back(bar());
+    if (!run_.is_job()) out.push_back(bar());
     if (run_.state == "paused" && !run_.error.empty()) {
       out.push_back(below(printable(run_.error), "33;1"));
       if (run_.error_code == "BUDGET_EXCEEDED")
@@ -134,7 +130,7 @@ class Drawing {
     }
     for (const TaskPicture& task : run_.tasks) {
       if (!task.group.empty() || task.is_unused) continue;
-      add(task, 0);
+      if (!run_.is_job() || !is_done(task.state)) add(task, 0);
     }
     fold(out);
     return out;
@@ -159,6 +155,9 @@ class Drawing {
     if (run_.cost_microusd != 0 || !run_.cost_note.empty() || run_.budget_microusd != 0)
       text += "  " + money_text(run_.cost_microusd) + run_.cost_note;
     if (run_.budget_microusd != 0) text += " of " + money_text(run_.budget_microusd);
+    if (run_.requirements != 0)
+      text += "  " + std::to_string(run_.holding) + " of " + std::to_string(run_.requirements) +
+              " requirements hold";
     return colored(clipped(text, limits_.width), "1", limits_);
   }
 
@@ -190,7 +189,7 @@ class Drawing {
                        padded(state_word(task), 9);
     const std::string time = elapsed(task, now_ms_);
     text += "  " + padded(time, 6);
-    if (task.attempt > 1) {
+    if (task.attempt > 1 && task.error_code != "AGENT_ASKED") {
       text += "  attempt " + std::to_string(task.attempt);
       // Attempts that were put off or that a lost agent took along do not count, so there may be more than
       // allowed.
@@ -198,16 +197,33 @@ class Drawing {
     }
     if (has_queue_text(task)) {
       text += "  " + printable(task.queue_text);
-    } else if (!is_done(task.state) && !task.agent.empty()) {
+    } else if (!is_done(task.state) && has_agent(task)) {
+      text += "  " + printable(task.agent_type);
+    } else if (!is_done(task.state) && !task.agent.empty() && !run_.is_job()) {
       text += "  agent " + printable(task.agent);
     }
-    if (!task.error.empty() && task.state != "succeeded") text += "  " + printable(task.error);
+    if (run_.is_goal && task.name != task.id) text += "  " + printable(task.name);
+    const bool is_asked_here = limits_.asks_here && waits_for_person(task.state);
+    if (!task.error.empty() && task.state != "succeeded" && task.error_code != "AGENT_ASKED" &&
+        !is_asked_here)
+      text += "  " + printable(task.error);
     while (!text.empty() && text.back() == ' ') text.pop_back();
     lines_.push_back(
         {fitted(symbol(task.state, limits_), text, task.state == "failed" ? "31" : ""), rank_of(task)});
-    if (!waits_for_person(task.state)) return;
+    if (is_at_work(task)) add_activity(task.activity);
+    if (!waits_for_person(task.state) || is_asked_here) return;
     if (!task.message.empty()) lines_.push_back({below(printable(task.message), ""), kRankPerson});
     lines_.push_back({below(command_for(run_, task), "1"), kRankPerson});
+  }
+
+  void add_activity(const Activity& activity) {
+    if (!activity.step.empty()) {
+      const std::int64_t ms = now_ms_ - activity.since_ms;
+      const std::string time = ms < 1'000 ? "" : " (" + duration_text(ms) + ")";
+      const std::size_t room = limits_.width - std::min(limits_.width, time.size() + 4);
+      lines_.push_back({below(clipped(activity.step, room) + time, "36"), kRankStep});
+    }
+    if (!activity.latest.empty()) lines_.push_back({below(activity.latest, "2"), kRankOutput});
   }
 
   void add_group(const TaskPicture& task, const std::vector<const TaskPicture*>& instances) {
@@ -266,6 +282,29 @@ std::vector<std::string> draw_frame(const RunPicture& run, std::int64_t now_ms, 
   return Drawing(run, now_ms, limits).draw();
 }
 
+std::string colored(const std::string& text, std::string_view color, const FrameLimits& limits) {
+  if (!limits.color || color.empty() || text.empty()) return text;
+  return "\x1b[" + std::string(color) + "m" + text + "\x1b[0m";
+}
+
+std::string step_text(const RunPicture& run, const TaskPicture& task, const LogStep& step,
+                      const FrameLimits& limits) {
+  const bool is_alone = !run.is_goal && std::ranges::count_if(run.tasks, has_agent) <= 1;
+  const std::string name = is_alone ? "" : task.id + ": ";
+  if (step.kind == LogStep::Kind::kWords) return "  " + name + step.text;
+  if (step.kind == LogStep::Kind::kProblem)
+    return colored(clipped("    " + name + step.text, limits.width), "33", limits);
+  return symbol(step.kind == LogStep::Kind::kCheck ? "signal" : "running", limits) + " " +
+         clipped(name + step.text, std::max<std::size_t>(limits.width, 2) - 2);
+}
+
+std::string stop_line(const TaskPicture& task) {
+  if (task.state == "approval") return task.id + " waits for approval";
+  if (task.state == "question") return task.id + " asks";
+  if (task.state == "conflict" && is_review_code(task.error_code)) return task.id + " needs review";
+  return task.id + " " + task.state;
+}
+
 std::string state_mark(std::string_view state, const FrameLimits& limits) { return symbol(state, limits); }
 
 std::string change_line(const RunPicture& run, const TaskPicture& task) {
@@ -286,10 +325,7 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   if (state == "backoff")
     return task.id + " attempt " + std::to_string(task.attempt) + " failed, retries" + why;
   if (waits_for_person(state)) {
-    std::string text = task.id + (state == "approval"   ? " waits for approval"
-                                  : state == "question" ? " asks"
-                                  : state == "paused"   ? " paused"
-                                                        : " conflict");
+    std::string text = stop_line(task);
     if (!task.message.empty()) text += ": " + printable(task.message);
     return text + "\n  " + command_for(run, task);
   }

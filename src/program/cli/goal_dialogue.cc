@@ -1,65 +1,52 @@
 #include "cli/goal_dialogue.h"
 
-#include <iostream>
+#include <poll.h>
+#include <unistd.h>
 
 #include "base/ascii.h"
-#include "cli/goal_text.h"
-#include "cli/question_text.h"
+#include "cli/keyboard.h"
+#include "cli/person_request.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
 
 constexpr std::size_t kMaxOpenQuestions = 10'000;
 constexpr std::size_t kWidthWithoutTerminal = 160;
+constexpr int kPipedAnswerMs = 5'000;
+constexpr std::size_t kMaxTypedLineBytes = 64 * 1024;
 
-std::optional<std::string> typed_line(Session& session, std::string_view question) {
-  session.out << question << std::flush;
+std::optional<std::string> typed_line(Session& session, const std::string& question) {
+  session.out << question << ": " << std::flush;
+  const int patience_ms = can_type() ? -1 : kPipedAnswerMs;
+  pollfd input{STDIN_FILENO, POLLIN, 0};
   std::string line;
-  const bool typed = static_cast<bool>(std::getline(std::cin, line));
-  if (!typed || !is_live_terminal()) session.out << "\n";
-  return typed ? std::optional<std::string>(strip(line)) : std::nullopt;
+  char c = 0;
+  while (c != '\n' && line.size() < kMaxTypedLineBytes && ::poll(&input, 1, patience_ms) == 1 &&
+         ::read(STDIN_FILENO, &c, 1) == 1)
+    line += c;
+  if (line.empty() || !has_keyboard()) session.out << "\n";
+  return line.empty() ? std::nullopt : std::optional<std::string>(strip(line));
 }
 
-// Somebody else may have decided meanwhile.
-Status unless_decided(const Result<Value>& answer) {
-  return answer.ok() || answer.error().code() == Code::WrongState ? Status() : answer.error();
-}
-
-Result<bool> answer_planner(Session& session, Api& api, const std::string& run, const Value& question) {
-  const std::string task(question.string_or("task", ""));
-  session.out << "\nThe planner asks:\n" << question_text(question);
-  const auto typed = typed_line(session, "Your answer (Enter takes the default): ");
-  if (!typed) {
-    session.out << "  ez answer " << run << " " << printable(task) << " TEXT\n";
-    return false;
+Result<bool> ask_on_lines(Session& session, Api& api, const PersonRequest& request) {
+  const bool is_question = request.kind == PersonRequest::Kind::kQuestion;
+  session.out << "\n" << request.text;
+  while (const auto typed = typed_line(session, request_hint(request))) {
+    auto reply = reply_to(request, *typed);
+    if (!reply && is_question) reply = reply_to(request, "Decide yourself.");
+    if (!reply) continue;
+    const auto posted = api.post(reply->target, reply->body);
+    // Somebody else may have decided meanwhile.
+    if (!posted.ok() && posted.error().code() != Code::WrongState) return posted.error();
+    return true;
   }
-  const std::string text =
-      typed->empty() ? std::string(question.string_or("default", "Decide yourself.")) : *typed;
-  EZ_TRY(unless_decided(api.post(task_target(run, task, "/answer"), answer_body(question, text))));
-  return true;
-}
-
-Result<bool> decide_on_plan(Session& session, Api& api, const std::string& run, const Value& view,
-                            const Value& change) {
-  const std::string task(change.string_or("task", ""));
-  session.out << proposal_text(view, change);
-  std::optional<std::string> typed = "";
-  while (typed && typed->empty())
-    typed = typed_line(session, "Go ahead? [y]es, [n]o, or say what to change: ");
-  if (!typed) {
-    session.out << "  ez approve " << run << " " << printable(task) << "   ez reject " << run << " "
-                << printable(task) << "\n";
-    return false;
-  }
-  const std::string word = lower(*typed);
-  const bool yes = word == "y" || word == "yes" || word == "ok";
-  Value body = Value::Map{};
-  if (!yes && word != "n" && word != "no") body.set("comment", *typed);
-  EZ_TRY(unless_decided(api.post(task_target(run, task, yes ? "/approve" : "/reject"), body)));
-  return true;
+  const std::string both = request.run + " " + printable(request.task);
+  session.out << (is_question ? "  ez answer " + both + " TEXT"
+                              : "  ez approve " + both + "   ez reject " + both)
+              << "\n";
+  return false;
 }
 
 }  // namespace
@@ -75,12 +62,12 @@ FrameLimits goal_limits() {
 Result<bool> attend_to_goal(Session& session, Api& api, const std::string& run) {
   EZ_ASSIGN(const Value::List questions, list_all(api, "/v1/questions", kMaxOpenQuestions));
   for (const Value& question : questions) {
-    if (question.string_or("run", "") == run) return answer_planner(session, api, run, question);
+    if (question.string_or("run", "") == run)
+      return ask_on_lines(session, api,
+                          question_request(run, std::string(question.string_or("task", "")), question));
   }
   EZ_ASSIGN(const Value view, api.get(run_target(run, "/goal")));
-  for (const Value& change : view_items(view, "changes")) {
-    if (change.string_or("state", "") == "proposed") return decide_on_plan(session, api, run, view, change);
-  }
+  if (const auto plan = plan_request(run, view)) return ask_on_lines(session, api, *plan);
   return true;
 }
 

@@ -1,5 +1,5 @@
-// What a goal asks the person at the terminal: the planner's questions, and a yes to its plan. Without a
-// terminal the answers are the lines of standard input.
+// The planner's questions and the yes to its plan, from the lines of standard input. A run that is followed
+// in a terminal has cli/dialogue.h instead.
 #pragma once
 
 #include "cli/frame.h"
@@ -9,7 +9,7 @@ namespace ez::cli {
 
 [[nodiscard]] FrameLimits goal_limits();
 
-// Asks all that is open now. False: standard input has ended, and the run waits on.
+// Asks all that is open now. False: standard input has ended or is a silent pipe, and the run waits on.
 [[nodiscard]] Result<bool> attend_to_goal(Session& session, Api& api, const std::string& run);
 
 }  // namespace ez::cli

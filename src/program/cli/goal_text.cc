@@ -157,6 +157,16 @@ std::string history_text(const Value& view, const FrameLimits& limits) {
   return out.empty() ? "" : "\nHow the plan changed\n" + out;
 }
 
+// How the requirement that a line of a plan adds is going to be checked.
+std::string planned_check_text(const Value& change, const std::string& line) {
+  for (const Value& requirement : view_items(change, "edits")) {
+    if (!line.starts_with("+ requirement " + std::string(requirement.string_or("id", "")) + ": ")) continue;
+    const std::string_view how = requirement.string_or("how", requirement.string_or("check", ""));
+    if (!how.empty()) return "      checked by: " + on_line(how, 300) + "\n";
+  }
+  return "";
+}
+
 std::string waiting_changes_text(const Value& view) {
   const std::string run = printable(part_of(view, "run").string_or("id", ""));
   std::string out;
@@ -182,7 +192,8 @@ std::string proposal_text(const Value& view, const Value& change) {
   for (const std::string& line : split_ended(strip(change.string_or("summary", "")), '\n'))
     out += "  " + printable(line) + "\n";
   if (out.size() > 1) out += "\n";
-  for (const Value& line : view_items(change, "lines")) out += "  " + printable(line.as_string()) + "\n";
+  for (const Value& line : view_items(change, "lines"))
+    out += "  " + printable(line.as_string()) + "\n" + planned_check_text(change, line.as_string());
   const Value* own = change.find("estimate");
   out += "\n  " + std::string(own != nullptr ? "New work: " : "Open work: ") +
          estimate_text(own != nullptr ? *own : part_of(view, "estimate")) + ".\n";

@@ -7,11 +7,12 @@ namespace {
 
 Key key_of_sequence(std::string_view body) {  // without its ESC
   static const std::map<std::string_view, Key> keys{
-      {"[A", Key::kUp},      {"[B", Key::kDown},      {"[C", Key::kRight},   {"[D", Key::kLeft},
-      {"OA", Key::kUp},      {"OB", Key::kDown},      {"OC", Key::kRight},   {"OD", Key::kLeft},
-      {"[H", Key::kHome},    {"[F", Key::kEnd},       {"OH", Key::kHome},    {"OF", Key::kEnd},
-      {"[1~", Key::kHome},   {"[4~", Key::kEnd},      {"[7~", Key::kHome},   {"[8~", Key::kEnd},
-      {"[5~", Key::kPageUp}, {"[6~", Key::kPageDown}, {"[Z", Key::kBackTab}, {"OM", Key::kEnter}};
+      {"[A", Key::kUp},      {"[B", Key::kDown},          {"[C", Key::kRight},      {"[D", Key::kLeft},
+      {"OA", Key::kUp},      {"OB", Key::kDown},          {"OC", Key::kRight},      {"OD", Key::kLeft},
+      {"[H", Key::kHome},    {"[F", Key::kEnd},           {"OH", Key::kHome},       {"OF", Key::kEnd},
+      {"[1~", Key::kHome},   {"[4~", Key::kEnd},          {"[7~", Key::kHome},      {"[8~", Key::kEnd},
+      {"[5~", Key::kPageUp}, {"[6~", Key::kPageDown},     {"[Z", Key::kBackTab},    {"OM", Key::kEnter},
+      {"[3~", Key::kDelete}, {"[200~", Key::kPasteStart}, {"[201~", Key::kPasteEnd}};
   const auto found = keys.find(body);
   return found == keys.end() ? Key::kUnknown : found->second;
 }
@@ -32,7 +33,8 @@ KeyPress plain_key(char c) {
   if (c == '\r' || c == '\n') return {Key::kEnter, 0};
   if (c == '\t') return {Key::kTab, 0};
   if (c == 0x7f || c == 0x08) return {Key::kBackspace, 0};
-  if (c >= 0x20 && c < 0x7f) return {Key::kCharacter, c};
+  if (static_cast<unsigned char>(c) >= 0x20) return {Key::kCharacter, c};
+  if (c >= 1 && c <= 26) return {Key::kControl, static_cast<char>('a' + c - 1)};
   return {Key::kUnknown, 0};
 }
 

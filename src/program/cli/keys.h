@@ -22,12 +22,16 @@ enum class Key {
   kBackTab,
   kEscape,
   kBackspace,
+  kDelete,
+  kControl,
+  kPasteStart,
+  kPasteEnd,
   kUnknown
 };
 
 struct KeyPress {
   Key key = Key::kUnknown;
-  char character = 0;  // of kCharacter: printable ASCII
+  char character = 0;  // of kCharacter: printable ASCII or a byte of UTF-8; of kControl: the small letter
   bool operator==(const KeyPress&) const = default;
 };
 

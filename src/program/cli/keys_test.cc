@@ -19,7 +19,7 @@ TEST(Keys, CharactersAndTheirFriends) {
   EXPECT_EQ(kinds(keys), (std::vector<Key>{Key::kCharacter, Key::kEnter, Key::kEnter, Key::kTab,
                                            Key::kBackspace, Key::kBackspace}));
   EXPECT_EQ(kinds(reader.take("\xc3\xa4\x01")),
-            (std::vector<Key>{Key::kUnknown, Key::kUnknown, Key::kUnknown}));
+            (std::vector<Key>{Key::kCharacter, Key::kCharacter, Key::kControl}));
 }
 
 TEST(Keys, Sequences) {

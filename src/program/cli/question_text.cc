@@ -6,13 +6,30 @@
 #include "cli/view_items.h"
 
 namespace ez::cli {
+namespace {
+
+std::string numbered_choices(const Value& question, const Value& marked) {
+  std::string out = indented_lines(question.string_or("text", ""), "  ");
+  int number = 0;
+  for (const Value& choice : view_items(question, "choices")) {
+    out += "    " + std::to_string(++number) + ") " +
+           printable(choice.is_string() ? choice.as_string() : "") +
+           (choice == marked ? " (default)\n" : "\n");
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string asked_text(const Value& question) {
+  const std::string fallback(question.string_or("default", ""));
+  const auto choices = view_items(question, "choices");
+  const bool is_said = fallback.empty() || std::count(choices.begin(), choices.end(), Value(fallback)) != 0;
+  return numbered_choices(question, fallback) + (is_said ? "" : "  Default: " + printable(fallback) + "\n");
+}
 
 std::string question_text(const Value& question) {
-  std::string out = "  " + printable(question.string_or("text", "")) + "\n";
-  int number = 0;
-  for (const Value& choice : view_items(question, "choices"))
-    out += "    " + std::to_string(++number) + ") " +
-           printable(choice.is_string() ? choice.as_string() : "") + "\n";
+  std::string out = numbered_choices(question, Value());
   const std::string due = printable(question.string_or("due_at", ""));
   const std::string fallback = printable(question.string_or("default", ""));
   if (due.empty()) return out;

@@ -7,6 +7,8 @@
 
 namespace ez::cli {
 
+// Indented lines: the question, its numbered choices, and its default.
+[[nodiscard]] std::string asked_text(const Value& question);
 // Indented lines: the question, its numbered choices, what happens without an answer.
 [[nodiscard]] std::string question_text(const Value& question);
 // The body of an answer to it. The number of a choice stands for that choice.

@@ -8,6 +8,16 @@
 #include "orchestration/publishing.h"
 
 namespace ez::cli {
+namespace {
+
+void move_task(TaskPicture& task, const std::string& state, std::int64_t attempt) {
+  if (state != task.state || attempt != task.attempt) ++task.moves;
+  if (attempt != task.attempt) task.activity = {};
+  task.state = state;
+  task.attempt = attempt;
+}
+
+}  // namespace
 
 std::string error_text(const Value& view) {
   const Value* error = view.find("error");
@@ -32,6 +42,14 @@ std::string notice_line(std::string_view kind, const Value& run) {
   return "run " + id + ": " + std::string(kind);
 }
 
+bool has_agent(const TaskPicture& task) { return !task.agent_type.empty() && task.agent_type != "exec"; }
+
+bool is_at_work(const TaskPicture& task) {
+  return (task.state == "running" || task.state == "merging") && !task.is_group && task.attempt > 0;
+}
+
+bool is_review_code(std::string_view code) { return code == "REVIEW_NEEDED" || code == "TEST_REVIEW_NEEDED"; }
+
 bool is_done(std::string_view state) {
   return state == "succeeded" || state == "failed" || state == "skipped" || state == "cancelled";
 }
@@ -53,15 +71,29 @@ TaskPicture* RunPicture::find(std::string_view task) {
   return found == places_.end() ? nullptr : &tasks[found->second];
 }
 
+const TaskPicture* RunPicture::find(std::string_view task) const {
+  const auto found = places_.find(task);
+  return found == places_.end() ? nullptr : &tasks[found->second];
+}
+
+void RunPicture::take_figures(const Value& view) {
+  cost_microusd = view.int_or("cost_microusd", cost_microusd);
+  cost_note = subscription_note(view);
+  budget_microusd = view.int_or("budget_microusd", 0);
+  const Value& goal = member_at(view, "goal");
+  is_goal = goal.is_map();
+  requirements = goal.int_or("requirements", 0);
+  holding = goal.int_or("holding", 0);
+}
+
 void RunPicture::take_run(const Value& view) {
   id = view.string_or("id", id);
   workflow = view.string_or("workflow", workflow);
   state = view.string_or("state", state);
   created_ms = parse_time(view.string_or("created_at", ""));
   finished_ms = parse_time(view.string_or("finished_at", ""));
-  cost_microusd = view.int_or("cost_microusd", cost_microusd);
-  cost_note = subscription_note(view);
-  budget_microusd = view.int_or("budget_microusd", 0);
+  take_figures(view);
+  chooses_agents = view.bool_or("chooses_agents", false);
   repository = view.string_or("repository", "");
   branch = view.string_or("branch", "");
   head = view.string_or("head", "");
@@ -109,8 +141,8 @@ void RunPicture::take_task(const Value& view) {
   }
   task->id = key;
   task->name = view.string_or("name", key);
-  task->state = view.string_or("state", task->state);
-  task->attempt = view.int_or("attempt", 0);
+  move_task(*task, std::string(view.string_or("state", task->state)), view.int_or("attempt", 0));
+  task->agent_type = view.string_or("agent_type", "");
   task->max_attempts = view.int_or("max_attempts", 0);
   task->agent = view.string_or("agent", "");
   task->started_ms = parse_time(view.string_or("started_at", ""));
@@ -160,13 +192,13 @@ TaskPicture* RunPicture::take_event(const ApiEvent& event) {
     task->id = task->name = key;
     task->group = group;
   }
-  task->state = data->string_or("state", task->state);
+  const std::string next(data->string_or("state", task->state));
   const std::int64_t attempt = data->int_or("attempt", task->attempt);
-  if (task->state == "running" && (attempt != task->attempt || task->started_ms == 0)) {
+  if (next == "running" && (attempt != task->attempt || task->started_ms == 0)) {
     task->started_ms = at_ms;
     task->agent.clear();
   }
-  task->attempt = attempt;
+  move_task(*task, next, attempt);
   if (task->state != "waiting" && task->state != "skipped" && task->state != "cancelled")
     task->is_unused = false;
   task->finished_ms = is_done(task->state) ? at_ms : 0;

@@ -18,6 +18,21 @@ struct RemarkPicture {
   std::string text;
 };
 
+// Its text is one printable line.
+struct LogStep {
+  enum class Kind { kWords, kCall, kCheck, kProblem };
+  Kind kind = Kind::kWords;
+  std::string text;
+};
+
+// What an attempt is doing now. Its texts are printable.
+struct Activity {
+  std::string step;  // empty: not known
+  std::int64_t since_ms = 0;
+  bool is_check = false;
+  std::string latest = {};  // line of output
+};
+
 struct TaskPicture {
   std::string id;
   std::string name;
@@ -39,8 +54,14 @@ struct TaskPicture {
   bool is_unused = false;        // of a follow-up round that has not begun: not drawn or counted
   bool has_verdict = false;
   std::string error_code = {};
+  std::string agent_type = {};
+  Activity activity = {};
+  std::int64_t moves = 0;  // changes of state that were seen; tells one wait from the next
 };
 
+[[nodiscard]] bool has_agent(const TaskPicture& task);   // that takes a prompt
+[[nodiscard]] bool is_at_work(const TaskPicture& task);  // its log may grow
+[[nodiscard]] bool is_review_code(std::string_view error_code);
 [[nodiscard]] bool is_done(std::string_view task_state);  // succeeded, failed, skipped, cancelled
 [[nodiscard]] bool waits_for_person(std::string_view task_state);
 [[nodiscard]] bool is_in_merge_queue(std::string_view task_state);
@@ -69,12 +90,23 @@ struct RunPicture {
   std::int64_t replayed_calls = 0;  // of them: answered from a recording
   std::vector<TaskPicture> tasks;
   std::optional<verdict::Verdict> verdict;
+  bool chooses_agents = false;
+  bool is_goal = false;
+  std::int64_t requirements = 0;
+  std::int64_t holding = 0;  // of them
 
+  // Of `ez do`.
+  [[nodiscard]] bool is_change_job() const { return workflow == "do"; }
+  // Its workflow was made by ez.
+  [[nodiscard]] bool is_job() const { return is_change_job() || workflow == "do-check" || is_goal; }
   [[nodiscard]] TaskPicture* find(std::string_view task);
+  [[nodiscard]] const TaskPicture* find(std::string_view task) const;
   // Takes over a view of the run: its own fields, and its tasks when it has some. Tasks that are known are
   // replaced.
   void take_run(const Value& view);
   void take_task(const Value& view);
+  // Takes over the money and the requirements of a view of the run.
+  void take_figures(const Value& view);
   // Takes over `merge_queue` of a view of the run.
   void take_merge_queue(const Value& view);
   // Takes over the view of what the run cost.

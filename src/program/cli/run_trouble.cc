@@ -28,14 +28,14 @@ bool only_sign_ins_are_awaited(Api& api, const Value& run) {
   });
 }
 
-bool any_stands(Api& api, const Value& run, int depth) {
+bool any_stands(Api& api, const Value& run, int depth, bool postponed) {
   const std::string state(run.string_or("state", ""));
   const Value* counts = run.find("counts");
   if (counts == nullptr || depth > kDeepestChild) return false;
   const auto count = [&](std::string_view name) { return counts->int_or(name, 0); };
   constexpr std::array<std::string_view, 4> kAtWork{"running", "merge_queued", "merge_ready", "merging"};
-  constexpr std::array<std::string_view, 6> kMoves{"question", "ready",  "throttled",
-                                                   "timer",    "signal", "approval"};
+  constexpr std::array<std::string_view, 4> kMoves{"ready", "throttled", "timer", "signal"};
+  const std::int64_t asking = count("question") + count("approval");
   const auto none = [&](const auto& states) {
     return std::none_of(states.begin(), states.end(), [&](std::string_view name) { return count(name) > 0; });
   };
@@ -43,15 +43,15 @@ bool any_stands(Api& api, const Value& run, int depth) {
   const Value* error = run.find("error");
   const std::string_view code = error == nullptr ? "" : error->string_or("code", "");
   if (state == "paused" && (code == "BUDGET_EXCEEDED" || code == "SPENDING_LIMIT_REACHED")) return true;
-  if (state != "running" || !none(kMoves)) return false;
+  if (state != "running" || !none(kMoves) || (asking > 0 && !postponed)) return false;
   if (count("backoff") > 0 && (somebody_is_there() || !only_sign_ins_are_awaited(api, run))) return false;
-  if (count("child") == 0) return count("paused") + count("conflict") + count("backoff") > 0;
+  if (count("child") == 0) return count("paused") + count("conflict") + count("backoff") + asking > 0;
   const auto tasks = api.get(run_target(run.string_or("id", ""), "/tasks?state=child&limit=500"));
   const Value* items = tasks.ok() ? tasks->find("items") : nullptr;
   if (items == nullptr || !items->is_list()) return false;
   return std::all_of(items->as_list().begin(), items->as_list().end(), [&](const Value& task) {
     const auto child = api.get(run_target(task.string_or("child", ""), "?tasks=false"));
-    return child.ok() && any_stands(api, *child, depth + 1);
+    return child.ok() && any_stands(api, *child, depth + 1, false);
   });
 }
 
@@ -67,7 +67,8 @@ std::string without_colors(const std::string& text) {
   return out;
 }
 
-std::string end_of_log_text(Api& api, const std::string& run, const std::string& task, std::int64_t attempt) {
+std::string end_of_log_text(Api& api, const std::string& run, const std::string& task, std::int64_t attempt,
+                            const std::string& told_code) {
   if (attempt <= 0) return {};
   const auto end = read_log_end(api, run, task, attempt, kEndBytes);
   if (!end.ok() || end->text.empty()) return {};
@@ -80,7 +81,7 @@ std::string end_of_log_text(Api& api, const std::string& run, const std::string&
     if (const std::size_t again = line.find_last_of('\r');
         again + 1 < line.size() && again != std::string::npos)
       line.erase(0, again + 1);  // a progress line that was written over
-    lines.push_back(clipped(printable(line), kLineWidth));
+    if (!line.starts_with("[ez] " + told_code + ": ")) lines.push_back(clipped(printable(line), kLineWidth));
     at = stop + 1;
   }
   while (!lines.empty() && lines.back().find_first_not_of(' ') == std::string::npos) lines.pop_back();
@@ -94,6 +95,6 @@ std::string end_of_log_text(Api& api, const std::string& run, const std::string&
   return out;
 }
 
-bool stands_still(Api& api, const Value& run) { return any_stands(api, run, 0); }
+bool stands_still(Api& api, const Value& run, bool postponed) { return any_stands(api, run, 0, postponed); }
 
 }  // namespace ez::cli

@@ -15,6 +15,7 @@ namespace {
 // Terminals that know the private mode 2026 show everything between these at once; others ignore them.
 constexpr std::string_view kBeginUpdate = "\x1b[?2026h", kEndUpdate = "\x1b[?2026l";
 constexpr std::string_view kHideCursor = "\x1b[?25l", kShowCursor = "\x1b[?25h";
+constexpr std::string_view kWrapOff = "\x1b[?7l", kWrapOn = "\x1b[?7h";
 constexpr std::string_view kClearLine = "\x1b[K", kClearBelow = "\x1b[J";
 
 }  // namespace
@@ -50,46 +51,26 @@ TerminalSize terminal_size() {
 
 Screen::Screen(int fd) : fd_(fd), size_(terminal_size()) { write_all(std::string(kHideCursor)); }
 
-Screen::~Screen() { write_all(std::string(kShowCursor)); }
+Screen::~Screen() { write_all("\r" + std::string(lines_.size(), '\n') + std::string(kShowCursor)); }
 
 void Screen::write_all(const std::string& text) const {
   (void)write_fully(fd_, text);  // when it fails, the terminal is gone
 }
 
-void Screen::draw(const std::vector<std::string>& lines) {
+// The cursor rests at the start of the block. So the block is found again however a terminal of another size
+// has wrapped it.
+void Screen::draw(const std::vector<std::string>& lines, const std::string& above) {
   const TerminalSize now = terminal_size();
-  if (now == size_ && lines == lines_) return;
-  std::string text(kBeginUpdate);
-  if (now != size_) {
-    // The terminal has wrapped our lines in its own way: where the block begins is not known any more.
-    text += "\x1b[2J\x1b[H";
-    size_ = now;
-  } else if (drawn_ > 0) {
-    text += "\x1b[" + std::to_string(drawn_) + "A\r";
-  }
-  for (const std::string& line : lines) {
-    text += line;
-    text += kClearLine;
-    text += "\r\n";
-  }
-  text += kClearBelow;
-  text += kEndUpdate;
-  write_all(text);
-  drawn_ = lines.size();
+  if (now == size_ && lines == lines_ && above.empty()) return;
+  std::string text = std::string(kBeginUpdate) + "\r";
+  if (now != size_ || !above.empty()) text.append(kClearBelow).append(above);
+  text += kWrapOff;  // wide characters may take more columns than were counted
+  for (const std::string& line : lines) text.append(kClearLine).append(line).append("\r\n");
+  text.append(kWrapOn).append(kClearBelow);
+  if (!lines.empty()) text += "\x1b[" + std::to_string(lines.size()) + "A";
+  write_all(text.append(kEndUpdate));
+  size_ = now;
   lines_ = lines;
-}
-
-void Screen::clear() {
-  if (drawn_ > 0) write_all("\x1b[" + std::to_string(drawn_) + "A\r" + std::string(kClearBelow));
-  drawn_ = 0;
-  lines_.clear();
-}
-
-void Screen::print_above(const std::string& text) {
-  const std::vector<std::string> lines = lines_;
-  clear();
-  write_all(text + "\r\n");
-  draw(lines);
 }
 
 }  // namespace ez::cli

@@ -33,19 +33,14 @@ class Screen {
   Screen(const Screen&) = delete;
   Screen& operator=(const Screen&) = delete;
 
-  // Replaces the block. Lines must fit the width, and be fewer than the rows. Written in one piece, so
-  // nothing flickers.
-  void draw(const std::vector<std::string>& lines);
-  // Lines that stay, above the block.
-  void print_above(const std::string& text);
-  // Removes the block.
-  void clear();
+  // Replaces the block; its lines must be fewer than the rows. `above`: ended lines that stay above it.
+  // Written in one piece, so nothing flickers.
+  void draw(const std::vector<std::string>& lines, const std::string& above = "");
 
  private:
   void write_all(const std::string& text) const;
 
   const int fd_;
-  std::size_t drawn_ = 0;
   TerminalSize size_;
   std::vector<std::string> lines_;
 };

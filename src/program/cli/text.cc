@@ -4,7 +4,9 @@
 #include <cstdio>
 #include <ctime>
 
+#include "base/ascii.h"
 #include "base/rfc3339.h"
+#include "base/split.h"
 #include "base/utf8.h"
 
 namespace ez::cli {
@@ -35,6 +37,18 @@ std::int64_t parse_time(std::string_view text) { return parse_rfc3339(text).valu
 std::string clock_text(std::int64_t unix_ms) {
   const long long seconds = unix_ms / 1000 % 86400;
   return formatted("%02lld:%02lld:%02lld", seconds / 3600, seconds / 60 % 60, seconds % 60);
+}
+
+std::string indented_lines(std::string_view text, const std::string& indent, std::size_t most) {
+  std::string out;
+  for (std::string_view line : split_ended<std::string_view>(strip(text), '\n')) {
+    if (most-- == 0) return out + indent + "…\n";
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    if (!line.empty()) out += indent;
+    for (; line.starts_with('\t'); line.remove_prefix(1)) out += "    ";
+    out += printable(line) + "\n";
+  }
+  return out;
 }
 
 std::string table_text(const std::vector<std::vector<std::string>>& rows) {

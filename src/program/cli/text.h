@@ -18,6 +18,10 @@ namespace ez::cli {
 // "16:48:00" (UTC) of it.
 [[nodiscard]] std::string clock_text(std::int64_t unix_ms);
 
+// Its first `most` lines, printable and ended.
+[[nodiscard]] std::string indented_lines(std::string_view text, const std::string& indent,
+                                         std::size_t most = SIZE_MAX);
+
 // Columns as wide as their longest cell (the first row is the head), two blanks apart, no blanks at line
 // ends.
 [[nodiscard]] std::string table_text(const std::vector<std::vector<std::string>>& rows);

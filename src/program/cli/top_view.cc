@@ -320,6 +320,10 @@ TopWish press_key(TopState& state, const TopData& data, const KeyPress& key, std
       state.open_run = run_at(state);
       state.open_scroll = 0;
       return {TopWish::Kind::kLook, "", ""};
+    case Key::kDelete:
+    case Key::kControl:
+    case Key::kPasteStart:
+    case Key::kPasteEnd:
     case Key::kUnknown:
       return {};
     default:

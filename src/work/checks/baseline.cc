@@ -21,6 +21,7 @@ ScriptEnd run_baseline(Workplace& place, std::vector<protocol::Remark>& remarks)
   for (const auto& [name, value] : place.item().env) {
     if (name == "CHECK") check = value;
   }
+  place.log().note("checking the untouched tree: " + check_name(check));
   const TestList none;
   TestWatch watch(place, check, none, none);
   const auto show = [&](const std::string& text) {

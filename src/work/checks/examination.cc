@@ -268,7 +268,7 @@ class Examiner {
       out_.remarks.push_back(
           {"tests_renamed", "it renamed or regrouped tests: " + name_list(tests_.renamed), {}});
     if (!changed.empty() && has_check(place_.item())) {
-      const std::string text = "it changed what its own check is made of: " + name_list(changed);
+      const std::string text = "changed tests or test settings: " + name_list(changed);
       changed.resize(std::min(changed.size(), kMaxListedNames));
       out_.remarks.push_back({"check_changed", text, std::move(changed)});
     }

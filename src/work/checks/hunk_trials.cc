@@ -67,6 +67,7 @@ class HunkTrials {
 
   void run_lane(const IdleSlots* borrowed) {
     std::optional<HunkTrial> trial = next(borrowed);
+    if (trial && borrowed == nullptr) job_.log.note("checking which parts of the change the tests notice");
     const auto run_all = [&](Workplace* place) -> Status {
       for (; trial; trial = next(borrowed)) EZ_TRY(run_trial(*trial, place));
       return {};

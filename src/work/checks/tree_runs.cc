@@ -10,6 +10,12 @@ namespace {
 
 constexpr std::size_t kMaxListedRuns = 16;  // evidence has little room
 
+std::string trial_subject(std::string_view tree) {
+  if (tree == "before") return "the tree before the change";
+  if (tree == "new_tests") return "the new tests without the change";
+  return tree == "protected" ? "the change with the earlier tests" : "the moved tests";
+}
+
 // A failure without the work is good news, and must not read like one of the work.
 std::string trial_text(std::string_view tree, const CheckRun& ran, const TestChanges& read, bool repeated) {
   const std::string verify = repeated ? "verify again" : "verify";
@@ -40,6 +46,7 @@ Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
     passed.process.exit_code = 0;
     return passed;
   }
+  if (tree != "work") place_.log().note("checking " + trial_subject(tree));
   EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, options));
   if (!options.only.empty() || !has_check(place_.item())) return ran;
   if (tree != "work" && tree != "moved_tests" && ran.tests) elsewhere_[std::string(tree)] = ran.tests;

@@ -9,6 +9,7 @@
 #include "cli/commands/run_file.h"
 #include "cli/embedded_server.h"
 #include "cli/follow.h"
+#include "cli/keyboard.h"
 #include "cli/logins.h"
 #include "cli/run_filter.h"
 #include "cli/run_repository.h"
@@ -163,7 +164,8 @@ void end_server(Session& session, const Connection& connection, const Arguments&
 // Following ends with its calls cancelled, so each round has connections of its own.
 Result<Followed> follow_and_attend(Session& session, const config::Endpoint& endpoint, const std::string& run,
                                    FollowChoice choice, const MadeRun* made) {
-  choice.until_it_asks = made != nullptr && made->attend;
+  choice.until_it_asks = made != nullptr && made->attend && !choice.converses;
+  choice.takes_defaults = made != nullptr && !made->attend && !choice.converses;
   while (true) {
     EZ_ASSIGN(const auto follower, session.connect(endpoint));
     EZ_ASSIGN(Followed end, follow_run(session, *follower, run, choice));
@@ -233,6 +235,7 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
   const bool needs_shown = end.ok() && end->stands && arguments.has("show");
   end_server(session, connection, arguments, !end.ok() || end->interrupted || needs_shown,
              end.ok() && end->stands ? *started : "");
+  if (made != nullptr && choice.converses) discard_typed_input();
   return status;
 }
 

@@ -15,7 +15,8 @@ struct MadeRun {
   WorkflowFile file;
   // In place of the usual summary, while the server is still there. Gives the exit status.
   std::function<Result<int>(Api& api, const std::string& run)> sum_up;
-  // When a task waits for an answer or an approval. False: none was given. Empty: nobody is asked here.
+  // Without a terminal, when a task waits for an answer or an approval. False: none was given. Empty:
+  // questions get their defaults.
   std::function<Result<bool>(Api& api, const std::string& run)> attend;
 };
 [[nodiscard]] MadeRun made_run_of(const std::string& path, std::string source);

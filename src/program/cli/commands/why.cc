@@ -21,8 +21,12 @@ Result<int> run_why(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(task_target(arguments.text("RUN"), arguments.text("TASK"), "/why")));
   if (arguments.has("json")) return session.print_json(view);
-  session.out << view.string_or("run", "") << "/" << printable(view.string_or("task", "")) << " is "
-              << view.string_or("state", "") << ".\n";
+  const std::string state(view.string_or("state", ""));
+  session.out << view.string_or("run", "") << "/" << printable(view.string_or("task", ""))
+              << (state == "conflict"   ? " needs review"
+                  : state == "question" ? " has a question"
+                                        : " is " + state)
+              << ".\n";
   for (const Value& reason : view_items(view, "reasons"))
     session.out << "- " << printable(reason.string_or("text", "")) << "\n";
   for (const Value& reason : view_items(view, "reasons")) {

@@ -67,8 +67,11 @@ class ClaudeEvents final : public JsonCliEvents {
       } else if (kind == "tool_result") {
         const Value* given = block.find("content");
         count_result(given == nullptr ? "" : to_json(*given));
-        if (block.bool_or("is_error", false))
+        if (block.bool_or("is_error", false)) {
           log_.note("  that failed: " + std::string(block.string_or("content", "")));
+        } else if (report_.results == report_.calls) {
+          log_.note("  done");
+        }
       }
     }
   }

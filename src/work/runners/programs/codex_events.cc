@@ -44,8 +44,8 @@ class CodexEvents final : public JsonCliEvents {
       if (!completed) return show_call("run", item.find("command"));
       show(item.string_or("aggregated_output", ""));
       count_result(item.string_or("aggregated_output", ""));
-      if (const std::int64_t status = item.int_or("exit_code", 0); status != 0)
-        log_.note("  that ended with status " + std::to_string(status));
+      const std::int64_t status = item.int_or("exit_code", 0);
+      log_.note(status == 0 ? "  done" : "  that ended with status " + std::to_string(status));
     } else if (type == "file_change" && completed) {
       show_call("change", item.find("changes"));
       count_result(item.string_or("id", ""));  // it names only the files: no two are known to be the same

@@ -105,7 +105,7 @@ std::vector<ChangedFile> changes_of_check(const std::vector<ChangedFile>& change
 }
 
 protocol::Remark remark_on_check(const std::vector<ChangedFile>& changes) {
-  protocol::Remark remark{"check_changed", "it changed what its own check is made of: ", {}};
+  protocol::Remark remark{"check_changed", "changed tests or test settings: ", {}};
   for (const ChangedFile& change : changes) {
     if (remark.files.size() == kMaxFilesNamed) break;
     if (!remark.files.empty()) remark.text += ", ";

@@ -21,7 +21,7 @@ TEST(Remarks, ACheckIsWhatItNamesItsSettingsAndOldTests) {
             (Paths{"Makefile", "test.sh", "tests/old.c", "ci/run.sh", "src/money_test.go", "docs/tests.md"}));
   EXPECT_EQ(paths(changes_of_check({{'M', "src/latest.c"}, {'M', "contest/a.c"}}, "make")), Paths{});
   const protocol::Remark remark = remark_on_check({{'M', "Makefile"}, {'D', "test.sh"}});
-  EXPECT_EQ(remark.text, "it changed what its own check is made of: Makefile, test.sh (removed)");
+  EXPECT_EQ(remark.text, "changed tests or test settings: Makefile, test.sh (removed)");
   EXPECT_EQ(remark.files, (Paths{"Makefile", "test.sh"}));
 }
 

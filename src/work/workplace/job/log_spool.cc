@@ -13,8 +13,8 @@
 namespace ez::agents {
 namespace {
 
-constexpr std::chrono::milliseconds kGather{
-    150};  // so that a chatty command does not make one request per line
+// A chatty command makes no request per line, and a terminal still shows a step at once.
+constexpr std::chrono::milliseconds kGather{60};
 constexpr std::chrono::milliseconds kFirstPause{100};
 constexpr std::chrono::milliseconds kLongestPause{5000};
 

@@ -10,7 +10,7 @@
 
 namespace ez::cli {
 
-// `view`: of the run, with its tasks. `verify`: empty when nothing was checked. `says_merge`: it ends with
+// `view`: of the run, with its tasks. `verify`: the check, if it is known. `says_merge`: it ends with
 // the command that takes the branch over.
 [[nodiscard]] Result<std::string> do_ending_text(Api& api, const Value& view, const std::string& verify,
                                                  bool says_merge);

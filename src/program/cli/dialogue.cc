@@ -1,0 +1,151 @@
+#include "cli/dialogue.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/split.h"
+#include "cli/session.h"
+#include "cli/text.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::size_t kMaxListeners = 100;
+
+}  // namespace
+
+bool Dialogue::is_postponed(const TaskPicture& task) const {
+  const auto found = postponed_.find(task.id);
+  return found != postponed_.end() && found->second == task.moves;
+}
+
+bool Dialogue::is_new(const TaskPicture& task) const {
+  return waits_for_person(task.state) && !is_postponed(task);
+}
+
+bool Dialogue::is_asking() const {
+  const TaskPicture* task = request_ ? run_.find(request_->task) : nullptr;
+  return task != nullptr && task->moves == request_moves_ && !is_postponed(*task);
+}
+
+void Dialogue::ask(const TaskPicture& task, PersonRequest request) {
+  request_ = std::move(request);
+  request_moves_ = task.moves;
+  is_replied_ = false;
+}
+
+// The agents at work, or else those that have yet to start.
+std::vector<std::string> Dialogue::listeners() const {
+  std::vector<std::string> working, coming;
+  for (const TaskPicture& task : run_.tasks) {
+    if (!has_agent(task) || task.is_group || task.is_unused || is_done(task.state) ||
+        is_in_merge_queue(task.state))
+      continue;
+    std::vector<std::string>& list = task.state == "waiting" ? coming : working;
+    if (list.size() < kMaxListeners) list.push_back(task.id);
+  }
+  return working.empty() ? coming : working;
+}
+
+Dialogue::Address Dialogue::address() const {
+  if (has_draft()) return draft_address_;
+  if (is_asking() && !is_replied_) return {true, {request_->task}};
+  std::vector<std::string> tasks = listeners();
+  if (std::ranges::count(tasks, chosen_) != 0) tasks = {chosen_};
+  return {false, std::move(tasks)};
+}
+
+void Dialogue::choose_next() {
+  std::vector<std::string> tasks = listeners();
+  const auto present = std::ranges::find(tasks, chosen_);
+  const auto next = present == tasks.end() ? tasks.begin() : present + 1;
+  chosen_ = next == tasks.end() ? "" : *next;
+  if (!chosen_.empty()) tasks = {chosen_};
+  draft_address_.tasks = std::move(tasks);
+}
+
+Dialogue::Effects Dialogue::type(std::string_view bytes) {
+  Effects effects;
+  std::string typed(bytes);
+  for (std::size_t at = 0; (at = typed.find("\r\n", at)) != std::string::npos;) typed.erase(at, 1);
+  const std::vector<KeyPress> keys = keys_.take(typed);
+  for (const KeyPress& key : keys) {
+    if (key.key == Key::kPasteStart || key.key == Key::kPasteEnd) is_pasting_ = key.key == Key::kPasteStart;
+    // Where a terminal does not mark a paste, more text arrives together with its line breaks.
+    press(key, is_pasting_ || (key.key == Key::kEnter && &key != &keys.back()), effects);
+  }
+  return effects;
+}
+
+void Dialogue::press(const KeyPress& key, bool is_text, Effects& effects) {
+  if (!has_draft()) draft_address_ = address();
+  if (is_text) {
+    if (key.key == Key::kCharacter || key.key == Key::kEnter || key.key == Key::kTab) editor_.press(key);
+  } else if (key.key == Key::kEnter) {
+    send(effects);
+  } else if (key.key == Key::kTab) {
+    if (!draft_address_.is_reply) choose_next();
+  } else if (key == KeyPress{Key::kControl, 'z'}) {
+    effects.suspends = true;
+  } else if (key == KeyPress{Key::kControl, 'd'} && !has_draft() && draft_address_.is_reply) {
+    postpone(*run_.find(request_->task));
+  } else {
+    editor_.press(key);
+  }
+}
+
+void Dialogue::send(Effects& effects) {
+  const std::string text(strip(editor_.take()));
+  if (is_over(run_.state)) {
+    if (!text.empty()) effects.notes.push_back("Not sent, the run is over: " + printable(text));
+  } else if (text == "/cancel") {
+    effects.replies.push_back({run_target(run_.id, "/cancel"), Value::Map{}, "Cancelling the run."});
+  } else if (!draft_address_.is_reply) {
+    if (!text.empty()) tell(draft_address_.tasks, text, effects);
+  } else if (!is_asking()) {
+    effects.notes.push_back("Not sent, " + request_->task + " no longer waits for it: " + printable(text));
+  } else if (auto reply = reply_to(*request_, text)) {
+    effects.replies.push_back(std::move(*reply));
+    is_replied_ = true;
+  } else if (!text.empty()) {
+    effects.notes.push_back(request_hint(*request_));
+  }
+}
+
+void Dialogue::tell(std::vector<std::string> tasks, std::string text, Effects& effects) const {
+  std::string_view rest = text;
+  const std::string_view first = take_until(rest, ' ');
+  if (first.starts_with('@') && run_.find(first.substr(1)) != nullptr) {
+    tasks = {std::string(first.substr(1))};
+    text = std::string(strip(rest));
+  }
+  if (tasks.empty()) effects.notes.push_back("Not sent, no agent is at work: " + printable(text));
+  for (const std::string& id : tasks) {
+    const TaskPicture& task = *run_.find(id);
+    std::string done = "To " + id + ": " + printable(text);
+    if (is_at_work(task) && task.activity.is_check)
+      done += "\n  Its agent has finished, and gets this only if the check sends the work back.";
+    effects.replies.push_back(
+        {task_target(run_.id, id, "/tell"), Value::Map{{"text", text}}, std::move(done)});
+  }
+}
+
+std::vector<std::string> Dialogue::draw(const FrameLimits& limits) const {
+  const Address to = address();
+  const bool has_several = listeners().size() > 1;
+  const std::string name = !has_several ? "" : to.tasks.size() == 1 ? to.tasks[0] : "all";
+  std::vector<std::string> lines =
+      editor_.rows(clipped(name, limits.width / 3) + "> ", limits.width, limits.color);
+  if (to.is_reply)
+    lines.insert(lines.begin(), colored(clipped(request_hint(*request_), limits.width), "33;1", limits));
+  lines.emplace(lines.begin());
+  const std::string help = to.is_reply        ? "Ctrl-D decides later; "
+                           : to.tasks.empty() ? ""
+                           : has_several      ? "Type to steer; Tab picks the agent; "
+                                              : "Type to steer the agent; ";
+  lines.push_back(
+      colored(clipped("  " + help + "/cancel stops the run; Ctrl-C detaches", limits.width), "2", limits));
+  return lines;
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,150 @@
+#include "cli/job_ending.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/ascii.h"
+#include "base/value_members.h"
+#include "cli/frame.h"
+#include "cli/person_request.h"
+#include "cli/run_picture.h"
+#include "cli/session.h"
+#include "cli/terminal.h"
+#include "cli/text.h"
+#include "cli/verdict_text.h"
+#include "cli/view_items.h"
+#include "orchestration/baseline.h"
+#include "orchestration/publishing.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::size_t kMaxEndingLines = 60;  // of one summary, or of one list of lines to review
+
+Result<std::string> diff_size_text(Api& api, const std::string& run) {
+  EZ_ASSIGN(const Value changes, api.get(run_target(run, "/changes")));
+  const std::int64_t files =
+      static_cast<std::int64_t>(view_items(changes, "files").size()) + changes.int_or("more_files", 0);
+  return std::to_string(files) + (files == 1 ? " file" : " files") + " changed, +" +
+         std::to_string(changes.int_or("added", 0)) + " -" + std::to_string(changes.int_or("removed", 0));
+}
+
+// The parts of the ending that come from the tasks.
+struct TaskEndings {
+  std::string said;      // by the agents
+  std::string stopped;   // why tasks did not succeed
+  std::string commands;  // with which a person goes on
+};
+
+void add_summary(const Value& task, bool is_named, TaskEndings& endings) {
+  const Value& error = member_at(task, "error");
+  const std::string_view summary = error.string_or("code", "") == "AGENT_BLOCKED"
+                                       ? error.string_or("message", "")
+                                       : member_at(task, "output").string_or("summary", "");
+  if (strip(summary).empty()) return;
+  // Without a change, the words are the result.
+  const std::size_t most = task.int_or("changed_files", 0) == 0 ? SIZE_MAX : kMaxEndingLines;
+  endings.said += "\n" + (is_named ? printable(task.string_or("id", "")) + ":\n" : "") +
+                  indented_lines(summary, "  ", most);
+}
+
+void add_stop(Api& api, const std::string& run, const Value& task, const FrameLimits& limits,
+              TaskEndings& endings) {
+  const std::string id(task.string_or("id", ""));
+  const std::string_view state = task.string_or("state", "");
+  const std::string_view code = member_at(task, "error").string_or("code", "");
+  if (state != "failed" && !waits_for_person(state)) return;
+  const std::string both = " " + run + " " + id;
+  const std::string mark = state_mark(state, limits) + " ";
+  const std::string error = mark + id + ": " + printable(error_text(task)) + "\n";
+  if (id == orchestration::kBaselineTask) {
+    endings.stopped += mark +
+                       "The check could not run on the untouched tree: " + printable(error_text(task)) +
+                       "\n  No agent was started, and nothing was spent.\n";
+    endings.commands += "  ez logs" + both + "\n";
+  } else if (state == "conflict") {
+    // The verdict says why work is flagged.
+    const bool is_flagged = code == "REVIEW_NEEDED";
+    endings.stopped +=
+        (is_flagged ? "" : error) + indented_lines(task.string_or("conflict", ""), "    ", kMaxEndingLines);
+    endings.commands += "  git diff HEAD..." + printable(task.string_or("branch", "")) +
+                        "   shows the work\n" +
+                        (is_flagged ? "  ez approve" + both + "   accepts it\n" : "") + "  ez retry" + both +
+                        " -m TEXT   sends it back\n";
+  } else if (state == "question" || (state == "paused" && code == "AGENT_ASKED")) {
+    const auto request = load_request(api, run, id, false);
+    endings.stopped += request.ok() ? mark + request->text : error;
+    endings.commands += "  ez answer" + both + " TEXT\n";
+  } else if (code == "AGENT_BLOCKED") {
+    if (state == "paused")
+      endings.commands += "  ez retry" + both + " -m TEXT   tries again with what you add\n";
+  } else if (code != "REJECTED") {
+    endings.stopped += error;
+    endings.commands += "  ez logs" + both + "   ez retry " + run + "\n";
+  }
+}
+
+// The verdict says so when no task has changed anything.
+void drop_repeated_remarks(RunPicture& run) {
+  if (!run.head.empty()) return;
+  for (TaskPicture& task : run.tasks)
+    std::erase_if(task.remarks, [](const RemarkPicture& remark) { return remark.kind == "nothing_changed"; });
+}
+
+}  // namespace
+
+Result<std::string> do_ending_text(Api& api, const Value& view, const std::string& verify, bool says_merge) {
+  FrameLimits limits;
+  limits.color = wants_color();
+  limits.unicode = writes_utf8();
+  RunPicture run;
+  run.take_run(view);
+  drop_repeated_remarks(run);
+  const auto agents = std::ranges::count_if(
+      run.tasks, [](const TaskPicture& task) { return has_agent(task) && task.attempt > 0; });
+  TaskEndings endings;
+  bool red_before = false;
+  for (const Value& task : view_items(view, "tasks")) {
+    if (task.string_or("id", "") == orchestration::kBaselineTask)
+      red_before = !member_at(task, "output").bool_or("passed", true);
+    add_summary(task, agents > 1, endings);
+    add_stop(api, run.id, task, limits, endings);
+  }
+  std::string out = endings.said + "\n" + endings.stopped;
+  const std::string check = verify.empty() ? "The check" : "`" + clipped(printable(verify), 80) + "`";
+  std::string facts = "cost " + money_text(run.cost_microusd) + run.cost_note;
+  if (!run.head.empty()) {
+    EZ_ASSIGN(const std::string size, diff_size_text(api, run.id));
+    facts = size + "; " + facts;
+  }
+  if (run.state != "succeeded" || !run.verdict) {
+    if (run.verdict && run.verdict->outcome != verdict::Outcome::kPending)
+      out += verdict_text(*run.verdict, limits);
+    const TaskPicture* opening = run.find(orchestration::kOpenTask);
+    const bool only_unpublished = opening != nullptr && opening->state == "paused";
+    if (red_before && !only_unpublished)
+      out += "  " + check + " failed before the change, too; --verify names other tests.\n";
+    const bool has_failed_task =
+        std::ranges::count(run.tasks, std::string("failed"), &TaskPicture::state) != 0;
+    if (endings.stopped.empty() && !has_failed_task && !run.error.empty())
+      out += "  " + printable(run.error) + "\n";
+    out +=
+        "  Run " + run.id + (is_over(run.state) ? " " + run.state : " waits for you") + "; " + facts + ".\n";
+  } else {
+    out += verdict_text(*run.verdict, limits, facts);
+  }
+  std::string pull_requests;
+  if (TaskPicture* opened = run.find(orchestration::kOpenTask); opened && opened->state == "succeeded") {
+    for (const RemarkPicture& remark : std::exchange(opened->remarks, {}))
+      pull_requests += "\n  " + printable(remark.text) + "\n";
+  }
+  out += remarks_text(run) + pull_requests;
+  if (says_merge && !run.head.empty())
+    endings.commands += "  git merge " + printable(run.branch) +
+                        (run.state == "succeeded" ? "\n" : "   takes the part that is merged so far\n");
+  if (agents > 0 && is_over(run.state))
+    endings.commands += "  ez do --continue \"TEXT\"   goes on with the agent\n";
+  return endings.commands.empty() ? out : out + "\n" + endings.commands;
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,103 @@
+#include "cli/person_request.h"
+
+#include "base/ascii.h"
+#include "base/value_members.h"
+#include "cli/goal_text.h"
+#include "cli/question_text.h"
+#include "cli/run_picture.h"
+#include "cli/session.h"
+#include "cli/text.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::size_t kMaxRequestLines = 60;
+
+std::optional<PersonReply> answer_to(const PersonRequest& request, const std::string& typed) {
+  Value body = answer_body(request.question, typed);
+  if (typed.empty()) body.set("text", request.question.string_or("default", ""));
+  const std::string text(body.string_or("text", ""));
+  if (text.empty()) return std::nullopt;
+  return PersonReply{task_target(request.run, request.task, "/answer"), std::move(body),
+                     "Answered: " + printable(text)};
+}
+
+}  // namespace
+
+PersonRequest question_request(const std::string& run, const std::string& task, const Value& question) {
+  return {PersonRequest::Kind::kQuestion, run, task, printable(task) + " asks:\n" + asked_text(question),
+          question};
+}
+
+std::optional<PersonRequest> plan_request(const std::string& run, const Value& goal) {
+  for (const Value& change : list_at(goal, "changes")) {
+    if (change.string_or("state", "") != "proposed") continue;
+    return PersonRequest{PersonRequest::Kind::kPlan, run, std::string(change.string_or("task", "")),
+                         "The plan:" + proposal_text(goal, change)};
+  }
+  return std::nullopt;
+}
+
+PersonRequest decision_request(const std::string& run, const Value& task) {
+  using enum PersonRequest::Kind;
+  const std::string id(task.string_or("id", ""));
+  const auto lines = [](const Value& map, std::string_view key, const std::string& indent) {
+    return indented_lines(map.string_or(key, ""), indent, kMaxRequestLines);
+  };
+  if (task.string_or("state", "") == "approval")
+    return {kApproval, run, id, id + " waits for approval:\n" + lines(task, "message", "  ")};
+  const Value& error = member_at(task, "error");
+  const std::string why = lines(error, "message", "  ") + lines(task, "conflict", "    ");
+  if (!is_review_code(error.string_or("code", ""))) return {kFailure, run, id, id + " has stopped:\n" + why};
+  return {kReview, run, id,
+          id + " needs review:\n" + why + "  git diff HEAD..." + printable(task.string_or("branch", "")) +
+              "   shows all of the work\n"};
+}
+
+Result<PersonRequest> load_request(Api& api, const std::string& run, const std::string& task, bool of_goal) {
+  EZ_ASSIGN(const Value view, api.get(task_target(run, task)));
+  const std::string_view state = view.string_or("state", "");
+  const Error settled(Code::WrongState, "task " + task + " no longer waits");
+  if (!waits_for_person(state)) return settled;
+  if (state == "question" || state == "paused") {
+    EZ_ASSIGN(const Value conversation, api.get(task_target(run, task, "/conversation")));
+    const Value& question = member_at(conversation, "question");
+    if (question.is_map()) return question_request(run, task, question);
+    if (state == "question") return settled;
+  }
+  if (state == "approval" && of_goal) {
+    EZ_ASSIGN(const Value goal, api.get(run_target(run, "/goal")));
+    if (auto plan = plan_request(run, goal); plan && plan->task == task) return *plan;
+  }
+  return decision_request(run, view);
+}
+
+std::string request_hint(const PersonRequest& request) {
+  using enum PersonRequest::Kind;
+  if (request.kind == kPlan) return "Go ahead? [y]es, [n]o, or say what to change";
+  if (request.kind == kApproval) return "Approve? [y]es or [n]o";
+  if (request.kind == kReview) return "Accept it? [y]es, [n]o, or say what to change";
+  if (request.kind == kFailure) return "Try again? [y]es, [n]o, or say what to do";
+  return std::string(list_at(request.question, "choices").empty() ? "Your answer"
+                                                                  : "A number or your own answer") +
+         (request.question.string_or("default", "").empty() ? "" : " (Enter takes the default)");
+}
+
+std::optional<PersonReply> reply_to(const PersonRequest& request, const std::string& typed) {
+  using enum PersonRequest::Kind;
+  if (request.kind == kQuestion) return answer_to(request, typed);
+  const auto reply = [&](std::string_view action, Value::Map body, std::string done) {
+    return PersonReply{task_target(request.run, request.task, action), std::move(body), std::move(done)};
+  };
+  const std::string word = lower(typed);
+  if (word == "y" || word == "yes" || word == "ok")
+    return request.kind == kFailure ? reply("/retry", {}, "Trying again.")
+                                    : reply("/approve", {}, "Approved.");
+  if (word == "n" || word == "no") return reply("/reject", {}, "Rejected.");
+  // One letter is a slip, and not worth an attempt.
+  if (typed.size() < 2 || request.kind == kApproval) return std::nullopt;
+  return reply(request.kind == kPlan ? "/reject" : "/retry", {{"comment", typed}},
+               "Sent back: " + printable(typed));
+}
+
+}  // namespace ez::cli

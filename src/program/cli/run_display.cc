@@ -1,0 +1,153 @@
+#include "cli/run_display.h"
+
+#include <poll.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+namespace ez::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kFrameTime{50};  // changes come in bursts, and are drawn together
+constexpr std::chrono::milliseconds kIdleTick{250};  // times go on, and the terminal may change
+constexpr std::chrono::seconds kTypingPause{3};
+// Of one task, as lines: the first steps, then one now and then, and no more than the maximum.
+constexpr std::size_t kFirstPlainSteps = 50;
+constexpr std::int64_t kPlainStepEveryMs = 30'000;
+constexpr std::size_t kMaxPlainSteps = 500;
+constexpr std::size_t kPlainStepWidth = 160;
+
+}  // namespace
+
+RunDisplay::RunDisplay(FollowState& state, Dialogue& dialogue, const FollowChoice& choice, std::ostream& out)
+    : state_(state),
+      dialogue_(dialogue),
+      choice_(choice),
+      out_(out),
+      prints_lines_(choice.show == FollowChoice::Show::kLines) {
+  limits_.color = wants_color();
+  limits_.unicode = writes_utf8();
+}
+
+void RunDisplay::add_step(const TaskPicture& task, const LogStep& step) {
+  // A flood of steps leaves room for questions and failures.
+  if ((!has_agent(task) && !state_.picture.is_job()) || state_.notes.size() > FollowState::kMaxNotes / 2)
+    return;
+  if (!prints_lines_) return state_.add_note(step_text(state_.picture, task, step, limits_));
+  if (step.kind != LogStep::Kind::kCall && step.kind != LogStep::Kind::kCheck) return;
+  PrintedSteps& printed = printed_[task.id];
+  const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
+  const bool is_due = printed.count < kFirstPlainSteps || step.kind == LogStep::Kind::kCheck ||
+                      now_ms - printed.last_ms >= kPlainStepEveryMs;
+  if (!is_due || printed.count == kMaxPlainSteps) return;
+  printed = {printed.count + 1, now_ms};
+  state_.add_news(task.id + ": " + clipped(step.text, kPlainStepWidth));
+  if (printed.count == kFirstPlainSteps)
+    state_.add_news(task.id + ": fewer steps are shown from here; `ez logs " + state_.run + " " + task.id +
+                    "` has all");
+}
+
+int RunDisplay::wait_for(std::chrono::milliseconds time) {
+  return state_.signals.wait_for(time, {keyboard_ ? keyboard_->descriptor() : -1});
+}
+
+int RunDisplay::wait() {
+  const auto rest = std::chrono::duration_cast<std::chrono::milliseconds>(shown_at_ + kFrameTime -
+                                                                          std::chrono::steady_clock::now());
+  pollfd key{keyboard_ ? keyboard_->descriptor() : -1, POLLIN, 0};
+  if (screen_ && rest.count() > 0) (void)::poll(&key, 1, static_cast<int>(rest.count()));
+  const int signal = wait_for(kIdleTick);
+  const std::lock_guard lock(state_.mutex);
+  return signal == SIGINT && !dialogue_.take_draft().empty() ? 0 : signal;
+}
+
+void RunDisplay::read_keys(Attendant& attendant) {
+  if (!choice_.converses) return;
+  std::unique_lock lock(state_.mutex);
+  if (!keyboard_) {
+    // While a run has only commands, what is typed ahead is meant for the shell.
+    if (dialogue_.can_ask() && std::ranges::none_of(state_.picture.tasks, has_agent)) return;
+    keyboard_.emplace(choice_.show == FollowChoice::Show::kLive);
+  }
+  const std::string bytes = keyboard_->read();
+  if (bytes.empty()) return;
+  typed_at_ = std::chrono::steady_clock::now();
+  Dialogue::Effects effects = dialogue_.type(bytes);
+  for (std::string& note : effects.notes) state_.add_note(std::move(note));
+  for (PersonReply& reply : effects.replies) attendant.send(std::move(reply));
+  lock.unlock();
+  if (!effects.suspends) return;
+  if (screen_) screen_->draw({});
+  screen_.reset();
+  out_ << "Run " << state_.run << " goes on; `fg` shows it again." << std::endl;
+  keyboard_->suspend();
+  (void)keyboard_->read();  // takes the terminal before the input line is back
+}
+
+std::vector<std::string> RunDisplay::live_lines() const {
+  const RunPicture& run = state_.picture;
+  const std::int64_t now_ms = system_clock().now_ms();
+  if (run.id.empty()) return {};
+  if (is_closing_ && run.is_job()) {  // its ending says the rest
+    if (run.finished_ms == 0) return {};
+    return {colored("  Took " + duration_text(run.finished_ms - run.created_ms), "2", limits_)};
+  }
+  std::vector<std::string> input;
+  if (keyboard_) input = dialogue_.draw(limits_);
+  FrameLimits limits = limits_;
+  limits.height -= std::min(limits.height, input.size() + 1);
+  limits.asks_here = keyboard_ && !dialogue_.can_ask();
+  std::vector<std::string> lines = draw_frame(run, now_ms, limits);
+  lines.emplace(lines.begin());
+  lines.insert(lines.end(), input.begin(), input.end());
+  if (lines.size() > limits_.height)
+    lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(limits_.height));
+  return lines;
+}
+
+void RunDisplay::show() {
+  if (choice_.show == FollowChoice::Show::kLive) {
+    prints_lines_ = is_background_job();
+    if (prints_lines_) screen_.reset();
+    if (!prints_lines_ && !screen_) screen_.emplace(STDOUT_FILENO);
+  }
+  std::string notes;
+  std::vector<std::string> lines;
+  {
+    const std::lock_guard lock(state_.mutex);
+    for (const std::string& note : std::exchange(state_.notes, {})) notes += note + "\n";
+    if (screen_) {
+      const TerminalSize size = terminal_size();
+      limits_.width = size.columns;
+      limits_.height = size.rows > 1 ? size.rows - 1 : 1;
+      lines = live_lines();
+    }
+  }
+  if (screen_) screen_->draw(lines, notes);
+  if (prints_lines_) out_ << notes << std::flush;
+  shown_at_ = std::chrono::steady_clock::now();
+}
+
+void RunDisplay::let_typing_end(Attendant& attendant) {
+  const auto is_typing = [&] {
+    const std::lock_guard lock(state_.mutex);
+    return dialogue_.has_draft() && std::chrono::steady_clock::now() < typed_at_ + kTypingPause;
+  };
+  while (is_typing() && wait_for(kIdleTick) == 0) {
+    read_keys(attendant);
+    show();
+  }
+}
+
+void RunDisplay::close() {
+  {
+    const std::lock_guard lock(state_.mutex);
+    if (dialogue_.has_draft()) state_.add_note("Not sent: " + printable(dialogue_.take_draft()));
+  }
+  is_closing_ = true;
+  keyboard_.reset();
+  show();
+  screen_.reset();
+}
+
+}  // namespace ez::cli

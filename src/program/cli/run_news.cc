@@ -1,0 +1,122 @@
+#include "cli/run_news.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/session.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::int64_t kReadyPatienceMs = 2'500;  // an agent that is about to come, comes
+constexpr std::int64_t kAskAgainMs = 30'000;
+constexpr int kAskedAtOnce = 3;
+constexpr std::int64_t kFirstForecastMs = 2'000;  // the pause doubles from one forecast to the next
+constexpr std::int64_t kForecastEveryMs = 30'000;
+
+}  // namespace
+
+RunNews::RunNews(FollowState& state, Dangers told)
+    : state_(state),
+      forecast_pause_ms_(kFirstForecastMs),
+      dangers_(told),
+      types_(orchestration::builtin_agent_types()) {}
+
+void RunNews::look(bool as_lines) {
+  look_for_agents();
+  look_for_installs();
+  look_for_final_check();
+  if (as_lines) look_at_merge_queue();
+  look_ahead();
+}
+
+// Tasks that have been ready for a while although no agent could ever take them.
+void RunNews::look_for_agents() {
+  const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
+  std::vector<std::string> asked;
+  {
+    std::lock_guard lock(state_.mutex);
+    if (state_.picture.state != "running") return;
+    for (const TaskPicture& task : state_.picture.tasks) {
+      if (task.state != "ready" && task.state != "merge_ready") {
+        ask_at_ms_.erase(task.id);
+        continue;
+      }
+      std::int64_t& at = ask_at_ms_.try_emplace(task.id, now_ms + kReadyPatienceMs).first->second;
+      if (at > now_ms || asked.size() == kAskedAtOnce) continue;
+      at = now_ms + kAskAgainMs;
+      asked.push_back(task.id);
+    }
+  }
+  for (const std::string& task : asked) {
+    const std::string said = nobody_can(state_.api, state_.run, task, types_);
+    if (said.empty() || !told_agents_.insert(said.substr(task.size())).second) continue;
+    state_.tell(said);
+  }
+}
+
+void RunNews::look_for_installs() {
+  std::vector<InstallProgress::Attempt> running;
+  {
+    std::lock_guard lock(state_.mutex);
+    for (const TaskPicture& task : state_.picture.tasks) {
+      if (task.state == "running" && !task.is_group && task.attempt > 0)
+        running.push_back({task.id, task.attempt});
+    }
+  }
+  for (const std::string& line :
+       installs_.look(state_.api, state_.run, running, system_clock().monotonic_us() / 1000)) {
+    state_.tell(line);
+  }
+}
+
+// No event tells of it, and no task is at work meanwhile.
+void RunNews::look_for_final_check() {
+  {
+    std::lock_guard lock(state_.mutex);
+    const auto rests = [](const TaskPicture& task) { return is_done(task.state) || task.state == "waiting"; };
+    if (state_.picture.state != "running" || !std::ranges::all_of(state_.picture.tasks, rests)) return;
+  }
+  const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
+  const Value* check = view.ok() ? view->find("final_check") : nullptr;
+  if (check == nullptr || check->string_or("state", "") != "running") return;
+  const std::string commit(check->string_or("commit", ""));
+  if (std::exchange(told_final_tree_, commit) == commit) return;
+  state_.tell("the checks of the merged tasks run on the final tree " + printable(commit.substr(0, 12)));
+}
+
+// A change also moves up without an event of its own.
+void RunNews::look_at_merge_queue() {
+  const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
+  bool queued = false;
+  {
+    std::lock_guard lock(state_.mutex);
+    queued = std::ranges::any_of(state_.picture.tasks, is_in_merge_queue, &TaskPicture::state);
+  }
+  if (!queue_news_.is_due(queued, now_ms)) return;
+  const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
+  const std::string line = view.ok() ? queue_news_.line(*view, now_ms) : "";
+  if (line.empty()) return;
+  state_.tell(line);
+}
+
+// The forecast again, each time that budget or deadline come into danger.
+void RunNews::look_ahead() {
+  const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
+  {
+    std::lock_guard lock(state_.mutex);
+    if (!state_.picture.chooses_agents || state_.picture.state != "running") return;
+  }
+  if (now_ms < forecast_at_ms_) return;
+  forecast_at_ms_ = now_ms + forecast_pause_ms_;
+  forecast_pause_ms_ = std::min(2 * forecast_pause_ms_, kForecastEveryMs);
+  const auto forecast = state_.api.get(run_target(state_.run, "/forecast"));
+  if (!forecast.ok() || forecast->bool_or("workers_coming", false)) return;
+  const Dangers before = std::exchange(dangers_, dangers_of(*forecast));
+  if ((!dangers_.budget || before.budget) && (!dangers_.deadline || before.deadline)) return;
+  std::string text = forecast_text(*forecast);
+  text.pop_back();
+  state_.tell(text);
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,42 @@
+// What a follower is told although no event says it: tasks that nobody can do, installs, the final check, the
+// merge queue, and dangers to budget and deadline. One thread.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "cli/agent_advice.h"
+#include "cli/follow_state.h"
+#include "cli/install_progress.h"
+#include "cli/queue_text.h"
+#include "cli/selection_text.h"
+
+namespace ez::cli {
+
+class RunNews {
+ public:
+  RunNews(FollowState& state, Dangers told);
+
+  // About once a second, without the lock. `as_lines`: no live view shows the merge queue.
+  void look(bool as_lines);
+
+ private:
+  void look_for_agents();
+  void look_for_installs();
+  void look_for_final_check();
+  void look_at_merge_queue();
+  void look_ahead();
+
+  FollowState& state_;
+  std::map<std::string, std::int64_t> ask_at_ms_;  // for ready tasks: when to ask why nobody takes them
+  std::set<std::string> told_agents_;
+  InstallProgress installs_;
+  QueueNews queue_news_;
+  std::string told_final_tree_;
+  std::int64_t forecast_at_ms_ = 0;
+  std::int64_t forecast_pause_ms_;
+  Dangers dangers_;
+  const orchestration::AgentTypes types_;
+};
+
+}  // namespace ez::cli
