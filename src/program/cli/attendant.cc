@@ -3,6 +3,7 @@
 #include "base/ascii.h"
 #include "cli/keyboard.h"
 #include "cli/question_text.h"
+#include "cli/terminal.h"
 
 namespace ez::cli {
 namespace {
@@ -86,7 +87,7 @@ bool Attendant::attend_to(const TaskPicture& task, Lock& lock) {
   if (!choice_.converses) {
     take_default(task, *request);
   } else {
-    state_.add_note("\n" + std::string(strip(request->text)));
+    state_.add_note("\n" + word_wrapped(strip(request->text), terminal_size().columns));
     if (is_background_job())
       state_.add_note("`fg`, or `ez follow " + state_.run + "` in a terminal, lets you reply.");
     if (choice_.show == FollowChoice::Show::kLines) state_.add_note(request_hint(*request) + ":");

@@ -291,7 +291,7 @@ std::string step_text(const RunPicture& run, const TaskPicture& task, const LogS
                       const FrameLimits& limits) {
   const bool is_alone = !run.is_goal && std::ranges::count_if(run.tasks, has_agent) <= 1;
   const std::string name = is_alone ? "" : task.id + ": ";
-  if (step.kind == LogStep::Kind::kWords) return "  " + name + step.text;
+  if (step.kind == LogStep::Kind::kWords) return word_wrapped("  " + name + step.text, limits.width);
   if (step.kind == LogStep::Kind::kProblem)
     return colored(clipped("    " + name + step.text, limits.width), "33", limits);
   return symbol(step.kind == LogStep::Kind::kCheck ? "signal" : "running", limits) + " " +

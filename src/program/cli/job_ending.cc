@@ -126,7 +126,7 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
       out += "  " + check + " failed before the change, too; --verify names other tests.\n";
     const bool has_failed_task =
         std::ranges::count(run.tasks, std::string("failed"), &TaskPicture::state) != 0;
-    if (endings.stopped.empty() && !has_failed_task && !run.error.empty())
+    if (endings.stopped.empty() && !has_failed_task && run.state != "cancelled" && !run.error.empty())
       out += "  " + printable(run.error) + "\n";
     out +=
         "  Run " + run.id + (is_over(run.state) ? " " + run.state : " waits for you") + "; " + facts + ".\n";
@@ -139,6 +139,7 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
       pull_requests += "\n  " + printable(remark.text) + "\n";
   }
   out += remarks_text(run) + pull_requests;
+  if (is_live_terminal()) out = word_wrapped(out, terminal_size().columns);
   if (says_merge && !run.head.empty())
     endings.commands += "  git merge " + printable(run.branch) +
                         (run.state == "succeeded" ? "\n" : "   takes the part that is merged so far\n");

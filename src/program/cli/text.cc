@@ -51,6 +51,29 @@ std::string indented_lines(std::string_view text, const std::string& indent, std
   return out;
 }
 
+std::string word_wrapped(std::string_view text, std::size_t width) {
+  std::string out;
+  bool fenced = false;
+  for (const std::string_view line : split_between<std::string_view>(text, '\n')) {
+    if (strip(line).starts_with("```")) fenced = !fenced;
+    const bool is_prose = !fenced && !line.starts_with("    ");
+    std::size_t used = 0;
+    for (const std::string_view word : split_between<std::string_view>(line, ' ')) {
+      const std::size_t size = word.starts_with('\x1b') ? 1 : count_code_points(word);  // a coloured mark
+      if (is_prose && used > 2 && used + size > width) {
+        out.back() = '\n';
+        out += "  ";
+        used = 2;
+      }
+      out.append(word).push_back(' ');
+      used += size + 1;
+    }
+    out.back() = '\n';
+  }
+  out.pop_back();
+  return out;
+}
+
 std::string table_text(const std::vector<std::vector<std::string>>& rows) {
   std::vector<std::size_t> widths;
   for (const auto& row : rows) {

@@ -22,6 +22,9 @@ namespace ez::cli {
 [[nodiscard]] std::string indented_lines(std::string_view text, const std::string& indent,
                                          std::size_t most = SIZE_MAX);
 
+// Long lines broken between words. Code stays as it is: what is fenced, or indented by four or more.
+[[nodiscard]] std::string word_wrapped(std::string_view text, std::size_t width);
+
 // Columns as wide as their longest cell (the first row is the head), two blanks apart, no blanks at line
 // ends.
 [[nodiscard]] std::string table_text(const std::vector<std::vector<std::string>>& rows);

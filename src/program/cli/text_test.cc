@@ -7,6 +7,12 @@
 namespace ez::cli {
 namespace {
 
+TEST(Text, ProseIsWrappedAndCodeIsNot) {
+  EXPECT_EQ(word_wrapped("  one two three\n\n  unbreakable", 9), "  one two\n  three\n\n  unbreakable");
+  const std::string code = "    make a b c\n```\nmake a b c d\n```\n";
+  EXPECT_EQ(word_wrapped(code, 9), code);
+}
+
 TEST(Text, DurationsHaveTwoPartsAtMost) {
   EXPECT_EQ(duration_text(-5), "0ms");
   EXPECT_EQ(duration_text(850), "850ms");
