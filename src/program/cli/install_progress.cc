@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/plain_output.h"
 #include "cli/attempt_log.h"
-#include "cli/log_filter.h"
-#include "cli/run_trouble.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -67,7 +66,7 @@ std::vector<std::string> InstallProgress::look(Api& api, const std::string& run,
     std::vector<std::string> told;
     for (std::size_t end = log.find_first_of("\r\n", watch.read); end != std::string::npos && !watch.over;
          end = log.find_first_of("\r\n", watch.read)) {
-      take(without_colors(LogFilter(true).take(log.substr(watch.read, end - watch.read))), watch, told);
+      take(plain_output(log.substr(watch.read, end - watch.read)), watch, told);
       watch.read = end + 1;
     }
     if (log.size() >= kMaxInstallLog || (!watch.installs && now_ms - watch.first_ms > kInstallBeginsWithinMs))

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/ascii.h"
+#include "base/plain_output.h"
 #include "base/split.h"
-#include "cli/run_trouble.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -82,13 +82,6 @@ std::string check_of_note(std::string_view note) {
   return "";
 }
 
-// A progress bar writes over its line.
-std::string visible_part(const std::string& line) {
-  std::string text = without_colors(line);
-  while (text.ends_with('\r')) text.pop_back();
-  return text.substr(text.rfind('\r') + 1);
-}
-
 }  // namespace
 
 std::vector<LogStep> StepReader::take(std::string_view bytes, std::int64_t now_ms) {
@@ -98,7 +91,7 @@ std::vector<LogStep> StepReader::take(std::string_view bytes, std::int64_t now_m
       if (line_.size() < kMaxStepLineBytes) line_ += c;
       continue;
     }
-    const std::string line = visible_part(std::exchange(line_, ""));
+    const std::string line = plain_output(std::exchange(line_, ""));
     if (line.starts_with(kStepNote)) {
       take_note(std::string_view(line).substr(kStepNote.size()), now_ms, steps);
     } else {

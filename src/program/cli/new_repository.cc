@@ -150,7 +150,7 @@ std::string overview_of_tree(const std::string& tree, const std::vector<std::str
 // The built-in agent's tools, without those that write.
 Result<planning::PlanRepository> view_of_tree(const std::string& tree) {
   planning::PlanRepository view;
-  EZ_ASSIGN(const agents::FileList list, agents::TreeFiles(tree).list("", ""));
+  EZ_ASSIGN(const agents::TreeListing list, agents::TreeFiles(tree).list("", ""));
   view.overview = list.files.empty() ? "It has no files yet.\n" : overview_of_tree(tree, list.files);
   if (list.files.empty()) return view;
   agents::ToolBox all;

@@ -4,8 +4,9 @@
 #include <array>
 #include <vector>
 
+#include "base/plain_output.h"
+#include "base/split.h"
 #include "cli/attempt_log.h"
-#include "cli/log_filter.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
@@ -57,32 +58,15 @@ bool any_stands(Api& api, const Value& run, int depth, bool postponed) {
 
 }  // namespace
 
-std::string without_colors(const std::string& text) {
-  std::string out;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t escape = std::min(text.find('\x1b', at), text.size());
-    out.append(text, at, escape - at);
-    at = escape == text.size() ? escape : std::min(text.find('m', escape), text.size() - 1) + 1;
-  }
-  return out;
-}
-
 std::string end_of_log_text(Api& api, const std::string& run, const std::string& task, std::int64_t attempt,
                             const std::string& told_code) {
   if (attempt <= 0) return {};
   const auto end = read_log_end(api, run, task, attempt, kEndBytes);
   if (!end.ok() || end->text.empty()) return {};
-  LogFilter filter(true);
-  const std::string text = without_colors(filter.take(end->text));
+  const std::string text = plain_output(end->text);
   std::vector<std::string> lines;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t stop = std::min(text.find('\n', at), text.size());
-    std::string line = text.substr(at, stop - at);
-    if (const std::size_t again = line.find_last_of('\r');
-        again + 1 < line.size() && again != std::string::npos)
-      line.erase(0, again + 1);  // a progress line that was written over
+  for (const std::string& line : split_ended(text, '\n')) {
     if (!line.starts_with("[ez] " + told_code + ": ")) lines.push_back(clipped(printable(line), kLineWidth));
-    at = stop + 1;
   }
   while (!lines.empty() && lines.back().find_first_not_of(' ') == std::string::npos) lines.pop_back();
   if (lines.empty()) return {};

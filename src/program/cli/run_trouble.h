@@ -8,9 +8,6 @@
 
 namespace ez::cli {
 
-// Without the colours that LogFilter lets through.
-[[nodiscard]] std::string without_colors(const std::string& text);
-
 // The last lines that an attempt printed, indented, with how to see all of it, and what usually helps.
 // Empty when it printed nothing. The error with `told_code` is left out.
 [[nodiscard]] std::string end_of_log_text(Api& api, const std::string& run, const std::string& task,

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/as_text.h"
 #include "base/shortened.h"
 #include "checks/changed_programs.h"
 #include "checks/hunk_trials.h"
@@ -176,7 +177,7 @@ class GapFinder {
       locations.emplace_back(Value::Map{{"file", hunks.files()[hunks.hunks()[i].file].path},
                                         {"line", static_cast<std::int64_t>(first)},
                                         {"end_line", static_cast<std::int64_t>(last)}});
-      gaps_.details += shortened(hunks.diff(i), kMaxGapDiffBytes);
+      gaps_.details += shortened(as_text(hunks.diff(i)), kMaxGapDiffBytes);
     }
     const auto count = [&](HunkVerdict verdict) {
       return std::int64_t{std::ranges::count(verdicts.of_hunks, verdict)};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/plain_output.h"
 #include "base/sha256.h"
 #include "checks/kept_tests.h"
 #include "checks/results/test_watch.h"
@@ -73,13 +74,14 @@ bool fails_beyond(const CheckRun& run, const CheckRun& work) {
 CheckRun run_check(Workplace& place, const CheckCommand& command) {
   CheckRun run;
   Sha256 digest;
+  PlainOutput plain;
   const auto keep_end = [&run](std::size_t slack) {
     if (run.text.size() > kMaxCheckText + slack) run.text.erase(0, run.text.size() - kMaxCheckText);
   };
   const auto show = [&](std::string_view bytes) {
     if (command.logged && !bytes.empty()) place.log().append(bytes);
     digest.update(bytes);
-    run.text.append(bytes);
+    run.text.append(plain.feed(bytes));
     keep_end(kMaxCheckText);
   };
   TestWatch watch(place, command.script, command.only, command.excused);
@@ -87,6 +89,7 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
       watch.script(), command.timeout, [&](std::string_view bytes) { show(watch.read(bytes)); }, true,
       nullptr, [&](SandboxSpec& spec) { watch.show_in(spec); });
   show(watch.end_output());
+  run.text = place.job().secrets.masked(run.text + plain.flush());
   keep_end(0);
   run.output_sha256 = digest.finish_hex();
   if (const WorkspaceGround* ground = place.workspace().ground()) run.environment = ground->key();

@@ -47,7 +47,7 @@ TEST_F(LlmAgentTest, WorksOnARepositoryAndKeepsItsTranscript) {
   const std::string first = to_json(requests[0]);
   EXPECT_THAT(first, AllOf(HasSubstr("Do what is needed."), HasSubstr("change line 2"), HasSubstr("tool.sh"),
                            HasSubstr(R"("model":"m1")")));
-  EXPECT_THAT(last_results(requests[1]), AllOf(HasSubstr("src/a.txt"), HasSubstr("     2\\t2")));
+  EXPECT_THAT(last_results(requests[1]), AllOf(HasSubstr("src/a.txt"), HasSubstr("\\n2\\t2")));
   EXPECT_THAT(last_results(requests[4]),
               AllOf(HasSubstr("made"), HasSubstr("status 1"), HasSubstr("exit status 0")));
   EXPECT_THAT(log_.text(), AllOf(HasSubstr("I look first.\n"), HasSubstr("[ez] > edit_file"),

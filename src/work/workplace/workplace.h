@@ -52,6 +52,8 @@ class Workplace {
   // For a while, with the network left as it is. False: none were running.
   bool pause_services() { return std::exchange(services_.services, nullptr) != nullptr; }
   [[nodiscard]] Status resume_services();
+  // From now on all commands have one loopback. SANDBOX_UNAVAILABLE.
+  [[nodiscard]] Status share_network() { return open_network(job_, sandbox_spec(), services_); }
 
   // Starts the product of this tree, unless it runs. Later commands find it at $EZ_PRODUCT_URL, until
   // stop_product() or stop(). Null: the tree has none. The errors of RunningProduct::start().

@@ -15,8 +15,9 @@ namespace {
 // The last two are the server's (healing/config.h).
 constexpr std::array<std::string_view, 6> kFileKeys{"version", "system_prompt", "cli_prompt",
                                                     "types",   "autoscaling",   "health"};
-constexpr std::array<std::string_view, 8> kTypeKeys{"runner",       "models", "speciality", "system_prompt",
-                                                    "capabilities", "limits", "cli",        "acp"};
+constexpr std::array<std::string_view, 9> kTypeKeys{
+    "runner", "models", "speciality", "system_prompt", "capabilities", "limits", "cli", "acp", "effort"};
+constexpr std::array<std::string_view, 7> kEfforts{"unset", "auto", "low", "medium", "high", "xhigh", "max"};
 constexpr std::array<std::string_view, 6> kLimitKeys{"max_turns",         "max_tokens",      "context_tokens",
                                                      "max_output_tokens", "command_timeout", "checks"};
 constexpr std::array<std::string_view, 3> kRunners{"llm", "cli", "acp"};
@@ -92,6 +93,8 @@ class Reader {
     const Fields fields(decoder_, node, "an agent type", kTypeKeys);
     if (const auto runner = fields.read_word("runner", kRunners)) type.runner = kRunners[*runner];
     read_models(fields, type);
+    if (const auto effort = fields.read_word("effort", kEfforts))
+      type.effort = *effort == 0 ? "" : kEfforts[*effort];
     fields.read_text("speciality", type.speciality, 1'000);
     fields.read_text("system_prompt", type.system_prompt, kMaxPromptBytes);
     read_capabilities(fields, type);
@@ -125,6 +128,9 @@ class Reader {
   // What its runner cannot do without. A part that is there and wrong was reported already.
   void check_whole(const std::string& name, NodeId key, const Fields& fields, const AgentType& type) {
     if (type.runner == "cli") {
+      if (fields.get("effort"))
+        decoder_.error(*fields.key("effort"), "`effort` is for types with `runner: llm`",
+                       "Set it in the program's own command or settings.");
       if (type.cli.command.empty() && !fields.get("cli") && !says_acp(fields))
         decoder_.error(key, "the type " + in_quotes(name) + " has no `cli`",
                        "Write `cli: {command: [PROGRAM, \"{prompt}\"]}`.");
@@ -184,6 +190,7 @@ class Reader {
     map.read_uint("max_tokens", limits.max_tokens, 1'000, 4'000'000'000U);
     map.read_uint("context_tokens", limits.context_tokens, 8'000, 100'000'000);
     map.read_uint("max_output_tokens", limits.max_output_tokens, 256, 1'000'000);
+    if (map.get("max_output_tokens")) limits.output_is_set = true;
     map.read_duration("command_timeout", limits.command_timeout_ms, 1'000, false);
     map.read_uint("checks", limits.checks, 0, 100);
     if (limits.max_output_tokens * 2 > limits.context_tokens) {

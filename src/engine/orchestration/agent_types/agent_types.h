@@ -28,6 +28,7 @@ struct AgentTypeLimits {
   std::uint32_t max_output_tokens = 16'000;   // of one reply
   std::int64_t command_timeout_ms = 600'000;  // of one command that the model runs
   std::uint32_t checks = 3;                   // how often a failed `verify` is given back to the model
+  bool output_is_set = false;                 // by a file; otherwise replies may be longer
 };
 
 // What starts a command-line agent and how its output is read (runner "cli"). Texts hold placeholders, see
@@ -61,6 +62,7 @@ struct AgentType {
   std::vector<std::string> capabilities;  // what a worker of this type says of itself, besides its own
   AgentTypeLimits limits;
   CliAgent cli;
+  std::string effort = {};  // of an llm type; empty: no thinking is asked for
 };
 
 struct AgentTypes {

@@ -17,6 +17,7 @@ types:
     runner: llm
     models: [claude-opus-5-5, claude-sonnet-5-5]
     speciality: architecture, large changes across many files, reviews, security
+    effort: auto
     system_prompt: |
       Take time to understand the design before you change it, and keep its boundaries.
 
@@ -24,6 +25,7 @@ types:
     runner: llm
     models: [gpt-6.2-sol, gpt-6.1-sol]
     speciality: algorithms, APIs, data models, back ends
+    effort: auto
     system_prompt: |
       Be exact about interfaces: types, errors and edge cases come before speed.
 
@@ -31,7 +33,7 @@ types:
     runner: llm
     models: [deepseek-flash, deepseek-v4-pro]
     speciality: tests, bug hunting, performance, mechanical changes at a low price
-    limits: {context_tokens: 110000, max_output_tokens: 8000}
+    limits: {context_tokens: 110000}
     system_prompt: |
       Work in small steps, and run the tests after each of them.
 
@@ -39,7 +41,7 @@ types:
     runner: llm
     models: [mistral-medium-latest, mistral-large-latest]
     speciality: user interfaces, documentation, scripts
-    limits: {context_tokens: 110000, max_output_tokens: 8000}
+    limits: {context_tokens: 110000}
     system_prompt: |
       Write for the reader: plain names, short texts, examples that work.
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 
+#include "base/as_text.h"
 #include "base/shortened.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/inline_tests.h"
@@ -249,7 +250,7 @@ Result<std::string> WorkChanges::diff(const Filter& which, std::size_t max_bytes
     out += std::ranges::count(cut, file.path) > 0 ? hunks_that_remove(patch) : patch;
     if (!out.ends_with('\n')) out += '\n';
   }
-  return shortened(out, max_bytes);
+  return shortened(as_text(out), max_bytes);
 }
 
 Result<std::string> WorkChanges::without(const Filter& which) const {

@@ -17,6 +17,7 @@
 #include "runners/llm/attempt_log.h"
 #include "runners/llm/command_tool.h"
 #include "runners/llm/file_tools.h"
+#include "runners/llm/ignored_paths.h"
 #include "runners/llm/loop.h"
 #include "runners/llm/model_client.h"
 #include "runners/llm/pictures.h"
@@ -54,6 +55,8 @@ LoopSettings loop_settings(const protocol::WorkItem& item, const orchestration::
   settings.max_tokens = item.max_tokens > 0 ? item.max_tokens : type.limits.max_tokens;
   settings.context_tokens = type.limits.context_tokens;
   settings.max_output_tokens = type.limits.max_output_tokens;
+  settings.output_grows = !type.limits.output_is_set;
+  settings.effort = type.effort;
   return settings;
 }
 
@@ -135,13 +138,15 @@ class LlmRunner final : public Runner {
         std::min(limits.max_written_bytes,
                  kMiB * static_cast<std::uint64_t>(std::max<std::int64_t>(1, item.sandbox.disk_mb)));
     const Cancellation& cancel = place.cancel();
+    const TreeFiles files(place.workspace().tree(),
+                          [&place] { return ignored_paths(place.workspace(), place.cancel()); });
     EZ_TRY(add_file_tools(
-        tools_, TreeFiles(place.workspace().tree()), limits, [&cancel] { return cancel.cancelled(); },
-        place.ez_dir()));
+        tools_, files, limits, [&cancel] { return cancel.cancelled(); }, place.ez_dir()));
     secrets_ = &place.job().secrets;
     pictures_ = std::make_unique<PictureStore>(
         place.ez_dir(), place.ez_dir() + "/" + std::string(kProgramSessionFolder) + "/pictures", *secrets_);
-    EZ_TRY(add_command_tool(tools_, place, *log_, milliseconds(type_.limits.command_timeout_ms)));
+    commands_ = std::make_unique<CommandTools>(place, *log_, milliseconds(type_.limits.command_timeout_ms));
+    EZ_TRY(commands_->add_to(tools_));
     EZ_TRY(add_agent_tools(tools_, request));
     for (const char* name : {"read_file", "write_file", "ask_person"}) tools_.allow_repeat(name);
     has_handed_in_ = request.has_handed_in;
@@ -272,6 +277,7 @@ class LlmRunner final : public Runner {
     }
     talk_->inbox().set_silence("");
     mcp_->close();  // whoever is alive could still change what is checked and committed
+    EZ_TRY(commands_->stop_background());
     EZ_TRY(loop_->status());
     EZ_TRY(loop_->ending().status());
     log_->note("done after " + std::to_string(loop_->turns()) + " turns: " + loop_->summary());
@@ -372,6 +378,7 @@ class LlmRunner final : public Runner {
   Transcript* transcript_ = nullptr;
   std::unique_ptr<AttemptLog> log_;
   std::unique_ptr<ModelClient> client_;
+  std::unique_ptr<CommandTools> commands_;
   std::unique_ptr<McpTools> mcp_;
   std::unique_ptr<PictureStore> pictures_;
   Equipment equipment_;

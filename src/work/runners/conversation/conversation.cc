@@ -19,7 +19,7 @@ constexpr std::size_t kMaxPersonsOutput = 2 * 1024;
 constexpr std::string_view kAskSchema = R"({"type": "object", "required": ["question"], "properties": {
   "question": {"type": "string"},
   "choices": {"type": "array", "items": {"type": "string"}},
-  "default": {"type": "string", "description": "what you will do when nobody answers in time"}}})";
+  "default": {"type": "string", "description": "if nobody answers"}}})";
 
 std::string transcript_of(const Workplace& place) {
   return place.ez_dir() + "/" + std::string(kTranscriptName);

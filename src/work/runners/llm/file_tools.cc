@@ -3,15 +3,18 @@
 #include <algorithm>
 #include <memory>
 
+#include "base/ascii.h"
 #include "base/split.h"
 #include "runners/llm/patch.h"
 #include "runners/llm/pictures.h"
 #include "runners/llm/search.h"
+#include "runners/llm/text_file.h"
 
 namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxLineBytes = 2'000;
+constexpr std::size_t kMaxReplacements = 500'000;
 
 // What the tools of one attempt share.
 struct Desk {
@@ -33,8 +36,6 @@ std::string text_of(const Value& input, std::string_view key) {
   return std::string(input.string_or(key, ""));
 }
 
-bool is_binary(const std::string& text) { return text.substr(0, 8'000).find('\0') != std::string::npos; }
-
 ToolAnswer image_answer(const std::string& bytes) {
   const Result<PictureInfo> info = check_picture(bytes);
   if (!info.ok())
@@ -51,14 +52,15 @@ ToolAnswer read_file_tool(const Desk& desk, const Value& input) {
                                                                      : desk.files.read(path);
   if (!text.ok()) return tool_failure(text.error());
   if (picture_info(*text)) return image_answer(*text);
-  if (is_binary(*text)) return tool_error("the file is binary (" + std::to_string(text->size()) + " bytes)");
+  const TextFile file(*text);
+  if (file.is_binary()) return tool_error("the file is binary (" + std::to_string(text->size()) + " bytes)");
   const auto first = static_cast<std::size_t>(std::max<std::int64_t>(1, input.int_or("first_line", 1)));
   const auto most = static_cast<std::size_t>(
       std::clamp<std::int64_t>(input.int_or("lines", kMaxReadLines), 1, kMaxReadLines));
   std::string out;
   std::size_t number = 0;
   std::size_t shown = 0;
-  std::string_view rest = *text;
+  std::string_view rest = file.text();
   while (!rest.empty()) {
     std::string_view line = take_until(rest, '\n');
     if (++number < first) continue;
@@ -68,42 +70,28 @@ ToolAnswer read_file_tool(const Desk& desk, const Value& input) {
              "]\n";
       break;
     }
-    std::string label = std::to_string(number);
-    label.insert(0, 6 - std::min<std::size_t>(6, label.size()), ' ');
-    out += label + "\t";
+    out += std::to_string(number) + "\t";
     out += line.size() > kMaxLineBytes ? shortened(line, kMaxLineBytes) : std::string(line);
     out += '\n';
     ++shown;
   }
-  if (text->empty()) return {"(the file is empty)", false, std::nullopt};
+  if (file.text().empty()) return {"(the file is empty)", false, std::nullopt};
   if (shown == 0) return tool_error("the file has " + std::to_string(number) + " lines");
+  if (const std::string form = file.form(); !form.empty()) out += "[" + form + "; edits keep that]\n";
   return {shortened(out, kMaxReadBytes + kMaxLineBytes + 1'000), false, std::nullopt};
 }
 
-ToolAnswer list_files_tool(const Desk& desk, const Value& input) {
-  const auto list = desk.files.list(text_of(input, "folder"), text_of(input, "glob"));
-  if (!list.ok()) return tool_failure(list.error());
-  std::string out;
-  std::size_t shown = 0;
-  for (const std::string& path : list->files) {
-    if (shown++ == kMaxListed) break;
-    out += path + "\n";
-  }
-  if (list->files.size() > kMaxListed)
-    out += "[… " + std::to_string(list->files.size() - kMaxListed) + " more; give a folder or a glob]\n";
-  if (!list->complete) out += "[the tree is too large to be listed whole]\n";
-  for (std::size_t i = 0; i < std::min<std::size_t>(50, list->refused.size()); ++i)
-    out += list->refused[i] + " (a link or special file, not readable here)\n";
-  if (out.empty()) out = "(no files)\n";
-  return {shortened(out, kMaxReadBytes), false, std::nullopt};
-}
-
-std::size_t occurrences_of(const std::string& text, const std::string& part, std::size_t most) {
-  std::size_t count = 0;
-  for (std::size_t at = text.find(part); at != std::string::npos && count < most;
-       at = text.find(part, at + part.size()))
-    ++count;
-  return count;
+// Where `wanted` would fit but for its white space, so that the model need not read the file again.
+std::string near_miss(std::string_view text, std::string_view wanted) {
+  const auto lines = split_ended<std::string_view>(text, '\n');
+  const auto parts = split_between<std::string_view>(strip(wanted), '\n');
+  const auto same = [](std::string_view a, std::string_view b) { return strip(a) == strip(b); };
+  const auto at = parts.size() > 100
+                      ? lines.end()
+                      : std::search(lines.begin(), lines.end(), parts.begin(), parts.end(), same);
+  if (at == lines.end()) return "read the file again (blanks and tabs count, line numbers do not)";
+  return "line " + std::to_string(at - lines.begin() + 1) + " has it with other white space:\n" +
+         shortened(join_texts({at, at + std::ssize(parts)}, "\n"), kMaxLineBytes);
 }
 
 ToolAnswer edit_file_tool(Desk& desk, const Value& input) {
@@ -114,25 +102,26 @@ ToolAnswer edit_file_tool(Desk& desk, const Value& input) {
   if (old_text == new_text) return tool_error("old_text and new_text are the same");
   const auto text = desk.files.read(path);
   if (!text.ok()) return tool_failure(text.error());
-  const std::size_t found = occurrences_of(*text, old_text, 100'000);
+  const TextFile file(*text, TextFile::is_literal(old_text));
+  const std::string& old = file.text();
   const bool all = input.bool_or("all", false);
-  if (found == 0) {
-    return tool_error("old_text is not in " + path +
-                      ", to the byte; read the file again (blanks and tabs count, line numbers do not)");
+  std::vector<TextEdit> edits;
+  for (auto at = old.find(old_text); at != old.npos; at = old.find(old_text, at + old_text.size())) {
+    if (edits.size() == kMaxReplacements) return tool_error("old_text is in " + path + " too many times");
+    edits.push_back({at, old_text.size(), {}});
   }
-  if (found > 1 && !all) {
-    return tool_error("old_text is in " + path + " " + std::to_string(found) +
+  const std::size_t found = edits.size();
+  if (found == 0) return tool_error("old_text is not in " + path + "; " + near_miss(old, old_text));
+  // Two places may overlap.
+  if (!all && old.find(old_text, edits[0].offset + 1) != old.npos) {
+    return tool_error("old_text is in " + path + " " + std::to_string(std::max<std::size_t>(2, found)) +
                       " times; give more of the text around it, or set all");
   }
-  std::string out;
-  std::size_t from = 0;
-  for (std::size_t at = text->find(old_text); at != std::string::npos; at = text->find(old_text, from)) {
-    out.append(*text, from, at - from).append(new_text);
-    from = at + old_text.size();
-    if (out.size() > kMaxToolFileBytes) return tool_error("the file would become too large");
-  }
-  out.append(*text, from, std::string::npos);
-  if (Status wrote = desk.write(path, out); !wrote.ok()) return tool_failure(wrote.error());
+  if (found * new_text.size() > kMaxToolFileBytes) return tool_error("the file would become too large");
+  for (TextEdit& edit : edits) edit.text = new_text;
+  const auto bytes = file.edited(edits);
+  if (!bytes.ok()) return tool_failure(bytes.error());
+  if (Status wrote = desk.write(path, *bytes); !wrote.ok()) return tool_failure(wrote.error());
   return {"replaced " + std::to_string(found) + (found == 1 ? " place in " : " places in ") + path, false,
           std::nullopt};
 }
@@ -141,9 +130,15 @@ ToolAnswer write_file_tool(Desk& desk, const Value& input) {
   const std::string path = text_of(input, "path");
   const std::string content = text_of(input, "content");
   const bool there = desk.files.exists(path);
-  if (Status wrote = desk.write(path, content); !wrote.ok()) return tool_failure(wrote.error());
-  return {(there ? "replaced " : "created ") + path + ", " + std::to_string(content.size()) + " bytes", false,
-          std::nullopt};
+  const auto old = desk.files.read(path);
+  const TextFile file(old.ok() ? std::string_view(*old) : "");
+  const auto bytes = file.edited({{0, file.text().size(), content}});
+  if (!bytes.ok()) return tool_failure(bytes.error());
+  if (Status wrote = desk.write(path, *bytes); !wrote.ok()) return tool_failure(wrote.error());
+  const std::string kept =
+      file.form().empty() ? "" : " (still " + file.form() + "; a command can convert it)";
+  return {(there ? "replaced " : "created ") + path + ", " + std::to_string(bytes->size()) + " bytes" + kept,
+          false, std::nullopt};
 }
 
 // All files are read and all hunks fitted before the first file is written.
@@ -173,7 +168,7 @@ ToolAnswer apply_patch_tool(Desk& desk, const Value& input) {
     auto text = apply_hunks(old, file.hunks);
     if (!text.ok()) return tool_error(path + ": " + text.error().message() + "; nothing was changed");
     if (file.new_path.empty()) {
-      if (!text->empty() && !file.hunks.empty())
+      if (!TextFile(*text).text().empty() && !file.hunks.empty())
         return tool_error(path + " would be removed, but the patch leaves text in it; nothing was changed");
       changes.push_back({path, std::nullopt});
     } else {
@@ -200,48 +195,39 @@ Status add_file_tools(ToolBox& box, TreeFiles files, const FileToolLimits& limit
                       std::function<bool()> cancelled, std::string ez_dir) {
   const DeskPtr desk =
       std::make_shared<Desk>(Desk{std::move(files), limits.max_written_bytes, std::move(ez_dir)});
-  EZ_TRY(box.add("read_file",
-                 "Reads a text file of the workspace, with line numbers. Long files are given in parts. "
-                 "Shows an image (PNG, JPEG, GIF, WebP). Takes paths below /ez too.",
-                 object_schema({{"path", "string", "relative to the workspace"},
-                                {"first_line", "integer", "where to begin; 1 is the first", false},
-                                {"lines", "integer", "how many lines; at most 2000", false}}),
+  const ToolMember path{"path", "string", ""};
+  const ToolMember folder{"folder", "string", "", false};
+  const ToolMember glob{"glob", "string", "", false};
+  EZ_TRY(box.add("read_file", "Reads a text file or an image.",
+                 object_schema({path, {"first_line", "integer", "", false}, {"lines", "integer", "", false}}),
                  [desk](const Value& input) { return read_file_tool(*desk, input); }));
-  EZ_TRY(box.add("list_files", "Lists files of the workspace.",
-                 object_schema({{"folder", "string", "only below this folder", false},
-                                {"glob", "string",
-                                 "only paths or names that match, such as *.ts or src/**/*.c", false}}),
-                 [desk](const Value& input) { return list_files_tool(*desk, input); }));
-  EZ_TRY(box.add("search",
-                 "Finds lines of text files in the workspace that match a regular expression (RE2).",
-                 object_schema({{"pattern", "string", "the regular expression"},
-                                {"folder", "string", "only below this folder", false},
-                                {"glob", "string", "only paths or names that match", false},
-                                {"ignore_case", "boolean", "upper and lower case are the same", false}}),
-                 [desk, cancelled = std::move(cancelled)](const Value& input) {
-                   return search_tree(desk->files,
-                                      {text_of(input, "pattern"), text_of(input, "folder"),
-                                       text_of(input, "glob"), input.bool_or("ignore_case", false)},
-                                      cancelled);
+  EZ_TRY(box.add("list_files", "Lists files that git does not ignore.", object_schema({folder, glob}),
+                 [desk](const Value& input) {
+                   return list_tree(desk->files, text_of(input, "folder"), text_of(input, "glob"));
                  }));
-  EZ_TRY(
-      box.add("edit_file",
-              "Replaces a piece of a file. old_text has to be in the file exactly once, to the byte, unless "
-              "all is set.",
-              object_schema({{"path", "string", "relative to the workspace"},
-                             {"old_text", "string", "what is there now"},
-                             {"new_text", "string", "what is to be there"},
-                             {"all", "boolean", "replace every place", false}}),
-              [desk](const Value& input) { return edit_file_tool(*desk, input); }));
-  EZ_TRY(
-      box.add("apply_patch",
-              "Applies a unified diff to one or more files, all of it or nothing. Context lines must be "
-              "exactly as in the file, and the counts of a hunk must be right. /dev/null creates or removes.",
-              object_schema({{"patch", "string", "the unified diff"}}),
-              [desk](const Value& input) { return apply_patch_tool(*desk, input); }));
-  return box.add("write_file", "Writes a whole file, which may be new. Folders are made as needed.",
-                 object_schema({{"path", "string", "relative to the workspace"},
-                                {"content", "string", "the whole text"}}),
+  EZ_TRY(box.add("search", "Finds lines by regular expression (RE2).",
+                 object_schema({{"pattern", "string", ""},
+                                folder,
+                                glob,
+                                {"ignore_case", "boolean", "", false},
+                                {"context", "integer", "", false}}),
+                 [desk, cancelled = std::move(cancelled)](const Value& input) {
+                   return search_tree(
+                       desk->files,
+                       {text_of(input, "pattern"), text_of(input, "folder"), text_of(input, "glob"),
+                        input.bool_or("ignore_case", false), input.int_or("context", -1)},
+                       cancelled);
+                 }));
+  EZ_TRY(box.add(
+      "edit_file", "Replaces exact text, which must be unique unless `all`.",
+      object_schema(
+          {path, {"old_text", "string", ""}, {"new_text", "string", ""}, {"all", "boolean", "", false}}),
+      [desk](const Value& input) { return edit_file_tool(*desk, input); }));
+  EZ_TRY(box.add("apply_patch", "Applies a unified diff, all or nothing.",
+                 object_schema({{"patch", "string", ""}}),
+                 [desk](const Value& input) { return apply_patch_tool(*desk, input); }));
+  return box.add("write_file", "Writes a whole file, and its folders.",
+                 object_schema({path, {"content", "string", ""}}),
                  [desk](const Value& input) { return write_file_tool(*desk, input); });
 }
 

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "base/json.h"
+#include "base/utf16.h"
 #include "sandbox/test_support.h"
 
 namespace ez::agents {
@@ -51,9 +52,9 @@ class FileToolsTest : public ::testing::Test {
 };
 
 TEST_F(FileToolsTest, ReadsWithLineNumbersAndInParts) {
-  EXPECT_EQ(ok("read_file", {{"path", "src/a.txt"}}), "     1\tone\n     2\ttwo\n     3\tthree\n");
+  EXPECT_EQ(ok("read_file", {{"path", "src/a.txt"}}), "1\tone\n2\ttwo\n3\tthree\n");
   EXPECT_EQ(ok("read_file", {{"path", "/workspace/src/a.txt"}, {"first_line", 2}, {"lines", 1}}),
-            "     2\ttwo\n[… 1 more lines; go on with first_line 3]\n");
+            "2\ttwo\n[… 1 more lines; go on with first_line 3]\n");
   EXPECT_THAT(refused("read_file", {{"path", "src/a.txt"}, {"first_line", 9}}), HasSubstr("has 3 lines"));
   std::string many;
   for (int i = 0; i < 100'000; ++i) many += "line\n";
@@ -98,14 +99,64 @@ TEST_F(FileToolsTest, ListsWithGlobs) {
   EXPECT_THAT(all, AllOf(HasSubstr("README\n"), HasSubstr("link (a link"), Not(HasSubstr(".git"))));
 }
 
+TEST_F(FileToolsTest, FoldsLargeFoldersAndTakesAlternatives) {
+  for (int i = 0; i < 300; ++i) spill(tree_ + "/data/" + std::to_string(i), "");
+  EXPECT_THAT(ok("list_files", {}), HasSubstr("README\ndata/ (300 files)\nsrc/a.txt\n"));
+  EXPECT_THAT(ok("list_files", {{"folder", "data"}}), HasSubstr("data/299\n"));
+  EXPECT_EQ(ok("list_files", {{"glob", "./{data/7,src/*.{md,txt}}"}}), "data/7\nsrc/a.txt\n");
+}
+
+TEST_F(FileToolsTest, EveryWayToEditKeepsTheFormOfTheFile) {
+  const std::pair<std::string, std::string> forms[] = {
+      {"é\r\nx\r\nz\r\n", "é\r\n€\r\ny\r\nz\r\n"},
+      {"é\rx\rz\r", "é\r€\ry\rz\r"},
+      {"é\nx\r\nz\n", "é\n€\r\ny\r\nz\n"},
+      {"\uFEFFé\nx\nz\n", "\uFEFFé\n€\ny\nz\n"},
+      {"\xE9\nx\nz\n", "\xE9\n\x80\ny\nz\n"},
+      {to_utf16("\uFEFFé\r\nx\r\nz\r\n", false), to_utf16("\uFEFFé\r\n€\r\ny\r\nz\r\n", false)}};
+  const std::pair<std::string, Value::Map> calls[] = {
+      {"edit_file", {{"path", "f"}, {"old_text", "é\nx\nz"}, {"new_text", "é\n€\ny\nz"}}},
+      {"apply_patch", {{"patch", "--- f\n+++ f\n@@\n é\n-x\n+€\n+y\n"}}},
+      {"write_file", {{"path", "f"}, {"content", "é\n€\ny\nz\n"}}}};
+  for (const auto& [before, after] : forms) {
+    for (const auto& [name, input] : calls) {
+      spill(tree_ + "/f", before);
+      EXPECT_THAT(ok("read_file", {{"path", "f"}}), HasSubstr("1\té\n2\tx\n3\tz\n["));
+      EXPECT_THAT(ok("search", {{"pattern", "^é$"}}), HasSubstr("f:1: é\n"));
+      ok(name, input);
+      EXPECT_EQ(file("f"), after) << name;
+    }
+  }
+}
+
+TEST_F(FileToolsTest, OddBytesSurviveAnEdit) {
+  const auto edit = [&](const std::string& bytes, const char* from, const char* to) {
+    spill(tree_ + "/f", bytes);
+    const ToolAnswer answer = run("edit_file", {{"path", "f"}, {"old_text", from}, {"new_text", to}});
+    return answer.is_error ? answer.text : file("f");
+  };
+  EXPECT_EQ(edit("\f\033[1m\r\r\n", "␛[1m", "␛[2m"), "\f\033[2m\r\r\n");
+  EXPECT_EQ(edit("␛\033 x\n", "x", "y"), "␛\033 y\n");
+  EXPECT_EQ(edit("üü\xFFx", "x", "ö"), "üü\xFFö");
+  EXPECT_EQ(edit("x\r\ny\r\n", "x\r\n", "x\n"), "x\ny\r\n");
+  EXPECT_EQ(edit("x\r\n", "x", "x\r\ny"), "x\r\ny\r\n");
+  EXPECT_THAT(edit("\xE9x", "x", "→"), HasSubstr("has no →"));
+  EXPECT_THAT(edit("a\n\tx\n", "  x", "y"), HasSubstr("line 2 has it with other white space:\n\tx"));
+  EXPECT_THAT(edit("x\nx\nx\n", "x\nx\n", "y"), HasSubstr("2 times"));
+}
+
 TEST_F(FileToolsTest, SearchesLines) {
-  EXPECT_EQ(ok("search", {{"pattern", "t[hw]"}}), "src/a.txt:2: two\nsrc/a.txt:3: three\n");
+  EXPECT_EQ(ok("search", {{"pattern", "t[hw]"}, {"context", 0}}), "src/a.txt:2: two\nsrc/a.txt:3: three\n");
+  EXPECT_EQ(ok("search", {{"pattern", "two"}, {"folder", "src/a.txt"}}),
+            "1- one\nsrc/a.txt:2: two\n3- three\n");
+  spill(tree_ + "/wide", std::string(900, 'x') + "match" + std::string(900, 'x'));
   EXPECT_EQ(ok("search", {{"pattern", "HELLO"}, {"ignore_case", true}}), "README:1: hello\n");
   EXPECT_THAT(refused("search", {{"pattern", "("}}), HasSubstr("regular expression"));
   std::string many;
   for (int i = 0; i < 1'000; ++i) many += "match\n";
   spill(tree_ + "/many", many);
-  EXPECT_THAT(ok("search", {{"pattern", "match"}}), HasSubstr("more matches were left out"));
+  EXPECT_THAT(ok("search", {{"pattern", "match"}}),
+              AllOf(HasSubstr("more matches were left out: many (960)"), HasSubstr("xmatchx")));
 }
 
 TEST_F(FileToolsTest, EditsExactly) {

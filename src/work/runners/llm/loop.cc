@@ -15,6 +15,9 @@ namespace {
 constexpr std::int64_t kBytesPerToken = 3;  // on the careful side for code and JSON
 constexpr std::size_t kSmallResult = 400;   // results up to this size are never taken out
 constexpr std::int64_t kLastTurns = 3;
+// Thinking counts as output. More is not asked for at once: the gateway reserves the price of all of it.
+constexpr std::int64_t kFirstOutputTokens = 32'000;
+constexpr std::int64_t kMostOutputTokens = 128'000;
 
 Value text_block(std::string text) { return Value::Map{{"type", "text"}, {"text", std::move(text)}}; }
 
@@ -104,10 +107,18 @@ Loop::Loop(LoopSettings settings, std::string system, std::string task, Value to
         return std::move(tools);
       }()) {
   EZ_CHECK(!settings_.models.empty(), "a loop needs a model");
+  const bool thinks_long = settings_.effort == "xhigh" || settings_.effort == "max";
+  if (settings_.output_grows) wanted_output_ = kFirstOutputTokens * (thinks_long ? 2 : 1);
   messages_.push_back(user_message({text_block(task_)}));
 }
 
 std::int64_t Loop::room() const { return settings_.context_tokens - settings_.max_output_tokens; }
+
+// It doubles after a reply that was cut off, as far as the context has room.
+std::int64_t Loop::output_limit() const {
+  return std::max(settings_.max_output_tokens,
+                  std::min(wanted_output_, settings_.context_tokens - estimated_tokens()));
+}
 
 std::int64_t Loop::estimated_tokens() const {
   std::int64_t tokens = known_tokens_;
@@ -120,8 +131,12 @@ std::int64_t Loop::estimated_tokens() const {
 Value Loop::request() const {
   EZ_CHECK(next_ == Next::kAsk, "nothing is to be asked");
   Value::List messages = messages_;
-  Value request(
-      Value::Map{{"model", model()}, {"max_tokens", settings_.max_output_tokens}, {"stream", true}});
+  Value request(Value::Map{{"model", model()}, {"max_tokens", output_limit()}, {"stream", true}});
+  // The gateway turns these into what the model takes.
+  if (!effort_.empty()) {
+    request.set("thinking", Value::Map{{"type", "adaptive"}});
+    if (effort_ != "auto") request.set("output_config", Value::Map{{"effort", effort_}});
+  }
   request.set("system", Value::List{Value::Map{{"type", "text"},
                                                {"text", system_},
                                                {"cache_control", Value::Map{{"type", "ephemeral"}}}}});
@@ -141,6 +156,8 @@ Value Loop::request() const {
 void Loop::replied(ModelReply reply) {
   EZ_CHECK(next_ == Next::kAsk, "a reply that was not asked for");
   ++turns_;
+  const std::int64_t limit = output_limit();
+  if (reply.stop_reason == "max_tokens") wanted_output_ = std::min(2 * wanted_output_, kMostOutputTokens);
   usage_ += reply.usage;
   lost_context_ = false;
   if ((model() + reply.model).find("claude") != std::string::npos) has_heard_claude_ = true;
@@ -151,7 +168,7 @@ void Loop::replied(ModelReply reply) {
   }
   if (!reply.content.empty())
     messages_.push_back(Value::Map{{"role", "assistant"}, {"content", reply.content}});
-  take_calls(reply);
+  take_calls(reply, limit);
   if (reply.stop_reason == "refusal") {
     return finish(Error(Code::ModelDeclined, "the model declined: " + shortened(reply.text(), 1'000)));
   }
@@ -171,8 +188,7 @@ void Loop::replied(ModelReply reply) {
                   Error(Code::ModelReplyInvalid, "the model gives empty replies"));
   }
   if (reply.stop_reason == "max_tokens") {
-    return repair("The reply was cut off at " + std::to_string(settings_.max_output_tokens) +
-                      " tokens. Go on in smaller steps.",
+    return repair("The reply was cut off at " + std::to_string(limit) + " tokens. Go on in smaller steps.",
                   Error(Code::ModelReplyInvalid, "the model's replies are cut off at max_output_tokens"));
   }
   if (reply.stop_reason == "pause_turn") return before_asking();
@@ -184,7 +200,7 @@ void Loop::replied(ModelReply reply) {
   finish({});
 }
 
-void Loop::take_calls(const ModelReply& reply) {
+void Loop::take_calls(const ModelReply& reply, std::int64_t limit) {
   asked_.clear();
   calls_.clear();
   for (const Value& block : reply.content) {
@@ -196,8 +212,8 @@ void Loop::take_calls(const ModelReply& reply) {
     if (const auto bad = reply.bad_inputs.find(call.id); bad != reply.bad_inputs.end()) {
       call.bad_input = bad->second;
       if (reply.stop_reason == "max_tokens")
-        call.bad_input = "the reply was cut off at " + std::to_string(settings_.max_output_tokens) +
-                         " tokens; do it in smaller pieces";
+        call.bad_input =
+            "the reply was cut off at " + std::to_string(limit) + " tokens; do it in smaller pieces";
     }
     asked_.push_back(call);
     if (call.name != kFinishTool && calls_.size() < kMaxCallsPerTurn) calls_.push_back(std::move(call));
@@ -459,7 +475,19 @@ void Loop::refused(const Error& error) {
     notes_.push_back("asking again without the earlier thinking: " + error.message());
     return;
   }
+  // Providers have many ways to refuse thinking, or a limit above the model's or the account's.
+  const bool may_mean_limit = code == Code::ModelRequestRefused ||
+                              (code == Code::ModelContextFull && messages_.size() < 2) ||
+                              error.message().find("max_tokens") != std::string::npos;
+  const bool may_mean_thinking = code == Code::ModelRequestRefused && effort_ == "auto";
+  if (may_mean_thinking || (may_mean_limit && output_limit() > settings_.max_output_tokens)) {
+    if (may_mean_thinking) effort_.clear();
+    wanted_output_ = 0;
+    notes_.push_back("asking again with the most modest settings: " + error.message());
+    return;
+  }
   if (code == Code::ModelContextFull) {
+    wanted_output_ = 0;
     const std::size_t unseen = pictures_in(messages_.back()).size();
     if (pictures_of(messages_).size() > unseen) return drop_old_pictures(unseen);
   }

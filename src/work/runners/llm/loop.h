@@ -39,6 +39,8 @@ struct LoopSettings {
   std::int64_t max_tokens = 4'000'000;      // ModelUsage::counted() of all turns
   std::int64_t context_tokens = 160'000;    // of one request and its reply
   std::int64_t max_output_tokens = 16'000;  // of one reply
+  bool output_grows = false;                // then that is the least: see Loop::output_limit()
+  std::string effort;  // empty: no thinking is asked for; "auto": at the model's usual level
   std::optional<JsonSchema> output_schema;  // of what `finish` must give as its output
 };
 
@@ -80,7 +82,7 @@ class Loop {
   [[nodiscard]] std::vector<std::string> take_notes();
 
  private:
-  void take_calls(const ModelReply& reply);
+  void take_calls(const ModelReply& reply, std::int64_t limit);
   [[nodiscard]] ToolAnswer finish_call(const ToolCall& call, bool others_failed);
   void tell(std::string text);
   void add_to_user_turn(Value block);
@@ -96,6 +98,7 @@ class Loop {
   void take_summary(const ModelReply& reply);
   void finish(Status status);
   [[nodiscard]] std::int64_t room() const;
+  [[nodiscard]] std::int64_t output_limit() const;
 
   const LoopSettings settings_;
   const std::string system_;
@@ -116,6 +119,8 @@ class Loop {
   ModelUsage usage_;
   std::int64_t known_tokens_ = 0;  // of messages_ up to known_messages_, as the model counted them
   std::size_t known_messages_ = 0;
+  std::int64_t wanted_output_ = 0;  // 0: max_output_tokens, for good
+  std::string effort_ = settings_.effort;
   int repairs_ = 0;
   int stale_turns_ = 0;
   int failing_turns_ = 0;

@@ -159,6 +159,32 @@ TEST_F(LoopTest, CutOffAndEmptyRepliesAreRepairedOrEnd) {
   EXPECT_EQ(empty.status().error().code(), Code::ModelReplyInvalid);
 }
 
+TEST_F(LoopTest, TheOutputLimitGrowsWhenNeededAndShrinksWhenRefused) {
+  LoopSettings usual;
+  usual.models = {"big"};
+  usual.output_grows = true;
+  usual.effort = "auto";
+  Loop it = loop(usual);
+  EXPECT_EQ(to_json(*it.request().find("thinking")), R"({"type":"adaptive"})");
+  EXPECT_EQ(it.request().find("output_config"), nullptr);
+  for (const int limit : {32'000, 64'000, 128'000, 128'000}) {
+    EXPECT_EQ(it.request().int_or("max_tokens", 0), limit);
+    it.replied(words("and", "max_tokens"));
+  }
+  it.replied(reply({read_call("a", "x")}, "tool_use", 100'000));
+  it.answered({good("r")});
+  EXPECT_EQ(it.request().int_or("max_tokens", 0), usual.context_tokens - it.estimated_tokens());
+  it.refused(Error(Code::ModelRequestRefused, "too large"));
+  EXPECT_EQ(it.request().int_or("max_tokens", 0), 16'000);
+  EXPECT_EQ(it.request().find("thinking"), nullptr);
+  it.refused(Error(Code::ModelRequestRefused, "still no"));
+  EXPECT_EQ(it.status().error().code(), Code::ModelRequestRefused);
+
+  usual.effort = "max";
+  EXPECT_THAT(to_json(loop(usual).request()), HasSubstr(R"("output_config":{"effort":"max"})"));
+  EXPECT_EQ(loop(usual).request().int_or("max_tokens", 0), 64'000);
+}
+
 TEST_F(LoopTest, RepeatedCallsWithoutNewsEnd) {
   Loop it = loop();
   int turns = 0;

@@ -1,11 +1,12 @@
-// Unified diffs, strict: what they say is there must be there, to the byte, or nothing is changed.
+// Patches: the lines that they quote must be in the file, or nothing is changed.
 //
-// Taken: one or more files, each with "--- old" and "+++ new" lines ("a/" and "b/" in front are removed,
-// /dev/null stands for a file that is created or removed), git's "diff --git", "index" and "… file mode"
-// lines in between. Refused: renames, copies, binary patches, hunks whose counts do not fit their lines. A
-// hunk is applied at the line it names, or, when its text is not there, at the only other place where it is.
+// Taken: unified diffs of one or more files ("a/" and "b/" are removed, /dev/null creates or removes), and
+// the "*** Update File:" form that OpenAI's models write. Refused: renames, copies, binary patches.
+// A hunk is applied at the line it names, or else at the only later place where it fits. If its counts are
+// wrong or missing, its line number is not trusted either: it has to fit exactly once.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,7 +21,8 @@ struct PatchHunk {
     std::string text;  // without the line end
     bool newline = true;
   };
-  std::size_t old_start = 0;
+  std::optional<std::size_t> old_start;  // none: its header cannot be trusted
+  std::string after;                     // of "@@ def name": a line above it begins so
   std::vector<Line> lines;
 };
 
@@ -33,7 +35,7 @@ struct FilePatch {
 // INVALID_ARGUMENT with the line of the patch and what is wrong with it.
 [[nodiscard]] Result<std::vector<FilePatch>> parse_patch(std::string_view patch);
 
-// The text after the hunks. INVALID_ARGUMENT naming the hunk that does not fit.
-[[nodiscard]] Result<std::string> apply_hunks(const std::string& text, const std::vector<PatchHunk>& hunks);
+// The file's bytes after the hunks (text_file.h). INVALID_ARGUMENT naming the hunk that does not fit.
+[[nodiscard]] Result<std::string> apply_hunks(const std::string& bytes, const std::vector<PatchHunk>& hunks);
 
 }  // namespace ez::agents

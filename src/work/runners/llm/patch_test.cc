@@ -27,7 +27,8 @@ TEST(Patch, ChangesWhatItNames) {
 TEST(Patch, KnowsTheEndOfAFileWithoutALineEnd) {
   EXPECT_EQ(apply("a\nb", "@@ -1,2 +1,2 @@\n a\n-b\n\\ No newline at end of file\n+c\n"), "a\nc\n");
   EXPECT_EQ(apply("a\nb\n", "@@ -2 +2 @@\n-b\n+b\n\\ No newline at end of file\n"), "a\nb");
-  EXPECT_THAT(apply("a\nb", "@@ -2 +2 @@\n-b\n+c\n"), HasSubstr("not in the file"));
+  EXPECT_EQ(apply("a\nb", "@@ -2 +2 @@\n-b\n+c\n"), "a\nc");
+  EXPECT_EQ(apply("a\r\nb", "@@ -2 +2,2 @@\n b\n+c\n"), "a\r\nb\r\nc");
 }
 
 TEST(Patch, FindsAMovedHunkOnlyWhenItIsTheOnlyPlace) {
@@ -37,9 +38,37 @@ TEST(Patch, FindsAMovedHunkOnlyWhenItIsTheOnlyPlace) {
   EXPECT_THAT(apply("\ta\n", "@@ -1 +1 @@\n-    a\n+b\n"), HasSubstr("does not fit"));
 }
 
+TEST(Patch, AHunkWithWrongCountsIsAppliedWholeAndOnlyWhereItAloneFits) {
+  for (int n = 0; n < 1'000; ++n) {
+    if (n % 100 == 34) continue;  // the right counts
+    const std::string hunk = "@@ -" + std::to_string(n / 100) + "," + std::to_string(n / 10 % 10) + " +1," +
+                             std::to_string(n % 10) +
+                             " @@\n a\n-b\n+x\n+y\n c\n--- a/g\n+++ b/g\n@@\n-1\n+2\n";
+    EXPECT_EQ(apply("a\nb\nz\na\nb\nc\n", hunk.c_str()), "a\nb\nz\na\nx\ny\nc\n") << hunk;
+    EXPECT_THAT(apply("a\nb\nc\na\nb\nc\n", hunk.c_str()), HasSubstr("several places, such as lines 1 and 4"))
+        << hunk;
+  }
+  EXPECT_EQ(apply("a\nb\n", "@@ ... @@\n-a\n+x\n\n@@\n-b\n+y\n\n"), "x\ny\n");
+  EXPECT_EQ(apply("", "@@ -0,0 +1 @@\n+a\n+b\n"), "a\nb\n");
+  EXPECT_EQ(apply("-- a\nz\n", "@@ -1,2 +1,2 @@\n--- a\n+++ b\n z\n"), "++ b\nz\n");
+  EXPECT_THAT(apply("a\n", "@@ -1,1 +1,5 @@\n+b\n"), HasSubstr("needs lines of context"));
+  EXPECT_THAT(apply("a\n", "@@ -1 +1,3 @@\n a\n+b\nc\n"), HasSubstr("each line of a hunk begins"));
+  EXPECT_THAT(apply("a\nb\n", "@@\n-b\n+y\n@@\n-a\n+x\n"), HasSubstr("hunk 2 does not fit"));
+}
+
+TEST(Patch, TakesTheFormOfOpenAisModels) {
+  const auto parsed = parse_patch(
+      "*** Begin Patch\n*** Update File: f\n@@ def g\n- x\n+ y\n*** Add File: n\n+new\n"
+      "*** Delete File: o\n*** End Patch");
+  ASSERT_TRUE(parsed.ok()) << parsed.error().message();
+  ASSERT_EQ(parsed->size(), 3U);
+  EXPECT_EQ(*apply_hunks("def f:\n x\ndef g:\n x\n", (*parsed)[0].hunks), "def f:\n x\ndef g:\n y\n");
+  EXPECT_FALSE(apply_hunks("def f:\n x\n", (*parsed)[0].hunks).ok());
+  EXPECT_EQ(*apply_hunks("", (*parsed)[1].hunks), "new\n");
+  EXPECT_EQ((*parsed)[2].new_path, "");
+}
+
 TEST(Patch, RefusesWhatIsNotAUnifiedDiff) {
-  EXPECT_THAT(apply("a\n", "@@ -1,2 +1 @@\n-a\n+b\n"),
-              HasSubstr("line 3 of the patch: the hunk says 2 old and 1"));
   EXPECT_THAT(apply("a\n", "@@ 1 @@\n-a\n+b\n"), HasSubstr("a hunk begins with"));
   EXPECT_THAT(apply("a\n", "@@ -99999999999999999999 +1 @@\n-a\n+b\n"), HasSubstr("a hunk begins with"));
   EXPECT_THAT(apply("a\n", ""), HasSubstr("has no hunk"));

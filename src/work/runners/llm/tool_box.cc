@@ -70,8 +70,9 @@ Value object_schema(std::initializer_list<ToolMember> members) {
   Value::Map properties;
   Value::List required;
   for (const ToolMember& member : members) {
-    properties.emplace_back(std::string(member.name),
-                            Value::Map{{"type", member.type}, {"description", member.description}});
+    Value property(Value::Map{{"type", member.type}});
+    if (!member.description.empty()) property.set("description", member.description);
+    properties.emplace_back(std::string(member.name), std::move(property));
     if (member.required) required.emplace_back(member.name);
   }
   return Value::Map{{"type", "object"},

@@ -1,5 +1,6 @@
 #include "runners/llm/tree_files.h"
 
+#include <dirent.h>
 #include <fcntl.h>
 #include <linux/openat2.h>
 #include <strings.h>
@@ -10,6 +11,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cerrno>
+#include <deque>
 
 #include "base/file_io.h"
 #include "base/path_glob.h"
@@ -51,6 +53,39 @@ std::pair<std::string, std::string> split(const std::string& path) {
   const std::size_t slash = path.rfind('/');
   if (slash == std::string::npos) return {"", path};
   return {path.substr(0, slash), path.substr(slash + 1)};
+}
+
+// "*.{c,h}" gives "*.c" and "*.h".
+std::vector<std::string> glob_alternatives(std::string_view glob) {
+  constexpr std::size_t kMaxAlternatives = 256;
+  std::vector<std::string> all{std::string(glob)};
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const std::string whole = all[i];
+    const std::size_t close = whole.find('}');
+    const std::size_t open = whole.rfind('{', close);
+    if (close == whole.npos || open == whole.npos) continue;
+    for (const std::string& choice : split_between(whole.substr(open + 1, close - open - 1), ',')) {
+      if (all.size() < kMaxAlternatives)
+        all.push_back(whole.substr(0, open) + choice + whole.substr(close + 1));
+    }
+  }
+  return all;
+}
+
+// Names with their types (DT_DIR, …); at most one more than kMaxTreeListing.
+std::vector<std::pair<std::string, int>> folder_entries(int folder) {
+  std::vector<std::pair<std::string, int>> entries;
+  DIR* stream = ::fdopendir(open_at(folder, ".", O_RDONLY | O_DIRECTORY));
+  if (stream == nullptr) return entries;
+  while (const dirent* entry = entries.size() > kMaxTreeListing ? nullptr : ::readdir(stream)) {
+    const std::string name = entry->d_name;
+    struct stat info {};
+    if (name != "." && name != ".." && !names_git(name) &&
+        ::fstatat(folder, name.c_str(), &info, AT_SYMLINK_NOFOLLOW) == 0)
+      entries.emplace_back(name, IFTODT(info.st_mode));
+  }
+  ::closedir(stream);
+  return entries;
 }
 
 }  // namespace
@@ -150,25 +185,49 @@ Status TreeFiles::remove(std::string_view given) const {
   return {};
 }
 
-Result<FileList> TreeFiles::list(std::string_view given, std::string_view glob) const {
+Result<TreeListing> TreeFiles::list(std::string_view given, std::string_view glob) const {
   EZ_ASSIGN(const std::string folder, clean(given));
-  if (!folder.empty()) EZ_TRY(open_folder(folder, false));
-  // From the root, so that no link on the way to the folder is followed; links are listed as refused.
-  const FileList all = list_files(root_, kMaxTreeListing);
-  FileList out;
-  out.complete = all.complete;
-  const std::string prefix = folder.empty() ? "" : folder + "/";
-  const auto take = [&](const std::vector<std::string>& from, std::vector<std::string>& to) {
-    for (const std::string& path : from) {
-      if (!path.starts_with(prefix) || names_git(path)) continue;
-      if (!glob.empty() && !matches_glob(glob, path) &&
-          !(glob.find('/') == std::string_view::npos && matches_glob(glob, path.substr(path.rfind('/') + 1))))
-        continue;
-      to.push_back(path);
-    }
+  TreeListing out;
+  if (const auto opened = open_folder(folder, false); !opened.ok()) {
+    if (!read(folder).ok()) return opened.error();
+    out.files.push_back(folder);
+    return out;
+  }
+  const std::string start = folder.empty() ? "" : folder + "/";
+  const auto relative = clean(glob);
+  const std::vector<std::string> globs =
+      glob_alternatives(relative.ok() ? std::string_view(*relative) : glob);
+  const std::vector<std::string> named = path_parts(glob);
+  const auto matches = [&](const std::string& path, const std::string& name) {
+    return std::ranges::any_of(globs, [&](const std::string& one) {
+      if (one.find('/') == one.npos) return one.empty() || matches_glob(one, name);
+      return matches_glob(one, path) || matches_glob(one, path.substr(start.size()));
+    });
   };
-  take(all.files, out.files);
-  take(all.refused, out.refused);
+  IsIgnored is_ignored = ignore_rules_ ? ignore_rules_() : nullptr;
+  for (std::size_t at = 0; is_ignored && at < start.size(); ++at) {
+    if (start[at] == '/' && is_ignored(start.substr(0, at + 1))) is_ignored = nullptr;
+  }
+  EZ_ASSIGN(const UniqueFd root, open_folder("", false));
+  std::deque<std::pair<std::string, bool>> folders{{start, is_ignored != nullptr}};
+  for (std::size_t seen = 0; !folders.empty() && seen <= kMaxTreeListing; folders.pop_front()) {
+    const auto& [prefix, filtered] = folders.front();
+    const UniqueFd opened(open_at(root.get(), prefix + ".", O_RDONLY | O_DIRECTORY));
+    if (!opened.valid()) out.complete = false;
+    for (const auto& [name, type] : folder_entries(opened.get())) {
+      if (++seen > kMaxTreeListing) out.complete = false;
+      const std::string path = prefix + name + (type == DT_DIR ? "/" : "");
+      const bool ignored = filtered && is_ignored(path);
+      if (ignored && std::ranges::count(named, name) == 0) {
+        if (type == DT_DIR || matches(path, name)) out.ignored.push_back(path);
+      } else if (type == DT_DIR) {
+        folders.emplace_back(path, filtered && !ignored);
+      } else if (matches(path, name)) {
+        (type == DT_REG ? out.files : out.refused).push_back(path);
+      }
+    }
+  }
+  for (auto* paths : {&out.files, &out.refused, &out.ignored}) std::ranges::sort(*paths);
   return out;
 }
 

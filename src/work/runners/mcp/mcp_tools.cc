@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/plain_output.h"
 #include "base/sha256.h"
 #include "runners/llm/file_tools.h"
 #include "runners/llm/pictures.h"
@@ -166,8 +167,9 @@ ToolAnswer McpTools::call(Server& server, const McpTool& tool, const Value& argu
   }
   ToolAnswer answer{result->text, result->is_error, std::nullopt, std::move(result->images)};
   withhold_secret_pictures(answer, place_.job().secrets);  // by the whole text
-  answer.text.replace(0, result->text.size(),
-                      result->text.empty() ? "(no output)" : shortened(result->text, kMaxReadBytes));
+  answer.text.replace(
+      0, result->text.size(),
+      result->text.empty() ? "(no output)" : shortened(plain_output(result->text), kMaxReadBytes));
   return answer;
 }
 

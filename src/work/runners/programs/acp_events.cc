@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/json.h"
+#include "base/plain_output.h"
 #include "base/sha256.h"
 #include "base/shortened.h"
 #include "runners/programs/acp_messages.h"
@@ -94,7 +95,7 @@ void AcpEvents::take_call(const Value& call) {
   if (status == "failed") {
     log_.note("  that failed: " + output);
   } else {
-    show(shortened(output, kMaxShownAcpResult));
+    show(shortened(plain_output(output), kMaxShownAcpResult));
   }
 }
 

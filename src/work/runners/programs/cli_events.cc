@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/json.h"
+#include "base/plain_output.h"
 #include "base/sha256.h"
 #include "base/shortened.h"
 
@@ -77,7 +78,7 @@ void CliEvents::say(std::string_view text) {
 void CliEvents::show_unreadable(std::string_view text, bool cut) {
   ++unreadable_;
   transcript_.add("output", Value::Map{{"text", shortened(text, kMaxReportText)}, {"cut", cut}});
-  show(shortened(text, kMaxShownGarbage));
+  show(shortened(plain_output(text), kMaxShownGarbage));
 }
 
 Result<Value> parse_event(std::string_view text, bool cut) {

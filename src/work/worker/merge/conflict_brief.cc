@@ -1,5 +1,6 @@
 #include "worker/merge/conflict_brief.h"
 
+#include "base/as_text.h"
 #include "base/shortened.h"
 #include "base/split.h"
 #include "checks/reading/check_text.h"
@@ -102,7 +103,7 @@ Status brief_person(const AttemptRequest& attempt, protocol::TaskResult& result)
     const std::string name = "conflict/" + std::string(kMergeSides[side]) + ".diff";
     EZ_ASSIGN(const std::string diff, git_about_paths(git, {"diff-tree", "-p", base, commits[side]}, paths));
     EZ_TRY(attach_to_conflict(attempt, result, name, diff + "\n"));
-    brief += "\n## " + name + "\n\n" + shortened(diff, kMaxBriefPart) + "\n";
+    brief += "\n## " + name + "\n\n" + shortened(as_text(diff), kMaxBriefPart) + "\n";
   }
   std::string proposed =
       paths.empty() ? "Have it done again on what is merged: ez retry " + item.run + " " + item.task + "\n"

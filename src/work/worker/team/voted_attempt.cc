@@ -1,5 +1,6 @@
 #include "worker/team/voted_attempt.h"
 
+#include "base/as_text.h"
 #include "base/json.h"
 #include "base/shortened.h"
 #include "checks/colleagues.h"
@@ -33,8 +34,8 @@ Result<protocol::WorkItem> item_for_judges(const protocol::WorkItem& item, const
     GitCall diff;
     diff.arguments = {"diff-tree", "-p", work.base, work.commit};
     EZ_ASSIGN(const ProcessOutcome shown, git.run(diff));
-    prompt +=
-        checks::quoted_section("The change, which the workspace has", shortened(shown.out, kMaxJudgedText));
+    prompt += checks::quoted_section("The change, which the workspace has",
+                                     shortened(as_text(shown.out), kMaxJudgedText));
   }
   protocol::WorkItem judging = checks::side_item(item);
   if (item.workspace.mode == "none") judging.workspace.mode = item.workspace.mode;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/plain_output.h"
 #include "environments/copy.h"
 #include "environments/key.h"
 #include "git/workspace/secret_mark.h"
@@ -78,6 +79,8 @@ Status run_setup(const Sandbox& sandbox, SandboxSpec spec, const std::string& sc
   const std::optional<Error>& stopped = ran.process.stopped;
   if (stopped && stopped->code() == Code::TaskCancelled) return *stopped;
   if (ran.process.succeeded()) return {};
+  tail = plain_output(tail);
+  if (secrets != nullptr) tail = secrets->masked(tail);
   if (tail.size() > kMaxSetupText) tail.erase(0, tail.size() - kMaxSetupText);
   const std::string how =
       stopped ? stopped->message() : "it ended with status " + std::to_string(ran.process.exit_code);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/plain_output.h"
 #include "base/shortened.h"
 #include "config/text.h"
 #include "environments/place.h"
@@ -212,7 +213,8 @@ int RunningProduct::ask(LocalPort port, const std::string& host, const std::stri
 std::string RunningProduct::output_section() const {
   const std::lock_guard lock(mutex_);
   if (output_.empty()) return ". It has printed nothing.";
-  return ". Its output ends with:\n" + shortened(output_, 2 * kMaxProductOutput);
+  return ". Its output ends with:\n" +
+         shortened(job_.secrets.masked(plain_output(output_)), 2 * kMaxProductOutput);
 }
 
 std::string RunningProduct::report() const {
