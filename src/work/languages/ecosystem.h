@@ -41,8 +41,10 @@ struct Ecosystem {
   TextPairs lock_tools;                  // a lock file, and the command that updates it after a merge
   TextPairs few_retries;                 // variables, for a setup that nobody has asked for
   std::string_view authority_variables;  // that name a file of trusted certificates
-  std::string_view installed;  // names of folders, with stars, that a setup leaves and no commit takes
-  std::string_view caches;     // names of folders that are not kept among a task's loose files
+  // Names of folders, with stars, that a setup leaves and no commit takes. NAME/FILE: only if it has that
+  // file.
+  std::string_view installed;
+  std::string_view caches;  // names of folders that are not kept among a task's loose files
 
   // What files are to a check: lists as in .gitignore (checks/reading/protected_paths.h).
   std::string_view generated_files;
@@ -75,6 +77,8 @@ struct Ecosystem {
   std::string_view test_commands;  // a pattern of commands that start a runner
   std::string_view lacks_tests;    // a pattern of what they print when the tests do not exist
   std::string_view lacks_name;  // a pattern of a test's failure: the code has no such function or parameter
+  std::string_view assertion_types;  // a pattern of the `type` of a JUnit failure that an assertion raised
+  std::string_view before_data_set;  // in the name of a result, the text between its test and its data
   std::vector<MutationTool> mutation_tools;
 
   // The toolchain.

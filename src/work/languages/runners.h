@@ -30,7 +30,7 @@ struct RunnerOptions {
   std::size_t after_word = 0;
   std::string options{};
   std::string at_end{};
-  int status_of_failures = 0;  // the script goes on after this exit status; 0: after none
+  std::string_view statuses_of_failures{};  // the script goes on after these exit statuses: "1,2"
   RunnerEvents events = RunnerEvents::kAsTheyAre;
 };
 

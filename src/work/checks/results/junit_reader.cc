@@ -5,6 +5,9 @@
 #include <memory>
 #include <optional>
 
+#include "base/re2_text.h"
+#include "languages/ecosystem.h"
+
 namespace ez::agents::checks {
 namespace {
 
@@ -44,7 +47,8 @@ struct JunitState {
       test->outcome = TestOutcome::kFailed;
       test->message = get("message");
       wants_text = test->message.empty();
-      if (get("type").find("Assert") != std::string::npos) test->kind = FailureKind::kAssertion;
+      static const RE2 kAssertion(languages::pattern_of_all(&languages::Ecosystem::assertion_types));
+      if (RE2::PartialMatch(get("type"), kAssertion)) test->kind = FailureKind::kAssertion;
       if (tag == "error") test->kind = FailureKind::kError;
       if (test->name.empty() || test->name == test->suite) test->kind = FailureKind::kSetup;  // of its class
     }

@@ -50,8 +50,8 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
     for (const languages::Ecosystem& one : languages::all_ecosystems()) {
       const auto added = one.runner_options == nullptr ? std::nullopt : one.runner_options(runner);
       if (!added) continue;
-      if (added->status_of_failures != 0)
-        put_at(line.data(), go_on + std::to_string(added->status_of_failures) + " ");
+      if (!added->statuses_of_failures.empty())
+        put_at(line.data(), go_on + std::string(added->statuses_of_failures) + " ");
       put_after(runner.words.at(added->after_word), added->options);
       put_after(line, added->at_end);
       if (added->events != RunnerEvents::kAsTheyAre) out.events = added->events;

@@ -6,10 +6,14 @@
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/word_set.h"
+#include "languages/ecosystem.h"
 
 namespace ez::agents::checks {
 
 std::string_view bare_test_name(std::string_view name) {
+  for (const languages::Ecosystem& one : languages::all_ecosystems()) {
+    if (!one.before_data_set.empty()) name = name.substr(0, name.find(one.before_data_set));
+  }
   name = name.substr(
       0, std::min(name.find_first_of("[(", 1), name.starts_with("Test") ? name.find('/') : name.size()));
   for (const std::string_view separator : {"::", " > ", " - "}) {

@@ -29,9 +29,13 @@ constexpr std::size_t kMaxNamed = 10;
 
 // Folders that package managers make; where .gitignore does not name them, they are kept out all the same.
 // What a setup leaves besides, a task would commit as its own work.
-bool is_installed(std::string_view path) {
+bool is_installed(const std::filesystem::path& folder) {
   static const auto names = languages::list_of_all(&languages::Ecosystem::installed);
-  return languages::fits_any(names, languages::file_name(path));
+  return std::ranges::any_of(names, [&](std::string_view name) {
+    const std::size_t slash = name.find('/');
+    return languages::fits_any({name.substr(0, slash)}, folder.filename().string()) &&
+           (slash == std::string_view::npos || languages::is_present(folder / name.substr(slash + 1)));
+  });
 }
 
 // A line of an exclude file that means this path and no other.
@@ -197,7 +201,7 @@ Result<std::vector<std::string>> WorkspaceManager::become_ground(Workspace works
     for (std::string path : split_zero(list)) {
       const bool is_folder = path.ends_with('/');
       if (is_folder) path.pop_back();
-      if (is_folder && is_installed(path) && path.find('\n') == std::string::npos &&
+      if (is_folder && is_installed(workspace.tree_ + "/" + path) && path.find('\n') == std::string::npos &&
           excludes.size() < kMaxExcludeBytes) {
         excludes += exclude_line(path);
         continue;

@@ -168,7 +168,7 @@ std::optional<RunnerOptions> go_options(const RunnerCommand& command) {
     return std::nullopt;
   RunnerOptions out{1,
                     " -json" + go_run_option(command.only)};  // the script's own -run comes later, and wins
-  if (command.goes_on && !contains(command.script, "failfast")) out.status_of_failures = 1;
+  if (command.goes_on && !contains(command.script, "failfast")) out.statuses_of_failures = "1";
   out.events =
       std::ranges::count(command.words, "-v") > 0 ? RunnerEvents::kAsVerboseText : RunnerEvents::kAsText;
   return out;

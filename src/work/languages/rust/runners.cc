@@ -106,7 +106,7 @@ std::string cargo_filters(const TestList& only) {
 std::optional<RunnerOptions> cargo_options(const RunnerCommand& command) {
   if (!command.starts("cargo", "test")) return std::nullopt;
   RunnerOptions out{.after_word = 1};
-  if (command.goes_on) out.status_of_failures = 101;
+  if (command.goes_on) out.statuses_of_failures = "101";
   if (command.goes_on && !contains(command.line, "--no-fail-fast")) out.options = " --no-fail-fast";
   if (std::ranges::count(command.words, "--") == 0 && !contains(command.line, "$"))
     out.at_end = cargo_filters(command.only);
