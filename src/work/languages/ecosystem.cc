@@ -72,4 +72,11 @@ std::string pattern_of_all(std::string_view Ecosystem::*member) {
   return all;
 }
 
+std::string_view cut_at_any(std::string_view text, std::string_view Ecosystem::*member) {
+  for (const Ecosystem& one : all_ecosystems()) {
+    if (!(one.*member).empty()) text = text.substr(0, text.find(one.*member));
+  }
+  return text;
+}
+
 }  // namespace ez::languages

@@ -56,6 +56,9 @@ struct Ecosystem {
   std::string_view test_files;
   // Whether a change of a protected manifest leaves alone what is run, and how. Left out: it does.
   bool (*keeps_settings)(const ManifestChange& change) = nullptr;
+  // A pattern of what follows a package's name in a manifest when other code is to stand in for it.
+  std::string_view redirects_package;
+  std::string_view hiding_manifests;  // names; a new one in a subfolder takes that folder out of the check
   // The files that would be run in place of what that word of a check names.
   std::vector<std::string> (*stand_ins)(std::string_view word) = nullptr;
   std::string_view command_files;  // names of other files than `test_settings` that hold test commands
@@ -79,6 +82,9 @@ struct Ecosystem {
   std::string_view lacks_name;  // a pattern of a test's failure: the code has no such function or parameter
   std::string_view assertion_types;  // a pattern of the `type` of a JUnit failure that an assertion raised
   std::string_view before_data_set;  // in the name of a result, the text between its test and its data
+  std::string_view load_failure;     // a pattern of the whole message of a JUnit failure: a file did not load
+  std::string_view before_stack;     // in such a message, the text with which the stack trace begins
+  std::string_view unordered_text;   // a pattern of the parts of a failure whose words vary in order
   std::vector<MutationTool> mutation_tools;
 
   // The toolchain.
@@ -109,6 +115,8 @@ struct Ecosystem {
 // One member of all ecosystems together.
 [[nodiscard]] std::vector<std::string_view> list_of_all(std::string_view Ecosystem::*member);
 [[nodiscard]] std::string pattern_of_all(std::string_view Ecosystem::*member);
+// Up to the first place where `text` has that member of any ecosystem.
+[[nodiscard]] std::string_view cut_at_any(std::string_view text, std::string_view Ecosystem::*member);
 template <typename Entry>
 [[nodiscard]] std::vector<Entry> list_of_all(std::vector<Entry> Ecosystem::*member) {
   std::vector<Entry> all;

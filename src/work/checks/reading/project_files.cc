@@ -15,8 +15,8 @@ namespace {
 
 // A dependency that is there already could be exchanged for a package of the agent's own.
 bool redirects_dependency(std::string_view before, std::string_view after) {
-  static const RE2 kLocal(R"(([\w@./-]+)(?:"\s*:\s*"(?:file:|link:|npm:|\.{0,2}/)|)"
-                          R"((?:\s+v\S+)?\s*=>|\s*@\s*file:|\s*=\s*\{\s*path\b))");
+  static const RE2 kLocal(R"(([\w@./-]+)(?:)" +
+                          languages::pattern_of_all(&languages::Ecosystem::redirects_package) + ")");
   const auto local_names = [](std::string_view text) {
     std::set<std::string> names;
     re2::StringPiece rest = re2_text(text);

@@ -11,6 +11,7 @@
 #include "checks/reading/project_files.h"
 #include "checks/reading/test_reader.h"
 #include "git/workspace/changes.h"
+#include "languages/ecosystem.h"
 #include "orchestration/file/environment.h"
 #include "sandbox/files.h"
 
@@ -143,8 +144,9 @@ Status WorkChanges::free_project_files() {
     if (file.guarded && is_file_mode(file.new_mode) && (manifest || file.role == FileRole::kBuild)) {
       EZ_ASSIGN(const Texts text, texts_of(file));
       if (manifest) {
-        // A new module below the top takes its folder out of `go test ./...`.
-        const bool hides_tests = file.is_new() && file.path.ends_with("/go.mod");
+        static const auto hiding = languages::list_of_all(&languages::Ecosystem::hiding_manifests);
+        const bool hides_tests =
+            file.is_new() && contains(file.path, "/") && languages::fits_any(hiding, file_name(file.path));
         file.guarded = hides_tests || !keeps_check_settings(file.path, text.before, text.after);
       } else if (std::string kept =
                      with_new_sources(text.before, without_names(text.after, new_tests), sources);

@@ -59,11 +59,12 @@ struct JunitState {
     wants_text = false;
     if (tag == "testsuite" || tag == "testsuites") suites.pop_back();
     if (tag != "testcase" || !test) return;
-    if (test->message == "collection failure") {  // pytest's word for a file that does not load
+    static const RE2 kNotLoaded(languages::pattern_of_all(&languages::Ecosystem::load_failure));
+    if (RE2::FullMatch(test->message, kNotLoaded)) {
       out.results.broken = true;
     } else {
-      out.add(test->suite, test->name, test->outcome, test->message.substr(0, test->message.find("\n\tat ")),
-              test->kind);
+      out.add(test->suite, test->name, test->outcome,
+              languages::cut_at_any(test->message, &languages::Ecosystem::before_stack), test->kind);
     }
     test.reset();
   }

@@ -52,6 +52,7 @@ std::vector<std::string> report_candidates(const std::string& tree, std::string_
   static const RE2 kFolder("(?:^|/)(?:" + languages::pattern_of_all(&languages::Ecosystem::report_folders) +
                            ")$");
   static const RE2 kModules(languages::pattern_of_all(&languages::Ecosystem::reports_in_modules));
+  static const auto caches = languages::list_of_all(&languages::Ecosystem::caches);
   std::set<std::string> found;
   for (const std::string_view word : words_of(commands, " \t\r\n;&|()<>\"'=:,")) {
     if (std::string path; RE2::FullMatch(re2_text(word), kNamed, &path) && !contains(path, ".."))
@@ -72,8 +73,8 @@ std::vector<std::string> report_candidates(const std::string& tree, std::string_
         if (RE2::FullMatch(path, kUsual)) found.insert(path);
       } else if (RE2::PartialMatch(path, kFolder) ||
                  (has_modules && std::ranges::count(path, '/') < 3 && name != "src" &&
-                  name != "node_modules" && !name.starts_with('.') && !contains(path, "target/") &&
-                  !contains(path, "build/"))) {
+                  !languages::fits_any(caches, name) && !name.starts_with('.') &&
+                  !contains(path, "target/") && !contains(path, "build/"))) {
         folders.push_back(path + "/");
       }
     }

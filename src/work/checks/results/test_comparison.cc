@@ -11,9 +11,7 @@
 namespace ez::agents::checks {
 
 std::string_view bare_test_name(std::string_view name) {
-  for (const languages::Ecosystem& one : languages::all_ecosystems()) {
-    if (!one.before_data_set.empty()) name = name.substr(0, name.find(one.before_data_set));
-  }
+  name = languages::cut_at_any(name, &languages::Ecosystem::before_data_set);
   name = name.substr(
       0, std::min(name.find_first_of("[(", 1), name.starts_with("Test") ? name.find('/') : name.size()));
   for (const std::string_view separator : {"::", " > ", " - "}) {
@@ -42,9 +40,8 @@ FailureWords failure_words(const TestResult& test) {
   static const RE2 kVarying(R"(0x[0-9a-f]{9,}|@[0-9a-f]{5,8}\b|/tmp/\S+|\b\d+\.\d+ ?m?s\b|", line \d+)"
                             R"(|\.(?:py|go|rs|[cm]?[jt]sx?|java|kt|rb|php|c|cc|cpp|h)(?::\d+)+)",
                             RE2::Latin1);
-  // Python prints sets, and the differences of dictionaries, in another order each time.
-  static const RE2 kUnordered(R"((?s)(.*?)(\{[^{}:]*\}|(?:Differing items:|[Ii]tems in the \w+ set).*))",
-                              RE2::Latin1);
+  static const RE2 kUnordered(
+      "(?s)(.*?)(" + languages::pattern_of_all(&languages::Ecosystem::unordered_text) + ")", RE2::Latin1);
   std::string text = test.failure.empty() ? test.message : test.failure;
   RE2::GlobalReplace(&text, kColor, "");
   RE2::GlobalReplace(&text, kVarying, "");

@@ -84,7 +84,7 @@ std::optional<ProductGuess> go_product(const FileTree& folder) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
-  out.manifests = out.protected_manifests = "go.mod";
+  out.manifests = out.protected_manifests = out.hiding_manifests = "go.mod";
   out.detect = detect_go;
   out.products = {{ProductKind::kCompiled, go_product}};
 
@@ -93,6 +93,7 @@ std::vector<Ecosystem> ecosystems() {
   out.needs_network = "go get";
   out.lock_tools = {{"go.sum", "go mod tidy"}};
   out.test_settings = "go.work";
+  out.redirects_package = R"((?:\s+v\S+)?\s*=>)";
   out.linter_settings = ".golangci.*";
 
   out.programs = "go gofmt golangci-lint staticcheck gotestsum";

@@ -137,6 +137,7 @@ std::vector<Ecosystem> ecosystems() {
   out.protected_manifests = out.command_files = "package.json";
   out.protected_locks = "package-lock.json npm-shrinkwrap.json yarn.lock pnpm-lock.yaml bun.lock*";
   out.test_files = "__tests__/";
+  out.redirects_package = R"("\s*:\s*"(?:file:|link:|npm:|\.{0,2}/))";
   out.keeps_settings = keeps_node_settings;
   out.read_in_checks = {{"npm pnpm yarn", "package.json .npmrc"},
                         {"jest", "jest.config.js jest.config.ts jest.config.mjs"},

@@ -159,6 +159,7 @@ std::vector<Ecosystem> ecosystems() {
 
   out.runner_options = maven_options;
   out.result_lines = {make_lines<MavenLines>};
+  out.before_stack = "\n\tat ";
   out.report_folders = "target|(?:surefire|failsafe)-reports";
   out.reports_in_modules = "mvn|gradle";
   out.test_commands = "(?:mvn|gradlew?) test";

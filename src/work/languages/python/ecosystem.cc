@@ -173,6 +173,7 @@ std::vector<Ecosystem> ecosystems() {
   out.linter_settings = "ruff.toml .ruff.toml .flake8 .pylintrc mypy.ini .mypy.ini pyrightconfig.json";
   out.protected_manifests = "pyproject.toml setup.cfg requirements*.txt Pipfile";
   out.protected_locks = "uv.lock poetry.lock Pipfile.lock";
+  out.redirects_package = R"(\s*@\s*file:|\s*=\s*\{\s*path\b)";
   out.keeps_settings = keeps_python_settings;
   out.stand_ins = modules_in_place_of;
   out.command_files = "setup.cfg";
@@ -193,6 +194,9 @@ std::vector<Ecosystem> ecosystems() {
   out.lacks_name =
       R"(\b(?:Import|ModuleNotFound)Error\b|unexpected keyword argument|positional arguments? but)"
       R"(|(?:module '[\w.]+'|type object '\w+'|'[A-Z]\w*' object) has no attribute)";
+  out.load_failure = "collection failure";
+  // Sets, and the differences of dictionaries.
+  out.unordered_text = R"(\{[^{}:]*\}|(?:Differing items:|[Ii]tems in the \w+ set).*)";
   out.found_no_tests = "^Ran 0 tests";
   out.build_failures = R"(\b(?:Indentation|Tab|Import|ModuleNotFound)Error\b)";
   add_installer(out);

@@ -104,6 +104,7 @@ std::vector<Ecosystem> ecosystems() {
   out.generated_files = "/target/";
   out.test_settings = ".cargo/";
   out.linter_settings = "clippy.toml rustfmt.toml";
+  out.redirects_package = R"(\s*=\s*\{\s*path\b)";
   out.keeps_settings = keeps_cargo_settings;
 
   out.programs = "rustc cargo rustdoc rustfmt cargo-fmt cargo-clippy cargo-nextest cargo-insta";
