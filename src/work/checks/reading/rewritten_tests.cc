@@ -268,10 +268,11 @@ RewrittenTests::Reading RewrittenTests::reading_of(const TestCase& test) {
 void RewrittenTests::read_written() {
   if (std::exchange(is_read_, true) || written_.empty()) return;
   if (written_.size() > kMaxWrittenTests) written_.erase(written_.begin() + kMaxWrittenTests, written_.end());
+  for (Written& written : written_) written.reading = reading_of(*written.test);
+  if (std::ranges::none_of(written_, [](const Written& one) { return one.reading.is_table; })) return;
   const TestCode text(languages::syntax_of(file_.path), file_.text);
   const std::map<std::string, TextSpan> tables = tables_in(text);
   for (Written& written : written_) {
-    written.reading = reading_of(*written.test);
     append_source(text, written.test->span, written.source);
     for (const std::string& name : written.reading.inputs) {
       const auto table = tables.find(name);

@@ -271,11 +271,12 @@ std::string unquoted(const std::string& literal) {
 
 }  // namespace
 
-TestFile::TestFile(std::string file_path, std::string file_text, TestHost file_host, bool doctests)
+TestFile::TestFile(std::string file_path, std::string file_text, TestHost file_host, bool doctests,
+                   languages::LastParse* last)
     : path(std::move(file_path)),
       text(std::move(file_text)),
       host(file_host),
-      outline(outline_of(path, text, host, doctests)) {}
+      outline(outline_of(path, text, host, doctests, last)) {}
 
 std::string PlacedTest::title() const {
   return test->kind == TestKind::kSupport ? file->path : file->path + "::" + test->name;

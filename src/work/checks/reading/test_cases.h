@@ -15,7 +15,8 @@ namespace ez::agents::checks {
 // One version of a file.
 struct TestFile {
   TestFile() = default;
-  TestFile(std::string file_path, std::string file_text, TestHost file_host, bool doctests);
+  TestFile(std::string file_path, std::string file_text, TestHost file_host, bool doctests,
+           languages::LastParse* last = nullptr);
 
   std::string path;
   std::string text;  // empty: it is not there

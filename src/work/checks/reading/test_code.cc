@@ -87,8 +87,8 @@ TextSpan span_of_nodes(NodeRange nodes) {
   return {nodes.front().begin, last->end};
 }
 
-TestCode::TestCode(const languages::Syntax* syntax, std::string_view text)
-    : tree_(syntax, text), roles_(root().size) {
+TestCode::TestCode(const languages::Syntax* syntax, std::string_view text, languages::LastParse* last)
+    : tree_(syntax, text, last), roles_(root().size) {
   for (const languages::Token& token : languages::tokens_of(root())) {
     const auto begin = static_cast<std::size_t>(token.text.data() - text.data());
     if (!token.node->is_comment && !token.text.empty() && token.text != ";" && token.text != "\\")

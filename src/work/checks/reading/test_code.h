@@ -52,7 +52,7 @@ class TestCode {
   };
 
   // `text` outlives it.
-  TestCode(const languages::Syntax* syntax, std::string_view text);
+  TestCode(const languages::Syntax* syntax, std::string_view text, languages::LastParse* last = nullptr);
 
   // False: no node has a role, and problem() says why.
   [[nodiscard]] bool is_read() const { return is_read_; }

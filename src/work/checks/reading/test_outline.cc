@@ -232,8 +232,9 @@ void add_to_support(std::vector<Statement> lines, TestOutline& outline) {
   std::ranges::move(lines, std::back_inserter(outline.cases.back().statements));
 }
 
-TestOutline outline_of_program(const languages::Syntax* syntax, std::string_view text, bool in_source) {
-  TestCode code(syntax, text);
+TestOutline outline_of_program(const languages::Syntax* syntax, std::string_view text, bool in_source,
+                               languages::LastParse* last) {
+  TestCode code(syntax, text, last);
   TestOutline outline = code.is_read() ? OutlineReader(code, text, in_source).read() : TestOutline();
   if (code.problem().empty()) return outline;
   if (in_source) {
@@ -278,7 +279,8 @@ std::string TestCase::body() const {
   return out;
 }
 
-TestOutline outline_of(std::string_view path, std::string_view text, TestHost host, bool doctests) {
+TestOutline outline_of(std::string_view path, std::string_view text, TestHost host, bool doctests,
+                       languages::LastParse* last) {
   TestOutline outline;
   if (text.empty()) return outline;
   const languages::Syntax* syntax = languages::syntax_of(path, text);
@@ -290,7 +292,7 @@ TestOutline outline_of(std::string_view path, std::string_view text, TestHost ho
     if (!in_source) add_to_support(data_lines(text, asserted), outline);
     if (asserted || binary) return outline;
   } else if (!in_source || may_have_inline_tests(syntax, text)) {
-    outline = outline_of_program(syntax, text, in_source);
+    outline = outline_of_program(syntax, text, in_source, last);
   }
   std::ranges::move(doctests_of(path, text, doctests), std::back_inserter(outline.cases));
   return outline;

@@ -6,6 +6,10 @@
 #include <string_view>
 #include <vector>
 
+namespace ez::languages {
+struct LastParse;
+}
+
 namespace ez::agents::checks {
 
 struct TextSpan {
@@ -80,6 +84,6 @@ enum class TestHost {
 
 // `doctests`: the project runs the examples of Python and Elixir. Those of Rust always count.
 [[nodiscard]] TestOutline outline_of(std::string_view path, std::string_view text, TestHost host,
-                                     bool doctests);
+                                     bool doctests, languages::LastParse* last = nullptr);
 
 }  // namespace ez::agents::checks

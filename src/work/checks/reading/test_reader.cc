@@ -7,7 +7,7 @@
 #include <map>
 
 #include "checks/reading/check_text.h"
-#include "languages/syntax/syntax.h"
+#include "languages/syntax/tree.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -39,10 +39,11 @@ std::vector<TestFile> read_versions(const FileVersions& file, const BlobTexts& t
   // A new file of Rust is needed by the line that declares its module.
   bool only_tests = host == TestHost::kSource && (!file.blobs[0].empty() || !file.path.ends_with(".rs"));
   bool has_tests = false;
+  languages::LastParse last;
   std::vector<TestFile> out;
   for (const std::string& blob : file.blobs) {
     const auto same = static_cast<std::size_t>(std::ranges::find(file.blobs, blob) - file.blobs.begin());
-    out.push_back(same < out.size() ? out[same] : TestFile(file.path, texts.at(blob), host, doctests));
+    out.push_back(same < out.size() ? out[same] : TestFile(file.path, texts.at(blob), host, doctests, &last));
     only_tests = only_tests && (out.back().text.empty() || out.back().outline.only_tests);
     has_tests = has_tests || out.back().outline.only_tests;
   }

@@ -3,8 +3,10 @@
 namespace ez::languages::javascript {
 
 std::span<const Syntax> syntaxes() {
+  // The first argument has to be a text, which it is not in `test(value)`.
   static constexpr std::string_view kTestSigns =
-      R"((^|[^.\w]|\b(Deno|QUnit|t|tap)\.)([xf]?it|x?test|specify)(\.\w+)*\s*[(`<])";
+      R"((^|[^.\w]|\b(Deno|QUnit|t|tap)\.)([xf]?it|x?test|specify))"
+      R"(((\.\w+)*\s*[`<]|(\.\w+)+\s*\(|\s*\([^,)]*["'`+|&?(/]))";
   static constexpr Syntax kAll[] = {
       {.name = "JavaScript",
        .extensions = "js jsx mjs cjs",

@@ -13,6 +13,8 @@ namespace ez::languages {
 struct Capture {
   std::string_view name;  // without the @
   const Node* node = nullptr;
+
+  bool operator==(const Capture&) const = default;
 };
 
 struct Match {

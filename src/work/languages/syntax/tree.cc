@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "languages/syntax/grammars.h"
+#include "languages/syntax/line_edits.h"
 
 namespace ez::languages {
 namespace {
@@ -35,10 +36,47 @@ struct ParserWork {
   }
 };
 
+using OwnedTree = std::unique_ptr<TSTree, void (*)(TSTree*)>;
+
+// Null if it takes too much work. `edited` may be null.
+OwnedTree run_parser(const TSLanguage* grammar, std::string_view text, const TSTree* edited) {
+  const std::unique_ptr<TSParser, void (*)(TSParser*)> parser(ts_parser_new(), ts_parser_delete);
+  ts_parser_set_language(parser.get(), grammar);
+  ParserWork work{text};
+  return {ts_parser_parse_with_options(parser.get(), edited,
+                                       {&work, ParserWork::read, TSInputEncodingUTF8, nullptr},
+                                       {&work, ParserWork::must_stop}),
+          ts_tree_delete};
+}
+
+// Null after a syntax error, from which the parser would not recover as it does in a whole text.
+OwnedTree parse_changes(const LastParse& last, std::string_view text) {
+  constexpr std::size_t kMaxEdits = 1'000;
+  const std::vector<LineEdit> edits = line_edits(last.text, text);
+  if (edits.size() > kMaxEdits) return {nullptr, ts_tree_delete};
+  const OwnedTree edited(ts_tree_copy(last.tree.get()), ts_tree_delete);
+  for (const LineEdit& edit : edits) {
+    const auto byte_after = [&](std::string_view part) {
+      return static_cast<std::uint32_t>(edit.added.data() - text.data() + std::ssize(part));
+    };
+    const auto point_after = [&](std::string_view part) {
+      return TSPoint{static_cast<std::uint32_t>(edit.line + std::ranges::count(part, '\n')),
+                     static_cast<std::uint32_t>(part.size() - (part.rfind('\n') + 1))};
+    };
+    const TSInputEdit input{byte_after(""),  byte_after(edit.removed),  byte_after(edit.added),
+                            point_after(""), point_after(edit.removed), point_after(edit.added)};
+    ts_tree_edit(edited.get(), &input);
+  }
+  OwnedTree tree = run_parser(ts_tree_language(edited.get()), text, edited.get());
+  if (tree && ts_node_has_error(ts_tree_root_node(tree.get()))) tree.reset();
+  return tree;
+}
+
 // What all nodes of that kind have in common.
 Node node_of_kind(const Syntax& syntax, TSNode source) {
   Node node;
   node.kind = ts_node_type(source);
+  node.symbol = ts_node_symbol(source);
   node.is_named = ts_node_is_named(source);
   node.is_comment = node.is_named && node.kind.ends_with("comment");
   node.is_string = node.is_named && is_listed(syntax.strings, node.kind);
@@ -91,11 +129,11 @@ std::vector<Token> tokens_of(const Node& node) {
   return tokens;
 }
 
-Tree::Tree(const Syntax* syntax, std::string_view text)
-    : syntax_(syntax), text_(text), parsed_(nullptr, ts_tree_delete) {
-  problem_ = parse();
+Tree::Tree(const Syntax* syntax, std::string_view text, LastParse* last) : syntax_(syntax), text_(text) {
+  problem_ = parse(last);
   if (problem_.empty()) {
     if (ts_node_has_error(ts_tree_root_node(parsed()))) problem_ = "has a syntax error";
+    if (last != nullptr && problem_.empty()) *last = {std::string(text), parsed_};
     return;
   }
   parsed_.reset();
@@ -103,16 +141,13 @@ Tree::Tree(const Syntax* syntax, std::string_view text)
   nodes_ = {Node{.kind = "ERROR", .field = {}, .text = text, .end = end, .is_error = true}};
 }
 
-std::string_view Tree::parse() {
+std::string_view Tree::parse(const LastParse* last) {
   const TSLanguage* grammar = syntax_ != nullptr ? grammar_named(syntax_->grammar) : nullptr;
   if (grammar == nullptr) return "is in a language that ez has no grammar for";
   if (text_.size() > kMaxSourceBytes) return "is larger than 1 MiB";
-  const std::unique_ptr<TSParser, void (*)(TSParser*)> parser(ts_parser_new(), ts_parser_delete);
-  ts_parser_set_language(parser.get(), grammar);
-  ParserWork work{text_};
-  parsed_.reset(ts_parser_parse_with_options(parser.get(), nullptr,
-                                             {&work, ParserWork::read, TSInputEncodingUTF8, nullptr},
-                                             {&work, ParserWork::must_stop}));
+  if (last != nullptr && last->tree && ts_tree_language(last->tree.get()) == grammar)
+    parsed_ = parse_changes(*last, text_);
+  if (!parsed_) parsed_ = run_parser(grammar, text_, nullptr);
   if (!parsed_) return "takes too many steps to parse";
   return list_nodes() ? "" : "is nested more than 400 levels deep";
 }
@@ -130,7 +165,6 @@ bool Tree::list_nodes() {
     Node& node = nodes_.emplace_back(kind);
     if (const char* field = ts_tree_cursor_current_field_name(&cursor)) node.field = field;
     node.parent = open.empty() ? nullptr : open.back();
-    node.id = source.id;
     node.end = std::min(ts_node_end_byte(source), static_cast<std::uint32_t>(text_.size()));
     node.begin = std::min(ts_node_start_byte(source), node.end);
     node.text = text_.substr(node.begin, node.end - node.begin);

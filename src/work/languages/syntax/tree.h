@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -25,12 +26,12 @@ struct Node {
   std::string_view field;  // what it is to its parent, such as "body"; may be empty
   std::string_view text;
   const Node* parent = nullptr;
-  const void* id = nullptr;  // tree-sitter's
-  std::uint32_t begin = 0;   // in bytes
+  std::uint32_t begin = 0;  // in bytes
   std::uint32_t end = 0;
-  std::uint32_t line = 0;  // of `begin`, from 0
-  std::uint32_t size = 1;  // of subtree()
-  bool is_named = false;   // no keyword or sign
+  std::uint32_t line = 0;    // of `begin`, from 0
+  std::uint32_t size = 1;    // of subtree()
+  std::uint16_t symbol = 0;  // the grammar's number for `kind`
+  bool is_named = false;     // no keyword or sign
   bool is_comment = false;
   bool is_string = false;
   bool is_error = false;  // text that fits no rule, or a token that is missing
@@ -53,10 +54,16 @@ struct Token {
 // All of the node's text but the blanks between tokens.
 [[nodiscard]] std::vector<Token> tokens_of(const Node& node);
 
+// Passed from one version of a file to the next, of which only the changes are then parsed. For one thread.
+struct LastParse {
+  std::string text;
+  std::shared_ptr<const TSTree> tree;  // without errors
+};
+
 class Tree {
  public:
-  // `text` outlives the tree. `syntax` may be null.
-  Tree(const Syntax* syntax, std::string_view text);
+  // `text` outlives the tree. `syntax` may be null. `last` is used and then updated.
+  Tree(const Syntax* syntax, std::string_view text, LastParse* last = nullptr);
 
   // Empty if all was parsed. Else why not, to follow the file's name: "has a syntax error".
   [[nodiscard]] std::string_view problem() const { return problem_; }
@@ -64,18 +71,18 @@ class Tree {
   [[nodiscard]] const Node& root() const { return nodes_.front(); }
   [[nodiscard]] const Syntax* syntax() const { return syntax_; }
   [[nodiscard]] std::string_view text() const { return text_; }
-  // For queries; null if nothing was parsed.
+  // Null if nothing was parsed.
   [[nodiscard]] const TSTree* parsed() const { return parsed_.get(); }
 
  private:
-  [[nodiscard]] std::string_view parse();
+  [[nodiscard]] std::string_view parse(const LastParse* last);
   // False if the tree is too deep.
   [[nodiscard]] bool list_nodes();
 
   const Syntax* syntax_;
   std::string_view text_;
   std::string_view problem_;
-  std::unique_ptr<TSTree, void (*)(TSTree*)> parsed_;
+  std::shared_ptr<const TSTree> parsed_;
   std::vector<Node> nodes_;
 };
 
