@@ -75,10 +75,11 @@ CodeTokens with_values(const CodeTokens& tokens, const std::map<std::string, Cod
   return out;
 }
 
-void note_assignment(const std::string& statement, std::map<std::string, CodeTokens>& values) {
+// False: it is none.
+bool note_assignment(const std::string& statement, std::map<std::string, CodeTokens>& values) {
   static const RE2 kAssigns(R"((?s)(?:\w+ )*(\w+(?:,\w+)*)(?::[\w<>&]*)?=([^=>].*))");
   std::string names, expression;
-  if (statement.starts_with("for") || !RE2::FullMatch(statement, kAssigns, &names, &expression)) return;
+  if (statement.starts_with("for") || !RE2::FullMatch(statement, kAssigns, &names, &expression)) return false;
   CodeTokens value = with_values(code_tokens(expression), values);
   // A statement has lost the braces at its end.
   for (auto open = std::ranges::count(value, "{") - std::ranges::count(value, "}"); open > 0; --open)
@@ -88,6 +89,7 @@ void note_assignment(const std::string& statement, std::map<std::string, CodeTok
     CodeTokens& stored = values[std::string(targets[i])] = value;
     if (targets.size() > 1) stored.push_back("#" + std::to_string(i));
   }
+  return true;
 }
 
 void append_source(const TestCode& code, TextSpan span, CodeTokens& out) {
@@ -248,6 +250,12 @@ RewrittenTests::Reading RewrittenTests::reading_of(const TestCase& test) {
       out.assertions.push_back({statement.text, with_values(tokens, values)});
       continue;
     }
+    if (test.kind == TestKind::kSupport) {
+      // Any other statement may begin the next function, which has its own variables.
+      if (RE2::PartialMatch(statement.text, kHasParameters) || !note_assignment(statement.text, values))
+        values.clear();
+      continue;
+    }
     out.is_table = out.is_table || RE2::PartialMatch(statement.text, kTable);
     const bool has_parameters = RE2::PartialMatch(statement.text, kHasParameters);
     for (std::size_t at = 0; at < tokens.size(); ++at) {
@@ -283,7 +291,7 @@ void RewrittenTests::read_written() {
 }
 
 Rewrite RewrittenTests::rewrite_of(const TestCase& was) {
-  if (was.kind != TestKind::kCase || !has_assertion(was.statements) || steps_left_ < 0)
+  if (was.kind == TestKind::kDoctest || !has_assertion(was.statements) || steps_left_ < 0)
     return Rewrite::kLoses;
   read_written();
   const Reading earlier = reading_of(was);

@@ -167,7 +167,14 @@ class TestComparison {
   }
 
   // The check of the protected tree still runs the test as it was.
-  Rewrite rewrite_of(const TestCase& was, const TestFile& later) {
+  Rewrite rewrite_of(const TestCase& was, const TestCase* now, const TestFile& later) {
+    if (was.kind == TestKind::kSupport) {
+      if (now == nullptr || later.host != TestHost::kTestFile || !later.outline.problem.empty())
+        return Rewrite::kLoses;
+      RewrittenTests helpers(later);
+      helpers.add(*now, &was);
+      return helpers.rewrite_of(was);
+    }
     const auto found = rewritten_.find(&later);
     return found == rewritten_.end() ? Rewrite::kLoses : found->second.rewrite_of(was);
   }
@@ -237,7 +244,7 @@ class TestComparison {
       list = &out_.renamed;
     }
     if ((list == &out_.deleted || list == &out_.weakened) && !by_text) {
-      const Rewrite rewrite = rewrite_of(test, now == nullptr ? later : *found->second.file);
+      const Rewrite rewrite = rewrite_of(test, now, now == nullptr ? later : *found->second.file);
       if (rewrite != Rewrite::kLoses) {
         list = rewrite == Rewrite::kInPlace ? nullptr : &out_.renamed;
       } else if (list == &out_.deleted && has_successor(test, later)) {

@@ -42,6 +42,29 @@ std::string verdict_of(const std::string& path, const std::string& before, const
   return verdict_of(compare_tests({file_of_test(path, before)}, {file_of_test(path, after)}));
 }
 
+TEST(TestCases, SetUpThatCannotAssertMayChange) {
+  const std::string python =
+      "def same(a):\n    got = total(a)\n    assert got == 1\ndef other(got):\n    assert got > 0\n"
+      "def test_a(monkeypatch):\n    monkeypatch.setenv('A', 'b')\n    with refused(1):\n        same(1)\n";
+  const std::string ruby = "class Fake\n  attr_reader :a\n  include Checks\nend\nit 'a' do\n  same 1\nend\n";
+  const std::string rust =
+      "#[test]\nfn a() {\n  let a = Vec::new();\n  let b = Cart::new();\n  same(a, b);\n}\n";
+  const std::tuple<const char*, std::string, const char*, const char*, bool> edits[] = {
+      {"tests/a.py", python, "refused(1)", "refused(1) as why", false},
+      {"tests/a.py", python, "refused(1)", "refused(2) as why", true},
+      {"tests/a.py", python, "'b'", "'c'", false},
+      {"tests/a.py", python, "got = total(a)\n    assert got", "assert total(a)", false},
+      {"tests/a.py", python, "got = total(a)\n    assert got", "assert total(1)", true},
+      {"tests/a.py", python, "got = total(a)\n    assert got", "if a: assert total(a)", true},
+      {"tests/a.py", python, "got > 0", "total(a) > 0", true},
+      {"tests/a.rb", ruby, ":a", ":a, :b", false},
+      {"tests/a.rb", ruby, "Checks", "Nothing", true},
+      {"tests/a.rs", rust, "Vec::new()", "EMPTY", false},
+      {"tests/a.rs", rust, "Cart::new()", "EMPTY", true}};
+  for (const auto& [path, text, part, other, weakens] : edits)
+    EXPECT_EQ(verdict_of(path, text, with_part(text, part, other)).starts_with("weakened"), weakens) << other;
+}
+
 TEST(TestCases, NewTestsWithoutAnAssertionAreNamed) {
   const std::tuple<const char*, const char*, bool> forms[] = {
       {"a.py", "def test_a():\n    total(1)\n", true},

@@ -25,6 +25,7 @@
 [(expression_statement) (raise_statement) (with_item)] @effect
 (expression_statement . [(assignment) (augmented_assignment) (string) (yield) (ellipsis)]) @plain
 ((with_item) @plain (#match? @plain "^(self\\.subTest|open|(mock\\.)?patch[\\w.]*)\\("))
+((expression_statement) @plain (#match? @plain "^monkeypatch\\.(setenv|setitem|syspath_prepend)\\("))
 ((expression_statement) @inert
   (#match? @inert "^(print|time\\.sleep|pytest\\.(skip|xfail|importorskip)|self\\.skipTest|(unittest|pytest)\\.main)\\("))
 (assert_statement) @assert
@@ -35,6 +36,8 @@
   (#match? @_fails "^(raise\\b|(sys\\.)?exit\\(|(self|pytest)\\.fail\\()") (#not-match? @_fails "SkipTest"))
 
 [(import_statement) (import_from_statement) (future_import_statement)] @ignore
+; Naming the value of a `with` is an assignment.
+(with_item (as_pattern "as" @ignore alias: (as_pattern_target (identifier)) @ignore))
 ; The message of an assertion, and the parentheses that a formatter puts around a long expression.
 (assert_statement "," @ignore (_) @ignore)
 (assert_statement (parenthesized_expression ["(" ")"] @ignore))

@@ -21,6 +21,8 @@
 [(call) (binary) (if_modifier) (unless_modifier) (heredoc_body)] @call
 [(body_statement (identifier) @call) (block_body (identifier) @call)]
 ((call method: (_) @_callee block: (_)) @plain (#match? @_callee "^(each\\w*|times|before|after|let!?|subject)$"))
+; These define methods.
+((call !receiver method: (_) @_callee) @plain (#match? @_callee "^(attr_(reader|writer|accessor)|def_delegators?)$"))
 ([(call) (identifier) (if_modifier) (unless_modifier)] @inert (#match? @inert "^(puts|skip|sleep|private)\\b"))
 ((call method: (_) @assert) (#match? @assert "^(assert|refute|must_|wont_|(expect|should|should_not)$)"))
 

@@ -23,7 +23,9 @@
 (source_file (inner_attribute_item) @skip.file (#match? @skip.file "^#!\\[cfg\\(") (#not-eq? @skip.file "#![cfg(test)]"))
 
 [(source_file) (block) (declaration_list) (match_block)] @block
-[(call_expression) (macro_invocation) (try_expression) (await_expression)] @call
+; An empty collection of the standard library is a literal.
+([(call_expression) (macro_invocation) (try_expression) (await_expression)] @call
+  (#not-match? @call "^((Vec|VecDeque|String|(Hash|BTree)(Map|Set))::new\\(\\)|vec!\\[\\])$"))
 (expression_statement [(call_expression) (macro_invocation) (try_expression) (await_expression)]) @effect
 (match_arm value: [(call_expression) (macro_invocation)]) @effect
 (macro_rule) @effect
