@@ -116,8 +116,11 @@ def speed(options: argparse.Namespace, clone: str) -> dict:
         output_of("git", "update-index", "--index-info", input="\n".join((present | earlier).values()) + "\n", **place)
         base = output_of("git", "write-tree", **place).strip()
     sizes = output_of("git", "cat-file", "--batch-check=%(objectsize)", cwd=clone, input="\n".join(f"HEAD:{file}" for file in earlier))
+    began = sum(os.times()[2:4])
     first, *later = (verdict["ms"] for verdict in read_tests(options, [f"{base} HEAD"] * 6, clone))
-    return {"files": len(earlier), "kB": sum(map(int, sizes.split())) // 1000, "first_ms": round(first), "later_ms": round(statistics.median(later))}
+    cpu = (sum(os.times()[2:4]) - began) / 6
+    return {"files": len(earlier), "kB": sum(map(int, sizes.split())) // 1000, "first_ms": round(first), "later_ms": round(statistics.median(later)),
+            "cpu_ms": round(cpu * 1000)}
 
 
 def main() -> None:

@@ -20,7 +20,7 @@ set(EZ_HOT
   api/api.cc api/context.cc api/follower.cc api/http_metrics.cc api/long_poll.cc api/permit.cc api/run_starts.cc
   api/runs.cc api/timers.cc api/work.cc api/work_request.cc
   languages/syntax/tree.cc languages/syntax/query.cc line_edits.cc
-  test_code.cc test_outline.cc test_cases.cc word_set.cc
+  test_code.cc test_outline.cc test_cases.cc word_set.cc retired_tests.cc protected_paths.cc
   test_results.cc junit_reader.cc languages/*/runners.cc output_reader.cc
   encrypted_log.cc secret_mask.cc flow_load.cc load_client.cc)
 # Exceptions inside the entries above.

@@ -78,6 +78,9 @@ bool matches_path(std::string_view pattern, std::string_view path) {
   const bool from_top = contains(pattern, "/");
   if (pattern.starts_with("./")) pattern.remove_prefix(1);
   if (pattern.starts_with('/')) pattern.remove_prefix(1);
+  // Hundreds of patterns are tried on each path, and their first plain text rules out nearly all.
+  const std::string_view plain = pattern.substr(std::min(pattern.find_first_not_of('*'), pattern.size()));
+  if (!from_top && !contains(path, plain.substr(0, plain.find_first_of("*?[\\")))) return false;
   const std::string glob(pattern);
   for (std::size_t at = 0; at < path.size();) {
     const std::size_t end = std::min(path.find('/', at), path.size());

@@ -4,10 +4,13 @@
 
 #include <algorithm>
 #include <iterator>
+#include <span>
+#include <unordered_set>
 
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/word_set.h"
+#include "languages/syntax/line_edits.h"
 #include "languages/syntax/structure.h"
 
 namespace ez::agents::checks {
@@ -17,7 +20,7 @@ constexpr std::size_t kMaxRetiredNames = 100;
 constexpr std::size_t kMaxRenameTrials = 100'000;
 
 // What the sources define outside of their tests.
-std::set<std::string> defined_names(const TestFiles& files) {
+std::set<std::string> defined_names(std::span<const TestFile> files) {
   std::set<std::string> names;
   for (const TestFile& file : files) {
     if (file.host != TestHost::kSource) continue;
@@ -66,8 +69,8 @@ bool keeps_other_tests(const TestFile& before, const TestFile& after, const Test
   return kept == after.outline.cases.size();
 }
 
-std::set<std::string> all_statements(const TestFiles& files) {
-  std::set<std::string> out;
+std::unordered_set<std::string_view> all_statements(const TestFiles& files) {
+  std::unordered_set<std::string_view> out;
   for (const TestFile& file : files) {
     for (const TestCase& test : file.outline.cases) {
       for (const Statement& statement : test.statements) out.insert(statement.text);
@@ -76,21 +79,46 @@ std::set<std::string> all_statements(const TestFiles& files) {
   return out;
 }
 
-std::set<std::string> only_in(const std::set<std::string>& these, const std::set<std::string>& others) {
+template <typename Texts>
+std::set<std::string> only_in(const Texts& these, const Texts& others) {
   std::set<std::string> out;
-  std::ranges::set_difference(these, others, std::inserter(out, out.end()));
+  for (const auto& one : these) {
+    if (!others.contains(one)) out.emplace(one);
+  }
   return out;
 }
 
-// Far cheaper than parsing the sources.
-bool sources_lose_word_of(const std::set<std::string>& statements, const TestFiles& before,
-                          const TestFiles& after) {
+// The words that a rename could have replaced: it leaves the signs and other words of a statement as they
+// are.
+WordSet replaceable_words(const std::set<std::string>& lost, const std::set<std::string>& written) {
+  const auto signs_of = [](std::string text) {
+    std::erase_if(text, is_word_byte);
+    return text;
+  };
+  std::map<std::string, std::vector<WordSet>> by_signs;
+  for (const std::string& statement : written) by_signs[signs_of(statement)].push_back(words_in(statement));
   WordSet words;
-  for (const std::string& statement : statements) words.merge(words_in(statement));
+  std::size_t trials = 0;
+  for (const std::string& statement : lost) {
+    const WordSet own = words_in(statement);
+    for (const WordSet& other : by_signs[signs_of(statement)]) {
+      if (++trials > kMaxRenameTrials) return words;
+      if (WordSet replaced = only_in(own, other); replaced.size() == 1) words.merge(replaced);
+    }
+  }
+  return words;
+}
+
+// Parses only the sources in which a change removes one of the words.
+bool sources_lose_definition_of(const WordSet& words, const TestFiles& before, const TestFiles& after) {
   for (std::size_t i = 0; i < before.size() && !words.empty(); ++i) {
     if (before[i].host != TestHost::kSource) continue;
-    const WordSet lost = only_in(words_in(before[i].text), words_in(after[i].text));
-    if (std::ranges::any_of(lost, [&](const std::string& word) { return words.contains(word); })) return true;
+    WordSet lost;
+    for (const languages::LineEdit& edit : languages::line_edits(before[i].text, after[i].text))
+      lost.merge(only_in(words_in(edit.removed), words_in(edit.added)));
+    std::erase_if(lost, [&](const std::string& word) { return !words.contains(word); });
+    if (!lost.empty()) lost = only_in(lost, defined_names({&after[i], 1}));
+    if (!lost.empty() && only_in(lost, defined_names({&before[i], 1})) != lost) return true;
   }
   return false;
 }
@@ -127,10 +155,10 @@ bool asks_for_removal(std::string_view task) {
 }
 
 NewNames follow_renames(TestFiles& before, const TestFiles& after) {
-  const std::set<std::string> old_statements = all_statements(before), statements = all_statements(after);
+  const auto old_statements = all_statements(before), statements = all_statements(after);
   const std::set<std::string> written = only_in(statements, old_statements);
   const std::set<std::string> lost_statements = only_in(old_statements, statements);
-  if (written.empty() || !sources_lose_word_of(lost_statements, before, after)) return {};
+  if (!sources_lose_definition_of(replaceable_words(lost_statements, written), before, after)) return {};
   const std::set<std::string> earlier = defined_names(before), later = defined_names(after);
   const std::set<std::string> gone = only_in(earlier, later);
   std::set<std::string> unused = only_in(later, earlier);

@@ -65,6 +65,15 @@ TEST(TestCases, SetUpThatCannotAssertMayChange) {
     EXPECT_EQ(verdict_of(path, text, with_part(text, part, other)).starts_with("weakened"), weakens) << other;
 }
 
+TEST(TestCases, ARenameIsFollowedThoughTheSourceStillMentionsTheOldName) {
+  const std::string source = "# Was: total\ndef total(a):\n    return a\n",
+                    test = "def test_a():\n    assert total(1)\n";
+  TestFiles before{file_of_test("a.py", source), file_of_test("tests/a.py", test)};
+  const TestFiles after{file_of_test("a.py", with_part(source, "total(", "price(")),
+                        file_of_test("tests/a.py", with_part(test, "total", "price"))};
+  EXPECT_EQ(follow_renames(before, after), (NewNames{{"total", "price"}}));
+}
+
 TEST(TestCases, NewTestsWithoutAnAssertionAreNamed) {
   const std::tuple<const char*, const char*, bool> forms[] = {
       {"a.py", "def test_a():\n    total(1)\n", true},
