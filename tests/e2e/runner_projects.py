@@ -81,3 +81,18 @@ public class RowTest {
   @Test public void row() {}
 }
 """}
+
+PHPUNIT = {"tests/ShopTest.php": r"""<?php
+class ShopTest extends PHPUnit\Framework\TestCase {
+  function testTotal() { $this->assertEquals(42, file_get_contents('price')); }
+  function testLegacy() { $this->assertTrue(false, 'long broken since PHP_EIGHT'); }
+  function testDice() {
+    stream_set_read_buffer($luck = fopen('LUCK', 'r'), 0);
+    if (fread($luck, 1) === 'F') throw new Exception('bad luck');
+    $this->assertIsResource($luck);
+  }
+  static function rows() { foreach (file('rows') as $row) yield trim($row) => [$row]; }
+  /** @dataProvider rows */
+  function testRow($row) { $this->assertNotEmpty($row); }
+}
+"""}

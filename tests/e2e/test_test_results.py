@@ -97,6 +97,24 @@ class ResultsTest(Shop):
             self.assert_stopped(task, "VERIFY_FAILED", "ran no tests")
 
 
+@unittest.skipUnless(shutil.which("phpunit") and shutil.which("composer"), "PHPUnit or Composer is not installed")
+class PhpTest(Shop):
+    def test_phpunit(self) -> None:
+        self.assert_tells_each_test(projects.PHPUNIT, "phpunit tests")
+
+    def test_composer_loads_the_classes_and_a_renamed_test_keeps_its_data_sets(self) -> None:
+        files = {**projects.PHPUNIT, "composer.json": '{"autoload": {"classmap": ["tests"]}}'}
+        self.assert_merged(self.shop(files, "phpunit --bootstrap vendor/autoload.php tests", FIX + "sed -i s/testRow/testLine/ tests/*"))
+
+    def test_an_old_failure_does_not_cover_the_tests_that_it_stops(self) -> None:
+        self.assert_stopped(self.shop(projects.PHPUNIT, "phpunit --stop-on-failure tests"), "VERIFY_FAILED", "")
+
+    def test_a_runner_that_is_ended_does_not_pass(self) -> None:
+        files = {**projects.PHPUNIT, "shop.php": ""}
+        files["tests/ShopTest.php"] = files["tests/ShopTest.php"].replace("testTotal() {", "testTotal() { require 'shop.php';")
+        self.assert_stopped(self.shop(files, "phpunit tests", "echo '<?php exit(0);' > shop.php"), "REVIEW_NEEDED", "no longer run")
+
+
 class RulesTest(Shop):
     def test_what_follows_the_runner_has_to_pass(self) -> None:
         self.assert_stopped(self.shop(projects.UNITTEST, UNITTEST + " && exit 7"), "VERIFY_FAILED", "status 7")
