@@ -98,7 +98,7 @@ std::vector<LogStep> StepReader::take(std::string_view bytes, std::int64_t now_m
       take_output(line);
     }
   }
-  const std::string begun = visible_part(line_);
+  const std::string begun = plain_output(line_);
   if (!strip(begun).empty() && !begun.starts_with(kStepNote) && !kStepNote.starts_with(begun))
     activity_.latest = printable(strip(begun));
   return steps;

@@ -475,6 +475,10 @@ void Loop::refused(const Error& error) {
     notes_.push_back("asking again without the earlier thinking: " + error.message());
     return;
   }
+  // Once the settings have been accepted, a new image is the likelier cause.
+  if (code == Code::ModelRequestRefused && turns_ > 0 && !pictures_in(messages_.back()).empty() &&
+      drop_refused_pictures(error))
+    return;
   // Providers have many ways to refuse thinking, or a limit above the model's or the account's.
   const bool may_mean_limit = code == Code::ModelRequestRefused ||
                               (code == Code::ModelContextFull && messages_.size() < 2) ||
