@@ -7,6 +7,7 @@
 #include "base/foreign_json.h"
 #include "models/dialect/codec.h"
 #include "models/dialect/images.h"
+#include "models/dialect/responses/tool_namespaces.h"
 
 namespace ez::models {
 
@@ -68,6 +69,8 @@ Result<Rendered> render_request(Dialect upstream, const ChatRequest& request, st
                                 const UpstreamTraits& traits) {
   Losses losses;
   ChatRequest fitted = request;
+  if (request.dialect == Dialect::kOpenAiResponses && upstream != request.dialect)
+    flatten_tool_namespaces(fitted);
   static_cast<void>(fit_settings(fitted, upstream, traits, losses));
   if (!traits.images && has_images(fitted)) {
     replace_images(fitted);

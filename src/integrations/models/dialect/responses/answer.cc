@@ -1,5 +1,6 @@
 // POST /v1/responses: the answer.
 #include "models/dialect/reading.h"
+#include "models/dialect/responses/tool_namespaces.h"
 
 namespace ez::models {
 
@@ -69,6 +70,7 @@ Value responses_item(const Part& part, const Echo& echo, const std::string& item
       out.set("id", (custom ? "ctc_" : "fc_") + item_id);
       out.set("call_id", part.id);
       out.set("name", part.name);
+      restore_tool_namespace(out, echo);
       if (!custom) {
         out.set("arguments", arguments_text(part));
       } else {
