@@ -44,6 +44,18 @@ def arguments_of(schema: dict, command: str, content: str) -> dict:
 TAKEN = {"context_management", "defer_loading", "client_metadata", "prompt_cache_key", "frequency_penalty", "presence_penalty"}
 
 
+def with_joined_reminders(messages: list[dict]) -> list[dict]:
+    """Claude Code announces an attached file in a user turn of its own. Anthropic combines consecutive turns of one role."""
+    out: list[dict] = []
+    for message in messages:
+        follows_text = out and out[-1]["role"] == message["role"] == "user" and isinstance(out[-1]["content"], str)
+        if follows_text and isinstance(message["content"], list):
+            out[-1] = {**message, "content": [{"type": "text", "text": out[-1]["content"]}, *message["content"]]}
+        else:
+            out.append(message)
+    return out
+
+
 def as_published(value):
     """The request without such members, turns of the role `system` among the messages, and tools that only the vendor runs."""
     if isinstance(value, list):
@@ -53,6 +65,8 @@ def as_published(value):
     out = {name: as_published(inner) for name, inner in value.items() if name not in TAKEN}
     if "messages" in out:
         out["messages"] = [message for message in out["messages"] if message["role"] != "system" or "system" not in out]
+        if "system" in out:
+            out["messages"] = with_joined_reminders(out["messages"])
     if "input" in out:
         out["tools"] = [tool for tool in out.get("tools", []) if tool["type"] == "function"]
     return out

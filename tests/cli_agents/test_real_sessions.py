@@ -23,6 +23,9 @@ class ClaudeCode(AtTerminal):
     def test_dialogue_in_a_terminal(self) -> None:
         self.play_dialogue()
 
+    def test_follow_up_with_screenshots(self) -> None:
+        self.play_follow_up()
+
     def test_imports_and_servers_of_the_repository(self) -> None:
         servers = '{"mcpServers": {"schema": {"command": "python3", "args": ["mirror.py", "once-by-server"]}}}'
         makers = ("AGENTS", "CLAUDE", "GEMINI")

@@ -2,6 +2,7 @@
 
 The provider has no memory of its own: it gives the first step whose result is not in the conversation. So an agent that has lost its session
 pays for steps again, and the bill shows it."""
+import base64
 import itertools
 import json
 import os
@@ -18,6 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from harness import EZ, PATIENCE, Sandbox, Server, ez, git, make_repository, wait_until
+from pictures import png
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "cli_agents"))
 from provider import SECRET, Provider, arguments_of  # noqa: E402
@@ -203,6 +205,24 @@ class Talking(unittest.TestCase):
             (self.repository / name).write_text(text)
         git(self.repository, "add", "-A")
         git(self.repository, "commit", "-qm", "more")
+
+    def run_job(self, *arguments: str) -> None:
+        done = ez("do", *arguments, data=self.box.data, cwd=self.repository, timeout=LONG)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def play_follow_up(self) -> None:
+        self.start()
+        wait_until(lambda: self.agent in str(self.server.call("GET", "/v1/agents")), "the worker")
+        shots = [self.box.root / f"Screenshot {number} at 9.41.png" for number in (1, 2)]
+        for shade, shot in enumerate(shots):
+            shot.write_bytes(png(shade))
+        self.provider.plan = [Step("touch one"), Step(until="rename-it"), Step("mv one two")]
+        self.run_job(f"Make it look like @{shots[0]}, please", "--agent", self.agent)
+        self.run_job("--continue", "Good, but rename-it", str(shots[1]))
+        self.assertEqual([paid.step for paid in self.provider.bill], [0, 1, 2, 3])
+        self.assertEqual(git(self.repository, "diff", "--name-only", "HEAD", "ez/r2"), "two\n")
+        for shot, paid in zip(shots, self.provider.bill[::2], strict=True):
+            self.assertIn(base64.b64encode(shot.read_bytes()).decode(), paid.whole, paid.request)
 
     def play_question_and_message(self) -> None:
         """It asks, is answered after a restart of the server, goes on at another worker, and is told something there."""

@@ -8,6 +8,7 @@
 #include "base/sha256.h"
 #include "core/command.pb.h"
 #include "core/compensation.h"
+#include "core/follow_up_seed.h"
 #include "core/merge_line.h"
 #include "core/ready.h"
 #include "core/reopen.h"
@@ -53,6 +54,11 @@ void give_verdict(Run& run, std::uint32_t index, const Value& verdict, const std
 // A resumed run that has merged nothing itself ends with the tree that it took over.
 std::string final_commit(const Run& run) {
   if (!run.head.empty() || !run.resumed_from.valid()) return run.head;
+  const auto follows_up = [&](std::uint32_t index) {
+    return follow_up_seed(run, run.tasks[index]) != nullptr;
+  };
+  const auto& authors = run.workflow->authors;
+  if (!authors.empty() && std::ranges::all_of(authors, follows_up)) return "";  // it took over no merge
   return run.start_commit.empty() ? run.base : run.start_commit;
 }
 

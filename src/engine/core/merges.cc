@@ -5,6 +5,7 @@
 #include "core/final_check.h"
 #include "core/ready.h"
 #include "orchestration/candidate_size.h"
+#include "orchestration/job_workflow.h"
 
 namespace ez::core {
 namespace {
@@ -204,7 +205,9 @@ void note_merge_step(Context& context, Run& run, Task& task, TaskState to) {
   if (to == TaskState::kSucceeded) {
     task.ready_ms = place_of(task).queued_ms();
     // Its agent's session was kept in case the change went back to it.
-    if (run.definition_of(task).prompt)
+    const bool may_be_continued =
+        context.semantics >= kSpendingSemantics && run.definition().name == orchestration::kJobWorkflow;
+    if (run.definition_of(task).prompt && !may_be_continued)
       std::erase_if(task.edit().artifacts, [](const Artifact& one) { return one.name == kKeptSession; });
   }
   task.edit().queued = nullptr;

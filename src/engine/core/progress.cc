@@ -6,6 +6,7 @@
 #include "core/budget.h"
 #include "core/compensation.h"
 #include "core/final_check.h"
+#include "core/follow_up_seed.h"
 #include "core/goal_run.h"
 #include "core/merges.h"
 #include "core/rate.h"
@@ -87,6 +88,7 @@ bool take_seed(Context& context, Run& run, std::uint32_t index) {
   Task& writable = run.tasks.write(index);
   TaskDetail& detail = writable.edit();
   if (!found->second.comment.empty()) {
+    if (!detail.comment.empty() && follow_up_seed(run, writable) != nullptr) return false;  // of a restart
     detail.comment = found->second.comment;
     detail.decided_by = run.principal;
     return false;

@@ -6,9 +6,11 @@
 #include "base/headline.h"
 #include "base/untrusted.h"
 #include "base/value_members.h"
+#include "core/follow_up_seed.h"
 #include "core/goal_view.h"
 #include "core/variables.h"
 #include "orchestration/issue_labels.h"
+#include "orchestration/job_workflow.h"
 
 namespace ez::core {
 namespace {
@@ -58,7 +60,10 @@ std::string title_from_inputs(const Run& run) {
 
 // `ez do` writes its sentences into the workflow.
 std::string title_from_sentence(const Run& run) {
-  if (run.definition().name != "do") return "";
+  if (run.definition().name != orchestration::kJobWorkflow) return "";
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (const Seed* seed = follow_up_seed(run, run.tasks[i])) return title_line(seed->comment);
+  }
   for (const orchestration::Task& task : run.definition().tasks) {
     if (task.prompt && !task.prompt->pieces().empty()) return title_line(task.prompt->pieces().front());
   }

@@ -5,6 +5,7 @@
 #include "base/json.h"
 
 #include "base/value_members.h"
+#include "core/follow_up_seed.h"
 #include "core/goal_run.h"
 #include "core/merge_line.h"
 
@@ -30,6 +31,19 @@ struct Kept {
   std::vector<bool> again;           // by definition; empty: none
   std::set<std::string> keys;        // single instances that are done again
 };
+
+// A follow-up that is done again begins with the same work, session and message.
+void repeat_follow_ups(core::pb::StartRun& command, const core::Run& run) {
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const core::Seed* earlier = core::follow_up_seed(run, run.tasks[i]);
+    if (earlier == nullptr) continue;
+    core::pb::SeedTask& seed = seed_of(command, run.key_of(run.tasks[i]));
+    if (seed.state() != 0) continue;  // its outcome is kept
+    seed.set_comment(earlier->comment);
+    seed.set_output(earlier->output);
+    add_seed_artifacts(seed, earlier->artifacts);
+  }
+}
 
 core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
   core::pb::StartRun command;
@@ -82,14 +96,10 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
     seed->set_output_blob(task.get().output_blob);
     seed->set_evidence(lasting_evidence(task));
     if (task.get().whole_bytes != 0) seed->set_output_whole(to_json(task.get().output_whole));
-    for (const core::Artifact& artifact : task.get().artifacts) {
-      core::pb::Artifact* slot = seed->add_artifacts();
-      slot->set_name(artifact.name);
-      slot->set_sha256(artifact.sha256);
-      slot->set_size(artifact.size);
-    }
+    add_seed_artifacts(*seed, task.get().artifacts);
   }
   command.set_resume_base(base);
+  repeat_follow_ups(command, run);
   return command;
 }
 
@@ -125,9 +135,6 @@ core::pb::StartRun continue_command(const core::Run& run) { return new_run(run, 
 
 Result<core::pb::StartRun> restart_command(const core::Run& run, const std::vector<std::string>& tasks,
                                            bool redo) {
-  if (!core::is_terminal(run.state)) {
-    return Error(Code::WrongState, to_text(run.id) + " is still live", "Retry its tasks one by one.");
-  }
   EZ_TRY(core::refuse_for_goal(run));
   if (run.rollback) {
     return Error(Code::WrongState, to_text(run.id) + " was rolled back: nothing of it can be kept",
@@ -161,13 +168,21 @@ Result<core::pb::StartRun> restart_command(const core::Run& run, const std::vect
   return new_run(run, keep);
 }
 
-void add_comment(core::pb::StartRun& command, const core::Run& run, const std::vector<std::string>& tasks,
-                 const std::string& comment) {
-  if (comment.empty()) return;
-  for (const std::string& key : tasks) {
-    core::pb::SeedTask* seed = command.add_seeds();
-    seed->set_task(run.key_of(run.tasks[run.find(key)]));
-    seed->set_comment(comment);
+core::pb::SeedTask& seed_of(core::pb::StartRun& command, const std::string& task) {
+  for (core::pb::SeedTask& seed : *command.mutable_seeds()) {
+    if (seed.task() == task) return seed;
+  }
+  core::pb::SeedTask& added = *command.add_seeds();
+  added.set_task(task);
+  return added;
+}
+
+void add_seed_artifacts(core::pb::SeedTask& seed, const std::vector<core::Artifact>& artifacts) {
+  for (const core::Artifact& artifact : artifacts) {
+    core::pb::Artifact* slot = seed.add_artifacts();
+    slot->set_name(artifact.name);
+    slot->set_sha256(artifact.sha256);
+    slot->set_size(artifact.size);
   }
 }
 

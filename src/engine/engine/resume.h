@@ -19,13 +19,13 @@ namespace ez::engine {
 // The StartRun command for a run that does the chosen tasks of a finished run again, whatever became of it:
 // with `redo` also everything that follows them, otherwise what follows keeps its results. Its branch starts
 // where the last merge that is kept left the old one: work that is done again and was merged before that
-// stays in it. Errors: WRONG_STATE (the run is not over), TASK_NOT_FOUND.
+// stays in it. Errors: WRONG_STATE (a goal, or a run that was rolled back), TASK_NOT_FOUND.
 [[nodiscard]] Result<core::pb::StartRun> restart_command(const core::Run& run,
                                                          const std::vector<std::string>& tasks, bool redo);
 
-// Has the agents of the chosen `tasks` of a restart_command told what a person says about them.
-void add_comment(core::pb::StartRun& command, const core::Run& run, const std::vector<std::string>& tasks,
-                 const std::string& comment);
+// Adds an empty one if the task has none.
+core::pb::SeedTask& seed_of(core::pb::StartRun& command, const std::string& task);
+void add_seed_artifacts(core::pb::SeedTask& seed, const std::vector<core::Artifact>& artifacts);
 
 // The StartRun command for a run that takes over whatever is complete of `run`, live or not: what an import
 // of a live run does.

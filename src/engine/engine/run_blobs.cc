@@ -2,6 +2,8 @@
 
 #include <set>
 
+#include "core/follow_up_seed.h"
+
 namespace ez::engine {
 
 std::vector<std::string> blobs_of(const core::Run& run) {
@@ -10,6 +12,9 @@ std::vector<std::string> blobs_of(const core::Run& run) {
     const core::TaskDetail& detail = run.tasks[i].get();
     for (const core::Artifact& artifact : detail.artifacts) out.insert(artifact.sha256);
     if (!detail.output_blob.empty()) out.insert(detail.output_blob);
+    if (const core::Seed* seed = core::follow_up_seed(run, run.tasks[i])) {
+      for (const core::Artifact& artifact : seed->artifacts) out.insert(artifact.sha256);
+    }
   }
   return {out.begin(), out.end()};
 }

@@ -12,6 +12,7 @@
 #include "core/variables.h"
 #include "core/view.h"
 #include "engine/check_items.h"
+#include "engine/follow_up.h"
 #include "engine/goal_items.h"
 #include "engine/untrusted_flow.h"
 #include "orchestration/file/check_rules.h"
@@ -41,6 +42,9 @@ void add_dependency(WorkItem& item, const core::Run& run, const core::Task& task
   dependency.output_json = detail.output;
   dependency.output_blob = detail.output_blob;
   dependency.artifacts = artifacts_of(task);
+  if (is_job(run))
+    std::erase_if(dependency.artifacts,
+                  [](const auto& one) { return one.name == protocol::kSessionArtifact; });
 }
 
 void add_dependencies(WorkItem& item, const core::Run& run, const orchestration::Task& definition) {
@@ -251,8 +255,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   }
   add_dependencies(item, run, definition);
   EZ_TRY(add_goal(item, run, lease, flow));
-  if (const std::string& said = task.get().comment; item.prompt.given() && !said.empty())
-    item.prompt += "\n\nA person says about this task:\n\n" + said;
+  add_messages(item, run, task);
   set_workspace(item, run, lease, definition.workspace);
   set_repositories(item, run.definition(), definition);
   if (models != nullptr && definition.workspace != WorkspaceMode::kNone) item.workspace.key = models->key;
@@ -283,7 +286,9 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
     item.checks.set("gated", true);
     if (definition.prompt) show_gate(item, run, flow);
   }
-  return lease.merge ? add_gate(item, run, flow) : Status();
+  if (lease.merge) return add_gate(item, run, flow);
+  add_earlier_work(item, run, task);
+  return {};
 }
 
 std::string merge_message(const core::Run& run, const core::Task& task) {

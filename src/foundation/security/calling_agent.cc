@@ -19,6 +19,7 @@ constexpr std::pair<std::string_view, PermissionSet> kClientPosts[] = {
     {kMcpPath, 0},
     {"/v1/workflows/validate", 0},
     {"/v1/jobs", set_of(Permission::kWorkflowWrite) | set_of(Permission::kRunStart)},
+    {"/v1/runs/*/follow-ups", set_of(Permission::kRunControl) | set_of(Permission::kRunStart)},
     {"/v1/runs/*/cancel", set_of(Permission::kRunControl)},
     {"/v1/runs/*/tasks/*/answer", set_of(Permission::kRunControl)},
     {"/v1/runs/*/tasks/*/tell", set_of(Permission::kRunControl)}};

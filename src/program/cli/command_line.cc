@@ -123,7 +123,7 @@ Result<Arguments> collect(const Bound& bound) {
   if (operands.empty() || !operands.back().many) return arguments;
   for (const std::string& value : bound.app->remaining()) {
     if (value == "--") continue;
-    if (value.starts_with('-')) {
+    if (value.starts_with('-') && value != "-") {
       return Error(Code::InvalidArgument, "there is no option " + value,
                    "`ez " + std::string(bound.command->path) + " --help` lists what it takes.");
     }

@@ -3,6 +3,7 @@
 #include "api/actions.h"
 #include "api/backups.h"
 #include "api/context.h"
+#include "api/follow_ups.h"
 #include "api/forge_setup.h"
 #include "api/knowledge.h"
 #include "api/mcp_calls.h"
@@ -90,6 +91,7 @@ void Api::add_routes(Router& router) {
   add_migrate_routes(router, context);
   add_goal_routes(router, context);
   add_job_routes(router, context);
+  add_follow_up_routes(router, context);
   add_schedule_routes(router, context);
   add_pause_routes(router, context);
   add_why_routes(router, context);

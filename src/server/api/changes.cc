@@ -26,14 +26,6 @@ struct Range {
   bool merged = false;
 };
 
-Result<Git> open_repository_of(const Services& services, const core::Run& run) {
-  EZ_ASSIGN(const std::string folder,
-            config::repository_folder(services.data_dir, run.workflow->namespace_name, run.repository));
-  if (services.repositories != nullptr)
-    EZ_TRY(services.repositories->mirrors.restore({run.workflow->namespace_name, run.repository, {}}));
-  return folder == run.repository ? Git::open(folder) : Git::open_dir(folder);
-}
-
 Result<std::string> common_ancestor(const Git& git, const std::string& one, const std::string& other) {
   return git.text({"merge-base", one, other});
 }
@@ -161,6 +153,14 @@ Status show_changes(Context& context, Request& request, const DeferredPtr& answe
 }
 
 }  // namespace
+
+Result<Git> open_repository_of(const Services& services, const core::Run& run) {
+  EZ_ASSIGN(const std::string folder,
+            config::repository_folder(services.data_dir, run.workflow->namespace_name, run.repository));
+  if (services.repositories != nullptr)
+    EZ_TRY(services.repositories->mirrors.restore({run.workflow->namespace_name, run.repository, {}}));
+  return folder == run.repository ? Git::open(folder) : Git::open_dir(folder);
+}
 
 Result<std::string> unmerged_commit(const Services& services, const core::Run& run, const core::Task& task) {
   EZ_ASSIGN(const Git git, open_repository_of(services, run));

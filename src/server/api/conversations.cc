@@ -1,4 +1,5 @@
 // Talking to agents: their questions, answers, messages, and the call with which workers fetch these.
+#include "api/conversations.h"
 #include "api/actions.h"
 #include "api/context.h"
 #include "api/kept_answers.h"
@@ -90,22 +91,6 @@ Status show_conversation(Context& context, Request& request, const DeferredPtr& 
               answer->json(200, conversation_view(task, live.value_or(LiveAgents::Report())));
             });
   return {};
-}
-
-// An agent can be told to print the secrets that it sees, or to write code that a later task runs with them.
-Status permit_calling_agent(const Deferred& answer, const core::Run& run, Said::Kind kind) {
-  if (answer.caller().client.empty()) return {};
-  if (kind != Said::TELL && kind != Said::ANSWER) return permit_demand(answer, run, demand_to_take_over(run));
-  bool has_secrets = to_json(run.inputs).find(security::kSealedInputPrefix) != std::string::npos;
-  // The tasks that a goal has yet to plan get the secrets of its file.
-  const auto& definition =
-      run.workflow->registered ? *run.workflow->registered->definition : run.definition();
-  for (const auto& task : definition.tasks) has_secrets = has_secrets || !task.secrets.empty();
-  if (!has_secrets) return {};
-  const Status may = permit_demand(answer, run, {Permission::kSecretRead, object_of(run)});
-  if (may.ok()) return {};
-  return Error(may.error().code(), to_text(run.id) + " uses secrets, and " + may.error().message(),
-               std::string(may.error().hint()));
 }
 
 Status propose_said(Context& context, const DeferredPtr& answer, const core::Run& run,
@@ -219,6 +204,22 @@ Status exchange_with_worker(Context& context, Request& request, const DeferredPt
 }
 
 }  // namespace
+
+// An agent can be told to print the secrets that it sees, or to write code that a later task runs with them.
+Status permit_calling_agent(const Deferred& answer, const core::Run& run, Said::Kind kind) {
+  if (answer.caller().client.empty()) return {};
+  if (kind != Said::TELL && kind != Said::ANSWER) return permit_demand(answer, run, demand_to_take_over(run));
+  bool has_secrets = to_json(run.inputs).find(security::kSealedInputPrefix) != std::string::npos;
+  // The tasks that a goal has yet to plan get the secrets of its file.
+  const auto& definition =
+      run.workflow->registered ? *run.workflow->registered->definition : run.definition();
+  for (const auto& task : definition.tasks) has_secrets = has_secrets || !task.secrets.empty();
+  if (!has_secrets) return {};
+  const Status may = permit_demand(answer, run, {Permission::kSecretRead, object_of(run)});
+  if (may.ok()) return {};
+  return Error(may.error().code(), to_text(run.id) + " uses secrets, and " + may.error().message(),
+               std::string(may.error().hint()));
+}
 
 void add_conversation_routes(Router& router, Context& context) {
   context.live_agents = std::make_shared<LiveAgents>(context.services.clock);

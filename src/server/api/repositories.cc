@@ -9,6 +9,7 @@
 #include "base/future.h"
 #include "base/sha256.h"
 #include "core/merge_line.h"
+#include "engine/follow_up.h"
 #include "git/mirror/bare.h"
 #include "git/mirror/bundle.h"
 #include "git/mirror/own_folders.h"
@@ -79,6 +80,9 @@ Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fe
       out.work.queued_commits.push_back(queued.commit);
       out.work.merge_branches.push_back({to_text(change.run), queued.branch});
     }
+  } else {
+    const engine::EarlierWork earlier = engine::earlier_work_of(*run, task);
+    out.work.queued_commits = {earlier.commit, earlier.conflicting};
   }
   return out;
 }

@@ -1,5 +1,6 @@
 // Runs: start, list, show, control.
 #include "api/context.h"
+#include "api/follow_up_start.h"
 #include "api/merge_queue.h"
 #include "api/pauses.h"
 #include "api/repositories.h"
@@ -247,6 +248,24 @@ Status control_run(Context& context, Request& request, const DeferredPtr& answer
   return {};
 }
 
+struct RunRetry {
+  std::string checkpoint;
+  std::vector<std::string> tasks;
+  bool redo = true;
+  std::string comment;
+};
+
+Result<core::pb::StartRun> retry_start(const Context& context, const Deferred& caller, const core::Run& run,
+                                       const RunRetry& retry) {
+  EZ_TRY(caller.permit(Permission::kRunStart, run.workflow->namespace_name,
+                       security::Object{object_of(run).workflow, caller.principal()}));
+  if (retry.tasks.empty()) return engine::resume_command(run, retry.checkpoint);
+  if (!core::is_terminal(run.state))
+    return Error(Code::WrongState, to_text(run.id) + " is still live", "Retry its tasks one by one.");
+  if (retry.comment.empty()) return engine::restart_command(run, retry.tasks, retry.redo);
+  return follow_up_command(context.services, run, retry.tasks, retry.redo, {retry.comment, {}});
+}
+
 // Of a live run: its paused tasks try again. Of a finished one: a new run that keeps what was done.
 Status retry_run(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const RunId run, run_of(request));
@@ -262,26 +281,21 @@ Status retry_run(Context& context, Request& request, const DeferredPtr& answer) 
   read_idempotency_key(request, fields, keyed);
   EZ_TRY(fields.done());
   const std::string key = keyed.idempotency_key();
-  with_run(context, answer, run, Permission::kRunControl,
-           [&context, answer, run, comment, checkpoint, tasks, mode, key](const Cow<core::Run>& found) {
-             if (!core::is_terminal(found->state) && checkpoint.empty() && tasks.empty()) {
-               return propose_control(context, answer, run, ControlRun::RETRY, comment);
-             }
-             auto start = tasks.empty() ? engine::resume_command(*found, checkpoint)
-                                        : engine::restart_command(*found, tasks, mode != "keep");
-             if (!start.ok()) return answer->problem(start.error());
-             if (const Status status =
-                     answer->permit(Permission::kRunStart, start->namespace_(),
-                                    security::Object{object_of(*found).workflow, answer->principal()});
-                 !status.ok()) {
-               answer->problem(status.error());
-               return;
-             }
-             engine::add_comment(*start, *found, tasks, comment);
-             start->set_idempotency_key(key);
-             start->set_principal(answer->principal());
-             propose_start(context, in_callers_shell(answer, answer_start(answer)), std::move(start).value());
-           });
+  with_run(
+      context, answer, run, Permission::kRunControl,
+      [&context, answer, run, comment, checkpoint, tasks, mode, key](const Cow<core::Run>& found) {
+        if (!core::is_terminal(found->state) && checkpoint.empty() && tasks.empty()) {
+          return propose_control(context, answer, run, ControlRun::RETRY, comment);
+        }
+        transfer(context, answer, [=, &context] {
+          auto start = retry_start(context, *answer, *found, {checkpoint, tasks, mode != "keep", comment});
+          if (!start.ok()) return answer->problem(start.error());
+          start->set_idempotency_key(key);
+          start->set_principal(answer->principal());
+          start->set_client(answer->caller().client);
+          propose_start(context, in_callers_shell(answer, answer_start(answer)), std::move(start).value());
+        });
+      });
   return {};
 }
 

@@ -5,6 +5,7 @@
 #include "config/text.h"
 #include "jobs/workflows.h"
 #include "orchestration/goal/goal.h"
+#include "orchestration/job_workflow.h"
 
 namespace ez::jobs {
 namespace {
@@ -54,7 +55,8 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
 std::string workflow_name(const Request& request) {
   if (const auto* issue = std::get_if<Issue>(&request.work)) return issue->workflow;
   if (const auto* goal = std::get_if<Goal>(&request.work)) return goal->workflow;
-  return std::holds_alternative<Changes>(request.work) ? "do" : "do-check";
+  return std::string(std::holds_alternative<Changes>(request.work) ? orchestration::kJobWorkflow
+                                                                   : "do-check");
 }
 
 std::string check_of(const Request& request, const Repository& repository) {

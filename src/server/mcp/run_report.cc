@@ -171,6 +171,7 @@ std::string next_after_end(const Value& run, Detail detail) {
     return (has_work ? "The branch " + branch + " has only a part of the work. " : "Nothing was merged. ") +
            "Tell the user, who can continue it with `ez retry " + id +
            (is_out_of_budget(run) ? "`. Its budget ran out, so do not start it again yourself."
+            : is_do_run(run)      ? "`, or call reply with corrected instructions."
                                   : "`, or call start with corrected instructions.");
   }
   if (!has_work)
@@ -179,7 +180,8 @@ std::string next_after_end(const Value& run, Detail detail) {
   const std::string fetch = run.string_or("repository", "").starts_with('/') ? "" : "ez fetch " + id + " && ";
   return std::string(detail == Detail::kStatus ? "Call result for the diff and the evidence. "
                                                : "Review the diff. ") +
-         "To take the work: `" + fetch + "git merge " + branch + "`";
+         (is_do_run(run) ? "To have it changed, call reply. " : "") + "To take the work: `" + fetch +
+         "git merge " + branch + "`";
 }
 
 std::string next_step(const Exchange& exchange, const Value& run, Detail detail, bool asks) {

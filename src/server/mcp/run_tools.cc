@@ -74,6 +74,28 @@ Result<int> tell_tasks(Backend& backend, const std::string& run, const Value::Li
   return told;
 }
 
+// Whether no agent of a job would hear a message without a new run.
+bool needs_follow_up(const Value& run) {
+  if (run.string_or("workflow", "") != "do") return false;
+  return has_ended(run) || std::ranges::all_of(list_at(run, "tasks"), [](const Value& task) {
+           const std::string_view state = task.string_or("state", "");
+           return has_ended(task) || state == "paused" || state == "conflict" || state == "waiting";
+         });
+}
+
+Result<std::string> start_follow_up(const Exchange& exchange, const Value& run, const std::string& task,
+                                    const std::string& text) {
+  const std::string earlier(run.string_or("id", ""));
+  Value body = Value::Map{{"text", text}, {"task", task}};
+  if (run.int_or("budget_microusd", INT64_MAX) > exchange.budget_microusd)
+    body.set("cost_budget", static_cast<double>(exchange.budget_microusd) / 1e6);
+  EZ_ASSIGN(const Value answer, exchange.backend->post(run_path(earlier, "/follow-ups"), body));
+  const std::string started = printable(answer.string_or("run", ""));
+  return "Run " + started + " continues the work and the session of " + earlier +
+         "; its branch will have the whole change. It approves nothing.\nNext: Call wait with run " +
+         started + ".";
+}
+
 }  // namespace
 
 Result<std::string> status_tool(const ToolCall& call) {
@@ -134,6 +156,7 @@ Result<std::string> reply_tool(const ToolCall& call) {
     EZ_TRY(backend.post(task_path(run, asker, "/answer"), Value::Map{{"text", text}, {"question", number}}));
     return "The question is answered." + next;
   }
+  if (needs_follow_up(view)) return start_follow_up(call.exchange, view, named, text);
   EZ_ASSIGN(const int told, tell_tasks(backend, run, tasks, text));
   if (told > 0)
     return "The message was sent to " + std::to_string(told) + " task(s). It approves nothing." + next;

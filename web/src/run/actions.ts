@@ -122,7 +122,7 @@ export function sendBack(run: Pick<Run, "id" | "state" | "goal">, task: string, 
   const over = isOver(run.state);
   return {
     title: `Send ${task} back?`,
-    text: `The agent does the task again, on top of what is merged, and reads your comment. What depends on it follows.${over ? " This starts a new run, which keeps the rest." : ""}`,
+    text: `The agent reads your comment, and goes on from its work. What depends on it follows.${over ? " This starts a new run, which keeps the rest." : ""}`,
     confirm: "Send it back", comment: "What should be different", required: true, given,
     command: withComment(`ez retry ${run.id} ${task} --redo`),
     act: async (comment) => {

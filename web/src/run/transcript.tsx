@@ -61,7 +61,8 @@ function Line({ entry }: { entry: Entry }) {
   switch (entry["type"]) {
     case "start": {
       // ez adds sections to what the workflow says: inputs, earlier tasks, the place, the check.
-      const [asked = "", ...more] = textOf(entry["prompt"]).split(/\n(?=## )/);
+      const more = textOf(entry["prompt"]).split(/\n(?=## )/);
+      const [asked = ""] = more.splice(Math.max(0, more.findIndex((part) => part.startsWith("## Your task\n"))), 1);
       return <><Words text={asked} who="task" />{more.length > 0 && <Folded name="context" hint={more.map((part) => part.slice(3, part.indexOf("\n"))).join(", ")} text={more.join("\n")} />}</>;
     }
     case "reply": return <Blocks blocks={listOf(entry["content"])} who="agent" />;

@@ -575,6 +575,10 @@ class Api:
         """The whole record of a run."""
         return cast("T.ExportedRun", self._transport.call("GET", f"/v1/runs/{segment(run)}/export", query={"namespace": namespace}, repeatable=repeatable))
 
+    def follow_up(self, run: str, body: T.FollowUpBody, *, namespace: str | None = None, repeatable: bool = False) -> T.FollowUpAnswer:
+        """Continue a job with a message."""
+        return cast("T.FollowUpAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/follow-ups", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def get_run_forecast(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.GetRunForecastAnswer:
         """What a run will cost and how long it will take."""
         return cast("T.GetRunForecastAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/forecast", query={"namespace": namespace}, repeatable=repeatable))

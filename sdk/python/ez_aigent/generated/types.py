@@ -824,6 +824,24 @@ FinishAtProviderBody = TypedDict("FinishAtProviderBody", {
 FinishForDeviceBody = TypedDict("FinishForDeviceBody", {
     "ticket": "str",
 })
+FollowUpAnswer = TypedDict("FollowUpAnswer", {
+    "base": "str",
+    "created": "bool",
+    "run": "str",
+})
+FollowUpBody_Files_Item = TypedDict("FollowUpBody_Files_Item", {
+    "name": "str",
+    "sha256": "str",
+})
+FollowUpBody = TypedDict("FollowUpBody", {
+    "agent": NotRequired["str"],
+    "cost_budget": NotRequired["float"],
+    "deadline": NotRequired["str"],
+    "files": NotRequired["list[FollowUpBody_Files_Item]"],
+    "optimizer": NotRequired["str"],
+    "task": NotRequired["str"],
+    "text": "str",
+})
 ForgeReport_Findings_Item = TypedDict("ForgeReport_Findings_Item", {
     "advice": "str",
     "subject": "str",

@@ -710,6 +710,11 @@ export class Api {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/export`, { query, ...options });
   }
 
+  /** Continue a job with a message. */
+  followUp(run: string, body: T.FollowUpBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.FollowUpAnswer> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/follow-ups`, { body, query, ...options });
+  }
+
   /** What a run will cost and how long it will take. */
   getRunForecast(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetRunForecastAnswer> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/forecast`, { query, ...options });

@@ -1028,6 +1028,30 @@ export type FinishForDeviceBody = {
   ticket: string;
 };
 
+export type FollowUpAnswer = {
+  /** The commit against which the whole change is judged. */
+  base: string;
+  created: boolean;
+  run: string;
+};
+
+export type FollowUpBody = {
+  /** Another type, or type/model. It begins a new session. */
+  agent?: string;
+  /** Dollars for the new run. Default: as many as the earlier run was given. */
+  cost_budget?: number;
+  deadline?: string;
+  /** Stored artifacts, which the agent finds in /ez/files. */
+  files?: Array<{
+    name: string;
+    sha256: string;
+  }>;
+  optimizer?: string;
+  /** Whose agent gets it. Default: those that did not succeed, or else the first. */
+  task?: string;
+  text: string;
+};
+
 export type ForgeReport = {
   account?: string;
   findings: Array<{
@@ -2596,7 +2620,7 @@ export type RepositoryState = {
   path?: string;
   /** Equal for those who have the very same folder at that path. */
   place?: string;
-  /** What a candidate of the merge queue takes. */
+  /** What a candidate of the merge queue takes, or a follow-up continues. */
   queued_commits?: Array<string>;
   /** Ids by full name. */
   refs?: Record<string, string>;

@@ -1,5 +1,6 @@
 #include "core/commands/command.h"
 #include "core/final_check.h"
+#include "core/follow_up_seed.h"
 #include "core/goal_run.h"
 #include "core/merges.h"
 #include "core/ready.h"
@@ -85,7 +86,9 @@ void reset(Context& context, Run& run, std::uint32_t index) {
 void forget_seeds(Run& run, const std::vector<std::uint32_t>& tasks) {
   if (!run.seeds) return;
   auto seeds = std::make_shared<std::map<std::string, Seed>>(*run.seeds);
-  for (const std::uint32_t index : tasks) seeds->erase(run.key_of(run.tasks[index]));
+  for (const std::uint32_t index : tasks) {
+    if (follow_up_seed(run, run.tasks[index]) == nullptr) seeds->erase(run.key_of(run.tasks[index]));
+  }
   run.seeds = std::move(seeds);
 }
 

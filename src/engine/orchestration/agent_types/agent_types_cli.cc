@@ -12,8 +12,8 @@ constexpr std::array<std::string_view, 15> kCliKeys{"command", "env",    "files"
                                                     "otel",    "resume", "session", "reads",   "allow"};
 constexpr std::size_t kMaxHosts = 50;
 constexpr std::size_t kMaxLeaves = 20;
-constexpr std::array<std::string_view, 9> kPlaceholders{"prompt",    "prompt_file", "model", "gateway", "key",
-                                                        "max_turns", "mcp",         "proxy", "otel"};
+constexpr std::array<std::string_view, 10> kPlaceholders{
+    "prompt", "prompt_file", "model", "gateway", "key", "max_turns", "mcp", "proxy", "otel", "image"};
 constexpr std::array<std::string_view, 2> kMcpPlaceholders{"name", "url"};
 constexpr std::size_t kMaxPathBytes = 200;
 constexpr std::int64_t kAcpLingerMs = 2'000;  // many of them outlive the end of their input
@@ -254,6 +254,8 @@ class CliReader {
       } else if (in_command && name == "key") {
         decoder_.error_in(node, at, "{key} cannot stand in the command, which other users can see",
                           "Give it as a variable (`env`) or in a file (`files`).");
+      } else if (!in_command && name == "image") {
+        decoder_.error_in(node, at, "{image} can stand in the command only");
       } else if (!in_command && name == "prompt") {
         decoder_.error_in(node, at, "{prompt} can stand in the command only", "Use {prompt_file}.");
       }

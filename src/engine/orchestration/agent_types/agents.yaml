@@ -88,7 +88,7 @@ types:
     speciality: Codex, OpenAI's command-line agent
     cli:
       command: [codex, exec, "{resume}", --json, --skip-git-repo-check, --dangerously-bypass-approvals-and-sandbox,
-                --model, "{model}", --, "{prompt}"]
+                "--image={image}", --model, "{model}", --, "{prompt}"]
       resume: [resume, --last]
       session: [.codex/sessions]
       reads: [/AGENTS.md, /.agents/skills/]
@@ -143,6 +143,7 @@ types:
         .gemini/settings.json: |
           {
             "security": {"auth": {"selectedType": "gemini-api-key"}},
+            "context": {"includeDirectories": ["/ez/files"]},
             "general": {"enableAutoUpdate": false, "enableAutoUpdateNotification": false},
             "privacy": {"usageStatisticsEnabled": false},
             "telemetry": {"enabled": false},
@@ -333,7 +334,7 @@ types:
     speciality: Codex on the subscription of whoever started the worker
     cli:
       command: [codex, exec, "{resume}", --json, --skip-git-repo-check, --dangerously-bypass-approvals-and-sandbox,
-                --model, "{model}", --, "{prompt}"]
+                "--image={image}", --model, "{model}", --, "{prompt}"]
       resume: [resume, --last]
       session: [.codex/sessions]
       reads: [/AGENTS.md, /.agents/skills/]
@@ -375,6 +376,7 @@ types:
         .gemini/settings.json: |
           {
             "security": {"auth": {"selectedType": "oauth-personal"}},
+            "context": {"includeDirectories": ["/ez/files"]},
             "general": {"enableAutoUpdate": false, "enableAutoUpdateNotification": false},
             "privacy": {"usageStatisticsEnabled": false},
             "telemetry": {"enabled": false},

@@ -1,37 +1,22 @@
 // ez do: from a sentence to a checked branch, in the repository here. It is an ordinary run.
 #include <algorithm>
+#include <filesystem>
 #include <sstream>
 
-#include "base/ascii.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
+#include "cli/do_follow_up.h"
 #include "cli/do_job.h"
+#include "cli/do_message.h"
 #include "cli/job_ending.h"
 #include "cli/project_tools.h"
 #include "cli/repository.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "sandbox/files.h"
 
 namespace ez::cli {
 namespace {
-
-Result<jobs::Changes> sentences_of(const Arguments& arguments) {
-  jobs::Changes sentences;
-  for (const std::string& given : arguments.all("SENTENCE")) {
-    if (strip(given).empty()) return Error(Code::InvalidArgument, "a sentence is empty");
-    sentences.emplace_back().sentence = strip(given);
-  }
-  const auto is_word = [](const std::string& text) {
-    return std::ranges::all_of(text, [](unsigned char c) { return c > ' ' && c < 0x80; });
-  };
-  if (sentences.size() > 1 && std::ranges::any_of(sentences, is_word, &jobs::Change::sentence)) {
-    return Error(Code::InvalidArgument,
-                 "each argument is a task of its own, and one of these is a single word",
-                 "Put the sentence in quotes: ez do 'Totals are rounded twice; fix that'");
-  }
-  EZ_TRY(jobs::check_size(sentences));
-  return sentences;
-}
 
 Result<std::string> repository_here() {
   const std::string top = repository_of(".");
@@ -111,11 +96,39 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
   return kExitOk;
 }
 
+// Its attachments are the `files` of its workflow, beside the file of --save or in a temporary folder.
+Result<MadeRun> made_with_attachments(const Arguments& given, jobs::Job job, const DoMessage& message,
+                                      std::optional<agents::TemporaryFolder>& temporary) {
+  std::filesystem::path folder;
+  if (!message.attachments.empty()) {
+    if (!given.has("save") && temporary.emplace("attached").path().empty())
+      return Error(Code::IoFailed, "there is no temporary folder");
+    std::error_code failed;
+    folder = std::filesystem::absolute(
+        temporary ? temporary->path() + "/attached" : given.text("save") + ".files", failed);
+    EZ_TRY(write_attachments(message, folder));
+    job.workflow.set("files", folder.filename().string());
+  }
+  EZ_ASSIGN(std::string source, job_source(given, job));
+  MadeRun made = made_run_of(given.text("save", "ez do"), std::move(source));
+  made.file.folder = folder.parent_path();
+  return made;
+}
+
 Result<int> run_do(Session& session, const Arguments& given) {
   DoJob about;
   EZ_ASSIGN(about.request, read_job_options(given, 0));
-  EZ_ASSIGN(about.request.work, sentences_of(given));
   EZ_ASSIGN(const std::string top, repository_here());
+  EZ_ASSIGN(const DoMessage message, read_do_message(given, top, session.err));
+  about.request.work = message.changes;
+  std::optional<EarlierJob> earlier;
+  if (given.has("continue") || given.has("run")) {
+    EZ_ASSIGN(earlier, find_earlier_job(session, given));
+    about.request.verify = earlier->check;
+    about.request.pull_request = earlier->pull_request;
+  } else if (given.has("task")) {
+    return Error(Code::InvalidArgument, "--task goes with --continue");
+  }
   std::optional<Applying> apply;
   if (given.has("apply") || given.has("squash") || given.has("signoff"))
     apply = Applying{top, given.has("squash") || given.has("signoff"), given.has("signoff"), "", ""};
@@ -127,26 +140,34 @@ Result<int> run_do(Session& session, const Arguments& given) {
     if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
   };
 
-  about.repository = jobs::look_at_repository(top);
+  if (!earlier || apply) about.repository = jobs::look_at_repository(top);
   about.check = jobs::check_of(about.request, about.repository);
   if (apply && about.check.empty()) {
     return Error(Code::InvalidArgument, "--apply needs a check, and no tests were found",
                  "Name one with --verify; `--verify true` applies the work unchecked.");
   }
   say("check", about.check.empty() ? "none: no tests were found; --verify names a command" : about.check);
-  say("project", project_line(about.repository, top));
+  if (!earlier) say("project", project_line(about.repository, top));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
   if (about.request.pull_request) EZ_TRY(prepare_pull_request(top, server ? "" : data));
-  EZ_ASSIGN(const FoundAgent agent, find_agent(given.text("agent"), data, server.get()));
+  EZ_ASSIGN(const FoundAgent agent,
+            find_agent(given.text("agent", earlier ? earlier->agent : ""), data, server.get()));
   say("agent", agent.text);
   for (const auto& [title, text] : agent.details) say(title, text);
   const bool is_local = !server || server->has_own_shell();
   if (is_local) EZ_TRY(prepare_sign_in(agent, data));
   about.request.agent = job_agent_name(agent);
 
-  EZ_ASSIGN(const jobs::Job job, jobs::make_job(about.request, about.repository));
-  EZ_ASSIGN(std::string source, job_source(given, job));
-  MadeRun made = made_run_of(given.text("save", "ez do"), std::move(source));
+  if (earlier) {
+    const auto ending = [&](Api& api, const std::string& run, const std::string& base) {
+      if (apply) apply->commit = base;
+      return sum_up(session, given, api, run, about, apply);
+    };
+    return follow_up_job(session, given, *earlier, message, top, ending);
+  }
+  EZ_ASSIGN(jobs::Job job, jobs::make_job(about.request, about.repository));
+  std::optional<agents::TemporaryFolder> temporary;
+  EZ_ASSIGN(MadeRun made, made_with_attachments(given, std::move(job), message, temporary));
   made.sum_up = [&](Api& api, const std::string& run) {
     return sum_up(session, given, api, run, about, apply);
   };
@@ -156,27 +177,35 @@ Result<int> run_do(Session& session, const Arguments& given) {
 }  // namespace
 
 Command do_command() {
-  return {"do",
-          "Have an agent make a change in the repository here, and check it",
-          "  ez do 'Totals are rounded twice; fix that'\n"
-          "  ez do 'Add a --quiet flag' 'Update the README' --budget 5\n"
-          "  ez do 'Fix the flaky upload test' --verify 'pytest tests/test_upload.py' --squash\n",
-          {{"--verify", "COMMAND", "the check, in place of the tests that are found"},
-           {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
-           {"--budget", "USD", "the most that it may cost"},
-           {"--pr", "", "push the branch and open a pull request"},
-           {"--apply", "", "merge the branch into yours when its check has passed"},
-           {"--squash", "", "apply it as one commit of yours"},
-           {"--signoff", "", "as --squash, with your Signed-off-by"},
-           {"--save", "FILE", "write the workflow there, for `ez run`"},
-           {"--with-changes", "", "work on what is not committed too"},
-           {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
-            true},
-           {"--plain", "", "one line a change instead of the live view"},
-           {"--json", "", "the run at its end, as JSON"}},
-          {{"SENTENCE", "what is to be done; several are tasks side by side", true, true}},
-          true,
-          run_do};
+  return {
+      "do",
+      "Have an agent make a change in the repository here, and check it",
+      "  ez do 'Totals are rounded twice; fix that'\n"
+      "  ez do --continue 'Good, but rename the option to --silent'\n"
+      "  pytest 2>&1 | ez do 'Fix this failure' -\n"
+      "  ez do 'Make the header look like @mockup.png'\n"
+      "  ez do 'Add a --quiet flag' 'Update the README' --budget 5\n"
+      "  ez do 'Fix the flaky upload test' --verify 'pytest tests/test_upload.py' --squash\n",
+      {{"-c,--continue", "", "continue this repository's latest job: its branch and its agent's session"},
+       {"--run", "RUN", "continue that job"},
+       {"--task", "TASK", "with --continue: the task whose agent gets the message"},
+       {"--verify", "COMMAND", "the check, in place of the tests that are found"},
+       {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       {"--budget", "USD", "the most that it may cost"},
+       {"--pr", "", "push the branch and open a pull request"},
+       {"--apply", "", "merge the branch into yours when its check has passed"},
+       {"--squash", "", "apply it as one commit of yours"},
+       {"--signoff", "", "as --squash, with your Signed-off-by"},
+       {"--save", "FILE", "write the workflow there, for `ez run`"},
+       {"--with-changes", "", "work on what is not committed too"},
+       {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
+        true},
+       {"--plain", "", "one line a change instead of the live view"},
+       {"--json", "", "the run at its end, as JSON"}},
+      {{"SENTENCE", "what is to be done; several run side by side. @FILE attaches a file, - standard input",
+        true, true}},
+      true,
+      run_do};
 }
 
 }  // namespace ez::cli

@@ -212,7 +212,9 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
     session.err
         << "--show has no effect: a server runs already, and its tasks see what `ez up --show` named.\n";
   FollowChoice choice = follow_choice(arguments);
-  const auto started = start_chosen(session, *api, connection.endpoint, file, arguments, choice.told_dangers);
+  const auto started = made != nullptr && made->start ? made->start(*api)
+                                                      : start_chosen(session, *api, connection.endpoint, file,
+                                                                     arguments, choice.told_dangers);
   if (!started.ok()) {
     end_server(session, connection, arguments, false);
     return started.error();

@@ -13,6 +13,8 @@ namespace ez::cli {
 // A workflow that is in no file. It is followed until it is over, or waits for nothing but a person.
 struct MadeRun {
   WorkflowFile file;
+  // Gives the run to follow, in place of a new run of the file. May be empty.
+  std::function<Result<std::string>(Api& api)> start;
   // In place of the usual summary, while the server is still there. Gives the exit status.
   std::function<Result<int>(Api& api, const std::string& run)> sum_up;
   // Without a terminal, when a task waits for an answer or an approval. False: none was given. Empty:

@@ -67,9 +67,9 @@ Result<protocol::RepositoryState> ServedRepository::state(bool with_tags) const 
     EZ_ASSIGN(found.merge_commit, git_.commit_of(work_.merge_commit));
     if (found.merge_commit.empty())
       return Error(Code::GitFailed, "no commit " + work_.merge_commit + " in " + git_.common_dir());
-    std::ranges::copy_if(work_.queued_commits, std::back_inserter(found.queued_commits),
-                         [](const std::string& id) { return is_object_id(id); });
   }
+  std::ranges::copy_if(work_.queued_commits, std::back_inserter(found.queued_commits),
+                       [](const std::string& id) { return is_object_id(id); });
   EZ_TRY(add_refs(patterns, found));
   found.shallow = split_lines(read_git_file(git_, "shallow"));
   if (git_.is_partial()) {

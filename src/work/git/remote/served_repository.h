@@ -30,7 +30,7 @@ struct LeasedWork {
     std::string name;
   };
   std::vector<TaskBranch> merge_branches;   // of the changes that it may land
-  std::vector<std::string> queued_commits;  // of a candidate: all that it merges
+  std::vector<std::string> queued_commits;  // all that a candidate merges, or a follow-up continues
   std::string task;
 };
 

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/json_schema.h"
 #include "base/name_list.h"
+#include "base/value_members.h"
 #include "runners/work/exec_runner.h"
 #include "sandbox/files.h"
 
@@ -22,12 +23,13 @@ class A2aRunner final : public Runner {
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     Workplace& place = request.place;
     const protocol::WorkItem& item = place.item();
+    const std::string earlier(member_at(item.conversation, "follow_up").string_or("commit", ""));
     const Value order(
         Value::Map{{"run", item.run},
                    {"task", item.task},
                    {"workflow", item.workflow},
                    {"workspace", item.workspace.mode},
-                   {"commit", place.workspace().start()},
+                   {"commit", earlier.empty() ? place.workspace().start() : earlier},
                    {"verify", std::string(item.verify)},
                    {"output_schema", item.output_schema},
                    {"findings", item.findings},

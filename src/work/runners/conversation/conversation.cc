@@ -91,6 +91,14 @@ void Conversation::apply(std::string_view type, const Value& line) {
     has_session_ = line.bool_or("session", false);
   } else if (type == "start") {
     last_words_.reset();
+  } else if (type == "follow_up") {
+    // The new run numbers its attempts and messages from 1 again.
+    response_.heard = received_ = 0;
+    failed_checks_ = 0;
+    last_words_.reset();
+    taken_by_.clear();
+    const std::lock_guard lock(question_mutex_);
+    question_ = {};
   } else if (type == "done") {
     last_words_ = line.string_or("text", "");
   } else if (type == "check_failed" && is_of_this_attempt(line)) {

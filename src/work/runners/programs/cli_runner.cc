@@ -27,6 +27,7 @@
 #include "runners/programs/cli_session.h"
 #include "runners/programs/cli_verdict.h"
 #include "runners/programs/gateway_door.h"
+#include "runners/programs/image_arguments.h"
 #include "runners/programs/personal_setup.h"
 #include "runners/programs/usage_check.h"
 #include "runners/programs/usage_meter.h"
@@ -273,6 +274,10 @@ class CliRunner final : public Runner {
       if (words[i] == "{resume}") {
         if (session_->resumes())
           spec.argv.insert(spec.argv.end(), type_.cli.resume.begin(), type_.cli.resume.end());
+        continue;
+      }
+      if (words[i].find("{image}") != std::string::npos) {
+        std::ranges::move(image_arguments(place, words[i], prompt), std::back_inserter(spec.argv));
         continue;
       }
       spec.argv.push_back(filled(words[i], item, prompt));

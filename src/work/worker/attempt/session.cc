@@ -9,6 +9,7 @@
 #include "base/sha256.h"
 #include "base/value_members.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
 #include "runners/conversation/conversation.h"
@@ -16,6 +17,7 @@
 #include "runners/conversation/session_files.h"
 #include "runners/conversation/session_store.h"
 #include "sandbox/files.h"
+#include "worker/steps/follow_up.h"
 
 namespace ez::agents {
 namespace {
@@ -67,8 +69,17 @@ class SessionRunner final : public Runner {
     const std::string words = kept && goes_on(kept->state) ? restore(*kept)
                               : kept                       ? changes_of(kept->state)
                                      : changes_of(accepted == nullptr ? Value() : *accepted);
+    const Value& follow_up = follow_up_of(item_);
+    std::string of_earlier_work;
+    if (!follow_up.is_null() && !has_restored_changes_) {
+      EZ_ASSIGN(of_earlier_work, lay_earlier_work(place().workspace(), follow_up));
+    }
+    const bool follows_up = !follow_up.is_null() && !(kept && goes_on(kept->state));
+    if (follows_up) restore_earlier_run(follow_up);
     request_->conversation = &talk_.emplace(request, response, Inbox::Role::kOwner);
-    if (kept && talk_->has_session()) brief_session(kept->state);
+    if (kept && !follows_up && talk_->has_session()) brief_session(kept->state);
+    if (!of_earlier_work.empty()) talk_->brief(of_earlier_work);
+    if (follows_up) brief_follow_up(follow_up);
     if (!words.empty()) talk_->brief(words);
     // It reads its prompt anew, and would do again what is done.
     if (has_untold_changes_ && !talk_->has_session()) talk_->brief(std::string(kChangesAreThere));
@@ -118,6 +129,10 @@ class SessionRunner final : public Runner {
       note_failure(upload(result));
     } else if (result.outcome == protocol::Outcome::kFailed ||
                result.outcome == protocol::Outcome::kCancelled) {
+      note_failure(upload(result));
+    } else if (item_.workflow == orchestration::kJobWorkflow &&
+               result.artifacts.size() < protocol::kMaxArtifacts) {
+      state_.set("end", "spoiled");  // only a person's message continues it
       note_failure(upload(result));
     }
   }
@@ -200,18 +215,55 @@ class SessionRunner final : public Runner {
     return std::move(*there);
   }
 
+  [[nodiscard]] bool has_landed(const Value& state) const {
+    const Workspace& workspace = place().workspace();
+    const std::string commit(state.string_or("commit", ""));
+    if (!is_object_id(commit) || workspace.git() == nullptr) return false;
+    const auto landed = workspace.git()->is_ancestor(commit, workspace.start());
+    return landed.ok() && *landed;
+  }
+
+  // Without that session the agent begins anew, with all requests in its prompt.
+  void restore_earlier_run(const Value& follow_up) {
+    const std::string sha256(follow_up.string_or("session", ""));
+    if (sha256.empty() || !resumes() || is_recorded()) return;
+    const auto earlier = download(sha256);
+    if (!earlier.ok()) return job_.log.note("the last session cannot be had: " + earlier.error().to_string());
+    const std::string& folder = place().ez_dir();
+    const auto missing =
+        unpack_session_files(earlier->files, folder, earlier->state.string_or("agent", "") == agent());
+    if (!missing.ok()) job_.log.note("the session is damaged: " + missing.error().to_string());
+    ::unlink((folder + "/out/output.json").c_str());
+    Transcript(folder + "/" + std::string(kTranscriptName)).add("follow_up", Value::Map{{"run", item_.run}});
+  }
+
+  void brief_follow_up(const Value& follow_up) {
+    if (const std::string found(follow_up.string_or("findings", "")); !found.empty()) talk_->brief(found);
+    if (!talk_->has_session()) return;
+    talk_->brief(prompts::text("follow-up/message", {{"text", follow_up.string_or("text", "")}}));
+    if (!item_.findings.empty()) talk_->brief(item_.findings);
+  }
+
   [[nodiscard]] bool goes_on(const Value& state) const {
     const std::string_view end = state.string_or("end", "");
     if (is_this_attempt(state) || end == "interrupted") return true;
+    // A person has sent a job's work back with a comment.
+    if (item_.workflow == orchestration::kJobWorkflow &&
+        state.string_or("prompt", "") != sha256_hex(item_.prompt) && resumes() && !is_recorded() &&
+        !has_landed(state))
+      return true;
     // A task that a person has started anew has no earlier work.
-    const bool came_back =
-        end == "accepted" && !is_recorded() && item_.conversation.find("last_work") != nullptr;
+    const bool came_back = end == "accepted" && !is_recorded() &&
+                           item_.conversation.find("last_work") != nullptr && !has_landed(state);
     return (end == "failed" || came_back) && state.bool_or("session", false) &&
            state.string_or("agent", "") == agent() && resumes();
   }
 
   [[nodiscard]] std::string changes_of(const Value& work) const {
-    return is_recorded() ? "" : diff_of_work(place().workspace(), work);
+    Value own = work;
+    if (const std::string_view laid = follow_up_of(item_).string_or("commit", ""); !laid.empty())
+      own.set("base", laid);
+    return is_recorded() ? "" : diff_of_work(place().workspace(), own);
   }
 
   // Of the built-in agent, whose next request is that one again.
@@ -239,6 +291,7 @@ class SessionRunner final : public Runner {
     if (!missing.ok()) job_.log.note("the session is damaged: " + missing.error().to_string());
     if (missing.ok() && !missing->empty()) words = "These files are lost:" + *missing + ". ";
     const auto conflicts = restore_changes(kept.state);
+    has_restored_changes_ = conflicts.ok() && !kept.state.string_or("commit", "").empty();
     if (!conflicts.ok()) job_.log.note("its changes do not fit any more: " + conflicts.error().message());
     if (!conflicts.ok() || !kept.state.string_or("branch", "").empty())
       return words + "The workspace was set back; make the changes again. " +
@@ -285,6 +338,7 @@ class SessionRunner final : public Runner {
   std::string files_;
   bool has_worked_ = false;  // the agent has come to an end that was no question
   bool has_untold_changes_ = false;
+  bool has_restored_changes_ = false;  // of an earlier attempt
 };
 
 }  // namespace

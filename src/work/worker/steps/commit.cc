@@ -8,6 +8,7 @@
 #include "git/workspace/secret_mark.h"
 #include "sandbox/files.h"
 #include "worker/steps/commit_message.h"
+#include "worker/steps/follow_up.h"
 #include "worker/steps/remarks.h"
 #include "workplace/job/tree_secrets.h"
 #include "workplace/steps/workspace.h"
@@ -123,7 +124,12 @@ CommitResponse commit_work(const Job& job, CommitRequest request) {
     } else if (succeeded) {
       response.remarks = remarks_on_work(job.item, request, before, commit->id.empty() ? "" : commit->tree);
     }
+    const Git git = *workspace.git();
     remove_workspace(job, std::move(workspace), &*commit);
+    if (commit->id.empty()) return response;
+    const auto continued = continue_history(git, follow_up_of(job.item), before, response.branch, *commit);
+    if (continued.ok()) response.commit = *continued;
+    if (!continued.ok() && succeeded) response.status = continued.error();
     return response;
   }
   remove_workspace(job, std::move(workspace));

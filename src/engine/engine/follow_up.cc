@@ -1,0 +1,175 @@
+#include "engine/follow_up.h"
+
+#include <algorithm>
+
+#include "base/json.h"
+#include "base/untrusted.h"
+#include "base/value_members.h"
+#include "core/follow_up_seed.h"
+#include "core/variables.h"
+#include "orchestration/file/check_rules.h"
+#include "orchestration/job_workflow.h"
+#include "prompts/prompts.h"
+#include "protocol/session.h"
+
+namespace ez::engine {
+namespace {
+
+// For an agent without its session, and for reviewers. The oldest leave first.
+constexpr std::size_t kMaxEarlierRequests = 30;
+constexpr std::size_t kMaxEarlierRequestBytes = 2'000;
+constexpr std::size_t kMaxFollowUpFiles = 100;
+
+bool is_by_one_author(const Value& checks) {
+  const orchestration::CheckRules rules = orchestration::check_rules_of(checks);
+  return !rules.write && rules.race.empty() && rules.candidates.empty();
+}
+
+const core::Artifact* session_among(const std::vector<core::Artifact>& artifacts) {
+  const auto found = std::ranges::find(artifacts, protocol::kSessionArtifact, &core::Artifact::name);
+  return found == artifacts.end() ? nullptr : &*found;
+}
+
+const core::Artifact* session_to_continue(const core::Run& run, const core::Task& task) {
+  if (task.get().error.code == "MODEL_CONTEXT_FULL") return nullptr;
+  if (const core::Artifact* own = session_among(task.get().artifacts)) return own;
+  const core::Seed* seed = core::follow_up_seed(run, task);
+  return seed == nullptr ? nullptr : session_among(seed->artifacts);
+}
+
+// What was asked for and attached in all rounds so far, besides the task's own prompt.
+struct EarlierRounds {
+  Value::List requests;
+  std::vector<core::Artifact> files;
+
+  void add_request(const std::string& text) {
+    const Value kept =
+        text.size() > kMaxEarlierRequestBytes ? shortened_in_frames(text, kMaxEarlierRequestBytes) : text;
+    std::erase(requests, kept);
+    if (requests.size() == kMaxEarlierRequests) requests.erase(requests.begin());
+    requests.push_back(kept);
+  }
+
+  void add_file(const core::Artifact& file) {
+    if (file.name == protocol::kSessionArtifact) return;
+    std::erase_if(files, [&](const core::Artifact& known) { return known.name == file.name; });
+    if (files.size() == kMaxFollowUpFiles) files.erase(files.begin());
+    files.push_back(file);
+  }
+};
+
+// The follow-up of a job answers for the work of all its tasks.
+EarlierRounds earlier_rounds(const core::Run& run, const core::Task& task) {
+  EarlierRounds rounds;
+  for (std::uint32_t i = 0; i < run.tasks.size() && is_job(run); ++i) {
+    const core::Task& other = run.tasks[i];
+    if (&other == &task || other.state != core::TaskState::kSucceeded || !can_follow_up(run, other)) continue;
+    const auto prompt =
+        core::render(run, &other, *run.definition_of(other).prompt, Template::Quoting::kPlain);
+    if (prompt.ok()) rounds.add_request(*prompt);
+  }
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const core::Seed* seed = core::follow_up_seed(run, run.tasks[i]);
+    if (seed == nullptr || (&run.tasks[i] != &task && !is_job(run))) continue;
+    for (const std::string& text : texts_at(parsed_or_null(seed->output), "requests"))
+      rounds.add_request(text);
+    rounds.add_request(seed->comment);
+    for (const core::Artifact& file : seed->artifacts) rounds.add_file(file);
+  }
+  return rounds;
+}
+
+}  // namespace
+
+bool is_job(const core::Run& run) {
+  return run.definition().name == orchestration::kJobWorkflow && !run.goal && !run.repository.empty();
+}
+
+bool can_follow_up(const core::Run& run, const core::Task& task) {
+  const orchestration::Task& definition = run.definition_of(task);
+  return !run.repository.empty() && definition.prompt && task.child_count == 0 &&
+         definition.workspace == orchestration::WorkspaceMode::kWrite && definition.quorum.is_null() &&
+         is_by_one_author(definition.checks);
+}
+
+std::vector<std::string> unfinished_tasks(const core::Run& run) {
+  std::vector<std::string> keys;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    const bool began = task.attempt > 0 || core::follow_up_seed(run, task) != nullptr;
+    if (began && task.state != core::TaskState::kSucceeded && can_follow_up(run, task))
+      keys.push_back(run.key_of(task));
+  }
+  return keys;
+}
+
+std::vector<std::string> tasks_to_follow_up(const core::Run& run) {
+  std::vector<std::string> keys = unfinished_tasks(run);
+  for (const bool seeded : {false, true}) {
+    for (std::uint32_t i = 0; i < run.tasks.size() && keys.empty(); ++i) {
+      if (run.tasks[i].seeded == seeded && can_follow_up(run, run.tasks[i]))
+        keys.push_back(run.key_of(run.tasks[i]));
+    }
+  }
+  return keys;
+}
+
+EarlierWork earlier_work_of(const core::Run& run, const core::Task& task) {
+  const core::Seed* seed = core::follow_up_seed(run, task);
+  const Value record = seed == nullptr ? Value() : parsed_or_null(seed->output);
+  return {std::string(record.string_or("commit", "")), std::string(record.string_or("parent", "")),
+          std::string(record.string_or("conflicting", "")), record.bool_or("new_commits", false),
+          record.int_or("since_ms", run.created_ms)};
+}
+
+void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core::Task& task,
+                   const FollowUp& follow_up, const EarlierWork& work) {
+  EarlierRounds rounds = earlier_rounds(run, task);
+  for (const core::Artifact& file : follow_up.files) rounds.add_file(file);
+  if (const core::Artifact* session = session_to_continue(run, task)) rounds.files.push_back(*session);
+  const bool has_finding =
+      task.state != core::TaskState::kSucceeded && task.get().error.code != "AGENT_BLOCKED";
+  core::pb::SeedTask& seed = seed_of(command, run.key_of(task));
+  seed.set_comment(follow_up.text);
+  seed.set_output(to_json(Value(Value::Map{{"commit", work.commit},
+                                           {"parent", work.parent},
+                                           {"conflicting", work.conflicting},
+                                           {"new_commits", work.has_new_commits},
+                                           {"since_ms", work.since_ms},
+                                           {"findings", has_finding ? task.get().findings : ""},
+                                           {"requests", std::move(rounds.requests)}})));
+  seed.clear_artifacts();
+  add_seed_artifacts(seed, rounds.files);
+}
+
+void add_messages(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {
+  if (!item.prompt.given()) return;
+  const auto add = [&](const std::string& text) {
+    if (!text.empty()) item.prompt += "\n\nA person says about this task:\n\n" + text;
+  };
+  const core::Seed* seed = core::follow_up_seed(run, task);
+  if (seed == nullptr) return add(task.get().comment);
+  for (const std::string& text : texts_at(parsed_or_null(seed->output), "requests"))
+    item.prompt += "\n\n" + prompts::text("follow-up/asked-earlier", {{"request", text}});
+  add(seed->comment);
+  if (task.get().comment != seed->comment) add(task.get().comment);
+  for (const core::Artifact& file : seed->artifacts) {
+    const bool is_shipped = std::ranges::count(run.workflow->files, file.name, &core::ShippedFile::path) > 0;
+    if (file.name != protocol::kSessionArtifact && !is_shipped)
+      item.files.push_back({file.name, file.sha256});
+  }
+}
+
+void add_earlier_work(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {
+  const core::Seed* seed = core::follow_up_seed(run, task);
+  if (seed == nullptr || !item.prompt.given() || !task.get().head.empty() || !is_by_one_author(item.checks))
+    return;
+  Value follow_up = parsed_or_null(seed->output);
+  follow_up.set("requests", Value());  // the prompt has them
+  follow_up.set("text", seed->comment);
+  if (const core::Artifact* session = session_among(seed->artifacts))
+    follow_up.set("session", session->sha256);
+  item.conversation.set("follow_up", std::move(follow_up));
+}
+
+}  // namespace ez::engine

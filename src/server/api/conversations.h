@@ -1,0 +1,12 @@
+// Who may talk to the agents of a run.
+#pragma once
+
+#include "api/context.h"
+
+namespace ez::api {
+
+// What an MCP client needs besides run.control. PERMISSION_DENIED.
+[[nodiscard]] Status permit_calling_agent(const Deferred& answer, const core::Run& run,
+                                          core::pb::Said::Kind kind);
+
+}  // namespace ez::api

@@ -1,0 +1,185 @@
+#include "api/follow_ups.h"
+
+#include "api/conversations.h"
+#include "api/follow_up_start.h"
+#include "api/mcp_calls.h"
+#include "api/selection.h"
+#include "base/ascii.h"
+#include "base/fields.h"
+#include "base/json.h"
+#include "base/sha256.h"
+#include "orchestration/publishing.h"
+#include "protocol/session.h"
+
+namespace ez::api {
+namespace {
+
+using security::Permission;
+
+constexpr std::size_t kMaxFollowUpBytes = 64 * 1024;
+constexpr std::size_t kMaxAttachedFiles = 20;
+constexpr std::size_t kMaxAttachedName = 200;
+constexpr std::uint64_t kMaxFollowUpBody = 1 << 20;
+
+struct FollowUpOrder {
+  engine::FollowUp follow_up;
+  std::string task;  // empty: engine::tasks_to_follow_up()
+  core::pb::RunTerms terms;
+  std::string digest;  // of the request
+};
+
+Result<FollowUpOrder> read_follow_up(const Value& body) {
+  Fields fields(body);
+  FollowUpOrder order;
+  order.follow_up.text = strip(fields.text("text", kMaxFollowUpBytes));
+  if (order.follow_up.text.empty()) fields.fail("text", "is empty");
+  order.task = fields.line("task", 128);
+  for (const Value& file : fields.list("files", kMaxAttachedFiles)) {
+    if (!file.is_map()) return Error(Code::RequestInvalid, "files: must be a list of objects");
+    Fields of_file(file, "files");
+    const core::Artifact read{of_file.need_line("name", kMaxAttachedName), of_file.sha256("sha256"), 0};
+    if (!protocol::is_safe_path(read.name) || read.name.find('/') != std::string::npos ||
+        read.name == protocol::kSessionArtifact)
+      of_file.fail("name", "must be the name of a file, without a folder");
+    if (read.sha256.empty()) of_file.fail("sha256", "is required");
+    EZ_TRY(of_file.done());
+    order.follow_up.files.push_back(read);
+  }
+  core::pb::StartRun with_terms;
+  read_run_terms(fields, with_terms);
+  EZ_TRY(fields.done());
+  order.terms = with_terms.terms();
+  order.digest = sha256_hex(to_json(body));
+  return order;
+}
+
+Status check_job_stands(const core::Run& run, const Deferred& caller) {
+  const std::string id = to_text(run.id);
+  if (!engine::is_job(run)) {
+    return Error(Code::WrongState, id + " is no job of `ez do`",
+                 run.goal ? "`ez goal change " + id + " TEXT` changes a goal."
+                          : "`ez retry " + id + " TASK --redo -m TEXT` sends one of its tasks back.");
+  }
+  if (core::is_terminal(run.state)) return {};
+  const bool is_paused = run.state == core::RunState::kPaused;
+  if (is_paused && !caller.caller().client.empty())
+    return Error(Code::WrongState, id + " is paused", "Only the user can resume it or raise its budget.");
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    if (run.key_of(task) == orchestration::kOpenTask && task.state == core::TaskState::kSucceeded)
+      return Error(Code::WrongState, id + " follows its pull request",
+                   "Cancel the run first, or go on in the pull request.");
+    const bool stands = core::is_terminal(task.state) || core::waits_for_person(task.state) ||
+                        task.state == core::TaskState::kWaiting || task.state == core::TaskState::kQuestion;
+    if (task.fence.valid() || (!stands && !is_paused)) {
+      return Error(Code::WrongState, id + " is still working",
+                   "Wait until it ends; `ez tell " + id + " TASK TEXT` reaches an agent at work.");
+    }
+  }
+  return {};
+}
+
+// A calling agent's run counts against its limit, and a call that it repeats starts one run.
+void mark_as_of_client(core::pb::StartRun& start, const std::string& digest) {
+  start.set_idempotency_key("follow-up-" + std::to_string(start.resumed_from()) + "-" +
+                            sha256_hex(start.principal() + digest));
+  const Value labels = AgentStarts::labels();
+  for (const auto& [name, value] : labels.as_map()) {
+    core::pb::Label* label = start.add_labels();
+    label->set_name(name);
+    label->set_value(value.as_string());
+  }
+}
+
+Result<core::pb::StartRun> permitted_follow_up(const Services& services, const Deferred& caller,
+                                               const core::Run& run, FollowUpOrder order) {
+  const std::string& name_space = run.workflow->namespace_name;
+  const security::Object object{object_of(run).workflow, caller.principal()};
+  EZ_TRY(caller.permit(Permission::kRunStart, name_space, object));
+  EZ_TRY(permit_calling_agent(caller, run, core::pb::Said::TELL));
+  EZ_TRY(check_job_stands(run, caller));
+  if (!order.follow_up.files.empty()) EZ_TRY(caller.permit(Permission::kArtifactRead, name_space));
+  for (core::Artifact& file : order.follow_up.files) {
+    EZ_ASSIGN(const storage::BlobInfo stored, services.blobs.stat(file.sha256));
+    file.size = stored.bytes;
+  }
+  const auto tasks = order.task.empty() ? engine::tasks_to_follow_up(run) : std::vector{order.task};
+  const std::uint32_t first = tasks.empty() ? UINT32_MAX : run.find(tasks.front());
+  if (first == UINT32_MAX || !engine::can_follow_up(run, run.tasks[first]))
+    return Error(Code::TaskNotFound, to_text(run.id) + " has no such task of an agent");
+  core::pb::StartRun asked;
+  *asked.mutable_terms() = order.terms;
+  if (raises_budget(asked, run.definition()))
+    EZ_TRY(caller.permit(Permission::kBudgetRaise, name_space, object));
+  EZ_ASSIGN(core::pb::StartRun start, follow_up_command(services, run, tasks, true, order.follow_up));
+  if (run.budget_microusd != 0) start.mutable_terms()->set_budget_microusd(run.granted_microusd());
+  start.mutable_terms()->MergeFrom(order.terms);
+  start.set_principal(caller.principal());
+  start.set_client(caller.caller().client);
+  if (!start.client().empty()) mark_as_of_client(start, order.digest);
+  return start;
+}
+
+// The earlier run ends only once the new one exists.
+void replace_by_follow_up(Context& context, const DeferredPtr& answer, const core::pb::StartRun& start,
+                          bool is_live) {
+  core::pb::Command command;
+  *command.mutable_start_run() = start;
+  propose(context, answer, std::move(command),
+          [&context, answer, is_live, earlier = start.resumed_from(),
+           base = start.start_commit()](const core::Reply& reply) {
+            if (reply.created) answer->bind_to_shell(reply.run);
+            const auto respond = [answer, base, run = to_text(reply.run), created = reply.created] {
+              answer->responder().header("Location", "/v1/runs/" + run);
+              answer->json(created ? 201 : 200,
+                           Value(Value::Map{{"run", run}, {"created", created}, {"base", base}}));
+            };
+            if (!is_live) return respond();
+            core::pb::Command cancel;
+            core::pb::ControlRun& control = *cancel.mutable_control_run();
+            control.set_run(earlier);
+            control.set_action(core::pb::ControlRun::CANCEL);
+            control.set_principal(answer->principal());
+            control.set_comment(to_text(reply.run) + " continues it");
+            // It may have ended meanwhile.
+            context.services.engine.propose(std::move(cancel),
+                                            [respond](const Result<core::Reply>&) { respond(); });
+          });
+}
+
+void begin_follow_up(Context& context, const DeferredPtr& answer, const core::Run& run,
+                     const FollowUpOrder& order) {
+  const auto start = permitted_follow_up(context.services, *answer, run, order);
+  if (!start.ok()) return answer->problem(start.error());
+  context.services.engine.read(
+      [&context, answer, start, is_live = !core::is_terminal(run.state)](const core::State& state) {
+        if (!start->client().empty() && context.mcp_calls) {
+          const Status room = context.mcp_calls->starts().admit(
+              state, {start->principal(), start->namespace_() + "/" + start->idempotency_key(), answer});
+          if (!room.ok()) return answer->problem(room.error());
+        }
+        replace_by_follow_up(context, answer, *start, is_live);
+      });
+}
+
+Status create_follow_up(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const RunId run, run_of(request));
+  EZ_ASSIGN(const Value body, request.json_object());
+  EZ_ASSIGN(const FollowUpOrder order, read_follow_up(body));
+  with_run(context, answer, run, Permission::kRunControl,
+           [&context, answer, order](const Cow<core::Run>& found) {
+             transfer(context, answer,
+                      [&context, answer, order, found] { begin_follow_up(context, answer, *found, order); });
+           });
+  return {};
+}
+
+}  // namespace
+
+void add_follow_up_routes(Router& router, Context& context) {
+  add_route(router, context,
+            {Method::kPost, "/v1/runs/{run}/follow-ups", Permission::kRunControl,
+             "Continue a job with a message", create_follow_up, kMaxFollowUpBody});
+}
+
+}  // namespace ez::api

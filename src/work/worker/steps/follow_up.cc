@@ -1,0 +1,54 @@
+#include "worker/steps/follow_up.h"
+
+#include "base/name_list.h"
+#include "base/split.h"
+#include "base/value_members.h"
+#include "prompts/prompts.h"
+#include "runners/conversation/earlier_work.h"
+
+namespace ez::agents {
+
+const Value& follow_up_of(const protocol::WorkItem& item) {
+  return member_at(item.conversation, "follow_up");
+}
+
+Result<std::string> lay_earlier_work(const Workspace& workspace, const Value& follow_up) {
+  const auto conflicts = restore_what_applies(workspace, follow_up);
+  if (!conflicts.ok()) return conflicts.error().in("the earlier work cannot be restored");
+  const std::string_view commit = follow_up.string_or("commit", "").substr(0, 12);
+  std::vector<std::string> words;
+  if (!commit.empty()) words.push_back(prompts::text("follow-up/work-is-there"));
+  if (!commit.empty() && member_at(follow_up, "parent") == member_at(follow_up, "commit"))
+    words.push_back(prompts::text("follow-up/summary"));
+  if (follow_up.bool_or("new_commits", false)) words.push_back(prompts::text("follow-up/new-commits"));
+  if (!conflicts->empty())
+    words.push_back(
+        prompts::text("follow-up/conflicts", {{"files", name_list(*conflicts)}, {"commit", commit}}));
+  if (const std::string_view other = follow_up.string_or("conflicting", ""); !other.empty())
+    words.push_back(prompts::text("follow-up/not-there", {{"commit", other.substr(0, 12)}}));
+  return join_texts(words, " ");
+}
+
+Result<std::string> continue_history(const Git& git, const Value& follow_up, const std::string& start,
+                                     const std::string& branch, const Commit& made) {
+  const std::string parent(follow_up.string_or("parent", ""));
+  if (!is_object_id(parent)) return made.id;
+  EZ_ASSIGN(const bool is_merged, git.is_ancestor(parent, start));
+  if (is_merged) return made.id;
+  EZ_ASSIGN(const bool has_start, git.is_ancestor(start, parent));
+  EZ_ASSIGN(const std::string earlier_tree, git.text({"rev-parse", parent + "^{tree}"}));
+  std::string commit = parent;
+  if (!has_start || earlier_tree != made.tree) {
+    GitCall call;
+    call.arguments = {"commit-tree", made.tree, "-F", "-", "-p", parent};
+    if (!has_start) call.arguments.insert(call.arguments.end(), {"-p", start});
+    EZ_ASSIGN(call.input, git.text({"log", "-1", "--format=%B", made.id, "--"}));
+    EZ_ASSIGN(commit, git.text(call));
+  }
+  EZ_ASSIGN(const FileLock lock, git.lock_branches(std::chrono::minutes(1)));
+  EZ_ASSIGN(const bool moved, git.move_branch(branch, commit, made.id, "ez: follows the earlier work", lock));
+  if (!moved) return Error(Code::GitFailed, "the branch " + branch + " was moved by somebody else");
+  return commit;
+}
+
+}  // namespace ez::agents
