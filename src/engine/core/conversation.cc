@@ -7,6 +7,7 @@
 #include "core/command.pb.h"
 #include "core/ready.h"
 #include "core/selection.h"
+#include "orchestration/file/agent_network.h"
 #include "orchestration/file/conversation_rules.h"
 
 namespace ez::core {
@@ -63,9 +64,12 @@ bool take_question(Context& context, Run& run, const Lease& lease, const pb::Rep
   if (conversation_of(task).has_question()) edit_conversation(task).clear_question();
   const auto rules = orchestration::conversation_rules_of(definition.conversation);
   if (contract_of(task) != nullptr) return false;  // a question would undo its deadline
-  if (result.outcome() != pb::ReportResult::FAILED || result.final() || result.question().text().empty() ||
-      conversation_of(task).questions() >= rules.questions)
+  if (result.outcome() != pb::ReportResult::FAILED || result.final() || result.question().text().empty())
     return false;
+  const std::int64_t earlier = conversation_of(task).questions();
+  const bool is_for_hosts = orchestration::may_ask_for_hosts(definition.conversation, earlier) &&
+                            !orchestration::hosts_in_question(result.question().text()).empty();
+  if (earlier >= rules.questions && !is_for_hosts) return false;
 
   const TaskError asked{"AGENT_ASKED", result.question().text()};
   // What it cost counts; nothing is held against the agent.

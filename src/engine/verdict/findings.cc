@@ -24,6 +24,8 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, "old
                                        {"check_flaky", Severity::kWarning},
                                        {"same_number", Severity::kWarning},
                                        {"no_tests", Severity::kWarning},
+                                       {"dependencies_added", Severity::kNote},
+                                       {"dependencies_changed", Severity::kNote},
                                        {"check_changed", Severity::kNote},
                                        {"check_green_before", Severity::kNote},
                                        {"lines_not_covered", Severity::kNote},

@@ -47,12 +47,8 @@ std::string advice_on_line(std::string_view line) {
                                             {"Cannot find package '", "'"}}};
   for (const Module& module : kModules) {
     if (const std::string_view name = word_between(line, module.before, module.after); !name.empty()) {
-      return "Tasks see what is committed and the packages of the system, not those that you installed "
-             "beside "
-             "it: install " +
-             std::string(name) +
-             " in the task (with `sandbox: {network: true}`), or show its folder to tasks with `ez up --show "
-             "DIR`.";
+      return "Tasks do not see packages that you installed yourself: add " + std::string(name) +
+             " to the project's dependencies, or install it in the `setup` of .ez/environment.yaml.";
     }
   }
   constexpr std::array<std::string_view, 9> kNetwork{"Could not resolve host",
@@ -66,7 +62,8 @@ std::string advice_on_line(std::string_view line) {
                                                      "unable to resolve host address"};
   for (const std::string_view sign : kNetwork) {
     if (line.find(sign) != std::string_view::npos)
-      return "A task has no network unless it asks for one: `sandbox: {network: true}`.";
+      return "A task has no network unless it asks for one: `sandbox: {network: true}`. In `ez do` and `ez "
+             "goal`, checks have none.";
   }
   return {};
 }

@@ -144,7 +144,7 @@ class FollowUpCall {
 }  // namespace
 
 Result<EarlierJob> find_earlier_job(const Session& session, const Arguments& given) {
-  for (const std::string option : {"pr", "save", "with-changes"}) {
+  for (const std::string option : {"pr", "save", "with-changes", "network"}) {
     if (given.has(option))
       return Error(Code::InvalidArgument, "--" + option + " does not go with --continue",
                    "A follow-up keeps the settings of its job.");

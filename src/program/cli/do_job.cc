@@ -1,10 +1,13 @@
 #include "cli/do_job.h"
 
+#include <unistd.h>
+
 #include <cmath>
 
 #include "base/output_file.h"
 #include "cli/project_tools.h"
 #include "cli/run_terms.h"
+#include "cli/terminal.h"
 #include "jobs/workflow_text.h"
 
 namespace ez::cli {
@@ -15,6 +18,9 @@ Result<jobs::Request> read_job_options(const Arguments& given, std::int64_t usua
   request.budget_microusd = std::llround(usd * 1e6);
   if (given.has("verify")) request.verify = given.text("verify");
   request.pull_request = given.has("pr");
+  request.network = given.list("network");
+  request.asks_for_hosts =
+      ::isatty(STDIN_FILENO) == 1 && is_live_terminal() && !given.has("json") && !given.has("yes");
   return request;
 }
 

@@ -4,6 +4,7 @@
 #include "base/value_members.h"
 #include "config/text.h"
 #include "jobs/workflows.h"
+#include "orchestration/file/agent_network.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/job_workflow.h"
 
@@ -25,6 +26,27 @@ Value common_workflow(const Request& request, const Repository& repository) {
                  Value::Map{{"pull_request", Value::Map{}}, {"follow_up", Value::Map{{"tries", 0}}}});
   }
   return workflow;
+}
+
+// Anybody may have written an issue, or the inputs of a planned workflow.
+bool has_only_own_text(const Request& request) {
+  const auto* goal = std::get_if<Goal>(&request.work);
+  return goal != nullptr ? goal->inputs.empty() : std::holds_alternative<Changes>(request.work);
+}
+
+Status add_agent_network(Value& workflow, const Request& request) {
+  std::vector<std::string> entries = request.network;
+  if (std::erase(entries, "none") == 0 && has_only_own_text(request))
+    entries.emplace_back(orchestration::kRegistries);
+  for (const std::string& entry : entries) {
+    if (const std::string problem = orchestration::agent_network_problem(entry); !problem.empty())
+      return Error(Code::InvalidArgument, "--network " + entry + ": " + problem);
+  }
+  if (entries.empty()) return {};
+  set_within(workflow, "defaults", "agent_network", Value::List(entries.begin(), entries.end()));
+  if (request.asks_for_hosts && has_only_own_text(request))
+    set_within(workflow, "defaults", "conversation", Value::Map{{"ask_for_hosts", true}});
+  return {};
 }
 
 }  // namespace
@@ -49,6 +71,7 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
   } else {
     add_merge_check(job.workflow, check);
   }
+  EZ_TRY(add_agent_network(job.workflow, request));
   return job;
 }
 

@@ -49,6 +49,8 @@ struct Request {
   std::optional<std::string> verify;  // in place of the project's tests; empty: no check
   std::int64_t budget_microusd = 0;   // 0: no limit
   bool pull_request = false;
+  std::vector<std::string> network;  // more that its agents reach; with "none", not the registries
+  bool asks_for_hosts = false;       // a person is there to allow a refused host
 };
 
 struct Job {

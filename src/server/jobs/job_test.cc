@@ -45,6 +45,22 @@ TEST(Job, EachKindOfWorkGetsTheTestsAndWhatTheyNeed) {
   }
 }
 
+TEST(Job, AnIssueGetsRegistriesOnlyWhenTheyAreNamed) {
+  const auto reaches = [](const Request& request) {
+    return texts_at(member_at(make_job(request, tested_repository())->workflow, "defaults"), "agent_network");
+  };
+  std::vector<Request> requests = requests_of_each_kind("Fix it.");
+  EXPECT_THAT(reaches(requests[0]), testing::ElementsAre("registries"));
+  EXPECT_THAT(reaches(requests[3]), testing::ElementsAre("registries"));
+  EXPECT_THAT(reaches(requests[1]), testing::IsEmpty());
+  requests[1].network = {"registries"};
+  EXPECT_THAT(reaches(requests[1]), testing::ElementsAre("registries"));
+  requests[0].network = {"none"};
+  EXPECT_THAT(reaches(requests[0]), testing::IsEmpty());
+  requests[0].network = {"https://example.org"};
+  EXPECT_EQ(make_job(requests[0], tested_repository()).error().code(), Code::InvalidArgument);
+}
+
 TEST(Job, ANamedCheckReplacesTheTests) {
   for (Request& request : requests_of_each_kind("Fix it.")) {
     request.verify = "./check";

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/sha256.h"
+#include "checks/colleagues.h"
 #include "checks/excuses.h"
 #include "checks/results/test_watch.h"
 #include "orchestration/baseline.h"
@@ -11,36 +13,83 @@ std::string_view baseline_script();  // baseline.sh
 }
 
 namespace ez::agents::checks {
+namespace {
 
-bool is_baseline(const protocol::WorkItem& item) {
-  return std::string_view(item.run_command).starts_with(orchestration::kBaselineMark);
+struct BaselineRun {
+  Result<SandboxOutcome> outcome;
+  std::shared_ptr<const TestResults> tests = nullptr;
+};
+
+std::string baseline_subject(std::string_view check, const std::string& commit) {
+  return sha256_hex(commit + "\n" + std::string(check));
 }
 
-ScriptEnd run_baseline(Workplace& place, std::vector<protocol::Remark>& remarks) {
-  std::string_view check;
-  for (const auto& [name, value] : place.item().env) {
-    if (name == "CHECK") check = value;
-  }
-  place.log().note("checking the untouched tree: " + check_name(check));
+// The check runs just as a task would run it on the tree before its work, which then takes this verdict.
+BaselineRun check_and_diagnose(Workplace& place, const std::string& check) {
+  protocol::WorkItem item = side_item(place.item());
+  std::erase_if(item.env, [](const auto& one) { return one.first == "CHECK" || one.first == "ASKED"; });
+  item.verify = check;
+  const std::string& commit = place.workspace().start();
+  VisitRequest tree{workspace_of(item, commit)};
+  tree.quiet = true;
+  const CheckRun ran = check_tree(place.job().of(item), std::move(tree), {check});
+  if (!ran.ran.ok()) return {ran.ran.error()};
+  if (ran.process.stopped) return {*ran.process.stopped};
+  const auto show_result = [&](SandboxSpec& spec) {
+    spec.files.emplace_back("/ez/check.log", ran.text);
+    spec.environment.emplace_back("STATUS", std::to_string(ran.process.exit_code));
+    spec.environment.emplace_back("SUBJECT", ran.hides_failure ? "" : baseline_subject(check, commit));
+  };
+  const auto print = [&](std::string_view bytes) { place.log().append(bytes); };
+  return {place.run_shell(std::string(ez::checks::baseline_script()), {}, print, true, nullptr, show_result),
+          ran.tests};
+}
+
+// A workflow of an older version has a script that runs the check.
+BaselineRun run_written_baseline(Workplace& place, const std::string& check) {
   const TestList none;
   TestWatch watch(place, check, none, none);
   const auto show = [&](const std::string& text) {
     if (!text.empty()) place.log().append(text);
   };
-  std::string script = place.item().run_command;
-  if (script == orchestration::kBaselineMark) script = ez::checks::baseline_script();
-  const auto outcome = place.run_shell(
-      script, std::chrono::milliseconds(0), [&](std::string_view bytes) { show(watch.read(bytes)); }, true,
-      nullptr,
+  BaselineRun ran{place.run_shell(
+      place.item().run_command, {}, [&](std::string_view bytes) { show(watch.read(bytes)); }, true, nullptr,
       [&](SandboxSpec& spec) {
         watch.show_in(spec);
         spec.environment.emplace_back("CHECK", watch.script());
-      });
+      })};
   show(watch.end_output());
+  if (ran.outcome.ok() && ran.outcome->process.succeeded()) ran.tests = watch.finish().tests;
+  return ran;
+}
+
+}  // namespace
+
+bool is_baseline(const protocol::WorkItem& item) {
+  return std::string_view(item.run_command).starts_with(orchestration::kBaselineMark);
+}
+
+std::optional<bool> baseline_verdict(const protocol::WorkItem& item, const std::string& commit) {
+  for (const auto& [name, task] : item.dependencies) {
+    if (name == orchestration::kBaselineTask &&
+        task.output.string_or("subject", "") == baseline_subject(item.verify, commit))
+      return task.output.bool_or("passed", false);
+  }
+  return std::nullopt;
+}
+
+ScriptEnd run_baseline(Workplace& place, std::vector<protocol::Remark>& remarks) {
+  std::string check;
+  for (const auto& [name, value] : place.item().env) {
+    if (name == "CHECK") check = value;
+  }
+  place.log().note("checking the untouched tree: " + check_name(check));
+  const bool is_written = std::string_view(place.item().run_command) != orchestration::kBaselineMark;
+  const auto [outcome, tests] =
+      is_written ? run_written_baseline(place, check) : check_and_diagnose(place, check);
   if (!outcome.ok()) return {outcome.error()};
   ScriptEnd end = end_of(outcome->process, Code::CommandFailed, "the command failed");
-  const auto tests = end.status.ok() ? watch.finish().tests : nullptr;
-  if (!tests) return end;
+  if (!end.status.ok() || !tests) return end;
   TestList failed = tests->with(TestOutcome::kFailed);
   const bool all_lack_server =
       !tests->partial && tests->count(TestOutcome::kPassed) == 0 &&

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Runs $CHECK on the untouched tree, and fails only if it cannot start. $ASKED is the text of the request.
+# Judges the output and $STATUS of the check on the untouched tree, and fails only if it could not start.
+# $ASKED is the text of the request; $SUBJECT identifies the check and the tree.
 # Status 126 and 127 are the shell's for a program that cannot be run. A missing module is the setup's fault
 # unless the repository has a file of that name, or the task is to write it.
 # shellcheck disable=SC2016  # the backticks are for people
-log=$HOME/check.log status=0
-bash -eo pipefail -c "$CHECK" 2>&1 | tee "$log" || status=$?
-if [ "$status" = 0 ]; then echo '{"passed": true, "note": ""}' > "$EZ_OUTPUT"; exit 0; fi
+log=/ez/check.log status=${STATUS:?}
+report() { printf '{"passed": %s, "note": "%s", "subject": "%s"}\n' "$1" "${*:2}" "$SUBJECT" > "$EZ_OUTPUT"; }
+if [ "$status" = 0 ]; then report true; exit 0; fi
 cannot_start() { printf '\nThe check cannot start: %s\n%s\n' "$1" "$2"; exit 1; }
 if [ -n "${EZ_SETUP_FAILED:-}" ]; then
   cannot_start "the project's dependencies could not be installed; the log says why." \
@@ -30,5 +31,5 @@ if line=$(said "No module named '?[A-Za-z0-9_]+|Cannot find (module|package) '[@
       "Add it to the project's dependencies, or install it in the \`setup\` of .ez/environment.yaml."
   fi
 fi
-echo '{"passed": false, "note": "The check fails before your change, too. Failures that your task' \
-  'is not about may stay as they are. Give a change of code its own test. "}' > "$EZ_OUTPUT"
+report false 'The check fails before your change, too. Failures that your task' \
+  'is not about may stay as they are. Give a change of code its own test. '

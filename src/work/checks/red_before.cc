@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/re2_text.h"
+#include "checks/baseline.h"
 #include "checks/reading/check_text.h"
 #include "checks/verdict_cache.h"
 
@@ -171,7 +172,10 @@ class RedTrial {
       lacks_red_test("the check passes without the work, too: add a test that fails without it");
       return {};
     }
-    EZ_TRY(repeat("before", changes_.base(), trees_.before(), kRepeats));
+    // With a green baseline nothing is claimed that a repetition could disprove.
+    if (!trees_.before().passed() || has_been_flaky(place_.job()) ||
+        !baseline_verdict(place_.item(), changes_.base()).value_or(false))
+      EZ_TRY(repeat("before", changes_.base(), trees_.before(), kRepeats));
     if (!red_ && !flaky_ && out_.work.old_failures.empty())
       out_.remarks.push_back({"check_green_before", "its check passed before it began, too", {}});
     return {};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "checks/baseline.h"
 #include "checks/colleagues.h"
 #include "checks/reading/check_text.h"
 #include "checks/tree_runs.h"
@@ -62,7 +63,9 @@ Status WorkJudge::check_tools() {
   return rules_.scenarios.empty() ? Status() : checks::probe_acceptance(place_);
 }
 
-Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code) {
+Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code, bool answered) {
+  const std::optional<bool> passed = checks::baseline_verdict(place_.item(), base_);
+  baseline_suffices_ = passed && (*passed || answered) && !rules_.red_green && rules_.scenarios.empty();
   bool gave_up = false;
   // Work that passes does not fail because its author cannot answer doubts, but what the author has changed
   // before it stopped is judged anew.
@@ -96,6 +99,10 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   EZ_TRY(refuse_secrets_in(place_.workspace(), place_.job().secrets, work.id));
   if (!work.in_modules.empty()) return false;  // refused when it is committed
   const std::string earlier = std::exchange(judged_, work.id.empty() ? place_.workspace().start() : work.id);
+  if (work.id.empty() && baseline_suffices_) {
+    place_.log().note("nothing was changed, so the check is not run again");
+    return false;
+  }
   EZ_ASSIGN(checks::WorkChanges read, checks::WorkChanges::read(git_, paths_, base_, judged_));
   const checks::WorkChanges& changes = changes_.emplace(std::move(read));
   EZ_TRY(examine_unless_unchanged(changes, earlier));

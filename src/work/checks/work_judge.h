@@ -27,7 +27,7 @@ class WorkJudge {
   // In the prepared place, so that nobody is paid for work that cannot be judged. ACCEPTANCE_UNTRIED.
   [[nodiscard]] Status check_tools();
   // After the work. Fine also when a person has to decide. `exit_code` gets that of a check that failed.
-  [[nodiscard]] Status judge(const Mend& mend, std::optional<std::int64_t>& exit_code);
+  [[nodiscard]] Status judge(const Mend& mend, std::optional<std::int64_t>& exit_code, bool answered);
   // After the commit, however it ended.
   void report(protocol::TaskResult& result);
 
@@ -60,6 +60,7 @@ class WorkJudge {
   checks::Gaps gaps_;
   checks::Review review_;
   std::uint32_t rounds_ = 0;
+  bool baseline_suffices_ = false;  // as long as nothing is changed
   bool told_doubts_ = false;
   protocol::TaskResult shares_;  // of the reviewers and the acceptance agents
 };

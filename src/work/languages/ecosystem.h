@@ -4,6 +4,7 @@
 // Threads: any.
 #pragma once
 
+#include "languages/dependencies.h"
 #include "languages/manifests.h"
 #include "languages/mutants.h"
 #include "languages/projects.h"
@@ -33,6 +34,9 @@ struct Ecosystem {
   bool (*is_package)(const FileTree& folder) = nullptr;
 
   // Packages.
+  std::string_view registry;  // its name in a network list (config/network_list.h)
+  std::vector<DependencyList> dependency_lists;
+  std::string_view package_folders;  // as in .gitignore: what an agent's installs leave in the tree
   std::optional<Installer> (*installer)(const InstallPlace& place) = nullptr;
   std::string_view lock_files;           // that the installer reads
   std::string_view install_settings;     // more files that decide what it installs

@@ -40,6 +40,13 @@ bool has_setting(const Value& document, std::string_view keys) {
   return !setting_at(document, keys).is_null();
 }
 
+std::string settings_text(const Value& document, std::string_view settings) {
+  std::string text;
+  for (const std::string_view keys : words_of(settings, " "))
+    text += to_json(setting_at(document, keys)) + "\n";
+  return text;
+}
+
 bool keeps_scripts_and(const ManifestChange& change, std::string_view keys) {
   const Value was = parse_manifest(change.name, change.before);
   const Value now = parse_manifest(change.name, change.after);

@@ -11,6 +11,8 @@ namespace ez::languages {
 // By keys with dots between them: "tool.uv.workspace". Null: there is none.
 [[nodiscard]] Value setting_at(const Value& document, std::string_view keys);
 [[nodiscard]] bool has_setting(const Value& document, std::string_view keys);
+// A text that changes with any of these settings, which have blanks between them.
+[[nodiscard]] std::string settings_text(const Value& document, std::string_view settings);
 
 // The functions below are false if a side is malformed.
 struct ManifestChange {

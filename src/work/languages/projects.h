@@ -48,6 +48,14 @@ struct InstallPlace {
   bool installed_at_top = false;  // the top of the tree has an installer of the same ecosystem
 };
 
+// How a project is installed again beside the packages of an earlier setup.
+struct Renewal {
+  std::string command;                 // fails if those packages do not serve; empty: there is no such way
+  std::vector<std::string> folders{};  // of the tree, that hold them
+  // Files of the key, each with the part of it that decides the packages.
+  std::vector<std::pair<std::string, std::string>> manifests{};
+};
+
 struct Installer {
   std::string file;     // that asks for it
   bool locked = false;  // the file stands for itself, also inside another project of its language
@@ -59,6 +67,7 @@ struct Installer {
   bool leaves_programs = false;    // `build` does, in the tree
   std::vector<std::string> key{};  // more files that decide what is installed
   std::vector<std::pair<std::string, std::string>> offline{};  // variables of later commands
+  Renewal renewal{};
 };
 
 // A shell command that runs `command`, and on failure says that `what` could not be installed and goes on.

@@ -41,6 +41,7 @@ class Guesser {
       if (!is_among(out_.key, path)) pass_over(path, "ez knows no installer for it");
     }
     write_scripts();
+    write_renewal();
     if (passed_over_ > kMaxPassedOver)
       out_.notes.push_back(std::to_string(passed_over_ - kMaxPassedOver) + " more files are passed over");
     return std::move(out_);
@@ -158,6 +159,17 @@ class Guesser {
     }
   }
 
+  void write_renewal() {
+    languages::Renewal all;
+    for (const auto& [folder, one] : chosen_) {
+      if (one.renewal.command.empty()) return;
+      all.command += "(cd './" + folder + "' && " + one.renewal.command + ") || exit\n";
+      for (const std::string& name : one.renewal.folders) all.folders.push_back(folder + name);
+      for (const auto& [name, part] : one.renewal.manifests) all.manifests.emplace_back(folder + name, part);
+    }
+    out_.renewal = std::move(all);
+  }
+
   const GuessSources& from_;
   const FileTree& tree_;
   const std::vector<std::string_view> manifests_ = list_of_all(&Ecosystem::manifests);
@@ -173,6 +185,17 @@ class Guesser {
 }  // namespace
 
 Guess guess_setup(const GuessSources& sources) { return Guesser(sources).guess(); }
+
+std::vector<std::string> usual_registries(const FileTree& tree) {
+  std::vector<std::string> all, own;
+  for (const Ecosystem& one : languages::all_ecosystems()) {
+    if (one.registry.empty()) continue;
+    all.emplace_back(one.registry);
+    if (tree.has_any(one.manifests) || (one.detect != nullptr && one.detect(tree)))
+      own.emplace_back(one.registry);
+  }
+  return own.empty() ? all : own;
+}
 
 std::vector<std::string> guess_names() {
   std::vector<std::string> names;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <utility>
+#include "languages/projects.h"
 #include "project/trees.h"
 
 namespace ez::project {
@@ -25,9 +26,12 @@ struct Guess {
   std::vector<std::string> network;    // ecosystems whose hosts it asks
   std::vector<std::string> notes;      // for people: what is passed over, and why
   std::vector<std::pair<std::string, std::string>> offline;  // variables of later commands without a network
+  languages::Renewal renewal;                                // in place of `setup`
 };
 
 [[nodiscard]] Guess guess_setup(const GuessSources& sources);
+// Those of the languages that are found at the top; without any, those of all languages.
+[[nodiscard]] std::vector<std::string> usual_registries(const FileTree& tree);
 // All names at the top on which a guess depends.
 [[nodiscard]] std::vector<std::string> guess_names();
 

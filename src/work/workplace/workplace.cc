@@ -10,6 +10,7 @@
 #include "sandbox/sandbox_image.h"
 #include "sandbox/timed_step.h"
 #include "sandbox/tool_chains.h"
+#include "workplace/agent_network.h"
 #include "workplace/product/product_on_demand.h"
 #include "workplace/steps/inputs.h"
 #include "workplace/steps/tools.h"
@@ -125,6 +126,9 @@ Result<bool> Workplace::provide_product(std::string_view text, bool may_wait) {
 }
 
 Status Workplace::resume_services() {
+  if (agent_network() != nullptr && !services_.network) {
+    EZ_ASSIGN(services_.network, SharedNetwork::open(sandbox_spec().place, agent_network()->rules(), log()));
+  }
   return start_services(job_, {plan(), [this] { return sandbox_spec(); }}, services_);
 }
 
@@ -146,6 +150,9 @@ SandboxSpec Workplace::sandbox_spec() const {
                       {"USER", "ez"}};
   spec.environment.insert(spec.environment.end(), spec.tools->variables.begin(), spec.tools->variables.end());
   if (options_.plan) options_.plan->apply(workspace_, sandbox.read_only(), spec);
+  if (options_.plan && options_.agent_network) {
+    for (const auto& variable : options_.plan->offline) std::erase(spec.environment, variable);
+  }
   if (!item.traceparent.empty()) spec.environment.emplace_back("TRACEPARENT", item.traceparent);
   spec.environment.insert(spec.environment.end(), item.env.begin(), item.env.end());
   if (!item.secrets.empty()) job_.secrets.show_in(spec);

@@ -14,6 +14,7 @@
 
 namespace ez::agents {
 
+class AgentNetwork;
 class ProductOnDemand;
 class RunningProduct;
 
@@ -22,6 +23,7 @@ struct PlaceOptions {
   std::vector<SandboxMount> mounts = {};        // for every command, like the next
   std::vector<std::pair<std::string, std::string>> variables = {};
   bool quiet = false;  // the log has been told about this tree before
+  std::shared_ptr<AgentNetwork> agent_network = {};
 };
 [[nodiscard]] PlaceOptions options_for(const EnvironmentResponse& environment);
 
@@ -70,6 +72,8 @@ class Workplace {
   [[nodiscard]] const Cancellation& cancel() const { return job_.cancel; }
   [[nodiscard]] Workspace& workspace() const { return workspace_; }
   [[nodiscard]] const EnvironmentPlan* plan() const { return options_.plan.get(); }
+  // Null: its commands reach what the checks do.
+  [[nodiscard]] AgentNetwork* agent_network() const { return options_.agent_network.get(); }
   [[nodiscard]] std::string ez_dir() const { return workspace_.root() + "/ez"; }
   [[nodiscard]] bool over_disk() const { return over_disk_; }  // after the last command
 

@@ -98,6 +98,7 @@ types:
         .codex/config.toml: |
           model_provider = "ez"
           check_for_update_on_startup = false
+          features.plugins = false
           web_search = "disabled"
 
           [model_providers.ez]
@@ -345,6 +346,7 @@ types:
           check_for_update_on_startup = false
           web_search = "disabled"
           features.apps = false
+          features.plugins = false
 
           [analytics]
           enabled = false

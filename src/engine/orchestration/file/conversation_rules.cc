@@ -1,5 +1,7 @@
 #include "orchestration/file/conversation_rules.h"
 
+#include "config/network_list.h"
+#include "orchestration/file/agent_network.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/schema.h"
 
@@ -22,9 +24,25 @@ void read_conversation_rules(const Fields& fields, Value& out) {
     fields.read_duration(key, ms, 1'000, key == "wait");
     if (fields.get(key)) out.set(std::string(key) + "_ms", ms);
   }
-  bool resume = true;
-  fields.read_bool("resume", resume);
-  if (fields.get("resume")) out.set("resume", resume);
+  for (const std::string_view key : {"resume", "ask_for_hosts"}) {
+    bool is_on = false;
+    fields.read_bool(key, is_on);
+    if (fields.get(key)) out.set(key, is_on);
+  }
+}
+
+void read_agent_network(Decoder& decoder, const Fields& fields, Value& out) {
+  if (!fields.get("agent_network")) return;
+  const std::string example = "agent_network: [registries, example.org]";
+  Value::List entries;
+  for (const NodeId node : fields.read_list("agent_network", config::kMaxNetworkEntries, example)) {
+    const std::string_view entry = decoder.tree.is_scalar(node) ? decoder.tree.text(node) : "";
+    if (const std::string problem = agent_network_problem(entry); !problem.empty())
+      decoder.error(node, "`agent_network` cannot hold " + in_quotes(entry) + ": " + problem,
+                    "Write `" + example + "`.");
+    entries.emplace_back(entry);
+  }
+  out.set("network", std::move(entries));
 }
 
 void read_instructions(Decoder& decoder, const Fields& fields, Value& out) {
@@ -64,9 +82,12 @@ void read_conversation(Decoder& decoder, const Fields& fields, Task& task) {
   if (const auto named = submap(decoder, fields, "instructions", schema_keys("instructions"),
                                 "instructions: {add: [STYLE.md]}"))
     read_instructions(decoder, *named, task.instructions);
+  read_agent_network(decoder, fields, task.conversation);
   if (task.id.empty() || fields.get("prompt")) return;  // `defaults` have no id
+  const Value defaults = task.conversation;
   task.conversation = task.instructions = {};
-  for (const std::string_view key : {"conversation", "instructions"}) {
+  if (fields.get("run")) copy_agent_network(defaults, task.conversation);  // for its setup
+  for (const std::string_view key : {"conversation", "instructions", "agent_network"}) {
     if (const auto node = fields.key(key))
       decoder.error(*node, in_quotes(key) + " is for tasks with a `prompt`", "Remove it.");
   }

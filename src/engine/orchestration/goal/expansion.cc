@@ -5,6 +5,7 @@
 
 #include "config/text.h"
 #include "orchestration/dag.h"
+#include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/check_sequence.h"
@@ -49,6 +50,7 @@ class Expansion {
     if (step.agent.empty()) {
       task.run = literal(step.role == Role::kWork ? step.run : kWorkerTooOld);
       task.knowledge = "off";
+      copy_agent_network(model_.conversation, task.conversation);
     } else {
       add_agent(task, index);
     }

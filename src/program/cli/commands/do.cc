@@ -48,6 +48,7 @@ Status check_merge_commit(Session& session, const Arguments& given, const DoJob&
   jobs::Request request;
   request.work = jobs::MergeCheck{};
   request.verify = about.check;
+  request.network = about.request.network;
   EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, about.repository));
   EZ_ASSIGN(std::string source, job_source(arguments, job));
   MadeRun made = made_run_of("ez do", std::move(source));
@@ -192,6 +193,8 @@ Command do_command() {
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
        {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
        {"--budget", "USD", "the most that it may cost"},
+       {"--network", "A,B", "hosts that agents reach besides the package registries; `none`: not even those",
+        true},
        {"--pr", "", "push the branch and open a pull request"},
        {"--apply", "", "merge the branch into yours when its check has passed"},
        {"--squash", "", "apply it as one commit of yours"},

@@ -126,6 +126,8 @@ Command goal_start_command() {
            {"--deadline", "TIME", "the longest that it may take, such as 24h"},
            {"--agent", "TYPE", "the agent type, or TYPE/MODEL, that plans (the first that is found)"},
            {"--types", "A,B", "agent types that do the work, or auto (the planner's)", true},
+           {"--network", "A,B",
+            "hosts that agents reach besides the package registries; `none`: not even those", true},
            {"--verify", "COMMAND", "the project's tests, in place of those that are found"},
            {"-y,--yes", "", "take the defaults of the planner's questions, and its plan"},
            {"--pr", "", "push the branch and open a pull request"},

@@ -107,6 +107,8 @@ class Workspace {
   [[nodiscard]] const Git* git() const { return git_ ? &*git_ : nullptr; }
   // A call on the working tree and its index.
   [[nodiscard]] GitCall git_call(std::vector<std::string> arguments = {}) const;
+  // Adds those patterns of .gitignore that match no tracked file. Before any command. GIT_FAILED, IO_FAILED.
+  [[nodiscard]] Status keep_out(const std::vector<std::string_view>& patterns);
   // Mounts the tree in a sandbox at one more place.
   void show_tree_at(SandboxSpec& spec, const std::string& target) const {
     spec.mounts.push_back({tree_, target, true});

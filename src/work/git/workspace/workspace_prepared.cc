@@ -121,6 +121,25 @@ GitCall Workspace::git_call(std::vector<std::string> arguments) const {
   return call;
 }
 
+Status Workspace::keep_out(const std::vector<std::string_view>& patterns) {
+  const auto matches_none = [this](const std::vector<std::string_view>& some) {
+    GitCall list = git_call({"ls-files", "--cached", "--ignored"});
+    for (const std::string_view pattern : some) list.arguments.push_back("--exclude=" + std::string(pattern));
+    const Result<std::string> tracked = git_->text(list);
+    return tracked.ok() && tracked->empty();
+  };
+  std::string lines;
+  if (!excludes_.empty()) {
+    EZ_ASSIGN(lines, read_file(excludes_, 2 * kMaxExcludeBytes));
+  }
+  const bool takes_all = matches_none(patterns);
+  for (const std::string_view pattern : patterns) {
+    if (takes_all || matches_none({pattern})) lines.append(pattern) += '\n';
+  }
+  excludes_ = root_ + "/exclude";
+  return write_file(excludes_, lines);
+}
+
 Status WorkspaceManager::clone_ground(Workspace& workspace) const {
   const std::string& from = workspace.ground_->folder();
   const std::string& root = workspace.root_;

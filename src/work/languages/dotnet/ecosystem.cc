@@ -21,6 +21,9 @@ std::optional<Project> detect_dotnet(const FileTree& folder) {
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
   out.detect = detect_dotnet;
+  out.registry = "nuget";
+  out.dependency_lists = {{R"(.*\.(?:[cf]sproj|props))", "",
+                           R"x(<Package(?:Reference|Version)\s+Include="([^"]+)"(?:\s+Version="([^"]*))?)x"}};
   out.build_failures = R"(\berror CS\d+)";
   out.programs = "dotnet";
   out.installations = {{"host/fxr", "dotnet host sdk sdk-manifests shared packs templates"}};

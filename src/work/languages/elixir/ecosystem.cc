@@ -17,6 +17,8 @@ std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
   out.manifests = "mix.exs";
   out.detect = detect_elixir;
+  out.registry = "hex";
+  out.dependency_lists = {{R"(mix\.exs)", "", R"(\{:(\w+),\s*(?:(?:git|github|path): )?"([^"]*))"}};
   out.without_installer = "mix.lock";
   return {out};
 }

@@ -32,6 +32,7 @@ std::optional<Installer> go_installer(const InstallPlace& place) {
                 "go",
                 locked ? "go mod download" : "the build cache of Go",
                 locked ? "go mod download" : "go version"};
+  out.renewal = {out.setup};
   out.build =
       tests ? "go test -count=1 -exec true ./... > /dev/null || true" : "go build -o /dev/null ./... || true";
   return out;
@@ -86,6 +87,8 @@ std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
   out.manifests = out.protected_manifests = out.hiding_manifests = "go.mod";
   out.detect = detect_go;
+  out.registry = "go";
+  out.dependency_lists = {{R"(go\.mod)", "", R"(([\w.~/-]+)[ \t]+(v\d\S*))", R"(^require\s*(\([^)]*\)|.+))"}};
   out.products = {{ProductKind::kCompiled, go_product}};
 
   out.installer = go_installer;

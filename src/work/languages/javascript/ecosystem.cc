@@ -1,6 +1,7 @@
 // JavaScript and TypeScript: Node.js with npm, pnpm, Yarn or Bun, and Deno.
 #include "base/value_members.h"
 #include "languages/javascript/parts.h"
+#include "languages/text.h"
 
 namespace ez::languages::javascript {
 namespace {
@@ -64,6 +65,21 @@ bool keeps_node_settings(const ManifestChange& change) {
 constexpr std::string_view kNpmLock =
     "npm install --package-lock-only --ignore-scripts --no-audit --fetch-retries=0";
 
+// Only where installing does nothing with the project but run `prepare`, and that leaves the packages alone.
+Renewal node_renewal(const FileTree& files, const std::string& program) {
+  const Value manifest = files.document("package.json");
+  const std::string packages = settings_text(
+      manifest,
+      "dependencies devDependencies optionalDependencies peerDependencies peerDependenciesMeta "
+      "dependenciesMeta overrides resolutions pnpm packageManager engines devEngines os cpu libc config "
+      "scripts.prepare");
+  if ((program != "npm" && program != "pnpm") || files.has_any("pnpm-workspace.yaml binding.gyp patches/") ||
+      has_match(packages, R"("(?:file:|link:|\.{0,2}/))") ||
+      files.says("package.json", R"x("(?:workspaces|prepublish|(?:pre|post|pnpm:devPre)?install)"\s*:)x"))
+    return {};
+  return {program + " run --if-present prepare", {"node_modules"}, {{"package.json", packages}}};
+}
+
 std::optional<Project> detect_deno(const FileTree& folder) {
   if (!folder.has_any("deno.json deno.jsonc")) return std::nullopt;
   return tested_by("JavaScript", "deno.json", "deno", {"deno test"});
@@ -82,9 +98,10 @@ Ecosystem deno() {
 
 std::optional<Installer> javascript_installer(const InstallPlace& place) {
   const FileTree& files = place.files;
-  const auto by = [](const std::string& file, const std::string& program, const std::string& command) {
+  const auto by = [&](const std::string& file, const std::string& program, const std::string& command) {
     Installer out{file, file != "package.json", program, "npm"};
     out.setup = command;
+    out.renewal = node_renewal(files, program);
     out.title = command.substr(0, command.find(" -"));
     return out;
   };
@@ -115,6 +132,9 @@ std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
   out.manifests = "package.json";
   out.detect = detect_node;
+  out.registry = "npm";
+  out.dependency_lists = {{R"(package\.json)", "dependencies|(?:dev|optional|peer)Dependencies"}};
+  out.package_folders = "node_modules/ .pnpm-store/";
   out.plainer_checks = plainer_node_checks;
 
   out.installer = javascript_installer;

@@ -146,6 +146,11 @@ std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
   out.manifests = kJvmManifests;
   out.detect = detect_jvm;
+  out.registry = "maven";
+  out.dependency_lists = {{R"(pom\.xml)", "", R"((?s)<artifactId>([^<]+)(?:.*?<version>([^<]*))?.*)",
+                           "(?s)<dependency>(.*?)</dependency>"},
+                          {R"(build\.gradle(?:\.kts)?|libs\.versions\.toml)", "",
+                           R"(["']([a-z][\w.-]*:[a-zA-Z][\w.-]*)(?::([^"'\s]+))?["'])"}};
   out.is_package = [](const FileTree&) { return false; };
 
   out.installer = java_installer;

@@ -64,6 +64,8 @@ std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
   out.manifests = out.protected_manifests = "composer.json";
   out.detect = detect_php;
+  out.registry = "packagist";
+  out.dependency_lists = {{R"(composer\.json)", "require|require-dev"}};
 
   out.installer = composer_installer;
   out.lock_files = out.protected_locks = "composer.lock";

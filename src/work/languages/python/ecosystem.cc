@@ -200,6 +200,7 @@ std::vector<Ecosystem> ecosystems() {
   out.found_no_tests = "^Ran 0 tests";
   out.build_failures = R"(\b(?:Indentation|Tab|Import|ModuleNotFound)Error\b)";
   add_installer(out);
+  add_dependencies(out);
   add_products(out);
   add_toolchain(out);
   return {out};

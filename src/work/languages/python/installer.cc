@@ -43,6 +43,7 @@ std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPa
   const std::string pip = venv + "/bin/pip install";
   out.title = std::string("pip install") + (listed ? " -r requirements.txt" : "") + packages.pip_project();
   out.setup = "python3 -I -m venv " + venv;
+  const std::size_t after_venv = out.setup.size();
   if (listed) out.setup += " &&\n" + pip + " -r requirements.txt";
   if (packages.is_package) {
     std::string install = pip + packages.pip_project();
@@ -60,6 +61,11 @@ std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPa
   }
   if (packages.names_pytest || !files.files("test_", ".py").empty() || !files.files("", "_test.py").empty())
     out.setup += " &&\n" + or_pass_over("test -x " + venv + "/bin/pytest || " + pip + " pytest", "pytest");
+  if (listed) out.key.emplace_back("requirements.txt");
+  if (auto all = with_included_lists(files, out.key); all && owns_venv) {
+    out.key = std::move(*all);
+    out.renewal = venv_renewal(files, "true" + out.setup.substr(after_venv), packages.is_package);
+  }
   if (listed) return out;
   out.setup += " &&\n" + python + std::string(kMachinePackages);
   if (owns_venv) out.setup = "{ " + out.setup + " || { rm -rf " + venv + "; false; }; }";
@@ -81,6 +87,7 @@ std::optional<Installer> python_installer(const InstallPlace& place) {
     }
     // `uv run` would build the project again, for which it asks the registry.
     if (program == "uv") out.offline = {{"UV_NO_SYNC", "1"}};
+    if (program == "uv") out.renewal = venv_renewal(files, out.setup, false);
     return out;
   };
   const auto is_set_up_for = [&](const std::string& program) {

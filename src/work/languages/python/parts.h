@@ -6,7 +6,14 @@
 namespace ez::languages::python {
 
 void add_installer(Ecosystem& out);
+void add_dependencies(Ecosystem& out);
 void add_products(Ecosystem& out);
 void add_toolchain(Ecosystem& out);
+
+// Those requirements files and all that they include. Nullopt: one of these is not known.
+[[nodiscard]] std::optional<std::vector<std::string>> with_included_lists(const FileTree& files,
+                                                                          std::vector<std::string> lists);
+// `install` fills .venv. With `has_own_packages` the renewal fails unless it finds the project in there.
+[[nodiscard]] Renewal venv_renewal(const FileTree& files, const std::string& install, bool has_own_packages);
 
 }  // namespace ez::languages::python

@@ -31,6 +31,10 @@ std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
   out.manifests = out.protected_manifests = "Gemfile";
   out.detect = detect_ruby;
+  out.registry = "rubygems";
+  out.dependency_lists = {
+      {R"(Gemfile|.*\.gemspec)", "",
+       R"(^\s*(?:gem|\w+\.add_\w*dependency)[ (]+["']([\w.-]+)["'](?:, *["']([^"']*))?)"}};
   out.products = {{ProductKind::kFramework, rails_product}};
   out.without_installer = out.protected_locks = "Gemfile.lock";
 

@@ -26,6 +26,7 @@ std::optional<Installer> rust_installer(const InstallPlace& place) {
   out.setup = locked ? "cargo fetch --locked" : "cargo fetch";
   if (locked) out.build = "cargo build --locked --offline --all-targets || true";
   out.leaves_programs = locked;
+  out.renewal = {out.setup};
   out.offline = {{"CARGO_NET_OFFLINE", "true"}};
   return out;
 }
@@ -92,6 +93,9 @@ std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
   out.manifests = out.protected_manifests = "Cargo.toml";
   out.detect = detect_cargo;
+  out.registry = "crates";
+  out.dependency_lists = {{R"(Cargo\.toml)", R"((?:workspace\.|target\..*\.)?(?:dev-|build-)?dependencies)"}};
+  out.package_folders = "**/target/debug/ **/target/release/ **/target/CACHEDIR.TAG .rustc_info.json";
   out.products = {{ProductKind::kCompiled, rust_product}};
 
   out.installer = rust_installer;

@@ -12,6 +12,7 @@
 #include "runners/conversation/layout.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
+#include "workplace/agent_network.h"
 #include "workplace/product/product_use.h"
 
 namespace ez::agents {
@@ -122,6 +123,7 @@ Result<Equipment> equip_agent(Workplace& place) {
   Equipment out;
   out.is_prepared = place.workspace().ground() != nullptr;
   if (!is_recorded) out.layout = layout_in(place.workspace());
+  if (place.agent_network() != nullptr) out.hosts = place.agent_network()->hosts();
   out.checks = checks_for_agent(place);
   bool has_product = involves_product(place, out.checks);
   if (const Status offered = has_product ? place.offer_product() : Status(); !offered.ok()) {

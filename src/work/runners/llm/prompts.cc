@@ -84,8 +84,8 @@ const protocol::Dependency* baseline_of_job(const protocol::WorkItem& item) {
   const auto found = item.dependencies.find(std::string(orchestration::kBaselineTask));
   if (found == item.dependencies.end()) return nullptr;
   const Value& output = found->second.output;
-  const bool is_ours =
-      output.find("passed") != nullptr && output.find("note") != nullptr && output.as_map().size() == 2;
+  const bool is_ours = output.find("passed") != nullptr && output.find("note") != nullptr &&
+                       output.as_map().size() == (output.find("subject") == nullptr ? 2U : 3U);
   return is_ours ? &found->second : nullptr;
 }
 
@@ -133,10 +133,12 @@ std::string workspace_text(const protocol::WorkItem& item, const Equipment& equi
   if (equipment.is_prepared) out += " " + prompts::text("task/place-prepared");
   out += " " + prompts::text("task/artifacts");
   std::string hosts;
-  for (const std::string& host : item.sandbox.hosts) hosts += (hosts.empty() ? "" : ", ") + host;
+  for (const std::string& host : equipment.hosts.empty() ? item.sandbox.hosts : equipment.hosts)
+    hosts += (hosts.empty() ? "" : ", ") + host;
   if (!item.sandbox.network)
     out += " " + (hosts.empty() ? prompts::text("task/network-none")
                                 : prompts::text("task/network-list", {{"hosts", hosts}}));
+  if (!equipment.hosts.empty()) out += " " + prompts::text("task/packages");
   if (!equipment.layout.empty()) out += "\n\n" + equipment.layout;
   if (equipment.has_browser) out += "\n\n" + prompts::text("task/browser");
   return out;

@@ -76,7 +76,7 @@ Status fill_mcp_server(const Workplace& place, McpServer& server) {
   }
   server.environment.emplace(server.environment.begin(), "CLAUDE_PROJECT_DIR", "/workspace");
   // Otherwise npx and uvx retry for a minute, in every attempt.
-  if (!place.item().sandbox.network && place.item().sandbox.hosts.empty())
+  if (!place.item().sandbox.network && place.item().sandbox.hosts.empty() && place.agent_network() == nullptr)
     server.environment.insert(server.environment.begin(),
                               {{"npm_config_offline", "true"}, {"UV_OFFLINE", "1"}});
   return {};

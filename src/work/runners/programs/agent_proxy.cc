@@ -6,6 +6,7 @@
 #include "runners/programs/gateway_door.h"
 #include "runners/programs/personal_account.h"
 #include "sandbox/process_network.h"
+#include "workplace/agent_network.h"
 #include "workplace/environment/shared_network.h"
 
 namespace ez::agents {
@@ -15,6 +16,14 @@ Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place
                                                                 pid_t inside) {
   environments::EgressRules rules;
   rules.allow = place.item().sandbox.hosts;
+  rules.refusal = [](const std::string& authority) {
+    return "the agent asked for " + authority +
+           ", which its type does not name (`hosts`), nor its task (`sandbox.network`)";
+  };
+  if (AgentNetwork* own = place.agent_network()) {
+    rules = own->rules();
+    own->share_with_program();
+  }
   rules.site = environments::site_of_process();
   const auto setup = personal_setup_of(type);
   const bool has_own_proxy = setup && !setup->proxy.empty();
@@ -31,10 +40,6 @@ Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place
     if (rules.site.proxy.empty() || (!has_own_proxy && http::proxy_for("https://" + example).url.empty()))
       rules.site.internal.push_back(rules.allow.back());
   }
-  rules.refusal = [](const std::string& authority) {
-    return "the agent asked for " + authority +
-           ", which its type does not name (`hosts`), nor its task (`sandbox.network`)";
-  };
   EZ_ASSIGN(const ProcessNetwork network, ProcessNetwork::of(inside));
   EZ_ASSIGN(UniqueFd listener, environments::listen_in(network.door(), kProxyDoorPort));
   return environments::Egress::serve(std::move(listener), rules,

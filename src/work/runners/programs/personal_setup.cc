@@ -46,6 +46,7 @@ void allow_outside_tools(Program program, const protocol::SandboxLimits& sandbox
   }
   if (!allows("apps") || cli.sign_in.empty()) return;
   edit_files("features.apps = false", "features.apps = true");
+  edit_files("features.plugins = false", "");
   std::erase(cli.command, "--strict-mcp-config");
   if (program == Program::kClaude) cli.hosts.emplace_back("mcp-proxy.anthropic.com");
 }

@@ -58,6 +58,8 @@ class Runner {
   }
   // However it ended, even before work(), while the workspace is still there.
   virtual void finish(const RunnerRequest&, RunnerResponse&) {}
+  // Whether the next attempt goes on with this work, so that this one can end with a question.
+  [[nodiscard]] virtual bool keeps_session() const { return false; }
 };
 
 // For the item's agent type; from any thread. AGENT_TYPE_UNKNOWN.

@@ -9,6 +9,7 @@
 #include "worker/steps/knowledge.h"
 #include "worker/steps/output.h"
 #include "worker/steps/overlap_watch.h"
+#include "worker/steps/refused_hosts.h"
 #include "worker/steps/work.h"
 #include "workplace/steps/inputs.h"
 #include "workplace/steps/workspace.h"
@@ -39,6 +40,8 @@ class Attempt {
       commit();
       check_->report(result_);
       remark_on_not_given();
+      if (const AgentNetwork* network = place_->agent_network())
+        report_refused_hosts(job_, *network, runner_.keeps_session(), result_);
       if (!job_.item.prompt.empty()) free_session_name(result_.artifacts);
     }
     if (result_.outcome == protocol::Outcome::kFailed) findings();
@@ -60,10 +63,13 @@ class Attempt {
     }
     workspace_.emplace(std::move(*created));
     result_.base = workspace_->start();
-    place_.emplace(job_, *workspace_, options_for(environment));
+    PlaceOptions options = options_for(environment);
+    const Status connected = AgentNetwork::provide(job_, *workspace_, options);
+    place_.emplace(job_, *workspace_, std::move(options));
     work_.emplace(runner_, request_.work_in(*place_));
     check_.emplace(CheckRequest{*place_, std::bind_front(checks::ask_colleague, std::cref(request_)),
                                 std::bind_front(&Attempt::fix, this)});
+    EZ_TRY(connected);
     return check_->begin();
   }
 
@@ -84,7 +90,9 @@ class Attempt {
 
   Status output() { return take_output({*place_, work_->response.output}, output_); }
 
-  Status check() { return check_->run(work_->response.exit_code); }
+  Status check() {
+    return check_->run(work_->response.exit_code, output_.output.string_or("outcome", "") == "answered");
+  }
 
   Result<bool> fix(const Error& failure, const std::string& text) {
     if (is_about_gaps(failure)) return add_tests(failure, text);

@@ -8,6 +8,7 @@
 #include "base/name_list.h"
 #include "base/sha256.h"
 #include "base/value_members.h"
+#include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
@@ -117,9 +118,17 @@ class SessionRunner final : public Runner {
     save_in_workspace(&files_);
   }
 
+  [[nodiscard]] bool keeps_session() const override { return talk_.has_value(); }
+
   void report(protocol::TaskResult& result) {
     if (!talk_) return;
-    if (result.error_code == "AGENT_ASKED") result.question = talk_->question();
+    if (result.error_code == "AGENT_ASKED" && result.question.text.empty())
+      result.question = talk_->question();
+    // An agent may ask in the same words, but does not choose the default.
+    if (!orchestration::hosts_in_question(result.question.text).empty()) {
+      result.question.default_answer = orchestration::kRefuseHosts;
+      result.question.choices = {std::string(orchestration::kAllowHosts), result.question.default_answer};
+    }
     state_.set("commit", result.commit);
     state_.set("session", talk_->has_session());
     state_.set("end", session_end_of(result, item_.conversation.string_or("last_error", "")));

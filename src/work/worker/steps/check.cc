@@ -13,12 +13,12 @@ CheckStep::CheckStep(CheckRequest request) : job_(request.place.job()), fix_(std
   }
 }
 
-Status CheckStep::run(std::optional<std::int64_t>& exit_code) {
+Status CheckStep::run(std::optional<std::int64_t>& exit_code, bool answered) {
   const auto fix = [this](const Error& failure, const std::string& text) {
     findings_ = text;
     return fix_(failure, text);
   };
-  if (judge_) return judge_->judge(fix, exit_code);
+  if (judge_) return judge_->judge(fix, exit_code, answered);
   const std::optional<std::int64_t> of_work = exit_code;
   while (plain_) {
     findings_.clear();

@@ -26,7 +26,7 @@ class CheckStep {
   // Once the place is prepared: whether this worker has what the check needs.
   [[nodiscard]] Status check_tools() { return judge_ ? judge_->check_tools() : Status(); }
   // After the work. `exit_code` is that of the work, and gets that of a check that failed.
-  [[nodiscard]] Status run(std::optional<std::int64_t>& exit_code);
+  [[nodiscard]] Status run(std::optional<std::int64_t>& exit_code, bool answered);
   // After the commit, however it ended: evidence and remarks, or that a person has to decide.
   void report(protocol::TaskResult& result);
 

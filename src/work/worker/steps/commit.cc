@@ -8,6 +8,7 @@
 #include "git/workspace/secret_mark.h"
 #include "sandbox/files.h"
 #include "worker/steps/commit_message.h"
+#include "worker/steps/dependency_remarks.h"
 #include "worker/steps/follow_up.h"
 #include "worker/steps/remarks.h"
 #include "workplace/job/tree_secrets.h"
@@ -81,12 +82,15 @@ std::vector<protocol::Remark> remarks_on_work(const protocol::WorkItem& item, co
                                               const std::string& before, const std::string& after) {
   if (item.verify.empty() && item.prompt.empty()) return {};  // a command may well have nothing to change
   if (after.empty()) return {{"nothing_changed", "no files were changed", {}}};
-  if (item.verify.empty() || request.check_is_protected) return {};
+  std::vector<protocol::Remark> remarks;
+  if (!item.prompt.empty() || request.check_is_protected)
+    remarks = remarks_on_dependencies(*request.workspace.git(), before, after);
+  if (item.verify.empty() || request.check_is_protected) return remarks;
   const auto changes = changes_between(*request.workspace.git(), before, after);
-  if (!changes.ok()) return {};
+  if (!changes.ok()) return remarks;
   const std::vector<ChangedFile> of_check = changes_of_check(*changes, item.verify);
-  if (of_check.empty()) return {};
-  return {remark_on_check(of_check)};
+  if (!of_check.empty()) remarks.push_back(remark_on_check(of_check));
+  return remarks;
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "git/workspace/repository_path.h"
 #include "git/workspace/workspace_parts.h"
 #include "languages/ecosystem.h"
+#include "orchestration/file/agent_network.h"
 #include "project/commit_tree.h"
 #include "project/setup_guess.h"
 #include "sandbox/sandbox_image.h"
@@ -240,10 +241,17 @@ class EnvironmentPlanner {
         for (const std::string& note : guess.notes) plan_.notes.push_back(line_safe(note));
       }
       plan_.build = guess.build;
+      if (wish.key.empty() && wish.services.empty() && !plan_.image) renewal_ = guess.renewal;
       plan_.build_leaves_programs = guess.build_leaves_programs;
     }
     if (wish.key.empty()) wish.key = guess.key;
     if (wish.network.empty()) wish.network = guess.network;
+    // What an agent has added from a host has to be installed for the checks too.
+    for (const std::string& entry : orchestration::agent_network_of(from_.item.conversation)) {
+      if (entry != orchestration::kRegistries && wish.secrets.empty() &&
+          wish.network.size() < config::kMaxNetworkEntries)
+        wish.network.push_back(entry);
+    }
     return {};
   }
 
@@ -283,12 +291,24 @@ class EnvironmentPlanner {
     }
     // Two repositories may have the same lock file, and setups that read more than that.
     parts.files.emplace_back("", from_.git.common_dir());
-    plan_.key = environments::environment_key(std::move(parts));
+    plan_.key = environments::environment_key(parts);
+    if (!renewal_.command.empty()) plan_renewal(std::move(parts));
     return {};
+  }
+
+  void plan_renewal(environments::KeyParts parts) {
+    for (const auto& manifest : renewal_.manifests) {
+      std::erase_if(parts.files, [&](const auto& file) { return file.first == manifest.first; });
+      parts.files.push_back(manifest);
+    }
+    plan_.packages_key = environments::environment_key(std::move(parts));
+    plan_.renewal = renewal_.command;
+    plan_.package_folders = renewal_.folders;
   }
 
   const PlanSources& from_;
   std::vector<TreeEntry> top_;
+  languages::Renewal renewal_;
   EnvironmentPlan plan_;
 };
 

@@ -34,6 +34,11 @@ struct EnvironmentPlan {
   std::vector<std::string> cached;                           // the paths that `key` names with "!"
   std::string asked_by;                                      // for the log
   std::vector<std::string> notes;                            // likewise, when it is made
+  // As in languages::Renewal. Environments with the same `packages_key` have the same packages; empty: the
+  // setup always runs in full.
+  std::string packages_key;
+  std::string renewal;
+  std::vector<std::string> package_folders;
   bool guessed = false;
   EnvironmentFit fit = EnvironmentFit::kHolds;  // of the variant that was chosen for the commit
 

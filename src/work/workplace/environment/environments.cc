@@ -10,6 +10,7 @@
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/timed_step.h"
+#include "workplace/environment/kept_packages.h"
 #include "workplace/environment/services.h"
 #include "workplace/environment/setup_secrets.h"
 #include "workplace/environment/setup_watch.h"
@@ -104,8 +105,9 @@ struct Environments::Search {
   const EnvironmentNeed& need;
   LogSpool& log;
   const Cancellation& cancel;
-  std::string refused = "";  // the key of the first variant that did not serve
-  FitVerdict why = {};       // likewise
+  std::string refused = "";            // the key of the first variant that did not serve
+  FitVerdict why = {};                 // likewise
+  const KeptPackages* kept = nullptr;  // null: the setup runs in full
 
   [[nodiscard]] bool accepts(EnvironmentFit fit) const {
     return fit <= (need.certain ? EnvironmentFit::kHolds : EnvironmentFit::kUncertain);
@@ -124,7 +126,8 @@ Status Environments::earlier_failure(const Search& search) {
     const std::lock_guard lock(mutex_);
     while (!failed_.empty() && Steady::now() - failed_.front()->at >= kGuessPause) failed_.pop_front();
     for (auto it = failed_.rbegin(); it != failed_.rend() && failures.size() < kMaxVariants; ++it) {
-      if ((*it)->key == search.plan.key) failures.push_back(*it);
+      if ((*it)->key == search.plan.key && (*it)->network == search.plan.wish.network)
+        failures.push_back(*it);
     }
   }
   for (const auto& failure : failures) {
@@ -258,12 +261,30 @@ Status Environments::prepare(const Search& search, const std::string& folder) {
   const protocol::WorkItem& item = search.item;
   LogSpool& log = search.log;
   if (plan.guessed) EZ_TRY(earlier_failure(search));
-  const auto began = Steady::now();
   if (!search.why.path.empty())
     log.note(line_safe(search.why.path) + " has changed, on which an earlier setup " +
              (search.why.fit == EnvironmentFit::kStale ? "depends" : "may depend"));
+  if (const auto kept =
+          renew_ ? std::nullopt : KeptPackages::find(store_, plan, search.git, item.workspace.base)) {
+    log.note(
+        "the dependencies are unchanged: their packages are kept, and only the project is installed again");
+    Search renewal = search;
+    renewal.kept = &*kept;
+    Status renewed = install(renewal, folder);
+    if (renewed.ok() || search.cancel.cancelled()) return renewed;
+    const std::string& why = renewed.error().message();
+    log.note("the kept packages do not serve: " + why.substr(0, why.find('\n')));
+  }
   log.note("preparing an environment, once for all tasks that need it: " + title_of(plan));
   for (const std::string& note : plan.notes) log.note(note);
+  return install(search, folder);
+}
+
+Status Environments::install(const Search& search, const std::string& folder) {
+  const EnvironmentPlan& plan = search.plan;
+  const protocol::WorkItem& item = search.item;
+  LogSpool& log = search.log;
+  const auto began = Steady::now();
   SetupSecrets secrets;
   EZ_TRY(secrets.load(search.need.secrets, item, plan, log, search.cancel));
   const std::string image = plan.image ? folder + "/image" : "";
@@ -294,23 +315,27 @@ Status Environments::prepare(const Search& search, const std::string& folder) {
   std::vector<std::string> written = {place.tree(), place.root() + "/home"};
   if (plan.image) written.push_back(image);
   Status ran = secrets.get() == nullptr ? Status() : write_file(secret_mark(place), "");
+  if (ran.ok() && search.kept != nullptr) ran = search.kept->copy_into(place, plan);
   if (ran.ok()) ran = run_scripts(search, make_spec, watch, secrets, written);
   SetupInputs inputs = watch.finish(log);
+  if (ran.ok() && search.kept != nullptr) ran = search.kept->complete(inputs, place);
   const auto notes = [&]() -> Result<std::vector<std::string>> {
     if (ran.ok()) return workspaces_.become_ground(std::move(place), folder);
     [[maybe_unused]] const Status best_effort = workspaces_.remove(std::move(place));
     return ran.error();
   }();
   if (!notes.ok()) {
-    if (!plan.guessed || notes.error().code() == Code::TaskCancelled) return notes.error();
+    if (!plan.guessed || search.kept != nullptr || notes.error().code() == Code::TaskCancelled)
+      return notes.error();
     inputs.shrink();
     const std::lock_guard lock(mutex_);
     if (failed_.size() >= kMaxFailedGuesses) failed_.pop_front();
-    failed_.push_back(std::make_shared<const FailedGuess>(
-        FailedGuess{plan.key, search.commit, std::move(inputs), notes.error(), Steady::now()}));
+    failed_.push_back(std::make_shared<const FailedGuess>(FailedGuess{
+        plan.key, plan.wish.network, search.commit, std::move(inputs), notes.error(), Steady::now()}));
     return notes.error();
   }
   EZ_TRY(inputs.save(folder));
+  EZ_TRY(KeptPackages::offer(folder, plan));
   for (const std::string& note : *notes) log.note(note);
   log.note("the environment is ready after " + seconds(Steady::now() - began));
   return {};
@@ -326,7 +351,7 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
   const Cancellation& cancel = search.cancel;
   std::optional<SharedNetwork> network;
   if (!plan.wish.network.empty() || !plan.wish.services.empty()) {
-    EZ_ASSIGN(network, SharedNetwork::open({}, plan.wish.network, "environment.network", log));
+    EZ_ASSIGN(network, SharedNetwork::open({}, {plan.wish.network, "environment.network", {}}, log));
   }
   const auto in_place = [&] {
     SandboxSpec spec = make_spec();
@@ -339,7 +364,7 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
     spec.as_root = plan.wish.setup_as_root;
     return run_setup(sandbox_, std::move(spec), script, log, cancel, secrets.get());
   };
-  EZ_TRY(run(plan.wish.setup));
+  EZ_TRY(run(search.kept != nullptr ? plan.renewal : plan.wish.setup));
   watch.set_paused(true);
   EZ_TRY(run(plan.build));
   EZ_TRY(secrets.cut_from(written, log));

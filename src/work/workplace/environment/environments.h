@@ -73,6 +73,7 @@ class Environments {
   struct Search;
   struct FailedGuess {
     std::string key;
+    std::vector<std::string> network;
     std::string commit;
     SetupInputs inputs;
     Error error;
@@ -82,6 +83,7 @@ class Environments {
   [[nodiscard]] std::optional<WorkspaceGround> find_variant(Search& search, std::vector<std::string> keys);
   [[nodiscard]] Result<WorkspaceGround> find_or_make(Search& search);
   [[nodiscard]] Status prepare(const Search& search, const std::string& folder);
+  [[nodiscard]] Status install(const Search& search, const std::string& folder);
   [[nodiscard]] Status run_scripts(const Search& search, const std::function<SandboxSpec()>& make_spec,
                                    SetupWatch& watch, const SetupSecrets& secrets,
                                    const std::vector<std::string>& written) const;

@@ -134,6 +134,13 @@ std::optional<SetupInputs> SetupInputs::load(const std::string& folder) {
   return inputs;
 }
 
+void SetupInputs::add(const SetupInputs& earlier) {
+  complete_ = complete_ && earlier.complete_;
+  for (const auto paths :
+       {&SetupInputs::files_, &SetupInputs::listed_, &SetupInputs::entered_, &SetupInputs::reachable_})
+    (this->*paths).insert((earlier.*paths).begin(), (earlier.*paths).end());
+}
+
 void SetupInputs::shrink() {
   if (text_) text_ = text_->substr(0, kShrunkText);
 }

@@ -54,6 +54,8 @@ class SetupInputs {
                                   const std::string& stamp) const;
 
   [[nodiscard]] const std::set<std::string>& files() const { return files_; }
+  // The paths of a setup on whose result this one was built.
+  void add(const SetupInputs& earlier);
   // Keeps little more than the scripts, for a record that stays in memory.
   void shrink();
 

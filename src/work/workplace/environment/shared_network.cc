@@ -18,15 +18,15 @@ std::string authorities_of_worker() {
 
 }  // namespace
 
-Result<SharedNetwork> SharedNetwork::open(const PlaceDoor& door, const std::vector<std::string>& hosts,
-                                          const std::string& setting, LogSpool& log) {
+Result<SharedNetwork> SharedNetwork::open(const PlaceDoor& door, environments::EgressRules rules,
+                                          LogSpool& log) {
   SharedNetwork out;
   if (!door.open()) {
     EZ_ASSIGN(out.own_, environments::Place::make({}));
   }
-  if (hosts.empty()) return out;
+  if (rules.allow.empty()) return out;
   EZ_ASSIGN(UniqueFd listener, environments::listen_in(out.own_ ? out.own_->door() : door, kListProxyPort));
-  const environments::EgressRules rules{hosts, setting, environments::site_of_process()};
+  rules.site = environments::site_of_process();
   EZ_ASSIGN(out.proxy_, environments::Egress::serve(std::move(listener), rules,
                                                     [&log](const std::string& line) { log.note(line); }));
   out.authorities_ = authorities_of_worker();

@@ -21,11 +21,10 @@ inline constexpr std::uint16_t kListProxyPort = 17'881;
 
 class SharedNetwork {
  public:
-  // `door`: of the workspace's place; where that has none, one is made. `hosts`: empty, no proxy. `setting`:
-  // where the list stands, for refusals. `log` outlives it. SANDBOX_UNAVAILABLE, INVALID_ARGUMENT.
-  [[nodiscard]] static Result<SharedNetwork> open(const PlaceDoor& door,
-                                                  const std::vector<std::string>& hosts,
-                                                  const std::string& setting, LogSpool& log);
+  // `door`: of the workspace's place; where that has none, one is made. Rules that allow nothing get no
+  // proxy; their site is this process's. `log` outlives it. SANDBOX_UNAVAILABLE, INVALID_ARGUMENT.
+  [[nodiscard]] static Result<SharedNetwork> open(const PlaceDoor& door, environments::EgressRules rules,
+                                                  LogSpool& log);
   // For a command whose variables are complete.
   void join(SandboxSpec& spec) const;
 

@@ -12,7 +12,7 @@ void ServicesResponse::join(SandboxSpec& spec) const {
 Status open_network(const Job& job, const SandboxSpec& command, ServicesResponse& response) {
   if (response.network) return {};
   EZ_ASSIGN(SharedNetwork network,
-            SharedNetwork::open(command.place, job.item.sandbox.hosts, "sandbox.network", job.log));
+            SharedNetwork::open(command.place, {job.item.sandbox.hosts, "sandbox.network", {}}, job.log));
   response.network.emplace(std::move(network));
   return {};
 }

@@ -1,0 +1,85 @@
+#include "workplace/agent_network.h"
+
+#include <algorithm>
+
+#include "config/network_list.h"
+#include "languages/ecosystem.h"
+#include "orchestration/file/agent_network.h"
+#include "project/commit_tree.h"
+#include "project/setup_guess.h"
+
+namespace ez::agents {
+namespace {
+
+Result<std::vector<std::string>> registries_for(const Job& job, const Workspace& workspace,
+                                                const EnvironmentPlan* plan) {
+  std::vector<std::string> all = plan != nullptr ? plan->wish.network : std::vector<std::string>();
+  if (!all.empty() && !plan->guessed) return all;
+  // Of the run's start: a product that began in an empty folder may get a part in another language.
+  EZ_ASSIGN(const std::string start, workspace.git()->start_of(job.item.workspace.base));
+  EZ_ASSIGN(
+      const project::FileTree tree,
+      project::commit_tree(*workspace.git(), start.empty() ? workspace.start() : start, project::kNearTop));
+  const std::vector<std::string> usual = project::usual_registries(tree);
+  all.insert(all.end(), usual.begin(), usual.end());
+  return all;
+}
+
+}  // namespace
+
+Status AgentNetwork::provide(const Job& job, Workspace& workspace, PlaceOptions& options) {
+  const protocol::WorkItem& item = job.item;
+  std::vector<std::string> hosts = orchestration::agent_network_of(item.conversation);
+  if (hosts.empty() || item.prompt.empty() || item.sandbox.network ||
+      workspace.request().mode != WorkspaceMode::kWrite)
+    return {};
+  if (item.checks.is_null()) {
+    job.log.note(
+        "`agent_network` has no effect: the check is not protected, and runs in the agent's workspace");
+    return {};
+  }
+  if (const Status usable = environments::check_site(environments::site_of_process()); !usable.ok()) {
+    job.log.note("the agent cannot install packages: " + usable.error().message());
+    return {};
+  }
+  hosts.insert(hosts.end(), item.sandbox.hosts.begin(), item.sandbox.hosts.end());
+  if (std::erase(hosts, orchestration::kRegistries) > 0) {
+    EZ_ASSIGN(const std::vector<std::string> registries, registries_for(job, workspace, options.plan.get()));
+    hosts.insert(hosts.end(), registries.begin(), registries.end());
+  }
+  std::ranges::sort(hosts);
+  hosts.erase(std::unique(hosts.begin(), hosts.end()), hosts.end());
+  options.agent_network = std::make_shared<AgentNetwork>(std::move(hosts));
+  return workspace.keep_out(languages::list_of_all(&languages::Ecosystem::package_folders));
+}
+
+environments::EgressRules AgentNetwork::rules() {
+  return {hosts_, "agent_network", {}, [this](const std::string& authority) { return refuse(authority); }};
+}
+
+void AgentNetwork::share_with_program() {
+  const std::lock_guard lock(mutex_);
+  is_shared_ = true;
+}
+
+std::string AgentNetwork::refuse(const std::string& authority) {
+  const std::string host = authority.substr(0, authority.rfind(':'));
+  const bool is_web = authority.ends_with(":443") || authority.ends_with(":80");
+  const std::string& entry = is_web && host.find('.') != std::string::npos ? host : authority;
+  const bool is_one_host = config::network_entry_problem(entry).empty() && !entry.starts_with('*');
+  const std::lock_guard lock(mutex_);
+  if (is_one_host && refused_.size() < environments::kMaxReports && std::ranges::count(refused_, entry) == 0)
+    refused_.push_back(entry);
+  return entry + " is not among the hosts that the agent may reach";
+}
+
+std::vector<std::string> AgentNetwork::refused(std::string_view words) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> named = refused_;
+  std::erase_if(named, [&](const std::string& entry) {
+    return words.find(entry.substr(0, entry.rfind(':'))) == std::string_view::npos;
+  });
+  return named.empty() && !is_shared_ ? refused_ : named;
+}
+
+}  // namespace ez::agents

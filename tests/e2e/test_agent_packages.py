@@ -1,0 +1,113 @@
+"""Agents of `ez do` add packages, and nothing is checked or installed without need. Packages come from a server on loopback."""
+import functools
+import http.server
+import io
+import json
+import os
+import tarfile
+import threading
+import unittest
+import zipfile
+from unittest import mock
+
+from harness import Server, git, wait_until
+from test_do import DoCase
+
+# Installs the project without any package; it requires what needs.list names.
+BACKEND = """import zipfile
+def build_editable(folder, *_, **__):
+    needs = "".join(f"Requires-Dist: {line}" for line in open("needs.list"))
+    with zipfile.ZipFile(folder + "/shop-1-py3-none-any.whl", "w") as wheel:
+        wheel.writestr("news.py", open("NEWS.md").read())
+        wheel.writestr("shop-1.dist-info/METADATA", "Metadata-Version: 2.1\\nName: shop\\nVersion: 1\\n" + needs)
+        wheel.writestr("shop-1.dist-info/WHEEL", "Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\n")
+        wheel.writestr("shop-1.dist-info/RECORD", "")
+    return "shop-1-py3-none-any.whl"
+"""
+
+
+class Files(http.server.SimpleHTTPRequestHandler):
+    def log_message(self, *_):
+        self.server.asked.append(self.path)
+
+
+class PackagesTest(DoCase):
+    def setUp(self):
+        super().setUp()
+        self.served = self.box.root / "served"
+        self.served.mkdir()
+        with tarfile.open(self.served / "pad.tgz", "w:gz") as archive:
+            for name, text in {"package.json": b'{"name": "pad", "version": "1.0.0"}', "index.js": b""}.items():
+                entry = tarfile.TarInfo(f"package/{name}")
+                entry.size = len(text)
+                archive.addfile(entry, io.BytesIO(text))
+        # Not 127.0.0.1, which sandboxes reach without their proxy.
+        server = http.server.ThreadingHTTPServer(("127.0.0.2", 0), functools.partial(Files, directory=self.served))
+        self.asked = server.asked = []
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        self.host = f"127.0.0.2:{server.server_port}"
+        self.enterContext(mock.patch.dict(os.environ, EZ_INTERNAL_HOSTS=self.host))
+        self.fetch = f"curl -fsO http://{self.host}/pad.tgz"
+
+    def test_a_package_is_locked_and_named_and_the_check_has_its_own_copy_and_no_network(self):
+        self.commit({"package.json": "{}", ".npmrc": "audit=false\nupdate-notifier=false\n", ".ez/environment.yaml": f"network: ['{self.host}']\n"})
+        said = self.ez("do", f"Pad by: npm install http://{self.host}/pad.tgz; echo 'throw 1' > node_modules/pad/index.js",
+                       "--verify", f"if {self.fetch}; then exit 1; fi; test -f package-lock.json && node node_modules/pad")
+        self.assertIn("note: change: new dependencies: pad http", said)
+        self.assertEqual(git(self.repository, "diff", "--name-only", "HEAD", "ez/r1").split(), ["package-lock.json", "package.json"])
+
+    def test_a_refused_host_is_named_with_the_option_that_allows_it(self):
+        sentence = f"Fetch by: {self.fetch} || echo EZ-OUTCOME: blocked"
+        self.assertIn(f"`--network {self.host}`", self.ez("do", sentence, status=1))
+        self.assertIn(f"`--network {self.host}`", self.ez("do", f"Try by: {self.fetch} || touch a"))
+        self.assertEqual(self.asked, [])
+        self.ez("do", sentence, "--network", self.host)
+
+    def test_a_person_refuses_or_allows_a_host(self):
+        task = {"id": "a", "agent": {"type": "mine"}, "prompt": f"Fetch by: {self.fetch} || echo EZ-OUTCOME: blocked", "verify": "test -f pad.tgz",
+                "on_failure": "fail", "agent_network": ["registries"], "conversation": {"ask_for_hosts": True, "questions": 0}}
+        workflow = self.box.root / "fetch.yaml"
+        workflow.write_text(json.dumps({"name": "fetch", "repository": str(self.repository), "tasks": [task]}))
+        self.addCleanup(Server(self.box.data, agents=2).start().stop)
+        for run, answer, status, asked in ("r1", "refuse", 1, []), ("r2", "allow", 0, ["/pad.tgz"]):
+            self.ez("run", str(workflow))
+            wait_until(lambda: f"connect to {self.host}?" in self.ez("questions"), "the question")
+            self.ez("answer", run, "a", answer)
+            self.ez("follow", run, status=status)
+            self.assertEqual(self.asked, asked)
+
+    def test_the_untouched_tree_is_checked_once(self):
+        self.ez("do", "Write by: echo more >> README.md")
+        runs = json.loads(self.ez("show", "r1", "--json"))["tasks"][1]["evidence"]["runs"]
+        self.assertEqual([run["tree"] for run in runs if not run.get("cached")], ["work"])
+        self.commit({"shop.py": "TOTAL = 2\n"})
+        self.assertIn("Answered", self.ez("do", "Say why it fails by: echo EZ-OUTCOME: answered"))
+        self.assertNotIn("verify", self.ez("logs", "r2", "change"))
+        self.assertIn("VERIFY_FAILED", self.ez("do", "Fix it by: true", status=1))
+
+    def test_npm_packages_are_kept_when_the_project_is_built_again(self):
+        manifest = {"dependencies": {"pad": f"http://{self.host}/pad.tgz"}, "scripts": {"prepare": "cp source built"}}
+        self.commit({"package.json": json.dumps(manifest), "source": "1", ".gitignore": "built\n", ".npmrc": "update-notifier=false\n"})
+        self.ez("do", "Edit by: echo 2 > source; sed -i 's/^{/{\"description\": \"x\", /' package.json",
+                "--verify", "cmp source built && node node_modules/pad", "--network", self.host)
+        self.assertNotIn("preparing an environment", self.ez("logs", "r1", "change"))
+
+    def test_python_packages_are_kept_unless_the_requirements_change(self):
+        with zipfile.ZipFile(self.served / "pad-1-py3-none-any.whl", "w") as wheel:
+            wheel.writestr("pad.py", "")
+            wheel.writestr("pad-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: pad\nVersion: 1\n")
+            wheel.writestr("pad-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
+            wheel.writestr("pad-1.dist-info/RECORD", "")
+        (self.repository / "test_shop.py").unlink()
+        environment = {"network": [self.host], "env": {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": f"http://{self.host}/"}}
+        self.commit({"pyproject.toml": '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n', "backend.py": BACKEND,
+                     "needs.list": "pad\n", "NEWS.md": "A = 1\n", ".ez/environment.yaml": json.dumps(environment)})
+        self.ez("do", "Edit by: echo A = 2 > NEWS.md", "--verify", "python -c 'import pad, news; assert news.A == 2'")
+        self.assertEqual(self.asked.count("/pad-1-py3-none-any.whl"), 1)
+        self.assertIn("No module named 'pad'", self.ez("do", "Drop by: : > needs.list", "--verify", "python -c 'import pad'", status=1))
+
+
+if __name__ == "__main__":
+    unittest.main()
