@@ -60,6 +60,19 @@ change asks:
         self.assertEqual(terminal.wait(), 0)
         self.assertIn("answers: SQLite", self.provider.bill[-1].request)
 
+    def test_a_half_typed_line_does_not_answer_a_later_question(self):
+        asks = self.gate()
+        self.prepare([Step("true"), Step(question=QUESTION, until="answers: ", gate=asks)])
+        terminal = self.do("--plain")
+        terminal.wait_for("change: Run true")
+        terminal.press("unfinished")
+        terminal.wait_for("unfinished")
+        asks.set()
+        terminal.wait_for("A number or your own answer")
+        terminal.press("2\r")
+        terminal.wait_for("> Answered: PostgreSQL")
+        terminal.wait()
+
     def test_job_control_and_nothing_reaches_the_shell(self):
         asks, ends = self.gate(), self.gate()
         self.prepare([Step(question=QUESTION, until="answers: ", gate=asks), Step(gate=ends)])

@@ -80,6 +80,16 @@ class GoalCommandTest(GoalCase):
         terminal.press("y\r")
         self.assertEqual(terminal.wait(), 0, terminal.screen)
 
+    def test_a_line_typed_ahead_does_not_decide_on_the_plan(self):
+        self.agents(plan_1=plans(checked("A"), task("a", "A")), a="echo yes > A")
+        terminal = Terminal(["bash", "-o", "pipefail", "-c", '"$@" | cat', "-", EZ, "goal", "Files say yes", "--agent", "author", "--data", self.box.data],
+                            rows=50, cwd=self.repository)
+        self.addCleanup(terminal.close)
+        terminal.press("n\r")
+        terminal.wait_for("Go ahead?")
+        terminal.press("y\r")
+        self.assertEqual(terminal.wait(), 0, terminal.screen)
+
     def test_bad_input_is_refused_before_anything_is_started(self):
         runs = len(self.server.call("GET", "/v1/runs")["items"])
         folder = self.box.root / "no-repository"

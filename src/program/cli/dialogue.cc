@@ -31,7 +31,14 @@ bool Dialogue::is_asking() const {
 void Dialogue::ask(const TaskPicture& task, PersonRequest request) {
   request_ = std::move(request);
   request_moves_ = task.moves;
+  is_revealed_ = false;
   is_replied_ = false;
+}
+
+bool Dialogue::reveal_request() {
+  if (is_revealed_ || !is_asking() || has_draft()) return false;
+  is_revealed_ = true;
+  return true;
 }
 
 // The agents at work, or else those that have yet to start.
@@ -49,7 +56,7 @@ std::vector<std::string> Dialogue::listeners() const {
 
 Dialogue::Address Dialogue::address() const {
   if (has_draft()) return draft_address_;
-  if (is_asking() && !is_replied_) return {true, {request_->task}};
+  if (is_asking() && is_revealed_ && !is_replied_) return {true, {request_->task}};
   std::vector<std::string> tasks = listeners();
   if (std::ranges::count(tasks, chosen_) != 0) tasks = {chosen_};
   return {false, std::move(tasks)};

@@ -32,6 +32,8 @@ class Dialogue {
   [[nodiscard]] bool is_new(const TaskPicture& task) const;
   // The request lasts until the task changes its state.
   void ask(const TaskPicture& task, PersonRequest request);
+  // Before each drawing. True: it is the request's first, and only keys from now on reply to it.
+  bool reveal_request();
   // After a reply that the server did not take.
   void ask_again() { is_replied_ = false; }
   // Nobody here is going to decide on it.
@@ -66,6 +68,7 @@ class Dialogue {
   bool is_pasting_ = false;
   std::optional<PersonRequest> request_;
   std::int64_t request_moves_ = 0;  // of its task
+  bool is_revealed_ = false;
   bool is_replied_ = false;
   std::map<std::string, std::int64_t> postponed_;  // tasks, with their moves at that time
   std::string chosen_;                             // by Tab; empty: all

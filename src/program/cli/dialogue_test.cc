@@ -31,8 +31,13 @@ class DialogueTest : public testing::Test {
         "text": "Which rounding?", "choices": ["half up", "half to even"], "default": "half up"})"));
     above_ = request.text;
     dialogue_.ask(*run_.find("change"), request);
+    dialogue_.reveal_request();
   }
   void flag() {
+    flag_unseen();
+    dialogue_.reveal_request();
+  }
+  void flag_unseen() {
     move("change", "conflict");
     dialogue_.ask(
         *run_.find("change"),
@@ -181,6 +186,16 @@ TEST_F(DialogueTest, ATextKeepsItsAddress) {
   move("change", "merging");
   move("change", "conflict");
   EXPECT_EQ(type("\r"), "Not sent, change no longer waits for it: y");
+}
+
+TEST_F(DialogueTest, KeysBeforeTheFirstDrawingDecideNothing) {
+  flag_unseen();
+  EXPECT_EQ(type("\x04y"), "");
+  EXPECT_FALSE(dialogue_.reveal_request());
+  EXPECT_EQ(type("\r"), R"(/tasks/change/tell {"text":"y"})");
+  EXPECT_TRUE(dialogue_.reveal_request());
+  EXPECT_FALSE(dialogue_.reveal_request());
+  EXPECT_EQ(type("y\r"), "/tasks/change/approve {}");
 }
 
 TEST_F(DialogueTest, MessagesGoToAllOrOne) {

@@ -32,6 +32,7 @@ std::optional<std::string> typed_line(Session& session, const std::string& quest
 
 Result<bool> ask_on_lines(Session& session, Api& api, const PersonRequest& request) {
   const bool is_question = request.kind == PersonRequest::Kind::kQuestion;
+  discard_typed_input();
   session.out << "\n" << request.text;
   while (const auto typed = typed_line(session, request_hint(request))) {
     auto reply = reply_to(request, *typed);

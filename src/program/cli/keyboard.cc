@@ -16,6 +16,11 @@ namespace {
 
 constexpr std::string_view kMarkPastes = "\x1b[?2004h", kUnmarkPastes = "\x1b[?2004l";
 
+bool belongs_to_other_job(int terminal) {
+  const pid_t owner = ::tcgetpgrp(terminal);
+  return owner > 0 && owner != ::getpgrp();
+}
+
 }  // namespace
 
 bool can_type() {
@@ -25,10 +30,7 @@ bool can_type() {
 
 bool has_keyboard() { return can_type() && ::isatty(STDOUT_FILENO) == 1; }
 
-bool is_background_job() {
-  const pid_t owner = ::tcgetpgrp(STDOUT_FILENO);
-  return owner > 0 && owner != ::getpgrp();
-}
+bool is_background_job() { return belongs_to_other_job(STDOUT_FILENO); }
 
 void use_terminal_as_input() {
   if (::isatty(STDOUT_FILENO) != 1) return;
@@ -37,7 +39,7 @@ void use_terminal_as_input() {
 }
 
 void discard_typed_input() {
-  if (has_keyboard() && !is_background_job()) ::tcflush(STDIN_FILENO, TCIFLUSH);
+  if (can_type() && !belongs_to_other_job(STDIN_FILENO)) ::tcflush(STDIN_FILENO, TCIFLUSH);
 }
 
 void Keyboard::hold() {

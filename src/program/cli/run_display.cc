@@ -115,6 +115,8 @@ void RunDisplay::show() {
   std::vector<std::string> lines;
   {
     const std::lock_guard lock(state_.mutex);
+    // In line mode, the terminal holds a half-typed line that the dialogue cannot see.
+    if (dialogue_.reveal_request() && keyboard_) discard_typed_input();
     for (const std::string& note : std::exchange(state_.notes, {})) notes += note + "\n";
     if (screen_) {
       const TerminalSize size = terminal_size();
