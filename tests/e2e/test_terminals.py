@@ -133,7 +133,8 @@ class Terminals(DoCase):
         self.ez("run", self.workflow(ASK | {"agent": {"type": "claude"}}), "--follow", status=1, EZ_PERSONAL_SETUP="on", PROFILE_OF_TEAM="blue")
         self.assertEqual(set(self.keys), {"key-blue"})
 
-    def test_the_follower_of_a_pull_request_has_the_tools_of_the_second_terminal(self):
+    def work_of_the_second_terminal(self):
+        """Gives the forge for which r2 has made a change."""
         forge = GitHub(self.box.root / "forge")
         self.addCleanup(forge.close)
         (self.box.data / "forge-token").write_text(forge.token)
@@ -142,6 +143,19 @@ class Terminals(DoCase):
         self.ez("run", self.workflow(WAIT), **self.terminal(1))
         work = {"id": "a", "agent": {"type": "mine"}, "prompt": "A by: touch a", "verify": "test $(node --version) = v2.0.0"}
         self.ez("run", self.workflow(work, repository=str(forge.clone)), "--follow", **self.terminal(2))
+        return forge
+
+    def test_a_run_derived_after_a_restart_with_another_key_is_paused(self):
+        self.work_of_the_second_terminal()
+        self.ez("down")
+        self.ez("run", self.workflow(WAIT), **self.terminal(1))
+        # Unlike `ez pr`, the API brings no environment.
+        headers = {"Authorization": "Bearer " + (self.box.data / "token").read_text().strip(), "Content-Type": "application/json"}
+        urllib.request.urlopen(urllib.request.Request(self.server()["url"] + "/v1/runs/r2/pull-requests", b"{}", headers)).close()
+        wait_until(lambda: json.loads(self.ez("show", "r4", "--json"))["state"] == "paused", "the follower's pause")
+
+    def test_the_follower_of_a_pull_request_has_the_tools_of_the_second_terminal(self):
+        forge = self.work_of_the_second_terminal()
         self.ez("pr", "r2", **self.terminal(2))
         self.repository = forge.clone
         git(forge.clone, "pull", "-q", str(forge.bare), forge.requests[0].branch)

@@ -15,17 +15,6 @@ namespace {
 
 std::filesystem::path accounts_folder(const std::string& data) { return data + "/run-accounts"; }
 
-// Empty when none differs or is missing.
-std::string changed_account(const std::string& path, const Accounts& present) {
-  const auto text = read_input_file(path, kMaxSettingsFileBytes, Code::IoFailed);
-  const auto recorded = parse_json(text.ok() ? *text : "");
-  if (!recorded.ok() || !recorded->is_map()) return "";
-  for (const auto& [name, digest] : recorded->as_map()) {
-    if (!present.contains(name) || digest != Value(present.at(name))) return name;
-  }
-  return "";
-}
-
 bool may_use_agents(const orchestration::Workflow& workflow) {
   return workflow.starts_runs || !workflow.goal.is_null() ||
          std::ranges::any_of(workflow.tasks, [](const auto& task) {
@@ -77,6 +66,51 @@ void record_accounts(const std::string& data, RunId run, const Accounts& account
     EZ_LOG(kWarning, "up", "a run's accounts were not recorded", {"error", written.error().to_string()});
 }
 
+Accounts recorded_accounts(const std::string& data, RunId run) {
+  const std::string path = accounts_folder(data) / to_text(run);
+  const auto text = read_input_file(path, kMaxSettingsFileBytes, Code::IoFailed);
+  const auto recorded = parse_json(text.ok() ? *text : "");
+  Accounts accounts;
+  if (!recorded.ok() || !recorded->is_map()) return accounts;
+  for (const auto& [name, digest] : recorded->as_map())
+    accounts[name] = digest.is_string() ? digest.as_string() : "";
+  return accounts;
+}
+
+std::string changed_account(const Accounts& recorded, const Accounts& present) {
+  for (const auto& [name, digest] : recorded) {
+    if (!present.contains(name) || digest != present.at(name)) return name;
+  }
+  return "";
+}
+
+RecordedRuns recorded_runs(engine::Engine& engine, const std::string& data) {
+  std::vector<RunId> all;
+  std::error_code failed;
+  for (const auto& file : std::filesystem::directory_iterator(accounts_folder(data), failed)) {
+    const RunId run = parse_run_id(file.path().filename().string()).value_or(RunId());
+    if (run.valid()) {
+      all.push_back(run);
+    } else {
+      std::filesystem::remove(file.path(), failed);
+    }
+  }
+  const auto sorted = ask_state<RecordedRuns>(engine, [all, data](const core::State& state) {
+    RecordedRuns runs;
+    for (const RunId run : all) {
+      if (const core::Run* live = state.find_run(run); live == nullptr) {
+        runs.ended.push_back(run);
+      } else if (may_use_agents(live->definition())) {
+        runs.with_agents.push_back(run);
+      } else {
+        record_accounts(data, run, {});
+      }
+    }
+    return runs;
+  });
+  return sorted.ok() ? *sorted : RecordedRuns();
+}
+
 core::pb::Command pause_for_account(RunId run) {
   core::pb::Command command;
   core::pb::ControlRun& pause = *command.mutable_control_run();
@@ -88,19 +122,11 @@ core::pb::Command pause_for_account(RunId run) {
 }
 
 std::string pause_runs_of_other_accounts(engine::Engine& engine, const std::string& data,
-                                         const Accounts& present) {
+                                         const std::vector<RunId>& runs, const Accounts& present) {
   constexpr std::size_t kMaxNoticeBytes = 4096;
   std::string notice;
-  std::error_code failed;
-  for (const auto& file : std::filesystem::directory_iterator(accounts_folder(data), failed)) {
-    const RunId run = parse_run_id(file.path().filename().string()).value_or(RunId());
-    const auto matters = ask_state<bool>(engine, [run](const core::State& state) {
-      const core::Run* live = state.find_run(run);
-      return live != nullptr && may_use_agents(live->definition());
-    });
-    if (!matters.ok()) break;
-    if (!*matters) std::filesystem::remove(file.path(), failed);
-    const std::string changed = changed_account(file.path(), present);
+  for (const RunId run : runs) {
+    const std::string changed = changed_account(recorded_accounts(data, run), present);
     if (changed.empty()) continue;
     if (notice.size() < kMaxNoticeBytes)
       notice += to_text(run) + " is paused: it was started with another " + changed + ". `ez resume " +

@@ -1,9 +1,10 @@
-// <data>/run-accounts/RUN: digests of the keys and sign-in folders with which a live run was started, so that
-// the next background server does not pay for it with others.
+// <data>/run-accounts/RUN: digests of the keys and sign-in folders with which a run was started, so that
+// the next background server does not pay for it, or for runs derived from it, with others.
 #pragma once
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "engine/engine.h"
 #include "models/config/config.h"
@@ -16,9 +17,20 @@ using Accounts = std::map<std::string, std::string>;  // digests, by "anthropic 
 [[nodiscard]] Accounts accounts_of(const models::ModelsConfig& models, const personal::Variables& variables);
 // Empty accounts remove the record.
 void record_accounts(const std::string& data, RunId run, const Accounts& accounts);
+// Empty without a record.
+[[nodiscard]] Accounts recorded_accounts(const std::string& data, RunId run);
+// The name of one that differs or is missing now; empty if there is none.
+[[nodiscard]] std::string changed_account(const Accounts& recorded, const Accounts& present);
+
+struct RecordedRuns {
+  std::vector<RunId> with_agents, ended;  // the first are live
+};
+// Removes the records of live runs that need no account. Blocks.
+[[nodiscard]] RecordedRuns recorded_runs(engine::Engine& engine, const std::string& data);
 [[nodiscard]] core::pb::Command pause_for_account(RunId run);
-// Returns lines that say so. Also removes the records of runs that are over. Blocks.
+// Returns lines that say so. Blocks.
 [[nodiscard]] std::string pause_runs_of_other_accounts(engine::Engine& engine, const std::string& data,
+                                                       const std::vector<RunId>& runs,
                                                        const Accounts& present);
 
 }  // namespace ez::app

@@ -67,13 +67,18 @@ std::string ShellWorkers::start(config::ServeOptions options, engine::Engine& en
                                 models::Gateway& gateway, WorkerCommand command) {
   const std::lock_guard changing(changing_);
   const Accounts accounts = accounts_of(gateway.config(), environment_text);
-  std::string notice = pause_runs_of_other_accounts(engine, options.data, accounts);
-  const std::lock_guard lock(mutex_);
+  const RecordedRuns recorded = recorded_runs(engine, options.data);
+  std::string notice = pause_runs_of_other_accounts(engine, options.data, recorded.with_agents, accounts);
+  std::unique_lock lock(mutex_);
   options_ = std::move(options);
   engine_ = &engine;
   gateway_ = &gateway;
   command_ = std::move(command);
   shells_[std::string(kOwn)] = {own_identity_, options_.agent_types, options_.shown, accounts, {}, nullptr};
+  for (const RunId run : recorded.ended) remember_ended(run, "");
+  const std::map<RunId, RunId> early = held_;
+  lock.unlock();
+  for (const auto& [derived, origin] : early) inherit(origin, derived);
   return notice;
 }
 
@@ -180,25 +185,47 @@ void ShellWorkers::bind(RunId run, std::string_view shell) {
   const std::lock_guard lock(mutex_);
   const auto found = shells_.find(shell.empty() ? kOwn : shell);
   if (found == shells_.end() || (shell.empty() && runs_.contains(run))) return;
+  held_.erase(run);
   runs_[run] = found->first;
   record_accounts(options_.data, run, found->second.accounts);
 }
 
+void ShellWorkers::remember_ended(RunId run, const std::string& shell) {
+  ended_[run] = shell;
+  if (ended_.size() <= kMaxEndedRuns) return;
+  record_accounts(options_.data, ended_.begin()->first, {});
+  ended_.erase(ended_.begin());
+}
+
+std::string ShellWorkers::heir_of(RunId origin) const {
+  if (runs_.contains(origin)) return runs_.at(origin);
+  const Accounts accounts = recorded_accounts(options_.data, origin);
+  std::string former = ended_.contains(origin) ? ended_.at(origin) : "";
+  if (shells_.contains(former) && shells_.at(former).accounts == accounts) return former;
+  for (const auto& [name, shell] : shells_) {
+    if (shell.accounts == accounts) return name;
+  }
+  // After a restart, the rule for unfinished runs holds.
+  const std::string own(kOwn);
+  return former.empty() && changed_account(accounts, shells_.at(own).accounts).empty() ? own : "";
+}
+
 void ShellWorkers::inherit(RunId origin, RunId derived) {
   std::unique_lock lock(mutex_);
-  auto shell = shells_.find(runs_.contains(origin) ? std::string_view(runs_.at(origin)) : kOwn);
-  if (const auto ended = ended_.find(origin); ended != ended_.end() && !runs_.contains(origin)) {
-    const auto pays_alike = [&](const auto& one) { return one.second.accounts == ended->second.second; };
-    shell = shells_.find(ended->second.first);
-    if (shell == shells_.end() || !pays_alike(*shell)) shell = std::ranges::find_if(shells_, pays_alike);
-    if (shell == shells_.end()) {
-      lock.unlock();
-      return engine_->propose(pause_for_account(derived), [](const Result<core::Reply>&) {});
-    }
+  held_[derived] = origin;
+  if (engine_ == nullptr) return;  // start() comes back to it
+  if (const auto shell = shells_.find(heir_of(origin)); shell != shells_.end()) {
+    held_.erase(derived);
+    runs_[derived] = shell->first;
+    return record_accounts(options_.data, derived, shell->second.accounts);
   }
-  if (shell == shells_.end()) return;  // before start()
-  runs_[derived] = shell->first;
-  record_accounts(options_.data, derived, shell->second.accounts);
+  record_accounts(options_.data, derived, recorded_accounts(options_.data, origin));
+  lock.unlock();
+  engine_->propose(pause_for_account(derived), [this, derived](const Result<core::Reply>& reply) {
+    if (!reply.ok()) return;
+    const std::lock_guard paused(mutex_);
+    held_.erase(derived);
+  });
 }
 
 bool ShellWorkers::serves(std::string_view agent, std::string_view shell) const {
@@ -217,6 +244,10 @@ std::string ShellWorkers::shell_of(const core::State& state, RunId run) const {
 }
 
 bool ShellWorkers::may_take(const core::State& state, const core::Agent& agent, const core::Run& run) const {
+  {
+    const std::lock_guard lock(mutex_);
+    if (held_.contains(run.id)) return false;
+  }
   return serves(agent.name, shell_of(state, run.id));
 }
 
@@ -227,10 +258,7 @@ void ShellWorkers::sweep(std::chrono::milliseconds unused) {
     const auto now = std::chrono::steady_clock::now();
     std::erase_if(runs_, [&](const auto& entry) {
       if (state.find_run(entry.first) != nullptr) return false;
-      record_accounts(options_.data, entry.first, {});
-      if (ended_.size() == kMaxEndedRuns) ended_.erase(ended_.begin());
-      if (const auto shell = shells_.find(entry.second); shell != shells_.end())
-        ended_[entry.first] = {shell->first, shell->second.accounts};
+      remember_ended(entry.first, entry.second);
       return true;
     });
     for (const auto& [run, name] : runs_) {

@@ -40,8 +40,7 @@ class ShellWorkers final : public api::Shells, public core::Placement {
   // On the engine's loop.
   [[nodiscard]] bool may_take(const core::State& state, const core::Agent& agent,
                               const core::Run& run) const override;
-  // The new run gets the shell of the other. If no shell has those accounts any more, it is paused. On the
-  // engine's loop.
+  // The new run gets the shell of the other. If no shell has those accounts any more, it is paused.
   void inherit(RunId origin, RunId derived);
 
   Result<std::string> attach(const Value& request) override;
@@ -59,6 +58,9 @@ class ShellWorkers final : public api::Shells, public core::Placement {
   };
   [[nodiscard]] std::string find(const Shell& wanted);
   [[nodiscard]] std::string free_name() const;
+  // Both with mutex_. Empty: no shell has the accounts of that run.
+  [[nodiscard]] std::string heir_of(RunId origin) const;
+  void remember_ended(RunId run, const std::string& shell);
   [[nodiscard]] Status await_worker(const std::string& name, const Shell& shell, std::int64_t since_ms) const;
 
   const std::string key_, own_identity_;
@@ -68,10 +70,11 @@ class ShellWorkers final : public api::Shells, public core::Placement {
   WorkerCommand command_;
   std::mutex changing_;       // held while a worker starts or stops
   bool stopped_ = false;      // guarded by changing_
-  mutable std::mutex mutex_;  // guards the three below; never held while the engine is asked
+  mutable std::mutex mutex_;  // guards all below; never held while the engine is asked
   std::map<std::string, Shell, std::less<>> shells_;
   std::map<RunId, std::string> runs_;
-  std::map<RunId, std::pair<std::string, Accounts>> ended_;  // the latest: their shells' names and accounts
+  std::map<RunId, std::string> ended_;  // the latest, with their shells; empty: of an earlier server
+  std::map<RunId, RunId> held_;  // derived runs that wait for start() or their pause, with their origins
 };
 
 }  // namespace ez::app
