@@ -254,6 +254,31 @@ TEST(Cassette, PromptsOfEarlierReleasesMatchByTaskAndTurn) {
   EXPECT_FALSE(cassette->play("s", ask("Add c.\n\n## Workspace\n\nOther words."), {}).ok());
 }
 
+TEST(Cassette, GoalsOfEarlierReleasesMatchByTaskAndGoal) {
+  const auto key = [](const Value& content, PromptWording wording = PromptWording::kCurrent) {
+    return turn_key("/", Value::Map{{"messages", Value::List(1, Value::Map{{"content", content}})}}, wording);
+  };
+  const auto earlier = [&](const std::string& text) {
+    return key(text + "\n\n## Earlier tasks\n\n- a\n\n\n## Place\n\nOld.", PromptWording::kEarlier);
+  };
+  const std::string goal = "## The goal\n\nA shop.", rules = "\n\nDo only your part of that goal";
+  const std::string own = "\n\n## Your task\n\n", end = "\n\n## Workspace\n\nNew.";
+  EXPECT_EQ(earlier("Add a."), key("Add a." + end));
+
+  const std::string work = earlier("Add a.\n\n\n" + goal + rules + ". Old.");
+  EXPECT_EQ(work, key(goal + rules + ", new." + own + "Add a." + end));
+  EXPECT_EQ(work,
+            key(Value::List{Value::Map{{"text", goal + rules}}, Value::Map{{"text", own + "Add a." + end}}}));
+  EXPECT_NE(work, key(goal + rules + own + "Add b." + end));
+  EXPECT_NE(work, key(goal + " A blog." + rules + own + "Add a." + end));
+
+  const std::string write = "Write the check of requirement A", what = "\n\n## The requirement\n\nA: ";
+  const std::string check = earlier(write + ".\n\nOld." + what + "one\n\n\n" + goal);
+  const std::string start = goal + "\n\n## Writing checks\n\nNew." + own + write + what;
+  EXPECT_EQ(check, key(start + "one" + end));
+  EXPECT_NE(check, key(start + "two" + end));
+}
+
 class CassetteOnDisk : public ::testing::Test {
  protected:
   void SetUp() override {

@@ -8,38 +8,67 @@ namespace {
 // What follows the task and its data in a prompt.
 constexpr std::string_view kEarlierHeading = "\n\n## Place\n\n";
 constexpr std::string_view kCurrentHeading = "\n\n## Workspace\n\n";
-constexpr std::string_view kRewordedParts[] = {"\n\n## Before you\n\n", "\n\n## Earlier attempt\n\n",
-                                               "\n\nBegin your final summary with",
-                                               "\n\nThe check fails before your change"};
+constexpr std::string_view kRewordedParts[] = {
+    "\n\n## Earlier tasks\n\n", "\n\n## Before you\n\n", "\n\n## Earlier attempt\n\n",
+    "\n\nBegin your final summary with", "\n\nThe check fails before your change"};
+// In the briefs of a goal.
+constexpr std::string_view kGoalHeading = "## The goal\n\n";
+constexpr std::string_view kTaskHeading = "\n\n## Your task\n\n";
+constexpr std::string_view kGoalRules[] = {"\n\nDo only your part of that goal", "\n\n## Writing checks\n\n"};
 
 // The depth of a canonical request is bounded.
-std::optional<std::string_view> text_before(const Value& value, std::string_view heading) {
+std::optional<std::string> text_before(const Value& value, std::string_view heading) {
   if (value.is_string()) {
     const std::string_view text = value.as_string();
-    if (const std::size_t at = text.rfind(heading); at != text.npos) return text.substr(0, at);
+    if (const std::size_t at = text.rfind(heading); at != text.npos) return std::string(text.substr(0, at));
   } else if (value.is_list()) {
+    std::string_view previous;  // the text that a goal's tasks share may be a block of its own
     for (const Value& each : value.as_list()) {
-      if (const auto found = text_before(each, heading)) return found;
+      if (const auto found = text_before(each, heading))
+        return std::string(found->starts_with(kTaskHeading) ? previous : "") + *found;
+      previous = each.string_or("text", "");
     }
   } else if (value.is_map()) {
     for (const auto& member : value.as_map()) {
-      if (const auto found = text_before(member.second, heading)) return found;
+      if (auto found = text_before(member.second, heading)) return found;
     }
   }
   return std::nullopt;
+}
+
+// The task, then its goal if it has one, without the instructions that ez adds.
+Value task_and_goal(std::string_view prompt) {
+  for (const std::string_view part : kRewordedParts) prompt = prompt.substr(0, prompt.find(part));
+  const std::size_t goal_at = prompt.find(kGoalHeading);
+  if (goal_at == prompt.npos) return Value(strip(prompt));
+  std::string task(prompt.substr(0, goal_at));
+  std::string_view goal = prompt.substr(goal_at);
+  for (const std::string_view rules : kGoalRules) {
+    const std::size_t rules_at = goal.rfind(rules);
+    if (rules_at == goal.npos) continue;
+    // Earlier releases put the task before the goal.
+    if (const std::size_t at = goal.find(kTaskHeading, rules_at); at != goal.npos)
+      task += goal.substr(at + kTaskHeading.size());
+    goal = goal.substr(0, rules_at);
+    break;
+  }
+  const std::size_t from = task.find("Write the check of requirement ");
+  if (const std::size_t to = task.find("\n\n## The requirement\n\n", from); to != task.npos)
+    task.erase(from, to - from);
+  return Value::List{strip(task), strip(goal)};
 }
 
 }  // namespace
 
 std::string turn_key(std::string_view path, const Value& body, PromptWording wording) {
   for (const std::string_view name : {"messages", "input", "contents"}) {
-    auto task = text_before(member_at(body, name),
-                            wording == PromptWording::kEarlier ? kEarlierHeading : kCurrentHeading);
+    const auto task = text_before(member_at(body, name),
+                                  wording == PromptWording::kEarlier ? kEarlierHeading : kCurrentHeading);
     if (!task) continue;
-    for (const std::string_view part : kRewordedParts) task = task->substr(0, task->find(part));
     const std::int64_t turn = std::ssize(list_at(body, name));
-    return request_hash("turn", path,
-                        Value::List{member_at(body, "model"), member_at(body, "stream"), strip(*task), turn});
+    return request_hash(
+        "turn", path,
+        Value::List{member_at(body, "model"), member_at(body, "stream"), task_and_goal(*task), turn});
   }
   return "";
 }
