@@ -10,8 +10,10 @@ import unittest
 import zipfile
 from unittest import mock
 
-from harness import Server, git, wait_until
-from test_do import DoCase
+from harness import EZ, Server, git, wait_until
+from mcp_stdio import connect
+from terminal import Terminal
+from test_do import KEYS, DoCase
 
 # Installs the project without any package; it requires what needs.list names.
 BACKEND = """import zipfile
@@ -64,6 +66,18 @@ class PackagesTest(DoCase):
         self.assertIn(f"`--network {self.host}`", self.ez("do", f"Try by: {self.fetch} || touch a"))
         self.assertEqual(self.asked, [])
         self.ez("do", sentence, "--network", self.host)
+        self.ez("do", "--run", "r1", "Go on", "--network", self.host)
+        self.asked.clear()
+        self.ez("do", "-c", "Once more")
+        self.assertIn("/pad.tgz", self.asked)
+
+    def test_a_piped_job_asks_for_a_host(self):
+        variables = {**dict.fromkeys(KEYS, ""), "EZ_DATA": str(self.box.data), "HOME": str(self.box.root / "home"), "PATH": "/usr/bin:/bin"}
+        terminal = Terminal(["sh", "-c", 'echo "Write by: touch a" | "$0" do - --verify "" --save job.yaml', str(EZ)], env=variables, cwd=self.repository)
+        self.addCleanup(terminal.close)
+        saved = self.repository / "job.yaml"
+        terminal.wait_until(lambda: saved.exists() and "ask_for_hosts" in saved.read_text(), "a job that asks")
+        terminal.wait()
 
     def test_a_person_refuses_or_allows_a_host(self):
         task = {"id": "a", "agent": {"type": "mine"}, "prompt": f"Fetch by: {self.fetch} || echo EZ-OUTCOME: blocked", "verify": "test -f pad.tgz",
@@ -74,6 +88,7 @@ class PackagesTest(DoCase):
         for run, answer, status, asked in ("r1", "refuse", 1, []), ("r2", "allow", 0, ["/pad.tgz"]):
             self.ez("run", str(workflow))
             wait_until(lambda: f"connect to {self.host}?" in self.ez("questions"), "the question")
+            self.assertIn("only the user", connect(self, self.box.data, self.repository).call("reply", fails=True, run=run, text="allow"))
             self.ez("answer", run, "a", answer)
             self.ez("follow", run, status=status)
             self.assertEqual(self.asked, asked)
@@ -93,6 +108,12 @@ class PackagesTest(DoCase):
         self.ez("do", "Edit by: echo 2 > source; sed -i 's/^{/{\"description\": \"x\", /' package.json",
                 "--verify", "cmp source built && node node_modules/pad", "--network", self.host)
         self.assertNotIn("preparing an environment", self.ez("logs", "r1", "change"))
+
+    def test_npm_packages_are_not_kept_when_a_listed_folder_grows(self):
+        manifest = {"dependencies": {"pad": f"http://{self.host}/pad.tgz"}, "scripts": {"prepare": "ls parts > built"}}
+        self.commit({"package.json": json.dumps(manifest), "parts/a": "", ".gitignore": "built\n", ".npmrc": "update-notifier=false\n"})
+        self.ez("do", "Add by: touch parts/b", "--verify", "grep b built", "--network", self.host)
+        self.assertIn("they may depend on parts/b", self.ez("logs", "r1", "change"))
 
     def test_python_packages_are_kept_unless_the_requirements_change(self):
         with zipfile.ZipFile(self.served / "pad-1-py3-none-any.whl", "w") as wheel:

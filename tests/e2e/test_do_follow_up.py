@@ -12,6 +12,7 @@ from pictures import png
 from prompt_snapshots import assert_paragraph, assert_snapshot
 from talking import QUESTION, Step, Talking
 from test_do import KEYS, DoCase
+from test_team_roles import Member
 
 # The agent does what follows "by: " in the newest message, or else in its sentence.
 SCRIPT = """eval "$(awk '/ by: / && (!line || said) {line = $0} NF {said = 0} /^A person says/ {said = 1} END {print line}' "$0" | sed 's/.* by: //')"
@@ -185,10 +186,14 @@ class Sessions(Talking):
         self.start()
         self.provider.plan = [Step("touch one"), Step(question=QUESTION, until="like-this"), Step("mv one two")]
         self.ask_in_job()
+        other, path = Member(self.server, "dev", "operator"), "/v1/runs/r1/follow-ups"
+        self.assertEqual(other.code(path, text="red"), "PERMISSION_DENIED")
+        self.assertEqual(other.code(path, text="red", network=["none"]), "REQUEST_INVALID")
         (self.repository / "shot.png").write_bytes(png(1))
         self.run_job("-c", "like-this @shot.png")
         self.assertEqual([paid.step for paid in self.provider.bill], [0, 1, 2, 3])
         self.assertEqual(git(self.repository, "diff", "--name-only", "HEAD", "ez/r2"), "two\n")
+        self.assertEqual(other.code(path, text="red", network=["npm"]), "PERMISSION_DENIED")
 
     def ask_in_job(self):
         wait_until(lambda: self.agent in str(self.server.call("GET", "/v1/agents")), "the worker")

@@ -133,7 +133,7 @@ class GiteaTest(ForgeCase):
         self.addCleanup(ez, "down", data=self.box.data)
 
         def do(status: int) -> str:
-            done = ez("do", "One is missing", "--verify", "test -f one.txt", "--pr", data=self.box.data, cwd=clone)
+            done = ez("do", "One is missing", f"@{self.box.data}/agents.yaml", "--verify", "test -f one.txt", "--pr", data=self.box.data, cwd=clone)
             self.assertEqual(done.returncode, status, done.stdout + done.stderr)
             return done.stdout + done.stderr
 
@@ -143,6 +143,7 @@ class GiteaTest(ForgeCase):
         said = do(0)
         [request] = forge.call("GET", "~/pulls")
         self.assertEqual((request["title"], request["base"]["ref"]), ("One is missing", "main"))
+        self.assertNotIn("echo one", request["body"])
         self.assertEqual([one["filename"] for one in forge.call("GET", "~/pulls/1/files")], ["one.txt"])
         self.assertIn(f"\n\n  {request['html_url']}\n", said)
 

@@ -5,8 +5,11 @@
 #include "base/json.h"
 #include "base/untrusted.h"
 #include "base/value_members.h"
+#include "config/network_list.h"
+#include "core/conversation.h"
 #include "core/follow_up_seed.h"
 #include "core/variables.h"
+#include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
@@ -79,6 +82,16 @@ EarlierRounds earlier_rounds(const core::Run& run, const core::Task& task) {
   return rounds;
 }
 
+void add_network_entries(Value& conversation, const std::vector<std::string>& more) {
+  Value::List entries = list_at(conversation, "network");
+  for (const std::string& entry : more) {
+    std::erase(entries, Value(entry));
+    if (entries.size() >= config::kMaxNetworkEntries) entries.erase(entries.begin());
+    entries.emplace_back(entry);
+  }
+  if (!entries.empty()) conversation.set("network", std::move(entries));
+}
+
 }  // namespace
 
 bool is_job(const core::Run& run) {
@@ -129,6 +142,9 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
   if (const core::Artifact* session = session_to_continue(run, task)) rounds.files.push_back(*session);
   const bool has_finding =
       task.state != core::TaskState::kSucceeded && task.get().error.code != "AGENT_BLOCKED";
+  Value allowed;
+  set_agent_network(allowed, run, task);
+  add_network_entries(allowed, follow_up.network);
   core::pb::SeedTask& seed = seed_of(command, run.key_of(task));
   seed.set_comment(follow_up.text);
   seed.set_output(to_json(Value(Value::Map{{"commit", work.commit},
@@ -137,9 +153,17 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
                                            {"new_commits", work.has_new_commits},
                                            {"since_ms", work.since_ms},
                                            {"findings", has_finding ? task.get().findings : ""},
+                                           {"network", list_at(allowed, "network")},
                                            {"requests", std::move(rounds.requests)}})));
   seed.clear_artifacts();
   add_seed_artifacts(seed, rounds.files);
+}
+
+void set_agent_network(Value& conversation, const core::Run& run, const core::Task& task) {
+  if (const Value& rules = run.definition_of(task).conversation; !rules.is_null())
+    orchestration::copy_agent_network(rules, conversation, core::said_view(task, 0));
+  if (const core::Seed* seed = core::follow_up_seed(run, task))
+    add_network_entries(conversation, texts_at(parsed_or_null(seed->output), "network"));
 }
 
 void add_messages(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {

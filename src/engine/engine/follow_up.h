@@ -10,6 +10,7 @@ namespace ez::engine {
 struct FollowUp {
   std::string text;
   std::vector<core::Artifact> files;  // for /ez/files
+  std::vector<std::string> network;   // more entries of `agent_network`
 };
 
 // Commits, each of which may be empty.
@@ -35,6 +36,8 @@ struct EarlierWork {
 void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core::Task& task,
                    const FollowUp& follow_up, const EarlierWork& work);
 
+// Sets `network`: the task's own list, and the hosts that people have allowed in this round and before.
+void set_agent_network(Value& conversation, const core::Run& run, const core::Task& task);
 // Adds what people have said about the task to the prompt, and what they have attached to the files.
 void add_messages(protocol::WorkItem& item, const core::Run& run, const core::Task& task);
 // Sets `conversation.follow_up` (docs/formats/session.md), once the item has its checks.

@@ -15,7 +15,6 @@
 #include "engine/follow_up.h"
 #include "engine/goal_items.h"
 #include "engine/untrusted_flow.h"
-#include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/file/scenarios.h"
@@ -249,8 +248,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   item.overlap = definition.overlap;
   item.instructions = definition.instructions;
   if (definition.prompt && !lease.merge) set_conversation(item, task, definition);
-  if (!definition.conversation.is_null())
-    orchestration::copy_agent_network(definition.conversation, item.conversation, core::said_view(task, 0));
+  set_agent_network(item.conversation, run, task);
   if (definition.prompt || !definition.quorum.is_null() || !definition.checks.is_null()) {
     // Agents are shown the task's data beside their prompt.
     if (Value derived = flow.derived_data(); !derived.is_null())

@@ -5,8 +5,10 @@
 #include <set>
 
 #include "orchestration/dag.h"
+#include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
 
 namespace ez::orchestration {
@@ -44,6 +46,15 @@ void copy_agent_rules(const Task& from, Task& to) {
   to.instructions = from.instructions;
   to.conversation = from.conversation;
   to.knowledge = from.knowledge;
+}
+
+// A job has its registries for the person's own text, and reviewers are other people.
+void keep_only_named_hosts(Value& conversation) {
+  std::vector<std::string> hosts = agent_network_of(conversation);
+  if (hosts.empty()) return;
+  std::erase(hosts, kRegistries);
+  conversation.set("network", Value::List(hosts.begin(), hosts.end()));
+  conversation.set("ask_for_hosts", false);
 }
 
 CheckRules protection_of(const Task& author) {
@@ -194,6 +205,7 @@ class PublishingTasks {
     task.budget_microusd = author.budget_microusd;
     task.mcp = author.mcp;
     copy_agent_rules(author, task);
+    if (workflow_.name == kJobWorkflow) keep_only_named_hosts(task.conversation);
     task.on_failure = OnFailure::kContinue;
     if (task.verify && !author.checks.is_null()) {
       CheckRules rules = protection_of(author);

@@ -70,12 +70,12 @@ class FollowUpCall {
     if (!given_.has("json")) session_.out << printable(line) << std::endl;
   }
 
-  // Files, a budget or another agent need a new run, and so does --apply, which has to know the base.
+  // Files, hosts, a budget or another agent need a new run, and so does --apply, which has to know the base.
   Status tell_agents(Api& api, const Value& run) {
     const auto is_given = [&](std::string_view name) { return given_.has(name); };
     if (!message_.attachments.empty() || run.string_or("state", "") != "running" ||
         given_.text("agent", job_.agent) != job_.agent ||
-        std::ranges::any_of(std::array{"budget", "apply", "squash", "signoff"}, is_given))
+        std::ranges::any_of(std::array{"budget", "network", "apply", "squash", "signoff"}, is_given))
       return {};
     Value::List tasks = list_at(run, "tasks");
     std::erase_if(tasks, [&](const Value& task) {
@@ -124,6 +124,8 @@ class FollowUpCall {
     EZ_ASSIGN(Value::List files, upload_attachments(api));
     Value body = Value::Map{{"text", text()}, {"files", std::move(files)}, {"task", given_.text("task")}};
     if (given_.text("agent", job_.agent) != job_.agent) body.set("agent", given_.text("agent"));
+    if (const auto hosts = given_.list("network"); !hosts.empty())
+      body.set("network", Value::List(hosts.begin(), hosts.end()));
     EZ_TRY(add_run_terms(given_, body));
     EZ_ASSIGN(const Value answer, api.post(run_target(job_.run, "/follow-ups"), body));
     base_ = answer.string_or("base", "");
@@ -144,7 +146,7 @@ class FollowUpCall {
 }  // namespace
 
 Result<EarlierJob> find_earlier_job(const Session& session, const Arguments& given) {
-  for (const std::string option : {"pr", "save", "with-changes", "network"}) {
+  for (const std::string option : {"pr", "save", "with-changes"}) {
     if (given.has(option))
       return Error(Code::InvalidArgument, "--" + option + " does not go with --continue",
                    "A follow-up keeps the settings of its job.");

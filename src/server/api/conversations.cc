@@ -8,6 +8,7 @@
 #include "base/fields.h"
 #include "base/json.h"
 #include "core/conversation.h"
+#include "orchestration/file/agent_network.h"
 #include "security/lease_keys.h"
 #include "security/sealed_input.h"
 
@@ -93,11 +94,24 @@ Status show_conversation(Context& context, Request& request, const DeferredPtr& 
   return {};
 }
 
+// Binds the answer to the question that was looked at, since the next one may be about a host.
+Status permit_answer_of_client(const core::Task& task, core::pb::TellTask& said) {
+  const core::pb::Question& question = core::conversation_of(task).question();
+  if (said.question() == 0) said.set_question(question.number());
+  if (!core::has_open_question(task) || said.question() != question.number())
+    return Error(Code::WrongState, "task " + said.task() + " has no such open question");
+  if (orchestration::hosts_in_question(question.text()).empty()) return {};
+  return Error(Code::PermissionDenied, "only the user can allow or refuse a host",
+               "Ask the user to run `ez answer`.");
+}
+
 Status propose_said(Context& context, const DeferredPtr& answer, const core::Run& run,
                     core::pb::TellTask said) {
   EZ_ASSIGN(const std::uint32_t index, task_index(run, said.task()));
   if (core::is_terminal(run.state)) return Error(Code::WrongState, over_text(run.id, run.state));
   EZ_TRY(permit_calling_agent(*answer, run, said.kind()));
+  if (said.kind() == Said::ANSWER && !answer->caller().client.empty())
+    EZ_TRY(permit_answer_of_client(run.tasks[index], said));
   const Fence fence = run.tasks[index].fence;
   const auto live = context.live_agents->find(fence);
   if (said.kind() == Said::TAKE || said.kind() == Said::COMMAND) {

@@ -123,7 +123,7 @@ Result<core::pb::StartRun> follow_up_command(const Services& services, const cor
   if (is_job) {
     EZ_ASSIGN(of_job, start_before_job(*git, run, start));
     for (const std::string& key : engine::unfinished_tasks(run))
-      messages.try_emplace(key, engine::FollowUp{prompts::text("follow-up/go-on"), {}});
+      messages.try_emplace(key, engine::FollowUp{prompts::text("follow-up/go-on"), {}, follow_up.network});
   }
   for (const auto& [key, message] : messages) {
     const core::Task& task = run.tasks[run.find(key)];

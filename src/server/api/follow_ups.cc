@@ -8,6 +8,9 @@
 #include "base/fields.h"
 #include "base/json.h"
 #include "base/sha256.h"
+#include "config/network_list.h"
+#include "core/conversation.h"
+#include "orchestration/file/agent_network.h"
 #include "orchestration/publishing.h"
 #include "protocol/session.h"
 
@@ -19,6 +22,7 @@ using security::Permission;
 constexpr std::size_t kMaxFollowUpBytes = 64 * 1024;
 constexpr std::size_t kMaxAttachedFiles = 20;
 constexpr std::size_t kMaxAttachedName = 200;
+constexpr std::size_t kMaxFollowUpHostBytes = 300;
 constexpr std::uint64_t kMaxFollowUpBody = 1 << 20;
 
 struct FollowUpOrder {
@@ -44,6 +48,12 @@ Result<FollowUpOrder> read_follow_up(const Value& body) {
     if (read.sha256.empty()) of_file.fail("sha256", "is required");
     EZ_TRY(of_file.done());
     order.follow_up.files.push_back(read);
+  }
+  order.follow_up.network = fields.lines("network", config::kMaxNetworkEntries, kMaxFollowUpHostBytes);
+  for (const std::string& entry : order.follow_up.network) {
+    const std::string problem =
+        entry == "none" ? "a follow-up can only add hosts" : orchestration::agent_network_problem(entry);
+    if (!problem.empty()) fields.fail("network", entry + ": " + problem);
   }
   core::pb::StartRun with_terms;
   read_run_terms(fields, with_terms);
@@ -79,6 +89,21 @@ Status check_job_stands(const core::Run& run, const Deferred& caller) {
   return {};
 }
 
+// A follow-up answers the open questions, and its hosts change what the workflow allows.
+Status permit_answers_and_hosts(const Deferred& caller, const core::Run& run,
+                                const engine::FollowUp& follow_up) {
+  const std::string& name_space = run.workflow->namespace_name;
+  for (std::uint32_t i = 0; i < run.tasks.size() && run.principal != caller.principal(); ++i) {
+    if (core::has_open_question(run.tasks[i]))
+      EZ_TRY(caller.permit(Permission::kApprovalDecide, name_space, object_of(run)));
+  }
+  if (follow_up.network.empty()) return {};
+  if (!caller.caller().client.empty())
+    return Error(Code::PermissionDenied, "only the user can allow a host",
+                 "Ask the user to run `ez do --continue --network HOST`.");
+  return caller.permit(Permission::kWorkflowWrite, name_space, object_of(run));
+}
+
 // A calling agent's run counts against its limit, and a call that it repeats starts one run.
 void mark_as_of_client(core::pb::StartRun& start, const std::string& digest) {
   start.set_idempotency_key("follow-up-" + std::to_string(start.resumed_from()) + "-" +
@@ -97,6 +122,7 @@ Result<core::pb::StartRun> permitted_follow_up(const Services& services, const D
   const security::Object object{object_of(run).workflow, caller.principal()};
   EZ_TRY(caller.permit(Permission::kRunStart, name_space, object));
   EZ_TRY(permit_calling_agent(caller, run, core::pb::Said::TELL));
+  EZ_TRY(permit_answers_and_hosts(caller, run, order.follow_up));
   EZ_TRY(check_job_stands(run, caller));
   if (!order.follow_up.files.empty()) EZ_TRY(caller.permit(Permission::kArtifactRead, name_space));
   for (core::Artifact& file : order.follow_up.files) {

@@ -263,7 +263,7 @@ Result<core::pb::StartRun> retry_start(const Context& context, const Deferred& c
   if (!core::is_terminal(run.state))
     return Error(Code::WrongState, to_text(run.id) + " is still live", "Retry its tasks one by one.");
   if (retry.comment.empty()) return engine::restart_command(run, retry.tasks, retry.redo);
-  return follow_up_command(context.services, run, retry.tasks, retry.redo, {retry.comment, {}});
+  return follow_up_command(context.services, run, retry.tasks, retry.redo, {retry.comment, {}, {}});
 }
 
 // Of a live run: its paused tasks try again. Of a finished one: a new run that keeps what was done.

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t kMaxAttachmentName = 60;
 constexpr std::size_t kLeastExcerptBytes = 500;
+constexpr std::size_t kMaxFenceBytes = 20;
 constexpr std::size_t kTextProbeBytes = 8'000;
 
 std::string from_utf16(std::string_view bytes, bool is_little_endian) {
@@ -36,13 +37,17 @@ std::string from_utf16(std::string_view bytes, bool is_little_endian) {
   return out;
 }
 
-std::string fenced_block(const std::string& text) {
+// Overlong rows of backticks are shortened, so that nothing in the text closes the block.
+std::string fenced_block(const std::string& whole) {
+  std::string text;
   std::size_t longest = 2, run = 0;
-  for (const char c : text) {
+  for (const char c : whole) {
     run = c == '`' ? run + 1 : 0;
+    if (run >= kMaxFenceBytes) continue;
+    text += c;
     longest = std::max(longest, run);
   }
-  const std::string fence(std::min<std::size_t>(longest + 1, 20), '`');
+  const std::string fence(longest + 1, '`');
   return fence + "\n" + text + (text.ends_with('\n') ? "" : "\n") + fence;
 }
 

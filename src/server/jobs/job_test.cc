@@ -3,12 +3,16 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <random>
 
 #include "base/value_members.h"
 #include "config/source_tree.h"
+#include "jobs/attachment.h"
 #include "jobs/workflow_text.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/publishing.h"
+#include "prompts/attached.h"
 
 namespace ez::jobs {
 namespace {
@@ -59,6 +63,36 @@ TEST(Job, AnIssueGetsRegistriesOnlyWhenTheyAreNamed) {
   EXPECT_THAT(reaches(requests[0]), testing::IsEmpty());
   requests[0].network = {"https://example.org"};
   EXPECT_EQ(make_job(requests[0], tested_repository()).error().code(), Code::InvalidArgument);
+}
+
+TEST(Job, ReviewersSteerAnAgentThatHasOnlyTheNamedHosts) {
+  Request request;
+  request.work = Changes{{"Fix it.", "", {}, ""}};
+  request.agent = "claude";
+  request.network = {"example.org"};
+  request.asks_for_hosts = true;
+  const auto parsed =
+      orchestration::parse_workflow(workflow_text(make_job(request, tested_repository())->workflow));
+  ASSERT_TRUE(parsed.ok());
+  orchestration::Workflow workflow = *parsed.workflow;
+  orchestration::add_publishing_tasks(workflow, {});
+  const auto revise = std::ranges::find(workflow.tasks, "pr-revise-1", &orchestration::Task::id);
+  ASSERT_TRUE(revise != workflow.tasks.end());
+  EXPECT_THAT(texts_at(revise->conversation, "network"), testing::ElementsAre("example.org"));
+  EXPECT_FALSE(revise->conversation.bool_or("ask_for_hosts", false));
+}
+
+TEST(Job, ARequestIsToldFromItsAttachments) {
+  const std::string later = "\n\nFrom the user, we need a name:\n\n```\nname\n```";
+  for (const std::string& bytes :
+       {std::string(), std::string("A=1\n```\n\nB=2"), std::string(30, '`') + "\n\nB=2", std::string(9, '\0'),
+        std::string(5'000, 'x')}) {
+    const Attachment file = make_attachment(".env", ".env", bytes);
+    const std::string prompt = "See @.env\n\n" + attachment_prompt(file, 1'000);
+    EXPECT_EQ(prompts::without_attachments(prompt), "See @.env");
+    EXPECT_EQ(prompts::without_attachments(prompt + "\n\n" + unread_input_prompt(file) + later),
+              "See @.env" + later);
+  }
 }
 
 TEST(Job, ANamedCheckReplacesTheTests) {

@@ -9,6 +9,7 @@
 #include "core/selection.pb.h"
 #include "core/variables.h"
 #include "knowledge/text.h"
+#include "prompts/attached.h"
 
 namespace ez::knowledge {
 namespace {
@@ -137,8 +138,8 @@ std::optional<TaskFacts> facts_of(const core::Run& run, std::uint32_t index) {
   facts.workflow = run.definition().name;
   facts.run = to_text(run.id);
   facts.key = run.key_of(task);
-  const std::string text =
-      definition.prompt ? rendered(definition.prompt) : definition.name + "\n" + rendered(definition.run);
+  const std::string text = definition.prompt ? prompts::without_attachments(rendered(definition.prompt))
+                                             : definition.name + "\n" + rendered(definition.run);
   facts.text = clean_text(without_secrets(text), kMaxTaskTextBytes);
   facts.check = reported_line(rendered(definition.verify));
   facts.state = core::is_terminal(task.state) ? core::to_text(task.state) : "open";

@@ -14,6 +14,7 @@
 #include "checks/red_before.h"
 #include "checks/results/test_comparison.h"
 #include "orchestration/file/scenarios.h"
+#include "prompts/attached.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -85,7 +86,8 @@ class Examiner {
 
   // Tests may go with their code where the task asks for a removal, and none of them was failing.
   Status name_lost_tests() {
-    if (!changes_.retired().names.empty() && asks_for_removal(place_.item().prompt)) {
+    if (!changes_.retired().names.empty() &&
+        asks_for_removal(prompts::without_attachments(place_.item().prompt))) {
       EZ_TRY(trees_.run_before());
       if (trees_.before().passed()) {
         retired_files_ = changes_.retired().files;
@@ -139,7 +141,8 @@ class Examiner {
       return file.guarded && !retired_files_.contains(file.path);
     };
     const NewNames& names = changes_.new_names();
-    const bool renames = !names.empty() && asks_for_renames(place_.item().prompt, names) &&
+    const bool renames = !names.empty() &&
+                         asks_for_renames(prompts::without_attachments(place_.item().prompt), names) &&
                          with_new_names(place_.item().verify, names) == place_.item().verify;
     const auto without = [&](const WorkChanges::Filter& which) {
       return renames ? changes_.renamed_without(which) : changes_.without(which);
@@ -244,7 +247,8 @@ class Examiner {
     if (!tests_.weakened.empty())
       doubt_tests({"expectation_changed", "it changed what tests assert: " + name_list(tests_.weakened)},
                   tests_.weakened);
-    EZ_ASSIGN(const std::vector<std::string> stubs, changes_.stubs(place_.item().prompt));
+    EZ_ASSIGN(const std::vector<std::string> stubs,
+              changes_.stubs(prompts::without_attachments(place_.item().prompt)));
     if (!stubs.empty()) {
       EZ_TRY(trees_.run_before());
       if (!trees_.before().passed())

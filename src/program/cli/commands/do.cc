@@ -118,9 +118,10 @@ Result<MadeRun> made_with_attachments(const Arguments& given, jobs::Job job, con
 
 Result<int> run_do(Session& session, const Arguments& given) {
   DoJob about;
-  EZ_ASSIGN(about.request, read_job_options(given, 0));
   EZ_ASSIGN(const std::string top, repository_here());
   EZ_ASSIGN(const DoMessage message, read_do_message(given, top, session.err));
+  // After piped text is read, standard input is the terminal, at which a host can be asked for.
+  EZ_ASSIGN(about.request, read_job_options(given, 0));
   about.request.work = message.changes;
   std::optional<EarlierJob> earlier;
   if (given.has("continue") || given.has("run")) {

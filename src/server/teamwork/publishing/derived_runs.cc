@@ -139,12 +139,12 @@ Result<RunId> start_follow_up(const Ports& ports, const core::Run& run, Value ru
       std::ranges::any_of(workflow.tasks, is_reserved) ||
       std::ranges::any_of(workflow.inputs, [&](const auto& input) { return is_sealed_input(run, input); }))
     return RunId();
-  workflow.name = orchestration::kFollowWorkflow;
   workflow.deadline_ms = 0;
   workflow.concurrency.reset();
   rules.set("for_ms", orchestration::kUsualFollowingMs);
   workflow.publish = std::move(rules);
   orchestration::add_publishing_tasks(workflow, {});
+  workflow.name = orchestration::kFollowWorkflow;  // only now: the added tasks depend on whether it is a job
   if (!workflow.find_task(orchestration::review_task(1))) return RunId();
   EZ_ASSIGN(const std::uint32_t version, derived_version(ports, run, workflow));
   core::pb::StartRun start = continuation_of(run, principal);

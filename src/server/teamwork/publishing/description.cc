@@ -20,6 +20,7 @@
 #include "core/view_queue.h"
 #include "orchestration/issue_labels.h"
 #include "orchestration/publishing.h"
+#include "prompts/attached.h"
 #include "storage/attempt_logs.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/preview_link.h"
@@ -125,7 +126,9 @@ std::string shown_template(const core::Run& run, const core::Task& task,
                            const std::optional<Template>& text) {
   if (!text) return "";
   const auto rendered = core::render(run, &task, *text, Template::Quoting::kPlain);
-  return text_start(rendered.ok() ? unmark_untrusted(*rendered) : text->source(), kExcerptBytes);
+  return text_start(
+      prompts::without_attachments(rendered.ok() ? unmark_untrusted(*rendered) : text->source()),
+      kExcerptBytes);
 }
 
 Result<std::string> rendered_rule(const core::Run& run, const Value& rules, std::string_view key) {

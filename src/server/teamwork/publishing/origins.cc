@@ -7,6 +7,7 @@
 #include "core/variables.h"
 #include "engine/untrusted_flow.h"
 #include "orchestration/publishing.h"
+#include "prompts/attached.h"
 #include "prompts/prompts.h"
 #include "security/sealed_input.h"
 #include "teamwork/markdown.h"
@@ -43,7 +44,8 @@ std::string origin_text(const core::Run& run, const core::Task& task, std::size_
   const std::string key = run.key_of(task);
   const Template& prompt = *run.definition_of(task).prompt;
   const auto rendered = engine::UntrustedFlow(run, task).render_prompt(prompt);
-  const std::string asked = without_sealed_inputs(run, rendered.ok() ? *rendered : prompt.source());
+  const std::string asked =
+      without_sealed_inputs(run, prompts::without_attachments(rendered.ok() ? *rendered : prompt.source()));
   std::string out = "\n\nThe task " + key + " was:\n" + start_within_frames(asked, bytes * 2 / 3);
   // It may repeat what strangers wrote.
   const std::string said = text_start(text_at(task_output(run, key), "summary"), bytes / 3);

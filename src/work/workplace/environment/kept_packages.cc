@@ -5,6 +5,7 @@
 #include "environments/copy.h"
 #include "git/workspace/workspace_parts.h"
 #include "sandbox/files.h"
+#include "workplace/environment/setup_record.h"
 
 namespace ez::agents {
 namespace {
@@ -28,7 +29,7 @@ std::optional<KeptPackages> KeptPackages::find(environments::EnvironmentStore& s
     const auto key = read_file(store.folder_of(entry.key) + kPackagesKeyFile, kMaxKeptIdBytes);
     if (!key.ok() || *key != plan.packages_key) continue;
     std::optional<WorkspaceGround> held = store.find(entry.key);
-    if (!held) continue;
+    if (!held || !has_complete_inputs(held->folder())) continue;
     const auto commit = read_file(held->folder() + "/commit", kMaxKeptIdBytes);
     if (commit.ok() && git.text({"merge-base", "--is-ancestor", *commit, *start}).ok())
       return KeptPackages(std::move(*held), *commit);
@@ -54,10 +55,15 @@ Status KeptPackages::complete(SetupInputs& inputs, const Workspace& place) const
   if (!earlier || earlier->files().empty())
     return Error(Code::EnvironmentFailed, "what their setup read is not known");
   EZ_ASSIGN(const std::vector<Change> changes, diff_trees(*place.git(), commit_, place.start()));
+  std::vector<std::string> read_again;
   for (const Change& change : changes) {
-    if (earlier->files().contains(change.path) && !inputs.files().contains(change.path))
-      return Error(Code::EnvironmentFailed, "they may depend on " + line_safe(change.path));
+    if (change.old_mode == change.new_mode && change.new_mode != kLinkMode &&
+        inputs.files().contains(change.path))
+      read_again.push_back(change.path);
   }
+  const FitVerdict rest = earlier->fit(*place.git(), commit_, place.start(), read_again);
+  if (rest.fit == EnvironmentFit::kStale)
+    return Error(Code::EnvironmentFailed, "they may depend on " + line_safe(rest.path));
   inputs.add(*earlier);
   return {};
 }

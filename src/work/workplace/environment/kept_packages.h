@@ -19,8 +19,8 @@ class KeptPackages {
 
   // With the home folder, which has the caches. IO_FAILED, DISK_FULL.
   [[nodiscard]] Status copy_into(const Workspace& place, const EnvironmentPlan& plan) const;
-  // Adds the inputs of the earlier setup to those of the renewal in `place`. ENVIRONMENT_FAILED: a file has
-  // changed that only the earlier one read, so the packages may depend on it.
+  // Adds the inputs of the earlier setup to those of the renewal in `place`. ENVIRONMENT_FAILED: an input of
+  // the earlier one has changed, other than by an edit of a file that the renewal read again.
   [[nodiscard]] Status complete(SetupInputs& inputs, const Workspace& place) const;
 
  private:
