@@ -100,6 +100,12 @@ class SentPromptsTest(PromptCase):
         self.assert_told(self.start([shell("cd /tmp; /ez/check"), shell("echo yes | tee word > other; /ez/check"), FINISH],
                                     verify="test -s word | cat\necho \"it's there\"", top={"gate": "test -s other", "environment": {"setup": "true"}}))
 
+    def test_long_output_of_the_check_command(self):
+        self.server.wait_for_run(self.start([shell("/ez/check"), shell("touch word; /ez/check"), FINISH], verify="seq 100; test -e word"))
+        failed, passed = (text_of(request["messages"][-1]["content"]) for request in self.provider.requests[1:3])
+        self.assertIn("\n1\n2\n", failed)
+        self.assertRegex(passed, r"^exit status 0\n91\n(\d+\n){9}Passed. All output is in /tmp/check")
+
     def test_question_and_changed_test(self):
         self.commit({"tests/test_word.sh": "test 1 = 1\n"})
         self.assert_told(self.start([("finish", {"summary": "Which word should I use?"}), shell("echo true > tests/test_word.sh"), FINISH,

@@ -73,9 +73,9 @@ class MessageReader {
     if (asks_for_input) EZ_TRY(take_input());
     if (out_.changes.empty()) EZ_TRY(take_text_as_sentence());
     add_excerpts();
+    if (!given.has("json")) list_attachments();
     if (!asks_for_input) offer_unread_input(may_copy_input(given));
     EZ_TRY(jobs::check_size(out_.changes));
-    if (!given.has("json")) list_attachments();
     return std::move(out_);
   }
 
@@ -182,7 +182,7 @@ class MessageReader {
       notes_ << "Standard input is not read. To give it to the agent, add a dash: ez do 'SENTENCE' -\n";
       return;
     }
-    notes_ << "Standard input is left unread, and the agent can open a copy; `< /dev/null` prevents that.\n"
+    notes_ << "The agent can open a copy of the piped text (`< /dev/null` prevents that).\n"
               "To make it a part of the request, add a dash: ez do 'SENTENCE' -\n";
     const jobs::Attachment& copy =
         out_.attachments.emplace_back(jobs::make_attachment(kStandardInput, "stdin", std::move(input.copy)));

@@ -18,6 +18,7 @@
 #include "runners/llm/command_tool.h"
 #include "runners/llm/file_tools.h"
 #include "runners/llm/ignored_paths.h"
+#include "runners/llm/logged_input.h"
 #include "runners/llm/loop.h"
 #include "runners/llm/model_client.h"
 #include "runners/llm/pictures.h"
@@ -349,7 +350,7 @@ class LlmRunner final : public Runner {
     std::vector<ToolAnswer> answers = std::exchange(answers_, {});
     while (answers.size() < loop_->calls().size()) {
       const ToolCall& call = loop_->calls()[answers.size()];
-      log_->note("> " + call.name + " " + to_json(call.input));
+      log_->note("> " + call.name + " " + logged_input(call.input));
       // After one that ends the attempt the others do not run.
       const bool ended = !answers.empty() && answers.back().fatal;
       ToolAnswer answer = ended ? answers.back() : run_call(call);

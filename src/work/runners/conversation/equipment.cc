@@ -21,6 +21,17 @@ namespace {
 constexpr std::size_t kMaxListedPathBytes = 32 * 1024 * 1024;
 constexpr std::size_t kMaxBrowserProbeBytes = 1'000;
 
+// The list of tests that passed would fill the agent's context.
+constexpr std::string_view kCheckCommandStart = R"sh(cd /workspace || exit
+status=0
+quietly() {
+  log=$(mktemp /tmp/check.XXXXXX) || return
+  "$@" > "$log" 2>&1 || { failed=$?; cat "$log"; rm "$log"; return $failed; }
+  tail -n 10 "$log"
+  if [ "$(wc -l < "$log")" -gt 10 ]; then echo "Passed. All output is in $log"; fi
+}
+)sh";
+
 std::string layout_in(const Workspace& workspace) {
   if (workspace.git() == nullptr) return "";
   GitCall list = workspace.git_call({"ls-files", "-z"});
@@ -77,11 +88,12 @@ Status add_check_command(Workplace& place, const std::vector<AgentCheck>& checks
   const std::string shell = shell_of(spec.image);
   EZ_TRY(make_folders(place.ez_dir() + "/checks"));
   show_ez_path(place, "checks");
-  std::string script = path_assignment(spec) + "cd /workspace || exit\nstatus=0\n";
+  std::string script = path_assignment(spec) + std::string(kCheckCommandStart);
   for (const AgentCheck& check : checks) {
     EZ_TRY(write_file(place.workspace().root() + check.path, check.script + "\n"));
     if (check.is_in_other) continue;
     const ProductUse use = product_use_of(check.script);
+    script += "quietly ";
     if (has_product && use.address && !use.live) script += "/ez/acceptance/with-product ";
     script += shell + (shell == "/bin/bash" ? " -eo pipefail " : " -e ") + check.path +
               " < /dev/null || { status=$?; echo \"FAILED: " + check.title + "\"; }\n";

@@ -7,6 +7,7 @@
 #include "base/plain_output.h"
 #include "base/sha256.h"
 #include "base/shortened.h"
+#include "runners/llm/logged_input.h"
 
 namespace ez::agents {
 namespace {
@@ -55,7 +56,7 @@ void CliEvents::show(std::string_view text) {
 void CliEvents::show_call(std::string_view name, const Value* input) {
   std::string text = "> " + std::string(name);
   if (input != nullptr)
-    text += " " + shortened(input->is_string() ? input->as_string() : to_json(*input), kMaxShownInput);
+    text += " " + shortened(input->is_string() ? input->as_string() : logged_input(*input), kMaxShownInput);
   log_.note(text);
   ++report_.calls;
   report_.last_call = text.substr(2);
