@@ -16,8 +16,9 @@ from terminal import Terminal
 from test_do import KEYS, DoCase
 
 # Installs the project without any package; it requires what needs.list names.
-BACKEND = """import zipfile
+BACKEND = """import os, zipfile
 def build_editable(folder, *_, **__):
+    os.system("git describe --always")
     needs = "".join(f"Requires-Dist: {line}" for line in open("needs.list"))
     with zipfile.ZipFile(folder + "/shop-1-py3-none-any.whl", "w") as wheel:
         wheel.writestr("news.py", open("NEWS.md").read())

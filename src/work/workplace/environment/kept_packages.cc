@@ -5,7 +5,6 @@
 #include "environments/copy.h"
 #include "git/workspace/workspace_parts.h"
 #include "sandbox/files.h"
-#include "workplace/environment/setup_record.h"
 
 namespace ez::agents {
 namespace {
@@ -29,7 +28,7 @@ std::optional<KeptPackages> KeptPackages::find(environments::EnvironmentStore& s
     const auto key = read_file(store.folder_of(entry.key) + kPackagesKeyFile, kMaxKeptIdBytes);
     if (!key.ok() || *key != plan.packages_key) continue;
     std::optional<WorkspaceGround> held = store.find(entry.key);
-    if (!held || !has_complete_inputs(held->folder())) continue;
+    if (!held) continue;
     const auto commit = read_file(held->folder() + "/commit", kMaxKeptIdBytes);
     if (commit.ok() && git.text({"merge-base", "--is-ancestor", *commit, *start}).ok())
       return KeptPackages(std::move(*held), *commit);

@@ -12,7 +12,6 @@
 #include "environments/read_watch.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
-#include "workplace/environment/setup_record.h"
 
 namespace ez::agents {
 namespace {
@@ -133,13 +132,6 @@ std::optional<SetupInputs> SetupInputs::load(const std::string& folder) {
     if (entry[0] == 'r') inputs.reachable_.insert(path);
   }
   return inputs;
-}
-
-bool has_complete_inputs(const std::string& folder) {
-  const auto record = read_file(folder + kInputsRecord, kMaxInputsRecord);
-  if (!record.ok()) return false;
-  const std::vector<std::string> entries = split_zero(*record);
-  return !entries.empty() && entries.back() == "C";
 }
 
 void SetupInputs::add(const SetupInputs& earlier) {
