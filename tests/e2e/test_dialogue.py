@@ -43,6 +43,7 @@ change asks:
         self.prepare([Step("sed -i s/1/22/ shop.py test_shop.py")])
         terminal = self.do("--apply")
         self.assertIn("self.assertEqual(shop.TOTAL, 22)", terminal.wait_for("Accept it?"))
+        self.assertRegex(terminal.screen, r"The agent says:\n +The work is done")
         terminal.press("y\r")
         self.assertEqual(terminal.wait(), 0, terminal.screen)
         self.assertEqual((self.repository / "shop.py").read_text(), "TOTAL = 22\n")

@@ -6,6 +6,7 @@
 #include "base/ascii.h"
 #include "base/value_members.h"
 #include "cli/frame.h"
+#include "cli/latest_run.h"
 #include "cli/person_request.h"
 #include "cli/run_picture.h"
 #include "cli/session.h"
@@ -143,8 +144,12 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   if (says_merge && !run.head.empty())
     endings.commands += "  git merge " + printable(run.branch) +
                         (run.state == "succeeded" ? "\n" : "   takes the part that is merged so far\n");
-  if (agents > 0 && is_over(run.state))
-    endings.commands += "  ez do --continue \"TEXT\"   goes on with the agent\n";
+  if (agents > 0 && is_over(run.state)) {
+    const Result<Value> latest = latest_run(api);
+    const bool is_latest = latest.ok() && latest->string_or("id", "") == run.id;
+    endings.commands += "  ez do --continue " + (is_latest ? "" : "--run " + run.id + " ") +
+                        "\"TEXT\"   goes on with the agent\n";
+  }
   return endings.commands.empty() ? out : out + "\n" + endings.commands;
 }
 

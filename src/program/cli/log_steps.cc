@@ -136,7 +136,8 @@ void StepReader::take_note(std::string_view note, std::int64_t now_ms, std::vect
              goes_back || note.starts_with("  ") || note.starts_with("agent ")) {
     constexpr std::string_view kFailed = " failed: ";
     if (goes_back) {
-      steps.push_back({LogStep::Kind::kProblem, "the result goes back to the agent"});
+      const std::string_view why = note.substr(std::min(note.find(':'), note.size()));
+      steps.push_back({LogStep::Kind::kProblem, "back to the agent" + printable(why)});
     } else if (const std::size_t at = note.find(kFailed); at != std::string_view::npos) {
       steps.push_back({LogStep::Kind::kProblem, printable(note.substr(at + kFailed.size()))});
     } else if (note.starts_with("  that ended with ")) {

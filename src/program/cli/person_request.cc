@@ -49,9 +49,10 @@ PersonRequest decision_request(const std::string& run, const Value& task) {
   const Value& error = member_at(task, "error");
   const std::string why = lines(error, "message", "  ") + lines(task, "conflict", "    ");
   if (!is_review_code(error.string_or("code", ""))) return {kFailure, run, id, id + " has stopped:\n" + why};
+  const std::string said = lines(member_at(task, "output"), "summary", "    ");
   return {kReview, run, id,
-          id + " needs review:\n" + why + "  git diff HEAD..." + printable(task.string_or("branch", "")) +
-              "   shows all of the work\n"};
+          id + " needs review:\n" + why + (said.empty() ? "" : "  The agent says:\n" + said) +
+              "  git diff HEAD..." + printable(task.string_or("branch", "")) + "   shows all of the work\n"};
 }
 
 Result<PersonRequest> load_request(Api& api, const std::string& run, const std::string& task, bool of_goal) {

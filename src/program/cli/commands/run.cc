@@ -21,6 +21,7 @@
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "cli/workflow_file.h"
+#include "orchestration/job_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -80,9 +81,11 @@ Result<std::string> start_run(Session& session, Api& api, const Startable& what,
   std::string run(answer.string_or("run", ""));
   if (run.empty()) return Error(Code::Internal, "the server started a run without an id: " + to_json(answer));
   if (!arguments.has("json")) {
-    session.out << "run " << run << "  (" << registered.string_or("name", "") << " version "
-                << registered.int_or("version", 0)
-                << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
+    session.out << "run " << run << "  (" << registered.string_or("name", "");
+    // Each job is a version of its own.
+    if (registered.string_or("name", "") != orchestration::kJobWorkflow)
+      session.out << " version " << registered.int_or("version", 0);
+    session.out << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
     if (arguments.has("optimizer") || chooses_agents(*what.workflow))
       told = say_forecast(api, run, session.out);
     session.out.flush();

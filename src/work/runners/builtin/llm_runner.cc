@@ -80,7 +80,7 @@ class LlmRunner final : public Runner {
     Workplace& place = request.place;
     if (checks_left_ == 0) return false;
     --checks_left_;
-    log_->note("the check's result goes back to the model");
+    log_->note("the check's result goes back to the model: " + failure.message());
     transcript_->add(is_about_gaps(failure) ? "gaps" : "check_failed",
                      Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
                                 {"message", failure.message()},

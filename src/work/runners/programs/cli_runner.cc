@@ -79,7 +79,7 @@ class CliRunner final : public Runner {
         place.item().budget_microusd && usage_ && usage_->cost_microusd.value_or(0) > 0)
       return false;
     --checks_left_;
-    log_->note("the check's result goes to the agent, which is started again");
+    log_->note("the check's result goes to the agent, which is started again: " + failure.message());
     const std::string found = feedback_words(failure, text);
     transcript_->add(is_about_gaps(failure) ? "gaps" : "check_failed",
                      Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},

@@ -24,7 +24,8 @@ namespace ez::agents {
 namespace {
 
 constexpr std::string_view kChangesAreThere =
-    "The changes so far are in the workspace (git status); ignored files and processes are gone.";
+    "The changes so far are in the workspace (git status); processes that you started and ignored files that "
+    "you wrote are gone.";
 
 // Every change of an agent pays for this upload, and few of them come back.
 constexpr std::size_t kMaxAcceptedSessionBytes = 8 * 1024 * 1024;
