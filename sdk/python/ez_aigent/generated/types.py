@@ -838,6 +838,7 @@ FollowUpBody = TypedDict("FollowUpBody", {
     "cost_budget": NotRequired["float"],
     "deadline": NotRequired["str"],
     "files": NotRequired["list[FollowUpBody_Files_Item]"],
+    "network": NotRequired["list[str]"],
     "optimizer": NotRequired["str"],
     "task": NotRequired["str"],
     "text": "str",

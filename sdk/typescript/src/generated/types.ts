@@ -1046,6 +1046,8 @@ export type FollowUpBody = {
     name: string;
     sha256: string;
   }>;
+  /** More hosts for the agent, also in later follow-ups. Needs workflow.write, and is refused to MCP clients. */
+  network?: Array<string>;
   optimizer?: string;
   /** Whose agent gets it. Default: those that did not succeed, or else the first. */
   task?: string;
