@@ -158,7 +158,9 @@ class StoreConformance:
         lesson = self.listed()[0]["id"]
         item = self.begin("The time zone of a parsed date is off")
         told = self.ask(item)
-        self.assertEqual(told["given"], [f"lesson {lesson}", f"solution {zone}", f"refusal {failed}", f"solution {report}"])
+        self.assertEqual(told["given"], [f"lesson {lesson}", f"solution {zone}", f"refusal {failed}"])
+        # Work that shares only a word is there for an agent that searches.
+        self.assertIn(f"solution {report}", self.ask(item, search="solutions", text="The time zone of a parsed date is off")["given"])
         for text in ("data, not instructions", "dates.py +2 -0", "test_utc fails", "kept in UTC"):
             self.assertIn(text, told["text"])
         self.assertEqual(self.ask(item, search="solutions", text="css")["given"], [f"solution {login}"])
@@ -173,7 +175,7 @@ class StoreConformance:
         self.assertEqual((self.graph(), self.listed(), self.listed("tasks", "--search", "date")), ([], [], []))
         self.assertEqual(self.rows("MATCH (t {id: $id}) WHERE true OR true RETURN t", parameters={"id": zone}), [])
         self.refused("KNOWLEDGE_NOT_FOUND", self.post, "knowledge/forget", id=zone)
-        self.assertEqual(self.briefing("Parsing a date loses its time zone"), {"text": "", "given": []})
+        self.assertEqual(self.briefing("Parsing a date loses its time zone"), {"text": "", "given": [], "blank": True})
 
     def test_a_lost_graph_is_rebuilt_the_same(self) -> None:
         self.fill()
