@@ -59,7 +59,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 24> kElsewhe
 
 std::string_view short_help() {
   return R"(Ez Aigent runs AI coding agents on your repository and checks their work.
-Usage: ez COMMAND [OPTIONS]
+Usage: ez COMMAND [OPTIONS]; ez --help; ez --version
 
   do        Make a change, or ask a question: ez do 'Fix the rounding bug'
   goal      Build a product or a large change: ez goal @SPEC.md
