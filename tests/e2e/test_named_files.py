@@ -84,6 +84,7 @@ CALLS = {
     "signal --payload": "signal r1 go --payload @{}",
     "batch --payload": "batch signal --signal go --filter workflow=reads --payload @{}",
     "proof --key": "proof proof.json --key {}",
+    "do SENTENCE": "do @{}",
     "new DESCRIPTION": "new @{}",
     "goal start TEXT": "goal start @{}",
     "goal change TEXT": "goal change r1 @{}",
