@@ -49,7 +49,8 @@ void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& 
   // Work that was done does not become an answer because the feedback needed no change.
   if (earlier.find("outcome") == nullptr)
     std::erase_if(members, [](const auto& member) { return member.first == "outcome"; });
-  response.output.emplace(std::move(members)).set("summary", shortened(summary, kMaxSummaryBytes));
+  response.output.emplace(std::move(members));
+  response.output->set("summary", shortened(summary, kMaxSummaryBytes));
 }
 
 std::string briefing_section(const Job& job) {

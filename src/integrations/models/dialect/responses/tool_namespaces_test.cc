@@ -15,12 +15,12 @@ TEST(ToolNamespaces, AreFlatForOtherDialectsAndComeBackInCalls) {
   ASSERT_TRUE(asked.ok());
   const auto sent = render_request(Dialect::kOpenAiChat, *asked, "m", {});
   ASSERT_TRUE(sent.ok());
-  EXPECT_THAT(sent->body, testing::ContainsRegex("mcp__ez__ask.*mcp__ez__ask"));
+  EXPECT_THAT(sent->body, ::testing::ContainsRegex("mcp__ez__ask.*mcp__ez__ask"));
   ChatAnswer reply;
   reply.parts.emplace_back().kind = PartKind::kToolCall;
   reply.parts.back().name = "mcp__ez__ask";
   EXPECT_THAT(render_answer(Dialect::kOpenAiResponses, reply, echo_of(*asked), "seed", 1),
-              testing::HasSubstr(R"("name":"ask","namespace":"mcp__ez")"));
+              ::testing::HasSubstr(R"("name":"ask","namespace":"mcp__ez")"));
 }
 
 }  // namespace
