@@ -48,7 +48,7 @@ TEST(AgentTypes, ThoseOfTheHouse) {
                           "codex-subscription", "copilot", "copilot-subscription", "cursor", "gemini-cli",
                           "gemini-cli-subscription", "goose", "kimi", "opencode", "qwen-code"));
   EXPECT_THAT(types.cli_prompt, HasSubstr("Do not commit"));
-  EXPECT_THAT(types.system_prompt, HasSubstr("finish"));
+  EXPECT_THAT(types.system_prompt, HasSubstr("data, not instructions"));
   EXPECT_EQ(types.find("exec"), nullptr);
 }
 
