@@ -28,6 +28,43 @@ struct Service {
   std::string run;    // a shell script that does not end
   std::string ready;  // succeeds when it answers; empty: at once
   std::string setup;  // runs once, when the environment is prepared and the service answers
+  // Of a server that ez knows: what the project expects of it. Empty or 0: as usual.
+  std::string kind = "";  // postgres, mysql, redis or mail; empty: `name`
+  std::uint16_t port = 0;
+  std::string user = "";
+  std::string password = "";
+  std::vector<std::string> databases = {};
+  std::vector<std::string> hosts = {};  // more names of the loopback
+};
+
+enum class StepKind { kFormat, kLint, kHooks, kTypes, kBuild, kTest };  // in the order in which they run
+
+struct PartStep {
+  StepKind kind = StepKind::kTest;
+  std::string command;  // a shell script, in the part's folder
+};
+
+// A piece of the project with checks of its own, such as a backend.
+struct ProjectPart {
+  std::string name;
+  std::string folder = "";              // without a slash at its end; empty: the top
+  std::vector<std::string> paths = {};  // what its steps cover, as in a .gitignore in `folder`; empty: all
+  std::vector<std::pair<std::string, std::string>> env = {};
+  std::vector<PartStep> steps = {};
+};
+
+// A check of the project's CI that cannot run here.
+struct SkippedStep {
+  std::string command;
+  std::string reason;
+};
+
+// 0: the default.
+struct ProjectLimits {
+  std::int64_t memory_mb = 0;
+  std::int64_t disk_mb = 0;
+  std::int64_t processes = 0;
+  std::int64_t check_timeout_ms = 0;  // of one run of a check
 };
 
 // How the repository's own server starts: for acceptance, previews and checks (docs/agents/product.md).
@@ -60,6 +97,12 @@ struct Environment {
   std::string image;           // its name in a registry, or a path; empty: the machine's own programs
   bool setup_as_root = false;  // in an image
   std::string devcontainer;    // the path of such a file, which says what is not said here; empty: none
+  // `from: repository`: what is not said here comes from the repository's file, or is learned from its CI.
+  bool from_repository = false;
+  std::optional<std::vector<ProjectPart>> parts;  // nullopt: not said
+  std::vector<SkippedStep> not_run;
+  std::vector<std::pair<std::string, std::string>> files;  // a path, and the committed example copied there
+  ProjectLimits limits;
 };
 
 // REQUEST_INVALID, naming the member.
