@@ -1,0 +1,15 @@
+// What a project's tests need around them: services, variables and copies of example files.
+#pragma once
+
+#include <vector>
+
+#include "orchestration/file/environment.h"
+#include "project/ci_jobs.h"
+
+namespace ez::project {
+
+// Fills `services`, `env` and `files`, and adds the services that ez cannot provide to `not_run`.
+void learn_needs(const languages::FileTree& tree, const std::vector<CiJob>& jobs,
+                 orchestration::Environment& out);
+
+}  // namespace ez::project
