@@ -6,34 +6,16 @@
 #include "base/ascii.h"
 #include "base/fields.h"
 #include "config/network_list.h"
-#include "config/source_tree.h"
 #include "config/text.h"
+#include "orchestration/file/environment_parts.h"
 
 namespace ez::orchestration {
 namespace {
 
 constexpr std::size_t kMaxPathBytes = 1024;
-constexpr std::size_t kMaxVariableBytes = 16 * 1024;
 
 bool is_variable(std::string_view name) {
   return !name.empty() && !is_digit(name[0]) && is_alphanumeric_or(name, "_");
-}
-
-// Whether it names something below the repository's top.
-bool is_inside(std::string_view path) {
-  if (path.empty() || path[0] == '/') return false;
-  while (!path.empty()) {
-    const std::size_t end = std::min(path.find('/'), path.size());
-    if (end == 0 || path.substr(0, end) == "..") return false;
-    path.remove_prefix(std::min(end + 1, path.size()));
-  }
-  return true;
-}
-
-std::string text_of(const Value& value) {
-  if (value.is_string()) return value.as_string();
-  if (value.is_bool()) return value.as_bool() ? "true" : "false";
-  return value.is_int() ? std::to_string(value.as_int()) : std::string();
 }
 
 // Services that need no more than their name. Both keep what they hold in the home folder, and end whole.
@@ -103,7 +85,7 @@ Result<Product> parse_product(const Value& value) {
 void read_image_fields(ez::Fields& fields, Environment& out) {
   out.image = fields.line("image", kMaxPathBytes);
   out.devcontainer = fields.line("devcontainer", kMaxPathBytes);
-  if (!out.devcontainer.empty() && !is_inside(out.devcontainer))
+  if (!out.devcontainer.empty() && !is_below_top(out.devcontainer))
     fields.fail("devcontainer", "must be a path below the repository's top");
   const std::string user = fields.line("setup_as", kMaxPathBytes);
   out.setup_as_root = user == "root";
@@ -174,11 +156,15 @@ Result<Environment> parse_environment(const Value& value) {
   const Value secrets = fields.any("secrets");
   const Value product = fields.any("product");
   read_image_fields(fields, out);
+  read_project_members(fields, out);
   EZ_TRY(fields.done());
   if (!product.is_null()) {
     EZ_ASSIGN(out.product, parse_product(product));
-    out.only_product = value.as_map().size() == 1;
   }
+  out.setup_optional = !value.as_map().empty() && std::ranges::all_of(value.as_map(), [](const auto& member) {
+    const std::string& key = member.first;
+    return key == "product" || key == "parts" || key == "not_run" || key == "limits" || key == "from";
+  });
   if (!secrets.is_null()) {
     if (!secrets.is_list() || secrets.as_list().size() > kMaxSetupSecrets) {
       return Error(Code::RequestInvalid,
@@ -191,7 +177,7 @@ Result<Environment> parse_environment(const Value& value) {
     }
   }
   for (const std::string& path : out.key) {
-    if (!is_inside(path))
+    if (!is_below_top(path))
       return Error(Code::RequestInvalid,
                    "environment.key: " + path + " is no path below the repository's top");
   }
@@ -199,17 +185,7 @@ Result<Environment> parse_environment(const Value& value) {
     if (const std::string problem = config::network_entry_problem(entry); !problem.empty())
       return Error(Code::RequestInvalid, "environment.network: " + problem);
   }
-  if (variables.as_map().size() > kMaxEnvironmentVariables)
-    return Error(Code::RequestInvalid, "environment.env has too many variables");
-  for (const auto& [name, given] : variables.as_map()) {
-    const std::string text = text_of(given);
-    const bool is_text = given.is_string() || given.is_bool() || given.is_int();
-    if (!is_variable(name) || !is_text || text.size() > kMaxVariableBytes ||
-        text.find('\0') != std::string::npos)
-      return Error(Code::RequestInvalid, "environment.env." + name + " is no variable with a text",
-                   "Put the value into quotes.");
-    out.env.emplace_back(name, text);
-  }
+  EZ_ASSIGN(out.env, parse_variables(variables, "environment.env"));
   if (services.as_map().size() > kMaxServices)
     return Error(Code::RequestInvalid, "environment.services has more than " + std::to_string(kMaxServices));
   for (const auto& [name, given] : services.as_map()) {
@@ -226,23 +202,6 @@ Result<Environment> parse_environment(const Value& value) {
     out.services.push_back(std::move(service));
   }
   return out;
-}
-
-Result<Environment> parse_environment_file(std::string_view text) {
-  config::SourceError error;
-  const auto tree = config::SourceTree::parse(text, error, {256 * 1024, 16, 10'000});
-  if (tree == nullptr) {
-    return Error(Code::RequestInvalid,
-                 std::string(kEnvironmentFile) + ":" + std::to_string(error.at.line) + ": " + error.message);
-  }
-  auto parsed = parse_environment(tree->to_value(tree->root()));
-  if (!parsed.ok()) return parsed.error().in(kEnvironmentFile);
-  if (!parsed->secrets.empty()) {
-    return Error(Code::RequestInvalid,
-                 std::string(kEnvironmentFile) + ": a repository cannot ask for secrets",
-                 "Name them in the `environment` of the workflow.");
-  }
-  return parsed;
 }
 
 }  // namespace ez::orchestration

@@ -39,6 +39,10 @@ struct Service {
 
 enum class StepKind { kFormat, kLint, kHooks, kTypes, kBuild, kTest };  // in the order in which they run
 
+inline constexpr std::pair<StepKind, std::string_view> kStepKeys[] = {
+    {StepKind::kFormat, "format"}, {StepKind::kLint, "lint"},   {StepKind::kHooks, "hooks"},
+    {StepKind::kTypes, "types"},   {StepKind::kBuild, "build"}, {StepKind::kTest, "test"}};
+
 struct PartStep {
   StepKind kind = StepKind::kTest;
   std::string command;  // a shell script, in the part's folder
@@ -92,7 +96,7 @@ struct Environment {
   std::vector<std::pair<std::string, std::string>> env;  // of the setup and of all commands after it
   std::vector<Service> services;
   std::optional<Product> product;
-  bool only_product = false;  // it says nothing else, so what is installed is still guessed
+  bool setup_optional = false;  // nobody has asked for anything to be installed: a guessed setup may fail
   std::vector<SetupSecret> secrets;
   std::string image;           // its name in a registry, or a path; empty: the machine's own programs
   bool setup_as_root = false;  // in an image
@@ -100,6 +104,8 @@ struct Environment {
   // `from: repository`: what is not said here comes from the repository's file, or is learned from its CI.
   bool from_repository = false;
   std::optional<std::vector<ProjectPart>> parts;  // nullopt: not said
+  bool parts_learned = false;                     // by rules: nobody wrote them down
+  bool needs_learned = false;                     // likewise the services
   std::vector<SkippedStep> not_run;
   std::vector<std::pair<std::string, std::string>> files;  // a path, and the committed example copied there
   ProjectLimits limits;
@@ -115,5 +121,10 @@ struct Environment {
 [[nodiscard]] bool is_secret_variable(std::string_view variable);
 // The text of such a file, in YAML or JSON. It cannot name secrets.
 [[nodiscard]] Result<Environment> parse_environment_file(std::string_view text);
+// The same as a value that parse_environment() accepts.
+[[nodiscard]] Result<Value> environment_document(std::string_view bytes);
+// What such a file would say, and its short YAML.
+[[nodiscard]] Value environment_value(const Environment& environment);
+[[nodiscard]] std::string environment_text(const Environment& environment);
 
 }  // namespace ez::orchestration

@@ -170,7 +170,7 @@ class EnvironmentPlanner {
       if (path.starts_with('!')) plan_.cached.push_back(path.substr(1));
     }
     std::erase_if(plan_.wish.key, [](const std::string& path) { return path.starts_with('!'); });
-    if (!plan_.wish.only_product) plan_.asked_by = declared.by;
+    if (!plan_.wish.setup_optional) plan_.asked_by = declared.by;
     plan_.start = declared.container.start;
     plan_.notes = declared.container.notes;
     plan_.folder = std::filesystem::path(declared.container.folder).lexically_normal().string();
