@@ -25,7 +25,7 @@ inline constexpr std::size_t kMaxSetupSecrets = 32;
 // A server beside the commands, at its usual port of their loopback.
 struct Service {
   std::string name;
-  std::string run;    // a shell script that does not end
+  std::string run;    // a shell script that does not end; empty: a server that ez knows (services.h)
   std::string ready;  // succeeds when it answers; empty: at once
   std::string setup;  // runs once, when the environment is prepared and the service answers
   // Of a server that ez knows: what the project expects of it. Empty or 0: as usual.
@@ -35,6 +35,8 @@ struct Service {
   std::string password = "";
   std::vector<std::string> databases = {};
   std::vector<std::string> hosts = {};  // more names of the loopback
+  std::string migrate = "";             // runs in each workspace, on its own tree, when the service answers
+  bool optional = false;                // the work goes on if it cannot start or migrate
 };
 
 enum class StepKind { kFormat, kLint, kHooks, kTypes, kBuild, kTest };  // in the order in which they run
