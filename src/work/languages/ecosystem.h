@@ -4,6 +4,7 @@
 // Threads: any.
 #pragma once
 
+#include "languages/commands.h"
 #include "languages/dependencies.h"
 #include "languages/manifests.h"
 #include "languages/mutants.h"
@@ -29,6 +30,7 @@ struct Ecosystem {
   std::optional<Project> (*detect)(const FileTree& folder) = nullptr;
   // Other ways to run the tests, for when the usual one cannot pass.
   std::vector<Project> (*plainer_checks)(const FileTree& folder, const Project& usual) = nullptr;
+  CommandRules commands;
   std::vector<ProductRule> products;
   // In a package, a server further down is its documentation or a test project. Left out: it has a manifest.
   bool (*is_package)(const FileTree& folder) = nullptr;

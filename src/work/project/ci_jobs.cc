@@ -1,7 +1,58 @@
 #include "project/ci_jobs.h"
+#include <algorithm>
+#include "languages/commands.h"
+#include "languages/foreign_yaml.h"
+#include "languages/text.h"
+#include "project/ci/readers.h"
 
 namespace ez::project {
 
-std::vector<CiJob> read_ci(const languages::FileTree&) { return {}; }
+static_assert(kCiUnknown == languages::kUnknownValue);
+
+Value overlaid(const Value& base, const Value& over) {
+  Value::Map members = base.is_map() ? base.as_map() : Value::Map();
+  if (over.is_map()) members.insert(members.end(), over.as_map().begin(), over.as_map().end());
+  return members;
+}
+
+CiVariables known_variables(const Value& map) {
+  CiVariables known;
+  if (!map.is_map()) return known;
+  for (const auto& [name, value] : map.as_map()) {
+    const std::string text = languages::scalar_text(value);
+    if (!languages::contains(text, kCiUnknown) && !languages::contains(text, kCiSecret))
+      known.emplace_back(name, text);
+  }
+  return known;
+}
+
+Value::List matrix_product(const Value::Map& axes) {
+  Value::List rows(1, Value(Value::Map()));
+  for (const auto& [name, values] : axes) {
+    Value::List longer;
+    for (const Value& value : languages::one_or_many(values)) {
+      for (std::size_t i = 0; i < rows.size() && longer.size() < kMaxMatrixRows * 4; ++i)
+        longer.emplace_back(rows[i]).set(name, value);
+    }
+    rows = std::move(longer);
+  }
+  return rows;
+}
+
+void add_ci_job(std::vector<CiJob>& jobs, CiJob job) {
+  const auto is_same = [&](const CiJob& other) {
+    return other.file == job.file && other.name == job.name &&
+           std::ranges::equal(other.commands, job.commands, [](const CiCommand& a, const CiCommand& b) {
+             return a.script == b.script && a.folder == b.folder && a.may_fail == b.may_fail;
+           });
+  };
+  if (jobs.size() < kMaxCiJobs && std::ranges::none_of(jobs, is_same)) jobs.push_back(std::move(job));
+}
+
+std::vector<CiJob> read_ci(const languages::FileTree& tree) {
+  std::vector<CiJob> jobs = read_github_actions(tree);
+  for (CiJob& job : read_gitlab_ci(tree)) add_ci_job(jobs, std::move(job));
+  return jobs;
+}
 
 }  // namespace ez::project
