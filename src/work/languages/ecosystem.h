@@ -17,8 +17,8 @@ namespace ez::languages {
 using TextPairs = std::vector<std::pair<std::string_view, std::string_view>>;
 
 // In the order in which the rules of all ecosystems are tried. A Procfile counts on a platform, which
-// collects the assets of a framework or compiles the program.
-enum class ProductKind { kFramework, kCompiled, kProcfile, kScript };
+// collects the assets of a framework or compiles the program. kMigrations gives only a seed.
+enum class ProductKind { kFramework, kCompiled, kProcfile, kScript, kMigrations };
 struct ProductRule {
   ProductKind kind;
   std::optional<ProductGuess> (*find)(const FileTree& folder);

@@ -46,6 +46,10 @@ struct InstallPlace {
   std::function<bool(std::string_view)> has_program;
   std::string_view commands;      // that will run in the tree
   bool installed_at_top = false;  // the top of the tree has an installer of the same ecosystem
+  std::string steps{};            // of the parts in this folder, with the scripts that they call
+  // The scripts of the CI's jobs in this folder, one text for each job. Set when there are steps.
+  std::function<std::vector<std::string>()> ci_jobs{};
+  bool only_tools = false;  // the folder has no project of this ecosystem, but its steps may need its tools
 };
 
 // How a project is installed again beside the packages of an earlier setup.
@@ -73,10 +77,16 @@ struct Installer {
 // A shell command that runs `command`, and on failure says that `what` could not be installed and goes on.
 [[nodiscard]] std::string or_pass_over(const std::string& command, const std::string& what);
 
+// For `Installer::build`: removes a cache that holds a second copy of each package, unless the commands match
+// `installs` and so need it.
+[[nodiscard]] std::string without_cache(const InstallPlace& place, const char* installs, const char* paths);
+
 struct ProductGuess {
   std::string run;        // a shell script that listens on $PORT, or on a port of its own
   std::string by;         // the file that says so
   std::string seed = "";  // runs before the first start
+  bool is_frontend = false;
+  std::string join_options = "";  // of a frontend: how `ez-join` connects it to a backend
 };
 
 // Paths that need no quotes, without tests and examples; those nearest to the top first. `extensions` is a

@@ -3,6 +3,7 @@
 
 #include <utility>
 #include "languages/projects.h"
+#include "orchestration/file/environment.h"
 #include "project/trees.h"
 
 namespace ez::project {
@@ -14,6 +15,7 @@ struct GuessSources {
   std::string commands{};  // that will run there; they decide how far a Java build has to go
   // A setup that fails would stop the task, so only a lock file at the top may make it fail.
   bool failure_stops = false;
+  std::vector<orchestration::ProjectPart> parts{};  // each is installed, with the tools of its steps
 };
 
 struct Guess {
