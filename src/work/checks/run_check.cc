@@ -84,6 +84,12 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
     run.text.append(plain.feed(bytes));
     keep_end(kMaxCheckText);
   };
+  if (const std::string failure = place.migrate_for_check(); !failure.empty()) {
+    show(failure + "\n");
+    run.output_sha256 = digest.finish_hex();
+    run.failed_with = run.process.exit_code = 1;
+    return run;
+  }
   TestWatch watch(place, command.script, command.only, command.excused);
   auto outcome = place.run_shell(
       watch.script(), command.timeout, [&](std::string_view bytes) { show(watch.read(bytes)); }, true,

@@ -267,8 +267,15 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
                      "nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n");
   files.emplace_back("/etc/group", "root:x:0:\nez:x:1000:\nnogroup:x:65534:\n");
   files.emplace_back("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
-  if (!spec.limits.network) files.emplace_back("/etc/hosts", "127.0.0.1 localhost ez\n::1 localhost ez\n");
-  if (has_image && spec.limits.network) files.emplace_back("/etc/hosts", machine_file("/etc/hosts"));
+  const std::string hosts =
+      spec.limits.network ? machine_file("/etc/hosts") : "127.0.0.1 localhost ez\n::1 localhost ez\n";
+  // The caller's names come first, so that they win over the machine's.
+  const auto more = std::ranges::find_if(files, [](const auto& file) { return file.first == "/etc/hosts"; });
+  if (more != files.end()) {
+    more->second += hosts;
+  } else if (has_image || !spec.limits.network) {
+    files.emplace_back("/etc/hosts", hosts);
+  }
   if (own_network) {
     files.emplace_back("/etc/resolv.conf", SandboxNetwork::resolver_file(machine_file("/etc/resolv.conf")));
   } else if (has_image) {  // always covered, so that no command can put a link there

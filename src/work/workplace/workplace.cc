@@ -59,6 +59,7 @@ Workplace::Prepared Workplace::prepare() {
                   "; `ez doctor` says why");
   }
   prepared.status = resume_services();
+  if (prepared.status.ok()) prepared.status = provide_needs();
   if (prepared.status.ok() && plan() != nullptr && !plan()->start.empty()) {
     const ScriptEnd started = run_script(plan()->start, Code::EnvironmentFailed, "postStartCommand failed");
     prepared.status = started.status;

@@ -54,6 +54,11 @@ class Workplace {
   // For a while, with the network left as it is. False: none were running.
   bool pause_services() { return std::exchange(services_.services, nullptr) != nullptr; }
   [[nodiscard]] Status resume_services();
+  // Why optional services are missing, one line for each.
+  [[nodiscard]] std::string absent_services() const { return reasons_of(services_.absent); }
+  // Applies the migrations that the work has added here. Returns why those of this tree fail, if those of the
+  // run's base commit do not; otherwise an empty text.
+  [[nodiscard]] std::string migrate_for_check();
   // From now on all commands have one loopback. SANDBOX_UNAVAILABLE.
   [[nodiscard]] Status share_network() { return open_network(job_, sandbox_spec(), services_); }
 
@@ -107,6 +112,8 @@ class Workplace {
   // What a command with that text needs: `ez-accept`, and the product. With `may_wait`, one that only
   // `ez-accept` needs is not started; the answer is then true. PRODUCT_FAILED.
   [[nodiscard]] Result<bool> provide_product(std::string_view text, bool may_wait);
+  [[nodiscard]] Status provide_needs();
+  [[nodiscard]] Result<bool> base_migrates(const std::string& service) const;
 
   Job job_;
   Workspace& workspace_;
@@ -118,6 +125,7 @@ class Workplace {
   bool offers_product_ = false;
   bool seeded_ = false;
   std::optional<Error> product_failure_;  // that kept the last script from running
+  std::string migration_failure_;
   ServicesResponse services_;
   std::unique_ptr<RunningProduct> product_;  // ends first
 };

@@ -35,7 +35,7 @@ bool holds_variables(const SourceTree& tree, NodeId map) {
 
 // Of an environment, its product, or one of its services.
 Value with_unix_scripts(Value value) {
-  for (const std::string_view key : {"setup", "run", "ready", "seed"}) {
+  for (const std::string_view key : {"setup", "run", "ready", "seed", "migrate"}) {
     if (auto script = with_unix_line_ends(value.string_or(key, ""))) value.set(key, std::move(*script));
   }
   if (const Value* product = value.find("product"); product != nullptr && product->is_map())

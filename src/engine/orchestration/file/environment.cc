@@ -5,59 +5,16 @@
 
 #include "base/ascii.h"
 #include "base/fields.h"
+#include "base/read_integer.h"
 #include "config/network_list.h"
 #include "config/text.h"
 #include "orchestration/file/environment_parts.h"
+#include "orchestration/file/services.h"
 
 namespace ez::orchestration {
 namespace {
 
 constexpr std::size_t kMaxPathBytes = 1024;
-
-bool is_variable(std::string_view name) {
-  return !name.empty() && !is_digit(name[0]) && is_alphanumeric_or(name, "_");
-}
-
-// Services that need no more than their name. Both keep what they hold in the home folder, and end whole.
-const Service* known_service(std::string_view name) {
-  static const Service kKnown[] = {
-      {"postgres",
-       "bin=$(ls -d /usr/lib/postgresql/*/bin /usr/pgsql-*/bin 2>/dev/null | sort -V | tail -n1)\n"
-       "[ -d ~/postgres ] || \"$bin/initdb\" -D ~/postgres -U postgres --auth=trust -E UTF8 --wal-segsize=1\n"
-       "exec \"$bin/postgres\" -D ~/postgres -c listen_addresses=127.0.0.1 -c unix_socket_directories=/tmp "
-       "-c fsync=off -c synchronous_commit=off -c full_page_writes=off\n",
-       "\"$(ls -d /usr/lib/postgresql/*/bin /usr/pgsql-*/bin 2>/dev/null | sort -V | tail -n1)/pg_isready\" "
-       "-q "
-       "-h 127.0.0.1",
-       ""},
-      {"redis",
-       "mkdir -p ~/redis\nexec redis-server --dir ~/redis --bind 127.0.0.1 --port 6379 --save 3600 1\n",
-       "redis-cli -h 127.0.0.1 ping | grep -q PONG", ""}};
-  for (const Service& service : kKnown) {
-    if (service.name == name) return &service;
-  }
-  return nullptr;
-}
-
-Result<Service> parse_service(const std::string& name, const Value& value) {
-  const std::string where = "environment.services." + name;
-  const Service* known = known_service(name);
-  if (!value.is_null() && !value.is_map()) return Error(Code::RequestInvalid, where + " has to be a map");
-  const Value map = value.is_null() ? Value(Value::Map{}) : value;
-  ez::Fields fields(map, where);
-  Service out = known == nullptr ? Service{name, "", "", ""} : *known;
-  const std::string run = fields.text("run", kMaxSetupBytes);
-  const std::string ready = fields.text("ready", kMaxSetupBytes);
-  out.setup = fields.text("setup", kMaxSetupBytes);
-  EZ_TRY(fields.done());
-  if (!run.empty()) out.run = run;
-  if (!ready.empty() || !run.empty()) out.ready = ready;
-  if (out.run.empty()) {
-    return Error(Code::RequestInvalid, where + " needs a `run`: only postgres and redis are known by name",
-                 "Write `run: ./server --port 9200` and `ready: curl -f localhost:9200`.");
-  }
-  return out;
-}
 
 Result<Product> parse_product(const Value& value) {
   constexpr std::int64_t kLongestStartMs = 30 * 60'000;
@@ -186,20 +143,11 @@ Result<Environment> parse_environment(const Value& value) {
       return Error(Code::RequestInvalid, "environment.network: " + problem);
   }
   EZ_ASSIGN(out.env, parse_variables(variables, "environment.env"));
-  if (services.as_map().size() > kMaxServices)
-    return Error(Code::RequestInvalid, "environment.services has more than " + std::to_string(kMaxServices));
-  for (const auto& [name, given] : services.as_map()) {
-    if (!is_variable(name))
-      return Error(Code::RequestInvalid, "environment.services: " + name + " is no name");
-    EZ_ASSIGN(Service service, parse_service(name, given));
-    if (name == "postgres" && service.run == known_service(name)->run) {
-      // How its clients find it, for whoever says nothing else.
-      for (const auto& [variable, text] :
-           {std::pair("PGHOST", "127.0.0.1"), std::pair("PGUSER", "postgres")}) {
-        if (variables.find(variable) == nullptr) out.env.emplace_back(variable, text);
-      }
-    }
-    out.services.push_back(std::move(service));
+  EZ_ASSIGN(out.services, parse_services(services));
+  const auto postgres = std::ranges::find(out.services, "postgres", &Service::name);
+  for (const auto& [name, text] : out.env) {  // the server reads this variable like its clients
+    if (name == "PGPORT" && postgres != out.services.end() && postgres->run.empty() && postgres->port == 0)
+      postgres->port = leading_integer<std::uint16_t>(text);
   }
   return out;
 }

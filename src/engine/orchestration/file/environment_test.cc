@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "orchestration/file/services.h"
+
 namespace ez::orchestration {
 namespace {
 
@@ -28,8 +30,8 @@ TEST(EnvironmentTest, KnownServicesNeedNoMoreThanTheirName) {
   ASSERT_TRUE(parsed.ok()) << parsed.error().to_string();
   ASSERT_EQ(parsed->services.size(), 2U);
   EXPECT_EQ(parsed->services[0].setup, "createdb app");
-  EXPECT_THAT(parsed->services[0].run, HasSubstr("initdb"));
-  EXPECT_THAT(parsed->services[1].ready, HasSubstr("redis-cli"));
+  EXPECT_EQ(port_of_service(parsed->services[0]), 5432);
+  EXPECT_EQ(port_of_service(parsed->services[1]), 6379);
 }
 
 TEST(EnvironmentTest, MistakesAreNamed) {
@@ -42,6 +44,12 @@ TEST(EnvironmentTest, MistakesAreNamed) {
       {"env: {A: [x]}\n", "environment.env.A"},
       {"services: {search: {}}\n", "environment.services.search needs a `run`"},
       {"services: {redis: {port: 1}}\n", "environment.services.redis.port"},
+      {"services: {db: {kind: oracle}}\n", "services.db.kind"},
+      {"services: {postgres: {user: \"a'b\"}}\n", "services.postgres.user"},
+      {"services: {redis: {hosts: [a b]}}\n", "services.redis.hosts"},
+      {"services: {redis: {databases: [a]}}\n", "only for postgres and mysql"},
+      {"services: {redis: {run: x, port: 7000}}\n", "cannot be used with"},
+      {"services: {redis: {}, cache: {kind: redis}}\n", "has the port of redis"},
       {"setup: [\n", ".ez/environment.yaml:"},
   };
   for (const auto& [text, says] : mistakes) {

@@ -1,8 +1,7 @@
 // Writes an environment down, without what goes without saying.
-#include <algorithm>
-
 #include "config/text.h"
 #include "orchestration/file/environment.h"
+#include "orchestration/file/services.h"
 #include "orchestration/file/yaml_text.h"
 
 namespace ez::orchestration {
@@ -40,22 +39,6 @@ Value written_part(const ProjectPart& part) {
   return without_empty_members(std::move(members));
 }
 
-Value written_service(const Service& service) {
-  Value out = without_empty_members({{"kind", service.kind == service.name ? "" : service.kind},
-                                     {"port", int{service.port}},
-                                     {"user", service.user},
-                                     {"password", service.password},
-                                     {"databases", written_list(service.databases)},
-                                     {"hosts", written_list(service.hosts)},
-                                     {"setup", service.setup}});
-  const auto known = parse_environment(Value::Map{{"services", Value::Map{{service.name, out}}}});
-  const bool has_own_run = !service.run.empty() && (!known.ok() || known->services[0].run != service.run);
-  if (has_own_run) out.set("run", service.run);
-  if (!service.ready.empty() && (has_own_run || !known.ok() || known->services[0].ready != service.ready))
-    out.set("ready", service.ready);
-  return out;
-}
-
 Value written_product(const Product& product) {
   return without_empty_members({{"run", product.run},
                                 {"port", int{product.port}},
@@ -68,13 +51,8 @@ Value written_product(const Product& product) {
 
 Value environment_value(const Environment& environment) {
   if (environment.none) return "none";
-  Value::Map services, not_run, parts;
-  for (const Service& service : environment.services)
-    services.emplace_back(service.name, written_service(service));
+  Value::Map not_run, parts;
   for (const SkippedStep& step : environment.not_run) not_run.emplace_back(step.command, step.reason);
-  auto variables = environment.env;
-  if (const auto implied = parse_environment(Value::Map{{"services", services}}); implied.ok())
-    std::erase_if(variables, [&](const auto& one) { return std::ranges::count(implied->env, one) > 0; });
   const ProjectLimits& limits = environment.limits;
   Value out = without_empty_members(
       {{"image", environment.image},
@@ -83,9 +61,9 @@ Value environment_value(const Environment& environment) {
        {"setup_as", environment.setup_as_root ? "root" : ""},
        {"key", written_list(environment.key)},
        {"network", written_list(environment.network)},
-       {"env", written_map(variables)},
+       {"env", written_map(environment.env)},
        {"files", written_map(environment.files)},
-       {"services", services},
+       {"services", services_value(environment.services)},
        {"not_run", not_run},
        {"limits", without_empty_members({{"memory_mb", limits.memory_mb},
                                          {"disk_mb", limits.disk_mb},

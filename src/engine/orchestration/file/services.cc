@@ -14,7 +14,7 @@ constexpr ServiceKind kServiceKinds[] = {
     {"postgres", 5432, "postgres", "PG[A-Z]*|POSTGRES[A-Z]*|DB|DATABASES?|DATASOURCE|SQL"},
     {"mysql", 3306, "root", "MYSQL|MARIADB|DB|DATABASES?|DATASOURCE|SQL"},
     {"redis", 6379, "", "REDIS|VALKEY"},
-    {"mail", 1025, "", "SMTP|E?MAIL|MAILER|MAILPIT|MAILHOG"}};
+    {"mail", 1025, "", "(SMTP|E?MAIL|MAILER)_(HOST|SERVER|URL|DSN)"}};
 
 void check_service_fields(const Service& service, ez::Fields& fields) {
   constexpr std::string_view kWord = "can have only letters, digits, `_`, `-` and `.`";

@@ -51,7 +51,7 @@ bool only_declares_product(std::string_view before, std::string_view after) {
       if (key != "services" || !value.is_map()) continue;
       for (const auto& [name, service] : value.as_map()) {
         const bool is_added = old_services.find(name) == nullptr && service.find("run") == nullptr &&
-                              service.find("ready") == nullptr;
+                              service.find("ready") == nullptr && service.find("migrate") == nullptr;
         if (!is_added && member_at(old_services, name) != member_at(new_services, name)) return false;
       }
     }

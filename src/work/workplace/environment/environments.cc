@@ -7,9 +7,11 @@
 #include "environments/key.h"
 #include "git/workspace/secret_mark.h"
 #include "git/workspace/workspace_parts.h"
+#include "languages/text.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/timed_step.h"
+#include "workplace/environment/example_files.h"
 #include "workplace/environment/kept_packages.h"
 #include "workplace/environment/services.h"
 #include "workplace/environment/setup_secrets.h"
@@ -86,6 +88,19 @@ Status run_setup(const Sandbox& sandbox, SandboxSpec spec, const std::string& sc
   const std::string how =
       stopped ? stopped->message() : "it ended with status " + std::to_string(ran.process.exit_code);
   return Error(Code::EnvironmentFailed, "the setup failed: " + how + "\n" + tail);
+}
+
+// Those that run during the setup, since an install script may need them. A failure does not count yet: the
+// setup may install the server. None where a secret could get into their files, or the setup handles a
+// server.
+std::vector<orchestration::Service> services_of_setup(const orchestration::Environment& wish) {
+  if (wish.services.empty() || wish.setup.empty() || !wish.secrets.empty() ||
+      languages::has_match(wish.setup, R"(initdb|pg_ctl|redis-server|(~|HOME\W*)/(postgres|redis))"))
+    return {};
+  std::vector<orchestration::Service> early = wish.services;
+  std::erase_if(early, [](const auto& service) { return !service.run.empty() || !service.ready.empty(); });
+  for (orchestration::Service& service : early) service.optional = true;
+  return early;
 }
 
 // Empty: the folder holds no environment.
@@ -316,7 +331,7 @@ Status Environments::install(const Search& search, const std::string& folder) {
   if (plan.image) written.push_back(image);
   Status ran = secrets.get() == nullptr ? Status() : write_file(secret_mark(place), "");
   if (ran.ok() && search.kept != nullptr) ran = search.kept->copy_into(place, plan);
-  if (ran.ok()) ran = run_scripts(search, make_spec, watch, secrets, written);
+  if (ran.ok()) ran = run_scripts(search, make_spec, watch, secrets, written, place);
   SetupInputs inputs = watch.finish(log);
   if (ran.ok() && search.kept != nullptr) ran = search.kept->complete(inputs, place);
   const auto notes = [&]() -> Result<std::vector<std::string>> {
@@ -341,11 +356,11 @@ Status Environments::install(const Search& search, const std::string& folder) {
   return {};
 }
 
-// The setup; then the services are started for the first time, filled, and ended so that what they keep is
+// The setup; then the services are started, filled, and ended so that what they keep is
 // whole.
 Status Environments::run_scripts(const Search& search, const std::function<SandboxSpec()>& make_spec,
                                  SetupWatch& watch, const SetupSecrets& secrets,
-                                 const std::vector<std::string>& written) const {
+                                 const std::vector<std::string>& written, Workspace& place) const {
   const EnvironmentPlan& plan = search.plan;
   LogSpool& log = search.log;
   const Cancellation& cancel = search.cancel;
@@ -353,9 +368,11 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
   if (!plan.wish.network.empty() || !plan.wish.services.empty()) {
     EZ_ASSIGN(network, SharedNetwork::open({}, {plan.wish.network, "environment.network", {}}, log));
   }
+  AbsentServices absent;
   const auto in_place = [&] {
     SandboxSpec spec = make_spec();
     if (network) network->join(spec);
+    show_services(plan.wish, absent, spec);
     return spec;
   };
   const auto run = [&](const std::string& script) {
@@ -364,20 +381,35 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
     spec.as_root = plan.wish.setup_as_root;
     return run_setup(sandbox_, std::move(spec), script, log, cancel, secrets.get());
   };
+  Services services(sandbox_, in_place, kServiceEnd);
+  AbsentServices failed;
+  EZ_TRY(services.start(services_of_setup(plan.wish), cancel, failed));
+  for (const AbsentService& one : failed) {
+    log.note("before the setup, " + one.reason);
+    if (std::ranges::find(plan.wish.services, one.service.name, &orchestration::Service::name)->optional)
+      absent.push_back(one);
+  }
+  EZ_ASSIGN(const ExampleFiles files, reserve_examples(place, plan.wish.files, log));
+  const std::string remove_files = remove_examples_script(files, absent);  // each workspace copies its own
+  EZ_TRY(run(copy_examples_script(files, absent)));
   EZ_TRY(run(search.kept != nullptr ? plan.renewal : plan.wish.setup));
+  services.stop();
   watch.set_paused(true);
   EZ_TRY(run(plan.build));
   EZ_TRY(secrets.cut_from(written, log));
   watch.set_paused(false);
-  Services services(sandbox_, in_place, kServiceEnd);
-  EZ_TRY(services.start(plan.wish.services, cancel));
+  absent.clear();
+  EZ_TRY(services.start(plan.wish.services, cancel, absent));
   for (const orchestration::Service& service : plan.wish.services) {
     if (service.setup.empty()) continue;
     log.note("setup of the service " + service.name + ": " + first_lines(service.setup));
-    EZ_TRY(run_setup(sandbox_, in_place(), service.setup, log, cancel));
+    Status filled = run_setup(sandbox_, in_place(), service.setup, log, cancel);
+    if (filled.ok()) continue;
+    if (!service.optional || filled.error().code() != Code::EnvironmentFailed) return filled;
+    log.note("the setup of the optional service " + service.name + " failed");
   }
   services.stop();
-  return {};
+  return remove_files.empty() ? Status() : run_setup(sandbox_, in_place(), remove_files, log, cancel);
 }
 
 }  // namespace ez::agents

@@ -86,7 +86,7 @@ class Environments {
   [[nodiscard]] Status install(const Search& search, const std::string& folder);
   [[nodiscard]] Status run_scripts(const Search& search, const std::function<SandboxSpec()>& make_spec,
                                    SetupWatch& watch, const SetupSecrets& secrets,
-                                   const std::vector<std::string>& written) const;
+                                   const std::vector<std::string>& written, Workspace& place) const;
   // The error of a guessed setup that failed lately on the same inputs.
   [[nodiscard]] Status earlier_failure(const Search& search);
 

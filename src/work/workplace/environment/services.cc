@@ -5,6 +5,8 @@
 #include <mutex>
 #include <thread>
 
+#include "base/ascii.h"
+#include "base/plain_output.h"
 #include "sandbox/process_tree.h"
 #include "sandbox/sandbox_image.h"
 #include "workplace/job/attempt_secrets.h"
@@ -48,12 +50,13 @@ Result<SandboxOutcome> Services::run(const SandboxSpec& spec, const Sandbox::Sin
                              : sandbox_.run(spec, sink, &cancel);
 }
 
-Status Services::start(const std::vector<orchestration::Service>& services, const Cancellation& cancel) {
+Status Services::start(const std::vector<orchestration::Service>& services, const Cancellation& cancel,
+                       AbsentServices& absent) {
   for (const orchestration::Service& service : services) {
     running_.push_back(std::make_unique<Running>());
     Running& running = *running_.back();
     SandboxSpec spec = make_spec_();
-    spec.argv = {shell_of(spec.image), "-ec", service.run};
+    spec.argv = {shell_of(spec.image), "-ec", with_scripts(service).run};
     spec.prepared = [&running](int init) {
       running.process = init;
       return Status();
@@ -76,7 +79,13 @@ Status Services::start(const std::vector<orchestration::Service>& services, cons
       running.ended = true;
     });
   }
-  for (std::size_t i = 0; i < services.size(); ++i) EZ_TRY(wait_for(services[i], *running_[i], cancel));
+  for (std::size_t i = 0; i < services.size(); ++i) {
+    Status ready = wait_for(with_scripts(services[i]), *running_[i], cancel);
+    if (ready.ok()) continue;
+    if (!services[i].optional || ready.error().code() != Code::EnvironmentFailed) return ready;
+    running_[i]->end.cancel();
+    absent.push_back({services[i], std::string(strip(plain_output(ready.error().message())))});
+  }
   return {};
 }
 

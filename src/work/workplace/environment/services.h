@@ -18,6 +18,7 @@
 #include "orchestration/file/environment.h"
 #include "sandbox/process.h"
 #include "sandbox/sandbox.h"
+#include "workplace/environment/known_services.h"
 
 namespace ez::agents {
 
@@ -38,7 +39,9 @@ class Services {
   Services& operator=(const Services&) = delete;
 
   // Returns when all are ready. ENVIRONMENT_FAILED, with the end of what the service said; TASK_CANCELLED.
-  [[nodiscard]] Status start(const std::vector<orchestration::Service>& services, const Cancellation& cancel);
+  // An optional one that fails is added to `absent` instead.
+  [[nodiscard]] Status start(const std::vector<orchestration::Service>& services, const Cancellation& cancel,
+                             AbsentServices& absent);
   void stop();
   // One that lives in their network; 0: there is none.
   [[nodiscard]] int process() const;

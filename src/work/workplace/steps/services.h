@@ -17,7 +17,12 @@ struct ServicesRequest {
 struct ServicesResponse {
   std::optional<SharedNetwork> network;  // nullopt: each command has a loopback of its own
   std::unique_ptr<Services> services;
+  const orchestration::Environment* wish = nullptr;  // of the plan; null: it has no services
+  AbsentServices absent;
 
+  [[nodiscard]] bool lacks(const std::string& service) const;
+  // Those that run and have a `migrate`.
+  [[nodiscard]] std::vector<const orchestration::Service*> with_migrations() const;
   // For a command whose variables are complete.
   void join(SandboxSpec& spec) const;
 };

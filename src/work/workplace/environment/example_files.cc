@@ -1,0 +1,64 @@
+#include "workplace/environment/example_files.h"
+
+#include <filesystem>
+
+#include "base/ascii.h"
+#include "base/display_text.h"
+#include "base/shell_word.h"
+
+namespace ez::agents {
+namespace {
+
+std::string print_example(const std::string& example, const AbsentServices& absent) {
+  const std::string pattern = settings_pattern(absent);
+  const std::string path = pasteable_word("./" + example);
+  return pattern.empty() ? "cat " + path : "sed -E " + pasteable_word("\\%" + pattern + "%d") + " " + path;
+}
+
+}  // namespace
+
+Result<ExampleFiles> reserve_examples(Workspace& workspace, const ExampleFiles& wanted, LogSpool& log) {
+  const auto exists = [&](const std::string& path) {
+    std::error_code missing;
+    return std::filesystem::exists(std::filesystem::symlink_status(workspace.tree() + "/" + path, missing));
+  };
+  ExampleFiles files;
+  for (const auto& [path, example] : wanted) {
+    std::string line = "/";
+    for (const char c : std::filesystem::path(path).lexically_normal().string())
+      line.append(is_letter_or_digit(c) || c == '/' ? "" : "\\") += c;
+    EZ_TRY(workspace.keep_out({line}));  // also one that the setup has left, whatever becomes of .gitignore
+    if (exists(path)) continue;
+    EZ_ASSIGN(const ProcessOutcome ignored,
+              workspace.git()->run(workspace.git_call({"check-ignore", "-q", "--", "./" + path})));
+    if (exists(example) && ignored.exit_code == 0) {
+      files.emplace_back(path, example);
+      continue;
+    }
+    log.note(printable(path + " is not created: " +
+                       (exists(example) ? "it cannot be kept out of commits" : "there is no " + example)));
+  }
+  return files;
+}
+
+std::string copy_examples_script(const ExampleFiles& files, const AbsentServices& absent) {
+  std::string script;
+  for (const auto& [path, example] : files) {
+    const std::string target = "./" + path;
+    script += "mkdir -p " + pasteable_word(target.substr(0, target.rfind('/'))) + "\n" +
+              print_example(example, absent) + " > " + pasteable_word(target) + "\n";
+  }
+  return script;
+}
+
+std::string remove_examples_script(const ExampleFiles& files, const AbsentServices& absent) {
+  std::string script;
+  for (const auto& [path, example] : files) {
+    const std::string target = pasteable_word("./" + path);
+    script +=
+        "if " + print_example(example, absent) + " | cmp -s - " + target + "; then rm " + target + "; fi\n";
+  }
+  return script;
+}
+
+}  // namespace ez::agents

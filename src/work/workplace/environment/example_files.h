@@ -1,0 +1,21 @@
+// `files` of an environment: copies of committed examples, which no commit takes. The scripts run in the
+// sandbox, where a link in the tree leads to nothing of the machine.
+#pragma once
+
+#include "git/workspace/workspace.h"
+#include "workplace/environment/known_services.h"
+#include "workplace/job/log_spool.h"
+
+namespace ez::agents {
+
+using ExampleFiles = std::vector<std::pair<std::string, std::string>>;  // a path, and its example
+
+// Those that the workspace lacks. From now on git ignores them there.
+[[nodiscard]] Result<ExampleFiles> reserve_examples(Workspace& workspace, const ExampleFiles& wanted,
+                                                    LogSpool& log);
+// Writes them, without the lines NAME=VALUE that lead to absent services.
+[[nodiscard]] std::string copy_examples_script(const ExampleFiles& files, const AbsentServices& absent);
+// Removes those that are still as they were written.
+[[nodiscard]] std::string remove_examples_script(const ExampleFiles& files, const AbsentServices& absent);
+
+}  // namespace ez::agents

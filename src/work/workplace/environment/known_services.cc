@@ -1,0 +1,127 @@
+#include "workplace/environment/known_services.h"
+
+#include <algorithm>
+
+#include "base/shell_word.h"
+#include "base/split.h"
+#include "languages/text.h"
+#include "orchestration/file/services.h"
+
+namespace ez::workplace {
+std::string_view known_services_script();
+}
+
+namespace ez::agents {
+namespace {
+
+std::string sql_literal(std::string_view text) {
+  std::string out = "'";
+  for (const char c : text) out.append(c == '\'' || c == '\\' ? 2 : 1, c);
+  return out + "'";
+}
+
+std::string account_of(const orchestration::Service& service) {
+  return service.user.empty() ? std::string(kind_of_service(service)->administrator) : service.user;
+}
+
+// As in the official image, the user is a superuser and has a database of its name.
+std::string postgres_accounts(const orchestration::Service& service) {
+  const std::string user = account_of(service);
+  std::string sql = user == "postgres" ? "" : "CREATE ROLE \"" + user + "\" SUPERUSER CREATEDB LOGIN\n";
+  std::vector<std::string> made = {"postgres", "template0", "template1"};
+  std::vector<std::string> wanted = service.databases;
+  wanted.push_back(user);
+  for (const std::string& name : wanted) {
+    if (std::ranges::count(made, name) == 0)
+      sql += "CREATE DATABASE \"" + name + "\" OWNER \"" + user + "\"\n";
+    made.push_back(name);
+  }
+  return sql;
+}
+
+// Runs at each start.
+std::string mysql_accounts(const orchestration::Service& service) {
+  std::string sql;
+  for (const char* host : {"localhost", "127.0.0.1"}) {
+    const std::string account = sql_literal(account_of(service)) + "@" + sql_literal(host);
+    sql += "CREATE USER IF NOT EXISTS " + account + ";\nALTER USER " + account + " IDENTIFIED BY " +
+           sql_literal(service.password) + ";\nGRANT ALL ON *.* TO " + account + " WITH GRANT OPTION;\n";
+  }
+  for (const std::string& name : service.databases) sql += "CREATE DATABASE IF NOT EXISTS `" + name + "`;\n";
+  return sql;
+}
+
+std::string socket_of(const orchestration::Service& service) { return "/tmp/" + service.name + ".sock"; }
+
+// At the front: what the project says itself holds, and so does the first service of a kind.
+void add_client_variables(const orchestration::Service& service, SandboxSpec& spec) {
+  const orchestration::ServiceKind* kind = kind_of_service(service);
+  if (kind == nullptr) return;
+  const std::string port = std::to_string(port_of_service(service));
+  auto& all = spec.environment;
+  if (kind->name == "postgres")
+    all.insert(all.begin(), {{"PGHOST", "127.0.0.1"}, {"PGPORT", port}, {"PGUSER", account_of(service)}});
+  if (kind->name == "mysql") {
+    all.emplace(all.begin(), "MYSQL_UNIX_PORT", socket_of(service));
+    all.emplace(all.begin(), "MYSQL_TCP_PORT", port);
+  }
+}
+
+}  // namespace
+
+orchestration::Service with_scripts(orchestration::Service service) {
+  const orchestration::ServiceKind* kind = kind_of_service(service);
+  if (kind == nullptr) return service;
+  const std::string name(kind->name);
+  const std::string sql = name == "postgres" ? postgres_accounts(service)
+                          : name == "mysql"  ? mysql_accounts(service)
+                                             : "";
+  const std::string port = std::to_string(port_of_service(service));
+  const std::string script = "data=$HOME/" + service.name + " port=" + port +
+                             " socket=" + socket_of(service) +
+                             " password=" + pasteable_word(service.password) + " sql=" + pasteable_word(sql) +
+                             "\n" + std::string(workplace::known_services_script());
+  service.run = script + "run_" + name;
+  if (service.ready.empty()) service.ready = script + "ready_" + name + " > /dev/null 2>&1";
+  return service;
+}
+
+void show_services(const orchestration::Environment& wish, const AbsentServices& absent, SandboxSpec& spec) {
+  if (const std::string pattern = settings_pattern(absent); !pattern.empty()) {
+    for (const auto& variable : wish.env) {
+      if (languages::has_match(variable.first + "=" + variable.second, pattern))
+        std::erase(spec.environment, variable);
+    }
+  }
+  if (!absent.empty()) spec.environment.emplace_back("EZ_SERVICES_FAILED", reasons_of(absent));
+  std::vector<std::string> hosts;
+  for (const orchestration::Service& service : wish.services) {
+    hosts.insert(hosts.end(), service.hosts.begin(), service.hosts.end());
+    if (std::ranges::none_of(absent, [&](const auto& one) { return one.service.name == service.name; }))
+      add_client_variables(service, spec);
+  }
+  if (hosts.empty()) return;
+  spec.files.emplace_back("/etc/hosts", "127.0.0.1 localhost " + join_texts(hosts, " ") + "\n");
+  for (auto& [name, value] : spec.environment) {
+    if (name == "NO_PROXY" || name == "no_proxy") value += "," + join_texts(hosts, ",");
+  }
+}
+
+std::string settings_pattern(const AbsentServices& absent) {
+  std::vector<std::string> patterns;
+  for (const AbsentService& one : absent) {
+    const orchestration::ServiceKind* kind = kind_of_service(one.service);
+    if (kind == nullptr) continue;
+    patterns.push_back("^(export )?([A-Z0-9_]*_)?(" + std::string(kind->variables) + ")(_[A-Z0-9_]*)?=");
+    patterns.push_back("^[^=]*=[\"']?(jdbc:)?" + std::string(kind->name) + "[a-z0-9+]*(://|[\"']?$)");
+  }
+  return join_texts(patterns, "|");
+}
+
+std::string reasons_of(const AbsentServices& absent) {
+  std::string text;
+  for (const AbsentService& one : absent) text += (text.empty() ? "" : "\n") + one.reason;
+  return text;
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,26 @@
+// The servers that ez knows by their kind: how they start, and how commands find them. Pure.
+#pragma once
+
+#include "orchestration/file/environment.h"
+#include "sandbox/sandbox.h"
+
+namespace ez::agents {
+
+// An optional service that could not start or migrate.
+struct AbsentService {
+  orchestration::Service service;
+  std::string reason;  // a sentence that names it
+};
+using AbsentServices = std::vector<AbsentService>;
+
+// With `run` and `ready` filled in.
+[[nodiscard]] orchestration::Service with_scripts(orchestration::Service service);
+// Gives a command the host names and the client variables of the services. It loses the variables of `wish`
+// that lead to an absent one, so that a project which can do without it does.
+void show_services(const orchestration::Environment& wish, const AbsentServices& absent, SandboxSpec& spec);
+// A pattern, also for `grep -E`, of the lines NAME=VALUE that lead to them. Empty: there are none.
+[[nodiscard]] std::string settings_pattern(const AbsentServices& absent);
+// One line for each.
+[[nodiscard]] std::string reasons_of(const AbsentServices& absent);
+
+}  // namespace ez::agents
