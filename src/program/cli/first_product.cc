@@ -51,7 +51,7 @@ Result<bool> append_product(const std::string& top, const project::ProductGuess&
 }  // namespace
 
 std::string declare_product(const std::string& top) {
-  const auto guess = project::guess_product(project::folder_tree(top, project::kNearTop));
+  const auto guess = project::guess_product(project::folder_tree(top, project::kWithProduct));
   if (!guess) return "";
   const auto appended = append_product(top, *guess);
   if (appended.ok() && !*appended) return "";

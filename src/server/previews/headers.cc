@@ -54,6 +54,21 @@ std::string with_origin(std::string_view address, const std::string& from, const
   return has_it ? to + std::string(address.substr(from.size())) : std::string(address);
 }
 
+// Many products ignore X-Forwarded-Proto, and then refuse a form whose Origin is https. Such a request
+// arrives as plain HTTP in every header, unless a cookie of the product shows that it knows of TLS.
+bool hides_tls(const http::Head& request, const HostNames& names) {
+  const auto needs_tls = [](std::string_view pair) {
+    return !is_cookie_of_ez(pair) && (pair.starts_with(kHostOnly) || pair.starts_with("__Secure-"));
+  };
+  return names.secure && request.headers.find("origin") == viewers_origin(names) &&
+         (request.method != http::Method::kGet || wants_websocket(request)) &&
+         kept_parts(request.headers.find("cookie").value_or(""), needs_tls).empty();
+}
+
+std::string products_origin(const HostNames& names) {
+  return "http://" + std::string(names.own_host.empty() ? names.host : names.own_host);
+}
+
 }  // namespace
 
 std::string pass_cookie(std::string_view pass, bool secure) {
@@ -93,6 +108,7 @@ std::string head_for_product(const http::Head& request, const HostNames& names,
                              const std::function<bool(std::string_view)>& is_credential) {
   std::string out = std::string(http::method_name(request.method)) + " " + request.target + " HTTP/1.1\r\n";
   const bool is_renamed = !names.own_host.empty();
+  const bool is_plain = is_renamed || hides_tls(request, names);
   for (std::size_t i = 0; i < request.headers.size(); ++i) {
     const auto [given, value] = request.headers.at(i);
     const std::string name = lower(given);
@@ -105,9 +121,8 @@ std::string head_for_product(const http::Head& request, const HostNames& names,
       continue;
     if (is_renamed && name == "host") {
       http::append_header(out, given, names.own_host);
-    } else if (is_renamed && (name == "origin" || name == "referer")) {
-      http::append_header(out, given,
-                          with_origin(value, viewers_origin(names), "http://" + std::string(names.own_host)));
+    } else if (is_plain && (name == "origin" || name == "referer")) {
+      http::append_header(out, given, with_origin(value, viewers_origin(names), products_origin(names)));
     } else if (name != "cookie") {
       http::append_header(out, given, value);
     } else if (const std::string own = kept_parts(value, std::not_fn(is_cookie_of_ez)); !own.empty()) {
@@ -116,7 +131,7 @@ std::string head_for_product(const http::Head& request, const HostNames& names,
   }
   if (!is_renamed) {
     http::append_header(out, "X-Forwarded-Host", names.host);
-    http::append_header(out, "X-Forwarded-Proto", names.secure ? "https" : "http");
+    http::append_header(out, "X-Forwarded-Proto", names.secure && !is_plain ? "https" : "http");
   }
   if (request.content_length) {
     http::append_header(out, "Content-Length", std::to_string(*request.content_length));
@@ -135,9 +150,8 @@ std::string headers_for_viewer(const http::Headers& answer, const HostNames& nam
     if (http::list_contains(kOfOneHop, name) || http::list_contains(kNotFromProduct, name) ||
         name.starts_with("x-accel-"))
       continue;
-    if (name == "location" && !names.own_host.empty()) {
-      http::append_header(out, given,
-                          with_origin(value, "http://" + std::string(names.own_host), viewers_origin(names)));
+    if (name == "location") {
+      http::append_header(out, given, with_origin(value, products_origin(names), viewers_origin(names)));
     } else if (name != "set-cookie") {
       http::append_header(out, given, value);
     } else if (!is_cookie_of_ez(value)) {

@@ -7,6 +7,7 @@ namespace ez::languages {
 namespace {
 
 constexpr std::size_t kMaxReadSources = 200;  // of one language in one folder
+constexpr int kMaxSourceDepth = 2;
 
 }  // namespace
 
@@ -38,12 +39,19 @@ std::string or_pass_over(const std::string& command, const std::string& what) {
          "; `ez env rebuild` tries again'; }";
 }
 
+std::string without_cache(const InstallPlace& place, const char* installs, const char* paths) {
+  return has_match(place.commands, installs) || has_match(place.steps, installs)
+             ? ""
+             : std::string("rm -rf ") + paths;
+}
+
 std::vector<std::string> product_sources(const FileTree& folder, const std::string& extensions) {
   static const RE2 test(R"((^|[/._])(tests?|spec|conftest)[/._])");
   const RE2 wanted(R"(\.()" + extensions + ")$");
   std::vector<std::string> out;
   std::ranges::copy_if(folder.files(), std::back_inserter(out), [&](const std::string& name) {
-    return is_plain_path(name) && RE2::PartialMatch(name, wanted) && !RE2::PartialMatch(name, test) &&
+    return std::ranges::count(name, '/') <= kMaxSourceDepth && is_plain_path(name) &&
+           RE2::PartialMatch(name, wanted) && !RE2::PartialMatch(name, test) &&
            is_project_folder(name.substr(0, name.rfind('/') + 1));
   });
   std::ranges::sort(out, {}, [](const std::string& name) {

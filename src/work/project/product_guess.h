@@ -8,6 +8,8 @@ namespace ez::project {
 
 using languages::ProductGuess;
 
+inline constexpr TreeScope kWithProduct{3, false};
+
 // Nullopt: nothing says that it is a server.
 [[nodiscard]] std::optional<ProductGuess> guess_product(const FileTree& tree);
 

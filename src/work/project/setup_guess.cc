@@ -1,8 +1,10 @@
 #include "project/setup_guess.h"
 #include <algorithm>
+#include <map>
 #include <set>
 #include "languages/ecosystem.h"
 #include "languages/text.h"
+#include "project/ci_jobs.h"
 
 namespace ez::project {
 namespace {
@@ -16,15 +18,49 @@ using languages::list_of_all;
 constexpr std::size_t kMaxGuessFolders = 8;  // projects below the top that are installed
 constexpr std::size_t kMaxPassedOver = 10;   // that are named
 constexpr std::size_t kMaxLookedFolders = 40;
+constexpr std::size_t kMaxCalledScripts = 10;  // of one part
 
 template <typename List>
 bool is_among(const List& list, std::string_view name) {
   return std::find(std::begin(list), std::end(list), name) != std::end(list);
 }
 
+std::string with_end_slash(const std::string& folder) { return folder.empty() ? "" : folder + "/"; }
+
+// Its commands, then the shell scripts and the recipes of make and just that they name.
+std::string steps_with_scripts(const FileTree& tree, const orchestration::ProjectPart& part) {
+  const FileTree folder = tree.in(with_end_slash(part.folder));
+  std::vector<std::string> texts(1);
+  for (const orchestration::PartStep& step : part.steps) texts[0] += step.command + "\n";
+  const bool has_recipes = languages::has_match(texts[0], R"(\b(make|just) )");
+  const std::string recipes =
+      has_recipes ? folder.text("Makefile") + "\n" + folder.text(folder.first("justfile Justfile")) : "";
+  std::string all;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    const std::string text = texts[i];
+    all += text + "\n";
+    for (std::string_view word : languages::words_of(text, " \t\r\n;&|()\"'")) {
+      if (word.starts_with("./")) word.remove_prefix(2);
+      if (texts.size() > kMaxCalledScripts || !languages::is_plain_path(word)) continue;
+      std::string called;
+      if (word.ends_with(".sh") || !languages::contains(word, ".")) called = folder.text(word);
+      if (called.empty() && languages::contains(recipes, std::string(word) + ":"))
+        called = languages::captured(recipes, "^" + std::string(word) + R"(:(.*(?:\n[ \t].*)*))");
+      if (!called.empty() && !is_among(texts, called)) texts.push_back(std::move(called));
+    }
+  }
+  return all;
+}
+
 class Guesser {
  public:
-  explicit Guesser(const GuessSources& sources) : from_(sources), tree_(sources.tree) {}
+  explicit Guesser(const GuessSources& sources)
+      : from_(sources), tree_(sources.tree), commands_(sources.commands) {
+    for (const orchestration::ProjectPart& part : sources.parts) {
+      steps_[with_end_slash(part.folder)] += steps_with_scripts(tree_, part);
+      for (const orchestration::PartStep& step : part.steps) commands_ += "\n" + step.command;
+    }
+  }
 
   Guess guess() {
     std::set<std::string> folders = {""};  // each ends with a slash, and comes before those in it
@@ -36,7 +72,9 @@ class Guesser {
       if (is_among(without_installer, name) && !is_side_folder(folder)) unknown.push_back(path);
       if (is_among(locks_, name) || is_outermost_manifest(folder, name)) folders.insert(folder);
     }
+    for (const auto& part : steps_) folders.insert(part.first);
     for (const std::string& folder : folders) look_into(folder);
+    for (const Ecosystem& ecosystem : languages::all_ecosystems()) add_tools(ecosystem);
     for (const std::string& path : unknown) {
       if (!is_among(out_.key, path)) pass_over(path, "ez knows no installer for it");
     }
@@ -60,6 +98,7 @@ class Guesser {
 
   // As the check of a project with parts does (project.h).
   [[nodiscard]] bool is_entered(const std::string& folder) const {
+    if (steps_.contains(folder)) return true;
     return !folder.empty() &&
            languages::contains(from_.commands, "(cd './" + folder.substr(0, folder.size() - 1) + "' && ");
   }
@@ -90,11 +129,67 @@ class Guesser {
     }
   }
 
+  // Of the commands in `folder` or below it, and those at the top that name it.
+  [[nodiscard]] std::vector<std::string> ci_scripts(const std::string& folder) const {
+    if (!jobs_) jobs_ = read_ci(tree_);
+    std::vector<std::string> scripts;
+    for (const CiJob& job : *jobs_) {
+      std::string script;
+      bool is_here = false;
+      for (const CiCommand& command : job.commands) {
+        const bool is_inside = with_end_slash(command.folder).starts_with(folder);
+        if (!is_inside && !command.folder.empty()) continue;
+        is_here =
+            is_here || is_inside || languages::contains(command.script, folder.substr(0, folder.size() - 1));
+        script += command.script + "\n";
+      }
+      if (is_here) scripts.push_back(std::move(script));
+    }
+    return scripts;
+  }
+
+  [[nodiscard]] languages::InstallPlace place_at(const std::string& folder) const {
+    languages::InstallPlace place{tree_.in(folder), from_.has_program, commands_};
+    place.ci_jobs = [this, folder] { return ci_scripts(folder); };
+    return place;
+  }
+
+  // For the steps of parts that lie in no project of this ecosystem.
+  void add_tools(const Ecosystem& ecosystem) {
+    languages::InstallPlace place = place_at("");
+    place.only_tools = true;
+    for (const auto& part : steps_) {
+      const auto is_around = [&](const std::string& folder) { return part.first.starts_with(folder); };
+      if (std::ranges::none_of(projects_[&ecosystem], is_around)) place.steps += part.second;
+    }
+    if (place.steps.empty() || ecosystem.installer == nullptr) return;
+    std::optional<Installer> found = ecosystem.installer(place);
+    if (!found || !from_.has_program(found->program)) return;
+    found->file =
+        jobs_ && !jobs_->empty() ? jobs_->front().file : tree_.first(orchestration::kEnvironmentFile);
+    if (out_.key.empty()) add_key(found->file);
+    if (!out_.key.empty()) chosen_.emplace_back("", std::move(*found));
+  }
+
+  // A part with packages of its own, below a top that has no workspace to install them.
+  [[nodiscard]] bool stands_alone(const std::string& folder, const Ecosystem& ecosystem) const {
+    return steps_.contains(folder) && !ecosystem.package_folders.empty() &&
+           tree_.has_any(ecosystem.manifests) &&
+           !languages::contains(tree_.text(tree_.first(ecosystem.manifests)), "workspace") &&
+           tree_.files("", "workspace.yaml").empty();
+  }
+
   [[nodiscard]] std::optional<Installer> installer_of(const Ecosystem& ecosystem,
                                                       const std::string& folder) const {
     const FileTree files = tree_.in(folder);
-    if (ecosystem.installer != nullptr)
-      return ecosystem.installer({files, from_.has_program, from_.commands, at_top_.contains(&ecosystem)});
+    if (ecosystem.installer != nullptr) {
+      languages::InstallPlace place = place_at(folder);
+      place.installed_at_top = at_top_.contains(&ecosystem);
+      for (const auto& [part, steps] : steps_) {
+        if (part.starts_with(folder)) place.steps += steps;
+      }
+      return ecosystem.installer(place);
+    }
     const auto part =
         ecosystem.detect != nullptr && is_entered(folder) ? ecosystem.detect(files) : std::nullopt;
     if (!part || part->setup.empty() || part->evidence != languages::Evidence::kTests) return std::nullopt;
@@ -106,19 +201,21 @@ class Guesser {
   }
 
   void look_into(const std::string& folder) {
-    if (is_side_folder(folder))
+    const bool is_part = steps_.contains(folder) && languages::is_plain_path(folder);
+    if (!is_part && is_side_folder(folder))
       return pass_over_folder(folder, "its folder is taken for no part of the project");
-    if (!languages::is_project_folder(folder))
+    if (!is_part && !languages::is_project_folder(folder))
       return pass_over_folder(folder, "its folder has an unusual name");
-    if (below_top_ >= kMaxGuessFolders || ++looked_ > kMaxLookedFolders)
+    if (!is_part && (below_top_ >= kMaxGuessFolders || ++looked_ > kMaxLookedFolders))
       return pass_over_folder(folder, "the repository has too many projects");
     const std::size_t before = chosen_.size();
     for (const Ecosystem& ecosystem : languages::all_ecosystems()) {
       std::optional<Installer> found = installer_of(ecosystem, folder);
       if (!found) continue;
       Installer& one = *found;
-      if (!one.locked && is_inside_project(folder, ecosystem)) continue;
+      if (!one.locked && is_inside_project(folder, ecosystem) && !stands_alone(folder, ecosystem)) continue;
       if (is_among(out_.key, folder + one.file)) continue;  // a list of the project around it
+      projects_[&ecosystem].push_back(folder);
       if (!from_.has_program(one.program)) {
         out_.notes.push_back(
             folder + one.file + " asks for " + one.program +
@@ -172,6 +269,10 @@ class Guesser {
 
   const GuessSources& from_;
   const FileTree& tree_;
+  std::string commands_;
+  std::map<std::string, std::string> steps_;                       // by the folder of their part
+  mutable std::optional<std::vector<CiJob>> jobs_;                 // read when an installer first asks
+  std::map<const Ecosystem*, std::vector<std::string>> projects_;  // their folders
   const std::vector<std::string_view> manifests_ = list_of_all(&Ecosystem::manifests);
   const std::vector<std::string_view> locks_ = list_of_all(&Ecosystem::lock_files);
   std::vector<std::pair<std::string, Installer>> chosen_;

@@ -77,6 +77,10 @@ Result<RunningProduct*> Workplace::start_product() {
   EZ_ASSIGN(std::optional<FoundProduct> found, find_product(job_.item, workspace_.tree()));
   if (!found) return static_cast<RunningProduct*>(nullptr);
   EZ_TRY(open_network(job_, sandbox_spec(), services_));
+  if (is_joined(found->product) && !has_acceptance_tools_) {
+    EZ_TRY(write_acceptance_tools(ez_dir()));
+    has_acceptance_tools_ = true;
+  }
   if (seeded_) found->product.seed.clear();
   EZ_ASSIGN(product_, RunningProduct::start(job_, *found, sandbox_spec(), seeded_));
   return product_.get();

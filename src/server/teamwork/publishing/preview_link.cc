@@ -20,7 +20,7 @@ Result<bool> has_product(const Ports& ports, const core::Run& run, const std::st
             config::repository_folder(ports.data, run.workflow->namespace_name, run.repository));
   EZ_ASSIGN(const auto git,
             folder == run.repository ? agents::Git::open(folder) : agents::Git::open_dir(folder));
-  EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, commit, project::kNearTop));
+  EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, commit, project::kWithProduct));
   const auto written = orchestration::parse_environment_file(tree.text(orchestration::kEnvironmentFile));
   if (written.ok() && written->product) return true;
   return project::guess_product(tree).has_value();

@@ -1,10 +1,27 @@
 // JavaScript and TypeScript: Node.js with npm, pnpm, Yarn or Bun, and Deno.
+#include <algorithm>
+#include "base/re2_text.h"
 #include "base/value_members.h"
 #include "languages/javascript/parts.h"
 #include "languages/text.h"
 
 namespace ez::languages::javascript {
 namespace {
+
+// Bun's runner needs no script.
+bool has_bun_tests(const FileTree& folder) {
+  static const RE2 kTest(R"([._](test|spec)\.[cm]?[jt]sx?$)");
+  constexpr std::size_t kMaxReadTests = 20;
+  const bool uses_bun = folder.has_any("bun.lock bun.lockb bunfig.toml");
+  if (!uses_bun && !folder.says("package.json", R"("(@types/bun|bun-types|bun@))")) return false;
+  const bool has_other =
+      folder.says("package.json", R"x("(vitest|jest|mocha|@playwright/test|workspaces)")x");
+  std::size_t read = 0;
+  return std::ranges::any_of(folder.files(), [&](const std::string& path) {
+    return RE2::PartialMatch(path, kTest) && ++read <= kMaxReadTests &&
+           ((uses_bun && !has_other) || folder.says(path, "bun:test"));
+  });
+}
 
 std::optional<Project> detect_node(const FileTree& folder) {
   if (!folder.has("package.json")) return std::nullopt;
@@ -19,7 +36,9 @@ std::optional<Project> detect_node(const FileTree& folder) {
   if (out.manager != "bun") out.programs.emplace_back("node");
   const Value file = folder.document("package.json");
   const std::string test(member_at(file, "scripts").string_or("test", ""));
-  if (test.empty() || test.find("no test specified") != std::string::npos) return out;
+  const bool has_script = !test.empty() && !contains(test, "no test specified");
+  if (!has_script && !has_bun_tests(folder)) return out;
+  if (!has_script) out.programs = {"bun"};
   const auto any = [&](const char* name) {
     const Value* packages = file.find(name);
     return packages != nullptr && packages->is_map() && !packages->as_map().empty();
@@ -31,7 +50,9 @@ std::optional<Project> detect_node(const FileTree& folder) {
                        : out.manager == "yarn" ? "yarn install --frozen-lockfile"
                                                : out.manager + " install --frozen-lockfile");
   }
-  out.test_name = out.verify = out.manager == "bun" ? "bun run test" : out.manager + " test";
+  out.test_name = out.verify = !has_script            ? "bun test"
+                               : out.manager == "bun" ? "bun run test"
+                                                      : out.manager + " test";
   out.test.push_back(out.test_name);
   out.passes_empty = true;
   out.evidence = Evidence::kTests;
@@ -101,6 +122,9 @@ std::optional<Installer> javascript_installer(const InstallPlace& place) {
   const auto by = [&](const std::string& file, const std::string& program, const std::string& command) {
     Installer out{file, file != "package.json", program, "npm"};
     out.setup = command;
+    if (program == "bun")
+      out.build = without_cache(place, R"(bun (install|i|ci)\b)", "~/.bun/install/cache/*@*");
+    if (program == "yarn") out.build = without_cache(place, "yarn( install| -| *&|$)", "~/.cache/yarn");
     out.renewal = node_renewal(files, program);
     out.title = command.substr(0, command.find(" -"));
     return out;

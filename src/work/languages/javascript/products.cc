@@ -8,6 +8,9 @@
 namespace ez::languages::javascript {
 namespace {
 
+constexpr std::string_view kServerCode =
+    R"(\bcreateServer\(|\bBun\.serve\(|\b(app|server)\.listen\(|\bserve\b.* from .bun\b)";
+
 class PackageJson {
  public:
   explicit PackageJson(const FileTree& folder) : folder_(folder), file_(folder.document("package.json")) {
@@ -22,7 +25,24 @@ class PackageJson {
     if (is_tool_or_library()) return std::nullopt;
     std::string command = by_start();
     if (command.empty()) command = by_framework();
-    return command.empty() ? std::optional<ProductGuess>() : ProductGuess{command, "package.json"};
+    if (command.empty()) command = by_runtime();
+    if (command.empty()) return std::nullopt;
+    ProductGuess out{command, "package.json"};
+    out.is_frontend = renders_on_server() || folder_.has_any("index.html angular.json") ||
+                      uses({"react-scripts", "@vue/cli-service", "webpack-dev-server"});
+    if (out.is_frontend && !folder_.is_top()) out.join_options = join_options();
+    return out;
+  }
+
+  [[nodiscard]] std::string migrations() const {
+    const std::string tool = manager_ == "bun" ? "bun run " : "npx --no-install ";
+    if (uses({"prisma"}) && folder_.has("prisma/"))
+      return tool + (folder_.has("prisma/migrations/") ? "prisma migrate deploy" : "prisma db push");
+    for (const char* name : {"db:migrate", "migrate", "migration:run", "db:push"}) {
+      if (!script(name).empty()) return run(name);
+    }
+    if (uses({"drizzle-kit"})) return tool + "drizzle-kit push";
+    return folder_.has_any("knexfile.js knexfile.ts") ? tool + "knex migrate:latest" : "";
   }
 
  private:
@@ -57,9 +77,8 @@ class PackageJson {
     if (lists("dependencies", {"express", "fastify", "koa", "hono", "elysia", "restify", "sails",
                                "@hapi/hapi", "@nestjs/core", "@adonisjs/core"}))
       return true;
-    return std::ranges::any_of(product_sources(folder_, "[cm]?[jt]s"), [&](const std::string& name) {
-      return folder_.says(name, R"(\bcreateServer\(|\bBun\.serve\(|\b(app|server)\.listen\()");
-    });
+    return std::ranges::any_of(product_sources(folder_, "[cm]?[jt]sx?"),
+                               [&](const std::string& name) { return folder_.says(name, kServerCode); });
   }
 
   [[nodiscard]] std::string by_start() const {
@@ -102,6 +121,39 @@ class PackageJson {
     return "";
   }
 
+  // A server whose sources run as they are.
+  [[nodiscard]] std::string by_runtime() const {
+    if (has_match(script("dev"), R"(^(\w+=\S* )*(bun|tsx|node|nodemon|ts-node(-dev)?) .*\.[cm]?[jt]sx?$)") &&
+        has_server_code())
+      return run("dev");
+    const std::string entry_file(file_.string_or("module", "index.ts"));
+    const bool serves = is_plain_path(entry_file) && folder_.says(entry_file, kServerCode);
+    return manager_ == "bun" && serves ? "bun " + entry_file : "";
+  }
+
+  [[nodiscard]] bool renders_on_server() const {
+    return uses({"next", "nuxt", "astro", "@sveltejs/kit", "@remix-run/react", "@react-router/serve"});
+  }
+
+  // Its settings tell where it expects the backend.
+  [[nodiscard]] std::string join_options() const {
+    std::string settings =
+        file_.find("proxy") == nullptr ? "" : "proxy " + std::string(file_.string_or("proxy", ""));
+    for (const std::string& path : folder_.files()) {
+      if (fits_any({"vite.config.*", "vue.config.*", "n??t.config.*", "proxy.conf*", "src/setupProxy.js",
+                    ".env.example", ".env.sample", ".env.development", "src/environments/*", "src/api.?s",
+                    "src/config.?s"},
+                   path))
+        settings += "\n" + folder_.text(path);
+    }
+    const std::string port = captured(
+        settings,
+        R"((?i)(?:api|backend|server|proxy|target|destination).*//(?:localhost|127\.0\.0\.1):(\d{4,5}))");
+    const std::string options = port.empty() ? "" : " --backend-port " + port;
+    if (renders_on_server()) return options + " --backend-first";
+    return has_match(settings, R"((?i)proxy|"target")") ? options : options + " --backend-path /api/";
+  }
+
   const FileTree& folder_;
   const Value file_;
   std::string manager_ = "npm";
@@ -121,10 +173,16 @@ std::optional<ProductGuess> node_in_procfile(const FileTree& folder) {
   return out;
 }
 
+std::optional<ProductGuess> node_migrations(const FileTree& folder) {
+  return ProductGuess{"", "", PackageJson(folder).migrations()};
+}
+
 }  // namespace
 
 void add_products(Ecosystem& out) {
-  out.products = {{ProductKind::kProcfile, node_in_procfile}, {ProductKind::kScript, node_product}};
+  out.products = {{ProductKind::kProcfile, node_in_procfile},
+                  {ProductKind::kScript, node_product},
+                  {ProductKind::kMigrations, node_migrations}};
 }
 
 }  // namespace ez::languages::javascript

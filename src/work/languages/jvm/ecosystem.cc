@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include "base/re2_text.h"
+#include "languages/jvm/products.h"
 #include "languages/text.h"
 
 namespace ez::languages::jvm {
@@ -35,6 +36,18 @@ bool asks_for_goal(std::string_view commands, std::string_view program,
   return false;
 }
 
+// The goals of that form in the steps that start `program`, each after a blank.
+std::string goals_in_steps(std::string_view steps, std::string_view program, const RE2& form) {
+  std::string goals;
+  for (const std::string_view line : lines_of(steps)) {
+    if (!contains(line, program)) continue;
+    for (const std::string_view word : words_of(line.substr(line.find(program)), " ")) {
+      if (RE2::FullMatch(re2_text(word), form) && !is_listed(goals, word)) goals.append(" ").append(word);
+    }
+  }
+  return goals;
+}
+
 // Maven and Gradle load plugins and test runners only when they use them, so the tests run once. What was
 // compiled is removed again: the environment then holds for every tree with the same build files.
 std::optional<Installer> java_installer(const InstallPlace& place) {
@@ -49,6 +62,12 @@ std::optional<Installer> java_installer(const InstallPlace& place) {
     std::vector<std::string> programs = {wrapper ? "sh mvnw" : "mvn"};
     if (wrapper && place.commands.find("mvn ") != std::string_view::npos) programs.emplace_back("mvn");
     out.setup = "{ " + programs[0] + " -B -q validate || true; }";
+    static const RE2 kPluginGoal(R"(\w[\w.:-]*:[\w-]*(?:check|validate|report|lint)\w*)");
+    std::string plugins = goals_in_steps(place.steps, "mvn", kPluginGoal);
+    if (spring_boot_product(files)) plugins += " spring-boot:help";
+    for (const std::string_view plugin : words_of(plugins, " "))
+      out.build +=
+          (out.build.empty() ? "" : "\n") + programs[0] + " -B -q " + std::string(plugin) + " || true";
     for (const std::string& program : programs) {
       out.build += (out.build.empty() ? "" : "\n") + program + " -B " + goal +
                    " -Dmaven.test.failure.ignore=true || true\n" + program + " -B -q clean || true";
@@ -66,7 +85,12 @@ find . -name pom.xml ! -path '*/src/*' -exec sh -c 'mkdir -p "${1%/*}/target"' s
   const char* goal = asks_for_goal(place.commands, "gradle", {" build", " check"}) ? " build" : " test";
   Installer out{file, false, wrapper ? "java" : "gradle", "maven", "the packages of Gradle"};
   out.setup = gradle + " -q help > /dev/null";
-  out.build = gradle + " --continue" + goal + " || true\n" + gradle + " -q clean || true";
+  static const RE2 kCheckTask(
+      R"([\w:]*(?:Check|checkstyle|checkFormat|detekt|pmd|spotbugs|[lL]int|jacoco)\w*)");
+  const std::string tasks =
+      goals_in_steps(place.steps, "gradle", kCheckTask) + (spring_boot_product(files) ? " bootJar" : "");
+  if (!tasks.empty()) out.build = gradle + " --continue" + tasks + " || true\n";
+  out.build += gradle + " --continue" + goal + " || true\n" + gradle + " -q clean || true";
   return out;
 }
 
@@ -151,6 +175,7 @@ std::vector<Ecosystem> ecosystems() {
                            "(?s)<dependency>(.*?)</dependency>"},
                           {R"(build\.gradle(?:\.kts)?|libs\.versions\.toml)", "",
                            R"(["']([a-z][\w.-]*:[a-zA-Z][\w.-]*)(?::([^"'\s]+))?["'])"}};
+  out.products = {{ProductKind::kFramework, spring_boot_product}};
   out.is_package = [](const FileTree&) { return false; };
 
   out.installer = java_installer;

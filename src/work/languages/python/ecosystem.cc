@@ -1,4 +1,4 @@
-// Python, tested with pytest or unittest.
+// Python, tested with pytest, unittest or Django's runner.
 #include <algorithm>
 #include "base/re2_text.h"
 #include "languages/python/packages.h"
@@ -7,6 +7,8 @@
 
 namespace ez::languages::python {
 namespace {
+
+constexpr std::size_t kMaxReadDjangoTests = 30;
 
 // Whether `unittest discover`, begun in `top`, runs this file's tests. What it does not find, it passes.
 bool discovered(const FileTree& folder, const std::string& file, const std::filesystem::path& top) {
@@ -27,6 +29,32 @@ std::string unittest_command(const FileTree& folder, const std::vector<std::stri
   return {};
 }
 
+// Django's runner, which sets up the settings and the database; empty: it would not run the tests.
+std::string django_command(const FileTree& folder, const PythonPackages& packages) {
+  std::vector<std::string> scripts = folder.files("manage.py", "manage.py");
+  std::erase_if(scripts, [&](const std::string& path) {
+    const std::string top = path.substr(0, path.find('/') + 1);
+    if (path != top + "manage.py" || !is_django_script(folder, path)) return true;
+    return !top.empty() &&
+           (folder.has("manage.py") || !is_plain_path(top) || is_side_folder(top) ||
+            folder.in(top).has_any("requirements.txt pyproject.toml") || folder.has_any("tests/ test/"));
+  });
+  if (scripts.size() != 1 || packages.pytest_loads_django) return "";
+  const std::string top = scripts[0].substr(0, scripts[0].find('/') + 1);
+  const auto any_says = [&](const char* name, const char* pattern) {
+    std::vector<std::string> files = folder.in(top).files(name, ".py");
+    files.resize(std::min(files.size(), kMaxReadDjangoTests));
+    return std::ranges::any_of(files, [&](const auto& file) { return folder.says(top + file, pattern); });
+  };
+  if (any_says("conftest", "(?i)django") || !any_says("test", R"(^[ \t]+(async )?def test)") ||
+      (packages.names_pytest && any_says("test", "^(async )?def test_")))
+    return "";
+  if (!top.empty()) return scripts[0] + " test " + top + " -t " + top;
+  const bool is_hidden =
+      !folder.in("tests/").files("test", ".py").empty() && !folder.has("tests/__init__.py");
+  return is_hidden ? "manage.py test . tests/" : "manage.py test";
+}
+
 // The lines that install what the tests import, if anything.
 void with_pip(const FileTree& folder, Project& out, bool pytest, const PythonPackages& packages) {
   std::string declared = folder.has("requirements.txt") ? " -r requirements.txt" : "";
@@ -40,7 +68,8 @@ void with_pip(const FileTree& folder, Project& out, bool pytest, const PythonPac
 }
 
 std::optional<Project> detect_python(const FileTree& folder) {
-  const std::string known_by = folder.first("pyproject.toml setup.py setup.cfg requirements.txt tox.ini");
+  const std::string known_by =
+      folder.first("pyproject.toml setup.py setup.cfg requirements.txt tox.ini manage.py");
   const std::vector<std::string> tests = folder.files("test_", ".py");
   if (known_by.empty() && tests.empty()) return std::nullopt;
   const PythonPackages packages = python_packages(folder);
@@ -50,18 +79,23 @@ std::optional<Project> detect_python(const FileTree& folder) {
   out.programs = {"python3"};
   out.evidence = packages.is_package ? Evidence::kSources : Evidence::kTools;
   const std::string single = tests.empty() ? folder.first("test.py tests.py") : "";
-  if (tests.empty() && folder.files("", "_test.py").empty() && single.empty()) return out;
+  const std::string django = django_command(folder, packages);
+  const bool has_app_tests = packages.pytest_loads_django && !folder.files("tests.py").empty();
+  if (tests.empty() && folder.files("", "_test.py").empty() && single.empty() && django.empty() &&
+      !has_app_tests)
+    return out;
   out.tests_at_top = std::ranges::any_of(tests, [](const std::string& file) {
     return !contains(file, "/") || file.starts_with("tests/") || file.starts_with("test/");
   });
   // Without a manifest, or further down beside mere settings, they may test the scripts of another project.
   const bool are_its_own = !known_by.empty() && (packages.is_package || packages.names_pytest ||
                                                  out.tests_at_top || folder.has("requirements.txt"));
-  out.evidence = are_its_own ? Evidence::kTests : Evidence::kSources;
-  const std::string unittest = single.empty()                   ? unittest_command(folder, tests)
+  out.evidence = are_its_own || !django.empty() ? Evidence::kTests : Evidence::kSources;
+  const std::string unittest = !django.empty()                  ? django
+                               : single.empty()                 ? unittest_command(folder, tests)
                                : discovered(folder, single, "") ? "-m unittest discover"
                                                                 : "";
-  const bool pytest = unittest.empty() || packages.names_pytest;
+  const bool pytest = django.empty() && (unittest.empty() || packages.names_pytest);
   out.passes_empty = !pytest;
   const std::string runner = pytest ? "pytest" + (single.empty() ? "" : " " + single) : "python " + unittest;
   out.registry = "pypi";
@@ -189,7 +223,7 @@ std::vector<Ecosystem> ecosystems() {
       .prevented_by = "PYTHONPATH"};
   out.result_lines = {make_lines<SummaryLines>};
   out.runs_no_tests = R"(-eq 5\b|= 5\b|--testmon)";
-  out.test_commands = "pytest|-m unittest";
+  out.test_commands = R"(pytest|-m unittest|manage\.py test)";
   out.lacks_tests = "no tests ran|Start directory is not importable";
   out.lacks_name =
       R"(\b(?:Import|ModuleNotFound)Error\b|unexpected keyword argument|positional arguments? but)"
@@ -197,7 +231,7 @@ std::vector<Ecosystem> ecosystems() {
   out.load_failure = "collection failure";
   // Sets, and the differences of dictionaries.
   out.unordered_text = R"(\{[^{}:]*\}|(?:Differing items:|[Ii]tems in the \w+ set).*)";
-  out.found_no_tests = "^Ran 0 tests";
+  out.found_no_tests = "^(Ran|Found) 0 test";
   out.build_failures = R"(\b(?:Indentation|Tab|Import|ModuleNotFound)Error\b)";
   add_installer(out);
   add_dependencies(out);

@@ -1,6 +1,9 @@
 // How uv, Poetry and pip install the packages of a folder.
+#include <algorithm>
 #include "languages/python/packages.h"
 #include "languages/python/parts.h"
+#include "languages/python/step_tools.h"
+#include "languages/text.h"
 
 namespace ez::languages::python {
 namespace {
@@ -27,7 +30,8 @@ extras = [project.get("optional-dependencies", {}).get(name, []) for name in sys
 print(*sum(extras, project.get("dependencies", [])), sep="\n")')sh";
 
 // `python3 -m` without -I lists the current folder, which would make each new file in it an input.
-std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPackages& packages) {
+std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPackages& packages,
+                                       const StepTools& tools) {
   const FileTree& files = place.files;
   const bool listed = files.has("requirements.txt");
   const std::vector<std::string> lists = packages.pip_lists();
@@ -61,6 +65,10 @@ std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPa
   }
   if (packages.names_pytest || !files.files("test_", ".py").empty() || !files.files("", "_test.py").empty())
     out.setup += " &&\n" + or_pass_over("test -x " + venv + "/bin/pytest || " + pip + " pytest", "pytest");
+  std::vector<std::string> for_steps = tools.lists.pip_lists();
+  if (tools.lists.is_package) for_steps.push_back(tools.lists.pip_project());
+  out.setup += tools.additions(venv + "/bin/pip", venv, for_steps);
+  out.key.insert(out.key.end(), tools.lists.requirements.begin(), tools.lists.requirements.end());
   if (listed) out.key.emplace_back("requirements.txt");
   if (auto all = with_included_lists(files, out.key); all && owns_venv) {
     out.key = std::move(*all);
@@ -72,10 +80,41 @@ std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPa
   return out;
 }
 
+std::optional<Installer> tools_installer(const StepTools& tools) {
+  const std::string additions = tools.additions(".venv/bin/pip", ".venv", tools.lists.pip_lists());
+  if (additions.empty()) return std::nullopt;
+  return Installer{"",
+                   false,
+                   "python3",
+                   "pypi",
+                   "the Python tools of the steps",
+                   "{ test -d .venv || { python3 -I -m venv .venv && .venv/bin/python" +
+                       std::string(kMachinePackages) + "; }; }" + additions};
+}
+
+// After `command` of uv or Poetry has installed `packages`.
+std::string locked_tools(bool by_uv, const std::string& command, PythonPackages packages,
+                         const StepTools& tools) {
+  const auto options_of = by_uv ? &PythonPackages::uv_options : &PythonPackages::poetry_options;
+  const std::string more = (tools.lists.*options_of)() + tools.all_options;
+  for (const auto list : {&PythonPackages::extras, &PythonPackages::groups, &PythonPackages::poetry_groups}) {
+    std::ranges::copy(tools.lists.*list, std::back_inserter(packages.*list));
+    // Both refuse a name beside the option for all.
+    if (contains(tools.all_options, list == &PythonPackages::extras ? "extras" : "groups"))
+      (packages.*list).clear();
+  }
+  const std::string again = command + (packages.*options_of)() + tools.all_options;
+  return (more.empty() ? "" : " &&\n" + or_pass_over(again, more.substr(1))) +
+         tools.additions(by_uv ? "VIRTUAL_ENV=.venv uv pip" : ".venv/bin/python -I -m pip", ".venv", {});
+}
+
 std::optional<Installer> python_installer(const InstallPlace& place) {
   const FileTree& files = place.files;
   const PythonPackages packages = python_packages(files);
+  const StepTools tools = step_tools(place, packages);
+  if (place.only_tools) return tools_installer(tools);
   const Value project = files.document("pyproject.toml");
+  const std::string members = has_setting(project, "tool.uv.workspace") ? " --all-packages" : "";
   const auto by = [&](const std::string& program, const std::string& command, const std::string& options) {
     const bool locked = files.has(program + ".lock");
     Installer out{locked ? program + ".lock" : "pyproject.toml", locked, program, "pypi"};
@@ -84,6 +123,12 @@ std::optional<Installer> python_installer(const InstallPlace& place) {
     if (!options.empty()) {
       out.setup = "{ " + command + options + " || { echo '[ez] could not be installed:" + options + "'; " +
                   command + "; }; }";
+    }
+    out.setup += locked_tools(program == "uv", command + (program == "uv" ? members : ""), packages, tools);
+    if (!has_setting(project, "tool.uv.link-mode") && !files.has("uv.toml")) {
+      out.build = without_cache(
+          place, "uv (sync|pip|build)|--isolated|poetry (install|sync)",
+          program == "uv" ? "~/.cache/uv" : "~/.cache/pypoetry/artifacts ~/.cache/pypoetry/cache");
     }
     // `uv run` would build the project again, for which it asks the registry.
     if (program == "uv") out.offline = {{"UV_NO_SYNC", "1"}};
@@ -95,16 +140,19 @@ std::optional<Installer> python_installer(const InstallPlace& place) {
            place.has_program(program);
   };
   const auto by_uv = [&] {
-    const bool workspace = has_setting(project, "tool.uv.workspace");
-    return by("uv", files.has("uv.lock") ? "uv sync --frozen" : "uv sync",
-              (workspace ? " --all-packages" : "") + packages.uv_options());
+    return by("uv", files.has("uv.lock") ? "uv sync --frozen" : "uv sync", members + packages.uv_options());
   };
   if (files.has("uv.lock")) return by_uv();
   if (files.has("poetry.lock") || is_set_up_for("poetry")) {
     return by("poetry", "POETRY_VIRTUALENVS_IN_PROJECT=1 poetry install --no-interaction",
               packages.poetry_options());
   }
-  return is_set_up_for("uv") ? by_uv() : pip_installer(place, packages);
+  if (files.has("Pipfile.lock") && contains(place.steps, "pipenv run"))
+    return Installer{"Pipfile.lock", true,          "pipenv",
+                     "pypi",         "pipenv sync", "PIPENV_VENV_IN_PROJECT=1 pipenv sync --dev"};
+  if (files.has("pdm.lock") && contains(place.steps, "pdm run"))
+    return Installer{"pdm.lock", true, "pdm", "pypi", "pdm sync", "pdm sync"};
+  return is_set_up_for("uv") ? by_uv() : pip_installer(place, packages, tools);
 }
 
 }  // namespace

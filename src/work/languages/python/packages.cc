@@ -102,6 +102,11 @@ PythonPackages python_packages(const FileTree& files) {
     take_files(name);
     if (!named_for_tests) take_lists(name);
   }
+  for (const char* name : {"local", "base"}) {
+    if (out.requirements.empty() && !out.is_package && !files.has("requirements.txt")) take_files(name);
+  }
+  out.pytest_loads_django = has_match(all, "pytest[-_]django") || files.says("pytest.ini", "DJANGO_|--ds") ||
+                            (contains(all, "pytest") && has_match(all, "DJANGO_SETTINGS_MODULE|--ds"));
   out.names_pytest = all.find("pytest") != std::string::npos || files.has("pytest.ini") ||
                      files.has("conftest.py") || files.has("tests/conftest.py");
   return out;

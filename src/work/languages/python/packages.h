@@ -6,8 +6,9 @@
 namespace ez::languages::python {
 
 struct PythonPackages {
-  bool is_package = false;                // pip can install the project itself
-  bool names_pytest = false;              // in its settings or requirements
+  bool is_package = false;    // pip can install the project itself
+  bool names_pytest = false;  // in its settings or requirements
+  bool pytest_loads_django = false;
   std::vector<std::string> requirements;  // files for tests and development; never requirements.txt
   std::vector<std::string> extras;        // those for tests; `dev` where nothing is named for tests
   std::vector<std::string> groups;        // likewise, of [dependency-groups]

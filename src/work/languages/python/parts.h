@@ -10,6 +10,7 @@ void add_dependencies(Ecosystem& out);
 void add_products(Ecosystem& out);
 void add_toolchain(Ecosystem& out);
 
+[[nodiscard]] bool is_django_script(const FileTree& folder, const std::string& path);
 // Those requirements files and all that they include. Nullopt: one of these is not known.
 [[nodiscard]] std::optional<std::vector<std::string>> with_included_lists(const FileTree& files,
                                                                           std::vector<std::string> lists);

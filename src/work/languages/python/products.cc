@@ -12,7 +12,7 @@ std::string python_of(const FileTree& folder) {
 }
 
 std::optional<ProductGuess> django_product(const FileTree& folder) {
-  if (!folder.says("manage.py", "DJANGO_SETTINGS_MODULE|execute_from_command_line")) return std::nullopt;
+  if (!is_django_script(folder, "manage.py")) return std::nullopt;
   const std::string manage = python_of(folder) + " manage.py ";
   return ProductGuess{manage + "runserver --noreload $PORT", "manage.py", manage + "migrate --noinput"};
 }
@@ -52,11 +52,24 @@ std::optional<ProductGuess> flask_or_fastapi_product(const FileTree& folder) {
   return std::nullopt;
 }
 
+std::optional<ProductGuess> alembic_migrations(const FileTree& folder) {
+  if (!folder.has_any("alembic.ini migrations/alembic.ini")) return std::nullopt;
+  if (auto found = flask_or_fastapi_product(folder)) return found;
+  return ProductGuess{
+      "", "",
+      python_of(folder) + (folder.has("alembic.ini") ? " -m alembic upgrade head" : " -m flask db upgrade")};
+}
+
 }  // namespace
+
+bool is_django_script(const FileTree& folder, const std::string& path) {
+  return folder.says(path, "DJANGO_SETTINGS_MODULE|execute_from_command_line");
+}
 
 void add_products(Ecosystem& out) {
   out.products = {{ProductKind::kFramework, django_product},
-                  {ProductKind::kScript, flask_or_fastapi_product}};
+                  {ProductKind::kScript, flask_or_fastapi_product},
+                  {ProductKind::kMigrations, alembic_migrations}};
   out.is_package = [](const FileTree& folder) {
     return folder.has("setup.py") || has_setting(folder.document("pyproject.toml"), "build-system");
   };

@@ -10,9 +10,7 @@ std::optional<Project> detect_scripts(const FileTree& folder) {
   out.language = "shell";
   out.known_by = "*.sh";
   out.programs = {"bash"};
-  out.test = {"git ls-files -z '*.sh' | xargs -0 -r -n 1 bash -n"};
-  out.test_name = "bash -n";
-  return out;  // without `verify`: the syntax of scripts says nothing about a change
+  return out;  // without tests: the syntax of scripts says nothing about a change
 }
 
 }  // namespace

@@ -32,6 +32,7 @@ Status show_preview(const Job& job, http::Client& server) {
   claim.cancellation = &job.cancel;
   EZ_ASSIGN(const http::ClientAnswer claimed, server.send(claim));
   const std::string host(claimed.headers.find(http::kPreviewHostHeader).value_or(""));
+  if (lacks_product(job.item)) return no_product();
   return visit_tree(job, {view_of(job.item, job.item.workspace.base), /*certain=*/true},
                     [&](Workplace& place) { return serve_product(place, server, host); })
       .status;

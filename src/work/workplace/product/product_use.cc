@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/embedded_file.h"
+#include "project/commit_tree.h"
 #include "project/product_guess.h"
 #include "sandbox/files.h"
 
@@ -14,6 +15,7 @@ namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxProductFileBytes = 1 << 20;
+constexpr std::uint16_t kJoinedPort = 8099;  // many backends insist on the usual one
 
 std::string text_in_tree(const std::string& tree, const std::string& path) {
   const auto file = open_beneath(tree, path);
@@ -22,23 +24,43 @@ std::string text_in_tree(const std::string& tree, const std::string& path) {
   return text.ok() ? std::move(*text) : "";
 }
 
-}  // namespace
-
-Result<std::optional<FoundProduct>> find_product(const protocol::WorkItem& item, const std::string& tree) {
+Result<std::optional<FoundProduct>> product_in(const protocol::WorkItem& item,
+                                               const project::FileTree& tree) {
   if (item.environment.is_map()) {
     EZ_ASSIGN(const orchestration::Environment own, orchestration::parse_environment(item.environment));
     if (own.product) return std::optional(FoundProduct{*own.product, "the workflow"});
   }
   const std::string file(orchestration::kEnvironmentFile);
-  if (const std::string text = text_in_tree(tree, file); !text.empty()) {
+  if (const std::string text = tree.text(file); !text.empty()) {
     const auto written = orchestration::parse_environment_file(text);
     if (!written.ok()) return Error(Code::ProductFailed, written.error().message());
     if (written->product) return std::optional(FoundProduct{*written->product, file});
   }
-  const auto read = [&](const std::string& path) { return text_in_tree(tree, path); };
-  const auto guess = project::guess_product(project::folder_tree(tree, project::kNearTop, read));
+  const auto guess = project::guess_product(tree);
   if (!guess) return std::optional<FoundProduct>();
   return std::optional(FoundProduct{{.run = guess->run, .seed = guess->seed}, guess->by});
+}
+
+}  // namespace
+
+Result<std::optional<FoundProduct>> find_product(const protocol::WorkItem& item, const std::string& tree) {
+  const auto read = [&](const std::string& path) { return text_in_tree(tree, path); };
+  EZ_ASSIGN(auto found, product_in(item, project::folder_tree(tree, project::kWithProduct, read)));
+  if (found && found->product.port == 0 && is_joined(found->product)) found->product.port = kJoinedPort;
+  return found;
+}
+
+bool lacks_product(const protocol::WorkItem& item) {
+  const auto git = Git::open(item.workspace.repository);
+  if (!git.ok()) return false;
+  const auto tree = project::commit_tree(*git, item.workspace.base, project::kWithProduct);
+  if (!tree.ok() || tree->has(".gitmodules")) return false;
+  const auto found = product_in(item, *tree);
+  return found.ok() && !*found;
+}
+
+bool is_joined(const orchestration::Product& product) {
+  return product.run.find("ez-join") != std::string::npos;
 }
 
 Error no_product() {

@@ -24,6 +24,10 @@ struct FoundProduct {
 // so that an agent sees its own changes. Nullopt: there is none. PRODUCT_FAILED: the file is not valid.
 [[nodiscard]] Result<std::optional<FoundProduct>> find_product(const protocol::WorkItem& item,
                                                                const std::string& tree);
+// Whether the item's base commit is known to have none, which needs no workspace to tell.
+[[nodiscard]] bool lacks_product(const protocol::WorkItem& item);
+// It is started by `ez-join`, which lies beside `ez-accept`.
+[[nodiscard]] bool is_joined(const orchestration::Product& product);
 // PRODUCT_FAILED, for who needs one.
 [[nodiscard]] Error no_product();
 
