@@ -2,6 +2,7 @@
 import json
 import os
 import re
+import shlex
 import shutil
 import signal
 import socket
@@ -126,6 +127,25 @@ class Showing(PreviewCase):
                          ["127.0.0.1:8080", "http://127.0.0.1:8080", "http://127.0.0.1:8080/form", None])
         for given, wanted in (("http://127.0.0.1:8080/next?a", f"{origin}/next?a"), ("http://127.0.0.1:80801/", "http://127.0.0.1:80801/")):
             self.assertEqual(viewer.ask("/set?" + urlencode({"Location": given}))[0].getheader("Location"), wanted)
+
+    def test_a_frontend_reaches_its_backend(self) -> None:
+        self.serve()
+        page = "require('http').createServer((_, to) => to.setHeader('content-type', 'text/html').end('http://localhost:8080/v1'))"
+        run = shlex.join(["ez-join", "--backend-port", "8080", "--backend-path", "/socket", "--backend", PRODUCT["run"],
+                          "--frontend", f'node -e "{page}.listen($PORT)"'])
+        viewer = self.view(self.play("First", product={"run": run}))
+        self.assertEqual(viewer.text(), f"http://{viewer.address.netloc}/.backend/v1")
+        self.assertIn("First", viewer.text("/.backend/"))
+        self.assertEqual(viewer.ask("/.backend/set?Location=/next")[0].getheader("Location"), "/.backend/next")
+        with viewer.websocket() as wire:
+            self.assertEqual(echoed(wire, b"both ways"), b"both ways")
+
+    def test_a_missing_product_is_named_before_anything_is_prepared(self) -> None:
+        self.serve()
+        run = self.play("First", environment={"setup": "true"})
+        self.ez("env", "rm", "--all")
+        self.assertIn("nothing says how the product starts", ez("preview", run, data=self.data).stderr)
+        self.assertEqual(list(self.data.glob("environments/**/commit")), [])
 
     def test_a_failure_is_shown_as_text_until_the_preview_is_opened_again(self) -> None:
         self.serve()
@@ -383,6 +403,10 @@ class Elsewhere(PreviewCase):
             connection.request("POST", "/echo", body, {"Cookie": viewer.cookie})
             self.assertTrue(connection.getresponse().read() == body)
         self.assertEqual(json.loads(viewer.text("/headers"))["x-forwarded-proto"], "https")
+        for cookie, scheme in (("own=1", "http"), ("__Host-own=1", "https")):
+            connection.request("POST", "/headers", b"", {"Cookie": f"{viewer.cookie}; {cookie}", "Origin": f"https://{viewer.address.netloc}"})
+            seen = json.load(connection.getresponse())
+            self.assertEqual((seen["x-forwarded-proto"], seen["origin"]), (scheme, f"{scheme}://{viewer.address.netloc}"))
         with viewer.websocket() as wire:
             wire.sendall(b"secure")
             self.assertEqual(wire.recv(6), b"secure")

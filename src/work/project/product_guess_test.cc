@@ -171,6 +171,26 @@ TEST(ProductGuessTest, AFolderCountsWhenItHasTheOnlyServerAndTheTopIsNoPackage) 
   EXPECT_NE(started({{"setup.py", ""}, {"src/manage.py", kManagePy}}), "none");
 }
 
+TEST(ProductGuessTest, MigrationsRunWithoutARelease) {
+  EXPECT_EQ(started({{"Procfile", "web: gunicorn a:b"}, {"alembic.ini", ""}}),
+            "python3 -m alembic upgrade head || echo the migrations failed, then gunicorn a:b");
+  EXPECT_EQ(started_by(R"("scripts": {"start": "next start", "db:migrate": "x"})"),
+            "npm run db:migrate || echo the migrations failed, then npm start");
+  EXPECT_EQ(started({{"alembic.ini", ""}}), "none");
+}
+
+TEST(ProductGuessTest, AFrontendIsJoinedWithItsBackend) {
+  ProjectFiles files = {{"package.json", "{}"},
+                        {"ui/package.json", R"({"scripts": {"dev": "vite"}})"},
+                        {"ui/index.html", ""},
+                        {"ui/vite.config.ts", "proxy: {'/v1': 'http://localhost:4000'}"}};
+  EXPECT_EQ(started(files), "none");
+  files["apps/api/Procfile"] = "web: ./serve";
+  EXPECT_EQ(started(files),
+            "ez-join --backend-port 4000 --frontend 'cd ui/ && npm run dev -- --port $PORT' --backend 'cd "
+            "apps/api/ && ./serve'");
+}
+
 TEST(ProductGuessTest, NoNameOfAFileBecomesShellSyntax) {
   for (const std::string name : {"a;b", "$(a)", "a b", "-a", "a\nb"}) {
     EXPECT_EQ(started({{name + ".py", kFlaskApp}, {name + "/manage.py", kManagePy}}), "none");

@@ -71,6 +71,53 @@ TEST(GuessTest, ListsForTestsAreFoundInEverySpelling) {
             "poetry install --with test");
 }
 
+Guess guess_for_step(const ProjectFiles& files, const std::string& step, const std::string& folder = "") {
+  GuessSources sources{tree_of(files), [](std::string_view program) { return program != "ruff"; }};
+  sources.parts = {{"a", folder, {}, {}, {{orchestration::StepKind::kLint, step}}}};
+  return guess_setup(sources);
+}
+
+TEST(GuessTest, TheListWithTheToolOfAStepIsInstalled) {
+  const ProjectFiles files = {
+      {"uv.lock", ""},
+      {"lint.sh", "mypy ."},
+      {"pyproject.toml", "[dependency-groups]\ndocs = ['mypy-theme']\ntyping = ['mypy>1']\n"}};
+  EXPECT_THAT(guess_for_step(files, "uv run ./lint.sh").setup,
+              HasSubstr("uv sync --frozen --group typing ||"));
+  EXPECT_THAT(guess_for_step(files, "uvx ruff@0.5 check").setup, HasSubstr("uv tool install ruff@0.5"));
+  EXPECT_THAT(guess_of(files).setup, Not(HasSubstr("typing")));
+}
+
+TEST(GuessTest, WhatTheJobOfAStepInstallsIsAdded) {
+  const std::string setup = guess_for_step({{".github/workflows/a.yml", R"(
+on: push
+jobs:
+  lint:
+    runs-on: ubuntu-latest
+    steps:
+      - run: python -m pip install -U pip "ruff>=0.5" > unwanted
+      - run: pip install --index-url=https://a.example unwanted
+      - run: ruff check
+  docs: {runs-on: ubuntu-latest, steps: [{run: pip install unwanted}]}
+)"}},
+                                           "ruff check")
+                                .setup;
+  EXPECT_THAT(setup, HasSubstr("install -c /tmp/installed.txt 'ruff>=0.5'"));
+  EXPECT_THAT(setup, Not(HasSubstr("unwanted")));
+}
+
+TEST(GuessTest, APartIsInstalledUnlessAWorkspaceHasIt) {
+  ProjectFiles files = {{"package.json", "{}"}, {"website/package.json", R"({"dependencies": {"a": "1"}})"}};
+  EXPECT_EQ(guess_for_step(files, "npm test", "website").title, "npm install in website/");
+  files["package.json"] = R"({"workspaces": ["website"]})";
+  EXPECT_EQ(guess_for_step(files, "npm test", "website").title, "npm install");
+}
+
+TEST(GuessTest, ACacheStaysOnlyForCommandsThatInstall) {
+  EXPECT_EQ(guess_of({{"uv.lock", ""}}, "uv run pytest").build, "rm -rf ~/.cache/uv\n");
+  EXPECT_EQ(guess_of({{"uv.lock", ""}}, "uv sync --offline && pytest").build, "");
+}
+
 TEST(GuessTest, MavenGoesNoFurtherThanTheCommandsNeed) {
   EXPECT_THAT(guess_of({{"pom.xml", ""}, {"core/pom.xml", ""}}, "mvn test").build, Not(HasSubstr("verify")));
   EXPECT_THAT(guess_of({{"pom.xml", ""}}, "mvn -q package").build, HasSubstr("verify -Dgpg.skip"));

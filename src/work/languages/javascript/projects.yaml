@@ -19,3 +19,15 @@ the spec reporter:
 settings of Jest:
   change: {file: package.json, before: "{}", after: '{"jest": {"testMatch": []}}'}
   expect: {settings: changed}
+Bun needs no scripts:
+  files: {package.json: "{}", bun.lock: "", index.ts: "Bun.serve({})", tests/a.test.ts: ""}
+  expect: {check: bun test, starts: bun index.ts}
+Bun only installs for another runner:
+  files: {package.json: '{"devDependencies": {"vitest": "1"}}', bun.lock: "", a.test.ts: ""}
+  expect: {check: ""}
+a server with only a script for development:
+  files: {package.json: '{"scripts": {"dev": "bun run --watch src/a.tsx"}, "dependencies": {"elysia": "1"}}', bun.lock: ""}
+  expect: {starts: bun run dev}
+the results of Bun:
+  output: "bun test v1.5.0\na.test.ts:\n(pass) g > a [0.04ms]\n(fail) b\n(todo) c\nb.test.ts:\n1 tests failed:\n(fail) b\n 1 pass\n"
+  expect: {passed: "a.test.ts::g > a", failed: "a.test.ts::b", skipped: "a.test.ts::c"}

@@ -210,6 +210,55 @@ void NodeSpecLines::read(std::string_view line) {
   }
 }
 
+// `bun test` prints a file's name, then each result after its error. Its summary repeats some results.
+class BunLines final : public ResultLines {
+ public:
+  using ResultLines::ResultLines;
+  void read(std::string_view line) override;
+  void end(std::string& /*shown*/) override {
+    out_.results.unfinished = out_.results.unfinished || is_running_;
+  }
+
+ private:
+  bool is_running_ = false;
+  std::size_t passed_ = 0;
+  std::string file_;  // empty in the summary
+  std::string message_;
+};
+
+void BunLines::read(std::string_view line) {
+  is_running_ = is_running_ || line.starts_with("bun test v");
+  if (!is_running_) return;
+  static const RE2 kFile(R"((?:::group::)?(.+\.[cm]?[jt]sx?):)");
+  static const RE2 kResult(R"(\((pass|fail|skip|todo)\) (.*?)(?: \[[\d.]+m?s\])?)");
+  static const RE2 kSummary(R"(\d+ tests? (?:skipped|todo|failed):)");
+  static const RE2 kPassed(R"( *(\d+) pass)");
+  static const RE2 kError(R"(^(?:error|\w*Error|Expected|Received)\b|^[-+] )");
+  const auto text = re2_text(line);
+  std::string outcome, name;
+  if (std::size_t count = 0; RE2::FullMatch(text, kPassed, &count)) {
+    if (count != std::exchange(passed_, 0)) out_.results.partial = true;
+    out_.reported = true;
+    is_running_ = false;
+  } else if (!file_.empty() && RE2::FullMatch(text, kResult, &outcome, &name)) {
+    if (outcome == "pass") ++passed_;
+    if (outcome == "fail") {
+      out_.add(file_, name, TestOutcome::kFailed, message_,
+               message_.starts_with("error: expect(") ? FailureKind::kAssertion : FailureKind::kError);
+    } else {
+      out_.add(file_, name, outcome == "pass" ? TestOutcome::kPassed : TestOutcome::kSkipped);
+    }
+    message_.clear();
+  } else if (RE2::FullMatch(text, kSummary) || RE2::FullMatch(text, kFile, &name)) {
+    file_ = name;
+    message_.clear();
+  } else if (line.starts_with("# Unhandled error")) {
+    out_.results.broken = true;
+  } else if (RE2::PartialMatch(text, kError)) {
+    extend_message(message_, line);
+  }
+}
+
 }  // namespace
 
 void add_runners(Ecosystem& out) {
@@ -217,7 +266,7 @@ void add_runners(Ecosystem& out) {
               .value = "--require=/ez/hooks/node.cjs",
               .wanted_by = R"(jest|vitest|react-scripts|\s--test\b)",
               .prevented_by = "NODE_OPTIONS|node-options|-permission"};
-  out.result_lines = {make_lines<TapLines>, make_lines<NodeSpecLines>};
+  out.result_lines = {make_lines<TapLines>, make_lines<NodeSpecLines>, make_lines<BunLines>};
   out.runs_no_tests =
       R"(passWithNoTests|jest[^;&\n]*\|\| *(?:true|:)|--(?:onlyChanged|changed|lastCommit|findRelatedTests))";
   out.found_no_tests = "^[^ ]+ tests 0$|^ +0 passing";

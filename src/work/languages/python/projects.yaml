@@ -31,3 +31,15 @@ a plugin by a quoted key:
 a malformed manifest:
   change: {file: pyproject.toml, before: "", after: "[project"}
   expect: {settings: changed}
+Django, beside a pytest that cannot load it:
+  files: {requirements.txt: pytest, manage.py: DJANGO_SETTINGS_MODULE, shop/tests.py: "    def test_a"}
+  expect: {check: python3 manage.py test}
+Django with its plugin for pytest:
+  files: {requirements/local.txt: pytest-django, manage.py: DJANGO_SETTINGS_MODULE, shop/tests.py: "    def test_a"}
+  expect: {check: python3 -m pytest, installs: pip install -r requirements/local.txt}
+Django in a folder:
+  files: {pyproject.toml: "", uv.lock: "", src/manage.py: DJANGO_SETTINGS_MODULE, src/shop/tests.py: "    def test_a"}
+  expect: {check: uv run --no-sync python src/manage.py test src/ -t src/}
+the empty tests of a new Django app:
+  files: {requirements.txt: "", manage.py: DJANGO_SETTINGS_MODULE, shop/tests.py: "# Create your tests here."}
+  expect: {check: ""}

@@ -1,9 +1,9 @@
 #include "languages/python/step_tools.h"
 #include <algorithm>
 #include "base/json.h"
+#include "base/re2_text.h"
 #include "base/shell_word.h"
 #include "languages/manifests.h"
-#include "languages/shell/script.h"
 #include "languages/text.h"
 
 namespace ez::languages::python {
@@ -59,18 +59,25 @@ class StepToolFinder {
   }
 
   void read_script(std::string_view script, bool of_ci) {
-    for (const shell::Command& command : shell::commands_in(script)) {
+    static const RE2 kContinuedOrComment(R"(\\\r?\n|(?m:^|[ \t])#.*)", RE2::Latin1);
+    static const RE2 kWord(R"(\s*((?:--[\w-]+=)|(?:"[^"]*"|'[^']*'|[^\s"'])+))", RE2::Latin1);
+    std::string text(script);
+    RE2::GlobalReplace(&text, kContinuedOrComment, " ");
+    for (const std::string_view command : words_of(text, "\n;&|")) {
+      if (!contains(command, "pip") && !contains(command, "uv") && !contains(command, "poetry")) continue;
       std::vector<std::string> words;
       std::string line;
-      for (const shell::Word& word : command.words) {
-        const std::size_t equals = word.text.starts_with("--") ? word.text.find('=') : std::string::npos;
-        words.push_back(contains(word.source, "$") ? "$" : word.text.substr(0, equals));
-        if (equals != std::string::npos) words.push_back(word.text.substr(equals + 1));
-        line += word.text + " ";
+      re2::StringPiece rest = re2_text(command);
+      for (std::string word; RE2::Consume(&rest, kWord, &word) && !has_match(word, R"(^\d?>)");) {
+        std::erase_if(word, [](char c) { return c == '"' || c == '\''; });
+        if (word.ends_with('=')) word.pop_back();
+        if (words.empty() && word == "then") continue;
+        line += word + " ";
+        words.push_back(word);
       }
       if (has_match(line, R"(^(\S*python\S* -m |uv )?(\S*pip[3x]?|tool) install )")) read_pip(words);
       if (has_match(line, "^(uv (sync|run)|poetry (install|sync)) ")) read_lists(words);
-      const std::string tool = captured(line, R"(^(?:uvx|uv tool run) (?:--from[ =])?(\S+))");
+      const std::string tool = captured(line, R"(^(?:uvx|uv tool run) (?:--from )?(\S+))");
       if (!of_ci && !required_name(tool).empty()) add_step_entry(out_.isolated, tool);
     }
   }
