@@ -59,6 +59,14 @@ verdict::CheckFacts check_facts(const std::string& script, Value last_run) {
 
 std::string script_source(const std::optional<Template>& script) { return script ? script->source() : ""; }
 
+// A worker replaces `environment.found_check` when the project's tests have changed since.
+std::string script_as_run(const Run& run, const Task& task, const std::optional<Template>& script) {
+  std::string source = script_source(script);
+  const auto& environment = run.definition_of(task).environment;
+  if (source.empty() || !environment || environment->string_or("found_check", "") != source) return source;
+  return std::string(parsed_or_null(task.get().evidence).string_or("project_check", source));
+}
+
 // A task's check and another gate are recorded together, so the counts are not those of either.
 Value without_shared_counts(const Run& run, const Task& task, Value ran) {
   Value tests = member_at(ran, "tests");
@@ -139,8 +147,8 @@ std::vector<verdict::CheckFacts> Verdicts::checks_of(std::uint32_t index) const 
     return {{"", all_hold ? Value(Value::Map{{"commit", commit_}, {"passed", true}}) : last_run_of(task),
              "the check of " + name_list(ids), verdict::StepKind::kRequirements}};
   }
-  const std::string own = script_source(run_.definition_of(task).verify),
-                    gate = script_source(run_.definition().gate);
+  const std::string own = script_as_run(run_, task, run_.definition_of(task).verify),
+                    gate = script_as_run(run_, task, run_.definition().gate);
   std::vector<verdict::CheckFacts> checks;
   if (verdict::is_check(own)) checks.push_back(check_facts(own, last_run_of_verify(task)));
   if (verdict::is_check(gate) && gate != own)

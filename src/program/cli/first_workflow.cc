@@ -87,7 +87,7 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
 std::string test_task(const project::Project& project) {
   std::string out = std::string(kTest) + std::string(project.network ? kNetwork : "");
   out += "    run: |";
-  for (const std::string& line : project.test) out += "\n      " + line;
+  for (const std::string& line : project.test) out += "\n      " + replaced(line, "\n", "\n      ");
   return out + (project.passes_empty ? fail_without_tests() : "\n");
 }
 
@@ -99,6 +99,9 @@ std::string agent_task(const project::Project& project) {
     out += "  #   environment:\n  #     network: [" + project.registry + "]\n  #     setup: |\n";
     for (const std::string& line : project.setup) out += "  #       " + line + "\n";
   }
+  if (project.verify.find_first_of("\n#") != std::string::npos ||
+      project.verify.find(": ") != std::string::npos)
+    return out + "  #   verify: |" + replaced("\n" + project.verify, "\n", "\n  #     ") + "\n";
   return out + "  #   verify: " + (tested ? project.verify : "make test") + "\n";
 }
 
@@ -111,7 +114,7 @@ std::string first_workflow_text(const FirstWorkflow& about) {
       replaced(std::string(kGuide), "TESTED",
                tested ? "        echo 'The tests: `" + project.test_name + "`.'\n        echo\n" : "");
   return replaced(std::string(kHead), "FILE", about.file) +
-         (tested ? std::string(kGate) + project.verify + "\n\n" : "") +
+         (tested ? std::string(kGate) + replaced(project.verify, "\n", "\n  ") + "\n\n" : "") +
          "tasks:" + replaced(guide, "GUIDE", about.guide) + (tested ? test_task(project) : "") +
          agent_task(project);
 }

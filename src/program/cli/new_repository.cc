@@ -11,6 +11,7 @@
 #include "cli/workflow_file.h"
 #include "config/repository_source.h"
 #include "git/workspace/git_start.h"
+#include "orchestration/file/environment.h"
 #include "orchestration/goal/goal.h"
 #include "project/project.h"
 #include "runners/llm/file_tools.h"
@@ -201,7 +202,12 @@ Result<PlannedRepository> open_planned_repository(Session& session, const Argume
     if (!elsewhere) repository.place.clear();
     return repository;
   }
-  repository.facts.project = project::look_at_project(folder.tree());
+  const project::FileTree tree = project::folder_tree(folder.tree());
+  repository.facts = jobs::look_at_tree(tree);
+  if (const std::string note =
+          jobs::unused_description(repository.place, tree.text(orchestration::kEnvironmentFile));
+      !note.empty())
+    session.err << "note: " << note << "\n";
   const auto recorded =
       agents::TreeFiles(folder.tree()).read(std::string(orchestration::goals::kRequirementsPath));
   if (recorded.ok()) repository.facts.requirements = *recorded;

@@ -5,7 +5,7 @@
 #include "checks/clean_check.h"
 #include "sandbox/files.h"
 #include "workplace/job/no_ports.h"
-#include "workplace/job/run_job.h"
+#include "workplace/run_job.h"
 #include "workplace/steps/workspace.h"
 
 namespace ez::evaluation {
@@ -87,6 +87,7 @@ Result<checks::CheckRun> LocalChecks::run(const agents::Git& git, const std::str
   item.attempt = 1;
   item.verify = check.verify;
   item.environment = check.environment;
+  item.workspace.base = commit;
   item.workspace.mode = "read";
   item.workspace.repository = git.common_dir();
   checks::CheckCommand command{check.verify, kLongestFirstCheck, false};

@@ -6,7 +6,7 @@
 #include "base/json.h"
 #include "checks/final_check.h"
 #include "git/workspace/run_merges.h"
-#include "workplace/job/run_job.h"
+#include "workplace/run_job.h"
 
 namespace ez::evaluation {
 namespace {

@@ -11,6 +11,7 @@
 #include "git/workspace/linked_content.h"
 #include "orchestration/file/environment.h"
 #include "project/commit_tree.h"
+#include "project/runnable.h"
 #include "sandbox/files.h"
 
 namespace ez::evaluation {
@@ -138,6 +139,8 @@ Result<std::vector<project::Project>> Trees::project_at(const std::string& commi
   EZ_ASSIGN(const project::FileTree tree, project::commit_tree(scratch_, commit));
   std::vector<project::Project> ways = project::plainer_checks(tree);
   ways.insert(ways.begin(), project::look_at_project(tree));
+  if (auto described = project::described_project(tree); described.ok())
+    ways.insert(ways.begin(), std::move(*described));
   return ways;
 }
 

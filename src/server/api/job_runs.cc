@@ -76,12 +76,13 @@ Status limit_calling_agent(Context& context, const core::State& state, const Def
       state, {answer->principal(), std::string(job.request.name_space()) + "/" + key, answer});
 }
 
-Result<jobs::Repository> look_at_job_repository(const Services& services, const std::string& repository) {
+Result<jobs::Repository> look_at_job_repository(const Services& services, const JobOrder& order) {
+  const std::string& repository = order.repository;
   EZ_TRY(config::parse_repository_sources(repository));
   EZ_TRY(security::confine_repository(repository, services.repository_roots));
   if (config::is_mirrored(repository)) return jobs::Repository();
   EZ_TRY(agents::check_start_point({repository, "", "", true}));
-  return jobs::look_at_repository(repository);
+  return jobs::look_at_repository(repository, order.with_changes);
 }
 
 Status choose_job_agent(const Context& context, JobStart& job) {
@@ -140,8 +141,7 @@ void register_job(Context& context, const DeferredPtr& answer, const JobStartPtr
 
 Status begin_job(Context& context, const DeferredPtr& answer, const JobStartPtr& job) {
   const jobs::Request& wanted = job->order.wanted;
-  EZ_ASSIGN(const jobs::Repository repository,
-            look_at_job_repository(context.services, job->order.repository));
+  EZ_ASSIGN(const jobs::Repository repository, look_at_job_repository(context.services, job->order));
   EZ_TRY(choose_job_agent(context, *job));
   EZ_ASSIGN(const jobs::Job made, jobs::make_job(wanted, repository));
   const std::string source = jobs::workflow_text(made.workflow);

@@ -13,12 +13,21 @@ namespace {
 
 constexpr std::size_t kMaxSentenceBytes = 60'000;  // of all; they are a variable of the baseline
 
+Value job_environment(const Request& request, const Repository& repository) {
+  Value environment = Value::Map{{"from", "repository"}};
+  const std::string found = check_of({}, repository);
+  if (check_of(request, repository) != found) {
+    environment.set("parts", "none");
+  } else if (!found.empty() && found.find("${{") == found.npos) {
+    environment.set("found_check", found);
+  }
+  return environment;
+}
+
 Value common_workflow(const Request& request, const Repository& repository) {
   Value workflow = Value::Map{{"name", workflow_name(request)}, {"repository", "${{ inputs.repo }}"}};
   set_within(workflow, "inputs", "repo", Value::Map{{"type", "git"}});
-  if (const Value needs = repository.project ? environment_of(*repository.project) : Value();
-      !needs.is_null())
-    workflow.set("environment", needs);
+  workflow.set("environment", job_environment(request, repository));
   if (request.budget_microusd > 0)
     set_within(workflow, "budget", "cost_usd", config::exact_dollars(request.budget_microusd));
   if (request.pull_request) {
@@ -52,6 +61,7 @@ Status add_agent_network(Value& workflow, const Request& request) {
 }  // namespace
 
 Result<Job> make_job(const Request& request, const Repository& repository) {
+  EZ_TRY(repository.described);
   Job job{common_workflow(request, repository), {}};
   const std::string check = check_of(request, repository);
   if (const auto* asked = std::get_if<Goal>(&request.work)) {
@@ -72,6 +82,7 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
     add_merge_check(job.workflow, check);
   }
   EZ_TRY(add_agent_network(job.workflow, request));
+  if (!repository.note.empty()) job.notes.push_back(repository.note);
   return job;
 }
 

@@ -55,7 +55,7 @@ struct Request {
 
 struct Job {
   Value workflow;                  // with the input `repo`; no text of the request is a template in it
-  std::vector<std::string> notes;  // what was left out of a specification
+  std::vector<std::string> notes;  // what was left out of a specification or of the working tree
 };
 
 // Errors: INVALID_ARGUMENT, PAYLOAD_TOO_LARGE, REQUEST_INVALID, and those of planning::read_specs().

@@ -12,12 +12,17 @@ namespace ez::jobs {
 struct Repository {
   std::optional<project::Project> project;  // none: its files cannot be read here
   std::string requirements;                 // .ez/requirements.md of its last commit; empty: none
+  Status described = {};                    // what is wrong with its .ez/environment.yaml
+  std::string note = "";                    // as unused_description()
 };
 
-// Of a folder on this machine, which need not be a repository yet.
-[[nodiscard]] Repository look_at_repository(const std::string& folder);
+// Of a folder on this machine, which need not be a repository yet: its last commit, or its working tree.
+[[nodiscard]] Repository look_at_repository(const std::string& folder, bool with_changes = false);
+[[nodiscard]] Repository look_at_tree(const project::FileTree& tree);
+// A sentence, if the .ez/environment.yaml of that working tree says something else than the text `used`.
+[[nodiscard]] std::string unused_description(const std::string& top, const std::string& used);
 
-// The `environment` of a workflow that runs its tests; null: a worker finds that itself.
+// The `environment` of a workflow that runs just these tests, and no other steps.
 [[nodiscard]] Value environment_of(const project::Project& project);
 
 }  // namespace ez::jobs

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Judges the output and $STATUS of the check on the untouched tree, and fails only if it could not start.
 # $ASKED is the text of the request; $SUBJECT identifies the check and the tree.
+# $REACHED is `none` if no test came to its assertions, `some` if the check broke off after those that did.
 # Status 126 and 127 are the shell's for a program that cannot be run. A missing module is the setup's fault
 # unless the repository has a file of that name, or the task is to write it.
 # shellcheck disable=SC2016  # the backticks are for people
@@ -8,6 +9,7 @@ log=/ez/check.log status=${STATUS:?}
 report() { printf '{"passed": %s, "note": "%s", "subject": "%s"}\n' "$1" "${*:2}" "$SUBJECT" > "$EZ_OUTPUT"; }
 if [ "$status" = 0 ]; then report true; exit 0; fi
 cannot_start() { printf '\nThe check cannot start: %s\n%s\n' "$1" "$2"; exit 1; }
+is_asked_for() { grep -q -w -F -- "$1" <<< "${ASKED:-$(cat "$EZ_INPUT")}"; }
 if [ -n "${EZ_SETUP_FAILED:-}" ]; then
   cannot_start "the project's dependencies could not be installed; the log says why." \
     'Fix that, or write the `setup` in .ez/environment.yaml; `none` there installs nothing.'
@@ -25,11 +27,52 @@ if line=$(said "$offline|dial tcp: lookup|Could not transfer artifact"); then
 fi
 if line=$(said "No module named '?[A-Za-z0-9_]+|Cannot find (module|package) '[@a-z][^']*"); then
   name=${line##*[ \']}
-  if [ -z "$(git ls-files -- ":(glob)**/$name.*" ":(glob)**/$name/**")" ] &&
-     ! grep -q -w -F -- "$name" <<< "${ASKED:-$(cat "$EZ_INPUT")}"; then
+  if [ -z "$(git ls-files -- ":(glob)**/$name.*" ":(glob)**/$name/**")" ] && ! is_asked_for "$name"; then
     cannot_start "the package $name is not installed." \
       "Add it to the project's dependencies, or install it in the \`setup\` of .ez/environment.yaml."
   fi
+fi
+# The rest is for a suite that never reached its tests. Only what no change of the code can provide stops the
+# work: a compiler's error does not, nor does a variable that the request names.
+lacks_something() {
+  local ports='(5432|3306|6379|27017|5672|9200)\b' variable='[A-Z][A-Z0-9_]{2,}' quote="[\"'\`]?"
+  local server="connection to server (at|on socket) [^,]*|Can't (connect to [A-Za-z ]*|reach database )server"
+  server+="|(ECONNREFUSED|dial tcp|Error 111 connecting to) [^ ]*:$ports|:$ports.{0,24} refused"
+  local services='Name it in .ez/environment.yaml, as in `services: {postgres: {}}`.'
+  if line=$(said "$server|Communications link failure"); then
+    cannot_start "it reaches no server ($line)." \
+      "${EZ_SERVICES_FAILED:-$services}"
+  fi
+  if line=$(said 'connect to the Docker daemon|find a (valid Docker environment|working container)'); then
+    cannot_start 'it needs Docker, and checks have none.' \
+      'Name its `services`, and a `test` that uses them, in .ez/environment.yaml.'
+  fi
+  local browser="Executable doesn't exist at|Could not find (Chrome|Chromium)|Cypress binary is missing"
+  if line=$(said "$browser|No binary for [A-Za-z]+ browser|Unable to obtain (driver for |chromedriver)"); then
+    cannot_start 'it needs a browser that is not installed.' \
+      'Install it in the `setup` of .ez/environment.yaml, or name other tests in its `parts`.'
+  fi
+  local unset="(Set the|Missing|Missing required) $quote$variable$quote environment variable"
+  unset+="|[Mm]issing (required )?env(ironment)? var(iable)?s?:? $quote$variable"
+  unset+="|nvironment variable (not found: $variable|$quote$variable$quote (is )?(not|required|missing|must))"
+  unset+="|$variable$quote (env(ironment)? var(iable)? )?(is not set|must be set|setting must not be empty)"
+  unset+="|$variable(: parameter (null or )?not set| not found. Declare it| environment variable is required)"
+  unset+="|(key not found:|resolve placeholder|define the environment variable) $quote$variable"
+  if said '<frozen os>|/os\.py' > /dev/null; then unset+="|KeyError: '$variable"; fi
+  if line=$(said "$unset"); then
+    name=$(grep -E -o "$variable" <<< "$line" | head -n 1)
+    is_asked_for "$name" || cannot_start "the variable $name is not set." \
+      "Commit \`env: {$name: VALUE}\` in .ez/environment.yaml, or name $name in a request that is about it."
+  elif line=$(said 'validation errors? for \w*Settings|Invalid environment variables'); then
+    is_asked_for "$line" || cannot_start "its settings are missing ($line)." \
+      'Give them as `env` or `files` in .ez/environment.yaml, or quote that error in a request to fix it.'
+  fi
+}
+if [ "${REACHED:-}" = none ]; then
+  lacks_something
+elif [ "${REACHED:-}" = some ]; then  # the tests of another part have run before
+  tail -n 40 "$log" > /tmp/end.log
+  log=/tmp/end.log lacks_something
 fi
 report false 'The check fails before your change, too. Failures that your task' \
   'is not about may stay as they are. Give a change of code its own test. '

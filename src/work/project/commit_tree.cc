@@ -1,8 +1,10 @@
 #include "project/commit_tree.h"
 #include <algorithm>
+#include <set>
 #include "base/split.h"
 #include "git/workspace/object_cache.h"
 #include "languages/text.h"
+#include "orchestration/file/environment.h"
 
 namespace ez::project {
 namespace {
@@ -44,6 +46,43 @@ Result<FileTree> commit_tree(const agents::Git& git, const std::string& commit, 
   EZ_ASSIGN(std::vector<std::string> listed, list_levels(scope.depth, list));
   return FileTree(std::move(listed),
                   [git, commit](const std::string& path) { return text_in_commit(git, commit, path); });
+}
+
+Result<FileTree> working_tree(const agents::Git& git) {
+  if (git.top().empty()) return commit_tree(git, "HEAD");
+  agents::GitCall call;
+  call.arguments = {"ls-files", "-z", "-t", "--cached", "--others", "--exclude-standard"};
+  call.git_dir = git.own_dir();
+  call.work_tree = git.top();
+  call.as_owner = true;
+  call.max_output_bytes = kMaxTreeListingBytes;
+  EZ_ASSIGN(const std::string listing, git.text(call));
+  std::set<std::string_view> known;
+  for (const std::string_view line :
+       split_ended<std::string_view>(listing, '\0')) {  // "H <path>", untracked: "? <path>"
+    const std::string_view path = line.substr(2);
+    const bool is_private =
+        line.starts_with('?') && (path.ends_with(".env") || languages::file_name(path).starts_with(".env"));
+    if (!is_private) known.insert(path);
+  }
+  const FileTree all = folder_tree(git.top());
+  std::vector<std::string> paths = all.files();
+  std::erase_if(paths, [&](const std::string& path) { return !known.contains(path); });
+  // Folders that folder_tree() does not enter.
+  std::set<std::string_view> folders;
+  for (const std::string_view path : known) {
+    for (std::size_t end = path.find('/'); end != path.npos; end = path.find('/', end + 1))
+      folders.insert(path.substr(0, end + 1));
+  }
+  for (const std::string_view folder : folders) {
+    if (all.has(folder)) paths.emplace_back(folder);
+  }
+  return FileTree(std::move(paths), [all](const std::string& path) { return all.text(path); });
+}
+
+Result<std::string> environment_file_at(const agents::Git& git, const std::string& commit) {
+  EZ_ASSIGN(const FileTree top, commit_tree(git, commit, {0, true}));
+  return top.has(".ez/") ? text_in_commit(git, commit, std::string(orchestration::kEnvironmentFile)) : "";
 }
 
 }  // namespace ez::project

@@ -9,4 +9,9 @@ namespace ez::project {
 [[nodiscard]] Result<FileTree> commit_tree(const agents::Git& git, const std::string& commit,
                                            TreeScope scope = kWithTests);
 
+// The files that `git add -A` would commit, without a .env that is not tracked. Of a bare repository: HEAD.
+[[nodiscard]] Result<FileTree> working_tree(const agents::Git& git);
+// The bytes of .ez/environment.yaml; empty: the commit has none.
+[[nodiscard]] Result<std::string> environment_file_at(const agents::Git& git, const std::string& commit);
+
 }  // namespace ez::project

@@ -11,8 +11,10 @@ namespace ez::project {
 // REQUEST_INVALID, with the line of the file.
 [[nodiscard]] Result<orchestration::Environment> describe(const FileTree& tree, const Value& given = {});
 
-// The `test` steps of all parts, for the top of the tree. Each runs even if another fails. Empty: there is
-// none.
+// What the text of the file and `given` say together, for parse_environment().
+[[nodiscard]] Result<Value> written_description(std::string_view file, const Value& given);
+
+// The `test` steps of all parts as one && list, for the top of the tree. Empty: there is none.
 [[nodiscard]] std::string test_script(const orchestration::Environment& environment);
 // One step with the folder and the variables of its part, for the top of the tree.
 [[nodiscard]] std::string step_script(const orchestration::ProjectPart& part,

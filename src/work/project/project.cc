@@ -125,7 +125,7 @@ bool describes_environment(const FileTree& tree) {
   const std::string file(orchestration::kEnvironmentFile);
   if (!tree.has(file)) return false;
   const auto written = orchestration::parse_environment_file(tree.text(file));
-  return !written.ok() || !written->setup_optional;
+  return !written.ok() || written->none || !(written->setup + written->image + written->devcontainer).empty();
 }
 
 }  // namespace

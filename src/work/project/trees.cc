@@ -14,6 +14,8 @@ namespace {
 constexpr std::size_t kMaxListedFolders = 500;
 constexpr std::size_t kMaxSubfolderEntries = 5'000;
 constexpr std::size_t kMaxLevelEntries = 100'000;
+constexpr std::string_view kListedHiddenFolders[] = {
+    ".ci/", ".config/", ".devcontainer/", ".ez/", ".forgejo/", ".gitea/", ".github/", ".gitlab/", ".husky/"};
 
 // The first of each top folder, then the second of each: many folders of data must not crowd out the others.
 void mix_by_top_folder(std::vector<std::string>& folders) {
@@ -50,7 +52,8 @@ Result<std::vector<std::string>> list_levels(int depth, const FolderLister& list
     for (const std::string& path : level) {
       if (!path.ends_with('/')) continue;
       const std::string_view name = languages::file_name(strip(path, "/"));
-      if (path == ".ez/" || (!name.starts_with('.') && !languages::fits_any(installed, name)))
+      if (std::ranges::count(kListedHiddenFolders, path) > 0 ||
+          (!name.starts_with('.') && !languages::fits_any(installed, name)))
         folders.push_back(path);
     }
     if (folders.size() > kMaxListedFolders) mix_by_top_folder(folders);

@@ -1,4 +1,5 @@
-// The trees in which a project is detected. Hidden folders and those of installed packages are not entered.
+// The trees in which a project is detected. Folders of installed packages are not entered, and of the hidden
+// ones only those that configure CI and checks.
 //
 // Bounds: 500 folders of each level, 5,000 entries of a subfolder on disk, 1 MiB of a file. Threads: any.
 #pragma once

@@ -9,7 +9,7 @@
 #include "worker/preview/preview.h"
 #include "worker/steps/knowledge.h"
 #include "worker/team/voted_attempt.h"
-#include "workplace/job/run_job.h"
+#include "workplace/run_job.h"
 
 namespace ez::agents {
 
@@ -29,6 +29,7 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
   return run_job(request, [&](const Job& job) {
     if (item.workflow == orchestration::kPreviewWorkflow && ports.link != nullptr)
       return run_preview(job, *ports.link);
+    if (auto refused = refuse_without_check(job)) return std::move(*refused);
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
     AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge};

@@ -11,6 +11,8 @@
 #include "sandbox/timed_step.h"
 #include "sandbox/tool_chains.h"
 #include "workplace/agent_network.h"
+#include "workplace/environment/described.h"
+#include "workplace/environment/project_limits.h"
 #include "workplace/product/product_on_demand.h"
 #include "workplace/steps/inputs.h"
 #include "workplace/steps/tools.h"
@@ -198,6 +200,10 @@ Result<SandboxOutcome> Workplace::run_command(SandboxSpec spec, milliseconds tim
   over_disk_ = outcome->over_disk;
   const std::optional<Error>& stopped = outcome->process.stopped;
   if (own_end && stopped && stopped->code() == Code::CommandTimeout) return job_.timed_out();
+  if (stopped && learns_from_repository(job_.item)) {
+    if (const std::string advice = limit_advice(stopped->code(), job_.item.sandbox); !advice.empty())
+      outcome->process.stopped = Error(stopped->code(), stopped->message() + advice);
+  }
   return outcome;
 }
 

@@ -107,7 +107,6 @@ struct Environment {
   bool from_repository = false;
   std::optional<std::vector<ProjectPart>> parts;  // nullopt: not said
   bool parts_learned = false;                     // by rules: nobody wrote them down
-  bool needs_learned = false;                     // likewise the services
   std::vector<SkippedStep> not_run;
   std::vector<std::pair<std::string, std::string>> files;  // a path, and the committed example copied there
   ProjectLimits limits;

@@ -60,7 +60,7 @@ Value value_as_written(const config::SourceTree& tree, config::NodeId node, std:
   const std::string_view text = tree.text(node);
   if (is_variable_value) return text;
   if (tree.kind(node) == Kind::kNull) return {};
-  if (key == "port" || key == "memory_mb" || key == "disk_mb" || key == "processes")
+  if (key == "port" || key == "optional" || key == "memory_mb" || key == "disk_mb" || key == "processes")
     return config::plain_scalar_value(strip(text));
   return with_unix_line_ends(text).value_or(std::string(text));
 }

@@ -155,6 +155,8 @@ void read_project_members(ez::Fields& fields, Environment& out) {
   const Value from = fields.any("from");
   out.from_repository = !from.is_null();
   if (out.from_repository && from != Value("repository")) fields.fail("from", "must be `repository`");
+  if (!fields.text("found_check", kMaxSetupBytes).empty() && !out.from_repository)
+    fields.fail("found_check", "needs `from: repository`");
   read_project_parts(fields, out);
   for (const auto& [command, reason] : texts_by_key(fields, "not_run"))
     out.not_run.push_back({command, reason});

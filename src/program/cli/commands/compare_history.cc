@@ -22,6 +22,7 @@
 #include "cli/text.h"
 #include "config/text.h"
 #include "environments/key.h"
+#include "jobs/repository.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -114,7 +115,10 @@ class HistoryCommand {
   Result<agents::Git> read_project() {
     const std::string top = repository_of(".");
     if (top.empty() || !has_commit(top)) return no_commit_here(top);
-    const project::Project project = project::look_at_project(top);
+    const jobs::Repository repository = jobs::look_at_repository(top);
+    EZ_TRY(repository.described);
+    if (!repository.note.empty()) say("note", repository.note);
+    const project::Project project = repository.project.value_or(project::Project());
     mining_.verify = strip(arguments_.text("verify", project.check()));
     mining_.detects = !arguments_.has("verify");
     const std::string tools = tools_text(project, top);

@@ -142,7 +142,9 @@ Result<int> run_do(Session& session, const Arguments& given) {
     if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
   };
 
-  if (!earlier || apply) about.repository = jobs::look_at_repository(top);
+  if (!earlier || apply) about.repository = jobs::look_at_repository(top, given.has("with-changes"));
+  EZ_TRY(about.repository.described);
+  if (!about.repository.note.empty()) session.err << "note: " << about.repository.note << "\n";
   about.check = jobs::check_of(about.request, about.repository);
   if (apply && about.check.empty()) {
     return Error(Code::InvalidArgument, "--apply needs a check, and no tests were found",

@@ -16,12 +16,15 @@
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 #include "environments/store.h"
+#include "jobs/repository.h"
 #include "orchestration/file/parse.h"
+#include "project/commit_tree.h"
+#include "project/runnable.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "workplace/environment/environments.h"
 #include "workplace/job/no_ports.h"
-#include "workplace/job/run_job.h"
+#include "workplace/run_job.h"
 #include "workplace/visit.h"
 
 namespace ez::cli {
@@ -84,7 +87,37 @@ Result<EnvironmentEntry> entry_of(const EnvironmentStore& store, const std::stri
                "Give more of the key.");
 }
 
+void tell_unused_description(Session& session, const agents::Git& git) {
+  const auto head = git.commit_of("HEAD");
+  const auto committed = head.ok() ? project::environment_file_at(git, *head) : head;
+  const std::string note = jobs::unused_description(git.top(), committed.ok() ? *committed : "");
+  if (!note.empty()) session.err << "note: " << note << "\n";
+}
+
+// Of the working tree, so that an edit can be tried before it is committed.
+Result<int> show_description(Session& session, const Arguments& arguments) {
+  std::error_code failed;
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(fs::current_path(failed)));
+  EZ_ASSIGN(const project::FileTree tree, project::working_tree(git));
+  EZ_ASSIGN(const orchestration::Environment described, project::describe(tree));
+  tell_unused_description(session, git);
+  if (arguments.has("json")) {
+    session.out << to_json(orchestration::environment_value(described)) << "\n";
+    return kExitOk;
+  }
+  session.out << orchestration::environment_text(described);
+  EZ_ASSIGN(const orchestration::Environment here, project::describe_here(tree));
+  for (std::size_t i = described.not_run.size(); i < here.not_run.size(); ++i)
+    session.err << "note: `" << printable(here.not_run[i].command)
+                << "` is not run here: " << printable(here.not_run[i].reason) << "\n";
+  if (const std::string tests = project::test_script(here);
+      !tests.empty() && tests != project::test_script(described))
+    session.err << "note: the tests here are `" << printable(tests) << "`\n";
+  return kExitOk;
+}
+
 Result<int> show(Session& session, const Arguments& arguments) {
+  if (!arguments.has("KEY")) return show_description(session, arguments);
   EZ_ASSIGN(const EnvironmentStore store, store_of(arguments));
   EZ_ASSIGN(const EnvironmentEntry entry, entry_of(store, arguments.text("KEY")));
   EZ_ASSIGN(const std::string folder, environments_folder(arguments));
@@ -216,7 +249,10 @@ Status take_wish(const Arguments& arguments, protocol::WorkItem& item) {
   if (arguments.has("task") && !arguments.has("workflow"))
     return Error(Code::InvalidArgument, "--task needs --workflow");
   if (arguments.has("setup")) item.environment = Value::Map{{"setup", Value(arguments.text("setup"))}};
-  if (!arguments.has("workflow")) return {};
+  if (!arguments.has("workflow")) {
+    if (!arguments.has("setup")) item.environment = Value::Map{{"from", "repository"}};
+    return {};
+  }
   const std::string file = arguments.text("workflow");
   EZ_ASSIGN(const std::string source,
             read_input_file(file, orchestration::kMaxSourceBytes, Code::WorkflowTooLarge));
@@ -267,6 +303,8 @@ Result<protocol::TaskResult> attempt(Session& session, const Arguments& argument
       fs::absolute(arguments.text("REPOSITORY", "."), failed).lexically_normal().string();
   item.workspace.run_branch = "ez/r0";
   EZ_TRY(take_wish(arguments, item));
+  if (const auto git = agents::Git::open(item.workspace.repository); git.ok())
+    tell_unused_description(session, *git);
   ScreenLog log(session.out);
   StopSignals signals;
   Cancellation cancel;
@@ -335,10 +373,10 @@ Command env_list_command() {
 
 Command env_show_command() {
   return {"env show",
-          "Show one prepared environment",
-          "  ez env show 3f9a\n",
+          "Show how the project here is set up and checked, or one prepared environment",
+          "  ez env show\n  ez env show 3f9a\n",
           {kWorkspaces, kJson},
-          {{"KEY", "its key or the beginning of it"}},
+          {{"KEY", "of a prepared one: its key or the beginning of it", false}},
           true,
           show};
 }

@@ -56,6 +56,7 @@ Result<jobs::Repository> repository_with_check(const jobs::Request& request, con
   const auto found = look_at_watched(top, address);
   if (!found.ok() && !request.verify) return found.error();
   jobs::Repository repository = found.ok() ? *found : jobs::Repository();
+  EZ_TRY(repository.described);
   if (!jobs::check_of(request, repository).empty()) return repository;
   return Error(Code::InvalidArgument, "no tests were found in " + address,
                "Name a check with --verify; with `--verify true`, pull requests are opened unchecked.");
@@ -149,6 +150,7 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   const std::string name = watch_name(watched, cause);
   request.work = jobs::Issue{name, reviewers};
   EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, repository));
+  for (const std::string& note : job.notes) session.err << "note: " << printable(note) << "\n";
   if (of_tickets) EZ_TRY(refuse_second_repository(*api, name, address));
   source.set("repository", address);
   if (!of_tickets)

@@ -87,7 +87,7 @@ Result<int> start_goal(Session& session, const Arguments& given) {
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
   const jobs::Goal& goal = std::get<jobs::Goal>(request.work);
-  jobs::Repository repository = jobs::look_at_repository(place.top);
+  jobs::Repository repository = jobs::look_at_repository(place.top, given.has("with-changes"));
   if (given.has("with-changes")) repository.requirements.clear();  // the working tree decides
   EZ_TRY(jobs::make_job(request, repository));                     // what is wrong with the text comes first
   if (request.pull_request) EZ_TRY(prepare_pull_request(place.top, server ? "" : data));

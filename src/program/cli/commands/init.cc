@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "cli/commands/commands.h"
+#include "cli/first_description.h"
 #include "cli/first_product.h"
 #include "cli/first_workflow.h"
 #include "cli/project_tools.h"
@@ -41,7 +42,7 @@ Result<int> run_init(Session& session, const Arguments& arguments) {
   }
   FirstWorkflow about;
   about.file = arguments.text("output", "ez.yaml");
-  about.project = project::look_at_project(top);
+  about.project = project_to_init(top);
   std::error_code failed;
   if (fs::exists(top + "/" + about.guide, failed)) about.guide = "MAP.md";
   EZ_TRY(write_new(about.file, first_workflow_text(about)));
@@ -60,6 +61,7 @@ Result<int> run_init(Session& session, const Arguments& arguments) {
   if (project.only_builds) session.out << "It has no test files yet, so that command only builds it.\n";
   if (!project.test.empty() && !project.programs.empty())
     session.out << "Tools: " << printable(tools_text(project, top)) << ".\n";
+  session.out << write_first_description(top);
   session.out << declare_product(top);
   if (!has_commit(top))
     session.out << "First make a commit, because runs work on commits: git add -A && git commit\n";
@@ -71,7 +73,7 @@ Result<int> run_init(Session& session, const Arguments& arguments) {
 
 Command init_command() {
   return {"init",
-          "Write a first workflow for the repository here, and how its product starts",
+          "Write a first workflow for the repository here, its checks, and how its product starts",
           "  ez init\n  ez init --output ci.yaml\n",
           {{"-o,--output", "FILE", "the file to write (ez.yaml); never over one that is there"}},
           {},

@@ -8,11 +8,11 @@
 #include "expression/expression.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
-#include "project/project.h"
 #include "runners/conversation/layout.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "workplace/agent_network.h"
+#include "workplace/environment/described.h"
 #include "workplace/product/product_use.h"
 
 namespace ez::agents {
@@ -55,7 +55,7 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
   }
   if (const Value& tests = member_at(item.goal, "tests"); !tests.is_null()) {
     std::string command(tests.string_or("command", ""));
-    if (command.empty()) command = project::look_at_project(place.workspace().tree()).check();
+    if (command.empty()) command = tests_of_tree(item, project::folder_tree(place.workspace().tree()));
     const bool in_gate = tests.bool_or("in_gate", false);
     add(in_gate ? "among those, the project's tests" : "the project's tests, where only new failures count",
         "tests.sh", command);

@@ -10,7 +10,8 @@
 #include "checks/merged_check.h"
 #include "checks/reading/work_changes.h"
 #include "checks/results/test_comparison.h"
-#include "project/project.h"
+#include "project/commit_tree.h"
+#include "workplace/environment/described.h"
 
 namespace ez::agents {
 namespace {
@@ -94,7 +95,8 @@ class ProjectTestGuard {
     if (!given_.empty() && !only_parses_scripts(given_)) {
       if (found == given_) return {};
       EZ_ASSIGN(const std::string first, command_at(start_));
-      if (first != given_) return {};  // a person has named other tests than those that are found
+      // A person has named other tests than those that are found.
+      if (first != given_ && job_.item.environment.string_or("found_check", "") != given_) return {};
     }
     checks::CheckRun now;
     if (!found.empty()) {
@@ -247,11 +249,9 @@ class ProjectTestGuard {
   // Empty: that tree has no tests.
   Result<std::string> command_at(const std::string& commit) {
     if (const auto known = commands_.find(commit); known != commands_.end()) return known->second;
-    EnvironmentResponse none;
-    EZ_ASSIGN(Workspace workspace, create_workspace(job_, view_of(job_.item, commit), none, true));
-    const std::string command = project::look_at_project(workspace.tree()).check();
-    remove_workspace(job_, std::move(workspace));
-    return commands_[commit] = command;
+    EZ_ASSIGN(const Git git, Git::open(job_.item.workspace.repository));
+    EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, commit));
+    return commands_[commit] = tests_of_tree(job_.item, tree);
   }
 
   const Job& job_;

@@ -1,7 +1,14 @@
 #include "worker/goal/start_checks.h"
 
 #include "base/name_list.h"
+#include "base/shortened.h"
+#include "checks/baseline.h"
+#include "checks/colleagues.h"
+#include "orchestration/baseline.h"
+#include "project/description.h"
 #include "worker/goal/roles.h"
+#include "workplace/environment/described.h"
+#include "workplace/visit.h"
 
 namespace ez::agents {
 
@@ -29,6 +36,29 @@ std::optional<protocol::TaskResult> refuse_passing_checks(const Job& job) {
            result);
   result.final = true;
   result.evidence = Value::Map{{"passed_before", Value::List(passing.begin(), passing.end())}};
+  return result;
+}
+
+std::optional<protocol::TaskResult> refuse_without_check(const Job& job) {
+  constexpr std::size_t kMaxAskedBytes = 60'000;  // of a variable
+  const std::string_view asked = job.item.goal.string_or("description", "");
+  if (asked.empty() || !job.item.workspace.run_head.empty() || !learns_from_repository(job.item))
+    return std::nullopt;
+  const auto described = described_at_base(job.item);
+  const std::string check = described.ok() ? project::test_script(*described) : "";
+  if (check.empty()) return std::nullopt;
+  protocol::WorkItem item = checks::side_item(job.item);
+  item.run_command = std::string(orchestration::kBaselineMark);
+  item.env.emplace_back("CHECK", check);
+  item.env.emplace_back("ASKED", shortened(asked, kMaxAskedBytes));
+  protocol::TaskResult result = unfinished_result(job);
+  const auto look = [&](Workplace& place) { return checks::run_baseline(place, result.remarks).status; };
+  const Status works = visit_tree(job.of(item), {workspace_of(item)}, look).status;
+  // Other failures are the attempt's own to report, and a goal may be there to repair tests that hang.
+  if (works.ok() || works.error().code() != Code::CommandFailed) return std::nullopt;
+  conclude(job, works.error().in("no agent was started, because the project's tests cannot work here"),
+           result);
+  result.final = true;
   return result;
 }
 

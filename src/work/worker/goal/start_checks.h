@@ -14,4 +14,8 @@ namespace ez::agents {
 // The result of an attempt that must not begin; nullopt: it may, or it is of no goal.
 [[nodiscard]] std::optional<protocol::TaskResult> refuse_passing_checks(const Job& job);
 
+// Likewise for the first agents of a goal, if the project has tests that cannot work here
+// (checks/baseline.h).
+[[nodiscard]] std::optional<protocol::TaskResult> refuse_without_check(const Job& job);
+
 }  // namespace ez::agents

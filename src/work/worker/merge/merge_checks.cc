@@ -10,6 +10,7 @@
 #include "worker/calls/server_calls.h"
 #include "worker/goal/project_tests.h"
 #include "worker/merge/settle_by_rules.h"
+#include "workplace/environment/described_item.h"
 
 namespace ez::agents {
 namespace {
@@ -94,6 +95,7 @@ Result<protocol::WorkItem> MergeChecks::item_of(const protocol::MergeCheck& chec
   item.secrets_key = own.secrets_key;
   item.traceparent = own.traceparent;
   item.start_to_close_ms = own.start_to_close_ms;
+  item = described_item(item).item;
   if (attempt_.server == nullptr || !attempt_.server->sealed_inputs.are_in(item)) return item;
   // Only the values of the lease's own run are cut out of its log.
   if (item.run != own.run)

@@ -6,12 +6,26 @@
 
 #include "git/workspace/git.h"
 #include "orchestration/file/environment.h"
+#include "project/trees.h"
 #include "protocol/work_item.h"
 
 namespace ez::agents {
 
-// REQUEST_INVALID, GIT_FAILED.
+[[nodiscard]] bool learns_from_repository(const protocol::WorkItem& item);
+
+// REQUEST_INVALID, GIT_FAILED. The repository is opened only if the description is not cached.
+[[nodiscard]] Result<orchestration::Environment> described_at_base(const protocol::WorkItem& item);
+// The same; a task of a goal also gets the parts and kinds of steps that the goal has added so far.
 [[nodiscard]] Result<orchestration::Environment> described_for(const protocol::WorkItem& item,
                                                                const Git& git);
+
+// For a workspace on a later commit, of an item that learns: that commit's file may change the setup and add
+// services. A project that began without tests has no check to weaken, and is described anew, except in `ez
+// do`.
+[[nodiscard]] Result<orchestration::Environment> environment_at(const protocol::WorkItem& item,
+                                                                const Git& git, const std::string& commit);
+
+// The command of that tree's own tests, for a goal, whose tests change as it goes. Empty: it has none.
+[[nodiscard]] std::string tests_of_tree(const protocol::WorkItem& item, const project::FileTree& tree);
 
 }  // namespace ez::agents

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/json.h"
 #include "config/network_list.h"
 #include "environments/devcontainer.h"
 #include "environments/key.h"
@@ -14,10 +15,12 @@
 #include "git/workspace/workspace_parts.h"
 #include "languages/ecosystem.h"
 #include "orchestration/file/agent_network.h"
+#include "orchestration/file/services.h"
 #include "project/commit_tree.h"
 #include "project/setup_guess.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_versions.h"
+#include "workplace/environment/described.h"
 
 namespace ez::agents {
 namespace {
@@ -87,8 +90,14 @@ class EnvironmentPlanner {
     }
     if (declared.wish.none) return std::optional<EnvironmentPlan>();
     EZ_TRY(keep_trusted(declared.wish));
+    const bool has_needs =
+        !declared.wish.services.empty() || !declared.wish.env.empty() || !declared.wish.files.empty();
     EZ_TRY(take(std::move(declared)));
     EZ_TRY(fill_in_guess());
+    if (plan_.asked_by.empty() && has_needs) {
+      plan_.asked_by = "the repository";
+      plan_.guessed = true;
+    }
     if (plan_.asked_by.empty()) return std::optional<EnvironmentPlan>();
     EZ_TRY(make_key());
     return std::optional(std::move(plan_));
@@ -114,7 +123,11 @@ class EnvironmentPlanner {
 
   [[nodiscard]] Result<DeclaredEnvironment> declared_at(const std::string& commit) const {
     DeclaredEnvironment out;
-    if (!from_.item.environment.is_null()) {
+    if (learns_from_repository(from_.item)) {
+      EZ_ASSIGN(out.wish, environment_at(from_.item, from_.git, commit));
+      out.by = out.wish.setup_optional ? "the repository" : orchestration::kEnvironmentFile;
+      if (from_.item.environment.find("setup") != nullptr) out.by = "the task";
+    } else if (!from_.item.environment.is_null()) {
       EZ_ASSIGN(out.wish, orchestration::parse_environment(from_.item.environment));
       out.by = "the task";
     } else {
@@ -144,7 +157,8 @@ class EnvironmentPlanner {
       const auto& all = config::ecosystems();
       return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.name == entry; });
     };
-    if (!from_.item.environment.is_null() && wish.devcontainer.empty()) return {};
+    if (!from_.item.environment.is_null() && !learns_from_repository(from_.item) && wish.devcontainer.empty())
+      return {};
     if (wish.image.empty() && std::all_of(wish.network.begin(), wish.network.end(), is_ecosystem)) return {};
     EZ_ASSIGN(const std::string start, from_.git.start_of(from_.item.workspace.base));
     if (start == from_.commit) return {};
@@ -170,7 +184,7 @@ class EnvironmentPlanner {
       if (path.starts_with('!')) plan_.cached.push_back(path.substr(1));
     }
     std::erase_if(plan_.wish.key, [](const std::string& path) { return path.starts_with('!'); });
-    if (!plan_.wish.setup_optional) plan_.asked_by = declared.by;
+    if (!plan_.wish.setup_optional || !plan_.wish.setup.empty()) plan_.asked_by = declared.by;
     plan_.start = declared.container.start;
     plan_.notes = declared.container.notes;
     plan_.folder = std::filesystem::path(declared.container.folder).lexically_normal().string();
@@ -207,9 +221,12 @@ class EnvironmentPlanner {
     const bool written = !wish.setup.empty();
     const std::string files = plan_.image ? plan_.image->files() : "";
     const std::string path = search_path_in(wish.env);
+    const auto parts = wish.parts.value_or(std::vector<orchestration::ProjectPart>());
+    project::TreeScope scope = project::kNearTop;
+    for (const orchestration::ProjectPart& part : parts)
+      scope.depth = std::max(scope.depth, 2 + static_cast<int>(std::ranges::count(part.folder, '/')));
     EZ_ASSIGN(project::FileTree tree,
-              project::commit_tree(from_.git, from_.commit,
-                                   written ? project::TreeScope{0, false} : project::kNearTop));
+              project::commit_tree(from_.git, from_.commit, written ? project::TreeScope{0, false} : scope));
     if (written) tree = project::FileTree(tree.files(), [](const std::string&) { return std::string(); });
     project::GuessSources sources{tree};
     sources.has_program = [&](std::string_view program) {
@@ -217,6 +234,7 @@ class EnvironmentPlanner {
       return written || plan_.tools->programs.contains(std::string(program)) ||
              !find_program_in({files, files}, program, path).empty();
     };
+    sources.parts = parts;
     sources.commands = commands_of(from_.item);
     sources.failure_stops = !plan_.asked_by.empty();
     const project::Guess guess = project::guess_setup(sources);
@@ -241,7 +259,9 @@ class EnvironmentPlanner {
         for (const std::string& note : guess.notes) plan_.notes.push_back(line_safe(note));
       }
       plan_.build = guess.build;
-      if (wish.key.empty() && wish.services.empty() && !plan_.image) renewal_ = guess.renewal;
+      const bool has_scripts = std::ranges::any_of(
+          wish.services, [](const auto& one) { return !one.run.empty() || !one.setup.empty(); });
+      if (wish.key.empty() && !has_scripts && !plan_.image) renewal_ = guess.renewal;
       plan_.build_leaves_programs = guess.build_leaves_programs;
     }
     if (wish.key.empty()) wish.key = guess.key;
@@ -262,8 +282,8 @@ class EnvironmentPlanner {
     parts.base += (wish.setup_as_root ? " as root " : " ") + plan_.folder + plan_.tools->stamp;
     parts.setup = wish.setup + plan_.build;
     parts.variables = wish.env;
-    for (const orchestration::Service& service : wish.services)
-      parts.services += service.name + "\n" + service.run + "\n" + service.setup + "\n";
+    if (!wish.services.empty()) parts.services = to_json(orchestration::services_value(wish.services));
+    for (const auto& [path, example] : wish.files) parts.services += "file " + path + "\n" + example + "\n";
     // What a secret has fetched is not for workflows without it, or for other namespaces.
     const std::string& name_space = from_.item.namespace_name;
     for (const orchestration::SetupSecret& secret : wish.secrets)

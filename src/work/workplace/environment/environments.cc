@@ -13,6 +13,7 @@
 #include "sandbox/timed_step.h"
 #include "workplace/environment/example_files.h"
 #include "workplace/environment/kept_packages.h"
+#include "workplace/environment/project_limits.h"
 #include "workplace/environment/services.h"
 #include "workplace/environment/setup_secrets.h"
 #include "workplace/environment/setup_watch.h"
@@ -85,8 +86,8 @@ Status run_setup(const Sandbox& sandbox, SandboxSpec spec, const std::string& sc
   tail = plain_output(tail);
   if (secrets != nullptr) tail = secrets->masked(tail);
   if (tail.size() > kMaxSetupText) tail.erase(0, tail.size() - kMaxSetupText);
-  const std::string how =
-      stopped ? stopped->message() : "it ended with status " + std::to_string(ran.process.exit_code);
+  const std::string how = stopped ? stopped->message() + limit_advice(stopped->code(), spec.limits)
+                                  : "it ended with status " + std::to_string(ran.process.exit_code);
   return Error(Code::EnvironmentFailed, "the setup failed: " + how + "\n" + tail);
 }
 

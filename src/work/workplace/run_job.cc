@@ -1,13 +1,17 @@
-#include "workplace/job/run_job.h"
+#include "workplace/run_job.h"
 
 #include <unistd.h>
 
 #include <cstdlib>
 
+#include "base/shortened.h"
 #include "sandbox/timed_step.h"
+#include "workplace/environment/described_item.h"
 
 namespace ez::agents {
 namespace {
+
+constexpr std::size_t kMaxReportedCheck = 500;
 
 // The log lies outside of the workspace, which is removed before the upload ends; its name goes at once.
 std::unique_ptr<LogSpool> open_unnamed_spool(LogPort& port) {
@@ -29,8 +33,12 @@ protocol::TaskResult run_job(const JobRequest& request, const AttemptSecrets::Wo
   AttemptSecrets secrets;
   protocol::TaskResult result;
   if (const std::unique_ptr<LogSpool> log = open_unnamed_spool(request.log)) {
-    const Job job{request.host, request.item, *log, request.cancel, request.artifacts, secrets, began};
+    const DescribedItem described = described_item(request.item);
+    for (const std::string& note : described.notes) log->note(note);
+    const Job job{request.host, described.item, *log, request.cancel, request.artifacts, secrets, began};
     result = secrets.around(request.secrets, job, work);
+    if (!described.new_check.empty() && result.evidence.is_map())
+      result.evidence.set("project_check", shortened(described.new_check, kMaxReportedCheck));
     // A log that did not arrive whole does not undo the work; the server sees by its size what is missing.
     [[maybe_unused]] const Status arrived = log->finish(kLogWait);
   } else {

@@ -1,0 +1,120 @@
+#include "project/description.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/split.h"
+#include "base/value_members.h"
+#include "expression/expression.h"
+#include "project/needs.h"
+#include "project/parts.h"
+#include "project/project.h"
+
+namespace ez::project {
+namespace {
+
+Value overlaid(Value lower, const Value& upper) {
+  for (const auto& [key, member] : upper.as_map()) {
+    const Value& under = member_at(lower, key);
+    const bool merges = (key == "env" || key == "limits") && under.is_map() && member.is_map();
+    if (!member.is_null()) lower.set(key, merges ? overlaid(under, member) : member);
+  }
+  return lower;
+}
+
+void take_learned_setup(const FileTree& tree, orchestration::Environment& out) {
+  if (!out.setup.empty() || !out.image.empty() || !out.devcontainer.empty()) return;
+  const Project project = look_at_project(tree);
+  if (project.setup.empty()) return;
+  for (const std::string& line : project.setup) out.setup += line + "\n";
+  if (!out.network.empty()) return;
+  for (const std::string& name : split_between(project.registry, ',')) out.network.emplace_back(strip(name));
+}
+
+void take_learned_needs(const Value& said, const orchestration::Environment& learned,
+                        orchestration::Environment& out) {
+  // Learned variables and files lead to the learned servers, with their accounts.
+  if (!member_at(said, "services").is_null() && !learned.services.empty()) return;
+  if (member_at(said, "services").is_null()) out.services = learned.services;
+  if (member_at(said, "files").is_null()) out.files = learned.files;
+  for (const auto& variable : learned.env) {
+    if (member_at(said, "env").find(variable.first) == nullptr &&
+        out.env.size() < orchestration::kMaxEnvironmentVariables)
+      out.env.push_back(variable);
+  }
+}
+
+std::string as_shell_word(std::string_view text) {
+  std::string word;
+  append_shell_word(word, text);
+  return word;
+}
+
+// As one command of an && list, in which `set -e` has no effect.
+std::string chained_step(const orchestration::ProjectPart& part, const orchestration::PartStep& step) {
+  std::string script = part.folder.empty() ? "" : "cd " + as_shell_word("./" + part.folder) + " && ";
+  auto variables = part.env;
+  std::ranges::sort(variables);
+  if (!variables.empty()) script += "export ";
+  for (const auto& [name, text] : variables)
+    script += name + "=" + (languages::is_plain_path(text) ? text : as_shell_word(text)) + " ";
+  if (!variables.empty()) script += "&& ";
+  const std::string command(strip(step.command));
+  const bool is_list = command.find_first_of("\n;#") != command.npos || command.find("||") != command.npos;
+  return "(" + script + (is_list ? "bash -eo pipefail -c " + as_shell_word(command) : command) + ")";
+}
+
+}  // namespace
+
+Result<Value> written_description(std::string_view file, const Value& given) {
+  EZ_ASSIGN(Value said, orchestration::environment_document(file));
+  if (!given.is_map()) return said;
+  if (said.is_map()) return overlaid(std::move(said), given);
+  EZ_ASSIGN(const orchestration::Environment own, orchestration::parse_environment(given));
+  return own.setup_optional ? said : given;
+}
+
+Result<orchestration::Environment> describe(const FileTree& tree, const Value& given) {
+  EZ_ASSIGN(Value said, written_description(tree.text(orchestration::kEnvironmentFile), given));
+  const bool none = !said.is_map();
+  if (none) said = given.is_map() ? given : Value(Value::Map{});
+  EZ_ASSIGN(orchestration::Environment out, orchestration::parse_environment(said));
+  out.none = none;
+  const std::vector<CiJob> jobs = read_ci(tree);
+  orchestration::Environment learned;
+  learn_parts(tree, jobs, learned);
+  if (!none) {
+    learn_needs(tree, jobs, learned);
+    take_learned_needs(said, learned, out);
+    take_learned_setup(tree, out);
+  }
+  if (out.parts) return out;
+  out.parts_learned = true;
+  out.parts = learned.parts.value_or(std::vector<orchestration::ProjectPart>());
+  std::ranges::stable_sort(*out.parts, {}, &orchestration::ProjectPart::name);  // as when they are read
+  if (member_at(said, "not_run").is_null()) out.not_run = std::move(learned.not_run);
+  return out;
+}
+
+std::string step_script(const orchestration::ProjectPart& part, const orchestration::PartStep& step) {
+  return part.folder.empty() && part.env.empty() ? std::string(strip(step.command))
+                                                 : chained_step(part, step);
+}
+
+std::string test_script(const orchestration::Environment& environment) {
+  if (!environment.parts) return "";
+  std::vector<std::string> alone;
+  std::string chain;
+  for (const orchestration::ProjectPart& part : *environment.parts) {
+    for (const orchestration::PartStep& step : part.steps) {
+      if (step.kind != orchestration::StepKind::kTest ||
+          std::ranges::count(alone, step_script(part, step)) > 0)
+        continue;
+      alone.push_back(step_script(part, step));
+      chain += (chain.empty() ? "" : " && ") + chained_step(part, step);
+    }
+  }
+  return alone.size() == 1 ? alone[0] : chain;
+}
+
+}  // namespace ez::project

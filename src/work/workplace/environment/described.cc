@@ -1,0 +1,165 @@
+#include "workplace/environment/described.h"
+
+#include <algorithm>
+#include <map>
+#include <mutex>
+
+#include "base/json.h"
+#include "orchestration/job_workflow.h"
+#include "project/commit_tree.h"
+#include "project/runnable.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::size_t kMaxKeptDescriptions = 64;
+constexpr std::chrono::minutes kDescriptionLife{10};  // programs get installed
+
+// `given` is null, for the file alone, or has `from`.
+Result<orchestration::Environment> read_description(const Git& git, const std::string& commit,
+                                                    const Value& given) {
+  if (!given.is_null()) {
+    EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, commit));
+    return project::describe_here(tree, given);
+  }
+  EZ_ASSIGN(const std::string file, project::environment_file_at(git, commit));
+  return orchestration::parse_environment_file(file);
+}
+
+class KeptDescriptions {
+ public:
+  std::optional<orchestration::Environment> find(const std::string& commit, const Value& given) {
+    const std::lock_guard lock(mutex_);
+    if (const auto now = std::chrono::steady_clock::now(); now > until_) {
+      kept_.clear();
+      until_ = now + kDescriptionLife;
+    }
+    const auto known = kept_.find(commit + to_json(given));
+    return known == kept_.end() ? std::nullopt : std::optional(known->second);
+  }
+
+  void keep(const std::string& commit, const Value& given, const orchestration::Environment& read) {
+    const std::lock_guard lock(mutex_);
+    if (kept_.size() >= kMaxKeptDescriptions) kept_.clear();
+    kept_.emplace(commit + to_json(given), read);
+  }
+
+ private:
+  std::mutex mutex_;
+  std::map<std::string, orchestration::Environment> kept_;
+  std::chrono::steady_clock::time_point until_;
+};
+
+KeptDescriptions& kept_descriptions() {
+  static KeptDescriptions kept;
+  return kept;
+}
+
+Result<orchestration::Environment> description_at(const Git& git, const std::string& commit,
+                                                  const Value& given) {
+  if (auto known = kept_descriptions().find(commit, given)) return std::move(*known);
+  EZ_ASSIGN(orchestration::Environment read, read_description(git, commit, given));
+  if (is_object_id(commit)) kept_descriptions().keep(commit, given, read);
+  return read;
+}
+
+Result<std::string> commit_of_description(const protocol::WorkItem& item, const Git& git) {
+  const std::string& base = item.workspace.base;
+  if (is_object_id(base)) return base;
+  return git.start_of(base);
+}
+
+Result<orchestration::Environment> base_description(const protocol::WorkItem& item,
+                                                    const std::function<Result<Git>()>& open) {
+  if (!item.environment.is_null() && !learns_from_repository(item))
+    return orchestration::parse_environment(item.environment);
+  if (auto known = kept_descriptions().find(item.workspace.base, item.environment)) return std::move(*known);
+  EZ_ASSIGN(const Git git, open());
+  EZ_ASSIGN(const std::string start, commit_of_description(item, git));
+  if (start.empty()) return project::describe(project::FileTree({}, {}), item.environment);
+  return description_at(git, start, item.environment);
+}
+
+void gain_parts(std::vector<orchestration::ProjectPart>& parts,
+                const std::vector<orchestration::ProjectPart>& later) {
+  for (const orchestration::ProjectPart& part : later) {
+    const auto same = std::ranges::find_if(
+        parts, [&](const auto& one) { return one.name == part.name && one.folder == part.folder; });
+    if (same == parts.end()) {
+      parts.push_back(part);
+      continue;
+    }
+    const std::vector<orchestration::PartStep> had = same->steps;
+    std::ranges::copy_if(part.steps, std::back_inserter(same->steps), [&](const auto& step) {
+      return std::ranges::count(had, step.kind, &orchestration::PartStep::kind) == 0;
+    });
+  }
+}
+
+// A server that the project had keeps its place.
+void gain_services(std::vector<orchestration::Service>& services,
+                   const std::vector<orchestration::Service>& later) {
+  const auto kind = [](const orchestration::Service& one) { return one.kind.empty() ? one.name : one.kind; };
+  for (const orchestration::Service& service : later) {
+    const bool is_new = std::ranges::none_of(
+        services, [&](const auto& one) { return one.name == service.name || kind(one) == kind(service); });
+    if (is_new && services.size() < orchestration::kMaxServices) services.push_back(service);
+  }
+}
+
+}  // namespace
+
+bool learns_from_repository(const protocol::WorkItem& item) {
+  return !item.environment.string_or("from", "").empty();
+}
+
+Result<orchestration::Environment> described_at_base(const protocol::WorkItem& item) {
+  return base_description(item, [&] { return Git::open(item.workspace.repository); });
+}
+
+Result<orchestration::Environment> described_for(const protocol::WorkItem& item, const Git& git) {
+  EZ_ASSIGN(orchestration::Environment first, base_description(item, [&] { return git; }));
+  if (!learns_from_repository(item)) return first;
+  if (item.goal.is_null() || item.workspace.run_head.empty() || !first.parts) return first;
+  if (const auto later = description_at(git, item.workspace.run_head, item.environment);
+      later.ok() && later->parts)
+    gain_parts(*first.parts, *later->parts);
+  return first;
+}
+
+Result<orchestration::Environment> environment_at(const protocol::WorkItem& item, const Git& git,
+                                                  const std::string& commit) {
+  EZ_ASSIGN(std::string start, commit_of_description(item, git));
+  if (start.empty()) start = commit;
+  EZ_ASSIGN(orchestration::Environment first, description_at(git, start, item.environment));
+  if (commit == start) return first;
+  if (item.workflow != orchestration::kJobWorkflow && project::test_script(first).empty()) {
+    // The item may have said `parts: none`.
+    EZ_ASSIGN(const auto own, description_at(git, start, Value::Map{{"from", "repository"}}));
+    if (project::test_script(own).empty()) return description_at(git, commit, item.environment);
+  }
+  EZ_ASSIGN(const std::string file, project::environment_file_at(git, commit));
+  EZ_ASSIGN(const Value said, project::written_description(file, item.environment));
+  EZ_ASSIGN(const orchestration::Environment now, orchestration::parse_environment(said));
+  if (now.none || (first.none && now.setup_optional)) return first;
+  EZ_ASSIGN(const orchestration::Environment written, description_at(git, start, {}));
+  const bool keeps_learned_setup = now.setup.empty() && written.setup.empty();
+  if (!keeps_learned_setup) first.setup = now.setup;
+  if (!keeps_learned_setup || !now.network.empty()) first.network = now.network;
+  first.none = false;
+  first.key = now.key;
+  first.setup_as_root = now.setup_as_root && !(first.image + first.devcontainer).empty();
+  first.setup_optional = first.setup_optional && now.setup_optional;
+  gain_services(first.services, now.services);
+  return first;
+}
+
+std::string tests_of_tree(const protocol::WorkItem& item, const project::FileTree& tree) {
+  if (learns_from_repository(item)) {
+    if (const auto described = project::describe_here(tree); described.ok())
+      return project::test_script(*described);
+  }
+  return project::look_at_project(tree).check();
+}
+
+}  // namespace ez::agents
