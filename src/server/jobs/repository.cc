@@ -40,7 +40,8 @@ Repository look_at_repository(const std::string& folder, bool with_changes) {
   const auto git = agents::Git::open(folder);
   if (!git.ok()) return look_at_tree(project::folder_tree(folder));
   const auto head = git->commit_of("HEAD");
-  const auto tree = with_changes || !head.ok() || head->empty() ? project::working_tree(*git) : project::commit_tree(*git, *head);
+  const auto tree = with_changes || !head.ok() || head->empty() ? project::working_tree(*git)
+                                                                : project::commit_tree(*git, *head);
   if (!tree.ok()) return {};
   Repository repository = look_at_tree(*tree);
   repository.note = unused_description(git->top(), tree->text(orchestration::kEnvironmentFile));

@@ -20,6 +20,15 @@ struct BaselineRun {
   std::shared_ptr<const TestResults> tests = nullptr;
 };
 
+// $REACHED of baseline.sh.
+const char* tests_reached(const TestResults* results) {
+  if (results == nullptr) return "none";
+  const TestList failed = results->with(TestOutcome::kFailed);
+  if (!std::ranges::all_of(failed, &TestResult::checked_nothing)) return "all";
+  if (results->count(TestOutcome::kPassed) == 0) return "none";
+  return failed.empty() || results->broken ? "some" : "all";
+}
+
 std::string baseline_subject(std::string_view check, const std::string& commit) {
   return sha256_hex(commit + "\n" + std::string(check));
 }
@@ -37,6 +46,7 @@ BaselineRun check_and_diagnose(Workplace& place, const std::string& check) {
   if (ran.process.stopped) return {*ran.process.stopped};
   const auto show_result = [&](SandboxSpec& spec) {
     spec.files.emplace_back("/ez/check.log", ran.text);
+    spec.environment.emplace_back("REACHED", tests_reached(ran.tests.get()));
     spec.environment.emplace_back("STATUS", std::to_string(ran.process.exit_code));
     spec.environment.emplace_back("SUBJECT", ran.hides_failure ? "" : baseline_subject(check, commit));
   };
