@@ -17,6 +17,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, "old
                                        {"setup_failures", Severity::kWarning, "setup_failures"},
                                        {"tests_flaky", Severity::kWarning, "flaky"},
                                        {"tests_vanished", Severity::kWarning, "vanished"},
+                                       {"tests_not_compared", Severity::kWarning},
                                        {"tests_removed", Severity::kWarning},
                                        {"tests_without_assertion", Severity::kWarning},
                                        {"hunks_untested", Severity::kWarning},

@@ -3,9 +3,12 @@
 #include <algorithm>
 
 #include "base/sha256.h"
+#include "checks/baseline_store.h"
+#include "checks/build_cache.h"
 #include "checks/colleagues.h"
 #include "checks/excuses.h"
 #include "checks/results/test_watch.h"
+#include "checks/verdict_cache.h"
 #include "orchestration/baseline.h"
 
 namespace ez::checks {
@@ -33,17 +36,62 @@ std::string baseline_subject(std::string_view check, const std::string& commit) 
   return sha256_hex(commit + "\n" + std::string(check));
 }
 
+// A failure may have been chance, or due to the machine.
+bool still_fails(const Job& job, const std::string& commit, const CheckRun& stored) {
+  if (!stored.tests || stored.tests->count(TestOutcome::kFailed) == 0) return false;
+  CheckCommand command{job.item.verify, {}, false};
+  command.only = stored.tests->with(TestOutcome::kFailed);
+  job.log.note("checking that its failed tests still fail");
+  const CheckRun again = check_tree(job, {workspace_of(job.item, commit)}, command);
+  return again.tests && std::ranges::all_of(command.only, [&](const TestResult& test) {
+           const TestResult* same = again.tests->find(test);
+           return same != nullptr && same->outcome == TestOutcome::kFailed && fails_alike(test, *same) &&
+                  !is_known_flaky(job, test);
+         });
+}
+
+CheckRun check_untouched(const Job& job, const std::string& commit) {
+  const CheckCommand command{
+      job.item.verify, {}, true, job.item.attempt > 1 ? Reuse::kNever : Reuse::kBaseline};
+  const auto check = [&] {
+    VisitRequest tree{workspace_of(job.item, commit)};
+    tree.quiet = true;
+    return check_tree(job, std::move(tree), command, [&](Workplace& place) {
+      CheckRun ran = run_check(place, command);
+      if (ran.is_slow() && !ran.process.stopped) keep_build_cache(place, command.script);
+      return ran;
+    });
+  };
+  CheckRun known = check();
+  if (!known.cached) return known;
+  job.log.note(std::string("verdict reused: the check ") + (known.passed() ? "passed" : "failed") +
+               " on the same tree in an earlier run");
+  if (known.passed() || still_fails(job, commit, known)) return known;
+  job.log.note("that verdict does not hold; the whole check runs");
+  if (const auto store = BaselineStore::of(job)) store->forget(known.store_key);
+  return check();
+}
+
+// For the tasks of this run. Later runs get a failure only if it can be tried again by its tests.
+void store_baseline(const Job& job, const CheckRun& ran) {
+  const std::optional<BaselineStore> store = BaselineStore::of(job);
+  if (!store || ran.store_key.empty()) return;
+  Status kept = store->keep(ran.store_key + run_key(job), ran);
+  if (kept.ok() && !ran.cached && (ran.passed() || (!ran.first_failure.empty() && ran.lists_all_tests())))
+    kept = store->keep(ran.store_key, ran);
+  if (!kept.ok()) job.log.note("the verdict is not kept: " + kept.error().message());
+}
+
 // The check runs just as a task would run it on the tree before its work, which then takes this verdict.
 BaselineRun check_and_diagnose(Workplace& place, const std::string& check) {
   protocol::WorkItem item = side_item(place.item());
   std::erase_if(item.env, [](const auto& one) { return one.first == "CHECK" || one.first == "ASKED"; });
   item.verify = check;
   const std::string& commit = place.workspace().start();
-  VisitRequest tree{workspace_of(item, commit)};
-  tree.quiet = true;
-  const CheckRun ran = check_tree(place.job().of(item), std::move(tree), {check});
+  const CheckRun ran = check_untouched(place.job().of(item), commit);
   if (!ran.ran.ok()) return {ran.ran.error()};
   if (ran.process.stopped) return {*ran.process.stopped};
+  store_baseline(place.job(), ran);
   const auto show_result = [&](SandboxSpec& spec) {
     spec.files.emplace_back("/ez/check.log", ran.text);
     spec.environment.emplace_back("REACHED", tests_reached(ran.tests.get()));

@@ -7,6 +7,7 @@
 #include "base/shortened.h"
 #include "base/split.h"
 #include "checks/excuses.h"
+#include "checks/narrow_trials.h"
 #include "checks/old_failures.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/coverage.h"
@@ -67,6 +68,7 @@ class Examiner {
               return file.guarded && file.role != FileRole::kTest && file.role != FileRole::kSource;
             })
             .empty();
+    options.excused = trees_.failures_of_baseline();
     const auto began = std::chrono::steady_clock::now();
     Result<CheckRun> ran = trees_.run("work", changes_.work(), options);
     out_.work_time = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
@@ -77,7 +79,8 @@ class Examiner {
     }
     EZ_ASSIGN(out_.work, std::move(ran));
     if (out_.work.process.stopped) return *out_.work.process.stopped;
-    if (!out_.work.passed()) changed_failures_ = excuse_work(trees_, options, out_.work);
+    if (!out_.work.passed() || !options.excused.empty())
+      changed_failures_ = excuse_work(trees_, options, out_.work);
     if (out_.work.passed()) return {};
     out_.failure = out_.work.verdict().error();
     out_.details = out_.work.text;
@@ -126,9 +129,7 @@ class Examiner {
 
   // Without its protected files the work may not even be installed; that is a doubt like a failed check.
   Result<CheckRun> run_protected(const std::string& commit) {
-    CheckOptions options;
-    options.reuse = Reuse::kAny;
-    Result<CheckRun> ran = trees_.run_settled("protected", commit, options);
+    Result<CheckRun> ran = run_earlier_tests(trees_, commit);
     if (!lacks_environment(ran)) return ran;
     CheckRun failed;
     failed.process.exit_code = 1;
@@ -183,7 +184,7 @@ class Examiner {
     for (const std::string& path : tests_.moved_into) {
       if (!out_.doubts.empty() || ++probed > kMaxProbedFiles) break;
       EZ_ASSIGN(const std::string commit, changes_.with_broken(path));
-      const Result<CheckRun> ran = trees_.run("moved_tests", commit);
+      const Result<CheckRun> ran = trees_.run_trial("moved_tests", commit);
       if (!ran.ok() && !lacks_environment(ran)) return ran.error();
       if (ran.ok() && ran->passed())
         out_.doubts.push_back(
@@ -196,7 +197,16 @@ class Examiner {
 
   Status find_vanished() {
     if (!rules_.protect) return {};
-    if (out_.doubts.empty() && trees_.lacks_earlier_tests() && trees_.has_time()) EZ_TRY(trees_.run_before());
+    if (out_.doubts.empty() && trees_.lacks_earlier_tests()) {
+      const Result<CheckRun> listed =
+          trees_.has_time() ? trees_.list_earlier_tests() : place_.job().timed_out();
+      if (!listed.ok() && listed.error().code() != Code::CommandTimeout) return listed.error();
+      if (!listed.ok() && !trees_.elsewhere().contains("before"))
+        out_.remarks.push_back(
+            {"tests_not_compared",
+             "too little of the task's time was left to see whether all earlier tests still run",
+             {}});
+    }
     const TestResults none;
     for (const auto& [tree, earlier] : trees_.elsewhere()) {
       // Some runners say nothing unless a test fails.

@@ -9,6 +9,7 @@
 // The last two are repeated to see whether the check is flaky. Where the work's own tests explain the failure
 // of `new_tests`, that happens only while the check has run fewer than three times. Verdicts of all trees but
 // `work` may come from the cache, so the tasks of a run share those of `before`.
+// Of a slow check, `protected` and `new_tests` run only the tests concerned (narrow_trials.h).
 // Where runners report their tests, old and flaky failures may be excused (excuses.h), and tests that ran on
 // another tree have to run on `work`.
 //

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "base/ascii.h"
+#include "base/sha256.h"
 #include "base/shortened.h"
 #include "checks/clean_check.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/flaky_store.h"
 #include "checks/results/test_watch.h"
+#include "checks/verdict_cache.h"
 #include "workplace/environment/environments.h"
 
 namespace ez::agents::checks {
@@ -45,6 +48,12 @@ TestList old_failures_of(const CheckRun& run, bool in_setup) {
   return tests;
 }
 
+std::shared_ptr<VerdictSlot> slot_of_foreseen(const Job& job, std::string_view script) {
+  if (job.host.verdicts == nullptr) return nullptr;
+  return job.host.verdicts->slot(sha256_hex("foreseen " + run_key(job) + " " + std::string(strip(script))),
+                                 "");
+}
+
 struct RetriedTest {
   int passed = 0;
   int failed = 0;
@@ -57,7 +66,14 @@ class Settler {
       : job_(job), excuses_(excuses), run_(std::move(first)) {}
 
   CheckRun settle() {
+    if (excuses_.foreseen) take_back_foresight();
     for (int round = 0; round < kExcuseRounds && run_.failed_with && excuse_failures(); ++round) {
+      if (went_on_ && went_on_->tests->count(TestOutcome::kFailed) == excused_.size()) {
+        run_ = std::move(*went_on_);
+        run_.excused = excused_;
+        break;
+      }
+      went_on_.reset();
       job_.log.note("the whole check again" +
                     (excused_.empty() ? "" : ", going on past " + name_list(ids_of(excused_))));
       std::optional<CheckRun> again = extra({false, {}, excused_});
@@ -84,10 +100,31 @@ class Settler {
   }
 
  private:
+  // Makes run_ what it would have been had it gone on past nothing.
+  void take_back_foresight() {
+    if (run_.excused.empty() || !run_.ran.ok() || run_.process.stopped) return;
+    run_.excused.clear();
+    if (!run_.tests || run_.tests->count(TestOutcome::kFailed) == 0) {
+      if (run_.passed() || run_.lists_all_tests() || run_.did_not_build()) return;
+      // A run that goes on also fails for an incomplete report.
+      if (std::optional<CheckRun> plain = extra({})) run_ = std::move(*plain);
+      return;
+    }
+    if (run_.passed()) {
+      went_on_ = run_;
+      run_.failed_with = run_.process.exit_code = 1;
+    }
+    run_.name_failures();
+  }
+
   // Nullopt: there is no time for it, or no verdict. The failure then stands.
   std::optional<CheckRun> extra(const ExtraRun& what) const {
     const auto left = job_.time_left();
-    if (job_.cancel.cancelled() || (left && *left < 3 * run_.process.duration)) return std::nullopt;
+    if (job_.cancel.cancelled()) return std::nullopt;
+    if (left && *left < 3 * run_.process.duration) {
+      job_.log.note("too little of the task's time is left to see whether the failures are old or flaky");
+      return std::nullopt;
+    }
     Result<CheckRun> ran = excuses_.run(what);
     if (!ran.ok() || !ran->ran.ok() || ran->process.stopped) return std::nullopt;
     return std::move(*ran);
@@ -108,12 +145,24 @@ class Settler {
     }
   }
 
+  [[nodiscard]] std::optional<CheckRun> repeat_before(int round) const {
+    if (before_->is_slow()) {
+      const TestList failed = before_->tests->with(TestOutcome::kFailed);
+      std::optional<CheckRun> alone = extra({true, failed, before_->excused, round});
+      // A test that needs others fails differently without them, which is no variation by itself.
+      if (alone && can_run_alone(failed, *alone) && alone->tests &&
+          alone->tests->count(TestOutcome::kFailed) == failed.size())
+        return alone;
+    }
+    return extra({true, {}, before_->excused, round});
+  }
+
   bool fails_as_before(const TestResult& test) {
     const TestResult& before = *before_->tests->find(test);
     if (excuses_.may_change || fails_alike(test, before)) return true;
     const int probes = before_->process.duration > kQuickRetry ? 1 : kMessageProbes;
     for (int round = 1; round <= probes; ++round) {
-      if (!probes_.contains(round)) probes_[round] = extra({true, {}, before_->excused, round});
+      if (!probes_.contains(round)) probes_[round] = repeat_before(round);
       const std::optional<CheckRun>& again = probes_[round];
       if (again && outcome_in(*again, test) == TestOutcome::kFailed &&
           fails_alike(test, before, *again->tests->find(test)))
@@ -239,7 +288,8 @@ class Settler {
 
   const Job& job_;
   const Excuses& excuses_;
-  CheckRun run_;  // the latest of the whole check
+  CheckRun run_;                     // the latest of the whole check
+  std::optional<CheckRun> went_on_;  // the first run, where it passed but for foreseen failures
   std::optional<CheckRun> before_;
   std::map<int, std::optional<CheckRun>> probes_;  // repetitions of before_
   TestList excused_;                               // the old failures
@@ -253,6 +303,23 @@ class Settler {
 };
 
 }  // namespace
+
+TestList foreseen_failures(const Job& job, std::string_view script) {
+  const auto slot = slot_of_foreseen(job, script);
+  const auto known = slot ? slot->tests() : nullptr;
+  return known ? known->tests : TestList();
+}
+
+void foresee_failures(const Job& job, std::string_view script, const CheckRun& before) {
+  if (!before.is_slow() || !before.lists_all_tests() || before.hides_failure ||
+      before.tests->count(TestOutcome::kFailed) > kMaxExcusedTests)
+    return;
+  TestResults failed;
+  for (const TestResult& test : before.tests->with(TestOutcome::kFailed))
+    failed.tests.push_back({test.suite, test.name});
+  if (const auto slot = slot_of_foreseen(job, script))
+    slot->keep_tests(std::make_shared<const TestResults>(std::move(failed)));
+}
 
 CheckRun settle_check(const Job& job, CheckRun first, const Excuses& excuses) {
   return Settler(job, std::move(first), excuses).settle();
@@ -306,7 +373,10 @@ CheckRun check_as_agreed(const Job& job, const CheckCommand& command, const std:
   if (agreed_terms(job).find("old_failures") != nullptr)
     excuses.may_stay = [&job](const TestResult& test) { return is_agreed_failure(job, test); };
   excuses.may_change = is_change_agreed(job);
-  CheckRun run = settle_check(job, check(commit, command), excuses);
+  CheckCommand first = command;
+  first.excused = foreseen_failures(job, command.script);
+  excuses.foreseen = true;
+  CheckRun run = settle_check(job, check(commit, first), excuses);
   if (agreed_terms(job).bool_or("ran", false) && command.script == std::string_view(job.item.verify))
     run.demand_tests();
   return run;

@@ -28,7 +28,13 @@ struct Excuses {
   // Whether a test that failed without the change may go on failing. Empty: none may.
   std::function<bool(const TestResult&)> may_stay = {};
   bool may_change = false;  // also in another way
+  bool foreseen = false;    // the first run went on past foreseen_failures(), of which none is excused yet
 };
+
+// The tests that a slow check is expected to fail in this run. Going on past them at once saves the second
+// run.
+[[nodiscard]] TestList foreseen_failures(const Job& job, std::string_view script);
+void foresee_failures(const Job& job, std::string_view script, const CheckRun& before);
 
 // The run that decides: `first`, or a later one that lists what was excused.
 [[nodiscard]] CheckRun settle_check(const Job& job, CheckRun first, const Excuses& excuses);

@@ -6,6 +6,7 @@
 #include <array>
 #include <thread>
 
+#include "checks/build_cache.h"
 #include "checks/colleagues.h"
 #include "checks/excuses.h"
 #include "checks/hunks/idle_slots.h"
@@ -19,15 +20,23 @@ namespace {
 constexpr int kUsedPlaceRepetition = -1;
 constexpr std::chrono::seconds kWorthNarrowing{2};  // a shorter check is mostly its runner's start
 
+HunkSearch hunk_search_for(const HunkTrialsRequest& request) {
+  const CheckRun& work = request.examined.work;
+  const bool may_narrow = !request.exact && !request.examined.red_tests.empty();
+  // A group of suspects would cost a whole run before any narrow one.
+  if (may_narrow && work.is_slow())
+    return {std::vector<bool>(request.suspect.size()), request.hunks.linked(), true};
+  return {request.suspect, request.hunks.linked(),
+          may_narrow && request.suspect.size() > 1 && work.process.duration >= kWorthNarrowing};
+}
+
 class HunkTrials {
  public:
   HunkTrials(const Job& job, const HunkTrialsRequest& request)
       : job_(job),
         request_(request),
         work_(request.examined.work),
-        search_(request.suspect, request.hunks.linked(),
-                !request.exact && !request.examined.red_tests.empty() && request.suspect.size() > 1 &&
-                    work_.process.duration >= kWorthNarrowing),
+        search_(hunk_search_for(request)),
         full_run_(work_.process.duration) {
     if (request.passes_without_all) search_.record_pass_without_all();
   }
@@ -83,6 +92,7 @@ class HunkTrials {
       const auto look = [&](Workplace& place) -> Status {
         const EnvironmentPlan* plan = place.plan();
         if (plan != nullptr && (!plan->start.empty() || !plan->wish.services.empty())) return {};
+        bring_build_cache(place, job_.item.verify);
         const Status ran = run_all(&place);
         EZ_TRY(switch_to(place.workspace(), request_.changes.work()));
         return ran;

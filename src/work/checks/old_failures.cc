@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/clock.h"
 #include "base/re2_text.h"
+#include "checks/narrow_trials.h"
 #include "checks/reading/check_text.h"
 #include "checks/red_before.h"
 #include "checks/results/test_comparison.h"
@@ -78,7 +79,15 @@ Result<std::string> why_run_counts(const Workplace& place, const std::string& ba
   options.excused = work.excused;
   CheckRun then;
   if (!first.empty()) {
+    if (work.is_slow()) options.only = work.old_failures;
     EZ_ASSIGN(then, run_clean_check(place.job(), first, options));
+    if (!options.only.empty() && !std::ranges::all_of(options.only, [&](const TestResult& test) {
+          const TestResult* same = then.tests ? then.tests->find(test) : nullptr;
+          return same != nullptr && fails_alike(test, *same);
+        })) {
+      options.only.clear();
+      EZ_ASSIGN(then, run_clean_check(place.job(), first, options));
+    }
   }
   for (const TestResult& test : work.old_failures) {
     const TestResult* same = then.tests ? then.tests->find(test) : nullptr;
@@ -105,7 +114,8 @@ Result<std::string> why_failures_count(TreeRuns& trees, const CheckRun& work) {
   const Git& git = *place.workspace().git();
   if (changes.paths([](const WorkFile&) { return true; }).empty()) return std::string("nothing was changed");
   EZ_ASSIGN(const std::string commit, changes.base_with_new_tests());
-  EZ_ASSIGN(const CheckRun without, trees.run(commit == changes.base() ? "before" : "new_tests", commit));
+  EZ_ASSIGN(const CheckRun without,
+            commit == changes.base() ? trees.list_earlier_tests() : run_new_tests(trees, commit));
   TestList green = turned_green(without, work, changes.tests());
   std::erase_if(green, [&](const TestResult& test) { return is_known_flaky(place.job(), test); });
   const auto is_own = [&](const TestResult& test) { return is_among_titles(changes.tests().added, test); };
@@ -125,9 +135,10 @@ Result<std::string> why_failures_count(TreeRuns& trees, const CheckRun& work) {
 }
 
 TestList changed_failures(TreeRuns& trees, TestList old) {
-  if (!trees.run_before().ok() || !trees.before().tests) return old;
+  const Result<CheckRun> earlier = trees.list_earlier_tests();
+  if (!earlier.ok() || !earlier->tests) return old;
   std::erase_if(old, [&](const TestResult& test) {
-    const TestResult* before = trees.before().tests->find(test);
+    const TestResult* before = earlier->tests->find(test);
     return before != nullptr && fails_alike(test, *before);
   });
   return old;

@@ -4,6 +4,7 @@
 
 #include "base/re2_text.h"
 #include "checks/baseline.h"
+#include "checks/narrow_trials.h"
 #include "checks/reading/check_text.h"
 #include "checks/verdict_cache.h"
 
@@ -39,7 +40,9 @@ class RedTrial {
         out_(out) {}
 
   Status run() {
-    EZ_TRY(check_red());
+    Status tried = check_red();
+    if (!tried.ok() && (rules_.red_green || tried.error().code() != Code::CommandTimeout)) return tried;
+    if (!tried.ok() && !red_) EZ_TRY(skip("too little of the task's time was left"));
     EZ_TRY(distrust_flaky());
     out_.evidence.set("red_before", red_ && !flaky_);
     if (red_ && !flaky_ && !red_by_.empty()) out_.evidence.set("red_by", red_by_);
@@ -107,7 +110,7 @@ class RedTrial {
   Status repeat(std::string_view tree, const std::string& commit, const CheckRun& first, int times) {
     if (first.process.stopped || (first.process.duration > kRepeatedCheck && !rules_.red_green)) return {};
     for (int i = 1; i <= times && !flaky_ && trees_.has_time(); ++i) {
-      EZ_ASSIGN(const CheckRun again, trees_.run(tree, commit, i));
+      EZ_ASSIGN(const CheckRun again, trees_.run_trial(tree, commit, first.only, i));
       note_flaky_tests(first, again);
       note_flaky_tests(again, first);
       flaky_ = again.passed() != first.passed();
@@ -146,12 +149,12 @@ class RedTrial {
     };
     if (const std::vector<std::string> test_files = changes_.paths(has_tests); !test_files.empty()) {
       EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
-      const Result<CheckRun> ran = trees_.run("new_tests", commit);
+      const Result<CheckRun> ran = run_new_tests(trees_, commit);
       // A dependency may need sources of the work to be installed.
       if (!ran.ok() && !lacks_environment(ran)) return ran.error();
       if (ran.ok()) out_.without_work = *ran;
       red_ = ran.ok() && !ran->passed() && take_red_tests(*ran);
-      if (red_ && trees_.lacks_earlier_tests()) EZ_TRY(trees_.run_before());  // in the place of a repetition
+      if (red_ && trees_.lacks_earlier_tests()) EZ_TRY(trees_.list_earlier_tests());  // saves a repetition
       if (red_) EZ_TRY(find_origin());
       if (red_) return repeat("new_tests", commit, *ran, repeats_of_red(*ran, test_files));
       if (rules_.red_green && ran.ok()) {

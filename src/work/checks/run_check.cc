@@ -4,6 +4,8 @@
 
 #include "base/plain_output.h"
 #include "base/sha256.h"
+#include "checks/build_cache.h"
+#include "checks/check_time.h"
 #include "checks/kept_tests.h"
 #include "checks/results/test_watch.h"
 #include "checks/verdict_turn.h"
@@ -90,10 +92,12 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
     run.failed_with = run.process.exit_code = 1;
     return run;
   }
+  const bool has_own_limit = command.timeout.count() > 0;
   TestWatch watch(place, command.script, command.only, command.excused);
   auto outcome = place.run_shell(
-      watch.script(), command.timeout, [&](std::string_view bytes) { show(watch.read(bytes)); }, true,
-      nullptr, [&](SandboxSpec& spec) { watch.show_in(spec); });
+      watch.script(), has_own_limit ? command.timeout : check_timeout(place),
+      [&](std::string_view bytes) { show(watch.read(bytes)); }, true, nullptr,
+      [&](SandboxSpec& spec) { watch.show_in(spec); });
   show(watch.end_output());
   run.text = place.job().secrets.masked(run.text + plain.flush());
   keep_end(0);
@@ -104,6 +108,12 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
     return run;
   }
   run.process = std::move(outcome->process);
+  if (auto& stopped = run.process.stopped;
+      stopped && stopped->code() == Code::CommandTimeout && !has_own_limit) {
+    stopped = Error(
+        Code::CommandTimeout,
+        "the check was stopped by `limits.check_timeout` of .ez/environment.yaml: " + stopped->message());
+  }
   if (run.process.stopped) return run;
   TestWatch::Seen seen = watch.finish();
   run.tests = std::move(seen.tests);
@@ -146,6 +156,7 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
   } else {
     const RunInPlace plain = [&](Workplace& place) { return run_check(place, command); };
     VisitResponse visit = visit_tree(job, std::move(tree), [&](Workplace& place) {
+      bring_build_cache(place, command.script);
       run = turn.run(place, check ? check : plain);
       return run.ran;
     });
@@ -154,6 +165,8 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
     if (visit.exit_code) run.failed_with = visit.exit_code;
   }
   run.provisional = provisional;
+  run.only = command.only;
+  run.store_key = turn.store_key();
   if (command.only.empty()) remember_tests(job, git, commit, command.script, run);
   return run;
 }

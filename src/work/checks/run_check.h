@@ -11,6 +11,7 @@
 namespace ez::agents::checks {
 
 inline constexpr std::size_t kMaxCheckText = 16 * 1024;  // of what a check printed, its end
+inline constexpr std::chrono::seconds kSlowCheck{5};     // a quicker one runs whole on every tree
 inline constexpr std::string_view kUnchangedNote = "verdict reused: nothing has changed since the last check";
 inline constexpr std::string_view kWithoutOutputsNote =
     "the check failed; once more without what the earlier one had left";
@@ -22,11 +23,12 @@ enum class Reuse {
   // For trees that are only compared with the work. A failure serves only in its own run, and a later attempt
   // uses no verdict of an earlier one, so that a retry is judged anew.
   kAny,
+  kBaseline,  // as kAny, and that of an earlier run's baseline (baseline_store.h)
 };
 
 struct CheckCommand {
   std::string_view script;
-  std::chrono::milliseconds timeout{0};  // 0: what is left of the job
+  std::chrono::milliseconds timeout{0};  // 0: check_timeout()
   bool logged = true;                    // it prints into the task's log
   Reuse reuse = Reuse::kNever;
   int repetition = 0;        // against flakiness: each number has a verdict of its own
@@ -55,18 +57,24 @@ struct CheckRun {
 
   std::shared_ptr<const TestResults> tests;  // null: no runner reported. Shared with the cache
   std::vector<std::string> report_notes;     // on reports that were ignored
-  TestList excused;                          // of its command
-  std::string shortfall;                     // why its status of 0 says nothing, such as "it ran no tests"
-  bool refused = false;                      // for that
-  bool hides_failure = false;                // its status is 0, but a test failed or did not load
-  std::string first_failure;                 // a test and its message
-  std::size_t named_bytes = 0;               // of `text`, which begins with the failed tests
+  TestList excused;                          // of its command, like the next
+  TestList only;
+  std::string store_key;        // of a baseline; empty: its verdict serves no other task
+  std::string shortfall;        // why its status of 0 says nothing, such as "it ran no tests"
+  bool refused = false;         // for that
+  bool hides_failure = false;   // its status is 0, but a test failed or did not load
+  std::string first_failure;    // a test and its message
+  std::size_t named_bytes = 0;  // of `text`, which begins with the failed tests
   // Of settle_check(): why tests were excused, and whether failed ones were run again.
   TestList old_failures;
   TestList flaky;
   bool retried = false;
 
   [[nodiscard]] bool passed() const { return ran.ok() && process.succeeded() && !refused && !hides_failure; }
+  [[nodiscard]] bool is_slow() const { return process.duration >= kSlowCheck; }
+  [[nodiscard]] bool lists_all_tests() const {
+    return tests && !tests->partial && !tests->broken && !tests->unfinished;
+  }
   // It failed because something did not compile or load, and no test failed by itself.
   [[nodiscard]] bool did_not_build() const;
   // Makes it fail if it has a shortfall.

@@ -17,20 +17,6 @@ namespace {
 constexpr std::size_t kMaxOpenedFiles = 100;
 constexpr std::size_t kMaxDependentFiles = 500;
 
-Result<std::vector<std::string>> programs_with_words(const Git& git, const std::string& commit,
-                                                     const std::set<std::string_view>& words) {
-  GitCall search;
-  search.arguments = {"grep", "-lzIFw"};
-  for (const std::string_view word : words)
-    search.arguments.insert(search.arguments.end(), {"-e", std::string(word)});
-  search.arguments.insert(search.arguments.end(), {commit, "--"});
-  EZ_ASSIGN(const ProcessOutcome found, git.run(search));
-  std::vector<std::string> paths = split_zero(found.out);
-  for (std::string& path : paths) path.erase(0, commit.size() + 1);
-  std::erase_if(paths, [](const std::string& path) { return !languages::is_program(path); });
-  return paths;
-}
-
 // By which other files use it. Empty: they need none.
 std::string_view import_name(std::string_view path) {
   const std::string_view stem = file_stem(path);
@@ -62,6 +48,20 @@ Result<TestsByFile> files_of_tests(const Git& git, const std::string& commit, co
 }
 
 }  // namespace
+
+Result<std::vector<std::string>> programs_with_words(const Git& git, const std::string& commit,
+                                                     const std::set<std::string_view>& words) {
+  GitCall search;
+  search.arguments = {"grep", "-lzIFw"};
+  for (const std::string_view word : words)
+    search.arguments.insert(search.arguments.end(), {"-e", std::string(word)});
+  search.arguments.insert(search.arguments.end(), {commit, "--"});
+  EZ_ASSIGN(const ProcessOutcome found, git.run(search));
+  std::vector<std::string> paths = split_zero(found.out);
+  for (std::string& path : paths) path.erase(0, commit.size() + 1);
+  std::erase_if(paths, [](const std::string& path) { return !languages::is_program(path); });
+  return paths;
+}
 
 Result<bool> may_depend_on(const Git& git, const std::string& commit, const TestList& tests,
                            std::vector<std::string> paths) {

@@ -10,6 +10,9 @@
 
 namespace ez::agents::checks {
 
+// The paths of those that have any of them.
+[[nodiscard]] Result<std::vector<std::string>> programs_with_words(const Git& git, const std::string& commit,
+                                                                   const std::set<std::string_view>& words);
 [[nodiscard]] Result<std::set<std::string>> calls_of_tests(const Git& git, const std::string& commit,
                                                            const TestList& tests);
 // Whether the file of one of the tests names one of `paths`, directly or through other files. True where

@@ -1,14 +1,17 @@
 #include "checks/tree_runs.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/ascii.h"
+#include "checks/baseline.h"
 #include "orchestration/file/scenarios.h"
 
 namespace ez::agents::checks {
 namespace {
 
-constexpr std::size_t kMaxListedRuns = 16;  // evidence has little room
+constexpr std::size_t kMaxListedRuns = 16;         // evidence has little room
+constexpr std::chrono::seconds kTimeToFinish{30};  // an attempt, after its last trial
 
 std::string trial_subject(std::string_view tree) {
   if (tree == "before") return "the tree before the change";
@@ -29,6 +32,14 @@ std::string trial_text(std::string_view tree, const CheckRun& ran, const TestCha
   return verify + " on the tree `" + std::string(tree) + "`: " + (ran.passed() ? "passes" : "fails");
 }
 
+// False where a failure has ended the runner or the script early.
+bool has_reached_all_tests(const CheckRun& before, const CheckRun& work, const TestChanges& read) {
+  return before.lists_all_tests() && work.lists_all_tests() &&
+         std::ranges::all_of(work.tests->tests, [&](const TestResult& test) {
+           return before.tests->find(test) != nullptr || is_among_titles(read.added, test);
+         });
+}
+
 }  // namespace
 
 bool has_check(const protocol::WorkItem& item) { return strip(item.verify) != orchestration::kNoOwnCheck; }
@@ -46,10 +57,25 @@ Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
     passed.process.exit_code = 0;
     return passed;
   }
+  const bool is_plain_before =
+      tree == "before" && options.only.empty() && options.excused.empty() && options.repetition == 0;
+  if (is_plain_before && plain_before_) {
+    if (!std::exchange(recorded_before_, true)) record(tree, *plain_before_, options);
+    return *plain_before_;
+  }
   if (tree != "work") place_.log().note("checking " + trial_subject(tree));
   EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, options));
-  if (!options.only.empty() || !has_check(place_.item())) return ran;
-  if (tree != "work" && tree != "moved_tests" && ran.tests) elsewhere_[std::string(tree)] = ran.tests;
+  if (is_plain_before && ran.is_slow()) {
+    plain_before_ = ran;
+    recorded_before_ = true;
+  }
+  if (options.only.empty() && has_check(place_.item())) record(tree, ran, options);
+  return ran;
+}
+
+void TreeRuns::record(std::string_view tree, const CheckRun& ran, const CheckOptions& options) {
+  if (tree != "work" && tree != "moved_tests" && ran.tests)
+    elsewhere_[std::string(tree) + (ran.only.empty() ? "" : ", in part")] = ran.tests;
   if (!options.of_work) place_.log().note(trial_text(tree, ran, changes_.tests(), options.repetition > 0));
   if (runs_.size() == kMaxListedRuns) runs_.erase(runs_.begin() + 1);
   runs_.emplace_back(Value::Map{{"tree", tree},
@@ -59,15 +85,24 @@ Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
                                 {"output_sha256", ran.output_sha256},
                                 {"environment", ran.environment.empty() ? Value() : Value(ran.environment)}});
   if (!ran.excused.empty()) runs_.back().set("excused", std::int64_t{std::ssize(ran.excused)});
+  if (!ran.only.empty()) runs_.back().set("selected", std::int64_t{std::ssize(ran.only)});
   if (ran.cached) runs_.back().set("cached", true);
-  return ran;
 }
 
-Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit, int repetition) {
+Result<CheckRun> TreeRuns::run_trial(std::string_view tree, const std::string& commit, const TestList& only,
+                                     int repetition) {
   CheckOptions options = limited_by(work_.process.duration);
   options.repetition = repetition;
+  options.only = only;
   options.excused = work_.excused;
-  return run(tree, commit, options);
+  const auto left = place_.job().time_left();
+  const bool is_cut = left && !rules_.red_green && has_time() && *left - kTimeToFinish < options.timeout;
+  if (is_cut) options.timeout = *left - kTimeToFinish;
+  EZ_ASSIGN(CheckRun ran, run(tree, commit, options));
+  if (is_cut && ran.process.stopped && ran.process.stopped->code() == Code::CommandTimeout)
+    return place_.job().timed_out();
+  if (!only.empty() && tree != "work") record(tree, ran, options);
+  return ran;
 }
 
 CheckRun TreeRuns::settle(std::string_view tree, const std::string& commit, const CheckOptions& options,
@@ -80,7 +115,9 @@ CheckRun TreeRuns::settle(std::string_view tree, const std::string& commit, cons
     other.repetition = extra.repetition;
     return extra.before ? run("before", changes_.base(), other) : run(tree, commit, other);
   };
-  return settle_check(place_.job(), first, {again, true, true, std::move(may_stay), accepts_changes()});
+  return settle_check(
+      place_.job(), first,
+      {again, true, true, std::move(may_stay), accepts_changes(), options.of_work != nullptr});
 }
 
 Result<CheckRun> TreeRuns::run_settled(std::string_view tree, const std::string& commit,
@@ -97,14 +134,38 @@ Result<CheckRun> TreeRuns::run_settled(std::string_view tree, const std::string&
 
 Status TreeRuns::run_before() {
   if (ran_before_) return {};
-  EZ_ASSIGN(before_, run("before", changes_.base()));
+  // Going on past the old failures would not make it pass.
+  if (plain_before_ && has_reached_all_tests(*plain_before_, work_, changes_.tests()) &&
+      fails_beyond(*plain_before_, work_)) {
+    EZ_ASSIGN(before_, run("before", changes_.base(), {}));
+  } else {
+    EZ_ASSIGN(before_, run_trial("before", changes_.base()));
+  }
   ran_before_ = true;
   return {};
 }
 
+Result<CheckRun> TreeRuns::list_earlier_tests() {
+  if (plain_before_ && has_reached_all_tests(*plain_before_, work_, changes_.tests()))
+    return run("before", changes_.base(), {});
+  EZ_TRY(run_before());
+  return before_;
+}
+
+TestList TreeRuns::failures_of_baseline() {
+  const protocol::WorkItem& item = place_.item();
+  if (!baseline_verdict(item, changes_.base()).value_or(true)) {
+    CheckOptions options;
+    options.reuse = Reuse::kAny;
+    const Result<CheckRun> before = run_clean_check(place_.job(), changes_.base(), options);
+    if (before.ok()) foresee_failures(place_.job(), item.verify, plain_before_.emplace(*before));
+  }
+  return foreseen_failures(place_.job(), item.verify);
+}
+
 bool TreeRuns::has_time() const {
   const auto left = place_.job().time_left();
-  return rules_.red_green || !left || *left > 2 * limited_by(work_.process.duration).timeout;
+  return rules_.red_green || !left || *left > 2 * (work_.process.duration + kTimeToFinish);
 }
 
 // `new_tests` shows what the work's code makes vanish, and `protected` what its tests and settings do.

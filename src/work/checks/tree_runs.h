@@ -22,8 +22,9 @@ class TreeRuns {
 
   [[nodiscard]] Result<CheckRun> run(std::string_view tree, const std::string& commit,
                                      const CheckOptions& options);
-  // Goes on past the work's old failures.
-  [[nodiscard]] Result<CheckRun> run(std::string_view tree, const std::string& commit, int repetition = 0);
+  // Goes on past the work's old failures. COMMAND_TIMEOUT: it was ended to leave the attempt time to finish.
+  [[nodiscard]] Result<CheckRun> run_trial(std::string_view tree, const std::string& commit,
+                                           const TestList& only = {}, int repetition = 0);
   // `first` has run with `options`.
   [[nodiscard]] CheckRun settle(std::string_view tree, const std::string& commit, const CheckOptions& options,
                                 const CheckRun& first, decltype(Excuses::may_stay) may_stay);
@@ -32,6 +33,10 @@ class TreeRuns {
                                              CheckOptions options);
   // Runs at most once, for before().
   [[nodiscard]] Status run_before();
+  // A run on that tree for the sake of its tests; it need not go on past old failures to list them.
+  [[nodiscard]] Result<CheckRun> list_earlier_tests();
+  // Before the run on the work: foreseen_failures(), as the run's baseline has shown them.
+  [[nodiscard]] TestList failures_of_baseline();
 
   // For one more run: what is only measured must not cost good work its time.
   [[nodiscard]] bool has_time() const;
@@ -40,6 +45,7 @@ class TreeRuns {
   // Whether old failures may fail in another way than before.
   [[nodiscard]] bool accepts_changes() const;
 
+  [[nodiscard]] const CheckRun& work() const { return work_; }
   [[nodiscard]] const CheckRun& before() const { return before_; }
   [[nodiscard]] const Value::List& listed() const { return runs_; }  // for the evidence
   [[nodiscard]] const auto& elsewhere() const { return elsewhere_; }
@@ -48,12 +54,16 @@ class TreeRuns {
   [[nodiscard]] const WorkChanges& changes() const { return changes_; }
 
  private:
+  void record(std::string_view tree, const CheckRun& ran, const CheckOptions& options);
+
   const Workplace& place_;
   const orchestration::CheckRules& rules_;
   const WorkChanges& changes_;
   CheckRun& work_;
   CheckRun before_;
   bool ran_before_ = false;
+  std::optional<CheckRun> plain_before_;                                 // with nothing excused
+  bool recorded_before_ = false;                                         // that one
   std::map<std::string, std::shared_ptr<const TestResults>> elsewhere_;  // the tests of other trees, by tree
   Value::List runs_;
 };

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "checks/baseline_store.h"
 #include "checks/reading/check_text.h"
 #include "sandbox/files.h"
 
@@ -36,6 +37,8 @@ VerdictTurn::VerdictTurn(const Job& job, const CheckedTree& tree, const CheckCom
     : job_(job) {
   const std::optional<VerdictKey> key = verdict_key(job, tree, command);
   if (!key) return;
+  key_ = key->content;
+  is_storable_ = command.reuse == Reuse::kBaseline && !tree_names_task(tree);
   slot_ = job.host.verdicts->slot(key->content, key->task);
   // Only now is the search of the tree worth its time.
   if (slot_->task() != key->task && tree_names_task(tree))
@@ -47,15 +50,36 @@ VerdictTurn::VerdictTurn(const Job& job, const CheckedTree& tree, const CheckCom
     return command.reuse != Reuse::kNever && !job.cancel.cancelled() && (!left || waited < *left) &&
            (command.timeout.count() == 0 || waited < command.timeout);
   };
-  std::string by;
-  known_ = slot_->begin([&](const KnownVerdict& known) { return verdict_serves(known, job.item, command); },
-                        may_wait, by);
+  std::string by = (command.reuse == Reuse::kBaseline ? "an earlier " : job.item.run + "/") + "baseline";
+  known_ = stored_verdict(command);
+  if (!known_)
+    known_ = slot_->begin([&](const KnownVerdict& known) { return verdict_serves(known, job.item, command); },
+                          may_wait, by);
   if (!known_) return;
   known_->cached = true;
   if (quiet) return;
   job.log.note(std::string("verdict reused: the check ") + (known_->passed() ? "passed" : "failed") +
                " on the same tree for " + by + ", in " + std::to_string(known_->process.duration.count()) +
                " ms");
+}
+
+// Other tasks take only what the baseline of their own run has accepted.
+std::optional<CheckRun> VerdictTurn::stored_verdict(const CheckCommand& command) const {
+  const std::optional<BaselineStore> store = BaselineStore::of(job_);
+  if (!store || job_.item.attempt > 1) return std::nullopt;
+  if (command.reuse == Reuse::kAny) return store->find(key_ + run_key(job_));
+  return command.reuse == Reuse::kBaseline ? store->find(key_) : std::nullopt;
+}
+
+void VerdictTurn::forget_stored_unless(const CheckRun& ran) const {
+  const std::optional<BaselineStore> store = BaselineStore::of(job_);
+  const std::optional<CheckRun> stored = store ? store->find(key_) : std::nullopt;
+  const auto failures = [](const CheckRun& one) {
+    return ids_of(one.tests ? one.tests->with(TestOutcome::kFailed) : TestList());
+  };
+  if (!stored || (stored->passed() == ran.passed() && failures(*stored) == failures(ran))) return;
+  store->forget(key_);
+  store->forget(key_ + run_key(job_));
 }
 
 VerdictTurn::~VerdictTurn() {
@@ -68,6 +92,7 @@ CheckRun VerdictTurn::run(Workplace& place, const RunInPlace& check) {
   const int watch = cache.watch_reads(show_copy_of_head(place));
   CheckRun ran = check(place);
   if (cache.was_read(watch) || !ran.ran.ok() || ran.process.stopped || job_.cancel.cancelled()) return ran;
+  forget_stored_unless(ran);
   CheckRun kept;
   kept.process = ran.process;
   kept.failed_with = ran.failed_with;

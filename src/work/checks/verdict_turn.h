@@ -22,11 +22,18 @@ class VerdictTurn {
 
   // Nullopt: the check has to run.
   [[nodiscard]] const std::optional<CheckRun>& known() const { return known_; }
+  // As in CheckRun; after run(), unless the verdict is known.
+  [[nodiscard]] std::string store_key() const { return is_storable_ && (known_ || found_) ? key_ : ""; }
   // Calls `check`, which runs it in that place, and keeps its verdict.
   [[nodiscard]] CheckRun run(Workplace& place, const RunInPlace& check);
 
  private:
+  [[nodiscard]] std::optional<CheckRun> stored_verdict(const CheckCommand& command) const;
+  void forget_stored_unless(const CheckRun& ran) const;
+
   const Job& job_;
+  std::string key_;
+  bool is_storable_ = false;
   std::shared_ptr<VerdictSlot> slot_;  // null: it is not cached
   std::optional<CheckRun> known_;
   std::optional<KnownVerdict> found_;

@@ -32,6 +32,7 @@ std::vector<Ecosystem> ecosystems() {
   out.programs = "cmake ctest ninja meson";
   out.installations = {{"share/cmake-*", "bin share"}};
   out.libraries = {{"cmake", "share/cmake-*"}};
+  out.build_caches = {{".cache/ccache", ""}};
   return {out};
 }
 

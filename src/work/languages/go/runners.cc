@@ -152,14 +152,15 @@ void GoLines::end(std::string& shown) {
 }
 
 std::string go_run_option(const TestList& only) {
-  static const RE2 kFunction(R"((?:Test|Example|Fuzz)\w*)");
+  static const RE2 kFunction(R"((?:Test|Example|Fuzz)[\pL\d_]*)");
   std::string names;
   for (const TestResult& test : only) {
-    const std::string function = test.name.substr(0, test.name.find('/'));
-    if (!RE2::FullMatch(function, kFunction) || names.size() > kMaxSelectionBytes) return "";
+    const std::string function = test.name.substr(0, test.name.find_first_of("/ "));
+    if (names.size() > kMaxSelectionBytes) return "";
+    if (!RE2::FullMatch(function, kFunction) || ("|" + names).ends_with("|" + function)) continue;
     names += (names.empty() ? "" : "|") + function;
   }
-  return names.empty() ? "" : " -run '^(" + names + ")$'";
+  return only.empty() ? "" : " -run '^(" + names + ")$'";
 }
 
 std::optional<RunnerOptions> go_options(const RunnerCommand& command) {
@@ -178,6 +179,10 @@ std::optional<RunnerOptions> go_options(const RunnerCommand& command) {
 
 void add_runners(Ecosystem& out) {
   out.runner_options = go_options;
+  out.shared_state = R"(^func (?:init|TestMain)\(|^var _ =|\bos\.(?:Setenv|Chdir)\()";
+  out.tests_share_folder = R"(.*_test\.go)";
+  // As `go clean -testcache`: Go does not know all that a test's result depends on.
+  out.build_caches = {{".cache/go-build", "echo $(($(date +%s) + 1))000000000 > testexpire.txt"}};
   out.result_lines = {make_lines<GoLines>};
   out.runs_no_tests = R"(-run[ =]['"]?(?:\^\$|NONE|[Xx]{3})|-count[ =]0\b)";
   out.build_failures = R"(\[(?:build|setup) failed\])";

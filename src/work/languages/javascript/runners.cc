@@ -264,9 +264,11 @@ void BunLines::read(std::string_view line) {
 void add_runners(Ecosystem& out) {
   out.hook = {.variable = "NODE_OPTIONS",
               .value = "--require=/ez/hooks/node.cjs",
-              .wanted_by = R"(jest|vitest|react-scripts|\s--test\b)",
+              .wanted_by = R"(jest|vitest|mocha|react-scripts|\s--test\b)",
               .prevented_by = "NODE_OPTIONS|node-options|-permission"};
   out.result_lines = {make_lines<TapLines>, make_lines<NodeSpecLines>, make_lines<BunLines>};
+  out.shared_state =
+      R"((?:\b(?:global|globalThis|process\.env|prototype)|\brequire\(.*\))\.\w+ *=[^=]|require\.cache)";
   out.runs_no_tests =
       R"(passWithNoTests|jest[^;&\n]*\|\| *(?:true|:)|--(?:onlyChanged|changed|lastCommit|findRelatedTests))";
   out.found_no_tests = "^[^ ]+ tests 0$|^ +0 passing";

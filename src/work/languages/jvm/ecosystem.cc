@@ -110,7 +110,7 @@ std::string maven_test_options(const TestList& only) {
   for (const TestResult& test : only) {
     std::string name;
     if (!RE2::FullMatch(test.suite, kClass, &name) || names.size() > kMaxSelectionBytes) return "";
-    names += (names.empty() ? "" : ",") + name;
+    if (!("," + names).ends_with("," + name)) names += (names.empty() ? "" : ",") + name;
   }
   return names.empty()
              ? ""
@@ -188,6 +188,7 @@ std::vector<Ecosystem> ecosystems() {
   out.keeps_settings = keeps_jvm_settings;
 
   out.runner_options = maven_options;
+  out.shared_state = R"(\bSystem\.setProperty\(|\.setDefault\(|\bstatic \{|@(?:Configuration|Component)\b)";
   out.result_lines = {make_lines<MavenLines>};
   out.before_stack = "\n\tat ";
   out.report_folders = "target|(?:surefire|failsafe)-reports";

@@ -117,6 +117,7 @@ std::optional<RunnerOptions> cargo_options(const RunnerCommand& command) {
 
 void add_runners(Ecosystem& out) {
   out.runner_options = cargo_options;
+  out.shared_state = R"(\bset_var\()";
   out.result_lines = {make_lines<CargoLines>};
   out.report_folders = "target|nextest(?:/[^/]+)?";
   out.build_failures = "could not compile";

@@ -1,5 +1,6 @@
 #include "worker/attempt/attempt.h"
 
+#include "checks/check_time.h"
 #include "orchestration/file/shell_place.h"
 #include "worker/attempt/colleagues.h"
 #include "worker/steps/artifacts.h"
@@ -85,7 +86,17 @@ class Attempt {
 
   Status work() {
     const OverlapWatch watch(*place_, request_.calls());
-    return work_->run();
+    return clock_.run(*place_, [this] { return work_->run(); });
+  }
+
+  Result<bool> work_on(const Error& failure, const std::string& text) {
+    bool again = false;
+    const auto mend = [&]() -> Status {
+      EZ_ASSIGN(again, work_->fix(failure, text));
+      return {};
+    };
+    EZ_TRY(clock_.run(*place_, mend));
+    return again;
   }
 
   Status output() { return take_output({*place_, work_->response.output}, output_); }
@@ -97,7 +108,7 @@ class Attempt {
   Result<bool> fix(const Error& failure, const std::string& text) {
     if (is_about_gaps(failure)) return add_tests(failure, text);
     const Value earlier = summary_output(*place_, work_->response);
-    EZ_ASSIGN(const bool again, work_->fix(failure, text));
+    EZ_ASSIGN(const bool again, work_on(failure, text));
     keep_summary(*place_, earlier, work_->response);
     if (again && work_->response.output) EZ_TRY(output());
     return again;
@@ -107,7 +118,7 @@ class Attempt {
   Result<bool> add_tests(const Error& gaps, const std::string& text) {
     RunnerResponse& response = work_->response;
     const auto ending = std::tuple(response.output, response.exit_code, response.final);
-    Result<bool> added = work_->fix(gaps, text);
+    Result<bool> added = work_on(gaps, text);
     std::tie(response.output, response.exit_code, response.final) = ending;
     return added;
   }
@@ -185,6 +196,7 @@ class Attempt {
   const AttemptRequest& request_;
   const Job& job_;
   Runner& runner_;
+  checks::AgentClock clock_{job_.item};
   protocol::TaskResult result_ = unfinished_result(job_);
   std::optional<Workspace> workspace_;  // these four come together
   std::optional<Workplace> place_;

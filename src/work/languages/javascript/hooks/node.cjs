@@ -1,4 +1,4 @@
-// Reports the tests of Jest and Vitest to ez without a change to their options or output, and lets these and
+// Reports the tests of Jest, Vitest and Mocha to ez without a change to their options or output, and lets these and
 // node:test go on after excused failures. Only the outermost runner is hooked. Any version of Node.js may read this.
 'use strict';
 const fs = require('fs');
@@ -20,13 +20,15 @@ function safely(work) {
 }
 
 // Gives the ids of the tests that are `excused`, and of the `only` ones that have to run.
+const readAsked = () => JSON.parse(fs.readFileSync(path.join(__dirname, 'asked.json'), 'utf8'));
+
 function leaveEnvironment() {
   for (const [name, separator, own] of [['NODE_OPTIONS', ' ', '--require=' + __filename], ['PYTHONPATH', ':', __dirname]]) {
     const parts = (process.env[name] || '').split(separator);
     if (process.env[name] === own) delete process.env[name];
     else if (parts.includes(own)) process.env[name] = parts.filter((part) => part !== own).join(separator);
   }
-  return JSON.parse(fs.readFileSync(path.join(__dirname, 'asked.json'), 'utf8'));
+  return readAsked();
 }
 
 // True: tests have failed, and all of them are excused.
@@ -47,12 +49,12 @@ function afterFirstCall(prototype, method, work) {
   };
 }
 
-// Whole files, because their tests often share state. All of them, if none has a test that is asked for.
+// Whole files, because their tests often share state. Any one, if the tests are those of another runner: none would be an error.
 function narrowSequencer(prototype, only, pathOf) {
   const sort = prototype.sort;
   prototype.sort = function (files) {
     const asked = files.filter((file) => only.some((id) => id.startsWith(path.relative('/workspace', String(pathOf(file))) + '::')));
-    return sort.call(this, asked.length ? asked : files);
+    return sort.call(this, asked.length ? asked : files.slice(0, 1));
   };
 }
 
@@ -131,16 +133,41 @@ function hookVitest(folder, { only, excused }) {
   }).catch(() => {});
 }
 
-// By the outermost group or test. Before version 22, a pattern also leaves out the subtests of a test that it matches.
+function hookMocha(folder, { only, excused }) {
+  const { prototype } = require(folder).Runner;
+  const run = prototype.run;
+  const fileOf = (one) => path.relative('/workspace', one.file || '/workspace');
+  const isAsked = (one) => !only.length || only.some((id) => id.startsWith(fileOf(one) + '::'));
+  prototype.run = function (done, ...more) {
+    prototype.run = run;
+    leaveEnvironment();  // only now: its command may start Node.js again
+    const records = [];
+    const add = (outcome) => (test, error) => safely(() => {
+      if (test.type !== 'test') return records.push(['broken']);  // a hook, whose tests are left out
+      const failure = error ? [error.message, /AssertionError/.test(error.name) ? 'assertion' : 'error'] : [];
+      records.push([outcome, fileOf(test), test.titlePath().join(' > ')].concat(failure));
+    });
+    this.suite.suites = this.suite.suites.filter(isAsked);
+    this.suite.tests = this.suite.tests.filter(isAsked);
+    this.on('pass', add('passed')).on('fail', add('failed')).on('pending', add('skipped'));
+    return run.call(this, (failures) => done(report(records, excused) && !this.suite.bail() ? 0 : failures), ...more);
+  };
+}
+
+// By the outermost group or test. Before version 22, a pattern also leaves out the subtests of a test that it matches, so
+// it is given only to files that have none of the names.
 function narrowNodeTest(only) {
-  if (parseInt(process.versions.node, 10) < 22 || process.execArgv.some((option) => /coverage|pattern|config/.test(option))) return;
-  const names = only.map((id) => id.split(/::| > | \(\d+\)$/)[0]);
+  const version = parseInt(process.versions.node, 10);
+  if (version < 20 || process.execArgv.some((option) => /coverage|pattern|config/.test(option))) return;
+  const names = Array.from(new Set(only.map((id) => id.split(/::| > | \(\d+\)$/)[0])));
   if (!names.length || names.length > 100 || names.some((name) => /\.[cm]?[jt]s$/.test(name))) return;
   const pattern = '^(' + names.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|') + ')';
+  const hasName = (file) => !fs.existsSync(file) || new RegExp(pattern.slice(1)).test(fs.readFileSync(file, 'utf8'));
   const { prototype } = require('child_process').ChildProcess;
   const spawn = prototype.spawn;
   prototype.spawn = function (options) {
-    if ((options.envPairs || []).some((pair) => pair.startsWith('NODE_TEST_CONTEXT='))) options.args.splice(1, 0, '--test-name-pattern=' + pattern);
+    const isTestFile = (options.envPairs || []).some((pair) => pair.startsWith('NODE_TEST_CONTEXT='));
+    if (isTestFile && (version >= 22 || !hasName(options.args[options.args.length - 1]))) options.args.splice(1, 0, '--test-name-pattern=' + pattern);
     return spawn.call(this, options);
   };
 }
@@ -162,5 +189,7 @@ safely(() => {
   if (process.execArgv.includes('--test')) return hookNodeTest(leaveEnvironment());
   const program = fs.existsSync(process.argv[1] || '') ? fs.realpathSync(process.argv[1]) : '';
   if (/\/(jest(-cli)?\/bin\/jest|react-scripts\/scripts\/test)\.js$/.test(program)) hookJest(leaveEnvironment());
+  const mocha = /^(.*\/mocha)\/(bin\/_?mocha|lib\/cli\/cli)(\.c?js)?$/.exec(program);
+  if (mocha && !process.argv.some((word) => /(^|=)tap$/.test(word))) hookMocha(mocha[1], readAsked());
   if (program.endsWith('/vitest/vitest.mjs') && !process.argv.includes('bench')) hookVitest(path.dirname(program), leaveEnvironment());
 });

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 
 HERE = os.path.dirname(__file__)
 MAX_TEXT = 4000
+NO_TESTS = 5  # an exit status
 SETUP = ("setUp", "asyncSetUp", "setUpClass", "setUpModule", "setUpTestData")
 
 
@@ -27,6 +28,7 @@ class Report:
         with open(HERE + "/asked.json", encoding="utf-8") as file:
             asked = json.load(file)
         self.only, self.excused = set(asked["only"]), set(asked["excused"])
+        self.only |= {test.partition(" ")[0] for test in self.only}  # without a subtest, or the number of a namesake
         self.file = os.open("/ez/tests/report", os.O_WRONLY | os.O_APPEND)
         for name, separator, own in (("PYTHONPATH", ":", HERE), ("NODE_OPTIONS", " ", f"--require={HERE}/node.cjs")):
             parts = os.environ.get(name, "").split(separator)
@@ -72,7 +74,7 @@ def pytest_plugin(report: Report) -> object:
     class Plugin:
         @pytest.hookimpl(trylast=True)
         def pytest_collection_modifyitems(self, items: list[Any]) -> None:
-            items[:] = [item for item in items if item.nodeid in report.only] or items
+            items[:] = [item for item in items if item.nodeid in report.only or not report.only]
 
         def pytest_collectreport(self, report: Any) -> None:
             if report.failed:
@@ -110,6 +112,16 @@ def pytest_plugin(report: Report) -> object:
     return Plugin()
 
 
+def narrow_pytest(config: Any, only: set[str]) -> None:
+    """For its plugins: some tests reach no threshold of coverage, and the workers of xdist have no hook."""
+    coverage = getattr(config.pluginmanager.getplugin("_cov"), "options", None)
+    if coverage is not None:
+        coverage.cov_fail_under = 0
+    files = sorted({os.path.basename(test.partition("::")[0]) for test in only if ".py::" in test})
+    if getattr(config.option, "numprocesses", 0) and files and all(name[:-3].isidentifier() for name in files) and not config.option.keyword:
+        os.environ["PYTEST_ADDOPTS"] = f"{os.environ.get('PYTEST_ADDOPTS', '')} -k '{' or '.join(files)}'"
+
+
 def hook_pytest(module: Any) -> None:
     plain = module.wrap_session
 
@@ -120,7 +132,10 @@ def hook_pytest(module: Any) -> None:
         report = Report()
         try:
             config.pluginmanager.register(pytest_plugin(report))
-            return plain(config, doit)
+            if report.only:
+                narrow_pytest(config, report.only)
+            status = plain(config, doit)
+            return 0 if report.only and status == NO_TESTS else status  # they may be those of another runner
         finally:
             report.end()
 
@@ -172,7 +187,8 @@ def unittest_failure(error: Any) -> tuple[str, str]:
 def narrowed(suite: Any, only: set[str]) -> list[Any]:
     if hasattr(suite, "_tests"):
         return [test for part in suite for test in narrowed(part, only)]
-    return [suite] if "::".join(suite.id().rsplit(".", 1)) in only else []
+    name = "::".join(suite.id().rsplit(".", 1))
+    return [suite] if name in only or name.startswith("unittest.loader.") else []  # or a file that did not load
 
 
 def hook_unittest(module: Any) -> None:
@@ -192,11 +208,16 @@ def hook_unittest(module: Any) -> None:
                 report.write("partial")
             return result
 
-        if report.only and type(test) is unittest.TestSuite and len(narrowed(test, report.only)) == len(report.only):
+        if report.only and type(test) is unittest.TestSuite:
             test = unittest.TestSuite(narrowed(test, report.only))
+        elif report.only and hasattr(test, "subsuites"):  # Django's --parallel
+            test.subsuites = [part for part in test.subsuites if narrowed(part, report.only)]
         self._makeResult = make_result
         try:
-            return plain(self, test)
+            result = plain(self, test)
+            if report.only and getattr(result, "testsRun", 1) == 0:
+                result.testsRun = 1  # or it ends with NO_TESTS
+            return result
         finally:
             self._makeResult = make
             report.end()

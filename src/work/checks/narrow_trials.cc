@@ -1,0 +1,95 @@
+#include "checks/narrow_trials.h"
+
+#include <algorithm>
+
+#include "checks/concerned_tests.h"
+
+namespace ez::agents::checks {
+namespace {
+
+std::nullopt_t run_all_tests(const TreeRuns& trees, const std::string& why) {
+  trees.place().log().note("all tests have to run: " + why);
+  return std::nullopt;
+}
+
+// Nullopt: all.
+std::optional<TestList> select_tests(TreeRuns& trees, Result<ConcernedTests> (*find)(const ConcernRequest&)) {
+  const CheckRun& work = trees.work();
+  if (!work.is_slow() || trees.rules().strong || !trees.has_time()) return std::nullopt;
+  if (!work.lists_all_tests()) return run_all_tests(trees, "the runner does not list them");
+  const Result<CheckRun> before = trees.list_earlier_tests();
+  if (!before.ok() || !before->lists_all_tests())
+    return run_all_tests(trees, "those before the change are not known");
+  const ProtectedPaths paths = protected_paths_of(trees.place().item());
+  Result<ConcernedTests> found =
+      find({*trees.place().workspace().git(), paths, trees.changes(), *before->tests, *work.tests});
+  if (!found.ok()) return run_all_tests(trees, found.error().message());
+  if (!found->why_all.empty()) return run_all_tests(trees, found->why_all);
+  return std::move(found->tests);
+}
+
+// Whether it ran each of these that had passed.
+bool has_run_tests(const CheckRun& run, const TestList& tests) {
+  return run.tests && std::ranges::all_of(tests, [&](const TestResult& test) {
+           const TestResult* same = run.tests->find(test);
+           return test.outcome != TestOutcome::kPassed ||
+                  (same != nullptr && same->outcome != TestOutcome::kSkipped);
+         });
+}
+
+bool passes_selection(const CheckRun& run) {
+  return run.passed() && has_run_tests(run, run.only) && !run.tests->ran_none();
+}
+
+// A test may need those before it, so its failure counts only if it passes alone with the work.
+bool fails_for_lack_of_work(TreeRuns& trees, const CheckRun& without) {
+  TestList red = without.only;
+  const bool not_built = without.did_not_build();
+  std::erase_if(red, [&](const TestResult& test) {
+    const TestResult* same = without.tests ? without.tests->find(test) : nullptr;
+    return test.outcome != TestOutcome::kPassed ||
+           (same == nullptr ? !not_built : same->outcome != TestOutcome::kFailed);
+  });
+  const auto passes = [&](const TestList& only) {
+    const Result<CheckRun> ran = trees.run_trial("work", trees.changes().work(), only);
+    return ran.ok() && passes_selection(*ran);
+  };
+  return !red.empty() && (passes(red) || (red.size() < without.only.size() && passes(without.only)));
+}
+
+// Their text shows that the work has changed them, which is a doubt anyway.
+bool fails_in_changed_tests(const CheckRun& run, const TestChanges& read) {
+  return run.tests && std::ranges::any_of(run.tests->with(TestOutcome::kFailed), [&](const TestResult& test) {
+           return !lists_test(run.excused, test) && is_among_titles(read.weakened, test);
+         });
+}
+
+}  // namespace
+
+Result<CheckRun> run_earlier_tests(TreeRuns& trees, const std::string& commit) {
+  if (const std::optional<TestList> only = select_tests(trees, earlier_tests_concerned)) {
+    if (only->empty()) {
+      trees.place().log().note(
+          "the earlier tests are not run again: the new test files concern none of them");
+      return trees.work();
+    }
+    EZ_ASSIGN(CheckRun ran, trees.run_trial("protected", commit, *only));
+    if (passes_selection(ran) || fails_in_changed_tests(ran, trees.changes().tests())) return ran;
+    run_all_tests(trees, "the selected ones do not decide");
+  }
+  CheckOptions options;
+  options.reuse = Reuse::kAny;
+  return trees.run_settled("protected", commit, options);
+}
+
+Result<CheckRun> run_new_tests(TreeRuns& trees, const std::string& commit) {
+  if (const std::optional<TestList> only = select_tests(trees, new_tests_concerned); only && !only->empty()) {
+    EZ_ASSIGN(CheckRun ran, trees.run_trial("new_tests", commit, *only));
+    const bool ran_all = !ran.first_failure.empty() && has_run_tests(ran, trees.work().tests->tests);
+    if (ran_all || passes_selection(ran) || fails_for_lack_of_work(trees, ran)) return ran;
+    run_all_tests(trees, "the selected ones do not decide");
+  }
+  return trees.run_trial("new_tests", commit);
+}
+
+}  // namespace ez::agents::checks
