@@ -248,7 +248,7 @@ def pytest_runtest_protocol(item):
         self.assert_merged(self.play({"price": "41"}, {"mender": f"if grep -q '<b>sum: it is 41' $PROMPT; then {FIX}fi"}, verify=verify))
 
 
-class RunnersTest(Shop):
+class NodeRunners(Shop):
     patience = 900
 
     @classmethod
@@ -261,6 +261,8 @@ class RunnersTest(Shop):
         with mock.patch.dict(os.environ, EZ_INTERNAL_HOSTS="npm,crates,maven"):  # a mirror may answer for them
             super().setUpClass()
 
+
+class RunnersTest(NodeRunners):
     def assert_retries_alone(self, files: dict[str, str], verify: str, other: str, luck: str = FLAKY, **keys: Any) -> None:
         """`other` is in the output of a whole run. Only a check that is not protected logs its retries."""
         self.assert_tells_each_test(files, verify, luck, **keys)

@@ -9,8 +9,7 @@ namespace {
 
 // The lease of a merge is longer than that of an attempt.
 bool has_time_of_job(const protocol::WorkItem& item) {
-  return item.environment.string_or("from", "") == "repository" &&
-         item.start_to_close_ms >= orchestration::kJobAttemptMs;
+  return learns_from_repository(item) && item.start_to_close_ms >= orchestration::kJobAttemptMs;
 }
 
 }  // namespace
