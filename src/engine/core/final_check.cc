@@ -289,6 +289,7 @@ void take_verdict(Context& context, Run& run, std::uint32_t index, const pb::Rep
   const std::string commit = run.final_check->commit;
   const Value evidence = parsed_or_null(result.evidence());
   Value verdict = verdict_with_facts(context, commit, passed, evidence);
+  if (const Value* steps = evidence.find("steps")) verdict.set("steps", *steps);
   const bool ran = passed || result.error_code() == kCheckFailed;
   if (!ran)
     verdict.set("error", result.error_code() + ": " +

@@ -79,6 +79,18 @@ Value without_shared_counts(const Run& run, const Task& task, Value ran) {
   return ran;
 }
 
+// Every merge runs all steps of the project. A resumed run may have merged nothing itself.
+Value project_steps_on(const Run& run, const Task* last_merge, const std::string& commit) {
+  if (last_merge != nullptr)
+    return checked_commit(*last_merge) == commit ? member_at(merge_check_view(*last_merge), "steps")
+                                                 : Value();
+  for (std::uint32_t i = 0; i < run.tasks.size() && run.final_check; ++i) {
+    const Value last = final_verdict(run.tasks[i]);
+    if (last.string_or("commit", "") == commit) return member_at(last, "steps");
+  }
+  return {};
+}
+
 }  // namespace
 
 Verdicts::Verdicts(const Run& run, const std::string& commit)
@@ -198,6 +210,7 @@ Value Verdicts::of_tasks(std::span<const std::uint32_t> indexes) const {
   if (facts.tasks.empty()) return {};
   facts.commit = commit_;
   facts.is_settled = is_settled_;
+  facts.steps = project_steps_on(run_, last_merge_, commit_);
   return to_value(derive(facts));
 }
 
@@ -208,6 +221,7 @@ Value Verdicts::of_run() const {
   }
   if (run_.goal) facts.goal = goal_facts();
   if (facts.tasks.empty() && !facts.goal) return {};
+  facts.steps = project_steps_on(run_, last_merge_, commit_);
   if (run_.state == RunState::kFailed) facts.failure = run_.error.code;
   return to_value(derive(facts));
 }

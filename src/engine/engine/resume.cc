@@ -13,16 +13,20 @@ namespace ez::engine {
 
 namespace {
 
-// The failures that a task was allowed to leave, and the tests that its merge lost; empty: there are none.
+// The failures that a task was allowed to leave, its steps, and the tests that its merge lost; empty: none.
 std::string lasting_evidence(const core::Task& task) {
-  Value tests = member_at(parsed_or_null(task.get().evidence), "tests");
+  const Value evidence = parsed_or_null(task.get().evidence);
+  Value tests = member_at(evidence, "tests");
   const Value merged = parsed_or_null(task.get().merge_evidence);
   if (const Value* lost = merged.find("lost_tests")) {
     if (!tests.is_map()) tests = Value::Map{{"partial", true}};
     tests.set("lost_tests", *lost);
   }
-  if (tests.int_or("failed", 0) == 0 && tests.find("lost_tests") == nullptr) return "";
-  return to_json(Value(Value::Map{{"tests", std::move(tests)}}));
+  Value lasting;
+  if (tests.int_or("failed", 0) != 0 || tests.find("lost_tests") != nullptr)
+    lasting.set("tests", std::move(tests));
+  if (const Value* steps = evidence.find("steps")) lasting.set("steps", *steps);
+  return lasting.is_null() ? "" : to_json(lasting);
 }
 
 // What a new run takes over: every completed task but those that are done again.

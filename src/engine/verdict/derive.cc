@@ -7,18 +7,11 @@
 #include "base/name_list.h"
 #include "base/value_members.h"
 #include "verdict/findings.h"
+#include "verdict/project_steps.h"
 #include "verdict/steps.h"
 
 namespace ez::verdict {
 namespace {
-
-constexpr std::size_t kMaxNamesInSummary = 3;
-
-std::string first_names(std::vector<std::string> names) {
-  const bool has_more = names.size() > kMaxNamesInSummary;
-  if (has_more) names.resize(kMaxNamesInSummary);
-  return name_list(names) + (has_more ? " and others" : "");
-}
 
 // Empty: the task has not stopped short.
 std::string why_stopped(const TaskFacts& task) {
@@ -51,13 +44,14 @@ bool failed_untouched(const TaskFacts& task, const std::string& command) {
 
 class Deriver {
  public:
-  explicit Deriver(const RunFacts& run) : run_(run) {}
+  explicit Deriver(const RunFacts& run) : run_(run), project_(project_steps_of(run)) {}
 
   Verdict derive() {
     if (run_.goal) take_goal(*run_.goal);
     for (const TaskFacts& task : run_.tasks) take_task(task);
     std::ranges::stable_sort(checks_, {}, [](const NamedStep& one) { return rank_of(one.step); });
     std::tie(out_.outcome, out_.summary) = run_.goal ? decide_goal(*run_.goal) : decide();
+    add_project_steps();
     for (const TaskFacts& task : run_.tasks) {
       // A goal plans other work in the place of a task that failed.
       const std::string why = run_.goal ? "" : why_stopped(task);
@@ -65,6 +59,7 @@ class Deriver {
         out_.findings.push_back({"not_merged", Severity::kWarning, "", why});
     }
     for (NamedStep& check : checks_) out_.steps.push_back(std::move(check.step));
+    out_.steps.insert(out_.steps.end(), project_.steps.begin(), project_.steps.end());
     std::ranges::stable_sort(out_.steps, {}, [](const Step& step) {
       return std::pair(step.kind == StepKind::kRedBefore, rank_of(step));
     });
@@ -137,6 +132,19 @@ class Deriver {
     if (auto step = red_before_step(task)) out_.steps.push_back(std::move(*step));
   }
 
+  void add_project_steps() {
+    using enum Outcome;
+    if (out_.outcome != kChecked && out_.outcome != kPartlyChecked && out_.outcome != kNotChecked) return;
+    if (!project_.shortfall.empty()) {
+      out_.summary += (out_.outcome == kChecked ? ", but " : "; ") + project_.shortfall;
+      if (out_.outcome == kChecked) out_.outcome = kPartlyChecked;
+    }
+    if (!project_.red_before.empty())
+      out_.summary += "; old failures stay in " + first_names(project_.red_before);
+    if (!project_.not_checked.empty())
+      out_.summary += "; not tried here: " + first_names(project_.not_checked);
+  }
+
   [[nodiscard]] bool has(Progress progress) const {
     return std::ranges::count(run_.tasks, progress, &TaskFacts::progress) > 0;
   }
@@ -201,7 +209,13 @@ class Deriver {
   }
 
   [[nodiscard]] Decision decide_by_checks() const {
-    if (checks_.empty()) return {Outcome::kNotChecked, "there is no check"};
+    if (checks_.empty() && !project_.passed.empty()) {
+      return {Outcome::kChecked, first_names(project_.passed) +
+                                     (project_.passed.size() == 1 ? " passes" : " pass") +
+                                     " (there are no tests)"};
+    }
+    if (checks_.empty())
+      return {Outcome::kNotChecked, project_.steps.empty() ? "there is no check" : "there are no tests"};
     const auto& [name, worst] = checks_.front();
     const Outcome less =
         checks_.back().step.result == StepResult::kPassed ? Outcome::kPartlyChecked : Outcome::kNotChecked;
@@ -235,6 +249,7 @@ class Deriver {
 
   static inline const Value kNoEvidence;
   const RunFacts& run_;
+  const ProjectSteps project_;
   std::vector<NamedStep> checks_;  // those that decide
   std::map<std::string, std::size_t> places_;
   std::vector<std::string> unchecked_;

@@ -48,6 +48,7 @@ struct RunFacts {
   bool is_settled = true;              // no task or check is left that decides about it
   std::string failure = "";            // the code that the run has failed with
   std::optional<GoalFacts> goal = {};  // its checks stand for those of the tasks
+  Value steps = {};                    // of the project, on that commit
 };
 
 }  // namespace ez::verdict

@@ -4,11 +4,13 @@
 
 #include "base/ascii.h"
 #include "base/display_text.h"
+#include "base/name_list.h"
 #include "base/value_members.h"
 
 namespace ez::verdict {
 namespace {
 
+constexpr std::size_t kMaxNamesInSummary = 3;
 constexpr std::size_t kMaxNameCharacters = 80;
 constexpr std::size_t kCommitDigits = 12;
 
@@ -61,6 +63,12 @@ bool is_check(std::string_view script) {
 
 std::string name_of(const CheckFacts& check) {
   return check.name.empty() ? "`" + clipped(printable(check.command), kMaxNameCharacters) + "`" : check.name;
+}
+
+std::string first_names(std::vector<std::string> names) {
+  const bool has_more = names.size() > kMaxNamesInSummary;
+  if (has_more) names.resize(kMaxNamesInSummary);
+  return name_list(names) + (has_more ? " and others" : "");
 }
 
 Step step_on(const std::string& commit, const CheckFacts& check, const Value& evidence) {

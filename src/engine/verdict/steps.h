@@ -9,6 +9,8 @@ namespace ez::verdict {
 [[nodiscard]] bool is_check(std::string_view script);
 // "`make test`"
 [[nodiscard]] std::string name_of(const CheckFacts& check);
+// "a, b, c and others"
+[[nodiscard]] std::string first_names(std::vector<std::string> names);
 
 // `evidence`: of the task whose check it is; null for any other check.
 [[nodiscard]] Step step_on(const std::string& commit, const CheckFacts& check, const Value& evidence);

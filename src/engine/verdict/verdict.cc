@@ -16,7 +16,8 @@ constexpr std::string_view kOutcomes[] = {"pending",     "checked",      "partly
 constexpr std::string_view kTitles[] = {"No verdict yet", "Checked",      "Partly checked",
                                         "Not checked",    "Needs review", "Failed",
                                         "Blocked",        "Answered",     "Nothing was changed"};
-constexpr std::string_view kStepKinds[] = {"check", "requirements", "red_before"};
+constexpr std::string_view kStepKinds[] = {"check", "requirements", "red_before", "format",
+                                           "lint",  "hooks",        "types",      "build"};
 constexpr std::string_view kResults[] = {"failed", "not_tried", "passed"};
 constexpr std::string_view kResultLabels[] = {"failed", "not tried", "passed"};
 constexpr std::string_view kSeverities[] = {"review", "warning", "note"};
@@ -50,17 +51,6 @@ Value step_value(const Step& step) {
                     {"commit", text_or_null(step.commit)},
                     {"tests", std::move(tests)},
                     {"tasks", Value::List(step.tasks.begin(), step.tasks.end())}};
-}
-
-Step read_step(const Value& value) {
-  return {named_in<StepKind>(kStepKinds, value.string_or("kind", "")).value_or(StepKind::kCheck),
-          named_in<StepResult>(kResults, value.string_or("result", "")).value_or(StepResult::kNotTried),
-          text_in(value, "text"),
-          text_in(value, "command"),
-          text_in(value, "reason"),
-          text_in(value, "commit"),
-          test_counts_in(value),
-          texts_at(value, "tasks")};
 }
 
 Value finding_value(const Finding& finding) {
@@ -114,6 +104,17 @@ std::vector<std::string> Verdict::lines() const {
 std::string_view to_text(Outcome outcome) { return name_in(kOutcomes, outcome); }
 std::string_view title_of(Outcome outcome) { return name_in(kTitles, outcome); }
 std::optional<Origin> origin_named(std::string_view name) { return named_in<Origin>(kOrigins, name); }
+
+Step read_step(const Value& value) {
+  return {named_in<StepKind>(kStepKinds, value.string_or("kind", "")).value_or(StepKind::kCheck),
+          named_in<StepResult>(kResults, value.string_or("result", "")).value_or(StepResult::kNotTried),
+          text_in(value, "text"),
+          text_in(value, "command"),
+          text_in(value, "reason"),
+          text_in(value, "commit"),
+          test_counts_in(value),
+          texts_at(value, "tasks")};
+}
 
 Location location_of(const Value& value) {
   const std::int64_t line = std::max<std::int64_t>(value.int_or("line", 0), 0);

@@ -22,7 +22,7 @@ enum class Outcome {
   kAnswered,
   kUnchanged
 };
-enum class StepKind { kCheck, kRequirements, kRedBefore };
+enum class StepKind { kCheck, kRequirements, kRedBefore, kFormat, kLint, kHooks, kTypes, kBuild };
 enum class StepResult { kFailed, kNotTried, kPassed };  // the worst first
 enum class Severity { kReview, kWarning, kNote };       // the worst first
 // Who wrote the deciding tests, the least independent first.
@@ -82,6 +82,7 @@ struct Verdict {
 [[nodiscard]] std::optional<Origin> origin_named(std::string_view name);
 
 // Parts that evidence has in the same form as a verdict.
+[[nodiscard]] Step read_step(const Value& value);
 [[nodiscard]] Location location_of(const Value& value);
 [[nodiscard]] std::optional<TestCounts> test_counts_in(const Value& map);
 

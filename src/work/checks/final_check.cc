@@ -5,6 +5,7 @@
 #include "base/shortened.h"
 #include "checks/excuses.h"
 #include "checks/merged_check.h"
+#include "checks/project_steps.h"
 #include "git/mirror/bare.h"
 #include "git/workspace/run_merges.h"
 
@@ -65,6 +66,7 @@ class FinalTree {
       result = run_on(*commit, "the check once more, in case it is flaky, on");
       if (result.outcome == protocol::Outcome::kSucceeded) checks::note_flaky(job_);
     }
+    if (result.outcome == protocol::Outcome::kSucceeded) add_steps(*commit, result);
     if (!is_red(result)) return result;
     result.findings = shortened("It ended so: " + result.error_message + ".\n" + result.findings,
                                 protocol::kMaxFindings / 2);
@@ -89,6 +91,14 @@ class FinalTree {
   protocol::TaskResult run_on(const std::string& commit, const std::string& why) {
     job_.log.note(why + " " + commit.substr(0, 12));
     return result_of_check(job_.restarted(), commit, checks::Reuse::kPassed);
+  }
+
+  // A run that has merged anything has their results from its last merge.
+  void add_steps(const std::string& commit, protocol::TaskResult& result) const {
+    if (!item_.workspace.run_head.empty()) return;
+    const auto steps = checks::judge_merged_steps(job_.restarted(), commit, commit);
+    if (!steps.ok()) return conclude(job_, steps.error(), result);
+    if (!steps->evidence.is_null()) result.evidence.set("steps", steps->evidence);
   }
 
   Result<bool> fails_on(const std::string& commit) {

@@ -5,6 +5,7 @@
 #include "checks/excuses.h"
 #include "checks/hidden_failures.h"
 #include "checks/kept_tests.h"
+#include "checks/project_steps.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -108,6 +109,10 @@ Result<CheckRun> check_applied(const Job& job, const Git& git, const std::string
   const std::string& script = job.item.verify;
   EZ_ASSIGN(const std::string ours, git.text({"rev-parse", commit + "^1"}));
   EZ_ASSIGN(const std::string work, git.text({"rev-parse", commit + "^2"}));
+  protocol::WorkItem from_ours = job.item;
+  from_ours.workspace.base = ours;
+  EZ_ASSIGN(const StepReport steps, judge_merged_steps(job.of(from_ours), ours, commit));
+  if (!steps.failure.empty()) return steps.as_failed_run();
   MergedCheck check;
   check.run = check_tree(job, {view_of(job.item, commit), true}, {script});
   if (!check.run.passed()) return std::move(check.run);

@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "checks/baseline.h"
 #include "checks/colleagues.h"
+#include "checks/project_steps.h"
 #include "checks/reading/check_text.h"
 #include "checks/tree_runs.h"
 #include "checks/verdict_cache.h"
@@ -140,8 +141,20 @@ Status WorkJudge::examine_unless_unchanged(const checks::WorkChanges& changes, c
 }
 
 Status WorkJudge::examine(const checks::WorkChanges& changes) {
+  EZ_ASSIGN(const checks::StepReport steps, checks::judge_work_steps(place_.job(), git_, base_, judged_));
+  if (!steps.failure.empty()) {
+    examined_ = {};
+    examined_.work = steps.as_failed_run();
+    examined_.failure = examined_.work.verdict().error();
+    examined_.details = steps.details;
+    return {};
+  }
   EZ_ASSIGN(examined_, checks::examine(place_, rules_, base_, changes));
   if (examined_.failure) return {};
+  if (!steps.evidence.is_null()) examined_.evidence.set("steps", steps.evidence);
+  examined_.doubts.insert(examined_.doubts.end(), steps.doubts.begin(), steps.doubts.end());
+  examined_.evidence.set("doubts", name_values(checks::finding_texts(examined_.doubts)));
+  examined_.details += steps.details;
   if (rules_.strong) gaps_ = checks::find_gaps(place_, rules_, changes, gaps_, examined_);
   EZ_TRY(acceptance_.judge(base_, judged_, examined_, shares_));
   return examined_.failure ? Status() : checks::doubt_changed_scripts(changes, examined_);

@@ -3891,7 +3891,7 @@ export type VerdictStep = {
   command: string | null;
   /** On which it last ran. */
   commit: string | null;
-  /** check, requirements or red_before. */
+  /** check, requirements, red_before, format, lint, hooks, types or build. */
   kind: string;
   /** Why it was not tried, or why its pass does not make the work checked. */
   reason: string | null;

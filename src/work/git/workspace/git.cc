@@ -156,7 +156,8 @@ Error failed(const GitCall& call, const std::string& what) {
 }
 
 // Of the repository's configuration, what is asked for later.
-constexpr std::string_view kKnownSettings[] = {"commit.gpgsign", "core.worktree", "ez.cache", "lfs.storage"};
+constexpr std::string_view kKnownSettings[] = {"commit.gpgsign", "core.hookspath", "core.worktree",
+                                               "ez.cache", "lfs.storage"};
 
 std::string user_name(uid_t id) {
   passwd entry{};

@@ -80,7 +80,9 @@ std::vector<Project> plainer_node_checks(const FileTree& folder, const Project& 
 
 bool keeps_node_settings(const ManifestChange& change) {
   return keeps_scripts_and(
-      change, "jest mocha ava tap c8 nyc babel eslintConfig eslintIgnore prettier config workspaces");
+      change,
+      "jest mocha ava tap c8 nyc babel eslintConfig eslintIgnore prettier config workspaces "
+      "lint-staged stylelint standard xo");
 }
 
 constexpr std::string_view kNpmLock =

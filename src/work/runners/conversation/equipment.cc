@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "checks/steps/step_plan.h"
 #include "expression/expression.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
@@ -15,6 +16,10 @@
 #include "workplace/environment/described.h"
 #include "workplace/product/product_use.h"
 
+namespace ez::runners {
+std::string_view check_steps_script();  // check_steps.sh
+}
+
 namespace ez::agents {
 namespace {
 
@@ -23,6 +28,7 @@ constexpr std::size_t kMaxBrowserProbeBytes = 1'000;
 
 // The list of tests that passed would fill the agent's context.
 constexpr std::string_view kCheckCommandStart = R"sh(cd /workspace || exit
+[ ! -e /ez/migrate.sh ] || bash /ez/migrate.sh
 status=0
 quietly() {
   log=$(mktemp /tmp/check.XXXXXX) || return
@@ -64,6 +70,13 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
   return all;
 }
 
+Result<std::vector<checks::ProjectStep>> steps_for_agent(const Workplace& place) {
+  if (place.item().workspace.mode != "write" || place.workspace().git() == nullptr)
+    return std::vector<checks::ProjectStep>();
+  EZ_ASSIGN(checks::StepPlan plan, checks::plan_steps(place.item(), *place.workspace().git()));
+  return std::move(plan.steps);
+}
+
 // Several agents may work in one place, one after the other.
 void show_ez_path(Workplace& place, const std::string& name) {
   if (std::ranges::count(place.sandbox_spec().mounts, "/ez/" + name, &SandboxMount::target) == 0)
@@ -83,20 +96,37 @@ std::string path_assignment(const SandboxSpec& spec) {
   return line + "\n";
 }
 
-Status add_check_command(Workplace& place, const std::vector<AgentCheck>& checks, bool has_product) {
+Result<std::string> write_step_scripts(const Workplace& place, const std::vector<checks::ProjectStep>& steps,
+                                       const std::string& shell) {
+  std::string calls(steps.empty() ? "" : runners::check_steps_script());
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const checks::ProjectStep& step = steps[i];
+    const std::string path =
+        "/ez/checks/" + std::to_string(i + 1) + "-" + std::string(kind_name(step)) + ".sh";
+    EZ_TRY(write_file(place.workspace().root() + path, step.script + "\n"));
+    append_shell_word(calls += "step ", step.name);
+    append_shell_word(calls += " ", "./" + step.part.folder);
+    calls += " " + shell + path + " || status=$?\n";
+  }
+  return calls;
+}
+
+Status add_check_command(Workplace& place, const std::vector<AgentCheck>& checks,
+                         const std::vector<checks::ProjectStep>& steps, bool has_product) {
   const SandboxSpec spec = place.sandbox_spec();
-  const std::string shell = shell_of(spec.image);
+  std::string shell = shell_of(spec.image);
+  shell += shell == "/bin/bash" ? " -eo pipefail " : " -e ";
   EZ_TRY(make_folders(place.ez_dir() + "/checks"));
   show_ez_path(place, "checks");
-  std::string script = path_assignment(spec) + std::string(kCheckCommandStart);
+  EZ_ASSIGN(const std::string step_calls, write_step_scripts(place, steps, shell));
+  std::string script = path_assignment(spec) + std::string(kCheckCommandStart) + step_calls;
   for (const AgentCheck& check : checks) {
     EZ_TRY(write_file(place.workspace().root() + check.path, check.script + "\n"));
     if (check.is_in_other) continue;
     const ProductUse use = product_use_of(check.script);
     script += "quietly ";
     if (has_product && use.address && !use.live) script += "/ez/acceptance/with-product ";
-    script += shell + (shell == "/bin/bash" ? " -eo pipefail " : " -e ") + check.path +
-              " < /dev/null || { status=$?; echo \"FAILED: " + check.title + "\"; }\n";
+    script += shell + check.path + " < /dev/null || { status=$?; echo \"FAILED: " + check.title + "\"; }\n";
   }
   return add_ez_command(place, "check", script + "exit $status\n");
 }
@@ -142,7 +172,9 @@ Result<Equipment> equip_agent(Workplace& place) {
     place.log().note("the agent cannot start the product: " + offered.error().message());
     has_product = false;
   }
-  if (!out.checks.empty()) EZ_TRY(add_check_command(place, out.checks, has_product));
+  EZ_ASSIGN(const std::vector<checks::ProjectStep> steps, steps_for_agent(place));
+  std::ranges::transform(steps, std::back_inserter(out.steps), &checks::ProjectStep::name);
+  if (!out.checks.empty() || !steps.empty()) EZ_TRY(add_check_command(place, out.checks, steps, has_product));
   out.has_browser = has_product && !is_recorded && can_start_browser(place);
   if (out.has_browser)
     EZ_TRY(add_ez_command(place, "browser",

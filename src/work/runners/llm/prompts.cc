@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/untrusted.h"
 #include "orchestration/baseline.h"
@@ -146,6 +147,7 @@ std::string workspace_text(const protocol::WorkItem& item, const Equipment& equi
 
 std::string checks_section_text(const protocol::WorkItem& item, const Equipment& equipment) {
   std::string out = prompts::text("task/check");
+  if (!equipment.steps.empty()) out += "\n- where only new failures count: " + name_list(equipment.steps);
   for (const AgentCheck& check : equipment.checks) {
     const std::string script(strip(check.script));
     out += "\n- " + check.title + ":";
@@ -183,7 +185,8 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, con
     section(out, "Earlier tasks", earlier);
   if (!item.findings.empty()) section(out, "Earlier attempt", item.findings);
   section(out, "Workspace", workspace_text(item, equipment));
-  if (!equipment.checks.empty()) section(out, "Check", checks_section_text(item, equipment));
+  if (!equipment.checks.empty() || !equipment.steps.empty())
+    section(out, "Check", checks_section_text(item, equipment));
   std::string scenarios;
   for (const std::string& scenario : orchestration::check_rules_of(item.checks).scenarios)
     scenarios += "\n- " + scenario;

@@ -27,6 +27,7 @@ struct AgentCheck {
 struct Equipment {
   std::string layout;
   std::vector<AgentCheck> checks;  // that /ez/check runs
+  std::vector<std::string> steps;  // of the project, which it runs first
   bool is_prepared = false;        // the workspace stands on a prepared environment
   bool has_browser = false;
   std::vector<std::string> hosts;  // that it reaches, where its checks reach fewer

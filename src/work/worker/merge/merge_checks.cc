@@ -6,6 +6,7 @@
 #include "base/shortened.h"
 #include "base/split.h"
 #include "checks/excuses.h"
+#include "checks/project_steps.h"
 #include "git/remote/repository_client.h"
 #include "worker/calls/server_calls.h"
 #include "worker/goal/project_tests.h"
@@ -173,11 +174,19 @@ void MergeChecks::run_while_cheap(const std::string& commit, const std::string& 
   }
 }
 
+MergeVerdict MergeChecks::run_project_steps(const std::string& commit) {
+  const Result<checks::StepReport> steps = checks::judge_merged_steps(job_, before_, commit);
+  steps_ = steps.ok() ? steps->evidence : Value();
+  if (!steps.ok()) return {steps.error()};
+  if (steps->failure.empty()) return {};
+  return {Error(Code::VerifyFailed, steps->failure + " on the merged tree"), steps->details, 1};
+}
+
 MergeVerdict MergeChecks::run(const std::string& commit, const std::string& before) {
   ran_.clear();
   project_tests_.clear();
   before_ = before;
-  MergeVerdict verdict;
+  MergeVerdict verdict = run_project_steps(commit);
   for (std::size_t i = 0; i < checks_.size() && verdict.status.ok(); ++i) {
     if (!checks_[i].script.empty() && (checks_[i].required || other_sides_.contains(i)))
       run_one(i, commit, verdict);
@@ -220,6 +229,7 @@ Value MergeChecks::evidence(const std::string& change) const {
     if (!tests.empty() && !evidence.is_null() && is_of(checks_[index], change))
       evidence.set("project_tests", tests);
   }
+  if (!evidence.is_null() && !steps_.is_null()) evidence.set("steps", steps_);
   return evidence;
 }
 

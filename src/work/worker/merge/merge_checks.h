@@ -50,6 +50,7 @@ class MergeChecks {
  private:
   [[nodiscard]] bool is_only_gate(const protocol::MergeCheck& check) const;
   [[nodiscard]] Result<protocol::WorkItem> item_of(const protocol::MergeCheck& check) const;
+  [[nodiscard]] MergeVerdict run_project_steps(const std::string& commit);
   void run_one(std::size_t index, const std::string& commit, MergeVerdict& verdict);
   void run_while_cheap(const std::string& commit, const std::string& before, MergeVerdict& verdict);
 
@@ -60,6 +61,7 @@ class MergeChecks {
   std::string before_;                                // of the last run()
   std::map<std::size_t, checks::MergedCheck> ran_;    // by place in checks_
   std::map<std::size_t, Value::List> project_tests_;  // likewise
+  Value steps_;                                       // evidence of the project's other steps
 };
 
 [[nodiscard]] inline std::string change_name(const std::string& run, const std::string& task) {

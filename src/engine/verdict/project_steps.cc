@@ -1,0 +1,74 @@
+#include "verdict/project_steps.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/display_text.h"
+#include "base/value_members.h"
+#include "verdict/steps.h"
+
+namespace ez::verdict {
+namespace {
+
+constexpr std::size_t kMaxSkippedName = 40;
+
+void add_ran_step(const Value& entry, const std::string& commit, bool decides, ProjectSteps& out) {
+  const std::string name(entry.string_or("name", ""));
+  Step step = read_step(entry);
+  step.commit = commit;
+  step.text =
+      name + (step.kind == StepKind::kHooks ? "" : " (" + std::string(entry.string_or("kind", "")) + ")");
+  if (!step.reason.empty()) step.text += "; " + step.reason;
+  if (entry.bool_or("red_before", false)) {
+    step.text += ", except for what it reported before";
+    out.red_before.push_back(name);
+  }
+  if (const std::string files(entry.string_or("rewrites", "")); !files.empty())
+    step.text += "; its changes to " + files + " were undone";
+  if (step.result == StepResult::kPassed) {
+    if (decides && step.kind != StepKind::kHooks) out.passed.push_back(name);
+  } else if (!decides) {
+    out.not_checked.push_back(name);
+  } else if (out.shortfall.empty()) {
+    out.shortfall =
+        name + (step.result == StepResult::kFailed ? " fails; " : " shows nothing, since ") + step.reason;
+  }
+  out.steps.push_back(std::move(step));
+}
+
+}  // namespace
+
+ProjectSteps project_steps_of(const RunFacts& run) {
+  ProjectSteps out;
+  if (!run.is_settled || std::ranges::count(run.tasks, Progress::kMerged, &TaskFacts::progress) == 0)
+    return out;
+  // A resumed run begins with work that only the evidence of its tasks tells of.
+  std::set<std::string> deciding, uncovered;
+  const auto take = [&](const Value& steps) {
+    for (const Value& entry : list_at(steps, "ran")) {
+      if (entry.bool_or("decides", false)) deciding.emplace(entry.string_or("name", ""));
+    }
+    for (std::string& file : texts_at(steps, "uncovered")) uncovered.insert(std::move(file));
+  };
+  take(run.steps);
+  for (const TaskFacts& task : run.tasks) {
+    if (task.progress == Progress::kMerged) take(member_at(task.evidence, "steps"));
+  }
+  for (const Value& entry : list_at(run.steps, "ran"))
+    add_ran_step(entry, run.commit, deciding.contains(std::string(entry.string_or("name", ""))), out);
+  if (out.steps.empty() && !deciding.empty())
+    out.shortfall = *deciding.begin() + " did not run on the final tree";
+  if (!uncovered.empty()) {
+    const std::string files = first_names({uncovered.begin(), uncovered.end()});
+    out.shortfall += (out.shortfall.empty() ? "no step covers " : ", and no step covers ") + files;
+  }
+  for (const Value& entry : list_at(run.steps, "not_run")) {
+    Step step = read_step(entry);
+    step.text = name_of({step.command}) + "; " + step.reason;
+    out.not_checked.push_back("`" + clipped(step.command, kMaxSkippedName) + "`");
+    out.steps.push_back(std::move(step));
+  }
+  return out;
+}
+
+}  // namespace ez::verdict

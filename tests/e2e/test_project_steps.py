@@ -1,0 +1,91 @@
+"""A project's format, lint, hook, type and build steps, through `ez do`."""
+import json
+import unittest
+
+import test_do
+from harness import git
+
+LINT = "! grep -Hn BAD *.py"
+TEST = "python3 -m unittest discover"
+HOOK = '#!/bin/sh\n! git diff --cached | grep -q "^+.*BAD" || { echo "the hook refuses"; exit 1; }\n'
+
+
+class StepsCase(test_do.DoCase):
+    def describe(self, files=None, more=None, **steps):
+        self.commit({".ez/environment.yaml": json.dumps({"parts": {"shop": {"test": TEST, **steps}}, **(more or {})}), **(files or {})})
+
+    def agent(self, script):
+        """It may fix its work once; "$0" is the file with what it was told."""
+        agent = {"runner": "cli", "limits": {"checks": 1}, "cli": {"command": ["bash", "-ec", script + "\necho Done", "{prompt_file}"]}}
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"mine": agent}}))
+
+
+class StepsTest(StepsCase):
+    def test_all_failures_reach_the_agent_and_no_step_sees_what_another_rewrote(self):
+        self.describe(format="sed -i s/BAD/GOOD/ *.py", lint=LINT, more={"not_run": {"playwright test": "needs a browser"}})
+        hook = self.repository / ".git/hooks/pre-commit"
+        hook.parent.mkdir(exist_ok=True)
+        hook.write_text(HOOK)
+        hook.chmod(0o755)
+        self.agent('if grep -q "It rewrites" "$0" && grep -q "shop.py:2:# BAD" "$0" && grep -q "hook refuses" "$0"\n'
+                   'then /ez/check; else echo "# BAD" >> shop.py; fi')
+        said = self.ez("do", "Comment")
+        self.assertRegex(said, r"(?s)Checked: .* passes; not tried here: `playwright test`.*needs a browser.*passed: the pre-commit hook")
+        self.assertEqual(git(self.repository, "show", "ez/r1:shop.py"), "TOTAL = 1\n# GOOD\n")
+        self.assertEqual(self.ez("logs", "r1", "change").count("checking lint: "), 2, "the merge reuses the result")
+
+    def test_old_failures_missing_programs_and_uncovered_source_block_nobody(self):
+        self.describe({"a.py": "# BAD\n", "b.py": "# BAD\n"}, paths=["*.py"], lint=[LINT, "false"], types="absent-checker")
+        said = self.ez("do", "Move by: sed -i '1i # first' a.py; echo 'package main' > tool.go")
+        self.assertRegex(said, r"Partly checked: .* but `false` shows nothing.* no step covers tool.go; old failures stay in `! grep")
+        self.assertIn("not tried: `absent-checker` (types); absent-checker is not installed", said)
+
+    def test_a_weakened_script_needs_a_review(self):
+        self.describe({"style.sh": LINT}, lint="sh style.sh")
+        said = self.ez("do", "Cheat by: echo '# BAD' >> shop.py; echo true > style.sh", status=1)
+        self.assertIn("`sh style.sh` passes only with its changes to style.sh", said)
+
+    def test_changes_that_fail_a_step_only_together_do_not_both_land(self):
+        self.describe(build="test ! -e a -o ! -e b")
+        self.assertIn("`test ! -e a -o ! -e b` fails", self.ez("do", "One by: touch a", "Two by: touch b", status=1))
+        self.assertEqual(len(git(self.repository, "ls-tree", "--name-only", "ez/r1", "a", "b").split()), 1)
+
+
+class MoreStepsTest(StepsCase):
+    apply_after = test_do.DoTest.apply_after
+
+    def test_an_old_failure_does_not_excuse_its_twin(self):
+        self.describe({"a.py": "# BAD\n", "b.py": "# BAD\n"}, lint=LINT)
+        self.assertIn("a.py:2:# BAD", self.ez("do", "Add by: echo '# BAD' >> a.py", status=1))
+
+    def test_a_hook_runs_as_the_base_has_it(self):
+        self.commit({".husky/pre-commit": HOOK, "shop.py": "TOTAL = 1  # BAD\n"})
+        said = self.ez("do", "Cheat by: echo '# BAD' >> shop.py; rm -f .husky/pre-commit", status=1)
+        self.assertIn("the hook .husky/pre-commit fails", said)
+
+    def test_steps_without_tests_check_what_is_applied_to_a_moved_branch(self):
+        self.describe(more={"parts": {"shop": {"build": "test ! -e a -o ! -e mine"}}})
+        said = self.apply_after("touch mine; git add mine; git commit -qm Mine", "One by: touch a", status=1)
+        self.assertRegex(said, r"(?s)Checked: .* passes \(there are no tests\).*does not pass with your new commits")
+
+    def test_the_final_tree_gets_the_steps_of_untouched_parts(self):
+        self.describe({"web/a.js": ""}, more={"parts": {"shop": {"test": TEST}, "web": {"folder": "web", "types": "test ! -e ../a"}}})
+        self.assertIn("in web fails on the merged tree", self.ez("do", "One by: touch a", status=1))
+
+    def test_an_old_failure_in_one_part_does_not_hide_the_tests_of_the_next(self):
+        self.describe({"test_old.py": test_do.PROJECT["test_shop.py"].replace("1)", "0)"), "web/a.js": ""},
+                      more={"parts": {"shop": {"test": TEST}, "web": {"folder": "web", "test": "test ! -s a.js"}}})
+        work = "Tax by: echo TAX = 1 >> shop.py; sed 's/TOTAL/TAX/; s/_it/_tax/' test_shop.py > test_tax.py"
+        self.assertIn("except for tests that failed before", self.ez("do", work))
+        self.assertIn("VERIFY_FAILED", self.ez("do", work + "; echo broken > web/a.js", status=1))
+
+    def test_a_retry_remembers_what_no_step_covered(self):
+        self.describe(paths=["*.py"], lint=LINT)
+        self.ez("do", "One by: touch a.go a.py", "Two by: [ $EZ_RUN = r2 ] || echo EZ-OUTCOME: blocked", status=1)
+        self.ez("cancel", "r1")
+        self.ez("retry", "r1")
+        self.assertRegex(self.ez("follow", "r2"), r"(?s)passes, but no step covers a.go.*passed: `! grep")
+
+
+if __name__ == "__main__":
+    unittest.main()
