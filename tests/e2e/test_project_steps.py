@@ -3,7 +3,9 @@ import json
 import unittest
 
 import test_do
+from goal_case import GoalCase, checked, task
 from harness import git
+from repository_case import commit
 
 LINT = "! grep -Hn BAD *.py"
 TEST = "python3 -m unittest discover"
@@ -85,6 +87,16 @@ class MoreStepsTest(StepsCase):
         self.ez("cancel", "r1")
         self.ez("retry", "r1")
         self.assertRegex(self.ez("follow", "r2"), r"(?s)passes, but no step covers a.go.*passed: `! grep")
+
+
+class GoalStepsTest(GoalCase):
+    def test_steps_guard_a_goal_and_do_not_stop_its_record(self):
+        parts = {"shop": {"lint": LINT, "format": "! ls .ez/*.md"}}
+        commit(self.repository, {"shop.py": "", ".ez/environment.yaml": json.dumps({"parts": parts})})
+        self.agents(a='echo yes > A; if grep -q shop.py:1: "$PROMPT"; then echo; else echo BAD; fi > shop.py')
+        self.start(top={"environment": {"from": "repository"}}, complete=True, plan=[checked("A"), task("a", "A")])
+        self.assertRegex(self.end()["verdict"]["headline"], "^Partly checked: .*files that ez writes")
+        self.assertEqual(self.merged("shop.py"), "\n")
 
 
 if __name__ == "__main__":

@@ -126,7 +126,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   for (const goals::Index check : step->checks) item.dependencies.erase(goal.steps[check].id);  // in `verify`
   if (lease.merge) {
     // The record of a milestone is the last one if nothing changes after it.
-    if (step->role == goals::Role::kRecord) item.goal = Value::Map{{"final_tree", true}};
+    item.goal = Value::Map{{"final_tree", step->role == goals::Role::kRecord}};
     return {};
   }
   if (step->role == goals::Role::kPlan) item.goal = Value::Map{{"state", goals::to_value(goal)}};

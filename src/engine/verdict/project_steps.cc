@@ -52,7 +52,9 @@ ProjectSteps project_steps_of(const RunFacts& run) {
   };
   take(run.steps);
   for (const TaskFacts& task : run.tasks) {
-    if (task.progress == Progress::kMerged) take(member_at(task.evidence, "steps"));
+    // A goal gains steps as it goes, which cover its earlier work.
+    if (task.progress == Progress::kMerged && !(run.goal && run.steps.is_map()))
+      take(member_at(task.evidence, "steps"));
   }
   for (const Value& entry : list_at(run.steps, "ran"))
     add_ran_step(entry, run.commit, deciding.contains(std::string(entry.string_or("name", ""))), out);

@@ -90,8 +90,9 @@ void add_merge_check(Value& workflow, const std::string& check) {
   add_text_input(workflow, "commit");
   workflow.set("base", "${{ inputs.commit }}");
   workflow.set("defaults", task_defaults(1));
-  const Value task =
-      Value::Map{{"id", "check"}, {"run", orchestration::kAppliedCheck}, {"verify", Template::escape(check)}};
+  const Value task = Value::Map{{"id", "check"},
+                                {"run", orchestration::kAppliedCheck},
+                                {"verify", Template::escape(check.empty() ? "true" : check)}};
   workflow.set("tasks", Value::List{task});
 }
 

@@ -1,5 +1,7 @@
 #include "jobs/repository.h"
 
+#include <algorithm>
+
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/tree_file.h"
@@ -33,6 +35,11 @@ Repository look_at_tree(const project::FileTree& tree) {
   } else {
     repository.described = described.error();
   }
+  if (!repository.project || !repository.project->check().empty()) return repository;
+  const auto environment = project::describe_here(tree);
+  repository.has_only_steps =
+      environment.ok() && environment->parts &&
+      std::ranges::any_of(*environment->parts, [](const auto& part) { return !part.steps.empty(); });
   return repository;
 }
 

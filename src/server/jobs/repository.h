@@ -14,6 +14,7 @@ struct Repository {
   std::string requirements;                 // .ez/requirements.md of its last commit; empty: none
   Status described = {};                    // what is wrong with its .ez/environment.yaml
   std::string note = "";                    // as unused_description()
+  bool has_only_steps = false;              // no tests, but lint, types or the like
 };
 
 // Of a folder on this machine, which need not be a repository yet: its last commit, or its working tree.

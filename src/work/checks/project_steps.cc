@@ -40,15 +40,7 @@ class StepJudge {
 
   Result<StepReport> of_merge() {
     EZ_TRY(judge_since(plan_.base, true));
-    if (before_ != plan_.base) {
-      EZ_ASSIGN(const StepResults since,
-                compare_steps(job_, git_, plan_, with(StepState::kWorse), {before_, commit_, plan_.base}));
-      for (const auto& [index, result] : since) {
-        if (result.state == StepState::kWorse) continue;
-        results_[index].state = StepState::kTolerated;
-        results_[index].reason = "it did before the last merge, too";
-      }
-    }
+    if (before_ != plan_.base) EZ_TRY(judge_last_merge());
     EZ_TRY(try_earlier_settings(false));
     return report(kStepBytesOfMerge);
   }
@@ -74,6 +66,23 @@ class StepJudge {
       if (all || is_touched(plan_.steps[i])) wanted.insert(i);
     }
     EZ_ASSIGN(results_, compare_steps(job_, git_, plan_, wanted, {start, commit_, start}));
+    return {};
+  }
+
+  Status judge_last_merge() {
+    std::set<std::size_t> red = with(StepState::kWorse);
+    red.merge(with(StepState::kUndecided));
+    EZ_ASSIGN(const StepResults since, compare_steps(job_, git_, plan_, red, {before_, commit_, plan_.base}));
+    for (const auto& [index, result] : since) {
+      StepResult& whole = results_[index];
+      // A hook may see other files staged on the two trees.
+      if (result.state == StepState::kWorse) {
+        if (plan_.steps[index].kind != orchestration::StepKind::kHooks) whole = result;
+      } else if (whole.state == StepState::kWorse) {
+        whole.state = StepState::kTolerated;
+        whole.reason = "it did before the last merge, too";
+      }
+    }
     return {};
   }
 

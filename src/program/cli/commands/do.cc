@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
 #include "cli/do_follow_up.h"
@@ -88,6 +89,11 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
                  "Nothing was applied. Run those tests on the branch yourself; `git merge " +
                      std::string(view.string_or("branch", "")) + "` takes it over.");
   }
+  if (about.check.empty() && member_at(view, "verdict").string_or("outcome", "") == "not_checked") {
+    return Error(
+        Code::VerifyFailed, "--apply: there are no tests, and no other step has checked the change",
+        "Nothing was applied; `git merge " + std::string(view.string_or("branch", "")) + "` takes it over.");
+  }
   const auto check = [&](const std::string& commit) {
     return check_merge_commit(session, arguments, about, apply->repository, commit);
   };
@@ -146,11 +152,13 @@ Result<int> run_do(Session& session, const Arguments& given) {
   EZ_TRY(about.repository.described);
   if (!about.repository.note.empty()) session.err << "note: " << about.repository.note << "\n";
   about.check = jobs::check_of(about.request, about.repository);
-  if (apply && about.check.empty()) {
+  if (apply && about.check.empty() && !about.repository.has_only_steps) {
     return Error(Code::InvalidArgument, "--apply needs a check, and no tests were found",
                  "Name one with --verify; `--verify true` applies the work unchecked.");
   }
-  say("check", about.check.empty() ? "none: no tests were found; --verify names a command" : about.check);
+  say("check", !about.check.empty()              ? about.check
+               : about.repository.has_only_steps ? "the steps that `ez env show` lists; no tests were found"
+                                                 : "none: no tests were found; --verify names a command");
   if (!earlier) say("project", project_line(about.repository, top));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
   if (about.request.pull_request) EZ_TRY(prepare_pull_request(top, server ? "" : data));
