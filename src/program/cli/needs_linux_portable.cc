@@ -34,6 +34,7 @@ Command env_list_command() { return on_linux("env list"); }
 Command env_show_command() { return on_linux("env show"); }
 Command env_rm_command() { return on_linux("env rm"); }
 Command env_rebuild_command() { return on_linux("env rebuild"); }
+Command env_setup_command() { return on_linux("env setup"); }
 Command env_try_command() { return on_linux("env try"); }
 Command mcp_login_command() { return on_linux("mcp login"); }
 Command mcp_list_command() { return on_linux("mcp list"); }

@@ -7,6 +7,7 @@
 #include "orchestration/file/agent_network.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/job_workflow.h"
+#include "orchestration/setup_job.h"
 
 namespace ez::jobs {
 namespace {
@@ -69,6 +70,8 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
     if (!repository.requirements.empty())
       goal.files.try_emplace(std::string(orchestration::goals::kRequirementsPath), repository.requirements);
     EZ_TRY(add_goal(job, request, goal, check));
+  } else if (const auto* setup = std::get_if<Setup>(&request.work)) {
+    add_setup(job.workflow, request, *setup);
   } else if (!repository.project && !request.verify) {
     return Error(Code::RequestInvalid,
                  "verify: is required, because the server has no working tree in which to find the tests",
@@ -89,6 +92,7 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
 std::string workflow_name(const Request& request) {
   if (const auto* issue = std::get_if<Issue>(&request.work)) return issue->workflow;
   if (const auto* goal = std::get_if<Goal>(&request.work)) return goal->workflow;
+  if (std::holds_alternative<Setup>(request.work)) return std::string(orchestration::kSetupWorkflow);
   return std::string(std::holds_alternative<Changes>(request.work) ? orchestration::kJobWorkflow
                                                                    : "do-check");
 }

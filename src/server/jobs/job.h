@@ -12,6 +12,7 @@ namespace ez::jobs {
 
 inline constexpr std::size_t kMaxChanges = 20;
 inline constexpr std::size_t kMaxGoalDescription = 256 * 1024;
+inline constexpr std::int64_t kSetupBudgetMicrousd = 3'000'000;
 
 struct Change {
   std::string sentence;
@@ -32,6 +33,11 @@ struct Issue {
 // The check alone, on the merge in the input `commit`.
 struct MergeCheck {};
 
+// An agent proposes .ez/environment.yaml, unless the project works without a new one.
+struct Setup {
+  std::string wish;  // with one, the agent works in any case
+};
+
 struct Goal {
   std::string description;  // empty: that of the files
   planning::SpecFiles files;
@@ -44,7 +50,7 @@ struct Goal {
 };
 
 struct Request {
-  std::variant<Changes, Issue, MergeCheck, Goal> work;
+  std::variant<Changes, Issue, MergeCheck, Goal, Setup> work;
   std::string agent;                  // "type" or "type/model"; of a goal, the one that plans
   std::optional<std::string> verify;  // in place of the project's tests; empty: no check
   std::int64_t budget_microusd = 0;   // 0: no limit

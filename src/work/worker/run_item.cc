@@ -7,6 +7,7 @@
 #include "worker/merge/candidate.h"
 #include "worker/merge/merge.h"
 #include "worker/preview/preview.h"
+#include "worker/setup/setup_attempt.h"
 #include "worker/steps/knowledge.h"
 #include "worker/team/voted_attempt.h"
 #include "workplace/run_job.h"
@@ -33,6 +34,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
     AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge};
+    if (*runner != nullptr && is_setup_task(item))
+      return knowledge.reported(run_setup_task(attempt, std::move(*runner)));
     return knowledge.reported(*runner != nullptr           ? execute_voted(attempt, **runner)
                               : item.merge.final_check     ? check_final_tree(attempt.job)
                               : item.merge.changes.empty() ? run_merge(attempt)

@@ -47,6 +47,7 @@ std::vector<Command> list_all_commands() {
        env_rm_command(),
        env_rebuild_command(),
        env_try_command(),
+       env_setup_command(),
        export_command(),
        import_command(),
        mcp_serve_command(),

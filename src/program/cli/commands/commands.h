@@ -67,6 +67,7 @@ namespace ez::cli {
 [[nodiscard]] Command env_rm_command();
 [[nodiscard]] Command env_rebuild_command();
 [[nodiscard]] Command env_try_command();
+[[nodiscard]] Command env_setup_command();
 [[nodiscard]] Command export_command();
 [[nodiscard]] Command import_command();
 [[nodiscard]] Command artifacts_command();

@@ -9,6 +9,7 @@
 #include "cli/do_follow_up.h"
 #include "cli/do_job.h"
 #include "cli/do_message.h"
+#include "cli/do_setup.h"
 #include "cli/job_ending.h"
 #include "cli/project_tools.h"
 #include "cli/repository.h"
@@ -148,17 +149,22 @@ Result<int> run_do(Session& session, const Arguments& given) {
     if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
   };
 
-  if (!earlier || apply) about.repository = jobs::look_at_repository(top, given.has("with-changes"));
-  EZ_TRY(about.repository.described);
-  if (!about.repository.note.empty()) session.err << "note: " << about.repository.note << "\n";
-  about.check = jobs::check_of(about.request, about.repository);
-  if (apply && about.check.empty() && !about.repository.has_only_steps) {
-    return Error(Code::InvalidArgument, "--apply needs a check, and no tests were found",
-                 "Name one with --verify; `--verify true` applies the work unchecked.");
-  }
-  say("check", !about.check.empty()              ? about.check
-               : about.repository.has_only_steps ? "the steps that `ez env show` lists; no tests were found"
-                                                 : "none: no tests were found; --verify names a command");
+  const auto find_check = [&]() -> Status {
+    if (!earlier || apply) about.repository = jobs::look_at_repository(top, given.has("with-changes"));
+    EZ_TRY(about.repository.described);
+    if (!about.repository.note.empty()) session.err << "note: " << about.repository.note << "\n";
+    about.check = jobs::check_of(about.request, about.repository);
+    if (apply && about.check.empty() && !about.repository.has_only_steps) {
+      return Error(Code::InvalidArgument, "--apply needs a check, and no tests were found",
+                   "Name one with --verify; `--verify true` applies the work unchecked.");
+    }
+    say("check", !about.check.empty() ? about.check
+                 : about.repository.has_only_steps
+                     ? "the steps that `ez env show` lists; no tests were found"
+                     : "none: no tests were found; --verify or `ez env setup` gives one");
+    return {};
+  };
+  EZ_TRY(find_check());
   if (!earlier) say("project", project_line(about.repository, top));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
   if (about.request.pull_request) EZ_TRY(prepare_pull_request(top, server ? "" : data));
@@ -177,13 +183,27 @@ Result<int> run_do(Session& session, const Arguments& given) {
     };
     return follow_up_job(session, given, *earlier, message, top, ending);
   }
-  EZ_ASSIGN(jobs::Job job, jobs::make_job(about.request, about.repository));
-  std::optional<agents::TemporaryFolder> temporary;
-  EZ_ASSIGN(MadeRun made, made_with_attachments(given, std::move(job), message, temporary));
-  made.sum_up = [&](Api& api, const std::string& run) {
-    return sum_up(session, given, api, run, about, apply);
+  bool lacks_setup = false;
+  const auto run_changes = [&]() -> Result<int> {
+    EZ_ASSIGN(jobs::Job job, jobs::make_job(about.request, about.repository));
+    std::optional<agents::TemporaryFolder> temporary;
+    EZ_ASSIGN(MadeRun made, made_with_attachments(given, std::move(job), message, temporary));
+    made.sum_up = [&](Api& api, const std::string& run) {
+      Result<int> summed = sum_up(session, given, api, run, about, apply);
+      lacks_setup = summed.ok() && *summed != kExitOk && needs_setup(api, run);
+      return summed;
+    };
+    return run_job(session, given, made, top, !is_local);
   };
-  return run_job(session, given, made, top, !is_local);
+  EZ_ASSIGN(const int status, run_changes());
+  // The set-up is about the project's own checks.
+  if (!lacks_setup || about.request.verify) return status;
+  EZ_ASSIGN(const SetupEnd setup, offer_setup(session, given, {about.request, top, !is_local}));
+  if (!setup.committed) return setup.status == kExitOk ? status : setup.status;
+  session.out << "\n";
+  if (apply) EZ_TRY(prepare_applying(*apply));
+  EZ_TRY(find_check());
+  return run_changes();
 }
 
 }  // namespace

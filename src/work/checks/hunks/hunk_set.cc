@@ -77,14 +77,6 @@ bool imports_for(const WordSet& imports, const WordSet& others, const WordSet& c
                              [&](const auto& word) { return !others.contains(word) && code.contains(word); });
 }
 
-std::string early_return(const ChangedProgram& file, std::size_t line) {
-  const std::string_view text = file.after.text({line, line + 1});
-  std::string out;
-  for (const std::string_view part : lines_of(languages::syntax_of(file.path)->stub))
-    out.append(text.substr(0, text.find_first_not_of(" \t"))).append(part) += '\n';
-  return out;
-}
-
 std::string with_edits_undone(const ChangedProgram& file, std::vector<LineEdit> edits) {
   std::ranges::sort(edits, {}, [](const LineEdit& edit) {
     return std::tuple(edit.after.begin, edit.after.end, edit.before.begin);
@@ -98,7 +90,7 @@ std::string with_edits_undone(const ChangedProgram& file, std::vector<LineEdit> 
   for (const LineEdit& edit : edits) {
     append(file.after.text({at, edit.after.begin}));
     append(file.before.text(edit.before));
-    if (edit.returns) append(early_return(file, edit.after.begin));
+    if (edit.returns) append(early_return(file.path, file.after, edit.after.begin));
     at = edit.after.end;
   }
   append(file.after.text({at, file.after.size()}));

@@ -177,4 +177,12 @@ const ProgramText::Block* ProgramText::block_around(LineRange range) const {
   return found;
 }
 
+std::string early_return(std::string_view path, const ProgramText& program, std::size_t line) {
+  const std::string_view text = program.text({line, line + 1});
+  std::string out;
+  for (const std::string_view part : languages::lines_of(languages::syntax_of(path)->stub))
+    out.append(text.substr(0, text.find_first_not_of(" \t"))).append(part) += '\n';
+  return out;
+}
+
 }  // namespace ez::agents::checks

@@ -61,4 +61,7 @@ class ProgramText {
   std::vector<Block> blocks_;
 };
 
+// The stub to put before that line, which is the `body` of a block.
+[[nodiscard]] std::string early_return(std::string_view path, const ProgramText& program, std::size_t line);
+
 }  // namespace ez::agents::checks

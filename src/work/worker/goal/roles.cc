@@ -10,7 +10,8 @@ namespace ez::agents {
 
 Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
   Workplace& place = request.place;
-  EZ_TRY(show_file(place, "goal.md", place.item().goal.string_or("description", "")));
+  if (!place.item().goal.is_null())
+    EZ_TRY(show_file(place, "goal.md", place.item().goal.string_or("description", "")));
   EZ_TRY(begin(place));
   request_.emplace(request).add_tools = [this, others = request.add_tools](ToolBox& box) -> Status {
     if (others) EZ_TRY(others(box));

@@ -1,0 +1,144 @@
+#include "cli/do_setup.h"
+
+#include <algorithm>
+
+#include "base/value_members.h"
+#include "cli/do_apply.h"
+#include "cli/prompt.h"
+#include "cli/repository.h"
+#include "cli/run_picture.h"
+#include "cli/text.h"
+#include "cli/view_items.h"
+#include "orchestration/baseline.h"
+#include "orchestration/file/environment.h"
+#include "orchestration/setup_job.h"
+#include "sandbox/files.h"
+
+namespace ez::cli {
+namespace {
+
+Status check_description_is_free(const std::string& top) {
+  const std::string path(orchestration::kEnvironmentFile);
+  if (agents::passes_link(top, path))
+    return Error(Code::RepositoryInvalid, path + " is behind a symbolic link", "Make it a regular file.");
+  if (is_committed(top, path)) return {};
+  return Error(Code::RepositoryInvalid, path + " has changes that are not committed",
+               "Commit or remove them: the set-up starts from the last commit, and replaces that file.");
+}
+
+std::string accepted_setup_text(const Value& output) {
+  const std::string_view file = output.string_or("file", "");
+  std::string out =
+      "\nThe project needs no set-up, so no agent was started. `ez env show` prints its description.\n";
+  if (!file.empty()) {
+    out = "\n" + indented_lines(output.string_or("summary", ""), "  ") + "\nThe agent proposes " +
+          std::string(orchestration::kEnvironmentFile) + ":\n\n" + indented_lines(file, "    ");
+  }
+  for (const auto& [key, title] :
+       {std::pair("shown", "Tried on a clean checkout"), std::pair("gaps", "Still open")}) {
+    if (!view_items(output, key).empty()) out += "\n" + std::string(title) + ":\n";
+    for (const Value& line : view_items(output, key)) {
+      if (line.is_string()) out += "  " + printable(line.as_string()) + "\n";
+    }
+  }
+  return out;
+}
+
+// `file` gets the accepted text, if there is a new one.
+Result<int> sum_up_setup(std::ostream& out, Api& api, const std::string& run, std::string& file) {
+  EZ_ASSIGN(const Value view, api.get(run_target(run)));
+  RunPicture picture;
+  picture.take_run(view);
+  const std::string cost = "cost " + money_text(picture.cost_microusd) + picture.cost_note;
+  const Value task = view_items(view, "tasks").empty() ? Value() : view_items(view, "tasks").front();
+  if (picture.state == "succeeded") {
+    const Value& output = member_at(task, "output");
+    if (output.find("file") == nullptr)
+      return Error(Code::OutputInvalid, "the worker has tried no description",
+                   "Upgrade the server and its workers.");
+    file = output.string_or("file", "");
+    out << accepted_setup_text(output) << "\nRun " << run << "; " << cost << "." << std::endl;
+    return kExitOk;
+  }
+  // Nobody would take the file of a run that went on later.
+  if (!is_over(picture.state)) EZ_TRY(api.post(run_target(run, "/cancel"), Value::Map{}));
+  const std::string why = error_text(task);
+  out << "\nNo description was accepted, and nothing was changed; " << cost << ".\n"
+      << indented_lines(why.empty() ? picture.error : why, "  ") << "\n  ez logs " << run << " "
+      << orchestration::kSetupTask << "   shows the proposals and their trials\n"
+      << "  ez env setup \"HINT\" --budget USD   tries again" << std::endl;
+  return kExitNegative;
+}
+
+// Whether it is committed. Whatever else the person has staged stays staged.
+Result<bool> deliver_description(std::ostream& out, const SetupOrder& order, const std::string& file) {
+  const std::string path(orchestration::kEnvironmentFile);
+  const bool asks = !order.commits && order.request.asks_for_hosts;
+  const bool commits = order.commits || (asks && prompt_yes(out, "Commit this file to your branch?"));
+  EZ_TRY(check_description_is_free(order.top));
+  EZ_TRY(agents::make_folders(order.top + "/" + path.substr(0, path.rfind('/'))));
+  EZ_TRY(agents::write_file(order.top + "/" + path, file));
+  const std::string by_hand =
+      "The file is in your working tree, and counts once it is committed:\n  git add -f " + path +
+      " && git commit " + path;
+  if (!commits) {
+    out << by_hand << std::endl;
+    return false;
+  }
+  auto made = own_git_line(order.top, {"add", "--force", "--", path});
+  if (made.ok())
+    made = own_git_line(
+        order.top, {"commit", "--quiet", "-m", "chore: describe the project's checks for ez", "--", path});
+  if (!made.ok()) return Error(Code::GitFailed, made.error().message(), by_hand);
+  out << path << " is committed on your branch." << std::endl;
+  return true;
+}
+
+}  // namespace
+
+Result<SetupEnd> set_project_up(Session& session, const Arguments& given, const SetupOrder& order) {
+  EZ_TRY(check_description_is_free(order.top));
+  const Arguments arguments =
+      given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json", "show"});
+  std::ostream& out = given.has("json") ? session.err : session.out;
+  EZ_ASSIGN(const jobs::Job job, jobs::make_job(order.request, {}));
+  EZ_ASSIGN(std::string source, job_source(arguments, job));
+  MadeRun made = made_run_of("ez env setup", std::move(source));
+  std::string file;
+  made.sum_up = [&](Api& api, const std::string& run) { return sum_up_setup(out, api, run, file); };
+  SetupEnd end;
+  EZ_ASSIGN(end.status, run_job(session, arguments, made, order.top, order.has_server));
+  if (file.empty()) return end;
+  EZ_ASSIGN(end.committed, deliver_description(out, order, file));
+  return end;
+}
+
+bool needs_setup(Api& api, const std::string& run) {
+  const Result<Value> view = api.get(run_target(run));
+  return view.ok() && std::ranges::any_of(view_items(*view, "tasks"), [](const Value& task) {
+           return task.string_or("id", "") == orchestration::kBaselineTask &&
+                  task.string_or("state", "") == "failed" &&
+                  member_at(task, "error").string_or("code", "") != "SANDBOX_UNAVAILABLE";
+         });
+}
+
+Result<SetupEnd> offer_setup(Session& session, const Arguments& given, SetupOrder order) {
+  jobs::Request& request = order.request;
+  if (!request.asks_for_hosts) {
+    if (!given.has("json")) {
+      session.out << "  ez env setup --apply   has an agent set the project up, for at most "
+                  << money_text(jobs::kSetupBudgetMicrousd) << std::endl;
+    }
+    return SetupEnd{};
+  }
+  request.work = jobs::Setup{};
+  request.pull_request = false;
+  if (request.budget_microusd == 0 || request.budget_microusd > jobs::kSetupBudgetMicrousd)
+    request.budget_microusd = jobs::kSetupBudgetMicrousd;
+  session.out << "\nAn agent can set the project up (`ez env setup`). Your change goes on afterwards.\n";
+  const std::string question =
+      "Start " + printable(request.agent) + ", for at most " + money_text(request.budget_microusd) + " more?";
+  return prompt_yes(session.out, question) ? set_project_up(session, given, order) : SetupEnd{};
+}
+
+}  // namespace ez::cli
