@@ -72,6 +72,7 @@ struct TaskScript {
 struct Expansion {
   std::vector<TaskScript> scripts{};
   bool replaces = false;   // the runner itself cannot run in a sandbox
+  bool is_rare = false;    // the machine may lack it
   bool workspace = false;  // it runs the scripts of a workspace's members
   bool is_test = false;    // by the runner's own convention, as `npm test` is
 };
@@ -83,18 +84,26 @@ struct TaskRunner {
 };
 
 struct CommandRules {
-  std::string_view name{};          // of a part at the top
-  std::string_view sources{};       // as in .gitignore: what such a part consists of
-  std::string_view wrappers{};      // a pattern of what stands before a tool and is removed
-  std::string_view launchers{};     // likewise, but it stays
-  std::vector<ToolRule> tools{};    // the first that fits counts
-  std::vector<TextRule> changes{};  // make a check offline, whole and read-only
-  std::vector<TextRule> actions{};  // names of GitHub actions, and their commands with `${{ inputs.NAME }}`
+  std::string_view name{};           // of a part at the top
+  std::string_view sources{};        // as in .gitignore: what such a part consists of
+  std::vector<TextRule> wrappers{};  // what stands before a tool and is replaced
+  std::string_view launchers{};      // a pattern of what stands before it and stays
+  std::vector<ToolRule> tools{};     // the first that fits counts
+  std::vector<TextRule> changes{};   // make a check offline, whole and read-only
+  std::vector<TextRule> actions{};   // names of GitHub actions, and their commands with `${{ inputs.NAME }}`
   std::vector<TaskRunner> runners{};
   // The command so that it finds the installed packages.
   std::string (*with_packages)(const FileTree& top, const std::string& folder,
                                const std::string& command) = nullptr;
 };
+
+#define EZ_LANGUAGE(name)                     \
+  namespace name {                            \
+  [[nodiscard]] CommandRules command_rules(); \
+  }
+#include "languages/list.def"
+EZ_LANGUAGE(tasks)  // those of any language
+#undef EZ_LANGUAGE
 
 // With their quotes.
 [[nodiscard]] std::vector<std::string> command_words(std::string_view line);

@@ -8,6 +8,7 @@ namespace {
 Ecosystem tools_of_any_language() {
   Ecosystem out;
   out.products = {{ProductKind::kProcfile, procfile_product}};
+  out.commands = tasks::command_rules();
   out.needs_network = " install|docker";
   out.authority_variables = "SSL_CERT_FILE CURL_CA_BUNDLE GIT_SSL_CAINFO";
   out.caches = ".git";

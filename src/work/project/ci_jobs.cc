@@ -9,7 +9,7 @@ namespace ez::project {
 
 static_assert(kCiUnknown == languages::kUnknownValue);
 
-Value overlaid(const Value& base, const Value& over) {
+Value laid_over(const Value& base, const Value& over) {
   Value::Map members = base.is_map() ? base.as_map() : Value::Map();
   if (over.is_map()) members.insert(members.end(), over.as_map().begin(), over.as_map().end());
   return members;

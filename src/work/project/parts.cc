@@ -1,7 +1,324 @@
 #include "project/parts.h"
+#include <algorithm>
+#include <map>
+#include "base/ascii.h"
+#include "languages/text.h"
+#include "project/ci/checks.h"
+#include "project/project.h"
 
 namespace ez::project {
+namespace {
 
-void learn_parts(const languages::FileTree&, const std::vector<CiJob>&, orchestration::Environment&) {}
+using languages::contains;
+using languages::Ecosystem;
+using languages::Evidence;
+using languages::ToolRole;
+using orchestration::ProjectPart;
+using orchestration::StepKind;
+
+constexpr std::size_t kMaxPartFolders = 24;
+constexpr std::size_t kMaxLearnedParts = 100;
+constexpr std::size_t kMaxLearnedSteps = 50;   // of one part
+constexpr std::size_t kMaxDeclaredTasks = 60;  // of one runner in one folder
+constexpr std::size_t kMaxRememberedBytes = 32 << 20;
+
+// Task files are read again for each task, and reading from a commit starts a process.
+FileTree remembering(const FileTree& tree) {
+  return {tree.files(), [tree, texts = std::map<std::string, std::string>(),
+                         bytes = std::size_t{0}](const std::string& path) mutable {
+            const auto [at, is_new] = texts.try_emplace(path);
+            if (is_new && bytes < kMaxRememberedBytes) bytes += (at->second = tree.text(path)).size();
+            return at->second;
+          }};
+}
+
+StepKind step_kind_of(ToolRole role) {
+  switch (role) {
+    case ToolRole::kTest:
+      return StepKind::kTest;
+    case ToolRole::kTypes:
+      return StepKind::kTypes;
+    case ToolRole::kLint:
+      return StepKind::kLint;
+    case ToolRole::kFormat:
+      return StepKind::kFormat;
+    default:
+      return StepKind::kBuild;
+  }
+}
+
+// One ecosystem in one folder.
+struct PartPlace {
+  std::string folder;
+  const Ecosystem* ecosystem;
+  Project project{};
+  std::vector<orchestration::PartStep> steps{};
+};
+
+class PartLearner {
+ public:
+  PartLearner(const FileTree& tree, const std::vector<CiJob>& jobs)
+      : tree_(remembering(tree)),
+        tracer_(tree_),
+        checks_(checks_of_ci(tree_, jobs)),
+        usual_(look_at_project(tree)) {}
+
+  void learn(orchestration::Environment& out) {
+    const bool has_ci = std::ranges::any_of(
+        checks_.taken, [](const TracedCall& one) { return one.role <= ToolRole::kFormat; });
+    ci_has_tests_ = has_test("", nullptr);
+    const std::set<std::string> folders = project_folders();
+    for (const std::string& folder : folders) find_projects(folder);
+    for (const std::string& folder : folders) {
+      add_detected_tests(folder);
+      const bool is_project = folder.empty() || std::ranges::count(places_, folder, &PartPlace::folder) > 0;
+      if (is_project && (!has_ci || !has_test("", nullptr))) add_declared_tasks(folder, has_ci);
+    }
+    for (const TracedCall& call : checks_.taken) add_step(call);
+    std::erase_if(places_,
+                  [&](const PartPlace& one) { return one.steps.empty() && is_covered_from_above(one); });
+    std::ranges::stable_sort(places_, {}, &PartPlace::folder);
+    out.parts.emplace();
+    for (const PartPlace& place : places_)
+      out.parts->push_back({name_of(place, *out.parts),
+                            std::string(strip(place.folder, "/")),
+                            paths_of(place),
+                            {},
+                            place.steps});
+    out.not_run = checks_.not_run;
+  }
+
+ private:
+  [[nodiscard]] std::set<std::string> project_folders() const {
+    std::set<std::string_view> names;
+    for (const auto list : {&Ecosystem::manifests, &Ecosystem::lock_files})
+      std::ranges::copy(languages::list_of_all(list), std::inserter(names, names.end()));
+    std::set<std::string> folders{""};
+    for (const std::string& path : files_) {
+      if (!names.contains(languages::file_name(path)) || std::ranges::count(path, '/') > kNearTop.depth ||
+          !languages::is_project_folder(path))
+        continue;
+      const std::string folder = path.substr(0, path.rfind('/') + 1);
+      if (folders.size() < kMaxPartFolders &&
+          std::ranges::any_of(languages::all_ecosystems(),
+                              [&](const Ecosystem& one) { return stands_alone(folder, one); }))
+        folders.insert(folder);
+    }
+    return folders;
+  }
+
+  [[nodiscard]] bool is_nested(const std::string& folder, const Ecosystem& ecosystem) const {
+    return !folder.empty() &&
+           languages::folder_with(tree_, languages::folder_after(folder, ".."), ecosystem.manifests);
+  }
+
+  // The members of a workspace belong to the project around them.
+  [[nodiscard]] bool stands_alone(const std::string& folder, const Ecosystem& ecosystem) const {
+    const FileTree files = tree_.in(folder);
+    return folder.empty() || files.has_any(ecosystem.lock_files) ||
+           files.has_any(ecosystem.hiding_manifests) || is_usual_folder(folder) ||
+           (files.has_any(ecosystem.manifests) && !is_nested(folder, ecosystem));
+  }
+
+  [[nodiscard]] bool is_usual_folder(const std::string& folder) const {
+    return contains(usual_.verify, "(cd './" + std::string(strip(folder, "/")) + "' ");
+  }
+
+  [[nodiscard]] bool is_usual(const PartPlace& place) const {
+    return place.folder.empty() ? place.project.known_by == usual_.known_by
+                                : contains(usual_.known_by, place.folder + place.project.known_by);
+  }
+
+  void find_projects(const std::string& folder) {
+    const FileTree files = tree_.in(folder);
+    for (const Ecosystem& ecosystem : languages::all_ecosystems()) {
+      const auto project = ecosystem.detect != nullptr && stands_alone(folder, ecosystem)
+                               ? ecosystem.detect(files)
+                               : std::nullopt;
+      if (!project) continue;
+      const PartPlace place{folder, &ecosystem, *project};
+      if (files.has(project->known_by) || project->tests_at_top ||
+          (is_usual(place) && !usual_.check().empty()))
+        places_.push_back(place);
+    }
+  }
+
+  // In that folder or below it. Null: of any ecosystem.
+  [[nodiscard]] bool has_test(const std::string& folder, const Ecosystem* ecosystem) const {
+    return std::ranges::any_of(checks_.taken, [&](const TracedCall& one) {
+      if (one.role != ToolRole::kTest || !one.folder.starts_with(folder)) return false;
+      return ecosystem == nullptr || one.ecosystem == ecosystem ||
+             (one.ecosystem == any_ecosystem() && one.folder == folder);
+    });
+  }
+
+  [[nodiscard]] bool is_covered_from_above(const PartPlace& place) const {
+    return std::ranges::any_of(checks_.taken, [&](const TracedCall& one) {
+      if (one.role != ToolRole::kTest || !place.folder.starts_with(one.folder)) return false;
+      if (one.ecosystem == any_ecosystem()) return true;
+      if (one.ecosystem != place.ecosystem) return false;
+      return !is_nested(place.folder, *place.ecosystem) ||
+             !tree_.in(place.folder)
+                  .has_any(std::string(place.ecosystem->lock_files) + " " +
+                           std::string(place.ecosystem->hiding_manifests)) ||
+             std::ranges::any_of(one.identities, [&](const std::string& identity) {
+               return contains(identity, place.folder);
+             });
+    });
+  }
+
+  // A suite that neither the CI nor the detection of the whole project chose may lack its toolchain.
+  [[nodiscard]] bool is_worth_testing(const PartPlace& place) const {
+    if (place.project.check().empty()) return false;
+    const bool is_in_ci = !ci_has_tests_ || checks_.uses_containers || checks_.used.contains(place.ecosystem);
+    if (is_usual(place)) return is_in_ci || place.folder.empty();
+    if (place.project.evidence != Evidence::kTests && !place.project.tests_at_top) return false;
+    if (place.ecosystem->installer == nullptr && (place.folder.empty() || place.project.setup.empty()))
+      return false;
+    if (is_nested(place.folder, *place.ecosystem) &&
+        (ci_has_tests_ || tree_.in(place.folder).has_any(place.ecosystem->hiding_manifests)))
+      return contains(tree_.text("go.work"), "./" + std::string(strip(place.folder, "/")));
+    return is_in_ci && std::ranges::any_of(files_, [&](const std::string& path) {
+             return path.starts_with(place.folder) && (contains(path, "test") || contains(path, "spec"));
+           });
+  }
+
+  // The command stays as it is, unless a piece of it cannot run or it tests several parts.
+  void add_test(const std::string& command, const std::string& folder, const Ecosystem* ecosystem) {
+    const TracedCalls calls = tracer_.trace(command, folder, {});
+    std::set<std::pair<std::string, const Ecosystem*>> tested;
+    bool runs = true;
+    for (const TracedCall& call : calls) {
+      if (call.role == ToolRole::kTest) tested.emplace(call.folder, call.ecosystem);
+      runs = runs && call.role != ToolRole::kPublish &&
+             (is_check(call.role) || call.role >= ToolRole::kGenerate) &&
+             !(call.role == ToolRole::kLeftOut &&
+               languages::has_match(call.command, languages::pattern_of_all(&Ecosystem::needs_network)));
+    }
+    const bool is_elsewhere = ecosystem == any_ecosystem() && !tested.empty() &&
+                              (tested.size() > 1 || tested.begin()->first != folder);
+    if (!runs || is_elsewhere) return checks_.add(calls);
+    TracedCall whole{ToolRole::kTest,
+                     ecosystem == any_ecosystem() && !tested.empty() ? tested.begin()->second : ecosystem,
+                     folder, command};
+    for (const TracedCall& call : calls)
+      whole.identities.insert(call.identities.begin(), call.identities.end());
+    std::erase_if(checks_.not_run, [&](const auto& one) { return one.command == command_from("", whole); });
+    checks_.taken.push_back(whole);
+  }
+
+  void add_detected_tests(const std::string& folder) {
+    if (!has_test(folder, nullptr) && (folder.empty() || (is_usual_folder(folder) && !ci_has_tests_))) {
+      const std::string command = (folder.empty() ? usual_ : look_at_project(tree_.in(folder))).check();
+      if (command.starts_with("make ") || command.starts_with("just "))
+        add_test(command, folder, any_ecosystem());
+    }
+    for (const PartPlace& place : places_) {
+      if (place.folder == folder && !has_test(folder, place.ecosystem) && !is_covered_from_above(place) &&
+          is_worth_testing(place))
+        add_test(place.project.verify, folder, place.ecosystem);
+    }
+  }
+
+  // For each kind of check that is still missing, the task with the shortest name that does nothing else.
+  void add_declared_tasks(const std::string& folder, bool only_tests) {
+    std::vector<std::string> tasks;
+    for (const Ecosystem& ecosystem : languages::all_ecosystems()) {
+      for (const languages::TaskRunner& runner : ecosystem.commands.runners) {
+        if (runner.declared == nullptr) continue;
+        const std::vector<std::string> own = runner.declared(tree_.in(folder));
+        std::copy_n(own.begin(), std::min(own.size(), kMaxDeclaredTasks), std::back_inserter(tasks));
+      }
+    }
+    std::ranges::stable_sort(tasks, {}, [](const std::string& task) { return task.size(); });
+    for (const std::string& task : tasks) {
+      TracedCalls calls = tracer_.trace(task, folder, {});
+      if (std::ranges::count(calls, ToolRole::kPublish, &TracedCall::role) > 0) continue;
+      std::erase_if(calls, [&](const TracedCall& call) {
+        if (call.role == ToolRole::kGenerate) return false;
+        if (call.role > ToolRole::kFormat || call.bound) return true;
+        if (call.role == ToolRole::kTest)
+          return has_test(folder, call.ecosystem) || (!usual_.check().empty() && call.folder != folder) ||
+                 is_covered_from_above({folder, call.ecosystem});
+        return only_tests || std::ranges::any_of(checks_.taken, [&](const TracedCall& one) {
+                 return one.role == call.role && one.ecosystem == call.ecosystem && one.folder == call.folder;
+               });
+      });
+      checks_.add(calls);
+    }
+  }
+
+  void add_step(const TracedCall& call) {
+    const std::string names =
+        std::string(call.ecosystem->manifests) + " " + std::string(call.ecosystem->lock_files);
+    const std::string folder = call.ecosystem == any_ecosystem() && is_usual_folder(call.folder)
+                                   ? call.folder
+                                   : languages::folder_with(tree_, call.folder, names).value_or("");
+    auto place = std::ranges::find_if(places_, [&](const PartPlace& one) {
+      return one.folder == folder && one.ecosystem == call.ecosystem;
+    });
+    if (place == places_.end() ? places_.size() >= kMaxLearnedParts : place->steps.size() >= kMaxLearnedSteps)
+      return checks_.skip(call, "the project has too many steps");
+    if (place == places_.end()) place = places_.insert(place, {folder, call.ecosystem});
+    place->steps.push_back({step_kind_of(call.role), command_from(folder, call)});
+  }
+
+  // None, which means all, unless its folder has the sources of another ecosystem.
+  [[nodiscard]] std::vector<std::string> paths_of(const PartPlace& place) const {
+    const bool tests = std::ranges::count(place.steps, StepKind::kTest, &orchestration::PartStep::kind) > 0;
+    if (tests &&
+        (place.ecosystem == any_ecosystem() || (place.ecosystem->manifests.empty() && places_.size() == 1)))
+      return {};
+    std::set<std::string_view> foreign;
+    for (const Ecosystem& other : languages::all_ecosystems()) {
+      const std::string_view sources = other.commands.sources;
+      if (&other != place.ecosystem && !other.manifests.empty() && !sources.empty())
+        foreign.insert(sources.substr(1, sources.find(' ') - 1));
+    }
+    const bool is_mixed = place.ecosystem->manifests.empty() ||
+                          std::ranges::any_of(places_,
+                                              [&](const PartPlace& one) {
+                                                return one.ecosystem != place.ecosystem &&
+                                                       !one.ecosystem->manifests.empty() &&
+                                                       one.folder.starts_with(place.folder);
+                                              }) ||
+                          std::ranges::any_of(files_, [&](std::string_view path) {
+                            return path.starts_with(place.folder) &&
+                                   foreign.contains(path.substr(std::min(path.rfind('.'), path.size()))) &&
+                                   !languages::is_side_folder(path);
+                          });
+    const auto sources = languages::words_of(is_mixed ? place.ecosystem->commands.sources : "", " ");
+    return {sources.begin(), sources.end()};
+  }
+
+  static std::string name_of(const PartPlace& place, const std::vector<ProjectPart>& earlier) {
+    constexpr std::size_t kMaxName = 40;
+    std::string base = lower(place.folder.empty() ? place.ecosystem->commands.name
+                                                  : languages::file_name(strip(place.folder, "/")))
+                           .substr(0, kMaxName);
+    std::ranges::replace_if(
+        base, [](char c) { return !is_letter_or_digit(c); }, '-');
+    if (base.empty() || !is_letter(base[0])) base.insert(0, "part");
+    std::string name = base;
+    for (int number = 2; std::ranges::count(earlier, name, &ProjectPart::name) > 0; ++number)
+      name = base + "-" + std::to_string(number);
+    return name;
+  }
+
+  const FileTree tree_;
+  const std::vector<std::string> files_ = tree_.files();
+  CommandTracer tracer_;
+  ChosenChecks checks_;
+  const Project usual_;
+  std::vector<PartPlace> places_;
+  bool ci_has_tests_ = false;
+};
+
+}  // namespace
+
+void learn_parts(const FileTree& tree, const std::vector<CiJob>& jobs,
+                 orchestration::Environment& environment) {
+  PartLearner(tree, jobs).learn(environment);
+}
 
 }  // namespace ez::project

@@ -20,6 +20,7 @@ std::optional<Project> detect_cmake(const FileTree& folder) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.detect = detect_cmake;
   out.without_installer = "conanfile.txt vcpkg.json";
   out.generated_files = "CMakeFiles/ CMakeCache.txt CTestTestfile.cmake *.o";

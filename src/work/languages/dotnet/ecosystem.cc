@@ -20,6 +20,7 @@ std::optional<Project> detect_dotnet(const FileTree& folder) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.detect = detect_dotnet;
   out.registry = "nuget";
   out.dependency_lists = {{R"(.*\.(?:[cf]sproj|props))", "",

@@ -15,6 +15,7 @@ std::optional<Project> detect_elixir(const FileTree& folder) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.manifests = "mix.exs";
   out.detect = detect_elixir;
   out.registry = "hex";

@@ -85,6 +85,7 @@ std::optional<ProductGuess> go_product(const FileTree& folder) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.manifests = out.protected_manifests = out.hiding_manifests = "go.mod";
   out.detect = detect_go;
   out.registry = "go";

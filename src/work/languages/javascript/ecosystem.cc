@@ -156,6 +156,7 @@ std::optional<Installer> javascript_installer(const InstallPlace& place) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.manifests = "package.json";
   out.detect = detect_node;
   out.registry = "npm";

@@ -168,6 +168,7 @@ std::optional<Mutant> pit_mutant(const Value& mutation) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.manifests = kJvmManifests;
   out.detect = detect_jvm;
   out.registry = "maven";

@@ -62,6 +62,7 @@ std::optional<Installer> composer_installer(const InstallPlace& place) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.manifests = out.protected_manifests = "composer.json";
   out.detect = detect_php;
   out.registry = "packagist";

@@ -194,6 +194,7 @@ void SummaryLines::read(std::string_view line) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.manifests = "pyproject.toml setup.py";
   out.detect = detect_python;
   out.plainer_checks = plainer_python_checks;

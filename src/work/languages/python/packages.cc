@@ -10,13 +10,6 @@ constexpr const char* kTestListNames[] = {"test", "tests", "testing"};
 constexpr const char* kDevListNames[] = {"dev", "develop", "development"};
 constexpr std::size_t kMaxToxPackages = 50;
 
-// The value of a key of an INI file, with its indented lines; it begins with the equals sign. Empty: there is
-// no such key.
-std::string ini_value(const std::string& text, const std::string& section, const std::string& key) {
-  const std::string lines = captured(text, R"((?s)^\[)" + section + R"(\](.*?)(?:^\[|\z))");
-  return captured(lines, "^" + key + R"([ \t]*(=.*(?:\n(?:[ \t\r#].*|$))*))");
-}
-
 std::vector<std::string> tox_packages(const std::string& text) {
   const std::string value = ini_value(text, "testenv", "deps");
   std::vector<std::string> packages;
@@ -36,6 +29,11 @@ std::string each_after(std::string_view before, const std::vector<std::string>& 
 }
 
 }  // namespace
+
+std::string ini_value(const std::string& text, const std::string& section, const std::string& key) {
+  const std::string lines = captured(text, R"((?s)^\[)" + section + R"(\](.*?)(?:^\[|\z))");
+  return captured(lines, "^" + key + R"([ \t]*(=.*(?:\n(?:[ \t\r#].*|$))*))");
+}
 
 std::string PythonPackages::pip_project() const {
   if (!is_package) return "";

@@ -24,5 +24,9 @@ struct PythonPackages {
 };
 
 [[nodiscard]] PythonPackages python_packages(const FileTree& files);
+// The value of a key of an INI file, with its indented lines; it begins with the equals sign. Empty: there is
+// no such key.
+[[nodiscard]] std::string ini_value(const std::string& text, const std::string& section,
+                                    const std::string& key);
 
 }  // namespace ez::languages::python

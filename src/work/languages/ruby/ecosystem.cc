@@ -29,6 +29,7 @@ std::optional<ProductGuess> rails_product(const FileTree& folder) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.manifests = out.protected_manifests = "Gemfile";
   out.detect = detect_ruby;
   out.registry = "rubygems";

@@ -91,6 +91,7 @@ std::optional<Mutant> cargo_mutant(const Value& outcome) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.manifests = out.protected_manifests = "Cargo.toml";
   out.detect = detect_cargo;
   out.registry = "crates";

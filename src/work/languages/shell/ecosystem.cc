@@ -17,6 +17,7 @@ std::optional<Project> detect_scripts(const FileTree& folder) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.detect = detect_scripts;
   out.linter_settings = ".shellcheckrc";
   return {out};

@@ -15,6 +15,7 @@ std::optional<Project> detect_swift(const FileTree& folder) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.detect = detect_swift;
   return {out};
 }

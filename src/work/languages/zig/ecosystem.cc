@@ -16,6 +16,7 @@ std::optional<Project> detect_zig(const FileTree& folder) {
 
 std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
+  out.commands = command_rules();
   out.detect = detect_zig;
   out.programs = "zig";
   out.installations = {{"lib/std/std.zig", "zig lib"}};

@@ -62,7 +62,7 @@ Value::List actions_matrix(const Value& matrix) {
     bool extends = false;
     for (std::size_t i = 0; i < original; ++i) {
       if (!fits(rows[i], entry)) continue;
-      rows[i] = overlaid(rows[i], entry);
+      rows[i] = laid_over(rows[i], entry);
       extends = true;
     }
     if (!extends) rows.push_back(entry);
@@ -74,7 +74,7 @@ Value with_default_inputs(const Value& declaration, const Value& given, const Va
   Value::Map defaults = entries_at(declaration, "inputs");
   for (auto& input : defaults)
     input.second = resolve_expressions(member_at(input.second, "default"), contexts);
-  return overlaid(defaults, given);
+  return laid_over(defaults, given);
 }
 
 std::string command_of_action(const std::string& name, const Value& inputs) {
@@ -168,8 +168,8 @@ class ActionsReader {
     const auto resolved = [&](const Value& map, std::string_view keys) {
       return resolve_expressions(setting_at(map, keys), contexts);
     };
-    const Value env = overlaid(resolved(job, "container.env"), resolved(job, "env"));
-    contexts.set("env", overlaid(member_at(contexts, "env"), env));
+    const Value env = laid_over(resolved(job, "container.env"), resolved(job, "env"));
+    contexts.set("env", laid_over(member_at(contexts, "env"), env));
     out.env = known_variables(member_at(contexts, "env"));
     Value services;
     for (const auto& [name, service] : entries_at(job, "services")) {
@@ -186,7 +186,7 @@ class ActionsReader {
     }
     contexts.set("job", Value::Map{{"services", services}});
     Around around{contexts, env};
-    around.folder = overlaid(resolved(workflow, "defaults.run"), resolved(job, "defaults.run"))
+    around.folder = laid_over(resolved(workflow, "defaults.run"), resolved(job, "defaults.run"))
                         .string_or("working-directory", "");
     around.may_fail = resolved(job, "continue-on-error") == Value(true);
     read_steps(job, around, out);
@@ -215,8 +215,8 @@ class ActionsReader {
     for (const Value& written : list_at(owner, "steps")) {
       if (++steps_ > kMaxCiSteps) return;
       Around own = around;
-      own.step_env = overlaid(around.step_env, resolve_expressions(member_at(written, "env"), own.contexts));
-      own.contexts.set("env", overlaid(member_at(own.contexts, "env"), own.step_env));
+      own.step_env = laid_over(around.step_env, resolve_expressions(member_at(written, "env"), own.contexts));
+      own.contexts.set("env", laid_over(member_at(own.contexts, "env"), own.step_env));
       if (!condition_may_hold(member_at(written, "if"), own.contexts)) continue;
       const Value step = resolve_expressions(written, own.contexts);
       own.may_fail = own.may_fail || step.bool_or("continue-on-error", false);
@@ -250,7 +250,7 @@ class ActionsReader {
                       known_variables(around.step_env),
                       {},
                       around.may_fail};
-    const Value env = overlaid(around.job_env, around.step_env);
+    const Value env = laid_over(around.job_env, around.step_env);
     for (const auto& [name, value] : env.as_map()) {
       if (contains(scalar_text(value), kCiSecret)) command.secrets.push_back(name);
     }

@@ -20,11 +20,11 @@ using languages::is_listed;
 using languages::one_or_many;
 using languages::scalar_text;
 
-Value deeply_overlaid(const Value& base, const Value& over) {
+Value deeply_laid_over(const Value& base, const Value& over) {
   if (!base.is_map() || !over.is_map()) return over;
   Value::Map members = over.as_map();
-  for (auto& member : members) member.second = deeply_overlaid(member_at(base, member.first), member.second);
-  return overlaid(base, members);
+  for (auto& member : members) member.second = deeply_laid_over(member_at(base, member.first), member.second);
+  return laid_over(base, members);
 }
 
 // Whether a rule's `if` holds: true, false, or kCiUnknown.
@@ -56,12 +56,12 @@ class GitlabReader {
     all_ = with_includes(kFile);
     Value defaults;
     for (const char* key : {"before_script", "services"}) defaults.set(key, member_at(all_, key));
-    defaults = overlaid(defaults, member_at(all_, "default"));
+    defaults = laid_over(defaults, member_at(all_, "default"));
     std::vector<CiJob> jobs;
     for (const auto& [name, written] : all_.as_map()) {
       if (name.starts_with('.') || is_listed("default variables workflow pages", name)) continue;
       Value job = extended(written, 0);
-      if (member_at(job, "inherit").bool_or("default", true)) job = overlaid(defaults, job);
+      if (member_at(job, "inherit").bool_or("default", true)) job = laid_over(defaults, job);
       if (job.find("script") == nullptr || !checks_changes(job)) continue;
       const Value::List& matrix = list_at(member_at(job, "parallel"), "matrix");
       if (matrix.empty()) add_ci_job(jobs, job_of(name, job, {}));
@@ -83,22 +83,22 @@ class GitlabReader {
     for (const Value& entry : one_or_many(member_at(own, "include"))) {
       const std::string local(
           strip(languages::folder_after("", strip(entry.string_or("local", scalar_text(entry)), "/")), "/"));
-      merged = deeply_overlaid(merged, with_includes(local));
+      merged = deeply_laid_over(merged, with_includes(local));
       if (!languages::contains(local, "*") || read_.size() >= kMaxCiFiles || !read_.insert(local).second)
         continue;
       for (const std::string& file : tree_.files("", "ml")) {
-        if (matches_glob(local, file)) merged = deeply_overlaid(merged, with_includes(file));
+        if (matches_glob(local, file)) merged = deeply_laid_over(merged, with_includes(file));
       }
     }
-    return own.is_map() ? deeply_overlaid(merged, own) : merged;
+    return own.is_map() ? deeply_laid_over(merged, own) : merged;
   }
 
   Value extended(const Value& job, int depth) {
     Value base = Value::Map();
     if (!job.is_map() || depth > kMaxCiNesting || ++steps_ > kMaxCiSteps) return base;
     for (const Value& name : one_or_many(member_at(job, "extends")))
-      base = deeply_overlaid(base, extended(member_at(all_, scalar_text(name)), depth + 1));
-    return deeply_overlaid(base, job);
+      base = deeply_laid_over(base, extended(member_at(all_, scalar_text(name)), depth + 1));
+    return deeply_laid_over(base, job);
   }
 
   // Without nested lists and references.
@@ -146,7 +146,7 @@ class GitlabReader {
     for (auto& one : variables)
       one.second = scalar_text(one.second.is_map() ? member_at(one.second, "value") : one.second);
     for (int round = 0; round < 2; ++round) {
-      const Value known = overlaid(variables, Value::Map{{"CI_PROJECT_DIR", languages::kTopInSandbox}});
+      const Value known = laid_over(variables, Value::Map{{"CI_PROJECT_DIR", languages::kTopInSandbox}});
       for (auto& one : variables) one.second = languages::fill_variables(one.second.as_string(), known);
     }
     for (auto& one : variables) {
@@ -160,7 +160,7 @@ class GitlabReader {
 
   CiJob job_of(const std::string& name, const Value& job, const Value& row) {
     const Value variables =
-        filled(overlaid(overlaid(member_at(all_, "variables"), member_at(job, "variables")), row));
+        filled(laid_over(laid_over(member_at(all_, "variables"), member_at(job, "variables")), row));
     CiJob out{kFile, name, known_variables(variables)};
     for (const Value& service : items(member_at(job, "services"))) {
       const std::string image =
@@ -169,7 +169,7 @@ class GitlabReader {
       host.resize(std::min(host.size(), host.find_first_of(":, ")));
       std::ranges::replace(host, '/', '-');
       out.services.push_back(
-          {host, image, known_variables(filled(overlaid(variables, member_at(service, "variables"))))});
+          {host, image, known_variables(filled(laid_over(variables, member_at(service, "variables"))))});
     }
     CiCommand& command = out.commands.emplace_back();
     for (const char* key : {"before_script", "script"}) {

@@ -15,7 +15,7 @@ inline constexpr int kMaxCiNesting = 5;
 [[nodiscard]] std::vector<CiJob> read_gitlab_ci(const languages::FileTree& tree);
 
 // The members of both maps; those of `over` win.
-[[nodiscard]] Value overlaid(const Value& base, const Value& over);
+[[nodiscard]] Value laid_over(const Value& base, const Value& over);
 [[nodiscard]] CiVariables known_variables(const Value& map);
 // Each combination of the values of these axes.
 [[nodiscard]] Value::List matrix_product(const Value::Map& axes);

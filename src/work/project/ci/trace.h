@@ -1,0 +1,62 @@
+// Follows a script through task runners and other scripts to the tools that it finally runs. Runs nothing.
+//
+// Bounds: 12 levels, and 20,000 commands and 2 MiB of scripts for each tracer. Threads: one.
+#pragma once
+
+#include <map>
+#include <set>
+#include "languages/shell/script.h"
+#include "project/ci/tools.h"
+
+namespace ez::project {
+
+// A tool, or a task whose tools are of one kind and run in a sandbox as they are.
+struct TracedCall {
+  languages::ToolRole role;
+  const languages::Ecosystem* ecosystem;
+  std::string folder;                  // empty, or with a slash at its end
+  std::string command;                 // to run it alone in that folder
+  std::set<std::string> identities{};  // of its checks (tool_identity)
+  bool changed = false;                // it is better run as `command` than by its caller
+  bool bound = false;                  // it cannot run without its caller
+  bool is_own = false;                 // a task or a script of the repository
+  bool has_secret = false;
+};
+using TracedCalls = std::vector<TracedCall>;
+
+class CommandTracer {
+ public:
+  explicit CommandTracer(languages::FileTree tree) : tree_(std::move(tree)) {}
+
+  // `variables` is a map of texts.
+  [[nodiscard]] TracedCalls trace(const std::string& script, const std::string& folder,
+                                  const Value& variables);
+  // A bound was reached, so calls may be missing.
+  [[nodiscard]] bool is_exhausted() const;
+
+ private:
+  struct Shell {
+    std::string folder;
+    Value variables;
+    std::map<std::string, std::string> exported{};  // each with its assignment as it was written
+    std::string previous_folder{};
+    bool bound = false;
+  };
+
+  void read_script(const std::string& script, Shell shell, TracedCalls& out);
+  void read_block(const languages::shell::Block& block, Shell& shell, TracedCalls& out);
+  void read_pipeline(const languages::shell::Pipeline& pipeline, Shell& shell, TracedCalls& out);
+  void read_compound(const languages::shell::Command& command, Shell& shell, TracedCalls& out);
+  void read_line(const std::string& text, const std::string& input, const Shell& shell, TracedCalls& out);
+  bool changes_shell(const std::string& text, Shell& shell) const;
+  static void assign(const std::string& word, bool exports, Shell& shell);
+  [[nodiscard]] std::optional<languages::Expansion> script_file(const ToolLine& line, Shell& shell) const;
+  [[nodiscard]] std::string runnable(const TracedCall& call, const ToolLine& line, const Shell& shell) const;
+
+  languages::FileTree tree_;
+  std::vector<std::string> open_;  // the tasks that are being followed
+  std::size_t commands_ = 0;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace ez::project
