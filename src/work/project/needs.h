@@ -9,6 +9,7 @@
 namespace ez::project {
 
 // Fills `services`, `env` and `files`, and adds the services that ez cannot provide to `not_run`.
+// Call it after learn_parts(): a step gets the variables that CI gives to it alone.
 void learn_needs(const languages::FileTree& tree, const std::vector<CiJob>& jobs,
                  orchestration::Environment& out);
 

@@ -15,7 +15,9 @@ constexpr std::size_t kMaxMigrationText = 1'400;
 
 // Migration tools write into the tree, a dump of the schema for example. That is nobody's work.
 constexpr const char* kRestoreTree = R"sh(
-changed() { git -c core.quotePath=false ls-files --modified --others --exclude-standard 2> /dev/null || true; }
+changed() {
+  git -c core.quotePath=false ls-files --modified --others --exclude-standard 2> /dev/null || true
+}
 changed_before=$(changed)
 restore() {
   changed | while IFS= read -r path; do

@@ -91,6 +91,7 @@ TracedCalls CommandTracer::trace(const std::string& script, const std::string& f
   Shell shell{folder, variables};
   for (const char* name : {"GITHUB_WORKSPACE", "CI_PROJECT_DIR"})
     shell.variables.set(name, languages::kTopInSandbox);
+  lines_.clear();
   TracedCalls calls;
   read_script(script, shell, calls);
   return calls;
@@ -225,6 +226,10 @@ void CommandTracer::read_line(const std::string& text, const std::string& input,
                               TracedCalls& out) {
   static const RE2 kOtherFolder(
       R"(^(uv|poetry|go)((?: run)?(?: --[\w-]+)*?) (?:--directory|-C)[ =](\S+)( .*))");
+  lines_.push_back({text, shell.folder, "", open_.size()});
+  for (const auto& one : shell.exported) {
+    if (lines_.back().exported.size() < kMaxTracedLine) lines_.back().exported += one.second + " ";
+  }
   Shell inner = shell;
   std::string program, before, place, after;
   const bool moves = RE2::FullMatch(text, kOtherFolder, &program, &before, &place, &after);

@@ -24,6 +24,14 @@ struct TracedCall {
 };
 using TracedCalls = std::vector<TracedCall>;
 
+// A command as it is written, with its variables filled in.
+struct TracedLine {
+  std::string text;
+  std::string folder;
+  std::string exported;  // "A=b "
+  std::size_t depth;     // the lines that it calls follow it, and are deeper
+};
+
 class CommandTracer {
  public:
   explicit CommandTracer(languages::FileTree tree) : tree_(std::move(tree)) {}
@@ -31,6 +39,8 @@ class CommandTracer {
   // `variables` is a map of texts.
   [[nodiscard]] TracedCalls trace(const std::string& script, const std::string& folder,
                                   const Value& variables);
+  // All that the last trace() came across.
+  [[nodiscard]] const std::vector<TracedLine>& lines() const { return lines_; }
   // A bound was reached, so calls may be missing.
   [[nodiscard]] bool is_exhausted() const;
 
@@ -55,6 +65,7 @@ class CommandTracer {
 
   languages::FileTree tree_;
   std::vector<std::string> open_;  // the tasks that are being followed
+  std::vector<TracedLine> lines_;
   std::size_t commands_ = 0;
   std::size_t bytes_ = 0;
 };
