@@ -131,7 +131,7 @@ class Showing(PreviewCase):
     def test_a_frontend_reaches_its_backend(self) -> None:
         self.serve()
         page = "require('http').createServer((_, to) => to.setHeader('content-type', 'text/html').end('http://localhost:8080/v1'))"
-        run = shlex.join(["ez-join", "--backend-port", "8080", "--backend-path", "/socket", "--backend", PRODUCT["run"],
+        run = shlex.join(["ez-join", "--backend-port", "8080", "--backend-path", "/bytes", "--backend", PRODUCT["run"],
                           "--frontend", f'node -e "{page}.listen($PORT)"'])
         viewer = self.view(self.play("First", product={"run": run}))
         self.assertEqual(viewer.text(), f"http://{viewer.address.netloc}/.backend/v1")
