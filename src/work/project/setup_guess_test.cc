@@ -119,6 +119,8 @@ TEST(GuessTest, ACacheStaysOnlyForCommandsThatInstall) {
 }
 
 TEST(GuessTest, MavenGoesNoFurtherThanTheCommandsNeed) {
+  // The wrapper finds its settings by the folder in its own path.
+  EXPECT_THAT(guess_of({{"pom.xml", ""}, {"mvnw", ""}}).setup, HasSubstr("sh ./mvnw"));
   EXPECT_THAT(guess_of({{"pom.xml", ""}, {"core/pom.xml", ""}}, "mvn test").build, Not(HasSubstr("verify")));
   EXPECT_THAT(guess_of({{"pom.xml", ""}}, "mvn -q package").build, HasSubstr("verify -Dgpg.skip"));
 }

@@ -59,7 +59,7 @@ std::optional<Installer> java_installer(const InstallPlace& place) {
                                  : "test";
     Installer out{"pom.xml", false, wrapper ? "java" : "mvn", "maven", "the packages of Maven"};
     // Their default plugins differ, so `mvn` gets its own where the commands use it beside a wrapper.
-    std::vector<std::string> programs = {wrapper ? "sh mvnw" : "mvn"};
+    std::vector<std::string> programs = {wrapper ? "sh ./mvnw" : "mvn"};
     if (wrapper && place.commands.find("mvn ") != std::string_view::npos) programs.emplace_back("mvn");
     out.setup = "{ " + programs[0] + " -B -q validate || true; }";
     static const RE2 kPluginGoal(R"(\w[\w.:-]*:[\w-]*(?:check|validate|report|lint)\w*)");

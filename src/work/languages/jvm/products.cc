@@ -11,7 +11,7 @@ std::optional<ProductGuess> spring_boot_product(const FileTree& folder) {
     return std::nullopt;
   const std::string start =
       maven
-          ? std::string(folder.has("mvnw") ? "sh mvnw" : "mvn") + " -B --offline spring-boot:run"
+          ? std::string(folder.has("mvnw") ? "sh ./mvnw" : "mvn") + " -B --offline spring-boot:run"
           : std::string(folder.has("gradlew") ? "bash gradlew" : "gradle") + " --offline --no-daemon bootRun";
   const char* no_docker =
       folder.says(file, "docker[-.]compose") ? "SPRING_DOCKER_COMPOSE_ENABLED=false " : "";
