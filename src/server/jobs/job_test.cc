@@ -45,7 +45,8 @@ TEST(Job, EachKindOfWorkGetsTheTestsAndWhatTheyNeed) {
     const auto parsed = orchestration::parse_workflow(text);
     EXPECT_TRUE(parsed.ok()) << text << parsed.diagnostics[0].to_string();
     EXPECT_THAT(text, testing::HasSubstr(": \"make test\"\n"));
-    EXPECT_EQ(member_at(workflow, "environment"), environment_of(*tested_repository().project));
+    EXPECT_EQ(member_at(workflow, "environment"),
+              Value(Value::Map{{"from", "repository"}, {"found_check", "make test"}}));
   }
 }
 

@@ -68,11 +68,12 @@ lacks_something() {
       'Give them as `env` or `files` in .ez/environment.yaml, or quote that error in a request to fix it.'
   fi
 }
-if [ "${REACHED:-}" = none ]; then
-  lacks_something
-elif [ "${REACHED:-}" = some ]; then  # the tests of another part have run before
-  tail -n 40 "$log" > /tmp/end.log
-  log=/tmp/end.log lacks_something
+if [ "${REACHED:-all}" != all ]; then
+  # Without the source lines that compilers quote, and what the tests of an earlier part have printed.
+  messages=$(mktemp) lines=+1
+  [ "$REACHED" = none ] || lines=40
+  tail -n "$lines" "$log" | sed -E '/^[ >]*[0-9]+ *\|/d; /^[ >].*\b(raise|throw) /d' > "$messages"
+  log=$messages lacks_something
 fi
 report false 'The check fails before your change, too. Failures that your task' \
   'is not about may stay as they are. Give a change of code its own test. '

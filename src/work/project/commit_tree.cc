@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::size_t kMaxTreeListingBytes = 64 * 1024 * 1024;
 
+}  // namespace
+
 std::string text_in_commit(const agents::Git& git, const std::string& commit, const std::string& path) {
   if (languages::contains(path, "\n")) return "";
   agents::GitCall call;
@@ -22,8 +24,6 @@ std::string text_in_commit(const agents::Git& git, const std::string& commit, co
   return read->out.substr(kOfFile.size(),
                           std::min(read->out.size() - kOfFile.size() - 1, kMaxProjectFileBytes));
 }
-
-}  // namespace
 
 Result<FileTree> commit_tree(const agents::Git& git, const std::string& commit, TreeScope scope) {
   const auto list = [&](const std::vector<std::string>& folders) -> Result<std::vector<std::string>> {

@@ -108,7 +108,7 @@ class RunnableTests {
 
 void keep_runnable_tests(const FileTree& tree, const std::function<bool(const std::string&)>& has_program,
                          orchestration::Environment& environment) {
-  if (!environment.parts_learned || !environment.parts) return;
+  if (!environment.parts_learned || !environment.parts || test_script(environment).empty()) return;
   RunnableTests tests(tree, has_program, environment);
   for (orchestration::ProjectPart& part : *environment.parts) tests.keep_in(part);
   if (!test_script(environment).empty()) return;

@@ -73,7 +73,7 @@ Result<bool> Workplace::base_migrates(const std::string& service) const {
 
 Status Workplace::provide_needs() {
   if (plan() == nullptr) return {};
-  EZ_ASSIGN(const ExampleFiles files, reserve_examples(workspace_, plan()->wish.files, log()));
+  EZ_ASSIGN(const ExampleFiles files, reserve_examples(item(), workspace_, plan()->wish.files, log()));
   const auto copy_files = [&] {
     return run_beside_services(*this, copy_examples_script(files, services_.absent),
                                "the `files` of the environment cannot be copied");

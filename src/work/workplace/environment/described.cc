@@ -80,6 +80,16 @@ Result<orchestration::Environment> base_description(const protocol::WorkItem& it
   return description_at(git, start, item.environment);
 }
 
+bool is_described_anew(const protocol::WorkItem& item, const Git& git, const std::string& start) {
+  const auto lacks_tests = [&](const Value& given) {
+    const auto described = description_at(git, start, given);
+    return described.ok() && project::test_script(*described).empty();
+  };
+  // The item may have said `parts: none`.
+  return item.workflow != orchestration::kJobWorkflow && lacks_tests(item.environment) &&
+         lacks_tests(Value::Map{{"from", "repository"}});
+}
+
 void gain_parts(std::vector<orchestration::ProjectPart>& parts,
                 const std::vector<orchestration::ProjectPart>& later) {
   for (const orchestration::ProjectPart& part : later) {
@@ -133,11 +143,7 @@ Result<orchestration::Environment> environment_at(const protocol::WorkItem& item
   if (start.empty()) start = commit;
   EZ_ASSIGN(orchestration::Environment first, description_at(git, start, item.environment));
   if (commit == start) return first;
-  if (item.workflow != orchestration::kJobWorkflow && project::test_script(first).empty()) {
-    // The item may have said `parts: none`.
-    EZ_ASSIGN(const auto own, description_at(git, start, Value::Map{{"from", "repository"}}));
-    if (project::test_script(own).empty()) return description_at(git, commit, item.environment);
-  }
+  if (is_described_anew(item, git, start)) return description_at(git, commit, item.environment);
   EZ_ASSIGN(const std::string file, project::environment_file_at(git, commit));
   EZ_ASSIGN(const Value said, project::written_description(file, item.environment));
   EZ_ASSIGN(const orchestration::Environment now, orchestration::parse_environment(said));
@@ -160,6 +166,13 @@ std::string tests_of_tree(const protocol::WorkItem& item, const project::FileTre
       return project::test_script(*described);
   }
   return project::look_at_project(tree).check();
+}
+
+Result<std::string> commit_of_examples(const protocol::WorkItem& item, const Git& git,
+                                       const std::string& commit) {
+  if (!learns_from_repository(item)) return commit;
+  EZ_ASSIGN(const std::string start, commit_of_description(item, git));
+  return start.empty() || is_described_anew(item, git, start) ? commit : start;
 }
 
 }  // namespace ez::agents

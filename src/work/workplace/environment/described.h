@@ -25,6 +25,10 @@ namespace ez::agents {
 [[nodiscard]] Result<orchestration::Environment> environment_at(const protocol::WorkItem& item,
                                                                 const Git& git, const std::string& commit);
 
+// From which the `files` of that environment are copied.
+[[nodiscard]] Result<std::string> commit_of_examples(const protocol::WorkItem& item, const Git& git,
+                                                     const std::string& commit);
+
 // The command of that tree's own tests, for a goal, whose tests change as it goes. Empty: it has none.
 [[nodiscard]] std::string tests_of_tree(const protocol::WorkItem& item, const project::FileTree& tree);
 

@@ -390,7 +390,7 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
     if (std::ranges::find(plan.wish.services, one.service.name, &orchestration::Service::name)->optional)
       absent.push_back(one);
   }
-  EZ_ASSIGN(const ExampleFiles files, reserve_examples(place, plan.wish.files, log));
+  EZ_ASSIGN(const ExampleFiles files, reserve_examples(search.item, place, plan.wish.files, log));
   const std::string remove_files = remove_examples_script(files, absent);  // each workspace copies its own
   EZ_TRY(run(copy_examples_script(files, absent)));
   EZ_TRY(run(search.kept != nullptr ? plan.renewal : plan.wish.setup));

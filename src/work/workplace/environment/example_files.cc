@@ -5,19 +5,31 @@
 #include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/shell_word.h"
+#include "project/commit_tree.h"
+#include "workplace/environment/described.h"
 
 namespace ez::agents {
 namespace {
 
 std::string print_example(const std::string& example, const AbsentServices& absent) {
   const std::string pattern = settings_pattern(absent);
-  const std::string path = pasteable_word("./" + example);
-  return pattern.empty() ? "cat " + path : "sed -E " + pasteable_word("\\%" + pattern + "%d") + " " + path;
+  return pattern.empty() ? example : example + " | sed -E " + pasteable_word("\\%" + pattern + "%d");
+}
+
+// Nullopt: the workspace has it as the run found it.
+Result<std::optional<std::string>> original_example(const protocol::WorkItem& item, Workspace& workspace,
+                                                    const std::string& path) {
+  EZ_ASSIGN(const std::string commit, commit_of_examples(item, *workspace.git(), workspace.start()));
+  std::optional<std::string> text;
+  if (commit != workspace.start()) text = project::text_in_commit(*workspace.git(), commit, path);
+  if (text && *text == project::text_in_commit(*workspace.git(), workspace.start(), path)) text.reset();
+  return text;
 }
 
 }  // namespace
 
-Result<ExampleFiles> reserve_examples(Workspace& workspace, const ExampleFiles& wanted, LogSpool& log) {
+Result<ExampleFiles> reserve_examples(const protocol::WorkItem& item, Workspace& workspace,
+                                      const ExampleFiles& wanted, LogSpool& log) {
   const auto exists = [&](const std::string& path) {
     std::error_code missing;
     return std::filesystem::exists(std::filesystem::symlink_status(workspace.tree() + "/" + path, missing));
@@ -31,8 +43,11 @@ Result<ExampleFiles> reserve_examples(Workspace& workspace, const ExampleFiles& 
     if (exists(path)) continue;
     EZ_ASSIGN(const ProcessOutcome ignored,
               workspace.git()->run(workspace.git_call({"check-ignore", "-q", "--", "./" + path})));
-    if (exists(example) && ignored.exit_code == 0) {
-      files.emplace_back(path, example);
+    EZ_ASSIGN(const auto original, original_example(item, workspace, example));
+    if ((original || exists(example)) && ignored.exit_code == 0) {
+      if (original) log.note(printable(path + " is " + example + " as it was when the run began"));
+      files.emplace_back(path, original ? "printf %s " + pasteable_word(*original)
+                                        : "cat " + pasteable_word("./" + example));
       continue;
     }
     log.note(printable(path + " is not created: " +

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "git/workspace/workspace.h"
+#include "protocol/work_item.h"
 #include "workplace/environment/known_services.h"
 #include "workplace/job/log_spool.h"
 
@@ -10,9 +11,10 @@ namespace ez::agents {
 
 using ExampleFiles = std::vector<std::pair<std::string, std::string>>;  // a path, and its example
 
-// Those that the workspace lacks. From now on git ignores them there.
-[[nodiscard]] Result<ExampleFiles> reserve_examples(Workspace& workspace, const ExampleFiles& wanted,
-                                                    LogSpool& log);
+// Those that the workspace lacks, each with a command that prints the example as it was when the run began.
+// From now on git ignores them there.
+[[nodiscard]] Result<ExampleFiles> reserve_examples(const protocol::WorkItem& item, Workspace& workspace,
+                                                    const ExampleFiles& wanted, LogSpool& log);
 // Writes them, without the lines NAME=VALUE that lead to absent services.
 [[nodiscard]] std::string copy_examples_script(const ExampleFiles& files, const AbsentServices& absent);
 // Removes those that are still as they were written.
