@@ -85,13 +85,13 @@ void read_project_parts(ez::Fields& fields, Environment& out) {
   }
 }
 
-std::vector<std::pair<std::string, std::string>> texts_by_key(ez::Fields& fields, const std::string& key) {
+std::vector<std::pair<std::string, std::string>> texts_by_key(ez::Fields& fields, std::string_view key) {
   const Value map = fields.map(key);
   if (map.as_map().size() > kMaxPartEntries) fields.fail(key, too_many(map.as_map().size(), kMaxPartEntries));
   std::vector<std::pair<std::string, std::string>> texts;
   for (const auto& [name, value] : map.as_map()) {
     texts.emplace_back(name, scalar_as_text(value).value_or(""));
-    if (texts.back().second.empty()) fields.fail(key + "." + name, "must be a text");
+    if (texts.back().second.empty()) fields.fail(std::string(key) + "." + name, "must be a text");
   }
   return texts;
 }
