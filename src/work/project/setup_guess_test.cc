@@ -119,6 +119,7 @@ TEST(GuessTest, ACacheStaysOnlyForCommandsThatInstall) {
 }
 
 TEST(GuessTest, MavenGoesNoFurtherThanTheCommandsNeed) {
+  EXPECT_EQ(guess_of({{"pom.xml", ""}, {"build.gradle", ""}}, "gradle test").title, "the packages of Gradle");
   // The wrapper finds its settings by the folder in its own path.
   EXPECT_THAT(guess_of({{"pom.xml", ""}, {"mvnw", ""}}).setup, HasSubstr("sh ./mvnw"));
   EXPECT_THAT(guess_of({{"pom.xml", ""}, {"core/pom.xml", ""}}, "mvn test").build, Not(HasSubstr("verify")));

@@ -35,14 +35,13 @@ class PackageJson {
   }
 
   [[nodiscard]] std::string migrations() const {
-    const std::string tool = manager_ == "bun" ? "bun run " : "npx --no-install ";
     if (uses({"prisma"}) && folder_.has("prisma/"))
-      return tool + (folder_.has("prisma/migrations/") ? "prisma migrate deploy" : "prisma db push");
+      return tool() + (folder_.has("prisma/migrations/") ? "prisma migrate deploy" : "prisma db push");
     for (const char* name : {"db:migrate", "migrate", "migration:run", "db:push"}) {
       if (!script(name).empty()) return run(name);
     }
-    if (uses({"drizzle-kit"})) return tool + "drizzle-kit push";
-    return folder_.has_any("knexfile.js knexfile.ts") ? tool + "knex migrate:latest" : "";
+    if (uses({"drizzle-kit"})) return tool() + "drizzle-kit push";
+    return folder_.has_any("knexfile.js knexfile.ts") ? tool() + "knex migrate:latest" : "";
   }
 
  private:
@@ -59,6 +58,7 @@ class PackageJson {
   [[nodiscard]] std::string run(const std::string& name) const {
     return manager_ + (name == "start" && manager_ != "bun" ? " " : " run ") + name;
   }
+  [[nodiscard]] std::string tool() const { return manager_ == "bun" ? "bun run " : "npx --no-install "; }
   // For a program that does not read PORT. A port in the script itself stays.
   [[nodiscard]] std::string run_on_port(const char* name) const {
     if (has_match(script(name), R"(\s(--port|-p)\b|[&|;])")) return run(name);
@@ -81,6 +81,13 @@ class PackageJson {
                                [&](const std::string& name) { return folder_.says(name, kServerCode); });
   }
 
+  // Without a network the build of Next.js then fails; its development server takes another font.
+  [[nodiscard]] bool loads_fonts() const {
+    return std::ranges::any_of(folder_.files(), [&](const std::string& path) {
+      return is_listed("layout _app font fonts", file_stem(path)) && folder_.says(path, "next/font/google");
+    });
+  }
+
   [[nodiscard]] std::string by_start() const {
     const std::string start = script("start");
     // It ends with its standard input unless CI is set.
@@ -90,6 +97,7 @@ class PackageJson {
                          R"(gatsby develop|vue-cli-service serve|webpack(-dev-server| serve))"))
       return run_on_port("start");
     if (has_match(start, R"(\bnext( dev|\s*$)|\bnest start|\bparcel\b)")) return run("start");
+    if (contains(start, "next start") && loads_fonts()) return tool() + "next dev";
     const bool serves = has_match(start, R"(\b(next|nuxt) start|\.output/server|\bserve\b|\bhttp[-.]server|)"
                                          R"(\b(vite|astro) preview)");
     if (start.empty() || (!serves && !has_server_code())) return "";

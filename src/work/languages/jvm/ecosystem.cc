@@ -52,7 +52,10 @@ std::string goals_in_steps(std::string_view steps, std::string_view program, con
 // compiled is removed again: the environment then holds for every tree with the same build files.
 std::optional<Installer> java_installer(const InstallPlace& place) {
   const FileTree& files = place.files;
-  if (files.has("pom.xml")) {
+  const std::string file = files.first(kJvmManifests.substr(kJvmManifests.find(' ')));
+  const bool by_gradle =
+      !file.empty() && contains(place.commands, "gradle") && !contains(place.commands, "mvn");
+  if (files.has("pom.xml") && !by_gradle) {
     const bool wrapper = files.has("mvnw");
     const std::string goal = asks_for_goal(place.commands, "mvn", {" package", " verify", " install"})
                                  ? "verify -Dgpg.skip -Dmaven.javadoc.skip"
@@ -62,6 +65,10 @@ std::optional<Installer> java_installer(const InstallPlace& place) {
     std::vector<std::string> programs = {wrapper ? "sh ./mvnw" : "mvn"};
     if (wrapper && place.commands.find("mvn ") != std::string_view::npos) programs.emplace_back("mvn");
     out.setup = "{ " + programs[0] + " -B -q validate || true; }";
+    // That plugin cannot read the worktree of a sandbox, and would fail every build.
+    if (files.says("pom.xml", "git-commit-id"))
+      out.setup =
+          R"(echo 'MAVEN_OPTS="$MAVEN_OPTS -Dmaven.gitcommitid.skip=true"' >> ~/.mavenrc && )" + out.setup;
     static const RE2 kPluginGoal(R"(\w[\w.:-]*:[\w-]*(?:check|validate|report|lint)\w*)");
     std::string plugins = goals_in_steps(place.steps, "mvn", kPluginGoal);
     if (spring_boot_product(files)) plugins += " spring-boot:help";
@@ -77,7 +84,6 @@ std::optional<Installer> java_installer(const InstallPlace& place) {
 find . -name pom.xml ! -path '*/src/*' -exec sh -c 'mkdir -p "${1%/*}/target"' sh {} ';')sh";
     return out;
   }
-  const std::string file = files.first(kJvmManifests);
   if (file.empty()) return std::nullopt;
   const bool wrapper = files.has("gradlew") && place.commands.find("gradle ") == std::string_view::npos;
   const std::string gradle =

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/embedded_file.h"
+#include "languages/text.h"
 #include "project/commit_tree.h"
 #include "project/product_guess.h"
 #include "sandbox/files.h"
@@ -15,6 +16,7 @@ namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxProductFileBytes = 1 << 20;
+constexpr std::int64_t kBuildingStartMs = 600'000;
 constexpr std::uint16_t kJoinedPort = 8099;  // many backends insist on the usual one
 
 std::string text_in_tree(const std::string& tree, const std::string& path) {
@@ -38,7 +40,10 @@ Result<std::optional<FoundProduct>> product_in(const protocol::WorkItem& item,
   }
   const auto guess = project::guess_product(tree);
   if (!guess) return std::optional<FoundProduct>();
-  return std::optional(FoundProduct{{.run = guess->run, .seed = guess->seed}, guess->by});
+  FoundProduct found{{.run = guess->run, .seed = guess->seed}, guess->by};
+  if (languages::has_match(guess->run, "run build|spring-boot:run|bootRun"))
+    found.product.timeout_ms = kBuildingStartMs;
+  return std::optional(std::move(found));
 }
 
 }  // namespace
