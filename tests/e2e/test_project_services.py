@@ -44,12 +44,13 @@ class ProjectServicesTest(EnvironmentCase):
         self.tried(optional, 'test -e ~/installed && test -z "$SMTP_HOST" && echo "$EZ_SERVICES_FAILED" | grep conda-forge')
 
     def test_migrations_that_never_worked_take_only_their_settings_away(self) -> None:
-        self.commit({"steps/1": "false\n", ".env.example": "A=b\nQUEUE=redis://localhost\n"})
+        self.commit({"steps/1": "false\n", ".env.example": "REDIS_FALLBACK=sqlite\nQUEUE=redis://localhost\n"})
         self.serve()
-        alone = 'test -e ~/installed && test -z "$REDIS_URL" && test "$(cat .env)" = A=b'
+        alone = 'test -e ~/installed && test -z "$REDIS_URL" && test "$(cat .env)" = REDIS_FALLBACK=sqlite'
         logs = self.finished({"id": "a", "run": "echo work > work", "verify": alone}, environment=MIGRATED | {
             "setup": "touch ~/installed", "env": {"REDIS_URL": "redis://localhost"}, "files": {".env": ".env.example"}})
         self.assertIn("the migrations of the service redis failed", logs)
+        self.assertIn("not tried here: what needs a missing service", self.view["verdict"]["summary"])
         self.assertIn("no table", self.tried({"services": {"redis": {"migrate": "echo no table; false"}}}, "true", works=False))
 
     def test_a_new_migration_is_applied_and_a_broken_one_fails_the_check(self) -> None:

@@ -64,6 +64,11 @@ ProjectSteps project_steps_of(const RunFacts& run) {
     const std::string files = first_names({uncovered.begin(), uncovered.end()});
     out.shortfall += (out.shortfall.empty() ? "no step covers " : ", and no step covers ") + files;
   }
+  const auto lacked_service = [](const TaskFacts& task) {
+    return std::ranges::count(task.remarks, "service_absent", &Finding::kind) > 0;
+  };
+  if (std::ranges::any_of(run.tasks, lacked_service))
+    out.not_checked.emplace_back("what needs a missing service");
   for (const Value& entry : list_at(run.steps, "not_run")) {
     Step step = read_step(entry);
     step.text = name_of({step.command}) + "; " + step.reason;

@@ -91,7 +91,7 @@ BaselineRun check_and_diagnose(Workplace& place, const std::string& check) {
   const CheckRun ran = check_untouched(place.job().of(item), commit);
   if (!ran.ran.ok()) return {ran.ran.error()};
   if (ran.process.stopped) return {*ran.process.stopped};
-  store_baseline(place.job(), ran);
+  if (place.absent_services().empty()) store_baseline(place.job(), ran);  // they may be installed next
   const auto show_result = [&](SandboxSpec& spec) {
     spec.files.emplace_back("/ez/check.log", ran.text);
     spec.environment.emplace_back("REACHED", tests_reached(ran.tests.get()));

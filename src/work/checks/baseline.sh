@@ -8,7 +8,10 @@
 log=/ez/check.log status=${STATUS:?}
 report() { printf '{"passed": %s, "note": "%s", "subject": "%s"}\n' "$1" "${*:2}" "$SUBJECT" > "$EZ_OUTPUT"; }
 if [ "$status" = 0 ]; then report true; exit 0; fi
-cannot_start() { printf '\nThe check cannot start: %s\n%s\n' "$1" "$2"; exit 1; }
+cannot_start() {
+  printf '\nThe check cannot start: %s\n%s\n' "$1" "${EZ_SERVICES_FAILED:+$EZ_SERVICES_FAILED$'\n'}$2"
+  exit 1
+}
 is_asked_for() { grep -q -w -F -- "$1" <<< "${ASKED:-$(cat "$EZ_INPUT")}"; }
 if [ -n "${EZ_SETUP_FAILED:-}" ]; then
   cannot_start "the project's dependencies could not be installed; the log says why." \
@@ -40,8 +43,8 @@ lacks_something() {
   server+="|(ECONNREFUSED|dial tcp|Error 111 connecting to) [^ ]*:$ports|:$ports.{0,24} refused"
   local services='Name it in .ez/environment.yaml, as in `services: {postgres: {}}`.'
   if line=$(said "$server|Communications link failure"); then
-    cannot_start "it reaches no server ($line)." \
-      "${EZ_SERVICES_FAILED:-$services}"
+    [ -z "${EZ_SERVICES_FAILED:-}" ] || services=
+    cannot_start "it reaches no server ($line)." "$services"
   fi
   if line=$(said 'connect to the Docker daemon|find a (valid Docker environment|working container)'); then
     cannot_start 'it needs Docker, and checks have none.' \

@@ -186,9 +186,10 @@ class NeedsLearner {
   void add_copy(const std::string& path, const std::string& example) {
     const bool is_new =
         std::ranges::none_of(out_.files, [&](const auto& file) { return file.first == path; });
-    if (is_new && tree_.has(example) && !tree_.has(path) && !path.empty() && !path.starts_with("..") &&
-        !languages::contains("/" + path, "/.git") && languages::is_plain_path("x" + path + example) &&
-        out_.files.size() < kMaxLearnedFiles)
+    const std::string folder = path.substr(0, path.rfind('/') + 1);  // a new one is the output of a build
+    if (is_new && (folder.empty() || tree_.has(folder)) && tree_.has(example) && !tree_.has(path) &&
+        !path.empty() && !path.starts_with("..") && !languages::contains("/" + path, "/.git") &&
+        languages::is_plain_path("x" + path + example) && out_.files.size() < kMaxLearnedFiles)
       out_.files.emplace_back(path, example);
   }
 

@@ -93,7 +93,7 @@ Status Workplace::provide_needs() {
     EZ_TRY(copy_files());
   }
   for (const AbsentService& absent : services_.absent) {
-    if (!options_.quiet) note_not_given(absent.reason);
+    if (!options_.quiet) log().note(absent.reason);
   }
   return {};
 }

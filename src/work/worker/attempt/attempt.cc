@@ -1,5 +1,7 @@
 #include "worker/attempt/attempt.h"
 
+#include "base/display_text.h"
+#include "base/shortened.h"
 #include "checks/check_time.h"
 #include "orchestration/file/shell_place.h"
 #include "worker/attempt/colleagues.h"
@@ -183,6 +185,9 @@ class Attempt {
 
   // They leave room for the remarks of the merge.
   void remark_on_not_given() {
+    if (const std::string absent = place_->absent_services(); !absent.empty())
+      result_.remarks.push_back(
+          {"service_absent", shortened(printable(absent), protocol::kMaxRemarkBytes - 100), {}});
     for (const std::string& text : place_->not_given()) {
       if (result_.remarks.size() >= protocol::kMaxRemarks / 2) break;
       result_.remarks.push_back({"not_given", text, {}});

@@ -11,11 +11,6 @@
 namespace ez::agents {
 namespace {
 
-std::string print_example(const std::string& example, const AbsentServices& absent) {
-  const std::string pattern = settings_pattern(absent);
-  return pattern.empty() ? example : example + " | sed -E " + pasteable_word("\\%" + pattern + "%d");
-}
-
 // Nullopt: the workspace has it as the run found it.
 Result<std::optional<std::string>> original_example(const protocol::WorkItem& item, Workspace& workspace,
                                                     const std::string& path) {
@@ -60,8 +55,8 @@ std::string copy_examples_script(const ExampleFiles& files, const AbsentServices
   std::string script;
   for (const auto& [path, example] : files) {
     const std::string target = "./" + path;
-    script += "mkdir -p " + pasteable_word(target.substr(0, target.rfind('/'))) + "\n" +
-              print_example(example, absent) + " > " + pasteable_word(target) + "\n";
+    script += "mkdir -p " + pasteable_word(target.substr(0, target.rfind('/'))) + "\n" + example +
+              settings_filter(absent) + " > " + pasteable_word(target) + "\n";
   }
   return script;
 }
@@ -70,8 +65,8 @@ std::string remove_examples_script(const ExampleFiles& files, const AbsentServic
   std::string script;
   for (const auto& [path, example] : files) {
     const std::string target = pasteable_word("./" + path);
-    script +=
-        "if " + print_example(example, absent) + " | cmp -s - " + target + "; then rm " + target + "; fi\n";
+    script += "if " + example + settings_filter(absent) + " | cmp -s - " + target + "; then rm " + target +
+              "; fi\n";
   }
   return script;
 }

@@ -67,6 +67,30 @@ void add_client_variables(const orchestration::Service& service, SandboxSpec& sp
   }
 }
 
+// Of the lines NAME=VALUE that lead to them. Empty: there are none.
+std::string settings_pattern(const AbsentServices& absent) {
+  std::vector<std::string> patterns;
+  for (const AbsentService& one : absent) {
+    const orchestration::ServiceKind* kind = kind_of_service(one.service);
+    if (kind == nullptr) continue;
+    patterns.push_back("^(export )?([A-Z0-9_]*_)?(" + std::string(kind->variables) + ")(_[A-Z0-9_]*)?=");
+    patterns.push_back("^[^=]*=[\"']?(jdbc:)?" + std::string(kind->name) + "[a-z0-9+]*(://|[\"']?$)");
+  }
+  return join_texts(patterns, "|");
+}
+
+// Of those among such lines that name another store, and stay.
+std::string other_stores_pattern(const AbsentServices& absent) {
+  std::string stores = "sqlite|file:|:memory:|h2:|mongodb";
+  for (const std::string name : {"postgres", "mysql", "redis"}) {
+    const auto is_that = [&](const auto& one) {
+      return kind_of_service(one.service) == orchestration::service_kind(name);
+    };
+    if (std::ranges::none_of(absent, is_that)) stores += "|" + name;
+  }
+  return "^[^=]*=[\"']?(jdbc:)?(" + stores + ")";
+}
+
 }  // namespace
 
 orchestration::Service with_scripts(orchestration::Service service) {
@@ -89,7 +113,8 @@ orchestration::Service with_scripts(orchestration::Service service) {
 void show_services(const orchestration::Environment& wish, const AbsentServices& absent, SandboxSpec& spec) {
   if (const std::string pattern = settings_pattern(absent); !pattern.empty()) {
     for (const auto& variable : wish.env) {
-      if (languages::has_match(variable.first + "=" + variable.second, pattern))
+      const std::string line = variable.first + "=" + variable.second;
+      if (languages::has_match(line, pattern) && !languages::has_match(line, other_stores_pattern(absent)))
         std::erase(spec.environment, variable);
     }
   }
@@ -107,15 +132,10 @@ void show_services(const orchestration::Environment& wish, const AbsentServices&
   }
 }
 
-std::string settings_pattern(const AbsentServices& absent) {
-  std::vector<std::string> patterns;
-  for (const AbsentService& one : absent) {
-    const orchestration::ServiceKind* kind = kind_of_service(one.service);
-    if (kind == nullptr) continue;
-    patterns.push_back("^(export )?([A-Z0-9_]*_)?(" + std::string(kind->variables) + ")(_[A-Z0-9_]*)?=");
-    patterns.push_back("^[^=]*=[\"']?(jdbc:)?" + std::string(kind->name) + "[a-z0-9+]*(://|[\"']?$)");
-  }
-  return join_texts(patterns, "|");
+std::string settings_filter(const AbsentServices& absent) {
+  const std::string pattern = settings_pattern(absent);
+  if (pattern.empty()) return "";
+  return " | sed -E " + pasteable_word("\\%" + other_stores_pattern(absent) + "%b\n\\%" + pattern + "%d");
 }
 
 std::string reasons_of(const AbsentServices& absent) {

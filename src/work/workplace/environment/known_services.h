@@ -18,8 +18,8 @@ using AbsentServices = std::vector<AbsentService>;
 // Gives a command the host names and the client variables of the services. It loses the variables of `wish`
 // that lead to an absent one, so that a project which can do without it does.
 void show_services(const orchestration::Environment& wish, const AbsentServices& absent, SandboxSpec& spec);
-// A pattern, also for `grep -E`, of the lines NAME=VALUE that lead to them. Empty: there are none.
-[[nodiscard]] std::string settings_pattern(const AbsentServices& absent);
+// The end of a pipeline that drops such lines NAME=VALUE. Empty: there are none.
+[[nodiscard]] std::string settings_filter(const AbsentServices& absent);
 // One line for each.
 [[nodiscard]] std::string reasons_of(const AbsentServices& absent);
 
