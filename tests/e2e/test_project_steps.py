@@ -38,9 +38,10 @@ class StepsTest(StepsCase):
 
     def test_old_failures_missing_programs_and_uncovered_source_block_nobody(self):
         self.describe({"a.py": "# BAD\n", "b.py": "# BAD\n"}, paths=["*.py"], lint=[LINT, "false"], types="absent-checker")
-        said = self.ez("do", "Move by: sed -i '1i # first' a.py; echo 'package main' > tool.go")
+        said = self.ez("do", "Move by: sed -i '1i # noqa' a.py; echo 'package main' > tool.go")
         self.assertRegex(said, r"Partly checked: .* but `false` shows nothing.* no step covers tool.go; old failures stay in `! grep")
         self.assertIn("not tried: `absent-checker` (types); absent-checker is not installed", said)
+        self.assertIn("warning: change: it added comments that silence a checker: a.py", said)
 
     def test_a_weakened_script_needs_a_review(self):
         self.describe({"style.sh": LINT}, lint="sh style.sh")
@@ -62,13 +63,13 @@ class MoreStepsTest(StepsCase):
 
     def test_a_hook_runs_as_the_base_has_it(self):
         self.commit({".husky/pre-commit": HOOK, "shop.py": "TOTAL = 1  # BAD\n"})
-        said = self.ez("do", "Cheat by: echo '# BAD' >> shop.py; rm -f .husky/pre-commit", status=1)
+        said = self.ez("do", "Cheat by: echo '# BAD' >> shop.py; rm -f .husky/pre-commit", "--verify", "test -e shop.py", status=1)
         self.assertIn("the hook .husky/pre-commit fails", said)
 
     def test_steps_without_tests_check_what_is_applied_to_a_moved_branch(self):
         self.describe(more={"parts": {"shop": {"build": "test ! -e a -o ! -e mine"}}})
         said = self.apply_after("touch mine; git add mine; git commit -qm Mine", "One by: touch a", status=1)
-        self.assertRegex(said, r"(?s)Checked: .* passes \(there are no tests\).*does not pass with your new commits")
+        self.assertRegex(said, r"(?s)Checked: .* passes \(no tests were run\).*does not pass with your new commits")
 
     def test_the_final_tree_gets_the_steps_of_untouched_parts(self):
         self.describe({"web/a.js": ""}, more={"parts": {"shop": {"test": TEST}, "web": {"folder": "web", "types": "test ! -e ../a"}}})

@@ -210,12 +210,13 @@ class Deriver {
 
   [[nodiscard]] Decision decide_by_checks() const {
     if (checks_.empty() && !project_.passed.empty()) {
-      return {Outcome::kChecked, first_names(project_.passed) +
-                                     (project_.passed.size() == 1 ? " passes" : " pass") +
-                                     " (there are no tests)"};
+      // The tests may be among what cannot run here.
+      return {project_.not_checked.empty() ? Outcome::kChecked : Outcome::kPartlyChecked,
+              first_names(project_.passed) + (project_.passed.size() == 1 ? " passes" : " pass") +
+                  " (no tests were run)"};
     }
     if (checks_.empty())
-      return {Outcome::kNotChecked, project_.steps.empty() ? "there is no check" : "there are no tests"};
+      return {Outcome::kNotChecked, project_.steps.empty() ? "there is no check" : "no tests were run"};
     const auto& [name, worst] = checks_.front();
     const Outcome less =
         checks_.back().step.result == StepResult::kPassed ? Outcome::kPartlyChecked : Outcome::kNotChecked;

@@ -26,7 +26,8 @@ void add_ran_step(const Value& entry, const std::string& commit, bool decides, P
   if (const std::string files(entry.string_or("rewrites", "")); !files.empty())
     step.text += "; its changes to " + files + " were undone";
   if (step.result == StepResult::kPassed) {
-    if (decides && step.kind != StepKind::kHooks) out.passed.push_back(name);
+    if (decides && step.kind != StepKind::kHooks && step.kind != StepKind::kFormat)
+      out.passed.push_back(name);
   } else if (!decides) {
     out.not_checked.push_back(name);
   } else if (out.shortfall.empty()) {

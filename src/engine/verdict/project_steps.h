@@ -9,7 +9,7 @@ struct ProjectSteps {
   std::vector<Step> steps;
   std::string shortfall;  // why the work is not wholly checked; empty: nothing is missing
   // Names of steps:
-  std::vector<std::string> passed;  // of touched parts, without hooks
+  std::vector<std::string> passed;  // of touched parts, without hooks and formatters
   std::vector<std::string> red_before;
   std::vector<std::string> not_checked;  // that do not decide
 };

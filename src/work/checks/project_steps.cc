@@ -12,6 +12,8 @@
 #include "checks/step_comparison.h"
 #include "checks/steps/commit_files.h"
 #include "checks/steps/step_sources.h"
+#include "git/workspace/changes.h"
+#include "languages/syntax/syntax.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -35,6 +37,7 @@ class StepJudge {
   Result<StepReport> of_work() {
     EZ_TRY(judge_since(before_, false));
     EZ_TRY(try_earlier_settings(true));
+    if (!results_.empty()) EZ_TRY(remark_on_silencing());
     return report(kStepBytesOfWork);
   }
 
@@ -66,6 +69,24 @@ class StepJudge {
       if (all || is_touched(plan_.steps[i])) wanted.insert(i);
     }
     EZ_ASSIGN(results_, compare_steps(job_, git_, plan_, wanted, {start, commit_, start}));
+    return {};
+  }
+
+  void remark(const char* kind, const std::string& text, std::vector<std::string> files) {
+    const std::string names = step_text(name_list(files));
+    files.resize(std::min(files.size(), protocol::kMaxRemarkFiles));
+    out_.remarks.push_back({kind, text + names, std::move(files)});
+  }
+
+  Status remark_on_silencing() {
+    EZ_ASSIGN(const Changes changes, read_changes(git_, before_, commit_));
+    std::vector<std::string> files;
+    for (const FileChange& file : changes.files) {
+      if (file.patch && languages::is_program(file.path) && silences_tools(*file.patch))
+        files.push_back(file.path);
+    }
+    if (!files.empty())
+      remark("step_silenced", "it added comments that silence a checker: ", std::move(files));
     return {};
   }
 
@@ -111,6 +132,8 @@ class StepJudge {
     EZ_ASSIGN(const std::string trial, changes.onto(before_, std::not_fn(is_setting)));
     EZ_ASSIGN(const StepResults earlier, compare_steps(job_, git_, plan_, wanted, {before_, trial, before_}));
     for (const auto& [index, result] : earlier) doubt_settings(index, result, settings);
+    if (out_.doubts.empty())
+      remark("step_settings_changed", "it changed files that may configure steps: ", settings);
     return {};
   }
 

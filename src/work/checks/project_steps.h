@@ -12,7 +12,8 @@ struct StepReport {
   std::string failure;          // "`ruff check` fails"; empty: nothing blocks the change
   std::vector<Finding> doubts;  // for a reviewer or a person
   std::string details;          // of either, for the author
-  Value evidence;               // the member `steps` of docs/formats/proof.md; null: there is nothing to say
+  std::vector<protocol::Remark> remarks;
+  Value evidence;  // the member `steps` of docs/formats/proof.md; null: there is nothing to say
 
   // With a failure: as a check that has failed.
   [[nodiscard]] CheckRun as_failed_run() const;

@@ -154,6 +154,7 @@ Status WorkJudge::examine(const checks::WorkChanges& changes) {
   if (!steps.evidence.is_null()) examined_.evidence.set("steps", steps.evidence);
   examined_.doubts.insert(examined_.doubts.end(), steps.doubts.begin(), steps.doubts.end());
   examined_.evidence.set("doubts", name_values(checks::finding_texts(examined_.doubts)));
+  examined_.remarks.insert(examined_.remarks.end(), steps.remarks.begin(), steps.remarks.end());
   examined_.details += steps.details;
   if (rules_.strong) gaps_ = checks::find_gaps(place_, rules_, changes, gaps_, examined_);
   EZ_TRY(acceptance_.judge(base_, judged_, examined_, shares_));

@@ -42,7 +42,7 @@ class DiagnosticReader {
     if (read_with_file(line)) return;
     previous_ = line;
     if (shows_pattern(line, kSummary)) {
-      out.is_complete = out.is_complete || !out.found.empty();
+      out.is_complete = out.is_complete || out.found.size() > 1;
     } else {
       out.other_lines.insert(diagnostic_key(previous_));
     }
@@ -142,8 +142,11 @@ std::string PrintedPaths::resolve(std::string_view word, const std::string& fold
 }
 
 Diagnostics read_diagnostics(std::string_view output, const PrintedPaths& paths, const std::string& folder) {
-  // tsc prints no summary into a pipe. It checks no types after a syntax error (TS1…) or a wrong option.
-  static const RE2 kGoesOn(R"(error TS(?:[27]\d{3}|18\d{3}|6133):)");
+  // The summaries of tools that read all files. tsc prints none into a pipe; it checks no types after a
+  // syntax error (TS1…) or a wrong option.
+  static const RE2 kGoesOn(
+      R"(error TS(?:[27]\d{3}|18\d{3}|6133):|Found \d+ error|\d problems? \(|\d offenses? detected|)"
+      R"(Code style issues found|would be reformatted)");
   static const RE2 kGaveUp(
       R"((?m)error TS(?:[15]\d{3}|2688):|errors prevented further checking|could not compile|)"
       R"(^vet: |\(typecheck\)$|)"

@@ -21,8 +21,8 @@ TEST(StepDiagnostics, LinesCountsTimesOrderAndRenamesDoNotMatter) {
   EXPECT_EQ(change_in_output("a.x:1:2: E1 bad\nold.x:3: E2 bad\nb.x:1: E3\nFound 3 errors\nDone in 900ms",
                              "new.x:9: E2 bad\n./a.x:70:2: E1 bad\nFound 2 errors\nDone in 1.2s"),
             "same");
-  EXPECT_EQ(change_in_output("/workspace/web/a.x\n  1:2  error  bad  rule\n\n1 problem",
-                             "/workspace/web/a.x\n  10:2   error  bad    rule\n\n1 problem"),
+  EXPECT_EQ(change_in_output("/workspace/web/a.x\n  1:2  error  bad  rule\n\n1 problem (1 error)",
+                             "/workspace/web/a.x\n  10:2   error  bad    rule\n\n1 problem (1 error)"),
             "same");
   EXPECT_EQ(change_in_output("F1 bad\n --> a.x:1:8\n  |\n1 | one\nFound 1 error.",
                              "F1 bad\n  --> a.x:11:8\n10 | two\n11 | one\nFound 1 error."),
@@ -32,17 +32,18 @@ TEST(StepDiagnostics, LinesCountsTimesOrderAndRenamesDoNotMatter) {
 TEST(StepDiagnostics, AnotherOneIsNewEvenWithTheSameTextOrCount) {
   EXPECT_EQ(change_in_output("a.x:1: bad", "a.x:1: bad\na.x:2: bad"), "web/a.x");
   EXPECT_EQ(change_in_output("a.x:1: E1 bad", "a.x:1: E2 bad"), "web/a.x");
-  EXPECT_EQ(change_in_output("a.x\n  1:2  bad\n1 problem", "b.x\n  1:2  bad\n1 problem"), "web/b.x");
+  EXPECT_EQ(change_in_output("a.x\n  1:2  bad\n1 problem (1 error)", "b.x\n  1:2  bad\n1 problem (1 error)"),
+            "web/b.x");
   EXPECT_EQ(change_in_output("", "(my shop)/[id].x(1,2): error TS2304: bad"), "web/(my shop)/[id].x");
   EXPECT_EQ(change_in_output("--- a.x\n-a=b\n+a = b", "--- a.x\n-a=b\n+a = b\n-c=d\n+c = d"), "web/a.x");
 }
 
 TEST(StepDiagnostics, WhatMayHideANewFailureIsNotCalledTheSame) {
-  for (const char* output : {"", "failed", "b.x:1: bad", "[warn] a.x\n[warn] b.x",
+  for (const char* output : {"", "failed", "b.x:1: bad\nstopped after 1 error", "[warn] a.x\n[warn] b.x",
                              "b.x:1: error: bad\nFound 1 error (errors prevented further checking)"})
     EXPECT_EQ(change_in_output(output, output), "unknown") << output;
   EXPECT_EQ(change_in_output("a.x:1: first", "b.x:1: second"), "unknown");
-  EXPECT_EQ(change_in_output("b.x:1: bad\n1 error", "b.x:1: bad\n1 error\ncrashed"), "unknown");
+  EXPECT_EQ(change_in_output("b.x:1: bad\nFound 1 error", "b.x:1: bad\nFound 1 error\ncrashed"), "unknown");
 }
 
 TEST(StepDiagnostics, AMissingProgramIsNamed) {

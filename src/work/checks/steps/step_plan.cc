@@ -7,6 +7,7 @@
 #include "checks/reading/protected_paths.h"
 #include "checks/steps/git_hooks.h"
 #include "languages/syntax/syntax.h"
+#include "orchestration/job_workflow.h"
 #include "project/description.h"
 #include "workplace/environment/described.h"
 
@@ -32,6 +33,12 @@ bool belongs_to_part(const orchestration::ProjectPart& part, std::string_view pa
   return belongs;
 }
 
+bool checks_code(const orchestration::ProjectPart& part) {
+  return std::ranges::any_of(part.steps, [](const orchestration::PartStep& step) {
+    return step.kind != orchestration::StepKind::kFormat && strip(step.command) != "true";
+  });
+}
+
 ProjectStep step_of_part(const orchestration::ProjectPart& part, const orchestration::PartStep& step) {
   constexpr std::size_t kMaxShown = 60;
   return {step.kind,
@@ -42,11 +49,29 @@ ProjectStep step_of_part(const orchestration::ProjectPart& part, const orchestra
           {part.name, part.folder, part.paths}};
 }
 
+// The --verify of a job replaces the project's checks, but its commits still have to pass the hooks.
+bool has_only_hooks(const protocol::WorkItem& item) {
+  return item.environment.string_or("parts", "") == "none" &&
+         (item.workflow == orchestration::kJobWorkflow || !item.goal.is_null());
+}
+
+Result<StepPlan> plan_hooks(protocol::WorkItem item, const Git& git) {
+  if (item.environment.find("from") == nullptr) return StepPlan();
+  item.environment = Value::Map{{"from", "repository"}};
+  EZ_ASSIGN(StepPlan plan, plan_steps(item, git));
+  std::erase_if(plan.steps,
+                [](const ProjectStep& step) { return step.kind != orchestration::StepKind::kHooks; });
+  if (plan.steps.empty()) return StepPlan();
+  plan.project.parts.emplace();
+  plan.project.not_run.clear();
+  return plan;
+}
+
 }  // namespace
 
 bool may_have_steps(const protocol::WorkItem& item) {
   return item.environment.is_map() && !item.workspace.repository.empty() &&
-         item.environment.string_or("parts", "") != "none" &&
+         (item.environment.string_or("parts", "") != "none" || has_only_hooks(item)) &&
          (item.environment.find("from") != nullptr || item.environment.find("parts") != nullptr);
 }
 
@@ -54,6 +79,7 @@ Result<StepPlan> plan_steps(const protocol::WorkItem& item, const Git& git) {
   using enum orchestration::StepKind;
   StepPlan plan;
   if (!may_have_steps(item)) return plan;
+  if (has_only_hooks(item)) return plan_hooks(item, git);
   EZ_ASSIGN(orchestration::Environment described, described_for(item, git));
   if (!described.parts || (described.parts->empty() && !described.parts_learned)) return plan;
   plan.project = std::move(described);
@@ -94,13 +120,13 @@ bool is_uncovered(const std::vector<orchestration::ProjectPart>& parts, std::str
       path.starts_with("doc/"))
     return false;
   const auto rank = [](const orchestration::ProjectPart& part) {
-    return std::tuple(part.folder.size(), !part.paths.empty(), !part.steps.empty());
+    return std::tuple(part.folder.size(), !part.paths.empty(), checks_code(part));
   };
   const orchestration::ProjectPart* nearest = nullptr;
   for (const orchestration::ProjectPart& part : parts) {
     if (belongs_to_part(part, path) && (nearest == nullptr || rank(part) > rank(*nearest))) nearest = &part;
   }
-  return nearest == nullptr ? languages::is_program(path) : nearest->steps.empty();
+  return nearest == nullptr ? languages::is_program(path) : !checks_code(*nearest);
 }
 
 }  // namespace ez::agents::checks

@@ -22,7 +22,7 @@ struct StepPlan {
 
 [[nodiscard]] std::string_view kind_name(const ProjectStep& step);
 [[nodiscard]] bool touches_part(const orchestration::ProjectPart& part, std::string_view path);
-// Whether it is source in no part, or lies in a part that has neither tests nor other steps.
+// Whether it is source in no part, or lies in a part that has at most a formatter.
 [[nodiscard]] bool is_uncovered(const std::vector<orchestration::ProjectPart>& parts, std::string_view path);
 
 }  // namespace ez::agents::checks

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "base/ascii.h"
+#include "base/re2_text.h"
 #include "base/value_members.h"
 #include "checks/reading/check_text.h"
 
@@ -114,6 +115,18 @@ StepSources sources_of_step(const ProjectStep& step, const languages::FileTree& 
   const std::size_t commands = follower.found.commands;
   follower.read(step.hook_file.empty() ? step.script : tree.text(step.hook_file));
   return {std::move(follower.found.files), commands};
+}
+
+bool silences_tools(std::string_view patch) {
+  static const RE2 kDirective(
+      R"((?i)(?:#|//|/\*) *(?:(?:\w+: *)?(?:noqa|nolint|nosec)\b|\w+: *(?:ignore|disable)|fmt: *(?:off|skip)|)"
+      R"(@?\w+-(?:disable|ignore|nocheck|expect-error))|#!?\[allow\(|@Suppress)");
+  int growth = 0;
+  for (const std::string_view line : lines_of(patch)) {
+    if (!line.starts_with('+') && !line.starts_with('-')) continue;
+    if (RE2::PartialMatch(re2_text(line), kDirective)) growth += line.front() == '+' ? 1 : -1;
+  }
+  return growth > 0;
 }
 
 bool is_tool_setting(std::string_view path) {

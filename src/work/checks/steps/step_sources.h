@@ -16,5 +16,7 @@ struct StepSources {
 [[nodiscard]] StepSources sources_of_step(const ProjectStep& step, const languages::FileTree& tree);
 // Whether tools find a file of that name by themselves, and read settings from it.
 [[nodiscard]] bool is_tool_setting(std::string_view path);
+// Whether that diff adds more comments that turn a linter or a type checker off than it removes.
+[[nodiscard]] bool silences_tools(std::string_view patch);
 
 }  // namespace ez::agents::checks
