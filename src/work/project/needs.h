@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "orchestration/file/environment.h"
-#include "project/ci_jobs.h"
+#include "project/ci/jobs.h"
 
 namespace ez::project {
 

@@ -5,7 +5,7 @@
 
 #include "languages/file_tree.h"
 #include "orchestration/file/environment.h"
-#include "project/ci_jobs.h"
+#include "project/ci/jobs.h"
 
 namespace ez::project {
 

@@ -4,7 +4,7 @@
 #include <set>
 #include "languages/ecosystem.h"
 #include "languages/text.h"
-#include "project/ci_jobs.h"
+#include "project/ci/jobs.h"
 
 namespace ez::project {
 namespace {

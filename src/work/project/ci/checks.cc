@@ -118,7 +118,7 @@ void ChosenChecks::add(const TracedCalls& calls) {
       for (auto earlier = calls.begin(); earlier != call; ++earlier) {
         if (!prepares(*earlier, *call)) continue;
         const std::string line = command_from(call->folder, *earlier) + " && ";
-        if (call->role == ToolRole::kTest ? before_tests.insert(line).second
+        if (call->role == ToolRole::kTest ? before_tests.insert(call->folder + line).second
                                           : !languages::contains(before, line))
           before += line;
       }

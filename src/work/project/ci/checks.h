@@ -2,8 +2,8 @@
 #pragma once
 
 #include "orchestration/file/environment.h"
+#include "project/ci/jobs.h"
 #include "project/ci/trace.h"
-#include "project/ci_jobs.h"
 
 namespace ez::project {
 

@@ -7,7 +7,7 @@
 #include "languages/commands.h"
 #include "languages/foreign_yaml.h"
 #include "languages/text.h"
-#include "project/ci_jobs.h"
+#include "project/ci/jobs.h"
 
 namespace ez::project {
 namespace {

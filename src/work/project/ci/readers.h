@@ -1,7 +1,7 @@
 // The readers behind read_ci(), and what they share.
 #pragma once
 
-#include "project/ci_jobs.h"
+#include "project/ci/jobs.h"
 
 namespace ez::project {
 

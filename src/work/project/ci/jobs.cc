@@ -1,4 +1,4 @@
-#include "project/ci_jobs.h"
+#include "project/ci/jobs.h"
 #include <algorithm>
 #include "languages/commands.h"
 #include "languages/foreign_yaml.h"

@@ -1,0 +1,176 @@
+# For parts_test.cc. `ci` is short for a workflow with these steps. `expect` has each step with its part, each
+# part without steps, and then what is not run.
+two ecosystems in one folder, without CI:
+  files:
+    package.json: '{"scripts": {"test": "jest", "a": "eslint .", "b": "prettier -w .", "c": "tsc --noEmit"}}'
+    requirements.txt: pytest
+    tests/test_a.py:
+    worker/pyproject.toml:
+  expect: |
+    javascript test: npm test
+    javascript lint: npm run a
+    javascript types: npm run c
+    python test: python3 -m pytest
+    worker
+tools decide, not names:
+  files:
+    package.json: |
+      {"scripts": {"lint": "vercel --prod", "pruefe": "eslint . && tsc --noEmit", "deploy": "vitest run"}}
+  ci: [npm ci, npm run lint, npm run pruefe, npm run deploy]
+  expect: |
+    javascript lint: npx --no-install eslint .
+    javascript types: npx --no-install tsc --noEmit
+    javascript test: npm run deploy
+triggers, conditions, shards and secrets:
+  files:
+    web/package.json: '{"scripts": {"test": "jest", "live": "mocha", "e2e": "playwright test"}}'
+    .github/workflows/tag.yml: "{on: {push: {tags: [v*]}}, jobs: {a: {steps: [{run: yamllint .}]}}}"
+    .github/workflows/ci.yml: |
+      on: [push, pull_request]
+      defaults: {run: {working-directory: web}}
+      jobs:
+        a:
+          runs-on: ${{ matrix.os }}
+          strategy: {matrix: {os: [windows-latest, ubuntu-latest], shard: [1, 2]}}
+          steps:
+            - run: npx prisma generate
+            - run: npm test -- --shard=${{ matrix.shard }}/2
+            - {run: npx xo, if: "startsWith(matrix.os, 'windows')"}
+            - {run: npx knip, if: "github.ref == 'refs/heads/main' && needs.b.outputs.c"}
+            - {run: npx eslint, continue-on-error: true}
+            - {run: npm run live, env: {KEY: "${{ secrets.KEY }}"}}
+            - run: npm run e2e
+        b: {environment: production, steps: [{run: npx ava}]}
+  expect: |
+    web test: npx prisma generate && npm test
+    needs a secret: (cd web && npm run live)
+    needs a browser: (cd web && npm run e2e)
+reusable workflows and actions:
+  files:
+    api/go.mod:
+    .github/workflows/ci.yml: "{on: push, jobs: {a: {uses: ./.github/workflows/go.yml, with: {at: api}}}}"
+    .github/workflows/go.yml: |
+      on: workflow_call
+      jobs:
+        a:
+          steps:
+            - {uses: golangci/golangci-lint-action@v6, with: {working-directory: "${{ inputs.at }}"}}
+            - uses: ./.github/actions/t
+    .github/actions/t/action.yml: |
+      inputs: {flags: {default: -race}}
+      runs:
+        steps:
+          - run: |
+              cd api
+              gotestsum --format dots -- ${{ inputs.flags }} ./... | tee log
+              test -z "$(gofmt -s -l .)"
+  expect: |
+    api lint: golangci-lint run
+    api test: go test -race ./...
+    api format: ! gofmt -l . | grep -v '^vendor/'
+GitLab:
+  files:
+    api/pyproject.toml:
+    api/uv.lock:
+    ci/base.yml: "{.base: {before_script: [cd $AT]}, .lint: {script: [uv run ruff check]}}"
+    .gitlab-ci.yml: |
+      include: [{local: /ci/*.yml}, {template: Other.yml}]
+      variables: {AT: api}
+      .shared: &shared {extends: .base}
+      a:
+        <<: *shared
+        script: [!reference [.lint, script], uv run --group dev pytest -n auto --cov=app]
+      b: {script: [mypy .], rules: [{if: $CI_COMMIT_TAG}]}
+      c: {script: [flake8], when: manual}
+  expect: |
+    api lint: uv run --no-sync ruff check
+    api test: uv run --no-sync pytest
+prerequisites of make:
+  files:
+    requirements.txt:
+    Makefile: "PY ?= python3\ntest: up\n\t@$(PY) -m pytest $(ARGS)\nup:\n\tdocker compose up -d\n"
+  expect: |
+    python test: python3 -m pytest
+tests in a container:
+  files: {requirements.txt: pytest, tests/test_a.py: ""}
+  ci: [docker compose run web pytest]
+  expect: |
+    python test: python3 -m pytest
+    needs Docker: docker compose run web pytest
+a script that goes on after its checks:
+  files:
+    api/pyproject.toml:
+    ship.py:
+    ci/all.sh: "cd \"$(dirname \"$0\")/../api\"\nexport A=b\npytest \"$@\"\npython3 ../ship.py\n"
+  ci: [ci/all.sh -q]
+  expect: |
+    api test: A=b python3 -m pytest -q
+    runs no tool that ez knows: (cd api && A=b python3 ../ship.py)
+just and Task:
+  files:
+    go.mod:
+    justfile: "all := './...'\nci *more: vet\n  go test {{more}} {{ all }}\nvet:\n  @task look\n"
+    Taskfile.yml: "{vars: {P: ./...}, tasks: {look: {deps: [b], cmds: ['go vet {{.P}}']}, b: staticcheck}}"
+  ci: [just ci -short]
+  expect: |
+    go lint: staticcheck
+    go lint: go vet ./...
+    go test: go test -short ./...
+tox and nox:
+  files:
+    tox.ini: |
+      [testenv]
+      commands =
+          coverage run -m pytest --basetemp={envtmpdir} {posargs:tests}
+          style: flake8
+          coveralls
+    noxfile.py: |
+      @nox.session(name="typing")
+      def a(session):
+          session.install("mypy")
+          session.run("mypy", "src", *session.posargs, env={"A": "b"})
+  ci: [uvx tox -e py312, nox -s typing]
+  expect: |
+    python test: python3 -m pytest tests
+    python types: mypy src
+a workspace whose tests partly need a browser:
+  files:
+    package.json: '{"scripts": {"test": "turbo run test", "lint": "pnpm -r lint"}}'
+    pnpm-workspace.yaml: "packages: [apps/*]"
+    apps/a/package.json: '{"scripts": {"test": "vitest run", "lint": "eslint"}}'
+    apps/b/package.json: '{"scripts": {"test": "playwright test"}}'
+  ci: [pnpm lint, pnpm test]
+  expect: |
+    javascript lint: pnpm lint
+    a test: pnpm run test
+    needs a browser: (cd apps/b && pnpm run test)
+Nx checks all projects:
+  files: {package.json: "{}"}
+  ci: [npx nx affected -t lint test --base=main]
+  expect: |
+    javascript lint: npx --no-install nx run-many -t lint
+    javascript test: npx --no-install nx run-many -t test
+modules of Go:
+  files: {go.mod: "", go.work: use ./a, a/go.mod: "", a/a_test.go: "", b/go.mod: "", b/b_test.go: ""}
+  ci: [go test ./...]
+  expect: |
+    go test: go test ./...
+    a test: go test ./...
+    b
+Maven and Composer:
+  files: {pom.xml: "", mvnw: "", composer.json: '{"scripts": {"a": ["@b"], "b": "phpstan"}}'}
+  ci: [./mvnw -s ci.xml clean spotless:check package deploy, composer a]
+  expect: |
+    java format: ./mvnw -B --offline -q spotless:check
+    java test: ./mvnw -B --offline -q test
+    php types: composer a
+cycles and wrong types:
+  files:
+    Makefile: "include Makefile\nA = $(A)$(A)$(A)\nB = $(\na: a\n\t$(MAKE) a\n"
+    package.json: '{"scripts": {"a": "npm run b", "b": "npm run a", "c": 1}, "workspaces": 3}'
+    .gitlab-ci.yml: "{include: .gitlab-ci.yml, a: {extends: a, script: !reference [a, script]}, b: 1}"
+    .github/workflows/a.yml: "{on: push, jobs: {a: {uses: ./.github/workflows/a.yml}, b: [], c: {steps: [1]}}}"
+    .github/workflows/b.yml: "on: ["
+  ci: [make a, npm run a, "echo ${{ ( ! [ ' }} ${{", "if", pnpm --filter, "''", just, nx]
+  expect: |
+    javascript

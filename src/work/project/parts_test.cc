@@ -1,0 +1,88 @@
+// Runs the examples of parts_examples.yaml.
+#include "project/parts.h"
+
+#include <gtest/gtest.h>
+
+#include "base/re2_text.h"
+#include "base/tree_file.h"
+#include "base/value_members.h"
+#include "languages/ecosystem.h"
+#include "languages/foreign_yaml.h"
+#include "project/tree_test_support.h"
+
+namespace ez::project {
+namespace {
+
+constexpr const char* kExampleWorkflow = ".github/workflows/ci.yml";
+
+orchestration::Environment parts_learned_from(const ProjectFiles& files) {
+  orchestration::Environment out;
+  learn_parts(tree_of(files), read_ci(tree_of(files)), out);
+  return out;
+}
+
+std::string listed_steps(const ProjectFiles& files) {
+  const orchestration::Environment learned = parts_learned_from(files);
+  std::string text;
+  for (const orchestration::ProjectPart& part : *learned.parts) {
+    if (part.steps.empty()) text += part.name + "\n";
+    for (const orchestration::PartStep& step : part.steps)
+      text += part.name + " " +
+              std::string(orchestration::kStepKeys[static_cast<std::size_t>(step.kind)].second) + ": " +
+              step.command + "\n";
+  }
+  for (const auto& step : learned.not_run) text += step.reason + ": " + step.command + "\n";
+  return text;
+}
+
+TEST(LearnedParts, FitTheExamples) {
+  const Value examples = languages::parse_foreign_yaml(read_in_tree(languages::own_variable("EZ_SOURCE_DIR"),
+                                                                    "src/work/project/parts_examples.yaml",
+                                                                    kMaxProjectFileBytes));
+  ASSERT_TRUE(examples.is_map());
+  for (const auto& [title, example] : examples.as_map()) {
+    ProjectFiles files;
+    for (const auto& [path, text] : languages::entries_at(example, "files"))
+      files[path] = languages::scalar_text(text);
+    for (const std::string& line : texts_at(example, "ci"))
+      files.try_emplace(kExampleWorkflow, "on: push\njobs:\n  a:\n    steps:\n").first->second +=
+          "    - run: |\n        " + line + "\n";
+    EXPECT_EQ(listed_steps(files), std::string(example.string_or("expect", ""))) << title;
+  }
+}
+
+TEST(LearnedParts, HavePathsOnlyBesideOtherSources) {
+  ProjectFiles files{{"package.json", R"({"scripts": {"test": "jest"}})"}, {"docs/conf.py", ""}};
+  EXPECT_TRUE(parts_learned_from(files).parts->at(0).paths.empty());
+  files["server/app.py"] = "";
+  EXPECT_EQ(parts_learned_from(files).parts->at(0).paths.at(0), "*.js");
+}
+
+TEST(LearnedParts, TablesCompile) {
+  for (const languages::Ecosystem& one : languages::all_ecosystems()) {
+    std::vector<std::string_view> patterns{one.commands.launchers};
+    for (const auto& rule : one.commands.tools) patterns.push_back(rule.pattern);
+    for (const auto& rule : one.commands.wrappers) patterns.push_back(rule.pattern);
+    for (const auto& rule : one.commands.changes) patterns.push_back(rule.pattern);
+    for (const std::string_view pattern : patterns) EXPECT_TRUE(RE2(re2_text(pattern)).ok()) << pattern;
+  }
+}
+
+TEST(CiJobs, ResolveServicesAndLeaveOutSecrets) {
+  const auto jobs = read_ci(tree_of({{kExampleWorkflow, R"(
+on: pull_request
+env: {KEY: "${{ secrets.KEY }}", MODE: "${{ secrets.MODE || 'plain' }}"}
+jobs:
+  a:
+    strategy: {matrix: {version: [9.10, 16]}}
+    services: {db: {image: "postgres:${{ matrix.version }}", ports: [5432/tcp]}}
+    steps: [{run: pytest, env: {PORT: "${{ job.services.db.ports[5432] }}"}}]
+)"}}));
+  ASSERT_EQ(jobs.size(), 1U);
+  EXPECT_EQ(jobs[0].env, (CiVariables{{"MODE", "plain"}}));
+  EXPECT_EQ(jobs[0].services.at(0).image, "postgres:9.10");
+  EXPECT_EQ(jobs[0].commands.at(0).env, (CiVariables{{"PORT", "5432"}}));
+}
+
+}  // namespace
+}  // namespace ez::project
