@@ -57,10 +57,11 @@ def main() -> None:
         subprocess.run(["git", "fast-import", "--quiet"], cwd=folder, input=stream.encode(), check=True)
         command = [options.ez.resolve(), "env", "show", "--json"]
         cpu = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+        env = {"HOME": home, "PATH": os.environ["PATH"]}
         times = []
         for _ in range(options.runs):
             start = time.monotonic()
-            shown = subprocess.check_output(command, cwd=folder, env={"HOME": home, "PATH": os.environ["PATH"]})
+            shown = subprocess.check_output(command, cwd=folder, env=env, timeout=30)
             times.append(time.monotonic() - start)
         cpu = (sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - cpu) / options.runs
     median = statistics.median(times)

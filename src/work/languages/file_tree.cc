@@ -8,7 +8,7 @@
 namespace ez::languages {
 namespace {
 
-constexpr std::size_t kMaxKeptTexts = 32;
+constexpr std::size_t kMaxKeptBytes = 32 << 20;
 // Projects in these are not what the repository's own tests need.
 constexpr std::string_view kSideFolders[] = {
     "bench",    "benches",      "benchmark",   "benchmarks", "demo",      "demos",
@@ -22,6 +22,10 @@ struct FileTree::Shared {
   std::vector<std::string> paths;
   Reader read;
   std::map<std::string, std::string> texts{};
+  std::size_t kept_bytes = 0;
+  // The last search, which the tasks of a workspace repeat.
+  std::string question{};
+  std::vector<std::string> answer{};
 };
 
 FileTree::FileTree(std::vector<std::string> paths, Reader read)
@@ -37,14 +41,19 @@ FileTree FileTree::in(std::string_view folder) const {
 
 std::vector<std::string> FileTree::files(std::string_view begin, std::string_view end) const {
   const std::vector<std::string>& paths = shared_->paths;
+  const std::string question = prefix_ + "/" + std::string(begin) + "/" + std::string(end);
+  if (question == shared_->question) return shared_->answer;
   std::vector<std::string> found;
   for (auto at = std::ranges::lower_bound(paths, prefix_); at != paths.end() && at->starts_with(prefix_);
        ++at) {
+    if (!at->ends_with(end)) continue;
     const std::string_view name = file_name(*at);
     if (!name.empty() && name.starts_with(begin) && name.ends_with(end))
       found.push_back(at->substr(prefix_.size()));
   }
-  return found;
+  if (begin.empty()) return found;
+  shared_->question = question;
+  return shared_->answer = std::move(found);
 }
 
 bool FileTree::has(std::string_view path) const {
@@ -63,9 +72,15 @@ std::string FileTree::first(std::string_view paths) const {
 
 std::string FileTree::text(std::string_view path) const {
   if (!has(path)) return "";
-  if (shared_->texts.size() >= kMaxKeptTexts) shared_->texts.clear();
+  if (shared_->kept_bytes >= kMaxKeptBytes) {
+    shared_->texts.clear();
+    shared_->kept_bytes = 0;
+  }
   const auto [kept, is_new] = shared_->texts.try_emplace(prefix_ + std::string(path));
-  if (is_new) kept->second = shared_->read(kept->first);
+  if (is_new) {
+    kept->second = shared_->read(kept->first);
+    shared_->kept_bytes += kept->second.size();
+  }
   return kept->second;
 }
 

@@ -1,6 +1,5 @@
 #include "project/parts.h"
 #include <algorithm>
-#include <map>
 #include "base/ascii.h"
 #include "languages/text.h"
 #include "project/ci/checks.h"
@@ -20,17 +19,6 @@ constexpr std::size_t kMaxPartFolders = 24;
 constexpr std::size_t kMaxLearnedParts = 100;
 constexpr std::size_t kMaxLearnedSteps = 50;   // of one part
 constexpr std::size_t kMaxDeclaredTasks = 60;  // of one runner in one folder
-constexpr std::size_t kMaxRememberedBytes = 32 << 20;
-
-// Task files are read again for each task, and reading from a commit starts a process.
-FileTree remembering(const FileTree& tree) {
-  return {tree.files(), [tree, texts = std::map<std::string, std::string>(),
-                         bytes = std::size_t{0}](const std::string& path) mutable {
-            const auto [at, is_new] = texts.try_emplace(path);
-            if (is_new && bytes < kMaxRememberedBytes) bytes += (at->second = tree.text(path)).size();
-            return at->second;
-          }};
-}
 
 StepKind step_kind_of(ToolRole role) {
   switch (role) {
@@ -58,25 +46,32 @@ struct PartPlace {
 class PartLearner {
  public:
   PartLearner(const FileTree& tree, const std::vector<CiJob>& jobs)
-      : tree_(remembering(tree)),
-        tracer_(tree_),
-        checks_(checks_of_ci(tree_, jobs)),
-        usual_(look_at_project(tree)) {}
+      : tree_(tree), tracer_(tree_), checks_(checks_of_ci(tree_, jobs)), usual_(look_at_project(tree)) {}
 
   void learn(orchestration::Environment& out) {
     const bool has_ci = std::ranges::any_of(
         checks_.taken, [](const TracedCall& one) { return one.role <= ToolRole::kFormat; });
     ci_has_tests_ = has_test("", nullptr);
+    std::set<std::string> checked;
+    for (const TracedCall& call : checks_.taken) checked.insert(call.folder);
     const std::set<std::string> folders = project_folders();
     for (const std::string& folder : folders) find_projects(folder);
     for (const std::string& folder : folders) {
       add_detected_tests(folder);
       const bool is_project = folder.empty() || std::ranges::count(places_, folder, &PartPlace::folder) > 0;
-      if (is_project && (!has_ci || !has_test("", nullptr))) add_declared_tasks(folder, has_ci);
+      // What the CI checks inside a container cannot be seen.
+      const bool is_known =
+          has_ci && (!checks_.uses_containers || folder.empty() || checked.contains(folder));
+      if (is_project && (!is_known || !has_test("", nullptr))) add_declared_tasks(folder, is_known);
     }
-    for (const TracedCall& call : checks_.taken) add_step(call);
-    std::erase_if(places_,
-                  [&](const PartPlace& one) { return one.steps.empty() && is_covered_from_above(one); });
+    for (const TracedCall& call : checks_.taken) {
+      std::erase_if(checks_.not_run, [&](const auto& one) { return one.command == command_from("", call); });
+      add_step(call);
+    }
+    std::erase_if(places_, [&](const PartPlace& one) {
+      return one.steps.empty() &&
+             (is_covered_from_above(one) || (one.folder.empty() && has_test("", one.ecosystem)));
+    });
     std::ranges::stable_sort(places_, {}, &PartPlace::folder);
     out.parts.emplace();
     for (const PartPlace& place : places_)
@@ -158,6 +153,7 @@ class PartLearner {
       if (one.ecosystem == any_ecosystem()) return true;
       if (one.ecosystem != place.ecosystem) return false;
       return !is_nested(place.folder, *place.ecosystem) ||
+             !tree_.in(place.folder).has_any(place.ecosystem->manifests) ||
              !tree_.in(place.folder)
                   .has_any(std::string(place.ecosystem->lock_files) + " " +
                            std::string(place.ecosystem->hiding_manifests)) ||
@@ -171,7 +167,10 @@ class PartLearner {
   [[nodiscard]] bool is_worth_testing(const PartPlace& place) const {
     if (place.project.check().empty()) return false;
     const bool is_in_ci = !ci_has_tests_ || checks_.uses_containers || checks_.used.contains(place.ecosystem);
-    if (is_usual(place)) return is_in_ci || place.folder.empty();
+    if (is_usual(place))
+      return place.folder.empty() ||
+             (is_in_ci &&
+              !(ci_has_tests_ && is_nested(place.folder, *place.ecosystem) && has_test("", place.ecosystem)));
     if (place.project.evidence != Evidence::kTests && !place.project.tests_at_top) return false;
     if (place.ecosystem->installer == nullptr && (place.folder.empty() || place.project.setup.empty()))
       return false;
@@ -203,7 +202,7 @@ class PartLearner {
                      folder, command};
     for (const TracedCall& call : calls)
       whole.identities.insert(call.identities.begin(), call.identities.end());
-    std::erase_if(checks_.not_run, [&](const auto& one) { return one.command == command_from("", whole); });
+
     checks_.taken.push_back(whole);
   }
 
@@ -238,7 +237,8 @@ class PartLearner {
         if (call.role == ToolRole::kGenerate) return false;
         if (call.role > ToolRole::kFormat || call.bound) return true;
         if (call.role == ToolRole::kTest)
-          return has_test(folder, call.ecosystem) || (!usual_.check().empty() && call.folder != folder) ||
+          return ci_has_tests_ || has_test(folder, call.ecosystem) ||
+                 (!usual_.check().empty() && call.folder != folder) ||
                  is_covered_from_above({folder, call.ecosystem});
         return only_tests || std::ranges::any_of(checks_.taken, [&](const TracedCall& one) {
                  return one.role == call.role && one.ecosystem == call.ecosystem && one.folder == call.folder;

@@ -174,3 +174,21 @@ cycles and wrong types:
   ci: [make a, npm run a, "echo ${{ ( ! [ ' }} ${{", "if", pnpm --filter, "''", just, nx]
   expect: |
     javascript
+tests of a server in the background:
+  files: {go.mod: "", a_test.go: ""}
+  ci: [go test ./..., "go run . &", go test ./live/...]
+  expect: |
+    go test: go test ./...
+    needs a server that the CI starts: go test ./live/...
+pages that the tests of a server read:
+  files: {composer.json: "{}", package.json: '{"scripts": {"build": "vite build"}}'}
+  ci: [npm run build, php artisan test]
+  expect: |
+    javascript build: npm run build
+    php test: npm run build && php artisan test
+a build that formats the sources:
+  files: {package.json: '{"scripts": {"build": "tsup", "postbuild": "prettier -w .", "test": "jest"}}'}
+  ci: [npm run build, npm test]
+  expect: |
+    javascript test: npm test
+    changes the sources: npm run build

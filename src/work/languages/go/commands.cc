@@ -14,6 +14,8 @@ CommandRules command_rules() {
                 "go (?:install|get|mod|work|generate|env)|cover|go test.* -(?:bench|fuzz"
                 R"(|c)(?:=\S+)?|goveralls)"},
                {kNeedsNetwork, R"(govulncheck|go run \S+@\S+)"},
+               {kTest, R"(go test.* -tags\S*)"},
+               {kLeftOut, R"(go test.* -run\S*)"},  // the whole suite has these tests
                {kTest, "go test|gotestsum|ginkgo"},
                {kRewrite, "go fmt|(?:gofmt|gofumpt|goimports).* -w"},
                {kFormat, R"((?:.*[ (`])?(?:gofmt|gofumpt|goimports)(?: -\w)* -[ld]|golangci-lint fmt.* (?:-d)"

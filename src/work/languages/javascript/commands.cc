@@ -9,7 +9,7 @@ namespace {
 std::string with_node_packages(const FileTree& top, const std::string& folder, const std::string& command) {
   const std::string program = command.substr(0, command.find(' '));
   if (is_listed("node npm npx pnpm yarn bun bunx deno make just task sh bash find git", program) ||
-      contains(program, "/"))
+      contains(program, "/") || !folder_with(top, folder, "package.json"))
     return command;
   const std::string manager = package_manager(top, folder);
   if (manager == "npm") return "npx --no-install " + command;
@@ -80,7 +80,7 @@ CommandRules command_rules() {
                {kTypes, "nx (?:.*[ :=])?typecheck"},
                {kNeedsBrowser, "nx (?:.*[ :=])?e2e(?:-ci)?"},
                {kHarmless, "rimraf|shx|del-cli|mkdirp|report"}};
-  out.changes = {{" --(?:fix|write|apply|unsafe)( |$)", R"(\1)"},
+  out.changes = {{"(?: --(?:fix|write|apply|unsafe))+( |$)", R"(\1)"},
                  {R"( --(?:changed|onlyChanged|changedSince)(?:[ =][^- ]\S*)?( |$))", R"(\1)"},
                  {" --reporter[ =]blob", ""}};
   out.actions = {{"cypress-io/github-action", "npx cypress run"},

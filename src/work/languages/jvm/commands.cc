@@ -25,7 +25,10 @@ std::optional<Expansion> offline_goals(Invocation call) {
                                 !call.files().says("pom.xml", "testcontainers");
     if (is_listed("test package verify install build check", goal))
       goal = skips_tests ? "" : has_more_tests ? "verify" : "test";
-    if (!goal.empty() && !contains(goal, "connected")) out.scripts.push_back({start + goal, call.folder});
+    if (!maven && goal == "test" && call.files().has("pom.xml"))  // the installer prefers Maven
+      out.scripts.push_back({"mvn test", call.folder});
+    else if (!goal.empty() && !contains(goal, "connected"))
+      out.scripts.push_back({start + goal, call.folder});
   }
   return out;
 }

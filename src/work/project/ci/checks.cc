@@ -27,6 +27,7 @@ std::string obstacle_of(const TracedCall& call) {
   if (call.role == ToolRole::kNeedsDocker) return "needs Docker";
   if (call.role == ToolRole::kNeedsNetwork) return "needs the network";
   if (!is_check(call.role)) return "";
+  if (call.rewrites && call.role >= ToolRole::kBuild) return "changes the sources";
   return call.has_secret ? "needs a secret" : call.bound ? "needs values that only the CI has" : "";
 }
 
@@ -34,9 +35,23 @@ bool prepares(const TracedCall& earlier, const TracedCall& check) {
   if (earlier.bound || earlier.has_secret || check.role == ToolRole::kFormat) return false;
   if (earlier.ecosystem == any_ecosystem())
     return earlier.role == ToolRole::kGenerate && check.role == ToolRole::kTest;
-  return earlier.ecosystem == check.ecosystem &&
-         (earlier.role == ToolRole::kGenerate ||
-          (earlier.role == ToolRole::kCompile && check.role <= ToolRole::kTypes));
+  if (earlier.ecosystem != check.ecosystem)  // a server's tests may read the bundle of its pages
+    return earlier.role == ToolRole::kBuild && check.role == ToolRole::kTest;
+  return earlier.role == ToolRole::kGenerate ||
+         (earlier.role == ToolRole::kCompile && check.role <= ToolRole::kTypes);
+}
+
+// What the check lacks of the commands before it.
+std::string obstacle_before(const TracedCalls& calls, TracedCalls::const_iterator check) {
+  static const RE2 kProvided("Xvfb|redis|mysql|maria|postgres|mail");
+  for (auto earlier = calls.begin(); earlier != check; ++earlier) {
+    if (earlier->rewrites && is_check(earlier->role) && prepares(*earlier, *check))
+      return "needs a build that changes the sources";
+    if (check->role == ToolRole::kTest && earlier->in_background && earlier->role >= ToolRole::kLeftOut &&
+        !RE2::PartialMatch(earlier->command, kProvided))
+      return "needs a server that the CI starts";
+  }
+  return "";
 }
 
 bool has_role(const TracedCalls& calls, ToolRole role) {
@@ -45,6 +60,10 @@ bool has_role(const TracedCalls& calls, ToolRole role) {
 
 TracedCalls calls_of_job(const languages::FileTree& tree, CommandTracer& tracer, const CiJob& job) {
   TracedCalls calls;
+  const bool compares = std::ranges::any_of(job.commands, [](const CiCommand& one) {
+    static const RE2 kComparison("git diff.*--(?:exit-code|quiet)|git status.*--porcelain");
+    return RE2::PartialMatch(one.script, kComparison);
+  });
   for (const CiCommand& command : job.commands) {
     if (command.may_fail) continue;
     Value::Map variables(job.env.begin(), job.env.end());
@@ -53,6 +72,10 @@ TracedCalls calls_of_job(const languages::FileTree& tree, CommandTracer& tracer,
     const bool has_secret = std::ranges::any_of(command.secrets, is_needed_secret);
     for (TracedCall& call :
          tracer.trace(command.script, languages::folder_after("", command.folder), variables)) {
+      if (compares && call.role == ToolRole::kRewrite) {
+        call.role = ToolRole::kFormat;
+        call.identities = {command_from("", call)};
+      }
       const bool only_reads = call.role == ToolRole::kLint || call.role == ToolRole::kFormat ||
                               call.role == ToolRole::kTypes || call.role == ToolRole::kGenerate;
       call.has_secret = call.has_secret || (has_secret && !only_reads);
@@ -111,6 +134,9 @@ void ChosenChecks::add(const TracedCalls& calls) {
       continue;
     if (const std::string obstacle = obstacle_of(*call); !obstacle.empty()) {
       skip(*call, obstacle);
+    } else if (const std::string lack = is_check(call->role) ? obstacle_before(calls, call) : "";
+               !lack.empty()) {
+      skip(*call, lack);
     } else if (is_check(call->role) && taken.size() == kMaxChosenChecks) {
       skip(*call, "the project has too many steps");
     } else if (is_check(call->role)) {
@@ -138,7 +164,8 @@ ChosenChecks checks_of_ci(const languages::FileTree& tree, const std::vector<CiJ
     const auto first = std::ranges::find_if(calls, is_check, &TracedCall::role);  // those before it prepare
     std::copy_if(first == calls.end() ? calls.begin() : first, calls.end(), std::back_inserter(unknown),
                  [](const TracedCall& one) {
-                   return one.role == ToolRole::kUnknown && one.is_own && !one.has_secret && !one.bound;
+                   return one.role == ToolRole::kUnknown && one.is_own && !one.in_background &&
+                          !one.has_secret && !one.bound;
                  });
     if (const auto need = need_of_job(job, calls)) {
       demanding.emplace_back(std::move(calls), *need);

@@ -136,7 +136,7 @@ std::string tool_identity(const languages::FileTree& top, const std::string& fol
       selection.insert(path);
     }
   }
-  // A project with both Maven and Gradle has one suite.
+  // The same suite, with or without the wrapper and the later phases.
   const std::string program =
       is_listed("mvn mvnw gradle gradlew", call.word(0)) && is_listed("test verify", call.words.back())
           ? "mvn"

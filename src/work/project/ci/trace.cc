@@ -1,10 +1,11 @@
 #include "project/ci/trace.h"
 #include <algorithm>
 #include "base/ascii.h"
+#include "base/json.h"
 #include "base/re2_text.h"
 #include "base/split.h"
 #include "languages/text.h"
-#include "project/ci_jobs.h"
+#include "project/ci/jobs.h"
 
 namespace ez::project {
 namespace {
@@ -55,6 +56,7 @@ bool stands_for(TracedCall& task, const TracedCalls& calls, const Expansion& exp
   const bool is_opaque =
       has(ToolRole::kUnknown) || any([](const TracedCall& one) { return one.bound && is_check(one.role); });
   task.role = main.role;
+  task.rewrites = has(ToolRole::kRewrite) || any([](const TracedCall& one) { return one.rewrites; });
   if (expansion.is_test && has(ToolRole::kUnknown) && !has(ToolRole::kTest) && !any(cannot_run)) {
     task.role = ToolRole::kTest;
     task.identities = {task.folder + " test"};
@@ -62,6 +64,7 @@ bool stands_for(TracedCall& task, const TracedCalls& calls, const Expansion& exp
   }
   if (main.ecosystem != any_ecosystem()) task.ecosystem = main.ecosystem;
   if (!is_check(main.role)) {
+    task.in_background = any([](const TracedCall& one) { return one.in_background; });
     if (!cannot_run(main) && is_opaque && main.ecosystem == any_ecosystem()) task.role = ToolRole::kUnknown;
     return !expansion.is_rare || task.role != ToolRole::kGenerate;
   }
@@ -69,7 +72,9 @@ bool stands_for(TracedCall& task, const TracedCalls& calls, const Expansion& exp
   for (const TracedCall& one : calls) {
     if (one.role == ToolRole::kUnknown || is_check(one.role)) ends_unknown = !is_check(one.role);
     if (!is_check(one.role)) continue;
-    const bool is_other_kind = one.role != main.role && !is_building(one.role);
+    const bool is_other_kind = one.role != main.role &&
+                               (main.role != ToolRole::kTest || !is_building(one.role)) &&
+                               one.role != ToolRole::kCompile;
     const bool is_elsewhere =
         one.ecosystem != main.ecosystem || (one.folder != task.folder && !expansion.workspace);
     if (!main.bound && !one.bound &&
@@ -77,7 +82,10 @@ bool stands_for(TracedCall& task, const TracedCalls& calls, const Expansion& exp
       return false;
     task.identities.insert(one.identities.begin(), one.identities.end());
   }
-  if (main.role == ToolRole::kTypes && has(ToolRole::kBuild)) task.role = ToolRole::kBuild;
+  if (main.role != ToolRole::kTest && has(ToolRole::kBuild)) task.role = ToolRole::kBuild;
+  if (task.role > ToolRole::kTypes && calls[0].role == ToolRole::kCompile && is_opaque &&
+      !has(ToolRole::kBuild))
+    task.role = ToolRole::kCompile;
   if (is_building(task.role) && !expansion.is_rare) return true;
   // An unknown command before a check may prepare it; one after the last check may do anything.
   if (ends_unknown && !expansion.is_test && !expansion.workspace) return false;
@@ -91,9 +99,11 @@ TracedCalls CommandTracer::trace(const std::string& script, const std::string& f
   Shell shell{folder, variables};
   for (const char* name : {"GITHUB_WORKSPACE", "CI_PROJECT_DIR"})
     shell.variables.set(name, languages::kTopInSandbox);
-  lines_.clear();
-  TracedCalls calls;
-  read_script(script, shell, calls);
+  const auto [known, is_new] = traced_.try_emplace(folder + "\n" + to_json(variables) + script);
+  auto& [calls, seen] = known->second;
+  lines_ = seen;
+  if (is_new) read_script(script, shell, calls);
+  seen = lines_;
   return calls;
 }
 
@@ -117,7 +127,7 @@ void CommandTracer::read_block(const languages::shell::Block& block, Shell& shel
                             is_listed("true : echo", list.pipelines.back().commands[0].program());
     for (std::size_t i = first; i < out.size(); ++i) {
       if (is_ignored && out[i].role != ToolRole::kPublish) out[i].role = ToolRole::kHarmless;
-      if (list.in_background && out[i].role == ToolRole::kUnknown) out[i].is_own = false;
+      out[i].in_background = out[i].in_background || list.in_background;
     }
   }
 }
@@ -280,8 +290,9 @@ void CommandTracer::read_line(const std::string& text, const std::string& input,
       return;
     }
   } else if (is_check(call.role)) {
-    call.identities = {std::to_string(static_cast<int>(call.role)) +
-                       tool_identity(tree_, call.folder, line.tool)};
+    call.identities = {
+        std::to_string(static_cast<int>(call.role)) +
+        tool_identity(tree_, call.folder, call.role == ToolRole::kBuild ? invocation.word(0) : line.tool)};
   }
   call.command = (line.tool.starts_with('!') ? "" : input) + runnable(call, line, inner);
   call.has_secret = call.has_secret || contains(call.command, kCiSecret);

@@ -21,6 +21,8 @@ struct TracedCall {
   bool bound = false;                  // it cannot run without its caller
   bool is_own = false;                 // a task or a script of the repository
   bool has_secret = false;
+  bool rewrites = false;  // it also formats the sources
+  bool in_background = false;
 };
 using TracedCalls = std::vector<TracedCall>;
 
@@ -66,6 +68,8 @@ class CommandTracer {
   languages::FileTree tree_;
   std::vector<std::string> open_;  // the tasks that are being followed
   std::vector<TracedLine> lines_;
+  // Jobs and the rows of a matrix repeat their steps.
+  std::map<std::string, std::pair<TracedCalls, std::vector<TracedLine>>> traced_;
   std::size_t commands_ = 0;
   std::size_t bytes_ = 0;
 };

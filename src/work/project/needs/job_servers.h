@@ -1,8 +1,8 @@
 // The servers that a CI job starts: as service containers, by actions, or by commands. Pure.
 #pragma once
 
+#include "project/ci/jobs.h"
 #include "project/ci/trace.h"
-#include "project/ci_jobs.h"
 #include "project/needs/servers.h"
 
 namespace ez::project {
