@@ -95,7 +95,7 @@ class ConcernSearch {
                    request_.paths.check_runs_doctests());
     std::erase_if(outline.cases, [](const TestCase& one) { return one.kind == TestKind::kSupport; });
     if (outline.cases.empty() || !outline.problem.empty()) return std::string("may be shared by the tests");
-    if (is_there && !choose_cases(path, outline)) return std::string("has tests that no runner has listed");
+    if (!choose_cases(path, outline, is_there)) return std::string("has tests that no runner has listed");
     if (role == FileRole::kSource) return std::string();
     EZ_TRY(add_users(path));
     return is_changed ? read_edits(path, text) : std::string();
@@ -105,10 +105,15 @@ class ConcernSearch {
     return request_.git.text({"cat-file", "blob", commit + ":" + path});
   }
 
-  bool choose_cases(const std::string& path, const TestOutline& outline) {
-    if (choose([&](const TestResult& test) { return is_suite_of(test.suite, path); })) return true;
+  // False: the runners do not list them. Those of a file that is not there are listed for the other commit.
+  bool choose_cases(const std::string& path, const TestOutline& outline, bool is_there) {
+    const TestResults& other = &listed_ == &request_.work ? request_.before : request_.work;
+    const auto has = [&](const std::function<bool(const TestResult&)>& which) {
+      return is_there ? choose(which) : std::ranges::any_of(other.tests, which);
+    };
+    if (has([&](const TestResult& test) { return is_suite_of(test.suite, path); })) return true;
     return std::ranges::all_of(outline.cases, [&](const TestCase& one) {
-      return choose([&](const TestResult& test) {
+      return has([&](const TestResult& test) {
         return names_test(one.name, test) || has_whole_word(test.suite, one.name);
       });
     });

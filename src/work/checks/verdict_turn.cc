@@ -93,6 +93,7 @@ CheckRun VerdictTurn::run(Workplace& place, const RunInPlace& check) {
   CheckRun ran = check(place);
   if (cache.was_read(watch) || !ran.ran.ok() || ran.process.stopped || job_.cancel.cancelled()) return ran;
   forget_stored_unless(ran);
+  if (!place.absent_services().empty()) is_storable_ = false;  // they may be installed next
   CheckRun kept;
   kept.process = ran.process;
   kept.failed_with = ran.failed_with;
