@@ -27,6 +27,8 @@ class DescriptionTest(DoCase):
         self.assertIn("`grep $WORD shop.py` passes", self.ez("run", "stored.yaml", "--follow"))
 
     def test_init_writes_the_file_and_uncommitted_changes_are_named(self):
+        self.commit({".github/workflows/ci.yml": "on: push\njobs: {test: {runs-on: ubuntu-latest, env: {SHOP_MODE: test},\n"
+                                                 "  steps: [{run: python3 -m unittest discover}]}}\n"})
         learned = self.ez("env", "show", "--json")
         self.ez("init")
         self.assertIn("    test: python3 -m unittest discover\n", (self.repository / FILE).read_text())

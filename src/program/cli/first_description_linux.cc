@@ -9,6 +9,14 @@
 namespace ez::cli {
 namespace {
 
+// A file with only the usual test command would just keep ez from learning more later.
+bool is_worth_writing(const orchestration::Environment& learned, const std::string& usual) {
+  const std::string tests = project::test_script(learned);
+  if (tests.empty() || !learned.parts) return false;
+  return tests != usual || learned.parts->size() > 1 || learned.parts->front().steps.size() > 1 ||
+         !learned.services.empty() || !learned.env.empty() || !learned.files.empty();
+}
+
 // False: nothing was learned, or the file is there.
 Result<bool> write_learned(const std::string& top, const std::string& file) {
   EZ_ASSIGN(const agents::Git git, agents::Git::open(top));
@@ -19,7 +27,7 @@ Result<bool> write_learned(const std::string& top, const std::string& file) {
   // What is left out goes on following the repository: its lock files, and the tests that it gets.
   learned.setup.clear();
   learned.network.clear();
-  if (project::test_script(learned).empty()) return false;
+  if (!is_worth_writing(learned, project::look_at_project(tree).check())) return false;
   if (agents::passes_link(top, file)) return Error(Code::IoFailed, "a link leads to it");
   const std::string text =
       "# How ez sets this project up and checks it. What is left out is learned; `ez env show` prints "
