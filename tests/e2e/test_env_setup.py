@@ -64,7 +64,7 @@ class SetupTest(SetupCase):
                                   (proposal(network=["files.example.invalid"]), "only the person can allow files.example.invalid"),
                                   (proposal(image="./image"), "image: only the person"),
                                   (proposal(secrets=["token"]), "CHECK_REFUSED[^\n]*secrets"))
-        self.assertNotIn("trying the proposal", log)
+        self.assertNotIn("checking the proposal", log)
 
     def test_at_a_terminal_the_change_goes_on_after_the_setup(self):
         self.agent(proposal())

@@ -29,7 +29,7 @@ Status check_description_is_free(const std::string& top) {
 std::string accepted_setup_text(const Value& output) {
   const std::string_view file = output.string_or("file", "");
   std::string out =
-      "\nThe project needs no set-up, so no agent was started. `ez env show` prints its description.\n";
+      "\nWhat `ez env show` describes works, so no agent was started. `ez env setup \"HINT\"` starts one.\n";
   if (!file.empty()) {
     out = "\n" + indented_lines(output.string_or("summary", ""), "  ") + "\nThe agent proposes " +
           std::string(orchestration::kEnvironmentFile) + ":\n\n" + indented_lines(file, "    ");

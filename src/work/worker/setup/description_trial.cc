@@ -171,6 +171,7 @@ class DescriptionTrier {
 
   Status try_product(Workplace& place) {
     if (!description_.product) return {};
+    job_.log.note("checking that the product starts");
     const auto started = place.start_product();
     if (started.ok()) {
       trial_.shown.emplace_back("the product starts");
@@ -186,7 +187,7 @@ class DescriptionTrier {
     const checks::PrintedPaths paths(files_);
     for (const checks::ProjectStep& step : plan_.steps) {
       const std::string& title = step.name;
-      job_.log.note("trying " + title);
+      job_.log.note("checking " + title);
       const checks::CheckRun ran = checks::run_check(place, {step.script, step_time()});
       EZ_TRY(ran.ran);
       if (ran.process.succeeded()) {
@@ -210,7 +211,7 @@ class DescriptionTrier {
     const std::size_t problems = trial_.problems.size();
     Suite suite{tests_of(part), {}};
     if (suite.script.empty()) return {};
-    job_.log.note("trying the tests of " + part.name + ": " + checks::check_name(suite.script));
+    job_.log.note("checking the tests of " + part.name + ": " + checks::check_name(suite.script));
     EZ_TRY(in_checkout([&](Workplace& place) {
       suite.untouched = checks::run_check(place, {suite.script, step_time()});
       return suite.untouched.ran;
@@ -247,7 +248,7 @@ class DescriptionTrier {
 
   Status try_broken(const Part& part, const Suite& suite, const std::vector<std::string>& paths) {
     const std::string code = paths.empty() ? "its code" : places_of(paths);
-    job_.log.note("trying them with broken code: " + code);
+    job_.log.note("checking that they fail with broken code: " + code);
     const auto refuse = [&](const std::string& why, const std::string& advice) {
       trial_.problems.push_back({part.name + ": its `test` " + why, advice});
       return Status();

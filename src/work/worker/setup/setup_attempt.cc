@@ -129,7 +129,7 @@ class SetupRole final : public AgentRole {
     const std::string gain = gain_of_proposal(start_.description, *proposed, place.item().sandbox.hosts);
     if (!gain.empty()) return Error(Code::CheckRefused, gain);
 
-    place.log().note("trying the proposal on a clean checkout:");
+    place.log().note("checking the proposal on a clean checkout");
     place.log().append(text + "\n");
     EZ_ASSIGN(DescriptionTrial trial, try_description(place.job().of(item), git, *proposed));
     const DroppedChecks dropped = dropped_checks(start_.description, *proposed);
@@ -166,7 +166,7 @@ Result<SetupStart> try_present_description(const Job& job) {
     return start;
   }
   start.description = std::move(*described);
-  job.log.note("trying what ez knows of the project, before an agent is paid");
+  job.log.note("checking what ez knows of the project, before an agent is paid");
   EZ_ASSIGN(start.trial, try_description(job.of(item), git, start.description));
   for (const auto& problem : start.trial.problems) job.log.note(problem.what);
   return start;
