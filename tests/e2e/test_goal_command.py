@@ -1,5 +1,6 @@
 """`ez goal` as a person types it, and POST /v1/goals."""
 import json
+import shutil
 import subprocess
 import unittest
 
@@ -54,6 +55,14 @@ class GoalCommandTest(GoalCase):
         for words in ("3 of 3 requirements hold", "Partly checked: "):
             self.assertIn(words, said)
         self.assertEqual(self.merged("B").strip(), "maybe")
+
+    @unittest.skipUnless(shutil.which("redis-server"), "needs redis-server")
+    def test_an_empty_folder_gains_the_checks_and_services_that_it_describes(self):
+        self.repository = self.box.root / "described"
+        self.repository.mkdir()
+        described = "{services: {redis: {}}, env: {ANSWER: PONG}, parts: {app: {test: redis-cli ping | grep $ANSWER}}}"
+        self.agents(plan_1=plans(checked("A"), task("a", "A")), a=f"echo yes > A; mkdir -p .ez; echo '{described}' > .ez/environment.yaml")
+        self.assertRegex(self.type_in("Files say yes", "--agent", "author", "--yes"), r"`redis-cli ping \| grep \$ANSWER` pass")
 
     def test_a_goal_that_is_not_met_says_why_and_a_waiver_ends_it_well(self):
         self.agents(plan_1=plans(checked("A"), task("a", "A"), requirement("LOOK"), {"edit": "set_aside", "id": "LOOK", "reason": "A matter of taste.",
