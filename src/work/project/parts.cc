@@ -152,11 +152,12 @@ class PartLearner {
       if (one.role != ToolRole::kTest || !place.folder.starts_with(one.folder)) return false;
       if (one.ecosystem == any_ecosystem()) return true;
       if (one.ecosystem != place.ecosystem) return false;
-      return !is_nested(place.folder, *place.ecosystem) ||
-             !tree_.in(place.folder).has_any(place.ecosystem->manifests) ||
-             !tree_.in(place.folder)
-                  .has_any(std::string(place.ecosystem->lock_files) + " " +
-                           std::string(place.ecosystem->hiding_manifests)) ||
+      const Ecosystem& kind = *place.ecosystem;
+      const FileTree own = tree_.in(place.folder);
+      const bool is_separate = is_nested(place.folder, kind)
+                                   ? own.has_any(kind.lock_files) || own.has_any(kind.hiding_manifests)
+                                   : tree_.in(one.folder).has_any(kind.lock_files);
+      return !is_separate || !own.has_any(kind.manifests) ||
              std::ranges::any_of(one.identities, [&](const std::string& identity) {
                return contains(identity, place.folder);
              });

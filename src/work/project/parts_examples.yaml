@@ -168,7 +168,7 @@ cycles and wrong types:
   files:
     Makefile: "include Makefile\nA = $(A)$(A)$(A)\nB = $(\na: a\n\t$(MAKE) a\n"
     package.json: '{"scripts": {"a": "npm run b", "b": "npm run a", "c": 1}, "workspaces": 3}'
-    .gitlab-ci.yml: "{include: .gitlab-ci.yml, a: {extends: a, script: !reference [a, script]}, b: 1}"
+    .gitlab-ci.yml: '{include: .gitlab-ci.yml, a: {extends: a, script: !reference [a, script]}, b: 1}'
     .github/workflows/a.yml: "{on: push, jobs: {a: {uses: ./.github/workflows/a.yml}, b: [], c: {steps: [1]}}}"
     .github/workflows/b.yml: "on: ["
   ci: [make a, npm run a, "echo ${{ ( ! [ ' }} ${{", "if", pnpm --filter, "''", just, nx]
