@@ -52,6 +52,10 @@ class HookFinder {
     if (git_.top().empty() || husky_at != own.npos || ::access(installed.c_str(), X_OK) != 0) return steps_;
     if (!own.empty() && files.has(own)) {
       add("the hook " + own, "./" + own, own).script = hook_word("./" + own);
+    } else if (own.empty() && !installed.string().starts_with(git_.common_dir() + "/")) {
+      // A repository must not bring other files of the machine into the sandbox.
+      add("the pre-commit hook outside the repository", "git hook run pre-commit").script = "exit 127";
+      steps_.back().is_optional = true;
     } else if (std::filesystem::is_regular_file(installed, failed)) {
       add_untracked(installed);
     }
