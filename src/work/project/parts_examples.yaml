@@ -176,7 +176,7 @@ cycles and wrong types:
     javascript
 tests of a server in the background:
   files: {go.mod: "", a_test.go: ""}
-  ci: [go test ./..., "go run . &", go test ./live/...]
+  ci: [go test ./..., "DB=postgres://a/b go run . &", go test ./live/...]
   expect: |
     go test: go test ./...
     needs a server that the CI starts: go test ./live/...

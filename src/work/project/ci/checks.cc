@@ -43,7 +43,8 @@ bool prepares(const TracedCall& earlier, const TracedCall& check) {
 
 // What the check lacks of the commands before it.
 std::string obstacle_before(const TracedCalls& calls, TracedCalls::const_iterator check) {
-  static const RE2 kProvided("Xvfb|redis|mysql|maria|postgres|mail");
+  static const RE2 kProvided(
+      R"((?:^| |bin/)(?:Xvfb|redis-server|mysqld\w*|mariadbd|postgres|mailpit)(?: |$))");
   for (auto earlier = calls.begin(); earlier != check; ++earlier) {
     if (earlier->rewrites && is_check(earlier->role) && prepares(*earlier, *check))
       return "needs a build that changes the sources";
@@ -85,7 +86,8 @@ TracedCalls calls_of_job(const languages::FileTree& tree, CommandTracer& tracer,
   // What else such a job does is a part of the release.
   if (has_role(calls, ToolRole::kPublish))
     std::erase_if(calls, [](const TracedCall& one) {
-      return one.role > ToolRole::kFormat && one.role != ToolRole::kGenerate;
+      return one.role > ToolRole::kFormat && one.role != ToolRole::kCompile &&
+             one.role != ToolRole::kGenerate;
     });
   return calls;
 }
