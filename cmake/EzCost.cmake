@@ -19,6 +19,7 @@ set(EZ_HOT
   knowledge/follower.cc knowledge/similarity/*.cc
   api/api.cc api/context.cc api/follower.cc api/http_metrics.cc api/long_poll.cc api/permit.cc api/run_starts.cc
   api/runs.cc api/timers.cc api/work.cc api/work_request.cc
+  languages/file_tree.cc project/trees.cc
   languages/syntax/tree.cc languages/syntax/query.cc line_edits.cc
   test_code.cc test_outline.cc test_cases.cc word_set.cc retired_tests.cc protected_paths.cc
   test_results.cc junit_reader.cc languages/*/runners.cc output_reader.cc

@@ -113,6 +113,7 @@ std::optional<Expansion> package_script(Invocation call) {
     return std::nullopt;
   if (own.take_flag("-r --recursive recursive --workspaces -ws --ws workspaces") || !filters.empty()) {
     Expansion out = in_members(call, filters, {name}, call.rest(2));
+    out.workspace = filters.empty() || out.scripts.size() != 1;  // one member's step covers no other
     if (!out.scripts.empty() || runs || name == "test") return out;
     for (const std::string& folder : workspace_members(call, filters))
       out.scripts.push_back({call.rest(1), folder});

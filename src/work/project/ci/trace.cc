@@ -270,7 +270,8 @@ void CommandTracer::read_line(const std::string& text, const std::string& input,
   // Where results are asked for by options, the runner has to be in sight.
   call.changed = line.changed || (call.role == ToolRole::kTest && call.ecosystem->runner_options != nullptr &&
                                   call.ecosystem->hook.variable.empty());
-  call.is_own = expansion || tree_.has(strip(languages::folder_after(inner.folder, line.path), "/")) ||
+  call.is_own = expansion || line.changed || line.launchers.starts_with("npx") ||
+                tree_.has(strip(languages::folder_after(inner.folder, line.path), "/")) ||
                 tree_.has(inner.folder + invocation.word(1));
   if (expansion) {
     TracedCalls calls;

@@ -19,7 +19,7 @@ struct TracedCall {
   std::set<std::string> identities{};  // of its checks (tool_identity)
   bool changed = false;                // it is better run as `command` than by its caller
   bool bound = false;                  // it cannot run without its caller
-  bool is_own = false;                 // a task or a script of the repository
+  bool is_own = false;                 // a task, script or package of the repository
   bool has_secret = false;
   bool rewrites = false;  // it also formats the sources
   bool in_background = false;
