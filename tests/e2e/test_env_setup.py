@@ -1,9 +1,11 @@
 """`ez env setup`: an agent proposes the description, and only one that passes the trial reaches the person."""
 import json
+import re
 import unittest
 
 from at_terminal import AtTerminal
 from harness import EZ, ez, git
+from prompt_snapshots import assert_snapshot
 from talking import Step
 from terminal import Terminal
 from test_do import KEYS, DoCase
@@ -30,7 +32,7 @@ class SetupCase(DoCase):
         """Each turn is a script. What the agent is told goes into the log."""
         cases = "".join(f"{number}) {turn}\n;;\n" for number, turn in enumerate(turns, 1))
         script = ('if [ $EZ_TASK = change ]; then echo Shop > NOTES.md; echo Add notes; exit; fi\n'
-                  f'sed "s/^/told: /" "$0" >&2; echo >> /tmp/turns\ncase $(wc -l < /tmp/turns) in\n{cases}esac\necho Generate the rates')
+                  f'sed "s/^/told: /" "$0" >&2; echo >&2; echo >> /tmp/turns\ncase $(wc -l < /tmp/turns) in\n{cases}esac\necho Generate the rates')
         self.commit({"agent": script})
         mine = {"runner": "cli", "limits": {"checks": len(turns) - 1}, "cli": {"command": ["bash", "-ec", ". ./agent", "{prompt_file}"]}}
         (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"mine": mine}}))
@@ -86,6 +88,23 @@ class BudgetTest(AtTerminal):
         self.assertRegex(done.stdout, "(?s)No description was accepted.*BUDGET_EXCEEDED")
         self.assertIn(len(self.provider.bill), range(1, 40))
         self.assertFalse((self.repository / FILE).exists())
+
+
+class WordingTest(SetupCase):
+    def assert_told(self, name, *hint):
+        self.ez("env", "setup", *hint, status=1)
+        assert_snapshot(self, name, ["\n".join(re.findall("told: ?(.*)", self.ez("logs", "r1", "setup")))])
+
+    def test_refused(self):
+        self.commit({FILE: "setup: exit 1\n"})
+        self.agent(proposal(parts={"a": {"test": "echo"}, "b": {"test": "python3 -m compileall -q ."}}), "rm /ez/out/environment.yaml")
+        self.assert_told("setup-refused")
+
+    def test_hint(self):
+        self.commit({FILE: "parts: {all: {lint: echo}}\nnot_run: {tests: slow}\n", "lib/package.json": '{"name": "lib", "version": "1.0.0"}',
+                     "package.json": '{"dependencies": {"lib": "file:lib"}}', ".npmrc": "offline=true\n"})
+        self.agent("true")
+        self.assert_told("setup-hint", "Describe the product, too")
 
 
 class TrialTest(SetupCase):
