@@ -119,7 +119,8 @@ StepSources sources_of_step(const ProjectStep& step, const languages::FileTree& 
 
 bool silences_tools(std::string_view patch) {
   static const RE2 kDirective(
-      R"((?i)(?:#|//|/\*) *(?:(?:\w+: *)?(?:noqa|nolint|nosec)\b|\w+: *(?:ignore|disable)|fmt: *(?:off|skip)|)"
+      R"((?i)(?:#|//|/\*) *(?:(?:\w+: *)?(?:noqa|nolint|nosec)\b|)"
+      R"(\w+: *(?:ignore|disable)|fmt: *(?:off|skip)|)"
       R"(@?\w+-(?:disable|ignore|nocheck|expect-error))|#!?\[allow\(|@Suppress)");
   int growth = 0;
   for (const std::string_view line : lines_of(patch)) {
