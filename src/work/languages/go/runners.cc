@@ -156,8 +156,9 @@ std::string go_run_option(const TestList& only) {
   std::string names;
   for (const TestResult& test : only) {
     const std::string function = test.name.substr(0, test.name.find_first_of("/ "));
-    if (names.size() > kMaxSelectionBytes) return "";
-    if (!RE2::FullMatch(function, kFunction) || ("|" + names).ends_with("|" + function)) continue;
+    if (!has_match(function, "^(?:Test|Example|Fuzz)[^:]*$")) continue;  // of another runner
+    if (!RE2::FullMatch(function, kFunction) || names.size() > kMaxSelectionBytes) return "";
+    if (("|" + names).ends_with("|" + function)) continue;
     names += (names.empty() ? "" : "|") + function;
   }
   return only.empty() ? "" : " -run '^(" + names + ")$'";
