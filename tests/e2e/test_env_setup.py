@@ -129,6 +129,13 @@ class TrialTest(SetupCase):
         self.assertRegex(self.ez("logs", "r1", "setup"), r"(?s)syntax errors in web/\*.js.*`sh -n generate` is dropped")
         self.assertIn("not committed", self.ez("env", "setup", status=2))
 
+    def test_one_old_exception_is_named_and_many_are_refused(self):
+        old = PROJECT["test_shop.py"].replace("total()", "gone()")
+        self.commit({"test_old.py": old, "more_old.py": old})
+        self.agent(proposal({"test": TESTS + " -p '*_*.py'"}), proposal())
+        self.assertRegex(self.ez("env", "setup"), "fail on the untouched tree: .*test_old")
+        self.assertIn("many tests that end in an exception", self.ez("logs", "r1", "setup"))
+
     def test_an_invalid_committed_file_is_replaced(self):
         self.commit({FILE: "parts: [\n"})
         self.agent(proposal())

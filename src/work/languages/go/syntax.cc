@@ -11,7 +11,8 @@ std::span<const Syntax> syntaxes() {
        .test_signs = R"(\b[XPF]?(It|Specify)\()",
        .assertions_have_common_names = true,
        .strings = "interpreted_string_literal raw_string_literal rune_literal",
-       .refuses_unused_imports = true},
+       .refuses_unused_imports = true,
+       .crash = "if true { panic(0) };"},
   };
   return kAll;
 }

@@ -10,7 +10,8 @@ std::span<const Syntax> syntaxes() {
        .queries = "php/",
        .test_signs = R"((?m)Test|@test\b|^\s*(it|test|arch)\()",
        .interpreters = "php",
-       .strings = "string encapsed_string heredoc nowdoc shell_command_expression"},
+       .strings = "string encapsed_string heredoc nowdoc shell_command_expression",
+       .crash = "if (true) throw new \\Error();"},
   };
   return kAll;
 }

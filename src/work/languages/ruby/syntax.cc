@@ -10,7 +10,8 @@ std::span<const Syntax> syntaxes() {
        .queries = "ruby/",
        .test_signs = R"((?m)def test_|^\s*[xf]?(it|test|specify|example|scenario)\b)",
        .interpreters = "ruby",
-       .strings = "string heredoc_body regex subshell delimited_symbol"},
+       .strings = "string heredoc_body regex subshell delimited_symbol",
+       .crash = "raise if true;"},
   };
   return kAll;
 }

@@ -11,7 +11,8 @@ std::span<const Syntax> syntaxes() {
        .test_signs = R"(#\[[^]]*(test|quickcheck)|\bmod\s)",
        .doctests = Doctests::kFenced,
        .assertions_have_common_names = true,
-       .strings = "string_literal raw_string_literal char_literal"},
+       .strings = "string_literal raw_string_literal char_literal",
+       .crash = "if true { panic!() };"},
   };
   return kAll;
 }

@@ -38,6 +38,8 @@ struct Syntax {
   bool refuses_unused_imports = false;
   bool caches_by_second =
       false;  // compiled code counts as current if its source has the same size and second
+  // Where there is no stub: a statement that makes a function fail, unless its `true` is replaced by `false`.
+  std::string_view crash{};
 };
 
 #define EZ_LANGUAGE(folder)                         \

@@ -30,10 +30,53 @@ std::string with_early_returns(const std::string& path, const std::string& text)
   return out;
 }
 
+// Null for types, and for functions that a build or the mere start of a program may run.
+const languages::Node* breakable_body(const languages::Definition& function) {
+  const auto name = function.captures.find("name");
+  if (function.kind != languages::Definition::Kind::kFunction || name == function.captures.end() ||
+      function.name == "main" || function.name == "init")
+    return nullptr;
+  for (const languages::Node* child : name->second->parent->named_children()) {
+    if (child->kind == "function_modifiers" && languages::contains(child->text, "const")) break;
+    if (child->kind == "body_statement" ||
+        (child->text.starts_with('{') &&
+         languages::is_listed("block compound_statement function_body", child->kind)))
+      return child;
+  }
+  return nullptr;
+}
+
+std::string with_first_statements(const std::string& path, const std::string& text,
+                                  const std::string& statement) {
+  const checks::ProgramText program(path, text);
+  const languages::Structure structure(path, text);
+  std::set<std::size_t> places;
+  for (const languages::Definition& function : structure.definitions()) {
+    const languages::Node* body = breakable_body(function);
+    if (body != nullptr && body->line < program.size() &&
+        program.kind(body->line) != checks::ProgramText::Kind::kTest)
+      places.insert(body->begin + (body->kind == "body_statement" ? 0 : 1));
+  }
+  std::string out;
+  std::size_t copied = 0;
+  for (const std::size_t place : places) {
+    out.append(text, copied, place - copied) += statement;
+    copied = place;
+  }
+  return places.empty() ? "" : out + text.substr(copied);
+}
+
 }  // namespace
 
 std::string broken_text(const std::string& path, const std::string& text, Breakage how) {
-  if (how == Breakage::kEarlyReturns) return with_early_returns(path, text);
+  const languages::Syntax* syntax = languages::syntax_of(path);
+  if (how != Breakage::kSyntaxError && syntax != nullptr && !syntax->crash.empty()) {
+    constexpr std::string_view kCondition = "true";
+    std::string statement(syntax->crash);
+    if (how == Breakage::kHarmless) statement.replace(statement.find(kCondition), kCondition.size(), "false");
+    return with_first_statements(path, text, statement);
+  }
+  if (how == Breakage::kFunctions) return with_early_returns(path, text);
   if (how == Breakage::kHarmless) return text + "\n\n\n";
   // At both ends: a shell never reads past `exit`, and PHP prints what precedes its tag.
   const std::string error = "\n)]} broken on purpose by ez\n";

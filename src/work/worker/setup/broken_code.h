@@ -9,8 +9,8 @@
 namespace ez::agents {
 
 enum class Breakage {
-  kHarmless,      // empty lines, which no test should notice
-  kEarlyReturns,  // every function returns at once
+  kHarmless,   // empty lines or code that never runs, which no test should notice
+  kFunctions,  // every function returns or fails at once
   kSyntaxError,
 };
 

@@ -22,6 +22,7 @@ namespace {
 
 constexpr std::size_t kMaxBrokenFiles = 2'000;  // of one language of a part
 constexpr std::size_t kMaxBrokenFileBytes = 256 * 1024;
+constexpr std::size_t kPassesPerOldError = 5;
 constexpr std::size_t kMaxTrialProblems = 6;
 constexpr std::chrono::minutes kTrialStepTime{30};
 
@@ -67,8 +68,14 @@ std::string fault_of_suite(const checks::CheckRun& run) {
   if (passed_tests_of(run) == 0) return "fails, and no test is seen to pass";
   const checks::TestList failed = run.tests->with(checks::TestOutcome::kFailed);
   if (run.tests->broken || run.tests->unfinished || failed.empty()) return "fails outside of its tests";
-  const bool is_unready = std::ranges::any_of(failed, &checks::TestResult::checked_nothing);
-  return is_unready ? "has tests that fail before their assertions" : "";
+  if (std::ranges::max(failed, {}, &checks::TestResult::kind).kind > languages::FailureKind::kError)
+    return "has tests that fail in their set-up or reach no server";
+  // A few exceptions are old faults of the project; many are a sign that the environment lacks something.
+  const auto errors =
+      static_cast<std::size_t>(std::ranges::count_if(failed, &checks::TestResult::checked_nothing));
+  return errors > std::max<std::size_t>(1, passed_tests_of(run) / kPassesPerOldError)
+             ? "has many tests that end in an exception"
+             : "";
 }
 
 class DescriptionTrier {
@@ -100,9 +107,7 @@ class DescriptionTrier {
     EZ_ASSIGN(files_, checks::paths_in_commit(git, job_.item.workspace.base));
     EZ_ASSIGN(plan_, checks::plan_steps(job_.item, git));
     // Without git hooks that the description does not name.
-    std::erase_if(plan_.steps, [](const checks::ProjectStep& step) {
-      return step.is_optional || !step.hook_file.empty();
-    });
+    std::erase_if(plan_.steps, [](const checks::ProjectStep& step) { return step.part.name.empty(); });
     const checks::ProtectedPaths roles({}, "", "");
     for (const std::string& path : files_) {
       if (!protocol::is_safe_path(path) || !languages::is_program(path) || path.starts_with('.')) continue;
@@ -254,12 +259,12 @@ class DescriptionTrier {
       return Status();
     };
     const bool is_counted = passed_tests_of(suite.untouched) > 0;
-    EZ_ASSIGN(const std::optional<bool> returns, notices(suite, paths, Breakage::kEarlyReturns));
+    EZ_ASSIGN(const std::optional<bool> returns, notices(suite, paths, Breakage::kFunctions));
     if (returns.value_or(false)) {
       if (is_counted) return {};
       EZ_ASSIGN(const std::optional<bool> blanks, notices(suite, paths, Breakage::kHarmless));
       return blanks.value_or(false)
-                 ? refuse("reports no tests, and fails when only empty lines are added", "")
+                 ? refuse("reports no tests, and fails when only empty lines or dead code are added", "")
                  : Status();
     }
     EZ_ASSIGN(const std::optional<bool> errors, notices(suite, paths, Breakage::kSyntaxError));
@@ -268,8 +273,7 @@ class DescriptionTrier {
     // A compiler would notice as much.
     if (!is_counted)
       return refuse("reports no tests, and notices only syntax errors", prompts::text("setup/uncounted"));
-    if (returns.has_value())
-      trial_.gaps.push_back(part.name + ": its tests were seen to notice only syntax errors in " + code);
+    trial_.gaps.push_back(part.name + ": its tests were seen to notice only syntax errors in " + code);
     return {};
   }
 
