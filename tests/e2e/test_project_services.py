@@ -50,7 +50,7 @@ class ProjectServicesTest(EnvironmentCase):
         logs = self.finished({"id": "a", "run": "echo work > work", "verify": alone}, environment=MIGRATED | {
             "setup": "touch ~/installed", "env": {"REDIS_URL": "redis://localhost"}, "files": {".env": ".env.example"}})
         self.assertIn("the migrations of the service redis failed", logs)
-        self.assertIn("not tried here: what needs a missing service", self.view["verdict"]["summary"])
+        self.assertRegex(self.view["verdict"]["headline"], "^Partly checked: .*, but a service was missing$")
         self.assertIn("no table", self.tried({"services": {"redis": {"migrate": "echo no table; false"}}}, "true", works=False))
 
     def test_a_new_migration_is_applied_and_a_broken_one_fails_the_check(self) -> None:

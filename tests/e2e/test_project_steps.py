@@ -32,16 +32,29 @@ class StepsTest(StepsCase):
         self.agent('if grep -q "It rewrites" "$0" && grep -q "shop.py:2:# BAD" "$0" && grep -q "hook refuses" "$0"\n'
                    'then /ez/check; else echo "# BAD" >> shop.py; fi')
         said = self.ez("do", "Comment")
-        self.assertRegex(said, r"(?s)Checked: .* passes; not tried here: `playwright test`.*needs a browser.*passed: the pre-commit hook")
+        self.assertRegex(said, r"(?s)Checked: .* passes; some steps were not tried.*`playwright test`.*needs a browser.*passed: the pre-commit hook")
         self.assertEqual(git(self.repository, "show", "ez/r1:shop.py"), "TOTAL = 1\n# GOOD\n")
         self.assertEqual(self.ez("logs", "r1", "change").count("checking lint: "), 2, "the merge reuses the result")
 
     def test_old_failures_missing_programs_and_uncovered_source_block_nobody(self):
         self.describe({"a.py": "# BAD\n", "b.py": "# BAD\n"}, paths=["*.py"], lint=[LINT, "false"], types="absent-checker")
         said = self.ez("do", "Move by: sed -i '1i # noqa' a.py; echo 'package main' > tool.go")
-        self.assertRegex(said, r"Partly checked: .* but `false` shows nothing.* no step covers tool.go; old failures stay in `! grep")
+        self.assertRegex(said, r"(?s)Partly checked: .* but `false` gave no result; 2 files.*what it reported before.*no step covers tool.go")
         self.assertIn("not tried: `absent-checker` (types); absent-checker is not installed", said)
         self.assertIn("warning: change: it added comments that silence a checker: a.py", said)
+
+    def test_local_hooks_run_without_pre_commit_and_one_that_cannot_run_counts(self):
+        hooks = [{"id": "style", "entry": "sh -c '! grep -Hn BAD \"$@\"' sh", "types": ["python"], "exclude": "(?x)^(\n made  # generated\n)"},
+                 {"id": "absent", "entry": "absent-linter", "files": "^new"},
+                 {"id": "idle", "entry": "false", "types_or": ["go", "rust"]},
+                 {"id": "late", "entry": "false", "stages": ["pre-push"]}]
+        local = {"repo": "local", "hooks": [{"language": "system", **hook} for hook in hooks]}
+        self.describe({".pre-commit-config.yaml": json.dumps({"repos": [local]})})
+        self.agent('if grep -q "new one.py:1:# BAD" "$0"; then echo > "new one.py"; else echo "# BAD" | tee "new one.py" made.py a.txt; fi')
+        said = self.ez("do", "Comment")
+        self.assertRegex(said, r"(?s)Partly checked: .* but the hook absent gave no result.*absent-linter is not installed.*passed: the hook style")
+        self.assertNotRegex(said, "passed: the hook (idle|late)")
+        self.assertEqual(git(self.repository, "show", "ez/r1:new one.py"), "\n")
 
     def test_a_weakened_script_needs_a_review(self):
         self.describe({"style.sh": LINT}, lint="sh style.sh")
@@ -96,7 +109,9 @@ class GoalStepsTest(GoalCase):
         commit(self.repository, {"shop.py": "", ".ez/environment.yaml": json.dumps({"parts": parts})})
         self.agents(a='echo yes > A; if grep -q shop.py:1: "$PROMPT"; then echo; else echo BAD; fi > shop.py')
         self.start(top={"environment": {"from": "repository"}}, complete=True, plan=[checked("A"), task("a", "A")])
-        self.assertRegex(self.end()["verdict"]["headline"], "^Partly checked: .*files that ez writes")
+        verdict = self.end()["verdict"]
+        self.assertRegex(verdict["headline"], "^Partly checked: .*, but `! ls .* fails$")
+        self.assertIn("files that ez writes", verdict["steps"][0]["reason"])
         self.assertEqual(self.merged("shop.py"), "\n")
 
 

@@ -133,16 +133,17 @@ class Deriver {
   }
 
   void add_project_steps() {
-    using enum Outcome;
-    if (out_.outcome != kChecked && out_.outcome != kPartlyChecked && out_.outcome != kNotChecked) return;
+    out_.findings.insert(out_.findings.end(), project_.findings.begin(), project_.findings.end());
+    if (out_.outcome != Outcome::kChecked) return;
+    // The summary gives one reservation. The steps and findings have them all.
     if (!project_.shortfall.empty()) {
-      out_.summary += (out_.outcome == kChecked ? ", but " : "; ") + project_.shortfall;
-      if (out_.outcome == kChecked) out_.outcome = kPartlyChecked;
+      out_.summary += ", but " + project_.shortfall;
+      out_.outcome = Outcome::kPartlyChecked;
+    } else if (project_.has_old_failures) {
+      out_.summary += "; other steps have old failures";
+    } else if (project_.has_untried) {
+      out_.summary += "; some steps were not tried";
     }
-    if (!project_.red_before.empty())
-      out_.summary += "; old failures stay in " + first_names(project_.red_before);
-    if (!project_.not_checked.empty())
-      out_.summary += "; not tried here: " + first_names(project_.not_checked);
   }
 
   [[nodiscard]] bool has(Progress progress) const {
@@ -211,7 +212,7 @@ class Deriver {
   [[nodiscard]] Decision decide_by_checks() const {
     if (checks_.empty() && !project_.passed.empty()) {
       // The tests may be among what cannot run here.
-      return {project_.not_checked.empty() ? Outcome::kChecked : Outcome::kPartlyChecked,
+      return {project_.has_untried ? Outcome::kPartlyChecked : Outcome::kChecked,
               first_names(project_.passed) + (project_.passed.size() == 1 ? " passes" : " pass") +
                   " (no tests were run)"};
     }

@@ -25,6 +25,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, "old
                                        {"check_flaky", Severity::kWarning},
                                        {"same_number", Severity::kWarning},
                                        {"no_tests", Severity::kWarning},
+                                       {"service_absent", Severity::kWarning},
                                        {"step_silenced", Severity::kWarning},
                                        {"step_settings_changed", Severity::kNote},
                                        {"dependencies_added", Severity::kNote},

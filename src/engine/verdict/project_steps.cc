@@ -3,14 +3,11 @@
 #include <algorithm>
 #include <set>
 
-#include "base/display_text.h"
 #include "base/value_members.h"
 #include "verdict/steps.h"
 
 namespace ez::verdict {
 namespace {
-
-constexpr std::size_t kMaxSkippedName = 40;
 
 void add_ran_step(const Value& entry, const std::string& commit, bool decides, ProjectSteps& out) {
   const std::string name(entry.string_or("name", ""));
@@ -21,7 +18,7 @@ void add_ran_step(const Value& entry, const std::string& commit, bool decides, P
   if (!step.reason.empty()) step.text += "; " + step.reason;
   if (entry.bool_or("red_before", false)) {
     step.text += ", except for what it reported before";
-    out.red_before.push_back(name);
+    out.has_old_failures = true;
   }
   if (const std::string files(entry.string_or("rewrites", "")); !files.empty())
     step.text += "; its changes to " + files + " were undone";
@@ -29,10 +26,9 @@ void add_ran_step(const Value& entry, const std::string& commit, bool decides, P
     if (decides && step.kind != StepKind::kHooks && step.kind != StepKind::kFormat)
       out.passed.push_back(name);
   } else if (!decides) {
-    out.not_checked.push_back(name);
+    out.has_untried = true;
   } else if (out.shortfall.empty()) {
-    out.shortfall =
-        name + (step.result == StepResult::kFailed ? " fails; " : " shows nothing, since ") + step.reason;
+    out.shortfall = name + (step.result == StepResult::kFailed ? " fails" : " gave no result");
   }
   out.steps.push_back(std::move(step));
 }
@@ -63,17 +59,20 @@ ProjectSteps project_steps_of(const RunFacts& run) {
     out.shortfall = *deciding.begin() + " did not run on the final tree";
   if (!uncovered.empty()) {
     const std::string files = first_names({uncovered.begin(), uncovered.end()});
-    out.shortfall += (out.shortfall.empty() ? "no step covers " : ", and no step covers ") + files;
+    out.findings.push_back({"not_covered", Severity::kWarning, "", "no step covers " + files});
+    if (out.shortfall.empty())
+      out.shortfall = "no step covers " + (uncovered.size() == 1 ? files : "some changed files");
   }
   const auto lacked_service = [](const TaskFacts& task) {
-    return std::ranges::count(task.remarks, "service_absent", &Finding::kind) > 0;
+    return task.progress == Progress::kMerged &&
+           std::ranges::count(task.remarks, "service_absent", &Finding::kind) > 0;
   };
-  if (std::ranges::any_of(run.tasks, lacked_service))
-    out.not_checked.emplace_back("what needs a missing service");
+  if (out.shortfall.empty() && std::ranges::any_of(run.tasks, lacked_service))
+    out.shortfall = "a service was missing";
   for (const Value& entry : list_at(run.steps, "not_run")) {
     Step step = read_step(entry);
     step.text = name_of({step.command}) + "; " + step.reason;
-    out.not_checked.push_back("`" + clipped(step.command, kMaxSkippedName) + "`");
+    out.has_untried = true;
     out.steps.push_back(std::move(step));
   }
   return out;

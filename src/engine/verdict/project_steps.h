@@ -7,11 +7,11 @@ namespace ez::verdict {
 
 struct ProjectSteps {
   std::vector<Step> steps;
-  std::string shortfall;  // why the work is not wholly checked; empty: nothing is missing
-  // Names of steps:
-  std::vector<std::string> passed;  // of touched parts, without hooks and formatters
-  std::vector<std::string> red_before;
-  std::vector<std::string> not_checked;  // that do not decide
+  std::vector<Finding> findings;
+  std::string shortfall;  // the first reason why the work is not wholly checked; empty: there is none
+  std::vector<std::string> passed;  // names of steps of touched parts, without hooks and formatters
+  bool has_old_failures = false;
+  bool has_untried = false;  // among the steps that do not decide
 };
 
 [[nodiscard]] ProjectSteps project_steps_of(const RunFacts& run);

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "checks/clean_check.h"
 #include "checks/steps/commit_files.h"
 #include "checks/steps/diagnostics.h"
+#include "checks/steps/pre_commit.h"
 #include "checks/steps/step_sources.h"
 #include "git/workspace/changes.h"
 #include "orchestration/file/scenarios.h"
@@ -31,12 +33,13 @@ class StepComparison {
     std::set<std::size_t> red;
     for (const std::size_t index : wanted) {
       const StepRun& run = now[index];
+      if (run.status == 0 && strip(run.output).ends_with(kHookHasNoFiles)) continue;
       StepResult& result = results[index];
       result.slot = run.slot;
       for (const auto& [path, diff] : run.rewrites) result.rewritten.push_back(path);
       result.text = complaint(plan_.steps[index], run);
       result.reason = run.stopped;
-      if (plan_.steps[index].is_optional && run.status == 127)
+      if (plan_.steps[index].kind == orchestration::StepKind::kHooks && run.status == 127)
         result.reason = obstacle_in(run.output, run.status);
       if (!result.reason.empty()) result.state = StepState::kNotTried;
       if (result.reason.empty() && !result.text.empty()) red.insert(index);
@@ -106,10 +109,13 @@ class StepComparison {
       result.text = "It failed before your change, too. Fix only what is new:\n";
       for (const Diagnostic& one : change.added) result.text += one.text + "\n";
     }
-    if (result.names_files || (was_green && obstacle != kNeedsNetwork)) return conclude(StepState::kWorse);
+    // Before the change, a hook may have had no file for which to start its program.
+    const bool is_excused =
+        step.kind == orchestration::StepKind::kHooks ? !obstacle.empty() : obstacle == kNeedsNetwork;
+    if (result.names_files || (was_green && !is_excused)) return conclude(StepState::kWorse);
     if (!obstacle.empty()) return conclude(StepState::kNotTried, obstacle);
     if (change.is_certain) return conclude(StepState::kAsBefore);
-    conclude(StepState::kUndecided, "it failed before too, and that may hide new failures");
+    conclude(StepState::kUndecided, "it also fails without the change, which may hide new failures");
   }
 
   const Job& job_;

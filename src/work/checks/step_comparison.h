@@ -34,6 +34,7 @@ struct ComparedCommits {
   std::string staged_from;  // as in StepTree
 };
 
+// Hooks that have no files to check get no result.
 [[nodiscard]] Result<StepResults> compare_steps(const Job& job, const Git& git, const StepPlan& plan,
                                                 const std::set<std::size_t>& wanted,
                                                 const ComparedCommits& commits);

@@ -4,11 +4,10 @@
 
 #include <filesystem>
 
-#include "base/json.h"
 #include "base/value_members.h"
 #include "checks/reading/check_text.h"
 #include "checks/steps/commit_files.h"
-#include "config/source_tree.h"
+#include "checks/steps/pre_commit.h"
 #include "expression/expression.h"
 #include "sandbox/files.h"
 
@@ -19,7 +18,6 @@ constexpr std::size_t kMaxHookBytes = 256 * 1024;
 constexpr std::string_view kLefthookFiles =
     "lefthook.yml lefthook.yaml .lefthook.yml .lefthook.yaml .config/lefthook.yml lefthook.toml "
     "lefthook.json";
-constexpr const char* kPreCommitFile = ".pre-commit-config.yaml";
 
 std::string hook_word(std::string_view text) {
   std::string word;
@@ -31,7 +29,7 @@ class HookFinder {
  public:
   HookFinder(const Git& git, const std::string& commit) : git_(git), commit_(commit) {}
 
-  Result<std::vector<ProjectStep>> find() {
+  Result<std::vector<ProjectStep>> find(const std::vector<orchestration::ProjectPart>& parts) {
     const std::string set = git_.setting("core.hookspath");
     const std::filesystem::path folder =
         set.empty() ? git_.common_dir() + "/hooks" : (std::filesystem::path(git_.top()) / set).string();
@@ -48,7 +46,10 @@ class HookFinder {
     add_of_package(files.document("package.json"));
     if (const std::string file = files.first(kLefthookFiles); contains(files.text(file), "pre-commit"))
       add("lefthook's pre-commit hooks", "lefthook run pre-commit", file);
-    if (files.has(kPreCommitFile)) add_pre_commit(files.text(kPreCommitFile));
+    if (files.has(kPreCommitFile)) {
+      for (ProjectStep& step : pre_commit_steps(files.text(kPreCommitFile), parts))
+        steps_.push_back(std::move(step));
+    }
     if (git_.top().empty() || husky_at != own.npos || ::access(installed.c_str(), X_OK) != 0) return steps_;
     if (!own.empty() && files.has(own)) {
       add("the hook " + own, "./" + own, own).script = hook_word("./" + own);
@@ -89,39 +90,6 @@ class HookFinder {
     }
   }
 
-  // pre-commit fetches all repositories before it runs anything, so hooks that need none run by themselves.
-  void add_pre_commit(const std::string& text) {
-    config::SourceError error;
-    const auto tree = config::SourceTree::parse(text, error, {kMaxHookBytes, 16, 10'000});
-    Value settings = tree == nullptr ? Value() : tree->to_value(tree->root());
-    Value::List local;
-    std::string skipped;
-    bool has_remote = !settings.is_map();
-    for (const Value& repository : list_at(settings, "repos")) {
-      for (const Value& hook : list_at(repository, "hooks")) {
-        if (repository.string_or("repo", "") != "local" ||
-            !languages::is_listed("system script pygrep fail unsupported unsupported_script",
-                                  hook.string_or("language", "-"))) {
-          has_remote = true;
-          continue;
-        }
-        local.push_back(hook);
-        skipped.append(hook.string_or("id", "")) += ',';
-      }
-    }
-    if (!local.empty()) {
-      settings.set("repos", Value::List{Value(Value::Map{{"repo", "local"}, {"hooks", std::move(local)}})});
-      ProjectStep& step = add("pre-commit's local hooks", "pre-commit run", kPreCommitFile);
-      step.script = "printf %s " + hook_word(to_json(settings)) +
-                    " > \"$EZ_STAGE/local.yaml\"\npre-commit run -c \"$EZ_STAGE/local.yaml\"";
-      step.is_optional = true;
-    }
-    if (!has_remote) return;
-    ProjectStep& step = add("pre-commit's remote hooks", "pre-commit run", kPreCommitFile);
-    step.script = "SKIP=" + hook_word(skipped) + " pre-commit run";
-    step.is_optional = true;
-  }
-
   void add_untracked(const std::string& path) {
     const Result<std::string> text = read_file(path, kMaxHookBytes);
     const bool is_script = text.ok() && text->find('\0') == std::string::npos;
@@ -141,8 +109,9 @@ class HookFinder {
 
 }  // namespace
 
-Result<std::vector<ProjectStep>> find_commit_hooks(const Git& git, const std::string& commit) {
-  return HookFinder(git, commit).find();
+Result<std::vector<ProjectStep>> find_commit_hooks(const Git& git, const std::string& commit,
+                                                   const std::vector<orchestration::ProjectPart>& parts) {
+  return HookFinder(git, commit).find(parts);
 }
 
 }  // namespace ez::agents::checks

@@ -9,6 +9,7 @@
 namespace ez::agents::checks {
 
 // Their scripts expect what staged.sh sets up. GIT_FAILED.
-[[nodiscard]] Result<std::vector<ProjectStep>> find_commit_hooks(const Git& git, const std::string& commit);
+[[nodiscard]] Result<std::vector<ProjectStep>> find_commit_hooks(
+    const Git& git, const std::string& commit, const std::vector<orchestration::ProjectPart>& parts);
 
 }  // namespace ez::agents::checks

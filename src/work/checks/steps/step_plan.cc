@@ -94,7 +94,7 @@ Result<StepPlan> plan_steps(const protocol::WorkItem& item, const Git& git) {
   }
   if (item.environment.find("from") != nullptr &&
       std::ranges::count(plan.steps, kHooks, &ProjectStep::kind) == 0) {
-    EZ_ASSIGN(const std::vector<ProjectStep> hooks, find_commit_hooks(git, plan.base));
+    EZ_ASSIGN(const std::vector<ProjectStep> hooks, find_commit_hooks(git, plan.base, *plan.project.parts));
     plan.steps.insert(plan.steps.end(), hooks.begin(), hooks.end());
   }
   std::erase_if(plan.steps, [](const ProjectStep& step) { return strip(step.command) == "true"; });
