@@ -1,6 +1,7 @@
 #include "checks/concerned_tests.h"
 
 #include <algorithm>
+#include <set>
 
 #include "base/ascii.h"
 #include "base/re2_text.h"
@@ -142,7 +143,8 @@ class ConcernSearch {
         return std::string("changes state that other tests may see");
     }
     // An edit that begins within a function may be one of a helper, which the files beside it use unnamed.
-    if (RE2::FullMatch(path, kSharesFolder) && languages::has_match(edits, R"(^-|^@@.*\n\+[ \t]+[^"\s])")) {
+    // An assignment may be to a variable of their package.
+    if (RE2::FullMatch(path, kSharesFolder) && languages::has_match(edits, R"(^-|^@@.*\n\+[ \t]+[^"\s]|^\+.*[\w\]] ?[-+]?=[^=])")) {
       EZ_ASSIGN(const std::string beside, request_.git.text({"ls-tree", "-z", "--name-only", commit_, "--",
                                                              "./" + std::string(folder_of_test(path))}));
       for (const std::string& other : split_zero(beside)) {
@@ -160,12 +162,35 @@ class ConcernSearch {
   std::vector<std::string> files_;
 };
 
+// With the work's code, the earlier files may have tests that were not listed before: a failure had ended the
+// run, or their cases come from the code. They are added as skipped, since they need not exist.
+void add_possible_tests(const ConcernRequest& request, TestList& tests) {
+  std::set<std::pair<std::string, std::string>> possible;
+  for (const TestResult& test : tests) {
+    const std::size_t parameters = test.name.find('[');
+    if (parameters != std::string::npos && parameters > 0 && test.name.ends_with(']'))
+      possible.emplace(test.suite, test.name.substr(0, parameters));
+  }
+  for (const TestResult& test : request.work.tests) {
+    if (request.before.find(test) == nullptr && !is_among_titles(request.changes.tests().added, test))
+      possible.emplace(test.suite, test.name);
+  }
+  for (const auto& [suite, name] : possible) tests.push_back({suite, name, TestOutcome::kSkipped});
+}
+
+bool is_imported_name(const std::string& name, std::string_view text) {
+  const std::string word = "\\b" + name + "\\b";
+  return languages::has_match(text, R"(\bimport\b(?:.*|\s*[({][^)}]*))" + word + "|" + word + R"(.*\brequire\()");
+}
+
 }  // namespace
 
 Result<ConcernedTests> earlier_tests_concerned(const ConcernRequest& request) {
   ConcernSearch search(request, false);
   search.take_tests_named_after_sources();
-  return search.find([](const WorkFile& file) { return file.guarded; });
+  EZ_ASSIGN(ConcernedTests found, search.find([](const WorkFile& file) { return file.guarded; }));
+  if (found.why_all.empty()) add_possible_tests(request, found.tests);
+  return found;
 }
 
 Result<ConcernedTests> new_tests_concerned(const ConcernRequest& request) {
@@ -181,11 +206,15 @@ bool changes_shared_state(std::string_view line, std::string_view text) {
                            R"([-+*|]?=(?:[^=>]|$)|(?:^|[;:{])\s*(\w+)[\w.]*)"
                            R"(\.(?:update|append|insert|extend|pop|clear|setdefault|push)\()");
   if (RE2::PartialMatch(re2_text(line), kShared)) return true;
-  std::string assigned, filled;
-  if (!RE2::PartialMatch(re2_text(line), kMember, &assigned, &filled)) return false;
-  const std::string name = "\\b" + assigned + filled + "\\b";
-  return languages::has_match(text,
-                              R"(\bimport\b(?:.*|\s*[({][^)}]*))" + name + "|" + name + R"(.*\brequire\()");
+  auto rest = re2_text(line);
+  for (std::string assigned, filled; RE2::FindAndConsume(&rest, kMember, &assigned, &filled);) {
+    const std::string name = assigned + filled;
+    const RE2 alias(std::string(R"((?m)\b)").append(name).append(R"( *= *(\w+)[\w.]* *(?:;|$))"));
+    std::string original;
+    if (is_imported_name(name, text) || (RE2::PartialMatch(re2_text(text), alias, &original) && is_imported_name(original, text)))
+      return true;
+  }
+  return false;
 }
 
 bool is_suite_of(std::string_view suite, std::string_view path) {

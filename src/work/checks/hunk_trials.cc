@@ -19,6 +19,7 @@ namespace {
 // Keeps verdicts from a used workspace apart from those that merges rely on.
 constexpr int kUsedPlaceRepetition = -1;
 constexpr std::chrono::seconds kWorthNarrowing{2};  // a shorter check is mostly its runner's start
+constexpr std::chrono::minutes kWholeHunkRunsTime{2};  // of all whole runs together, unless `exact`
 
 HunkSearch hunk_search_for(const HunkTrialsRequest& request) {
   const CheckRun& work = request.examined.work;
@@ -71,7 +72,13 @@ class HunkTrials {
     const std::lock_guard lock(mutex_);
     if (job_.cancel.cancelled() || left() <= full_run_ * 4 / 5 || (borrowed && borrowed->count() < 0))
       return std::nullopt;
-    return search_.next(left() < full_run_ * 5 / 4 + narrow_run_ || narrow_run_ > full_run_ / 2);
+    const bool may_run_whole = request_.exact || whole_runs_time_ + full_run_ <= kWholeHunkRunsTime;
+    const bool is_last = may_run_whole && left() < full_run_ * 5 / 4 + narrow_run_;
+    std::optional<HunkTrial> trial = search_.next(is_last || narrow_run_ > full_run_ / 2);
+    if (!trial || trial->narrow) return trial;
+    if (!may_run_whole) return std::nullopt;  // its hunks stay untried
+    whole_runs_time_ += full_run_;
+    return trial;
   }
 
   void run_lane(const IdleSlots* borrowed) {
@@ -178,6 +185,7 @@ class HunkTrials {
   HunkSearch search_;
   std::chrono::milliseconds full_run_;
   std::chrono::milliseconds narrow_run_{0};
+  std::chrono::milliseconds whole_runs_time_{0};
   std::int64_t runs_ = 0;
 };
 

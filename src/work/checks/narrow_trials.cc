@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checks/concerned_tests.h"
+#include "checks/excuses.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -28,11 +29,11 @@ std::optional<TestList> select_tests(TreeRuns& trees, Result<ConcernedTests> (*f
   return std::move(found->tests);
 }
 
-// Whether it ran each of these that had passed.
+// Whether it ran each of these that was not skipped.
 bool has_run_tests(const CheckRun& run, const TestList& tests) {
   return run.tests && std::ranges::all_of(tests, [&](const TestResult& test) {
            const TestResult* same = run.tests->find(test);
-           return test.outcome != TestOutcome::kPassed ||
+           return test.outcome == TestOutcome::kSkipped ||
                   (same != nullptr && same->outcome != TestOutcome::kSkipped);
          });
 }
@@ -41,20 +42,41 @@ bool passes_selection(const CheckRun& run) {
   return run.passed() && has_run_tests(run, run.only) && !run.tests->ran_none();
 }
 
+// Those of its selection that passed on the work, and failed here. A subtest, or the set-up of a class, fails
+// under a name of its own, and its tests are then not listed.
+TestList red_in_selection(const CheckRun& run, const CheckRun& work) {
+  const bool fails_unlisted = run.did_not_build() ||
+      (run.tests && std::ranges::any_of(run.tests->with(TestOutcome::kFailed),
+                                        [&](const TestResult& test) { return work.tests->find(test) == nullptr; }));
+  TestList red;
+  for (const TestResult& test : run.only) {
+    const TestResult *here = run.tests ? run.tests->find(test) : nullptr, *there = work.tests->find(test);
+    if (there != nullptr && there->outcome == TestOutcome::kPassed &&
+        (here == nullptr ? fails_unlisted : here->outcome == TestOutcome::kFailed))
+      red.push_back(*there);
+  }
+  return red;
+}
+
 // A test may need those before it, so its failure counts only if it passes alone with the work.
+bool passes_alone_on_work(TreeRuns& trees, const TestList& only) {
+  const Result<CheckRun> ran = trees.run_trial("work", trees.changes().work(), only);
+  return ran.ok() && passes_selection(*ran);
+}
+
 bool fails_for_lack_of_work(TreeRuns& trees, const CheckRun& without) {
-  TestList red = without.only;
-  const bool not_built = without.did_not_build();
-  std::erase_if(red, [&](const TestResult& test) {
-    const TestResult* same = without.tests ? without.tests->find(test) : nullptr;
-    return test.outcome != TestOutcome::kPassed ||
-           (same == nullptr ? !not_built : same->outcome != TestOutcome::kFailed);
-  });
-  const auto passes = [&](const TestList& only) {
-    const Result<CheckRun> ran = trees.run_trial("work", trees.changes().work(), only);
-    return ran.ok() && passes_selection(*ran);
-  };
-  return !red.empty() && (passes(red) || (red.size() < without.only.size() && passes(without.only)));
+  const TestList red = red_in_selection(without, trees.work());
+  return !red.empty() && (passes_alone_on_work(trees, red) ||
+                          (red.size() < without.only.size() && passes_alone_on_work(trees, without.only)));
+}
+
+// Neither by chance nor through the selection.
+bool fails_for_earlier_files(TreeRuns& trees, const std::string& commit, const CheckRun& earlier) {
+  TestList red = red_in_selection(earlier, trees.work());
+  std::erase_if(red, [&](const TestResult& test) { return is_known_flaky(trees.place().job(), test); });
+  if (earlier.passed() || red.empty() || !passes_alone_on_work(trees, red)) return false;
+  const Result<CheckRun> again = trees.run_trial("protected", commit, red, 1);
+  return again.ok() && !red_in_selection(*again, trees.work()).empty();
 }
 
 // Their text shows that the work has changed them, which is a doubt anyway.
@@ -74,7 +96,7 @@ Result<CheckRun> run_earlier_tests(TreeRuns& trees, const std::string& commit) {
       return trees.work();
     }
     EZ_ASSIGN(CheckRun ran, trees.run_trial("protected", commit, *only));
-    if (passes_selection(ran) || fails_in_changed_tests(ran, trees.changes().tests())) return ran;
+    if (passes_selection(ran) || fails_in_changed_tests(ran, trees.changes().tests()) || fails_for_earlier_files(trees, commit, ran)) return ran;
     run_all_tests(trees, "the selected ones do not decide");
   }
   CheckOptions options;

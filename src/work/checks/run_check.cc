@@ -1,6 +1,7 @@
 #include "checks/run_check.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "base/plain_output.h"
 #include "base/sha256.h"
@@ -9,12 +10,14 @@
 #include "checks/kept_tests.h"
 #include "checks/results/test_watch.h"
 #include "checks/verdict_turn.h"
+#include "config/text.h"
 #include "sandbox/timed_step.h"
 
 namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxNamedPaths = 5;
+constexpr std::int64_t kSlowCheckMs = 5'000;
 
 std::string names_of(const std::vector<std::string>& paths) {
   std::string out;
@@ -36,6 +39,11 @@ Status CheckRun::verdict(const std::string& what) const {
   Status status = end_of(process, Code::VerifyFailed, what).status;
   if (status.ok() || first_failure.empty()) return status;
   return Error(Code::VerifyFailed, status.error().message() + ": " + first_failure);
+}
+
+bool CheckRun::is_slow() const {
+  const char* given = std::getenv("EZ_SLOW_CHECK");  // NOLINT(concurrency-mt-unsafe): nobody sets it
+  return process.duration.count() >= config::parse_duration_ms(given == nullptr ? "" : given).value_or(kSlowCheckMs);
 }
 
 bool CheckRun::did_not_build() const {

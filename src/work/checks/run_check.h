@@ -11,7 +11,6 @@
 namespace ez::agents::checks {
 
 inline constexpr std::size_t kMaxCheckText = 16 * 1024;  // of what a check printed, its end
-inline constexpr std::chrono::seconds kSlowCheck{5};     // a quicker one runs whole on every tree
 inline constexpr std::string_view kUnchangedNote = "verdict reused: nothing has changed since the last check";
 inline constexpr std::string_view kWithoutOutputsNote =
     "the check failed; once more without what the earlier one had left";
@@ -71,7 +70,7 @@ struct CheckRun {
   bool retried = false;
 
   [[nodiscard]] bool passed() const { return ran.ok() && process.succeeded() && !refused && !hides_failure; }
-  [[nodiscard]] bool is_slow() const { return process.duration >= kSlowCheck; }
+  [[nodiscard]] bool is_slow() const;  // a quick check runs whole on every tree
   [[nodiscard]] bool lists_all_tests() const {
     return tests && !tests->partial && !tests->broken && !tests->unfinished;
   }

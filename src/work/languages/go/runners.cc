@@ -151,7 +151,8 @@ void GoLines::end(std::string& shown) {
   held_bytes_ = 0;
 }
 
-std::string go_run_option(const TestList& only) {
+// Empty: all tests.
+std::string go_run_pattern(const TestList& only) {
   static const RE2 kFunction(R"((?:Test|Example|Fuzz)[\pL\d_]*)");
   std::string names;
   for (const TestResult& test : only) {
@@ -161,15 +162,23 @@ std::string go_run_option(const TestList& only) {
     if (("|" + names).ends_with("|" + function)) continue;
     names += (names.empty() ? "" : "|") + function;
   }
-  return only.empty() ? "" : " -run '^(" + names + ")$'";
+  return only.empty() ? "" : "^(" + names + ")$";
+}
+
+// `go generate` has a -run too. Without -v, nothing shows that the selected tests ran.
+std::optional<std::pair<std::string, std::string>> go_selection_variable(std::string_view called, const TestList& only) {
+  const std::string pattern = go_run_pattern(only);
+  if (pattern.empty() || !has_match(called, R"((?i)\bgo[)}]? test\b.* -v\b)") || has_match(called, R"((?i)\bgo[)}]? generate\b)"))
+    return std::nullopt;
+  return std::pair<std::string, std::string>("GOFLAGS", "-run=" + pattern);
 }
 
 std::optional<RunnerOptions> go_options(const RunnerCommand& command) {
   static const RE2 kOtherGoUse(R"(\s--?(?:json|c|C|n|bench|list|fuzz|exec)\b)");
   if (!command.starts("go", "test") || RE2::PartialMatch(re2_text(command.line), kOtherGoUse))
     return std::nullopt;
-  RunnerOptions out{1,
-                    " -json" + go_run_option(command.only)};  // the script's own -run comes later, and wins
+  const std::string pattern = go_run_pattern(command.only);  // the script's own -run comes later, and wins
+  RunnerOptions out{1, pattern.empty() ? " -json" : " -json -run '" + pattern + "'"};
   if (command.goes_on && !contains(command.script, "failfast")) out.statuses_of_failures = "1";
   out.events =
       std::ranges::count(command.words, "-v") > 0 ? RunnerEvents::kAsVerboseText : RunnerEvents::kAsText;
@@ -180,6 +189,7 @@ std::optional<RunnerOptions> go_options(const RunnerCommand& command) {
 
 void add_runners(Ecosystem& out) {
   out.runner_options = go_options;
+  out.selection_variable = go_selection_variable;
   out.shared_state = R"(^func (?:init|TestMain)\(|^var _ =|\bos\.(?:Setenv|Chdir)\()";
   out.tests_share_folder = R"(.*_test\.go)";
   // As `go clean -testcache`: Go does not know all that a test's result depends on.

@@ -195,7 +195,8 @@ std::vector<Ecosystem> ecosystems() {
   out.keeps_settings = keeps_jvm_settings;
 
   out.runner_options = maven_options;
-  out.shared_state = R"(\bSystem\.setProperty\(|\.setDefault\(|\bstatic \{|@(?:Configuration|Component)\b)";
+  out.shared_state = R"(\bSystem\.setProperty\(|\.setDefault\(|\bstatic \{|@(?:Configuration|Component)\b)"
+ R"(|\b[A-Z]\w*\.\w+ *=[^=])";
   out.result_lines = {make_lines<MavenLines>};
   out.before_stack = "\n\tat ";
   out.report_folders = "target|(?:surefire|failsafe)-reports";

@@ -74,7 +74,8 @@ def pytest_plugin(report: Report) -> object:
     class Plugin:
         @pytest.hookimpl(trylast=True)
         def pytest_collection_modifyitems(self, items: list[Any]) -> None:
-            items[:] = [item for item in items if item.nodeid in report.only or not report.only]
+            if report.only:  # a name without parameters stands for all its cases
+                items[:] = [item for item in items if report.only & {item.nodeid, item.nodeid.partition("[")[0]}]
 
         def pytest_collectreport(self, report: Any) -> None:
             if report.failed:
