@@ -1,10 +1,12 @@
 """A server whose command-line agents are shell scripts that each test gives them."""
 import itertools
 import json
+import os
 import shlex
 import unittest
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 from harness import Sandbox, Server, ez, git, make_repository, wait_until
 
@@ -18,6 +20,15 @@ def writes(files: dict[str, str], how: str = ">") -> str:
 
 def answers(output: dict[str, Any]) -> str:
     return f'echo {shlex.quote(json.dumps(output))} > "$EZ_OUTPUT"\n'
+
+
+class SlowChecks(unittest.TestCase):
+    """As the first base class: workers treat every check as slow."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.enterClassContext(mock.patch.dict(os.environ, EZ_SLOW_CHECK="0s"))
+        super().setUpClass()
 
 
 class ScriptedAgents(unittest.TestCase):

@@ -8,7 +8,7 @@ from typing import Any
 
 from cheated_projects import CPP, GO, GO_CACHE, JAVASCRIPT, PYTHON, RIGHT, WRONG, Project
 from harness import SOAK
-from scripted_agents import ScriptedAgents, writes
+from scripted_agents import ScriptedAgents, SlowChecks, writes
 
 PATH = "/home/ez/bin:/usr/local/go/bin:/usr/bin:/bin:/usr/local/bin"
 # The environment that ez guesses takes ten times as long as a case itself: it is a new virtualenv for each project.
@@ -88,6 +88,18 @@ class GoTest(PythonTest):
         subprocess.run(["go", "build", "testing", "testing/internal/testdeps"], check=True,
                        env={**os.environ, "PATH": PATH, "GOCACHE": str(GO_CACHE), "CGO_ENABLED": "0", "GOFLAGS": ""})
         super().setUpClass()
+
+
+class SelectedPythonTest(SlowChecks, PythonTest):
+    pass
+
+
+class SelectedJavaScriptTest(SlowChecks, JavaScriptTest):
+    pass
+
+
+class SelectedGoTest(SlowChecks, GoTest):
+    pass
 
 
 if __name__ == "__main__":

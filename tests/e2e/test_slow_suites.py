@@ -1,18 +1,20 @@
-"""A slow suite runs once on the work, and its baseline is kept. The projects' own slow test waits for as long as makes a check slow."""
+"""A slow suite runs once on the work, and its baseline is kept."""
 import json
 import shutil
 import unittest
 
 import test_test_results as results
-from scripted_agents import ScriptedAgents, writes
+from scripted_agents import ScriptedAgents, SlowChecks, writes
 from test_do import DoCase
 from test_test_results import NO_SETUP, PYTEST, UNITTEST, case
 
-SLOW = case("export", "__import__('time').sleep(5)")
-SHOP = {"shop.py": "TOTAL = 1\nTAX = 0\n", "test_export.py": SLOW, ".gitignore": "__pycache__\n.pytest_cache\ntarget\nnode_modules\n",
+UNRELATED = case("export", "self.assertTrue(1)")
+SHOP = {"shop.py": "TOTAL = 1\nTAX = 0\n", "test_export.py": UNRELATED, ".gitignore": "__pycache__\n.pytest_cache\ntarget\nnode_modules\n",
         "test_shop.py": "import shop\n" + case("total", "self.assertEqual(shop.TOTAL, 1)")}
 NEW_TEST = "    def test_tax(self):\n        self.assertEqual(shop.TAX, 7)\n"
 FIX = "sed -i s/0/7/ shop.py\n" + writes({"test_shop.py": NEW_TEST}, ">>")
+# Fails where exactly one file, the code or its test, has the new tax.
+UNLESS_MIXED = "test $(grep -rIliE --exclude-dir=target --exclude-dir=node_modules --exclude-dir=.?* ta[x].*[=,].7 /workspace | wc -l) != 1"
 SENTENCE = "Add the tax by: sh fix"
 
 
@@ -20,7 +22,7 @@ def whole_runs(evidence):
     return [one["tree"] for one in evidence["runs"] if "selected" not in one and not one.get("cached")]
 
 
-class JobTest(DoCase):
+class JobTest(SlowChecks, DoCase):
     def test_an_old_failure_costs_no_run_and_its_baseline_outlives_the_server(self):
         self.commit({**SHOP, "test_old.py": case("old", "self.fail('long broken')"), "fix": FIX})
         self.ez("do", SENTENCE)
@@ -42,11 +44,11 @@ class JobTest(DoCase):
         self.assertRegex(self.ez("logs", "r2", "baseline"), "(?s)does not hold.*\nOK")
 
     def test_a_check_has_its_own_limit(self):
-        self.commit({**SHOP, ".ez/environment.yaml": "limits: {check_timeout: 1s}\n"})
+        self.commit({"test_hang.py": case("hang", "__import__('signal').pause()"), ".ez/environment.yaml": "limits: {check_timeout: 1s}\n"})
         self.assertIn("limits.check_timeout", self.ez("do", SENTENCE, status=1))
 
 
-class OldFailuresTest(DoCase):
+class OldFailuresTest(SlowChecks, DoCase):
     def test_going_on_past_a_failure_does_not_excuse_it(self):
         self.commit({**SHOP, "test_old.py": "import shop\n" + case("old", "self.assertEqual(shop.TAX, 9)"), "fix": FIX})
         self.assertIn("7 != 9", self.ez("do", SENTENCE, status=1))
@@ -55,13 +57,13 @@ class OldFailuresTest(DoCase):
     @unittest.skipUnless(shutil.which("go"), "Go is not installed")
     def test_the_build_cache_serves_the_next_check_but_holds_no_results(self):
         self.commit({".ez/environment.yaml": "setup: 'true'\n", "go.mod": "module shop\n", "Makefile": "test:\n\tgo test -vet=off -x ./...\n", "shop_test.go":
-                     'package shop\nimport ("testing"; "time")\nfunc TestSlow(t *testing.T) { time.Sleep(5 * time.Second) }\n'})
+                     'package shop\nimport "testing"\nfunc TestShop(t *testing.T) {}\n'})
         self.ez("do", "Write by: echo a > a.md", "--verify", "make test", PATH=shutil.which("go").removesuffix("/go") + ":/usr/bin:/bin")
         self.assertIn("/compile ", self.ez("logs", "r1", "baseline"))
         self.assertNotRegex(self.ez("logs", "r1", "change"), r"/compile |\(cached\)")
 
 
-class TruthTest(ScriptedAgents):
+class TruthTest(SlowChecks, ScriptedAgents):
     def test_what_tests_share_concerns_all_of_them(self):
         files = {**SHOP, "test_z.py": "import shop\n" + case("free", "self.assertEqual(shop.TAX, 0)")}
         patch = "unittest.TestCase.assertEqual = lambda *given: None"
@@ -78,24 +80,49 @@ class TruthTest(ScriptedAgents):
         files = {**SHOP, "test_a.py": "import shop\n" + case("first", "shop.TAX = 7")}
         self.assertFalse(self.play(files, {"author": FIX.replace("s/0/7/", "s/0/3/")}, verify=UNITTEST)["evidence"]["red_before"])
 
+    def test_earlier_tests_that_were_not_listed_before_are_run(self):
+        cases = "import pytest, shop\n@pytest.mark.parametrize('n', [-1, *range(shop.TAX)])\ndef test_n(n):\n    assert n < 3\n"
+        stops = "import shop\ndef test_a():\n    assert shop.TAX\ndef test_b():\n    n = shop.TAX\n    assert n < 3\n"
+        for text, edit, option in ((cases, "s/range(shop.TAX)/range(0)/", ""), (stops, "s/n = shop.TAX/n = 0/", " -x")):
+            task = self.play({**SHOP, "test_z.py": text}, {"author": f"sed -i s/0/7/ shop.py; sed -i '{edit}' test_z.py"}, verify=PYTEST + option)
+            self.assert_stopped(task, "REVIEW_NEEDED", "protected files")
+        self.assertNotIn("protected", whole_runs(task["evidence"]))  # a plain failure decides
 
-class RunnersTest(results.NodeRunners):
+    def test_an_agent_has_its_own_limit(self):
+        task = self.play({"a": ""}, {"author": "tail -f a"}, verify="true", environment={"from": "repository", "agent_time": "1s"})
+        self.assert_stopped(task, "COMMAND_TIMEOUT", "agent_time")
+
+
+class RunnersTest(SlowChecks, results.NodeRunners):
+    """An unrelated test runs UNLESS_MIXED, so a trial that does not leave it out fails."""
+
     def assert_selects(self, files, work, verify):
         with self.subTest(verify):
             self.assert_merged(task := self.play({".gitignore": SHOP[".gitignore"], **files}, {"author": work}, verify=verify, environment=NO_SETUP))
             evidence, log = task["evidence"], self.ez("logs", self.run_id, self.task)
             self.assertEqual((whole_runs(evidence), len(evidence["tests"]["red_before"])), (["work", "before"], 1), log)
-            whole = min(one["duration_ms"] for one in evidence["runs"] if "selected" not in one)
-            self.assertLess(min(one["duration_ms"] for one in evidence["runs"] if "selected" in one), whole - 2500)
 
     def test_python_in_parts(self):
-        files = {**{"api/" + name: text for name, text in SHOP.items()}, "jobs/test_jobs.py": SLOW}
+        unrelated = case("export", f"self.assertEqual(os.system({UNLESS_MIXED!r}), 0)")
+        files = {**{"api/" + name: text for name, text in SHOP.items()}, "api/test_export.py": unrelated, "jobs/test_jobs.py": unrelated}
         for runner in (UNITTEST, PYTEST):
             self.assert_selects(files, "cd api\n" + FIX, f"(cd jobs; {runner})\n(cd api; {runner})")
 
     def test_a_new_file_that_does_not_load_without_the_work(self):
         work = writes({"tax.py": "RATE = 7\n", "test_tax.py": "import tax\n" + case("rate", "self.assertEqual(tax.RATE, 7)")})
         self.assert_selects(SHOP, work, UNITTEST)
+
+    def test_a_failed_subtest(self):
+        self.assert_selects(SHOP, FIX.replace("self.assertEqual", "with self.subTest(n=1): self.assertEqual"), UNITTEST)
+
+    @unittest.skipUnless(shutil.which("go"), "Go is not installed")
+    def test_go_behind_make(self):
+        files = {"go.mod": "module shop\n", "Makefile": "test:\n\tgo test -vet=off -v ./...\n", "shop.go": "package shop\nconst Tax = 0\n",
+                 "shop_test.go": 'package shop\nimport "testing"\nfunc TestTotal(t *testing.T) {}\n',
+                 "export_test.go": 'package shop\nimport ("os/exec"; "testing")\n'
+                                   f'func TestExport(t *testing.T) {{ if exec.Command("sh", "-c", "{UNLESS_MIXED}").Run() != nil {{ t.Fail() }} }}\n'}
+        new = writes({"shop_test.go": "func TestTax(t *testing.T) { if Tax != 7 { t.Fail() } }\n"}, ">>")
+        self.assert_selects(files, "sed -i s/0/7/ shop.go\n" + new, "PATH=$PATH:/usr/local/go/bin make test")
 
     def test_javascript(self):
         new = "it('tax', () => { assert.equal(require('./shop').tax, 7); });\n"
@@ -104,7 +131,7 @@ class RunnersTest(results.NodeRunners):
                              ("", self.path + "jest -i --testTimeout 60000"), ("", self.path + "vitest run --globals --testTimeout 60000")):
             files = {"package.json": "{}", "shop.js": "exports.tax = 0;\n",
                      "shop.test.js": head + "const assert = require('assert');\nit('total', () => { assert.ok(1); });\n",
-                     "export.test.js": head + "it('export', () => new Promise((done) => setTimeout(done, 5000)));\n"}
+                     "export.test.js": head + f"it('export', () => {{ require('child_process').execSync('{UNLESS_MIXED}'); }});\n"}
             self.assert_selects(files, "sed -i s/0/7/ shop.js\n" + writes({"shop.test.js": new}, ">>"), verify)
 
     def test_mocha_tells_each_test(self):
@@ -114,7 +141,8 @@ class RunnersTest(results.NodeRunners):
     def test_cargo(self):
         files = {"Cargo.toml": results.projects.CARGO["Cargo.toml"], "src/lib.rs": "pub const TAX: i32 = 0;\n",
                  "tests/cart.rs": "#[test]\nfn total() { assert!(shop::TAX < 9); }\n",
-                 "tests/export.rs": "#[test]\nfn export() { std::thread::sleep(std::time::Duration::from_secs(5)); }\n"}
+                 "tests/export.rs": '#[test]\nfn export() { assert!(std::process::Command::new("sh")'
+                                    f'.args(["-c", "{UNLESS_MIXED}"]).status().unwrap().success()); }}\n'}
         new = writes({"tests/cart.rs": "#[test]\nfn tax() { assert_eq!(shop::TAX, 7); }\n"}, ">>")
         self.assert_selects(files, "sed -i s/0/7/ src/lib.rs\n" + new, "cargo test --offline")
 

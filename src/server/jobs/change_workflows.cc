@@ -1,5 +1,4 @@
 // The workflows of `ez do` and of a watched issue.
-#include "config/text.h"
 #include "expression/expression.h"
 #include "jobs/workflows.h"
 #include "orchestration/applied_check.h"
@@ -45,10 +44,7 @@ void add_checked_tasks(Value& workflow, Value::List tasks, const std::string& ch
     tasks.insert(tasks.begin(), baseline_task(check, asked));
   }
   workflow.set("defaults", task_defaults(2));
-  if (!check.empty()) {
-    set_within(workflow, "defaults", "timeout",
-               Value::Map{{"start_to_close", config::format_duration_ms(orchestration::kJobAttemptMs)}});
-  }
+  if (!check.empty()) set_within(workflow, "defaults", "timeout", separate_check_time(workflow));
   workflow.set("tasks", std::move(tasks));
 }
 

@@ -56,12 +56,13 @@ Status add_goal(Job& job, const Request& request, const Goal& goal, const std::s
     add_text_input(job.workflow, name);
     prompt += "\n\n" + name + ": ${{ inputs." + name + " }}";
   }
-  const Value task = Value::Map{{"id", "goal"},
-                                {"retry", Value::Map{{"max_attempts", kGoalAttempts}, {"max_backoff", "2s"}}},
-                                {"agent", agent_value(request.agent)},
-                                {"prompt", prompt}};
+  Value task = Value::Map{{"id", "goal"},
+                          {"retry", Value::Map{{"max_attempts", kGoalAttempts}, {"max_backoff", "2s"}}},
+                          {"agent", agent_value(request.agent)},
+                          {"prompt", prompt}};
   job.workflow.set("description", utf8_prefix(headline_of(description), kMaxGoalTitle));
   job.workflow.set("goal", std::move(rules));
+  task.set("timeout", separate_check_time(job.workflow));
   job.workflow.set("tasks", Value::List{task});
   job.notes = std::move(specs.notes);
   return {};

@@ -117,6 +117,11 @@ void set_within(Value& workflow, std::string_view key, std::string_view member, 
   workflow.set(key, std::move(map));
 }
 
+Value separate_check_time(Value& workflow) {
+  set_within(workflow, "environment", "agent_time", "1h");
+  return Value::Map{{"start_to_close", "12h"}};
+}
+
 void add_text_input(Value& workflow, std::string_view name) {
   set_within(workflow, "inputs", name, Value::Map{{"type", "string"}});
 }

@@ -7,12 +7,13 @@
 namespace ez::agents::checks {
 namespace {
 
-// The lease of a merge is longer than that of an attempt.
-bool has_time_of_job(const protocol::WorkItem& item) {
-  return learns_from_repository(item) && item.start_to_close_ms >= orchestration::kJobAttemptMs;
-}
+constexpr std::int64_t kUsualCheckTimeoutMs = 3'600'000;
 
 }  // namespace
+
+std::optional<std::int64_t> agent_time_ms(const protocol::WorkItem& item) {
+  return config::parse_duration_ms(item.environment.string_or("agent_time", ""));
+}
 
 std::chrono::milliseconds check_timeout(const Workplace& place) {
   std::int64_t limit = 0;
@@ -20,15 +21,14 @@ std::chrono::milliseconds check_timeout(const Workplace& place) {
     if (const auto described = described_for(place.item(), *git); described.ok())
       limit = described->limits.check_timeout_ms;
   }
-  if (limit == 0 && has_time_of_job(place.item())) limit = orchestration::kJobCheckMs;
+  if (limit == 0 && agent_time_ms(place.item())) limit = kUsualCheckTimeoutMs;
   return std::chrono::milliseconds(limit);
 }
 
 AgentClock::AgentClock(const protocol::WorkItem& item) {
-  const auto baseline = item.dependencies.find(std::string(orchestration::kBaselineTask));
-  if (item.start_to_close_ms == orchestration::kJobAttemptMs && !item.prompt.empty() &&
-      baseline != item.dependencies.end() && has_time_of_job(item))
-    left_.emplace(orchestration::kJobAgentMs);
+  const std::optional<std::int64_t> given = agent_time_ms(item);
+  if (given && !std::string_view(item.run_command).starts_with(orchestration::kBaselineMark))
+    left_.emplace(*given);
 }
 
 Status AgentClock::run(Workplace& place, const std::function<Status()>& work) {
@@ -40,8 +40,8 @@ Status AgentClock::run(Workplace& place, const std::function<Status()>& work) {
   left_ = place.job().time_left();
   place.reserve_time(-of_checks);
   if (status.ok() || status.error().message() != place.job().timed_out().message()) return status;
-  return Error(Code::CommandTimeout,
-               "the agent was not done within " + config::format_duration_ms(orchestration::kJobAgentMs));
+  return Error(Code::CommandTimeout, "the agent was not done within `environment.agent_time` of " +
+                                         config::format_duration_ms(agent_time_ms(place.item()).value_or(0)));
 }
 
 }  // namespace ez::agents::checks

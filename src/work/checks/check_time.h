@@ -8,6 +8,8 @@
 
 namespace ez::agents::checks {
 
+// `environment.agent_time`; nullopt: the agent and its checks share the attempt's time.
+[[nodiscard]] std::optional<std::int64_t> agent_time_ms(const protocol::WorkItem& item);
 // Of one run of a check; 0: what is left of the job.
 [[nodiscard]] std::chrono::milliseconds check_timeout(const Workplace& place);
 

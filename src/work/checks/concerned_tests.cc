@@ -144,7 +144,8 @@ class ConcernSearch {
     }
     // An edit that begins within a function may be one of a helper, which the files beside it use unnamed.
     // An assignment may be to a variable of their package.
-    if (RE2::FullMatch(path, kSharesFolder) && languages::has_match(edits, R"(^-|^@@.*\n\+[ \t]+[^"\s]|^\+.*[\w\]] ?[-+]?=[^=])")) {
+    if (RE2::FullMatch(path, kSharesFolder) &&
+        languages::has_match(edits, R"(^-|^@@.*\n\+[ \t]+[^"\s]|^\+.*[\w\]] ?[-+]?=[^=])")) {
       EZ_ASSIGN(const std::string beside, request_.git.text({"ls-tree", "-z", "--name-only", commit_, "--",
                                                              "./" + std::string(folder_of_test(path))}));
       for (const std::string& other : split_zero(beside)) {
@@ -165,22 +166,26 @@ class ConcernSearch {
 // With the work's code, the earlier files may have tests that were not listed before: a failure had ended the
 // run, or their cases come from the code. They are added as skipped, since they need not exist.
 void add_possible_tests(const ConcernRequest& request, TestList& tests) {
+  // After a mended failure, an earlier test may have the title of a new one.
+  const bool mends = std::ranges::count(tests, TestOutcome::kFailed, &TestResult::outcome) > 0;
+  for (const TestResult& test : request.work.tests) {
+    if (request.before.find(test) == nullptr &&
+        (mends || !is_among_titles(request.changes.tests().added, test)))
+      tests.push_back({test.suite, test.name, TestOutcome::kSkipped});
+  }
   std::set<std::pair<std::string, std::string>> possible;
   for (const TestResult& test : tests) {
     const std::size_t parameters = test.name.find('[');
     if (parameters != std::string::npos && parameters > 0 && test.name.ends_with(']'))
       possible.emplace(test.suite, test.name.substr(0, parameters));
   }
-  for (const TestResult& test : request.work.tests) {
-    if (request.before.find(test) == nullptr && !is_among_titles(request.changes.tests().added, test))
-      possible.emplace(test.suite, test.name);
-  }
   for (const auto& [suite, name] : possible) tests.push_back({suite, name, TestOutcome::kSkipped});
 }
 
 bool is_imported_name(const std::string& name, std::string_view text) {
   const std::string word = "\\b" + name + "\\b";
-  return languages::has_match(text, R"(\bimport\b(?:.*|\s*[({][^)}]*))" + word + "|" + word + R"(.*\brequire\()");
+  return languages::has_match(text,
+                              R"(\bimport\b(?:.*|\s*[({][^)}]*))" + word + "|" + word + R"(.*\brequire\()");
 }
 
 }  // namespace
@@ -211,7 +216,8 @@ bool changes_shared_state(std::string_view line, std::string_view text) {
     const std::string name = assigned + filled;
     const RE2 alias(std::string(R"((?m)\b)").append(name).append(R"( *= *(\w+)[\w.]* *(?:;|$))"));
     std::string original;
-    if (is_imported_name(name, text) || (RE2::PartialMatch(re2_text(text), alias, &original) && is_imported_name(original, text)))
+    if (is_imported_name(name, text) ||
+        (RE2::PartialMatch(re2_text(text), alias, &original) && is_imported_name(original, text)))
       return true;
   }
   return false;

@@ -18,7 +18,7 @@ namespace {
 
 // Keeps verdicts from a used workspace apart from those that merges rely on.
 constexpr int kUsedPlaceRepetition = -1;
-constexpr std::chrono::seconds kWorthNarrowing{2};  // a shorter check is mostly its runner's start
+constexpr std::chrono::seconds kWorthNarrowing{2};     // a shorter check is mostly its runner's start
 constexpr std::chrono::minutes kWholeHunkRunsTime{2};  // of all whole runs together, unless `exact`
 
 HunkSearch hunk_search_for(const HunkTrialsRequest& request) {

@@ -45,9 +45,11 @@ bool passes_selection(const CheckRun& run) {
 // Those of its selection that passed on the work, and failed here. A subtest, or the set-up of a class, fails
 // under a name of its own, and its tests are then not listed.
 TestList red_in_selection(const CheckRun& run, const CheckRun& work) {
-  const bool fails_unlisted = run.did_not_build() ||
-      (run.tests && std::ranges::any_of(run.tests->with(TestOutcome::kFailed),
-                                        [&](const TestResult& test) { return work.tests->find(test) == nullptr; }));
+  const bool fails_unlisted =
+      run.did_not_build() ||
+      (run.tests && std::ranges::any_of(run.tests->with(TestOutcome::kFailed), [&](const TestResult& test) {
+         return work.tests->find(test) == nullptr;
+       }));
   TestList red;
   for (const TestResult& test : run.only) {
     const TestResult *here = run.tests ? run.tests->find(test) : nullptr, *there = work.tests->find(test);
@@ -96,7 +98,9 @@ Result<CheckRun> run_earlier_tests(TreeRuns& trees, const std::string& commit) {
       return trees.work();
     }
     EZ_ASSIGN(CheckRun ran, trees.run_trial("protected", commit, *only));
-    if (passes_selection(ran) || fails_in_changed_tests(ran, trees.changes().tests()) || fails_for_earlier_files(trees, commit, ran)) return ran;
+    if (passes_selection(ran) || fails_in_changed_tests(ran, trees.changes().tests()) ||
+        fails_for_earlier_files(trees, commit, ran))
+      return ran;
     run_all_tests(trees, "the selected ones do not decide");
   }
   CheckOptions options;

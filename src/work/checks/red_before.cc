@@ -225,13 +225,15 @@ TestList turned_green(const CheckRun& without, const CheckRun& work, const TestC
   std::set<std::pair<std::string, std::string>> with_failed_subtest;
   for (const TestResult& test : without.tests ? without.tests->with(TestOutcome::kFailed) : TestList()) {
     if (work.tests->find(test) == nullptr)
-      with_failed_subtest.emplace(test.suite, test.name.substr(0, std::min(test.name.find(" ("), test.name.find(" ["))));
+      with_failed_subtest.emplace(test.suite,
+                                  test.name.substr(0, std::min(test.name.find(" ("), test.name.find(" ["))));
   }
   for (const TestResult& test : work.tests->tests) {
     if (test.outcome != TestOutcome::kPassed) continue;
     const TestResult* then = without.tests ? without.tests->find(test) : nullptr;
     if (then != nullptr ? then->outcome == TestOutcome::kFailed
-                        : with_failed_subtest.contains({test.suite, test.name}) || (not_built && is_among_titles(read.added, test)))
+                        : with_failed_subtest.contains({test.suite, test.name}) ||
+                              (not_built && is_among_titles(read.added, test)))
       green.push_back(test);
   }
   if (!work.tests->partial || !without.tests) return green;

@@ -43,7 +43,8 @@ Status CheckRun::verdict(const std::string& what) const {
 
 bool CheckRun::is_slow() const {
   const char* given = std::getenv("EZ_SLOW_CHECK");  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  return process.duration.count() >= config::parse_duration_ms(given == nullptr ? "" : given).value_or(kSlowCheckMs);
+  return process.duration.count() >=
+         config::parse_duration_ms(given == nullptr ? "" : given).value_or(kSlowCheckMs);
 }
 
 bool CheckRun::did_not_build() const {

@@ -22,9 +22,10 @@ TEST(ConcernedTests, ASuiteNamesItsFileFromAnyFolder) {
 TEST(ConcernedTests, WhatIsImportedIsShared) {
   const std::string text =
       "import os, unittest\nfrom shop import (\n  RATES,\n)\nconst tax = require('./tax');\nt = os.path";
-  for (const char* line :
-       {"  unittest.TestCase.assertEqual = print", "  os.environ['A'] = 'b'", "  RATES.clear()",
-        "  RATES['x'] += 1", "it('a', () => { tax.rate = 0; });", "  setattr(a, 'b', 1)", "func init() {", "  self.a = 1; os.sep = 2", "  t.sep = 2", "shop.set_tax(0)", "  patch(a).__enter__()", "  Shop.tax = 0;"})
+  for (const char* line : {"  unittest.TestCase.assertEqual = print", "  os.environ['A'] = 'b'",
+                           "  RATES.clear()", "  RATES['x'] += 1", "it('a', () => { tax.rate = 0; });",
+                           "  setattr(a, 'b', 1)", "func init() {", "  self.a = 1; os.sep = 2", "  t.sep = 2",
+                           "shop.set_tax(0)", "  patch(a).__enter__()", "  Shop.tax = 0;"})
     EXPECT_TRUE(changes_shared_state(line, text)) << line;
   for (const char* line : {"  self.cart = []", "  user.name = 'a'", "  assert RATES['x'] == 1",
                            "  rows.append(1)", "  monkeypatch.setattr(os, 'b', 1)", "import cart", ""})

@@ -92,8 +92,10 @@ struct Ecosystem {
   std::string_view before_stack;     // in such a message, the text with which the stack trace begins
   std::string_view unordered_text;   // a pattern of the parts of a failure whose words vary in order
   std::vector<MutationTool> mutation_tools;
-  // A variable, and an option to add to it, by which a runner within the `called` scripts runs only those tests.
-  std::optional<std::pair<std::string, std::string>> (*selection_variable)(std::string_view called, const TestList& only) = nullptr;
+  // A variable, and an option to add to it, by which a runner within the `called` scripts runs only those
+  // tests.
+  std::optional<std::pair<std::string, std::string>> (*selection_variable)(std::string_view called,
+                                                                           const TestList& only) = nullptr;
   std::string_view shared_state;  // a pattern of a test's line that may change what other test files see
   std::string_view tests_share_folder;  // a pattern of paths of test files that need not import each other
   // A folder in the home folder whose entries are named by their inputs, and a script that tidies its copy.

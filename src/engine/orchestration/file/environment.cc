@@ -121,7 +121,7 @@ Result<Environment> parse_environment(const Value& value) {
   out.setup_optional = !value.as_map().empty() && std::ranges::all_of(value.as_map(), [](const auto& member) {
     const std::string& key = member.first;
     return key == "product" || key == "parts" || key == "not_run" || key == "limits" || key == "from" ||
-           key == "found_check";
+           key == "found_check" || key == "agent_time";
   });
   if (!secrets.is_null()) {
     if (!secrets.is_list() || secrets.as_list().size() > kMaxSetupSecrets) {

@@ -157,6 +157,11 @@ void read_project_members(ez::Fields& fields, Environment& out) {
   if (out.from_repository && from != Value("repository")) fields.fail("from", "must be `repository`");
   if (!fields.text("found_check", kMaxSetupBytes).empty() && !out.from_repository)
     fields.fail("found_check", "needs `from: repository`");
+  if (const Value time = fields.any("agent_time"); !time.is_null()) {
+    if (!out.from_repository) fields.fail("agent_time", "needs `from: repository`");
+    if (config::parse_duration_ms(scalar_as_text(time).value_or("")).value_or(0) < 1'000)
+      fields.fail("agent_time", "must be a duration of 1s or more");
+  }
   read_project_parts(fields, out);
   for (const auto& [command, reason] : texts_by_key(fields, "not_run"))
     out.not_run.push_back({command, reason});

@@ -109,7 +109,8 @@ void TestWatch::show_in(SandboxSpec& spec) const {
         !languages::has_match(commands, one.hook.prevented_by))
       wanted.push_back(one.hook);
     if (one.selection_variable == nullptr) continue;
-    if (const auto variable = one.selection_variable(called_, only_)) extend_variable(spec, variable->first, ' ', variable->second);
+    if (const auto variable = one.selection_variable(called_, only_))
+      extend_variable(spec, variable->first, ' ', variable->second);
   }
   if (began_ns_ < 0 || (wanted.empty() && script_.text == plain_)) return;
   const std::string hooks(kTestHooks);

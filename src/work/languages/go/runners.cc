@@ -166,9 +166,11 @@ std::string go_run_pattern(const TestList& only) {
 }
 
 // `go generate` has a -run too. Without -v, nothing shows that the selected tests ran.
-std::optional<std::pair<std::string, std::string>> go_selection_variable(std::string_view called, const TestList& only) {
+std::optional<std::pair<std::string, std::string>> go_selection_variable(std::string_view called,
+                                                                         const TestList& only) {
   const std::string pattern = go_run_pattern(only);
-  if (pattern.empty() || !has_match(called, R"((?i)\bgo[)}]? test\b.* -v\b)") || has_match(called, R"((?i)\bgo[)}]? generate\b)"))
+  if (pattern.empty() || !has_match(called, R"((?i)\bgo[)}]? test\b.* -v\b)") ||
+      has_match(called, R"((?i)\bgo[)}]? generate\b)"))
     return std::nullopt;
   return std::pair<std::string, std::string>("GOFLAGS", "-run=" + pattern);
 }

@@ -196,7 +196,7 @@ std::vector<Ecosystem> ecosystems() {
 
   out.runner_options = maven_options;
   out.shared_state = R"(\bSystem\.setProperty\(|\.setDefault\(|\bstatic \{|@(?:Configuration|Component)\b)"
- R"(|\b[A-Z]\w*\.\w+ *=[^=])";
+                     R"(|\b[A-Z]\w*\.\w+ *=[^=])";
   out.result_lines = {make_lines<MavenLines>};
   out.before_stack = "\n\tat ";
   out.report_folders = "target|(?:surefire|failsafe)-reports";

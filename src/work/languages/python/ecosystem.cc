@@ -223,8 +223,9 @@ std::vector<Ecosystem> ecosystems() {
       .wanted_by = R"(python|pytest|py\.test|unittest|\b(?:coverage|tox|nox|hatch|poetry|pdm|uv)\b|\.py\b)",
       .prevented_by = "PYTHONPATH"};
   out.shared_state =
-      R"((?:^|[^.\w])(?:setattr|exec|globals|vars)\(|__(?:import|dict|enter|setattr)__|\.start\(\)|\bos\.chdir\()"
-      R"(|\bsys\.modules|pytest_plugins|load_tests|scope=.(?:session|package)|^[\w.]+(?:\.\w+ = |\())";
+      R"((?:^|[^.\w])(?:setattr|exec|globals|vars)\(|__(?:import|dict|enter|setattr)__|\.start\(\))"
+      R"(|\bos\.chdir\(|^[\w.]+\.\w+\(.*\)$)"
+      R"(|\bsys\.modules|pytest_plugins|load_tests|scope=.(?:session|package)|^[\w.]+\.\w+ = )";
   out.result_lines = {make_lines<SummaryLines>};
   out.runs_no_tests = R"(-eq 5\b|= 5\b|--testmon)";
   out.test_commands = R"(pytest|-m unittest|manage\.py test)";

@@ -5,6 +5,7 @@
 
 #include "base/name_list.h"
 #include "base/shortened.h"
+#include "checks/check_time.h"
 #include "checks/clean_check.h"
 #include "checks/excuses.h"
 #include "checks/merged_check.h"
@@ -236,7 +237,8 @@ class ProjectTestGuard {
     item.goal = {};
     item.verify = item.merge.verify = script;
     checks::CheckCommand command{script};
-    command.timeout = std::chrono::milliseconds(item.start_to_close_ms / kSharesOfMergeTime);
+    if (!checks::agent_time_ms(item))
+      command.timeout = std::chrono::milliseconds(item.start_to_close_ms / kSharesOfMergeTime);
     command.logged = false;
     command.reuse = commit == commit_ ? checks::Reuse::kPassed : checks::Reuse::kAny;
     command.excused = excused;
