@@ -403,10 +403,10 @@ class Elsewhere(PreviewCase):
             connection.request("POST", "/echo", body, {"Cookie": viewer.cookie})
             self.assertTrue(connection.getresponse().read() == body)
         self.assertEqual(json.loads(viewer.text("/headers"))["x-forwarded-proto"], "https")
-        for cookie, scheme in (("own=1", "http"), ("__Host-own=1", "https")):
+        for cookie, origin in (("own=1", f"https://{viewer.address.netloc}"), ("csrftoken=1", None)):
             connection.request("POST", "/headers", b"", {"Cookie": f"{viewer.cookie}; {cookie}", "Origin": f"https://{viewer.address.netloc}"})
             seen = json.load(connection.getresponse())
-            self.assertEqual((seen["x-forwarded-proto"], seen["origin"]), (scheme, f"{scheme}://{viewer.address.netloc}"))
+            self.assertEqual((seen["x-forwarded-proto"], seen.get("origin")), ("https", origin))
         with viewer.websocket() as wire:
             wire.sendall(b"secure")
             self.assertEqual(wire.recv(6), b"secure")

@@ -54,15 +54,12 @@ std::string with_origin(std::string_view address, const std::string& from, const
   return has_it ? to + std::string(address.substr(from.size())) : std::string(address);
 }
 
-// Many products ignore X-Forwarded-Proto, and then refuse a form whose Origin is https. Such a request
-// arrives as plain HTTP in every header, unless a cookie of the product shows that it knows of TLS.
-bool hides_tls(const http::Head& request, const HostNames& names) {
-  const auto needs_tls = [](std::string_view pair) {
-    return !is_cookie_of_ez(pair) && (pair.starts_with(kHostOnly) || pair.starts_with("__Secure-"));
-  };
-  return names.secure && request.headers.find("origin") == viewers_origin(names) &&
-         (request.method != http::Method::kGet || wants_websocket(request)) &&
-         kept_parts(request.headers.find("cookie").value_or(""), needs_tls).empty();
+// Django ignores X-Forwarded-Proto unless it is told otherwise, and then refuses a form whose Origin is
+// https. Without an Origin it goes by its token in both cases. Other frameworks demand the header.
+bool is_own_django_form(const http::Head& request, const HostNames& names) {
+  return names.secure && request.method != http::Method::kGet &&
+         request.headers.find("origin") == viewers_origin(names) &&
+         request.headers.find("cookie").value_or("").find("csrftoken=") != std::string_view::npos;
 }
 
 std::string products_origin(const HostNames& names) {
@@ -108,7 +105,6 @@ std::string head_for_product(const http::Head& request, const HostNames& names,
                              const std::function<bool(std::string_view)>& is_credential) {
   std::string out = std::string(http::method_name(request.method)) + " " + request.target + " HTTP/1.1\r\n";
   const bool is_renamed = !names.own_host.empty();
-  const bool is_plain = is_renamed || hides_tls(request, names);
   for (std::size_t i = 0; i < request.headers.size(); ++i) {
     const auto [given, value] = request.headers.at(i);
     const std::string name = lower(given);
@@ -119,9 +115,10 @@ std::string head_for_product(const http::Head& request, const HostNames& names,
     if ((name == "authorization" || name.ends_with("api-key")) &&
         is_credential(strip(value.substr(value.find(' ') + 1))))
       continue;
+    if (name == "origin" && !is_renamed && is_own_django_form(request, names)) continue;
     if (is_renamed && name == "host") {
       http::append_header(out, given, names.own_host);
-    } else if (is_plain && (name == "origin" || name == "referer")) {
+    } else if (is_renamed && (name == "origin" || name == "referer")) {
       http::append_header(out, given, with_origin(value, viewers_origin(names), products_origin(names)));
     } else if (name != "cookie") {
       http::append_header(out, given, value);
@@ -131,7 +128,7 @@ std::string head_for_product(const http::Head& request, const HostNames& names,
   }
   if (!is_renamed) {
     http::append_header(out, "X-Forwarded-Host", names.host);
-    http::append_header(out, "X-Forwarded-Proto", names.secure && !is_plain ? "https" : "http");
+    http::append_header(out, "X-Forwarded-Proto", names.secure ? "https" : "http");
   }
   if (request.content_length) {
     http::append_header(out, "Content-Length", std::to_string(*request.content_length));
