@@ -20,10 +20,11 @@ enum class ToolRole {
   kFormat,
   kBuild,
   kCompile,  // a build whose output later checks may import
-  // Checks that cannot run in a sandbox.
+  // Checks that are named, but not run.
   kNeedsBrowser,
   kNeedsDocker,
   kNeedsNetwork,
+  kSubset,  // some tests, which must not take the place of the whole suite
   // No checks.
   kGenerate,  // writes code that later checks need
   kHarmless,

@@ -3,6 +3,7 @@
 #include "base/ascii.h"
 #include "languages/text.h"
 #include "project/ci/checks.h"
+#include "project/hook_tools.h"
 #include "project/project.h"
 
 namespace ez::project {
@@ -64,6 +65,7 @@ class PartLearner {
           has_ci && (!checks_.uses_containers || folder.empty() || checked.contains(folder));
       if (is_project && (!is_known || !has_test("", nullptr))) add_declared_tasks(folder, is_known);
     }
+    if (checks_.uses_containers) add_builds_of_images();
     for (const TracedCall& call : checks_.taken) {
       std::erase_if(checks_.not_run, [&](const auto& one) { return one.command == command_from("", call); });
       add_step(call);
@@ -72,6 +74,7 @@ class PartLearner {
       return one.steps.empty() &&
              (is_covered_from_above(one) || (one.folder.empty() && has_test("", one.ecosystem)));
     });
+    for (const HookTool& tool : remote_hook_tools(tree_)) add_hook(tool);
     std::ranges::stable_sort(places_, {}, &PartPlace::folder);
     out.parts.emplace();
     for (const PartPlace& place : places_)
@@ -191,7 +194,7 @@ class PartLearner {
     for (const TracedCall& call : calls) {
       if (call.role == ToolRole::kTest) tested.emplace(call.folder, call.ecosystem);
       runs = runs && call.role != ToolRole::kPublish &&
-             (is_check(call.role) || call.role >= ToolRole::kGenerate) &&
+             (is_check(call.role) || call.role >= ToolRole::kSubset) &&
              !(call.role == ToolRole::kLeftOut &&
                languages::has_match(call.command, languages::pattern_of_all(&Ecosystem::needs_network)));
     }
@@ -247,6 +250,57 @@ class PartLearner {
       });
       checks_.add(calls);
     }
+  }
+
+  // A folder that nothing tests or compiles gets the tasks with which its Dockerfile does the latter.
+  void add_builds_of_images() {
+    const auto compiles = [](const TracedCall& one) {
+      return is_check(one.role) && one.role != ToolRole::kLint && one.role != ToolRole::kFormat;
+    };
+    std::size_t read = 0;
+    for (const std::string& path : files_) {
+      if (languages::file_name(path) != "Dockerfile" || !languages::is_project_folder(path) ||
+          ++read > kMaxPartFolders)
+        continue;
+      const std::string folder = path.substr(0, path.rfind('/') + 1), text = tree_.text(path);
+      std::string script;
+      for (const std::string_view line : languages::lines_of(text)) {
+        if (line.starts_with("RUN ") && !line.ends_with('\\'))
+          script.append(line.substr(line.find(' '))) += '\n';
+      }
+      TracedCalls calls = tracer_.trace(script, folder, {});
+      std::erase_if(calls, [&](const TracedCall& call) {
+        if (call.role == ToolRole::kGenerate) return false;
+        return !compiles(call) || call.role == ToolRole::kTest || !call.is_own ||
+               std::ranges::any_of(checks_.taken, [&](const TracedCall& one) {
+                 return compiles(one) && one.ecosystem == call.ecosystem &&
+                        (call.folder.starts_with(one.folder) || one.folder.starts_with(call.folder));
+               });
+      });
+      checks_.add(calls);
+    }
+  }
+
+  // A formatter joins any part at the top: a part of its own would take files away from the tests that cover
+  // them.
+  void add_hook(const HookTool& tool) {
+    for (const TracedCall& call : checks_.taken) {
+      for (const std::string& identity : call.identities) {
+        if (identity.starts_with(std::to_string(static_cast<int>(tool.role))) &&
+            contains(identity, " " + tool.name + " "))
+          return;
+      }
+    }
+    ToolLine line{.tool = tool.name};
+    const Ecosystem* ecosystem = identify_tool(line).ecosystem;
+    const Ecosystem* owner = nullptr;
+    for (const PartPlace& place : places_) {
+      if (place.folder.empty() &&
+          (place.ecosystem == ecosystem ||
+           (owner == nullptr && !place.steps.empty() && tool.role == ToolRole::kFormat)))
+        owner = place.ecosystem;
+    }
+    add_step({tool.role, owner == nullptr ? ecosystem : owner, "", tool.command});
   }
 
   void add_step(const TracedCall& call) {

@@ -174,6 +174,9 @@ cycles and wrong types:
   ci: [make a, npm run a, "echo ${{ ( ! [ ' }} ${{", "if", pnpm --filter, "''", just, nx]
   expect: |
     javascript
+    runs no tool that ez knows: pnpm --filter
+    runs no tool that ez knows: just
+    runs no tool that ez knows: nx
 tests of a server in the background:
   files: {go.mod: "", a_test.go: ""}
   ci: [go test ./..., "DB=postgres://a/b go run . &", go test ./live/...]
@@ -192,3 +195,47 @@ a build that formats the sources:
   expect: |
     javascript test: npm test
     changes the sources: npm run build
+every check is taken or named:
+  files:
+    go.mod:
+    .github/workflows/ci.yml: |
+      on: push
+      jobs:
+        a:
+          steps:
+            - parallel: [{run: godotenv -f ci.env go test ./...}, {run: go test -race ./...}]
+            - run: go test -run Slow ./...
+            - run: nilaway ./...
+  expect: |
+    go test: godotenv -f ci.env go test ./...
+    selects some of the tests: go test -run Slow ./...
+    runs no tool that ez knows: nilaway ./...
+    a step runs its tool with other options: go test -race ./...
+a build inside an image:
+  files: {web/package.json: '{"scripts": {"build": "tsc && vite build"}}', web/Dockerfile: "RUN npm ci\nRUN npm run build"}
+  ci: [docker build web]
+  expect: |
+    web build: npm run build
+    needs Docker: docker build web
+remote hooks:
+  files:
+    requirements.txt:
+    a.py:
+    .pre-commit-config.yaml: |
+      repos:
+        - {repo: "https://github.com/PyCQA/flake8", rev: 6.1.0, hooks: [{id: flake8}]}
+        - {repo: "https://github.com/psf/black", rev: stable, hooks: [{id: black}]}
+        - repo: https://github.com/pre-commit/mirrors-mypy
+          rev: 0a1b2c  # frozen: v1.6.1
+          hooks: [{id: mypy, args: [--strict], exclude: ^tests/}]
+  ci: [flake8]
+  expect: |
+    python lint: flake8
+    python types: xargs -0 ~/hooks/mypy/bin/mypy --strict < <(git ls-files -z '*.py' '*.pyi' | grep -zvPe '^tests/')
+static files of Django:
+  files:
+    manage.py: setdefault("DJANGO_SETTINGS_MODULE", "shop.settings")
+    shop/settings.py: "STATIC_ROOT = BASE_DIR / 'a'\nSTATICFILES_STORAGE = 'a.ManifestStaticFilesStorage'"
+    shop/tests.py: "    def test_a"
+  expect: |
+    python test: python3 manage.py collectstatic --no-input && python3 manage.py test

@@ -102,6 +102,14 @@ TEST(ProductGuessTest, TheProgramThatAProcfileNamesIsCompiled) {
             "cargo run --bin shop -- -p $PORT");
 }
 
+TEST(ProductGuessTest, DjangoGetsTheVariableOfItsHosts) {
+  ProjectFiles files = {{"manage.py", "setdefault('DJANGO_SETTINGS_MODULE', 'settings')"},
+                        {"settings.py", "ALLOWED_HOSTS = env.list('HOSTS')"}};
+  EXPECT_NE(started(files).find("HOSTS=${HOSTS:-*} python3"), std::string::npos);
+  files["settings.py"] = "ALLOWED_HOSTS = [\n  '127.0.0.1',\n  os.getenv('DOMAIN'),\n]";
+  EXPECT_NE(started(files).find("DOMAIN=${DOMAIN:-127.0.0.1:$PORT} python3"), std::string::npos);
+}
+
 TEST(ProductGuessTest, DjangoAndRailsPrepareTheirDatabases) {
   EXPECT_EQ(started({{"manage.py", kManagePy}, {"Procfile", "web: gunicorn shop.wsgi"}}),
             "python3 manage.py migrate --noinput, then python3 manage.py runserver --noreload $PORT");

@@ -5,6 +5,7 @@
 #include "languages/ecosystem.h"
 #include "languages/text.h"
 #include "project/ci/jobs.h"
+#include "project/hook_tools.h"
 
 namespace ez::project {
 namespace {
@@ -60,6 +61,8 @@ class Guesser {
       steps_[with_end_slash(part.folder)] += steps_with_scripts(tree_, part);
       for (const orchestration::PartStep& step : part.steps) commands_ += "\n" + step.command;
     }
+    if (const std::string hooks = steps_.empty() ? "" : local_hook_entries(tree_); !hooks.empty())
+      steps_[""] += hooks;
   }
 
   Guess guess() {
@@ -80,6 +83,7 @@ class Guesser {
     }
     write_scripts();
     write_renewal();
+    add_hook_tools();
     if (passed_over_ > kMaxPassedOver)
       out_.notes.push_back(std::to_string(passed_over_ - kMaxPassedOver) + " more files are passed over");
     return std::move(out_);
@@ -167,6 +171,7 @@ class Guesser {
     if (!found || !from_.has_program(found->program)) return;
     found->file =
         jobs_ && !jobs_->empty() ? jobs_->front().file : tree_.first(orchestration::kEnvironmentFile);
+    if (found->file.empty()) found->file = kHookSettingsFile;
     if (out_.key.empty()) add_key(found->file);
     if (!out_.key.empty()) chosen_.emplace_back("", std::move(*found));
   }
@@ -265,6 +270,18 @@ class Guesser {
       for (const auto& [name, part] : one.renewal.manifests) all.manifests.emplace_back(folder + name, part);
     }
     out_.renewal = std::move(all);
+  }
+
+  void add_hook_tools() {
+    for (const HookTool& tool : remote_hook_tools(tree_)) {
+      const std::string line = languages::or_pass_over(tool.install, "the hook " + tool.name) + "\n";
+      if (!languages::contains(commands_, tool.program) || languages::contains(out_.setup, line)) continue;
+      add_key(kHookSettingsFile);
+      out_.setup += line;
+      if (!out_.renewal.command.empty()) out_.renewal.command += line;
+      out_.title += (out_.title.empty() ? "the hook " : "; the hook ") + tool.name;
+      if (!is_among(out_.network, tool.registry)) out_.network.push_back(tool.registry);
+    }
   }
 
   const GuessSources& from_;

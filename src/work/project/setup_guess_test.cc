@@ -106,6 +106,16 @@ jobs:
   EXPECT_THAT(setup, Not(HasSubstr("unwanted")));
 }
 
+TEST(GuessTest, TheToolsOfHooksAreInstalled) {
+  const ProjectFiles files = {{"a.py", ""}, {"requirements.txt", ""}, {".pre-commit-config.yaml", R"(repos:
+- {repo: "https://github.com/pycqa/flake8", rev: 6.1.0, hooks: [{id: flake8, additional_dependencies: [b]}]}
+- {repo: local, hooks: [{id: a, entry: pylint}]})"}};
+  const std::string setup = guess_for_step(files, "~/hooks/flake8/bin/flake8").setup;
+  EXPECT_THAT(setup, HasSubstr("~/hooks/flake8/bin/pip install flake8==6.1.0 b ||"));
+  EXPECT_THAT(setup, HasSubstr("installed.txt pylint"));
+  EXPECT_THAT(guess_of(files).setup, Not(HasSubstr("flake8")));
+}
+
 TEST(GuessTest, APartIsInstalledUnlessAWorkspaceHasIt) {
   ProjectFiles files = {{"package.json", "{}"}, {"website/package.json", R"({"dependencies": {"a": "1"}})"}};
   EXPECT_EQ(guess_for_step(files, "npm test", "website").title, "npm install in website/");

@@ -9,13 +9,13 @@ CommandRules command_rules() {
   out.wrappers = {{"(?:richgo test|gotest) ", "go test "},
                   {R"((?:go tool |go run \S*/)?gotestsum.*? -- )", "go test "},
                   {R"((?:go run \S*/|\S*bin/)golangci-lint\S* )", "golangci-lint "}};
-  out.launchers = "go tool ";
+  out.launchers = R"(go tool |godotenv(?: -o| -f[ =]\S+)* )";
   out.tools = {{kLeftOut,
                 "go (?:install|get|mod|work|generate|env)|cover|go test.* -(?:bench|fuzz"
                 R"(|c)(?:=\S+)?|goveralls)"},
                {kNeedsNetwork, R"(govulncheck|go run \S+@\S+)"},
                {kTest, R"(go test.* -tags\S*)"},
-               {kLeftOut, R"(go test.* -run\S*)"},  // the whole suite has these tests
+               {kSubset, R"(go test.* -run\S*)"},
                {kTest, "go test|gotestsum|ginkgo"},
                {kRewrite, "go fmt|(?:gofmt|gofumpt|goimports).* -w"},
                {kFormat, R"((?:.*[ (`])?(?:gofmt|gofumpt|goimports)(?: -\w)* -[ld]|golangci-lint fmt.* (?:-d)"

@@ -23,10 +23,11 @@ CommandRules command_rules() {
   CommandRules out{
       "javascript",
       "*.js *.ts *.jsx *.tsx *.[cm][jt]s *.vue *.svelte *.astro *.css *.scss *.json pnpm-*.yaml yarn.lock"};
-  out.launchers = R"((?:npx|bunx|bun x|npm exec)(?: -\S+)* |\S*node_modules/\.bin/)"
-                  R"(|node(?: -\S+)* \S*node_modules/\S*/|(?:dotenv|dotenvx run)(?: \S+)*? -- )"
-                  R"(|(?:dotenv(?: -e \S+)*|env-cmd(?: -f \S+)?) |(?:nyc|c8)(?: (?:--exclude|--include)"
-                  R"(|--reporter|-r|-x) \S+| -\S+)* )";
+  out.launchers =
+      R"((?:npx|bunx|bun x|npm exec)(?: -\S+)* |\S*node_modules/\.bin/)"
+      R"(|node(?: -\S+)* \S*node_modules/\S*/|(?:dotenv|dotenvx run)(?: \S+)*? -- )"
+      R"(|(?:dotenv(?: -[ef] \S+)*(?: run)?|env-cmd(?: -f \S+)?) |(?:nyc|c8)(?: (?:--exclude|--include)"
+      R"(|--reporter|-r|-x) \S+| -\S+)* )";
   out.tools = {{kPublish,
                 "(?:npm|pnpm|yarn|bun|lerna|changeset|jsr|deno|vsce|pkg-pr-new)(?: npm"
                 R"(| -\S+)* publish|semantic-release|release-it|np|vercel|netlify|gh-pages|chromatic)"
@@ -72,7 +73,7 @@ CommandRules command_rules() {
                 "|(?:lingui|paraglide-js) compile|panda codegen|wrangler types"},
                {kBuild,
                 "(?:next|nux[it]|vite|astro|nest|ng|remix|react-router|react-scripts|craco"
-                "|vue-cli-service|parcel|rsbuild|bun|ember) build|remix vite:build|webpack|rspack"
+                "|vue-cli-service|parcel|rsbuild|bun|ember|vitepress) build|remix vite:build|webpack|rspack"
                 "|esbuild"},
                // The targets that the plugins of Nx define.
                {kTest, "nx (?:.*[ :=])?test"},

@@ -53,7 +53,7 @@ CommandRules command_rules() {
               R"(|django-admin|django) test|\S*runtests\.py)"},
       {kTypes, "mypy|pyright|basedpyright|pytype|(?:ty|pyrefly|pyre) check"},
       {kFormat, R"((?:ruff format|black|isort|djlint|autoflake|djhtml).* (?:--check\S*|-c))"
-                "|(?:ruff format|yapf).* --diff"},
+                "|(?:ruff format|yapf).* --diff|djade"},
       {kRewrite, "ruff format|black|isort|yapf|autopep8|autoflake|pyupgrade|djlint.* --reformat"},
       {kLint,
        "ruff|p?flake8|pylint|pyflakes|pycodestyle|pydocstyle|bandit|vulture|deptry|djlint"

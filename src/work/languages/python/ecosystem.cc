@@ -116,6 +116,18 @@ std::optional<Project> detect_python(const FileTree& folder) {
   return out;
 }
 
+// With hashed names of static files, Django renders no page before they are collected.
+std::optional<Project> detect_prepared_python(const FileTree& folder) {
+  std::optional<Project> out = detect_python(folder);
+  const std::size_t at = out ? out->verify.find(" manage.py test") : std::string::npos;
+  if (!out || at == std::string::npos) return out;
+  const std::string settings = django_settings(folder);
+  if (has_match(settings, R"(^[^#\n]*ManifestStaticFilesStorage)") &&
+      has_match(settings, "^STATIC_ROOT *=.*BASE_DIR"))
+    out->verify.insert(0, out->verify.substr(0, at) + " manage.py collectstatic --no-input && ");
+  return out;
+}
+
 std::vector<Project> plainer_python_checks(const FileTree& folder, const Project& usual) {
   Project plain = usual;
   plain.verify = "python3 -m pytest -o addopts=";  // these often need plugins, or demand coverage
@@ -196,7 +208,7 @@ std::vector<Ecosystem> ecosystems() {
   Ecosystem out;
   out.commands = command_rules();
   out.manifests = "pyproject.toml setup.py";
-  out.detect = detect_python;
+  out.detect = detect_prepared_python;
   out.plainer_checks = plainer_python_checks;
 
   out.generated_files =

@@ -10,6 +10,8 @@ void add_dependencies(Ecosystem& out);
 void add_products(Ecosystem& out);
 void add_toolchain(Ecosystem& out);
 
+// The text of the settings module that manage.py names.
+[[nodiscard]] std::string django_settings(const FileTree& folder);
 [[nodiscard]] bool is_django_script(const FileTree& folder, const std::string& path);
 // Those requirements files and all that they include. Nullopt: one of these is not known.
 [[nodiscard]] std::optional<std::vector<std::string>> with_included_lists(const FileTree& files,

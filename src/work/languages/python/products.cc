@@ -11,10 +11,26 @@ std::string python_of(const FileTree& folder) {
   return !folder.is_top() && folder.has_any("uv.lock poetry.lock") ? ".venv/bin/python" : "python3";
 }
 
+// A default for the variable from which ALLOWED_HOSTS is made: a list of hosts, or the site's own address.
+std::string django_host_variable(const FileTree& folder) {
+  const std::string hosts =
+      captured(django_settings(folder), R"(^ALLOWED_HOSTS\b[^=\n]*=(.*(?:\n[ \t].*)*))");
+  const std::string name =
+      captured(hosts, R"((?:env[\w.]*|config)[(\[]\s*["']([A-Z_]*(?:HOSTS?|DOMAIN))["'])");
+  if (name.empty() || contains(hosts, "json")) return "";
+  const bool allows_own = has_match(hosts, R"((?:^|\[)\s*["']127\.0\.0\.1["'],)");
+  return name + "=${" + name + ":-" +
+         (name.ends_with("HOSTS") ? "*"
+          : allows_own            ? "127.0.0.1:$PORT"
+                                  : "127.0.0.1") +
+         "} ";
+}
+
 std::optional<ProductGuess> django_product(const FileTree& folder) {
   if (!is_django_script(folder, "manage.py")) return std::nullopt;
   const std::string manage = python_of(folder) + " manage.py ";
-  return ProductGuess{manage + "runserver --noreload $PORT", "manage.py", manage + "migrate --noinput"};
+  return ProductGuess{django_host_variable(folder) + manage + "runserver --noreload $PORT", "manage.py",
+                      manage + "migrate --noinput"};
 }
 
 std::optional<ProductGuess> flask_or_fastapi_product(const FileTree& folder) {
@@ -61,6 +77,12 @@ std::optional<ProductGuess> alembic_migrations(const FileTree& folder) {
 }
 
 }  // namespace
+
+std::string django_settings(const FileTree& folder) {
+  std::string module = captured(folder.text("manage.py"), R"(DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+))");
+  std::ranges::replace(module, '.', '/');
+  return folder.text(module + ".py");
+}
 
 bool is_django_script(const FileTree& folder, const std::string& path) {
   return folder.says(path, "DJANGO_SETTINGS_MODULE|execute_from_command_line");

@@ -94,7 +94,11 @@ std::optional<Expansion> tox_commands(Invocation call) {
   }
   if (lists.empty()) {
     lists = texts_at(toml, "env_list");
-    lists.insert(lists.begin(), "py " + ini_value(ini, "tox", "env_?list"));
+    static const RE2 kVersionKey(R"(\S+:)");
+    std::string of_ci = ini_value(ini, "gh-actions", "python");  // tox-gh-actions runs only these
+    RE2::GlobalReplace(&of_ci, kVersionKey, "");
+    const std::string usual = ini_value(ini, "tox", "env_?list");
+    lists.insert(lists.begin(), "py " + (of_ci.empty() || contains(usual, "-") ? usual : of_ci));
   }
   for (const std::string& list : lists) {
     for (const std::string_view name : words_of(list, "=, \t\r\n")) {

@@ -8,7 +8,7 @@ CommandRules command_rules() {
   using enum ToolRole;
   CommandRules out{"repository", "*.md *.yml *.yaml *.toml *.proto *.sql Dockerfile*"};
   out.wrappers = {{R"((?:time|exec|nice|timeout \d\w*|xvfb-run(?: -\S+)*|mise (?:exec|x) --) )", ""}};
-  out.launchers = R"(xargs(?: -\S+| \d+)* )";
+  out.launchers = R"(xargs(?: -\S+| \d+)* |(?:direnv exec|envdir) \S+ |(?:foreman|honcho) run(?: -e \S+)? )";
   out.tools = {
       {kPublish,
        "git (?:push|commit|tag)|gh (?:release|pr|issue)|(?:docker"
@@ -34,7 +34,9 @@ CommandRules command_rules() {
       {kGenerate, R"((?:mkdir -p|touch)(?: (?:\./)?\w[\w./-]*)+$)"},
       {kHarmless, R"(echo|printf|true|false|:|exit|return|set|unset|shift|trap|test|\[\[?|cat|ls|pwd)"
                   "|rm|mkdir|touch|cp|mv|ln|chmod|grep|sed|awk|tee|sort|head|tail|tr|cut|wc|find"
-                  R"(|which|command|type|sleep|date|diff|jq|git|source|\.|ulimit)"}};
+                  R"(|which|command|type|sleep|date|diff|jq|git|source|\.|ulimit)"
+                  "|env|printenv|tar|unzip|zip|gzip|chown|uname|df|du|free|nproc|kill|wait|break|continue|"
+                  "read|shopt|pg_isready"}};
   out.changes = {{" --(?:shard|partition|splits|splitting-algorithm|shard-id|num-shards"
                   R"(|test-group[\w-]*)[ =]\S+)",
                   ""},

@@ -26,6 +26,7 @@ std::string obstacle_of(const TracedCall& call) {
   if (call.role == ToolRole::kNeedsBrowser) return "needs a browser";
   if (call.role == ToolRole::kNeedsDocker) return "needs Docker";
   if (call.role == ToolRole::kNeedsNetwork) return "needs the network";
+  if (call.role == ToolRole::kSubset) return "selects some of the tests";
   if (!is_check(call.role)) return "";
   if (call.rewrites && call.role >= ToolRole::kBuild) return "changes the sources";
   return call.has_secret ? "needs a secret" : call.bound ? "needs values that only the CI has" : "";
@@ -121,9 +122,9 @@ void ChosenChecks::skip(const TracedCall& call, std::string reason) {
   std::ranges::replace(command, '\n', ' ');
   RE2::GlobalReplace(&command, kMark, "…");
   RE2::Replace(&command, kLong, R"(\1…)");
-  if (not_run.size() < kMaxSkippedChecks &&
-      std::ranges::count(not_run, command, &orchestration::SkippedStep::command) == 0)
-    not_run.push_back({command, std::move(reason)});
+  if (std::ranges::count(not_run, command, &orchestration::SkippedStep::command) > 0) return;
+  if (not_run.size() == kMaxSkippedChecks) not_run.push_back({"more commands of the CI", "too many to list"});
+  if (not_run.size() < kMaxSkippedChecks) not_run.push_back({command, std::move(reason)});
 }
 
 void ChosenChecks::add(const TracedCalls& calls) {
@@ -132,8 +133,10 @@ void ChosenChecks::add(const TracedCalls& calls) {
   for (auto call = calls.begin(); call != calls.end(); ++call) {
     used.insert(call->ecosystem);
     uses_containers = uses_containers || call->role == ToolRole::kNeedsDocker;
-    if (!call->identities.empty() && !call->has_secret && std::ranges::includes(known, call->identities))
+    if (!call->identities.empty() && !call->has_secret && std::ranges::includes(known, call->identities)) {
+      variants.push_back(*call);
       continue;
+    }
     if (const std::string obstacle = obstacle_of(*call); !obstacle.empty()) {
       skip(*call, obstacle);
     } else if (const std::string lack = is_check(call->role) ? obstacle_before(calls, call) : "";
@@ -163,12 +166,15 @@ ChosenChecks checks_of_ci(const languages::FileTree& tree, const std::vector<CiJ
   TracedCalls unknown;
   for (const CiJob& job : jobs) {
     TracedCalls calls = calls_of_job(tree, tracer, job);
-    const auto first = std::ranges::find_if(calls, is_check, &TracedCall::role);  // those before it prepare
-    std::copy_if(first == calls.end() ? calls.begin() : first, calls.end(), std::back_inserter(unknown),
-                 [](const TracedCall& one) {
-                   return one.role == ToolRole::kUnknown && one.is_own && !one.in_background &&
-                          !one.has_secret && !one.bound;
-                 });
+    // In a job with tests, what comes before the first check prepares them.
+    const auto first = has_role(calls, ToolRole::kTest)
+                           ? std::ranges::find_if(calls, is_check, &TracedCall::role)
+                           : calls.begin();
+    const bool checks = std::ranges::any_of(calls, is_check, &TracedCall::role);
+    std::copy_if(first, calls.end(), std::back_inserter(unknown), [&](const TracedCall& one) {
+      return one.role == ToolRole::kUnknown && !one.in_background && !one.command.empty() &&
+             (checks || (!one.has_secret && !one.bound));
+    });
     if (const auto need = need_of_job(job, calls)) {
       demanding.emplace_back(std::move(calls), *need);
     } else {
@@ -186,6 +192,11 @@ ChosenChecks checks_of_ci(const languages::FileTree& tree, const std::vector<CiJ
     out.add(calls);
   }
   for (const TracedCall& call : unknown) out.skip(call, "runs no tool that ez knows");
+  std::set<std::string> tools;
+  for (const TracedCall& call : out.taken) tools.insert(call.tools.begin(), call.tools.end());
+  for (const TracedCall& call : out.variants) {
+    if (!std::ranges::includes(tools, call.tools)) out.skip(call, "a step runs its tool with other options");
+  }
   if (tracer.is_exhausted()) out.not_run.push_back({"the rest of the CI", "it is too large to read"});
   return out;
 }

@@ -9,6 +9,7 @@ namespace ez::project {
 
 struct ChosenChecks {
   TracedCalls taken;
+  TracedCalls variants;  // of those, with other options
   std::vector<orchestration::SkippedStep> not_run;
   std::set<const languages::Ecosystem*> used;  // of which any tool was seen
   bool uses_containers = false;

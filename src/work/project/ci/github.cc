@@ -189,7 +189,7 @@ class ActionsReader {
     around.folder = laid_over(resolved(workflow, "defaults.run"), resolved(job, "defaults.run"))
                         .string_or("working-directory", "");
     around.may_fail = resolved(job, "continue-on-error") == Value(true);
-    read_steps(job, around, out);
+    read_steps(list_at(job, "steps"), around, out);
     if (place_checkout(out)) add_ci_job(jobs_, std::move(out));
   }
 
@@ -211,8 +211,8 @@ class ActionsReader {
     return true;
   }
 
-  void read_steps(const Value& owner, const Around& around, CiJob& out) {
-    for (const Value& written : list_at(owner, "steps")) {
+  void read_steps(const Value::List& steps, const Around& around, CiJob& out) {
+    for (const Value& written : steps) {
       if (++steps_ > kMaxCiSteps) return;
       Around own = around;
       own.step_env = laid_over(around.step_env, resolve_expressions(member_at(written, "env"), own.contexts));
@@ -222,7 +222,9 @@ class ActionsReader {
       own.may_fail = own.may_fail || step.bool_or("continue-on-error", false);
       own.folder = step.string_or("working-directory", around.folder);
       const std::string_view shell = step.string_or("shell", "sh");
-      if (step.find("uses") != nullptr) {
+      if (step.find("parallel") != nullptr) {
+        read_steps(list_at(written, "parallel"), own, out);
+      } else if (step.find("uses") != nullptr) {
         read_action(std::string(step.string_or("uses", "")), member_at(step, "with"), own, out);
       } else if (shell.starts_with("sh") || contains(shell, "bash")) {
         add_command(scalar_text(member_at(step, "run")), own, out);
@@ -240,7 +242,7 @@ class ActionsReader {
     const std::string folder = languages::folder_after("", uses);
     const Value& action = file(folder + tree_.in(folder).first("action.yml action.yaml")).document;
     around.contexts.set("inputs", with_default_inputs(action, with, around.contexts));
-    if (++around.depth <= kMaxCiNesting) read_steps(member_at(action, "runs"), around, out);
+    if (++around.depth <= kMaxCiNesting) read_steps(list_at(member_at(action, "runs"), "steps"), around, out);
   }
 
   static void add_command(const std::string& script, const Around& around, CiJob& out) {

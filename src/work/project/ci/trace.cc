@@ -81,6 +81,7 @@ bool stands_for(TracedCall& task, const TracedCalls& calls, const Expansion& exp
         (is_elsewhere || (!is_opaque && (one.changed || (is_other_kind && !expansion.workspace)))))
       return false;
     task.identities.insert(one.identities.begin(), one.identities.end());
+    task.tools.insert(one.tools.begin(), one.tools.end());
   }
   if (main.role != ToolRole::kTest && has(ToolRole::kBuild)) task.role = ToolRole::kBuild;
   if (task.role > ToolRole::kTypes && calls[0].role == ToolRole::kCompile && is_opaque &&
@@ -291,6 +292,7 @@ void CommandTracer::read_line(const std::string& text, const std::string& input,
       return;
     }
   } else if (is_check(call.role)) {
+    call.tools = {call.folder + " " + line.tool};
     call.identities = {
         std::to_string(static_cast<int>(call.role)) +
         tool_identity(tree_, call.folder, call.role == ToolRole::kBuild ? invocation.word(0) : line.tool)};

@@ -17,6 +17,7 @@ struct TracedCall {
   std::string folder;                  // empty, or with a slash at its end
   std::string command;                 // to run it alone in that folder
   std::set<std::string> identities{};  // of its checks (tool_identity)
+  std::set<std::string> tools{};       // likewise, with all their options
   bool changed = false;                // it is better run as `command` than by its caller
   bool bound = false;                  // it cannot run without its caller
   bool is_own = false;                 // a task, script or package of the repository
