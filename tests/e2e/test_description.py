@@ -21,6 +21,12 @@ class DescriptionTest(DoCase):
                        f"echo '{{env: {{SKIP: 1}}, parts: none}}' > {FILE}", status=1)
         self.assertIn("VERIFY_FAILED", said)
 
+    def test_a_task_can_add_a_required_variable(self):
+        self.commit({FILE: "files: {.env: .env.example}\nparts: {app: {test: sh check.sh}}\n", ".env.example": "A=1\nQUICK=\n",
+                     "app.sh": "", "check.sh": 'set -ae; . ./.env; [ -z "$QUICK$UNREAD" ]; sh app.sh\n'})
+        self.ez("do", "Add by: echo printenv CURRENCY > app.sh; echo CURRENCY=EUR | tee -a .env >> .env.example; "
+                "echo QUICK=1 >> .env.example; echo UNREAD=1 >> .env.example")
+
     def test_a_stored_workflow_follows_the_repository(self):
         self.ez("do", "Add by: echo A = 1 >> shop.py", "--save", "stored.yaml")
         self.commit({FILE: "env: {WORD: TOTAL}\nparts: {app: {test: grep $WORD shop.py}}\n", "test_shop.py": "broken("})

@@ -35,7 +35,10 @@ void take_learned_needs(const Value& said, const orchestration::Environment& lea
                         orchestration::Environment& out) {
   // Learned variables and files lead to the learned servers, with their accounts.
   if (!member_at(said, "services").is_null() && !learned.services.empty()) return;
-  if (member_at(said, "services").is_null()) out.services = learned.services;
+  if (member_at(said, "services").is_null()) {
+    out.services = learned.services;
+    for (const auto& variable : out.env) out.kept_env.push_back(variable.first);
+  }
   if (member_at(said, "files").is_null()) out.files = learned.files;
   for (const auto& variable : learned.env) {
     if (member_at(said, "env").find(variable.first) == nullptr &&

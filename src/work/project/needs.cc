@@ -203,6 +203,15 @@ class NeedsLearner {
       if (!RE2::PartialMatch(text, kCopy, &from, &to) && !RE2::PartialMatch(text, kPhpCopy, &from, &to))
         continue;
       const std::string folder = languages::folder_after(line.folder, to);
+      if (const std::string_view name = languages::file_name(from); name.starts_with('*')) {
+        const std::string source =
+            languages::folder_after(line.folder, from.substr(0, from.size() - name.size()));
+        for (const std::string& file : tree_.in(source).files("", name.substr(1))) {
+          if (!file.starts_with('.') && file.find('/') == file.npos)
+            add_copy(path_from(line.folder, to + "/" + file), source + file);
+        }
+        continue;
+      }
       if (folder.empty() || to.ends_with('/') || tree_.has(folder))
         to += "/" + std::string(languages::file_name(from));
       add_copy(path_from(line.folder, to), path_from(line.folder, from));

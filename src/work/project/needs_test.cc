@@ -61,6 +61,21 @@ TEST(NeedsTest, CopiesStayInTheTree) {
             "{.env:.env.ci}");
 }
 
+TEST(NeedsTest, ACopyOfAllFilesOfAFolder) {
+  EXPECT_EQ(
+      learned_need(
+          "files", "steps: [run: 'cp ci/* config/', run: pytest]",
+          {{"ci/a.yml", ""}, {"ci/b.yml", ""}, {"ci/.c", ""}, {"ci/d/e.yml", ""}, {"config/b.yml", ""}}),
+      "{config/a.yml:ci/a.yml}");
+}
+
+TEST(NeedsTest, WrittenVariablesDoNotDependOnLearnedServices) {
+  EXPECT_THAT(describe(tree_of({{".ez/environment.yaml", "env: {DB_NAME: a}"},
+                                {"compose.yml", "services: {db: {image: postgres}}"}}))
+                  ->kept_env,
+              testing::ElementsAre("DB_NAME"));
+}
+
 TEST(NeedsTest, WithoutCiTheDevelopmentSetupCounts) {
   const ProjectFiles files = {
       {".env.example",

@@ -110,6 +110,7 @@ struct Environment {
   std::vector<SkippedStep> not_run;
   std::vector<std::pair<std::string, std::string>> files;  // a path, and the committed example copied there
   ProjectLimits limits;
+  std::vector<std::string> kept_env;  // names written beside learned services: set even if those are absent
 };
 
 // REQUEST_INVALID, naming the member.

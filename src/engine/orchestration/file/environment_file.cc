@@ -58,7 +58,11 @@ Value value_as_written(const config::SourceTree& tree, config::NodeId node, std:
     return map;
   }
   const std::string_view text = tree.text(node);
-  if (is_variable_value) return text;
+  if (is_variable_value) {
+    const Value typed = tree.to_value(node);  // `True` is `true`, as in a workflow
+    const bool is_padded = text.size() > 1 && text[0] == '0' && is_digit(text[1]);
+    return typed.is_bool() || (typed.is_int() && !is_padded) ? typed : Value(text);
+  }
   if (tree.kind(node) == Kind::kNull) return {};
   if (key == "port" || key == "optional" || key == "memory_mb" || key == "disk_mb" || key == "processes")
     return config::plain_scalar_value(strip(text));

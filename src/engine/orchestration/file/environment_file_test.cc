@@ -48,13 +48,18 @@ TEST(EnvironmentFile, ReadsAlikeHoweverItIsSaved) {
        {kDescribedProject, marked, to_utf16(marked, true), to_utf16(marked, false),
         to_utf16(kDescribedProject, false), described_with("\n", "\r"), described_with("  ", "\t"),
         described_with("\"007\"", "007"), described_with("\"3.10\"", "3.10"),
-        described_with("\"True\"", "True"), described_with("\"true\"", "true"), described_with("\"\"", ""),
-        described_with("4096", "'4096'"), described_with("apps/web", ".\\apps\\web\\")}) {
+        described_with("\"true\"", "true"), described_with("\"\"", ""), described_with("4096", "'4096'"),
+        described_with("apps/web", ".\\apps\\web\\")}) {
     const auto read = parse_environment_file(text);
     ASSERT_TRUE(read.ok()) << read.error().message() << text;
     EXPECT_EQ(environment_text(*read), kDescribedProject);
   }
   EXPECT_TRUE(parse_environment_file("# nothing yet\n").ok());
+}
+
+TEST(EnvironmentFile, AnUnquotedBooleanIsLowerCase) {
+  EXPECT_EQ(environment_text(parse_environment_file("env: {A: True, B: 'True', C: 007}").value()),
+            "env:\n  A: \"true\"\n  B: \"True\"\n  C: \"007\"\n");
 }
 
 TEST(EnvironmentFile, AMistakeNamesItsLine) {

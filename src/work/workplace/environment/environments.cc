@@ -323,7 +323,7 @@ Status Environments::install(const Search& search, const std::string& folder) {
     if (plan.image) spec.measured.push_back(image);
     spec.limits = item.sandbox;
     spec.limits.network = false;
-    spec.limits.disk_mb = std::max<std::int64_t>(spec.limits.disk_mb, 16 * 1024);
+    spec.limits.disk_mb = setup_disk_mb(item.sandbox);
     spec.timeout = plan.guessed ? milliseconds(kGuessLimit) : milliseconds(kSetupLimit);
     watch.apply(spec);
     return spec;

@@ -11,8 +11,8 @@ namespace ez::agents {
 
 using ExampleFiles = std::vector<std::pair<std::string, std::string>>;  // a path, and its example
 
-// Those that the workspace lacks, each with a command that prints the example as it was when the run began.
-// From now on git ignores them there.
+// Those that the workspace lacks, each with a command that prints the example as it was when the run began,
+// plus the variables that only the change reads. From now on git ignores them there.
 [[nodiscard]] Result<ExampleFiles> reserve_examples(const protocol::WorkItem& item, Workspace& workspace,
                                                     const ExampleFiles& wanted, LogSpool& log);
 // Writes them, without the lines NAME=VALUE that lead to absent services.

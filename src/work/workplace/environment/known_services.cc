@@ -113,6 +113,7 @@ orchestration::Service with_scripts(orchestration::Service service) {
 void show_services(const orchestration::Environment& wish, const AbsentServices& absent, SandboxSpec& spec) {
   if (const std::string pattern = settings_pattern(absent); !pattern.empty()) {
     for (const auto& variable : wish.env) {
+      if (std::ranges::count(wish.kept_env, variable.first) > 0) continue;
       const std::string line = variable.first + "=" + variable.second;
       if (languages::has_match(line, pattern) && !languages::has_match(line, other_stores_pattern(absent)))
         std::erase(spec.environment, variable);

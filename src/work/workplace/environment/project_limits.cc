@@ -71,6 +71,11 @@ std::vector<std::string> apply_project_limits(const orchestration::Environment& 
   return notes;
 }
 
+std::int64_t setup_disk_mb(const protocol::SandboxLimits& limits) {
+  const ProjectLimit& disk = *std::ranges::find(all_project_limits(), Code::DiskLimit, &ProjectLimit::code);
+  return std::max(limits.disk_mb, std::min(disk.usual, disk.allowed()));
+}
+
 std::string limit_advice(Code code, const protocol::SandboxLimits& limits) {
   const auto limit = std::ranges::find(all_project_limits(), code, &ProjectLimit::code);
   if (limit == all_project_limits().end()) return "";

@@ -10,6 +10,9 @@ namespace ez::agents {
 std::vector<std::string> apply_project_limits(const orchestration::Environment& described,
                                               protocol::SandboxLimits& limits);
 
+// An installation gets the usual size even beside a small task, within what this worker allows.
+[[nodiscard]] std::int64_t setup_disk_mb(const protocol::SandboxLimits& limits);
+
 // For a command that has ended at a limit: a sentence that says how to raise it. Otherwise empty.
 [[nodiscard]] std::string limit_advice(Code code, const protocol::SandboxLimits& limits);
 
