@@ -27,6 +27,10 @@ class DescriptionTest(DoCase):
         self.ez("do", "Add by: echo printenv CURRENCY > app.sh; echo CURRENCY=EUR | tee -a .env >> .env.example; "
                 "echo QUICK=1 >> .env.example; echo UNREAD=1 >> .env.example")
 
+    def test_a_check_that_fails_before_any_test_is_named(self):
+        self.commit({FILE: "parts: {app: {test: grep -q READY shop.py}}\n"})
+        self.assertIn("reports no test", self.ez("do", "Add by: echo READY = 1 >> shop.py"))
+
     def test_a_stored_workflow_follows_the_repository(self):
         self.ez("do", "Add by: echo A = 1 >> shop.py", "--save", "stored.yaml")
         self.commit({FILE: "env: {WORD: TOTAL}\nparts: {app: {test: grep $WORD shop.py}}\n", "test_shop.py": "broken("})

@@ -21,6 +21,7 @@ namespace {
 struct BaselineRun {
   Result<SandboxOutcome> outcome;
   std::shared_ptr<const TestResults> tests = nullptr;
+  bool failed_without_tests = false;
 };
 
 // $REACHED of baseline.sh.
@@ -100,7 +101,7 @@ BaselineRun check_and_diagnose(Workplace& place, const std::string& check) {
   };
   const auto print = [&](std::string_view bytes) { place.log().append(bytes); };
   return {place.run_shell(std::string(ez::checks::baseline_script()), {}, print, true, nullptr, show_result),
-          ran.tests};
+          ran.tests, !ran.passed() && (!ran.tests || ran.tests->tests.empty())};
 }
 
 // A workflow of an older version has a script that runs the check.
@@ -143,10 +144,16 @@ ScriptEnd run_baseline(Workplace& place, std::vector<protocol::Remark>& remarks)
   }
   place.log().note("checking the untouched tree: " + check_name(check));
   const bool is_written = std::string_view(place.item().run_command) != orchestration::kBaselineMark;
-  const auto [outcome, tests] =
+  const auto [outcome, tests, failed_without_tests] =
       is_written ? run_written_baseline(place, check) : check_and_diagnose(place, check);
   if (!outcome.ok()) return {outcome.error()};
   ScriptEnd end = end_of(outcome->process, Code::CommandFailed, "the command failed");
+  if (end.status.ok() && failed_without_tests && place.item().environment.find("found_check") != nullptr) {
+    remarks.push_back({"setup_failures",
+                       "on the untouched tree, the check fails and reports no test. If your request is not "
+                       "about that, stop the run and use `ez env setup`",
+                       {}});
+  }
   if (!end.status.ok() || !tests) return end;
   TestList failed = tests->with(TestOutcome::kFailed);
   const bool all_lack_server =
