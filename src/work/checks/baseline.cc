@@ -83,6 +83,21 @@ void store_baseline(const Job& job, const CheckRun& ran) {
   if (!kept.ok()) job.log.note("the verdict is not kept: " + kept.error().message());
 }
 
+// Failed tests of one part end the script, which would hide a later part that cannot start.
+std::optional<CheckRun> failure_of_later_part(const Job& job, const std::string& commit,
+                                              const CheckRun& first) {
+  if (first.cached || first.passed() || !first.tests || job.item.verify.find(") && (") == std::string::npos)
+    return std::nullopt;
+  CheckCommand command{job.item.verify};
+  command.excused = first.tests->with(TestOutcome::kFailed);
+  if (command.excused.size() > kMaxExcusedTests ||
+      std::ranges::all_of(command.excused, &TestResult::checked_nothing))
+    return std::nullopt;
+  job.log.note("checking the other parts, past the tests that failed");
+  CheckRun rest = check_tree(job, {workspace_of(job.item, commit)}, command);
+  return rest.failed_with ? std::optional(std::move(rest)) : std::nullopt;
+}
+
 // The check runs just as a task would run it on the tree before its work, which then takes this verdict.
 BaselineRun check_and_diagnose(Workplace& place, const std::string& check) {
   protocol::WorkItem item = side_item(place.item());
@@ -92,16 +107,21 @@ BaselineRun check_and_diagnose(Workplace& place, const std::string& check) {
   const CheckRun ran = check_untouched(place.job().of(item), commit);
   if (!ran.ran.ok()) return {ran.ran.error()};
   if (ran.process.stopped) return {*ran.process.stopped};
-  if (place.absent_services().empty()) store_baseline(place.job(), ran);  // they may be installed next
+  const std::optional<CheckRun> later = failure_of_later_part(place.job().of(item), commit, ran);
+  const CheckRun& last = later ? *later : ran;
   const auto show_result = [&](SandboxSpec& spec) {
-    spec.files.emplace_back("/ez/check.log", ran.text);
-    spec.environment.emplace_back("REACHED", tests_reached(ran.tests.get()));
-    spec.environment.emplace_back("STATUS", std::to_string(ran.process.exit_code));
+    spec.files.emplace_back("/ez/check.log", last.text);
+    spec.environment.emplace_back("REACHED", later ? "some" : tests_reached(ran.tests.get()));
+    spec.environment.emplace_back("STATUS", std::to_string(last.process.exit_code));
     spec.environment.emplace_back("SUBJECT", ran.hides_failure ? "" : baseline_subject(check, commit));
   };
   const auto print = [&](std::string_view bytes) { place.log().append(bytes); };
-  return {place.run_shell(std::string(ez::checks::baseline_script()), {}, print, true, nullptr, show_result),
-          ran.tests, !ran.passed() && (!ran.tests || ran.tests->tests.empty())};
+  auto outcome =
+      place.run_shell(std::string(ez::checks::baseline_script()), {}, print, true, nullptr, show_result);
+  // What is missing may be installed next.
+  if (outcome.ok() && outcome->process.succeeded() && place.absent_services().empty())
+    store_baseline(place.job(), ran);
+  return {std::move(outcome), ran.tests, !ran.passed() && (!ran.tests || ran.tests->tests.empty())};
 }
 
 // A workflow of an older version has a script that runs the check.
