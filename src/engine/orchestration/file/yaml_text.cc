@@ -56,7 +56,7 @@ bool fits_literal_block(std::string_view text) {
 
 // Empty: it is no short list of words.
 std::string yaml_word_list(const Value& value) {
-  constexpr std::size_t kWidest = 90;
+  constexpr std::size_t kWidest = 140;
   if (!value.is_list()) return "";
   std::string line;
   for (const Value& item : value.as_list()) {

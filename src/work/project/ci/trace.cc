@@ -152,6 +152,8 @@ void CommandTracer::read_pipeline(const languages::shell::Pipeline& pipeline, Sh
     for (TracedCall& call : calls) {
       if (!input.empty() && call.role == ToolRole::kUnknown)
         call.role = ToolRole::kLeftOut;  // it formats a report
+      if (call.role == ToolRole::kUnknown && shell.functions.contains(std::string(command.program())))
+        call.command.clear();  // it is no program that could be named
       if (!is_builtin || call.role == ToolRole::kFormat) out.push_back(std::move(call));
     }
     input += text + " | ";
@@ -160,6 +162,7 @@ void CommandTracer::read_pipeline(const languages::shell::Pipeline& pipeline, Sh
 
 void CommandTracer::read_compound(const ShellCommand& command, Shell& shell, TracedCalls& out) {
   using enum ShellCommand::Kind;
+  if (command.kind == kFunction && !command.words.empty()) shell.functions.emplace(command.words[0].text);
   Shell inner = shell;
   inner.bound = shell.bound || command.kind == kFunction;
   for (const languages::shell::Block& block : command.blocks) {

@@ -52,6 +52,7 @@ class CommandTracer {
     std::string folder;
     Value variables;
     std::map<std::string, std::string> exported{};  // each with its assignment as it was written
+    std::set<std::string> functions{};              // their commands count where they are defined
     std::string previous_folder{};
     bool bound = false;
   };
