@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from harness import git
+from harness import Server, git
 from test_do import DoCase
 
 FILE = ".ez/environment.yaml"
@@ -60,10 +60,24 @@ class DescriptionTest(DoCase):
         self.assertRegex(self.ez("do", "Add by: touch a", status=1), "(?s)SHOP_KEY is not set.*No agent was started")
         self.assertRegex(self.ez("goal", "Add taxes", "--yes", status=1), "(?s)no agent was started.*SHOP_KEY is not set")
 
+    def test_an_old_failure_does_not_hide_a_part_that_cannot_start(self):
+        self.commit({FILE: "parts: {app: {test: python3 -m unittest}, web: {test: no-such-runner}}\n", "shop.py": "TOTAL = 2\n"})
+        self.assertRegex(self.ez("do", "Add by: touch a", status=1), "(?s)no-such-runner: command not found.*No agent was started")
+
     def test_a_broken_build_can_be_repaired(self):
         self.commit({"shop.py": "TOTAL = (\n"})
         self.ez("do", "Repair it by: echo TOTAL = 1 > shop.py")
         self.assertEqual(git(self.repository, "show", "ez/r1:shop.py"), "TOTAL = 1\n")
+
+
+@unittest.skipUnless(os.environ.get("EZ_PREVIOUS"), "EZ_PREVIOUS=$(scripts/build-previous) runs it")
+class OlderServerTest(DoCase):
+    def test_a_job_runs_its_tests_there(self):
+        server = Server(self.box.data, agents=1, extra=["--types", "exec,mine"])
+        server.binary = os.environ["EZ_PREVIOUS"]
+        self.addCleanup(server.start().stop)
+        self.assertIn("the server is older", self.ez("do", "Add by: echo a > a.md", "--agent", "mine"))
+        self.assertEqual(git(self.repository, "show", "ez/r1:a.md"), "a\n")
 
 
 class DiagnosisTest(unittest.TestCase):

@@ -177,6 +177,16 @@ void check(JsonReader& io, const WorkItem& item) {
     io.fail("workspace.mode", "must be write, read or none");
 }
 
+// A job's environment only refers to the repository. Older workers would refuse its keys, so it travels
+// under a name that they ignore.
+bool is_of_project(const Value& environment) {
+  return environment.find("from") != nullptr &&
+         std::ranges::all_of(environment.as_map(), [](const auto& one) {
+           return one.first == "from" || one.first == "found_check" || one.first == "agent_time" ||
+                  (one.first == "parts" && !one.second.is_map());
+         });
+}
+
 }  // namespace
 
 template <typename Io, Is<WorkItem> Item>
@@ -205,7 +215,8 @@ void describe(Io& io, Item& item) {
   io.value("instructions", item.instructions);
   io.value("goal", item.goal, Unset::kLeftOut);
   io.object("workspace", true, [&](auto& workspace) { describe_workspace(workspace, item.workspace); });
-  io.value("environment", item.environment);
+  if (Io::kReads || !is_of_project(item.environment)) io.value("environment", item.environment);
+  if (Io::kReads || is_of_project(item.environment)) io.value("project", item.environment);
   io.text("knowledge", item.knowledge);
   io.object("sandbox", true, [&](auto& sandbox) { describe_sandbox(sandbox, item.sandbox); });
   io.object("merge", item.kind == WorkKind::kMerge, [&](auto& merge) { describe_merge(merge, item.merge); });

@@ -5,6 +5,15 @@
 namespace ez::protocol {
 namespace {
 
+TEST(WorkItems, OlderWorkersDoNotSeeTheEnvironmentOfAJob) {
+  WorkItem item = *parse_work_item(R"({"run":"r1","task":"t","attempt":1,"fence":1})");
+  item.environment = Value::Map{{"from", "repository"}, {"parts", "none"}};
+  EXPECT_EQ(to_json(item).find("environment"), std::string::npos);
+  EXPECT_EQ(parse_work_item(to_json(item))->environment, item.environment);
+  item.environment.set("image", "debian");
+  EXPECT_NE(to_json(item).find("environment"), std::string::npos);
+}
+
 TEST(WorkItems, ReadBackAndRefuseWhatIsWrong) {
   const std::string good =
       R"({"run":"r12","task":"convert.3","attempt":2,"fence":99,"kind":"execute","namespace":"default",

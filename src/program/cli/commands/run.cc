@@ -11,6 +11,7 @@
 #include "cli/follow.h"
 #include "cli/keyboard.h"
 #include "cli/logins.h"
+#include "cli/older_server.h"
 #include "cli/run_filter.h"
 #include "cli/run_repository.h"
 #include "cli/run_terms.h"
@@ -179,13 +180,24 @@ Result<Followed> follow_and_attend(Session& session, const config::Endpoint& end
   }
 }
 
+Result<Value> register_chosen(Session& session, Api& api, const config::Endpoint& endpoint, WorkflowFile file,
+                              bool is_job) {
+  while (true) {
+    auto registered = may_be_account(endpoint) ? find_or_register(api, file, session.err)
+                                               : register_workflow(api, file, "");
+    if (registered.ok() || !is_job) return registered;
+    auto plainer = for_older_server(file, registered.error(), session.err);
+    if (!plainer) return registered;
+    file = std::move(*plainer);
+  }
+}
+
 Result<std::string> start_chosen(Session& session, Api& api, const config::Endpoint& endpoint,
-                                 const std::optional<WorkflowFile>& file, const Arguments& arguments,
-                                 Dangers& told) {
+                                 const std::optional<WorkflowFile>& file, bool is_job,
+                                 const Arguments& arguments, Dangers& told) {
   if (file) {
     EZ_ASSIGN(Value inputs, gather_inputs(session, *file->parsed.workflow, file->path, arguments));
-    EZ_ASSIGN(const Value registered, may_be_account(endpoint) ? find_or_register(api, *file, session.err)
-                                                               : register_workflow(api, *file, ""));
+    EZ_ASSIGN(const Value registered, register_chosen(session, api, endpoint, *file, is_job));
     return start_run(session, api, {registered, file->parsed.workflow}, std::move(inputs), arguments, told);
   }
   if (arguments.has("from")) return start_from(session, api, arguments);
@@ -215,9 +227,10 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
     session.err
         << "--show has no effect: a server runs already, and its tasks see what `ez up --show` named.\n";
   FollowChoice choice = follow_choice(arguments);
-  const auto started = made != nullptr && made->start ? made->start(*api)
-                                                      : start_chosen(session, *api, connection.endpoint, file,
-                                                                     arguments, choice.told_dangers);
+  const auto started = made != nullptr && made->start
+                           ? made->start(*api)
+                           : start_chosen(session, *api, connection.endpoint, file, made != nullptr,
+                                          arguments, choice.told_dangers);
   if (!started.ok()) {
     end_server(session, connection, arguments, false);
     return started.error();

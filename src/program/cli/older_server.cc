@@ -1,0 +1,55 @@
+#include "cli/older_server.h"
+
+#include "base/value_members.h"
+#include "config/source_tree.h"
+#include "orchestration/file/yaml_text.h"
+#include "orchestration/setup_job.h"
+
+namespace ez::cli {
+namespace {
+
+Value without_member(const Value& map, std::string_view key) {
+  Value::Map members = map.as_map();
+  std::erase_if(members, [key](const auto& member) { return member.first == key; });
+  return members;
+}
+
+// The long timeouts go too: without `environment.agent_time` they would be the agent's.
+Value without_description(Value workflow) {
+  if (const Value& defaults = member_at(workflow, "defaults"); defaults.is_map())
+    workflow.set("defaults", without_member(defaults, "timeout"));
+  Value::List tasks = list_at(workflow, "tasks");
+  for (Value& task : tasks) task = without_member(task, "timeout");
+  workflow.set("tasks", std::move(tasks));
+  return without_member(workflow, "environment");
+}
+
+}  // namespace
+
+std::optional<WorkflowFile> for_older_server(WorkflowFile job, const Error& refusal, std::ostream& notes) {
+  const auto refuses = [&](const std::string& key) {
+    return refusal.message().find("unknown key `" + key + "`") != std::string::npos;
+  };
+  config::SourceError error;
+  const auto tree = config::SourceTree::parse(job.source, error);
+  // An older worker would not try what the set-up agent proposes.
+  if (tree == nullptr || job.parsed.workflow == nullptr ||
+      job.parsed.workflow->name == orchestration::kSetupWorkflow)
+    return std::nullopt;
+  Value workflow = tree->to_value(tree->root());
+  if (workflow.find("environment") != nullptr &&
+      (refuses("agent_time") || refuses("found_check") || refuses("from"))) {
+    notes << "note: the server is older than this ez, so it runs only the tests and learns nothing from CI\n";
+    workflow = without_description(std::move(workflow));
+  } else if (member_at(workflow, "defaults").find("agent_network") != nullptr && refuses("agent_network")) {
+    notes << "note: the server is older than this ez, so its agents reach no package registry\n";
+    workflow.set("defaults", without_member(member_at(workflow, "defaults"), "agent_network"));
+  } else {
+    return std::nullopt;
+  }
+  job.source = orchestration::yaml_text(workflow, {});
+  job.parsed = orchestration::parse_workflow(job.source);
+  return job;
+}
+
+}  // namespace ez::cli
