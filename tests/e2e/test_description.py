@@ -73,7 +73,7 @@ class DescriptionTest(DoCase):
 @unittest.skipUnless(os.environ.get("EZ_PREVIOUS"), "EZ_PREVIOUS=$(scripts/build-previous) runs it")
 class OlderServerTest(DoCase):
     def test_a_job_runs_its_tests_there(self):
-        server = Server(self.box.data, agents=1, extra=["--types", "exec,mine"])
+        server = Server(self.box.data, agents=1)
         server.binary = os.environ["EZ_PREVIOUS"]
         self.addCleanup(server.start().stop)
         self.assertIn("the server is older", self.ez("do", "Add by: echo a > a.md", "--agent", "mine"))

@@ -3219,6 +3219,7 @@ WorkItem = TypedDict("WorkItem", {
     "namespace": NotRequired["str"],
     "output_schema": NotRequired["dict[str, Any]"],
     "overlap": NotRequired["str"],
+    "project": NotRequired["Any"],
     "prompt": NotRequired["str | None"],
     "quorum": NotRequired["dict[str, Any]"],
     "run": "str",

@@ -4032,6 +4032,8 @@ export type WorkItem = {
   output_schema?: Record<string, unknown>;
   /** off, tell or order. */
   overlap?: string;
+  /** In place of `environment`, when that only refers to the repository (`from: repository`). */
+  project?: unknown;
   prompt?: string | null;
   /** agents, agree, by, compare and timeout_ms of its vote. */
   quorum?: Record<string, unknown>;
