@@ -64,7 +64,8 @@ std::optional<Installer> java_installer(const InstallPlace& place) {
     // Their default plugins differ, so `mvn` gets its own where the commands use it beside a wrapper.
     std::vector<std::string> programs = {wrapper ? "sh ./mvnw" : "mvn"};
     if (wrapper && place.commands.find("mvn ") != std::string_view::npos) programs.emplace_back("mvn");
-    out.setup = "{ " + programs[0] + " -B -q validate || true; }";
+    // This phase reads only the POMs. Linters run in `validate`, and would tie the setup to every source.
+    out.setup = "{ " + programs[0] + " -B -q pre-clean || true; }";
     // That plugin cannot read the worktree of a sandbox, and would fail every build.
     if (files.says("pom.xml", "git-commit-id"))
       out.setup =
