@@ -43,6 +43,12 @@ class StepsTest(StepsCase):
         self.assertIn("not tried: `absent-checker` (types); absent-checker is not installed", said)
         self.assertIn("warning: change: it added comments that silence a checker: a.py", said)
 
+    def test_a_linter_does_not_enter_installed_packages(self):
+        walk = "import os, sys\nsys.exit(any('bad.py' in files for _, _, files in os.walk('.')))\n"
+        self.describe({"tools/flake8": walk, "Makefile": "lint:\n\tpython3 tools/flake8\n"}, lint="make lint", build="ls .venv",
+                      more={"setup": "mkdir .venv; touch .venv/bad.py .venv/pyvenv.cfg"})
+        self.assertRegex(self.ez("do", "Add by: echo A = 1 >> shop.py"), r"(?s)Checked: .*passed: `make lint` \(lint\)\n")
+
     def test_local_hooks_run_without_pre_commit_and_one_that_cannot_run_counts(self):
         hooks = [{"id": "style", "entry": "sh -c '! grep -Hn BAD \"$@\"' sh", "types": ["python"], "exclude": "(?x)^(\n made  # generated\n)"},
                  {"id": "absent", "entry": "absent-linter", "files": "^new"},

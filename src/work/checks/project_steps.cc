@@ -197,6 +197,9 @@ class StepJudge {
         not_run.emplace_back(
             Value::Map{{"command", step_text(step.command)}, {"reason", step_text(step.reason)}});
     }
+    if (const std::size_t more = plan_.project.not_run.size() - not_run.size(); more > 0 && !not_run.empty())
+      not_run.back().set("reason", std::string(not_run.back().string_or("reason", "")) +
+                                       " (`ez env show` lists " + std::to_string(more) + " more)");
     if (ran.empty() && uncovered.empty() && not_run.empty()) return {};
     return Value::Map{
         {"ran", std::move(ran)}, {"uncovered", std::move(uncovered)}, {"not_run", std::move(not_run)}};

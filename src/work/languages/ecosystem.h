@@ -50,7 +50,8 @@ struct Ecosystem {
   // Names of folders, with stars, that a setup leaves and no commit takes. NAME/FILE: only if it has that
   // file.
   std::string_view installed;
-  std::string_view caches;  // names of folders that are not kept among a task's loose files
+  TextPairs entering_linters;  // programs that would read all of an installed folder, and that folder
+  std::string_view caches;     // names of folders that are not kept among a task's loose files
 
   // What files are to a check: lists as in .gitignore (checks/reading/protected_paths.h).
   std::string_view generated_files;

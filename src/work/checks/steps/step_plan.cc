@@ -4,9 +4,14 @@
 
 #include "base/ascii.h"
 #include "base/display_text.h"
+#include "base/shell_word.h"
 #include "checks/reading/protected_paths.h"
+#include "checks/steps/commit_files.h"
 #include "checks/steps/git_hooks.h"
+#include "checks/steps/step_sources.h"
+#include "languages/ecosystem.h"
 #include "languages/syntax/syntax.h"
+#include "languages/text.h"
 #include "orchestration/job_workflow.h"
 #include "project/description.h"
 #include "workplace/environment/described.h"
@@ -47,6 +52,32 @@ ProjectStep step_of_part(const orchestration::ProjectPart& part, const orchestra
           step.command,
           project::step_script(part, step),
           {part.name, part.folder, part.paths}};
+}
+
+// CI installs packages outside the tree, so its linters need not exclude them. They pass over a folder that
+// cannot be listed, whose files can still be opened by name.
+Status hide_packages_from_linters(const Git& git, StepPlan& plan) {
+  if (std::ranges::count(plan.steps, orchestration::StepKind::kLint, &ProjectStep::kind) == 0 ||
+      plan.base.empty())
+    return {};
+  EZ_ASSIGN(const languages::FileTree files, files_in_commit(git, plan.base));
+  for (ProjectStep& step : plan.steps) {
+    if (step.kind != orchestration::StepKind::kLint) continue;
+    const StepSources sources = sources_of_step(step, files);
+    for (const auto& linters : languages::list_of_all(&languages::Ecosystem::entering_linters)) {
+      if (std::ranges::none_of(sources.words, [&](const std::string& word) {
+            return languages::is_listed(linters.first, word);
+          }))
+        continue;
+      std::string hide =
+          "ez_packages=$PWD/" + pasteable_word("./" + step.part.folder + "/" + std::string(linters.second));
+      hide += R"sh(
+if chmod u-r "$ez_packages" 2> /dev/null; then trap 'chmod u+r "$ez_packages"' EXIT; fi
+)sh";
+      step.script.insert(0, hide);
+    }
+  }
+  return {};
 }
 
 // The --verify of a job replaces the project's checks, but its commits still have to pass the hooks.
@@ -101,6 +132,7 @@ Result<StepPlan> plan_steps(const protocol::WorkItem& item, const Git& git) {
   for (ProjectStep& step : plan.steps) {
     if (step.kind == kHooks) step.script.insert(0, ez::checks::staging_script());
   }
+  EZ_TRY(hide_packages_from_linters(git, plan));
   std::ranges::stable_sort(plan.steps, {}, &ProjectStep::kind);
   return plan;
 }

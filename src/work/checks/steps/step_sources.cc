@@ -58,6 +58,7 @@ class SourceFollower {
     bool followed = false;
     std::string_view before;
     for (std::size_t i = 0; i < words.size(); ++i) {
+      found.words.emplace(file_name(words[i]));
       std::string inner = i == 0 ? "" : script_named(words[0], words[i]);
       const bool is_run = i == 0 || languages::is_listed(kWordsBeforeScript, before) ||
                           languages::is_listed(kWordsBeforeScript, words[i - 1]);
@@ -114,14 +115,13 @@ StepSources sources_of_step(const ProjectStep& step, const languages::FileTree& 
   follower.read(step.command);
   const std::size_t commands = follower.found.commands;
   follower.read(step.hook_file.empty() ? step.script : tree.text(step.hook_file));
-  return {std::move(follower.found.files), commands};
+  return {std::move(follower.found.files), commands, std::move(follower.found.words)};
 }
 
 bool silences_tools(std::string_view patch) {
-  static const RE2 kDirective(
-      R"((?i)(?:#|//|/\*) *(?:(?:\w+: *)?(?:noqa|nolint|nosec)\b|)"
-      R"(\w+: *(?:ignore|disable)|fmt: *(?:off|skip)|)"
-      R"(@?\w+-(?:disable|ignore|nocheck|expect-error))|#!?\[allow\(|@Suppress)");
+  static const RE2 kDirective(R"((?i)(?:#|//|/\*) *(?:(?:\w+: *)?(?:noqa|nolint|nosec)\b|)"
+                              R"(\w+: *(?:ignore|disable)|fmt: *(?:off|skip)|)"
+                              R"(@?\w+-(?:disable|ignore|nocheck|expect-error))|#!?\[allow\(|@Suppress)");
   int growth = 0;
   for (const std::string_view line : lines_of(patch)) {
     if (!line.starts_with('+') && !line.starts_with('-')) continue;

@@ -11,6 +11,7 @@ namespace ez::agents::checks {
 struct StepSources {
   std::set<std::string> files;  // that it runs, or names as its settings
   std::size_t commands = 0;     // with several, the failure of one may hide the others
+  std::set<std::string> words;  // of all its commands
 };
 
 [[nodiscard]] StepSources sources_of_step(const ProjectStep& step, const languages::FileTree& tree);

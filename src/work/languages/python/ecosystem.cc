@@ -217,6 +217,7 @@ std::vector<Ecosystem> ecosystems() {
   out.test_settings =
       "conftest.py pytest.ini .pytest.ini pytest.toml .pytest.toml tox.ini noxfile.py .coveragerc "
       "sitecustomize.py usercustomize.py";
+  out.entering_linters = {{"flake8 pflake8 pycodestyle pyflakes bandit vulture", ".venv"}};
   out.linter_settings = "ruff.toml .ruff.toml .flake8 .pylintrc mypy.ini .mypy.ini pyrightconfig.json";
   out.protected_manifests = "pyproject.toml setup.cfg requirements*.txt Pipfile";
   out.protected_locks = "uv.lock poetry.lock Pipfile.lock";

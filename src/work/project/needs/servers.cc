@@ -203,9 +203,8 @@ void LearnedServers::add_client(const Client& client, Trust trust) {
 }
 
 void LearnedServers::read_clients(const Value& variables, Trust trust) {
-  static const RE2 kUrl(
-      R"(^(?:jdbc:|r2dbc:)?([a-z0-9]+)(?:\+\w+)?://(?:([^:@/]*)(?::([^/]*))?@)?(\[::1\])"
-      R"(|[^:/?]*)(?::(\d+))?(?:/([\w.-]*))?)");
+  static const RE2 kUrl(R"(^(?:jdbc:|r2dbc:)?([a-z0-9]+)(?:\+\w+)?://(?:([^:@/]*)(?::([^/]*))?@)?(\[::1\])"
+                        R"(|[^:/?]*)(?::(\d+))?(?:/([\w.-]*))?)");
   for (const bool of_tests : {true, false}) {
     for (const auto& [name, value] : variables.as_map()) {
       Client url;
