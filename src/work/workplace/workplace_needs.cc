@@ -88,7 +88,7 @@ Status Workplace::provide_needs() {
       migration_failure_ = migrated.error().message();
       continue;
     }
-    if (!service->optional) return migrated;
+    if (!service->is_optional) return migrated;
     services_.absent.push_back({*service, migrated.error().message()});
     EZ_TRY(copy_files());
   }

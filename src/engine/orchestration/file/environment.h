@@ -36,7 +36,7 @@ struct Service {
   std::vector<std::string> databases = {};
   std::vector<std::string> hosts = {};  // more names of the loopback
   std::string migrate = "";             // runs in each workspace, on its own tree, when the service answers
-  bool optional = false;                // the work goes on if it cannot start or migrate
+  bool is_optional = false;             // the work goes on if it cannot start or migrate
 };
 
 enum class StepKind { kFormat, kLint, kHooks, kTypes, kBuild, kTest };  // in the order in which they run

@@ -47,7 +47,7 @@ Result<Service> parse_one_service(const std::string& name, const Value& value) {
   out.password = fields.line("password", kMaxServicePasswordBytes);
   out.databases = fields.lines("databases", kMaxServiceNames, kMaxServiceWordBytes);
   out.hosts = fields.lines("hosts", kMaxServiceNames, kMaxServiceWordBytes);
-  out.optional = fields.flag("optional", false);
+  out.is_optional = fields.flag("optional", false);
   check_service_fields(out, fields);
   EZ_TRY(fields.done());
   if (out.run.empty() && kind_of_service(out) == nullptr) {
@@ -116,7 +116,7 @@ Value services_value(const std::vector<Service>& services) {
     list("databases", service.databases);
     text("setup", service.setup);
     text("migrate", service.migrate);
-    if (service.optional) one.emplace_back("optional", true);
+    if (service.is_optional) one.emplace_back("optional", true);
     all.emplace_back(service.name, std::move(one));
   }
   return all;

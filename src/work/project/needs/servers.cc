@@ -258,7 +258,7 @@ std::vector<orchestration::Service> LearnedServers::services() const {
     if (kind.name == "mail") service.password.clear();
     if (service.port == kind.port) service.port = 0;
     if (service.name == service.kind) service.kind.clear();
-    service.optional = true;
+    service.is_optional = true;
   }
   return out;
 }

@@ -100,7 +100,7 @@ std::vector<orchestration::Service> services_of_setup(const orchestration::Envir
     return {};
   std::vector<orchestration::Service> early = wish.services;
   std::erase_if(early, [](const auto& service) { return !service.run.empty() || !service.ready.empty(); });
-  for (orchestration::Service& service : early) service.optional = true;
+  for (orchestration::Service& service : early) service.is_optional = true;
   return early;
 }
 
@@ -387,7 +387,7 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
   EZ_TRY(services.start(services_of_setup(plan.wish), cancel, failed));
   for (const AbsentService& one : failed) {
     log.note("before the setup, " + one.reason);
-    if (std::ranges::find(plan.wish.services, one.service.name, &orchestration::Service::name)->optional)
+    if (std::ranges::find(plan.wish.services, one.service.name, &orchestration::Service::name)->is_optional)
       absent.push_back(one);
   }
   EZ_ASSIGN(const ExampleFiles files, reserve_examples(search.item, place, plan.wish.files, log));
@@ -406,7 +406,7 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
     log.note("setup of the service " + service.name + ": " + first_lines(service.setup));
     Status filled = run_setup(sandbox_, in_place(), service.setup, log, cancel);
     if (filled.ok()) continue;
-    if (!service.optional || filled.error().code() != Code::EnvironmentFailed) return filled;
+    if (!service.is_optional || filled.error().code() != Code::EnvironmentFailed) return filled;
     log.note("the setup of the optional service " + service.name + " failed");
   }
   services.stop();

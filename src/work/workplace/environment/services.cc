@@ -82,7 +82,7 @@ Status Services::start(const std::vector<orchestration::Service>& services, cons
   for (std::size_t i = 0; i < services.size(); ++i) {
     Status ready = wait_for(with_scripts(services[i]), *running_[i], cancel);
     if (ready.ok()) continue;
-    if (!services[i].optional || ready.error().code() != Code::EnvironmentFailed) return ready;
+    if (!services[i].is_optional || ready.error().code() != Code::EnvironmentFailed) return ready;
     running_[i]->end.cancel();
     absent.push_back({services[i], std::string(strip(plain_output(ready.error().message())))});
   }

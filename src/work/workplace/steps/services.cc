@@ -53,7 +53,7 @@ Status start_services(const Job& job, const ServicesRequest& request, ServicesRe
   std::erase_if(wanted, [&](const auto& service) { return response.lacks(service.name); });
   if (has_machine_ports(sandbox)) {
     for (const orchestration::Service& service : wanted) {  // their variables would lead to the person's own
-      if (service.optional)
+      if (service.is_optional)
         response.absent.push_back({service, "the service " + service.name + " is not started"});
     }
     job.log.note(
