@@ -64,6 +64,13 @@ class DescriptionTest(DoCase):
         self.commit({FILE: "parts: {app: {test: python3 -m unittest}, web: {test: no-such-runner}}\n", "shop.py": "TOTAL = 2\n"})
         self.assertRegex(self.ez("do", "Add by: touch a", status=1), "(?s)no-such-runner: command not found.*No agent was started")
 
+    @unittest.skipUnless(os.path.exists("/usr/bin/npm"), "npm is not installed")
+    def test_the_runner_behind_a_script_of_a_part_goes_past_an_old_failure(self):
+        self.commit({FILE: "parts: {web: {folder: web, test: npm test}}\n", "web/package.json": '{"scripts": {"test": "node --test"}}',
+                     "web/a.test.js": "const test = require('node:test'), assert = require('assert');\n"
+                                      "test('old', () => assert.equal(1, 2));\ntest('good', () => assert.ok(true));\n"})
+        self.assertIn("Checked", self.ez("do", "Add by: echo a > notes.md"))
+
     def test_a_broken_build_can_be_repaired(self):
         self.commit({"shop.py": "TOTAL = (\n"})
         self.ez("do", "Repair it by: echo TOTAL = 1 > shop.py")

@@ -38,7 +38,7 @@ std::string called_texts(const std::string& tree, std::string_view script) {
     std::string_view last;
     for (const std::string_view word : words_of(text, " \t\r\n;&|()\"'@")) {
       if ((last == "cd" || last == "-C") && folders.size() < kMaxCalledFiles)
-        folders.push_back(std::string(word) + "/");
+        folders.push_back(languages::folder_after("", word));
       last = word;
       for (const auto& [programs, files] : files_of_programs) {
         if (!languages::is_listed(programs, word)) continue;
