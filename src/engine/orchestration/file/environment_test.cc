@@ -49,7 +49,7 @@ TEST(EnvironmentTest, MistakesAreNamed) {
       {"services: {redis: {hosts: [a b]}}\n", "services.redis.hosts"},
       {"services: {redis: {databases: [a]}}\n", "only for postgres and mysql"},
       {"services: {redis: {run: x, port: 7000}}\n", "cannot be used with"},
-      {"services: {redis: {}, cache: {kind: redis}}\n", "has the port of redis"},
+      {"services: {redis: {}, cache: {kind: redis}}\n", "has the port of cache"},
       {"setup: [\n", ".ez/environment.yaml:"},
   };
   for (const auto& [text, says] : mistakes) {

@@ -1,5 +1,6 @@
 // Starts a frontend and a backend, and serves both on PORT. Each sees requests as on a developer's machine. Where the frontend's
 // files have the backend's address, the browser gets one below PREFIX.
+import { Buffer } from 'node:buffer';
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import http from 'node:http';
