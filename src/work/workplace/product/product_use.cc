@@ -71,7 +71,8 @@ bool is_joined(const orchestration::Product& product) {
 Error no_product() {
   return Error(Code::ProductFailed,
                "nothing says how the product starts: write `product: {run: COMMAND}` in " +
-                   std::string(orchestration::kEnvironmentFile),
+                   std::string(orchestration::kEnvironmentFile) +
+                   ", or let an agent do it with `ez env setup 'Describe how the product starts'`",
                "docs/agents/product.md has the keys, and the projects that need none.");
 }
 
