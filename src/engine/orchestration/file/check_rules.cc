@@ -27,6 +27,7 @@ Value check_rules_value(const CheckRules& rules) {
     Value review(Value::Map{{"rounds", std::int64_t{rules.review->rounds}}});
     set_rule_texts(review, "agents", rules.review->agents);
     set_rule_texts(review, "focus", rules.review->focus);
+    if (rules.review->probes) review.set("probes", true);
     out.set("review", std::move(review));
   }
   set_rule_texts(out, "scenarios", rules.scenarios);
@@ -51,6 +52,7 @@ CheckRules check_rules_of(const Value& value) {
     ReviewRules& review = rules.review.emplace();
     review.agents = texts_at(*given, "agents", kMaxReviewers);
     review.focus = texts_at(*given, "focus", kMaxReviewFocus);
+    review.probes = given->bool_or("probes", false);
     review.rounds = static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(given->int_or("rounds", review.rounds), 1, kMaxReviewRounds));
   }

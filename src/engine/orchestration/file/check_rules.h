@@ -29,6 +29,7 @@ struct ReviewRules {
   std::vector<std::string> agents;  // types; empty: the worker chooses one
   std::vector<std::string> focus;
   std::uint32_t rounds = 2;
+  bool probes = false;  // only what ez reproduces is a finding, and work without a reviewer does not wait
 };
 
 // Whether tests that failed before the work may go on failing.
