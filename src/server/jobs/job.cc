@@ -126,6 +126,13 @@ void add_text_input(Value& workflow, std::string_view name) {
   set_within(workflow, "inputs", name, Value::Map{{"type", "string"}});
 }
 
+void add_reviewer(Value& task, const Request& request) {
+  if (!request.review) return;
+  Value review = Value::Map{{"probes", true}};
+  if (!request.reviewer.empty()) review.set("agents", Value::List{Value(request.reviewer)});
+  task.set("review", std::move(review));
+}
+
 Value agent_value(const std::string& agent) {
   const std::size_t slash = agent.find('/');
   Value need = Value::Map{{"type", agent.substr(0, slash)}};

@@ -57,6 +57,8 @@ struct Request {
   bool pull_request = false;
   std::vector<std::string> network;  // more that its agents reach; with "none", not the registries
   bool asks_for_hosts = false;       // a person is there to allow a refused host
+  bool review = true;                // a reviewer probes changes to code
+  std::string reviewer;              // its type; empty: the author's
 };
 
 struct Job {

@@ -16,6 +16,8 @@ void set_within(Value& workflow, std::string_view key, std::string_view member, 
 void add_text_input(Value& workflow, std::string_view name);
 // The `agent` of a task, from "type" or "type/model".
 [[nodiscard]] Value agent_value(const std::string& agent);
+// Sets the `review` of a task, unless the request wants none.
+void add_reviewer(Value& task, const Request& request);
 // Gives agents a limit of their own, and returns the tasks' `timeout`, which leaves room for slow checks.
 [[nodiscard]] Value separate_check_time(Value& workflow);
 

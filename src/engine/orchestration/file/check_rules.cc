@@ -27,8 +27,8 @@ Value check_rules_value(const CheckRules& rules) {
     Value review(Value::Map{{"rounds", std::int64_t{rules.review->rounds}}});
     set_rule_texts(review, "agents", rules.review->agents);
     set_rule_texts(review, "focus", rules.review->focus);
-    if (rules.review->probes) review.set("probes", true);
-    out.set("review", std::move(review));
+    // A key of its own: an older worker then asks no reviewer, where it would ask for an opinion.
+    out.set(rules.review->probes ? "probes" : "review", std::move(review));
   }
   set_rule_texts(out, "scenarios", rules.scenarios);
   if (!rules.accept_agent.empty()) out.set("accept_agent", rules.accept_agent);
@@ -48,11 +48,12 @@ CheckRules check_rules_of(const Value& value) {
   rules.strong = value.bool_or("strong", false);
   if (const Value* write = value.find("write"))
     rules.write = TestWriting{std::string(write->string_or("agent", "")), write->bool_or("approve", false)};
-  if (const Value* given = value.find("review")) {
+  const Value* probes = value.find("probes");
+  if (const Value* given = probes != nullptr ? probes : value.find("review")) {
     ReviewRules& review = rules.review.emplace();
     review.agents = texts_at(*given, "agents", kMaxReviewers);
     review.focus = texts_at(*given, "focus", kMaxReviewFocus);
-    review.probes = given->bool_or("probes", false);
+    review.probes = probes != nullptr;
     review.rounds = static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(given->int_or("rounds", review.rounds), 1, kMaxReviewRounds));
   }

@@ -100,6 +100,9 @@ class CheckReader {
       review.agents.push_back(agent_type(agent));
     review.focus = texts(map, "focus", kMaxReviewFocus, "focus: [security, error handling]");
     map.read_uint("rounds", review.rounds, 1, kMaxReviewRounds);
+    map.read_bool("probes", review.probes);
+    if (review.probes && review.agents.size() > 1)
+      decoder_.error(*map.get("agents"), "a review with `probes` has one reviewer", "Name one agent type.");
   }
 
   void read_accept(NodeId node) {
