@@ -1,0 +1,20 @@
+// Settles whether changes to earlier tests were asked for: a reviewer proposes that for each of
+// Examination::flags, and ez verifies its quote (docs/workflows/checks.md). Pure.
+#pragma once
+
+#include "checks/examination.h"
+
+namespace ez::agents::checks {
+
+// For the reviewer's prompt, at most 24 KiB: the numbered flags and how to answer them. Empty: there are
+// none.
+[[nodiscard]] std::string flags_section(const Examination& examination);
+// Of the member `flags` of its answer.
+[[nodiscard]] Value flags_schema();
+
+// Once for an examination, and only if a reviewer has answered; `answers` may be anything. Afterwards the
+// flags that it did not settle are doubts, and no others. Gives a `change_asked` for each settled one.
+[[nodiscard]] std::vector<Finding> settle_flags(const protocol::WorkItem& item, const Value& answers,
+                                                Examination& examination);
+
+}  // namespace ez::agents::checks
