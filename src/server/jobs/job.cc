@@ -7,6 +7,7 @@
 #include "orchestration/file/agent_network.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/job_workflow.h"
+#include "orchestration/review_job.h"
 #include "orchestration/setup_job.h"
 
 namespace ez::jobs {
@@ -81,6 +82,8 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
     add_changes(job.workflow, request, *changes, check);
   } else if (const auto* issue = std::get_if<Issue>(&request.work)) {
     add_issue(job.workflow, request, *issue, check);
+  } else if (const auto* review = std::get_if<Review>(&request.work)) {
+    add_review_of_commit(job.workflow, request, *review, check);
   } else {
     add_merge_check(job.workflow, check);
   }
@@ -92,6 +95,7 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
 std::string workflow_name(const Request& request) {
   if (const auto* issue = std::get_if<Issue>(&request.work)) return issue->workflow;
   if (const auto* goal = std::get_if<Goal>(&request.work)) return goal->workflow;
+  if (std::holds_alternative<Review>(request.work)) return std::string(orchestration::kReviewWorkflow);
   if (std::holds_alternative<Setup>(request.work)) return std::string(orchestration::kSetupWorkflow);
   return std::string(std::holds_alternative<Changes>(request.work) ? orchestration::kJobWorkflow
                                                                    : "do-check");

@@ -13,6 +13,7 @@ namespace ez::jobs {
 inline constexpr std::size_t kMaxChanges = 20;
 inline constexpr std::size_t kMaxGoalDescription = 256 * 1024;
 inline constexpr std::int64_t kSetupBudgetMicrousd = 3'000'000;
+inline constexpr std::int64_t kReviewBudgetMicrousd = 3'000'000;
 
 struct Change {
   std::string sentence;
@@ -38,6 +39,15 @@ struct Setup {
   std::string wish;  // with one, the agent works in any case
 };
 
+// Judges a commit that exists already (orchestration/review_job.h). The Repository is that of `base`. The
+// request's reviewer, or else its agent, hands in probes; there need be none.
+struct Review {
+  std::string base;  // full ids
+  std::string commit;
+  std::string asked;
+  bool untrusted = false;  // a stranger's: it meets no subscription, personal setting or shared cache
+};
+
 struct Goal {
   std::string description;  // empty: that of the files
   planning::SpecFiles files;
@@ -50,7 +60,7 @@ struct Goal {
 };
 
 struct Request {
-  std::variant<Changes, Issue, MergeCheck, Goal, Setup> work;
+  std::variant<Changes, Issue, MergeCheck, Goal, Setup, Review> work;
   std::string agent;                  // "type" or "type/model"; of a goal, the one that plans
   std::optional<std::string> verify;  // in place of the project's tests; empty: no check
   std::int64_t budget_microusd = 0;   // 0: no limit

@@ -8,6 +8,8 @@ namespace ez::jobs {
 void add_changes(Value& workflow, const Request& request, const Changes& changes, const std::string& check);
 void add_issue(Value& workflow, const Request& request, const Issue& issue, const std::string& check);
 void add_setup(Value& workflow, const Request& request, const Setup& setup);
+void add_review_of_commit(Value& workflow, const Request& request, const Review& review,
+                          const std::string& check);
 void add_merge_check(Value& workflow, const std::string& check);
 [[nodiscard]] Status add_goal(Job& job, const Request& request, const Goal& goal, const std::string& check);
 

@@ -23,7 +23,7 @@ GitCall owners_call(const Git& git, std::vector<std::string> arguments) {
 }  // namespace
 
 Result<std::string> commit_changes(const std::string& path, const std::string& start,
-                                   const std::string& branch) {
+                                   const std::string& branch, const std::vector<std::string>& except) {
   EZ_ASSIGN(const Git git, Git::open(path));
   EZ_ASSIGN(const std::string head, git.commit_of("HEAD"));
   if (head != start) {
@@ -49,9 +49,17 @@ Result<std::string> commit_changes(const std::string& path, const std::string& s
   if (::access((git.own_dir() + "/index").c_str(), F_OK) == 0 &&
       !std::filesystem::copy_file(git.own_dir() + "/index", index, failed))
     return Error(Code::IoFailed, "copy of " + git.own_dir() + "/index: " + failed.message());
+  // Git distrusts what it knows of files that are as new as the index.
+  if (const auto written = std::filesystem::last_write_time(git.own_dir() + "/index", failed); !failed)
+    std::filesystem::last_write_time(index, written, failed);
   GitCall call = owners_call(git, {"add", "--all", "--", "."});
   call.index_file = index;
   EZ_ASSIGN(std::string said, git.text(call));
+  for (const std::string& file : except) {
+    if (!file.starts_with(git.top() + "/")) continue;
+    call.arguments = {"reset", "--quiet", head, "--", ":(top,literal)" + file.substr(git.top().size() + 1)};
+    EZ_TRY(git.text(call));
+  }
   call.arguments = {"write-tree"};
   EZ_ASSIGN(const std::string tree, git.text(call));
   EZ_ASSIGN(const std::string before, git.text({"rev-parse", "--verify", head + "^{tree}"}));

@@ -1,0 +1,33 @@
+// The job of `ez review`, as workers and views recognise it (docs/adr/0253-a-review-is-a-run.md). Its task
+// judges a commit that exists already, and succeeds with whatever it finds. Nothing is committed or merged.
+#pragma once
+
+#include <algorithm>
+#include <string_view>
+
+namespace ez::orchestration {
+
+// Besides `repo`, its inputs are `base` and `commit`, as full ids, and `request`.
+inline constexpr std::string_view kReviewWorkflow = "ez-review";
+// Variables of its task. Both have the commit; the second is set only for a stranger's.
+inline constexpr std::string_view kReviewedCommit = "REVIEW_JOB_COMMIT";
+inline constexpr std::string_view kUntrustedCommit = "REVIEW_JOB_UNTRUSTED";
+
+// Of a task's definition.
+[[nodiscard]] bool is_review_task(const auto& task) {
+  return std::ranges::any_of(task.env, [](const auto& one) { return one.name == kReviewedCommit; });
+}
+
+// Of a work item; empty: it has no such variable.
+[[nodiscard]] std::string_view review_variable(const auto& item, std::string_view name) {
+  const auto found = std::ranges::find_if(item.env, [&](const auto& one) { return one.first == name; });
+  return found == item.env.end() ? std::string_view() : found->second;
+}
+
+// Also true for the items of its checks and its reviewer.
+[[nodiscard]] bool is_of_review(const auto& item) { return !review_variable(item, kReviewedCommit).empty(); }
+[[nodiscard]] bool is_of_stranger(const auto& item) {
+  return !review_variable(item, kUntrustedCommit).empty();
+}
+
+}  // namespace ez::orchestration

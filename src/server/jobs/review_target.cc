@@ -1,0 +1,214 @@
+#include "jobs/review_target.h"
+
+#include <tuple>
+
+#include "base/ascii.h"
+#include "base/name_list.h"
+#include "base/split.h"
+#include "git/workspace/git_changes.h"
+#include "project/commit_tree.h"
+
+namespace ez::jobs {
+namespace {
+
+constexpr std::size_t kTargetDigits = 8;
+constexpr std::string_view kWholeHistory =
+    "`git fetch --unshallow` gets the history; in GitHub Actions, check out with `fetch-depth: 0`.";
+
+class TargetFinder {
+ public:
+  explicit TargetFinder(const agents::Git& git) : git_(git) {}
+
+  [[nodiscard]] Result<ReviewTarget> described(Review review, std::string text) const {
+    EZ_ASSIGN(const std::string before, git_.text({"rev-parse", review.base + "^{tree}"}));
+    EZ_ASSIGN(const std::string after, git_.text({"rev-parse", review.commit + "^{tree}"}));
+    ReviewTarget target{std::move(review), {}, std::move(text), before == after};
+    if (target.is_empty) return target;
+    EZ_ASSIGN(target.repository, repository_at(target.review.base));
+    return target;
+  }
+
+  [[nodiscard]] Result<ReviewTarget> uncommitted(const std::vector<std::string>& outputs) const {
+    EZ_ASSIGN(const std::string head, commit_named("HEAD"));
+    if (git_.top().empty()) return described({head, head, ""}, "");
+    if (!ask({"ls-files", "--unmerged"}).empty()) {
+      return Error(Code::RepositoryInvalid, "the working tree has unresolved conflicts",
+                   "Resolve and `git add` the files that `git status` lists, or name a commit or a branch.");
+    }
+    EZ_ASSIGN(const std::string commit, agents::commit_changes(git_.top(), head, "", outputs));
+    EZ_ASSIGN(const std::string merged, git_.commit_of("MERGE_HEAD"));
+    if (merged.empty()) return described({head, commit, ""}, "the uncommitted changes");
+    return described({head, commit, messages(head + ".." + merged)}, "the merge in progress, against HEAD");
+  }
+
+  [[nodiscard]] Result<ReviewTarget> current(const std::vector<std::string>& outputs) const {
+    EZ_ASSIGN(ReviewTarget changes, uncommitted(outputs));
+    if (!changes.is_empty) return changes;
+    return branch(ask({"rev-parse", "--symbolic-full-name", "HEAD"}), changes.review.base);
+  }
+
+  [[nodiscard]] Result<ReviewTarget> named(const std::string& name) const {
+    if (const std::size_t dots = name.find(".."); dots != name.npos) return range(name, dots);
+    EZ_ASSIGN(const std::string commit, commit_named(name));
+    for (const std::string& ref : refs_named(name)) {
+      if (ref.starts_with("refs/heads/") || ref.starts_with("refs/remotes/")) return branch(ref, commit);
+    }
+    return single(commit, "commit ");
+  }
+
+ private:
+  // Empty also when git refuses.
+  [[nodiscard]] std::string ask(std::vector<std::string> arguments) const {
+    agents::GitCall call;
+    call.git_dir = git_.own_dir();
+    call.arguments = std::move(arguments);
+    const Result<std::string> said = git_.text(call);
+    return said.ok() ? *said : "";
+  }
+
+  [[nodiscard]] bool is_shallow() const { return ask({"rev-parse", "--is-shallow-repository"}) == "true"; }
+
+  [[nodiscard]] std::string short_name(const std::string& ref) const {
+    return ask({"rev-parse", "--abbrev-ref", ref});
+  }
+
+  [[nodiscard]] std::string messages(const std::string& commits) const {
+    return std::string(strip(ask({"log", "--reverse", "--max-count=200", "--format=%B", commits, "--"})));
+  }
+
+  [[nodiscard]] Result<Repository> repository_at(const std::string& commit) const {
+    EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git_, commit));
+    return look_at_tree(tree);
+  }
+
+  [[nodiscard]] std::vector<std::string> existing(std::vector<std::string> refs) const {
+    std::erase_if(refs, [this](const std::string& ref) {
+      return ask({"show-ref", "--verify", ref}).empty();
+    });
+    return refs;
+  }
+
+  [[nodiscard]] std::vector<std::string> refs_named(const std::string& name) const {
+    if (name == "HEAD" || agents::is_object_id(name)) return {};
+    if (name.starts_with("refs/")) return existing({name});
+    return existing({"refs/" + name, "refs/heads/" + name, "refs/tags/" + name, "refs/remotes/" + name});
+  }
+
+  [[nodiscard]] Result<std::string> commit_named(const std::string& name) const {
+    if (name.starts_with('-')) return Error(Code::InvalidArgument, name + " is no name of a commit");
+    if (const auto refs = refs_named(name.substr(0, name.find_first_of("~^"))); refs.size() > 1)
+      return Error(Code::InvalidArgument, name + " is ambiguous", "Name one of " + name_list(refs) + ".");
+    const std::string commit = ask({"rev-parse", "--verify", "--quiet", name + "^{commit}"});
+    if (agents::is_object_id(commit)) return commit;
+    std::string hint = "Name a branch, a commit, a range such as main..HEAD, a run or a pull request.";
+    if (is_shallow()) hint = "This clone is shallow. " + std::string(kWholeHistory);
+    if (!existing({"refs/remotes/origin/" + name}).empty()) hint = "Did you mean origin/" + name + "?";
+    return Error(Code::InvalidArgument, "this repository has no branch or single commit named " + name, hint);
+  }
+
+  [[nodiscard]] Error no_common_commit(const std::string& what) const {
+    return Error(Code::RepositoryInvalid,
+                 what + " have no common commit" + (is_shallow() ? " in this shallow clone" : ""),
+                 is_shallow() ? std::string(kWholeHistory) : "Name the change as BASE..COMMIT.");
+  }
+
+  [[nodiscard]] Result<ReviewTarget> between(const std::string& base, const std::string& commit,
+                                             const std::string& text) const {
+    const std::string commits = base + ".." + commit;
+    const std::string count = ask({"rev-list", "--count", commits, "--"});
+    return described({base, commit, messages(commits)},
+                     text + " (" + count + (count == "1" ? " commit)" : " commits)"));
+  }
+
+  // What A has gained meanwhile is no part of the change. Without a common commit, A..B compares the two.
+  [[nodiscard]] Result<ReviewTarget> range(const std::string& name, std::size_t dots) const {
+    const bool has_three = name.compare(dots, 3, "...") == 0;
+    const std::string first = name.substr(0, dots), second = name.substr(dots + (has_three ? 3 : 2));
+    if (first.empty() && second.empty()) return Error(Code::InvalidArgument, "a range is written A..B");
+    EZ_ASSIGN(const std::string from, commit_named(first.empty() ? "HEAD" : first));
+    EZ_ASSIGN(const std::string to, commit_named(second.empty() ? "HEAD" : second));
+    const std::string common = ask({"merge-base", from, to});
+    if (common.empty() && has_three) return no_common_commit("the ends of " + name);
+    if (common == to && from != to && !has_three) {
+      return Error(Code::InvalidArgument, name + " has no commits, since its end is older than its start",
+                   "Did you mean " + second + ".." + first + "?");
+    }
+    return between(common.empty() ? from : common, to, name);
+  }
+
+  // The default branch, here and at the usual remotes.
+  [[nodiscard]] std::vector<std::string> default_branches() const {
+    constexpr std::string_view kOrigin = "refs/remotes/origin/";
+    std::vector<std::string> names{"main", "master", "trunk", "develop"};
+    if (const std::string head = ask({"symbolic-ref", "refs/remotes/origin/HEAD"}); head.starts_with(kOrigin))
+      names.insert(names.begin(), head.substr(kOrigin.size()));
+    for (const std::string& name : names) {
+      auto refs =
+          existing({"refs/remotes/upstream/" + name, std::string(kOrigin) + name, "refs/heads/" + name});
+      if (!refs.empty()) return refs;
+    }
+    return {};
+  }
+
+  [[nodiscard]] Result<ReviewTarget> branch(const std::string& ref, const std::string& commit) const {
+    std::vector<std::string> others = default_branches();
+    std::erase(others, ref);
+    std::string base, against;
+    for (const std::string& other : others) {
+      const std::string common = ask({"merge-base", other, commit});
+      if (common.empty() || common == base) continue;
+      if (base.empty() || ask({"merge-base", base, common}) == base)
+        std::tie(base, against) = std::tie(common, other);
+    }
+    if (base.empty() && !others.empty())
+      return no_common_commit(short_name(ref) + " and " + short_name(others[0]));
+    if (base.empty() || base == commit) return single(commit, "the last commit of " + short_name(ref) + ", ");
+    return between(base, commit, short_name(ref) + " against " + short_name(against));
+  }
+
+  [[nodiscard]] Result<ReviewTarget> single(const std::string& commit, const std::string& lead) const {
+    const std::string id = commit.substr(0, kTargetDigits);
+    const std::string text = lead + id + " " + ask({"log", "-1", "--format=%s", commit, "--"});
+    // Only the object itself tells a first commit from the end of a shallow clone.
+    const std::vector<std::string> lines = split_between(ask({"cat-file", "commit", commit}), '\n');
+    if (lines.size() < 2 || !lines[1].starts_with("parent ")) return first_commit(commit, text);
+    EZ_ASSIGN(const std::string parent, git_.commit_of(lines[1].substr(lines[1].find(' ') + 1)));
+    if (parent.empty()) {
+      return Error(Code::RepositoryInvalid, "this shallow clone lacks the commit before " + id,
+                   "`git fetch --deepen 1` gets that one. " + std::string(kWholeHistory));
+    }
+    return described({parent, commit, messages(parent + ".." + commit)}, text);
+  }
+
+  // It has no base that could name the tests, so its own count.
+  [[nodiscard]] Result<ReviewTarget> first_commit(const std::string& commit, const std::string& text) const {
+    EZ_ASSIGN(const std::string tree, git_.text({"mktree"}));
+    EZ_ASSIGN(const std::string base, git_.text({"commit-tree", tree, "-m", "Before the first commit"}));
+    EZ_ASSIGN(ReviewTarget target, described({base, commit, messages(commit)}, text));
+    EZ_ASSIGN(target.repository, repository_at(commit));
+    return target;
+  }
+
+  const agents::Git& git_;
+};
+
+}  // namespace
+
+Result<ReviewTarget> find_review_target(const std::string& folder, const std::string& name,
+                                        const std::vector<std::string>& outputs) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(folder));
+  return name.empty() ? TargetFinder(git).current(outputs) : TargetFinder(git).named(name);
+}
+
+Result<ReviewTarget> find_uncommitted_target(const std::string& folder) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(folder));
+  return TargetFinder(git).uncommitted({});
+}
+
+Result<ReviewTarget> target_of_review(const std::string& folder, Review review) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(folder));
+  std::string text = review.base.substr(0, kTargetDigits) + ".." + review.commit.substr(0, kTargetDigits);
+  return TargetFinder(git).described(std::move(review), std::move(text));
+}
+
+}  // namespace ez::jobs

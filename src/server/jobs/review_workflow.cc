@@ -1,0 +1,45 @@
+// The workflow of `ez review`. Its worker adds the rest (worker/review).
+#include "base/shortened.h"
+#include "expression/expression.h"
+#include "jobs/workflows.h"
+#include "orchestration/review_job.h"
+
+namespace ez::jobs {
+namespace {
+
+constexpr std::size_t kMaxReviewRequestBytes = 12'000;
+
+}  // namespace
+
+void add_review_of_commit(Value& workflow, const Request& request, const Review& review,
+                          const std::string& check) {
+  const auto add_input = [&](std::string_view name, const std::string& text) {
+    set_within(workflow, "inputs", name, Value::Map{{"type", "string"}, {"default", text}});
+  };
+  add_input("base", review.base);
+  add_input("commit", review.commit);
+  add_input("request", shortened(review.asked, kMaxReviewRequestBytes));
+  workflow.set("base", "${{ inputs.base }}");
+  Value task = Value::Map{{"id", "change"},
+                          {"verify", Template::escape(check.empty() ? "true" : check)},
+                          {"review", Value::Map{{"probes", true}, {"rounds", 1}}},
+                          {"timeout", separate_check_time(workflow)},
+                          {"retry", Value::Map{{"max_attempts", 1}, {"lost", "retry"}}},
+                          {"on_failure", "fail"}};
+  // The task goes to a worker that has the reviewer. Only an older worker reads `run` or `prompt`.
+  const std::string& reviewer = request.reviewer.empty() ? request.agent : request.reviewer;
+  if (reviewer.empty() || !request.review) {
+    task.set("run", "echo 'ez review needs a newer worker'; exit 1");
+  } else {
+    task.set("agent", agent_value(reviewer));
+    task.set("prompt", "Change nothing. Answer that ez review needs a newer worker.");
+    set_within(task, "review", "agents", Value::List{reviewer.substr(0, reviewer.find('/'))});
+  }
+  set_within(task, "env", orchestration::kReviewedCommit, "${{ inputs.commit }}");
+  // What a stranger says of a change excuses nothing in it.
+  set_within(task, "env", review.untrusted ? "DESCRIBED" : "ASKED", "${{ inputs.request }}");
+  if (review.untrusted) set_within(task, "env", orchestration::kUntrustedCommit, "${{ inputs.commit }}");
+  workflow.set("tasks", Value::List{task});
+}
+
+}  // namespace ez::jobs
