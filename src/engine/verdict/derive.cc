@@ -7,7 +7,9 @@
 #include "base/name_list.h"
 #include "base/value_members.h"
 #include "verdict/findings.h"
+#include "verdict/labels.h"
 #include "verdict/project_steps.h"
+#include "verdict/review.h"
 #include "verdict/steps.h"
 
 namespace ez::verdict {
@@ -64,8 +66,13 @@ class Deriver {
       return std::pair(step.kind == StepKind::kRedBefore, rank_of(step));
     });
     std::ranges::stable_sort(out_.findings, {}, &Finding::severity);
-    keep_first(out_.steps, kMaxSteps);
+    const std::optional<ReviewStep> review = review_step_of(run_);
+    keep_first(out_.steps, review ? kMaxSteps - 1 : kMaxSteps);
+    if (review) add_review(*review);
     keep_first(out_.findings, kMaxFindings);
+    for (Finding& finding : out_.findings) {
+      if (finding.label.empty()) label_finding(finding);
+    }
     return std::move(out_);
   }
 
@@ -130,6 +137,12 @@ class Deriver {
     for (const CheckFacts& check : task.checks)
       take_check(check, task.id, &check == task.checks.data() ? task.evidence : kNoEvidence);
     if (auto step = red_before_step(task)) out_.steps.push_back(std::move(*step));
+  }
+
+  // The outcome is about the checks alone.
+  void add_review(const ReviewStep& review) {
+    out_.steps.push_back(review.step);
+    if (!review.reservation.empty() && !out_.summary.empty()) out_.summary += "; " + review.reservation;
   }
 
   void add_project_steps() {

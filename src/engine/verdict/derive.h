@@ -1,5 +1,4 @@
-// The one place that decides whether work counts as checked. A verdict quotes no output of a check or an
-// agent, so that it can travel in a proof. Pure.
+// The one place that decides whether work counts as checked. Pure.
 #pragma once
 
 #include "verdict/facts.h"

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/json.h"
+#include "verdict/review.h"
 
 namespace ez::verdict {
 namespace {
@@ -89,6 +90,31 @@ TEST(Verdict, AGoalIsCheckedWhenNothingWasWaived) {
   EXPECT_EQ(derive(run).outcome, Outcome::kPartlyChecked);
   run.goal->met = false;
   EXPECT_EQ(derive(run).outcome, Outcome::kFailed);
+}
+
+TEST(Verdict, AMissingReviewIsSaidAndChangesNoOutcome) {
+  const TaskFacts missing =
+      merged("a", kPassed, R"({"review": {"state": "not_reviewed", "reason": "no money"}})");
+  const TaskFacts whole = merged("b", kPassed, R"({"review": {"state": "reviewed"}})");
+  EXPECT_EQ(headline_for({missing}), "Checked: `make` passes; not reviewed");
+  EXPECT_EQ(derive({"head", {missing}}).lines().back(), "not tried: review; no money");
+  EXPECT_EQ(headline_for({whole}), "Checked: `make` passes");
+  EXPECT_EQ(headline_for({missing, whole}), "Checked: `make` passes; partly reviewed");
+}
+
+TEST(Verdict, AProbeIsShownOnceAndStaysOutOfAProof) {
+  TaskFacts task = merged("a", kPassed, R"({
+    "findings": [{"kind": "probe_regression"}, {"kind": "tests_removed", "file": "t.py", "test": "t.py::x"}],
+    "review": {"state": "reviewed", "findings": [{"kind": "probe_regression", "severity": "review",
+      "text": "quoted", "file": "a/b.py", "line": 3, "probe": {"after": {"output": "quoted"}}}]}})");
+  task.remarks.push_back({"check_changed", Severity::kNote, "", "changed tests", {{"t.py"}}});
+  const Verdict verdict = derive({"head", {task}});
+  EXPECT_EQ(verdict.headline(), "Checked: `make` passes; 1 probe fails");
+  ASSERT_EQ(verdict.findings.size(), 2U);
+  EXPECT_EQ(verdict.findings[0].subject, "b.py:3 quoted");
+  EXPECT_EQ(verdict.findings[0].severity, Severity::kWarning);
+  EXPECT_EQ(verdict.findings[1].label + " " + verdict.findings[1].subject, "deleted test x");
+  EXPECT_EQ(to_json(without_quotes(to_value(verdict))).find("quoted"), std::string::npos);
 }
 
 TEST(Verdict, LimitsKeepTheWorstAndClientsReadWhatWasWritten) {

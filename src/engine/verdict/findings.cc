@@ -1,8 +1,12 @@
 #include "verdict/findings.h"
 
 #include <algorithm>
+#include <charconv>
+#include <set>
 
+#include "base/split.h"
 #include "base/value_members.h"
+#include "verdict/labels.h"
 
 namespace ez::verdict {
 namespace {
@@ -43,21 +47,55 @@ const RemarkKind* remark_kind(std::string_view name) {
   return found == std::end(kRemarkKinds) ? nullptr : found;
 }
 
-// Work that is not waiting has had its review. Earlier releases recorded only sentences.
+// Earlier releases recorded only sentences.
 void add_flags(const TaskFacts& task, std::vector<Finding>& out) {
-  const Severity severity = task.progress == Progress::kFlagged ? Severity::kReview : Severity::kNote;
-  const std::string prefix = task.progress == Progress::kMerged ? "accepted in review: " : "";
+  // A finding of the review that makes the work wait is among the flags too.
+  std::multiset<std::string> of_review;
+  for (const Value& one : list_at(member_at(task.evidence, "review"), "findings")) {
+    out.push_back(read_finding(one));
+    if (out.back().severity == Severity::kReview) of_review.insert(out.back().kind);
+  }
   const Value::List& typed = list_at(task.evidence, "findings");
   for (const Value& one : typed) {
-    Finding finding{std::string(one.string_or("kind", "flagged")), severity, task.id,
-                    prefix + std::string(one.string_or("text", ""))};
-    if (!one.string_or("file", "").empty()) finding.locations.push_back(location_of(one));
-    if (!one.string_or("test", "").empty()) finding.tests.emplace_back(one.string_or("test", ""));
-    out.push_back(std::move(finding));
+    Finding finding = read_finding(one);
+    finding.severity = Severity::kReview;
+    if (of_review.extract(finding.kind).empty()) out.push_back(std::move(finding));
   }
   if (!typed.empty()) return;
   for (const std::string& text : texts_at(task.evidence, "doubts"))
-    out.push_back({"flagged", severity, task.id, prefix + text});
+    out.push_back({"flagged", Severity::kReview, task.id, text});
+}
+
+bool is_repeated(const Finding& remark, const std::vector<Finding>& earlier) {
+  if (std::ranges::count(earlier, remark.text, &Finding::text) > 0) return true;
+  const auto is_flagged = [&](const Location& place) {
+    return std::ranges::any_of(earlier, [&](const Finding& one) {
+      return one.severity == Severity::kReview && !one.probe &&
+             std::ranges::count(one.locations, place.file, &Location::file) > 0;
+    });
+  };
+  return remark.kind == "check_changed" && !remark.locations.empty() &&
+         std::ranges::all_of(remark.locations, is_flagged);
+}
+
+// Of a finding that has none itself.
+std::vector<Location> places_of(const Finding& finding, const Value& evidence) {
+  std::vector<Location> places;
+  if (finding.kind == "hunks_untested" || finding.kind == "untested_change") {
+    for (const Value& one : list_at(member_at(evidence, "hunks"), "locations"))
+      places.push_back(location_of(one));
+  } else if (finding.kind == "mutants_survived" || finding.kind == "lines_not_covered") {
+    const Value& report = member_at(evidence, finding.kind == "mutants_survived" ? "mutants" : "coverage");
+    for (std::string_view gap : texts_at(report, "gaps")) {  // "FILE:LINE", and maybe more
+      Location place{std::string(take_until(gap, ':'))};
+      std::from_chars(gap.data(), gap.data() + gap.size(), place.line);
+      place.end_line = place.line;
+      if (place.line > 0) places.push_back(std::move(place));
+    }
+  } else if (finding.kind == "tests_without_assertion") {
+    for (const std::string& test : finding.tests) places.push_back({test.substr(0, test.find("::"))});
+  }
+  return places;
 }
 
 void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
@@ -65,17 +103,12 @@ void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
     const RemarkKind* kind = remark_kind(finding.kind);
     // Without a check, what `true` did says nothing.
     if (kind == nullptr || (task.checks.empty() && finding.kind == "check_green_before")) continue;
-    finding.task = task.id;
     finding.severity = kind->severity;
     finding.tests = kind->tests.empty() ? texts_at(task.evidence, kind->name)
                                         : texts_at(member_at(task.evidence, "tests"), kind->tests);
     if ((finding.kind == "old_failures" || finding.kind == "setup_failures") && !task.checks.empty())
       finding.command = task.checks[0].command;
-    if (finding.kind == "hunks_untested") {
-      for (const Value& one : list_at(member_at(task.evidence, "hunks"), "locations"))
-        finding.locations.push_back(location_of(one));
-    }
-    out.push_back(std::move(finding));
+    if (!is_repeated(finding, out)) out.push_back(std::move(finding));
   }
 }
 
@@ -89,11 +122,25 @@ std::vector<Finding> findings_of(const TaskFacts& task) {
   add_remarks(task, out);
   // A remark on untested hunks has all counts.
   const Value& hunks = member_at(task.evidence, "hunks");
-  if (hunks.int_or("untried", 0) > 0 && hunks.int_or("untested", 0) == 0) {
+  if (hunks.int_or("untried", 0) > 0 && hunks.int_or("untested", 0) == 0 &&
+      std::ranges::count(out, "hunks_untried", &Finding::kind) == 0) {
     out.push_back({"hunks_untried", Severity::kNote, task.id,
                    "whether a test notices each hunk was not tried for " +
                        std::to_string(hunks.int_or("untried", 0)) + " of " +
                        std::to_string(hunks.int_or("total", 0))});
+  }
+  for (Finding& finding : out) {
+    finding.task = task.id;
+    if (finding.locations.empty()) finding.locations = places_of(finding, task.evidence);
+    label_finding(finding);
+    if (finding.kind == "hunks_untested" && !finding.locations.empty() && hunks.int_or("untried", 0) > 0) {
+      finding.subject += " (" + std::to_string(hunks.int_or("untried", 0)) + " of " +
+                         std::to_string(hunks.int_or("total", 0)) + " hunks not tried)";
+    }
+    if (finding.severity != Severity::kReview || task.progress == Progress::kFlagged) continue;
+    // Work that is not waiting has had its review. A probe fails all the same.
+    finding.severity = finding.probe ? Severity::kWarning : Severity::kNote;
+    if (task.progress == Progress::kMerged) finding.text.insert(0, "accepted in review: ");
   }
   return out;
 }

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "base/value_members.h"
+#include "verdict/labels.h"
 
 namespace ez::verdict {
 namespace {
@@ -16,8 +17,8 @@ constexpr std::string_view kOutcomes[] = {"pending",     "checked",      "partly
 constexpr std::string_view kTitles[] = {"No verdict yet", "Checked",      "Partly checked",
                                         "Not checked",    "Needs review", "Failed",
                                         "Blocked",        "Answered",     "Nothing was changed"};
-constexpr std::string_view kStepKinds[] = {"check", "requirements", "red_before", "format",
-                                           "lint",  "hooks",        "types",      "build"};
+constexpr std::string_view kStepKinds[] = {"check", "requirements", "red_before", "format", "lint",
+                                           "hooks", "types",        "build",      "review"};
 constexpr std::string_view kResults[] = {"failed", "not_tried", "passed"};
 constexpr std::string_view kResultLabels[] = {"failed", "not tried", "passed"};
 constexpr std::string_view kSeverities[] = {"review", "warning", "note"};
@@ -53,6 +54,26 @@ Value step_value(const Step& step) {
                     {"tasks", Value::List(step.tasks.begin(), step.tasks.end())}};
 }
 
+Value probe_value(const Probe& probe) {
+  const auto ran = [](const ProbeRun& run) {
+    return Value::Map{{"status", run.status}, {"output", run.output}};
+  };
+  return Value::Map{{"script", probe.script},
+                    {"artifact", text_or_null(probe.artifact)},
+                    {"before", ran(probe.before)},
+                    {"after", ran(probe.after)},
+                    {"dispute", text_or_null(probe.dispute)}};
+}
+
+std::optional<Probe> read_probe(const Value& value) {
+  if (!value.is_map()) return std::nullopt;
+  const auto ran = [&](std::string_view tree) {
+    return ProbeRun{member_at(value, tree).int_or("status", -1), text_in(member_at(value, tree), "output")};
+  };
+  return Probe{text_in(value, "script"), text_in(value, "artifact"), ran("before"), ran("after"),
+               text_in(value, "dispute")};
+}
+
 Value finding_value(const Finding& finding) {
   Value::List locations;
   for (const Location& location : finding.locations) {
@@ -67,19 +88,10 @@ Value finding_value(const Finding& finding) {
                     {"text", finding.text},
                     {"locations", std::move(locations)},
                     {"tests", Value::List(finding.tests.begin(), finding.tests.end())},
-                    {"command", text_or_null(finding.command)}};
-}
-
-Finding read_finding(const Value& value) {
-  std::vector<Location> locations;
-  for (const Value& one : list_at(value, "locations")) locations.push_back(location_of(one));
-  return {text_in(value, "kind"),
-          named_in<Severity>(kSeverities, value.string_or("severity", "")).value_or(Severity::kWarning),
-          text_in(value, "task"),
-          text_in(value, "text"),
-          std::move(locations),
-          texts_at(value, "tests"),
-          text_in(value, "command")};
+                    {"command", text_or_null(finding.command)},
+                    {"probe", finding.probe ? probe_value(*finding.probe) : Value()},
+                    {"label", finding.label},
+                    {"subject", finding.subject}};
 }
 
 }  // namespace
@@ -114,6 +126,28 @@ Step read_step(const Value& value) {
           text_in(value, "commit"),
           test_counts_in(value),
           texts_at(value, "tasks")};
+}
+
+Finding read_finding(const Value& value) {
+  Finding finding{
+      std::string(value.string_or("kind", "flagged")),
+      named_in<Severity>(kSeverities, value.string_or("severity", "")).value_or(Severity::kWarning),
+      text_in(value, "task"),
+      text_in(value, "text"),
+      {},
+      texts_at(value, "tests"),
+      text_in(value, "command"),
+      read_probe(member_at(value, "probe")),
+      text_in(value, "label"),
+      text_in(value, "subject")};
+  for (const Value& one : list_at(value, "locations")) finding.locations.push_back(location_of(one));
+  // Evidence names one place and one test.
+  if (finding.locations.empty() && !value.string_or("file", "").empty())
+    finding.locations.push_back(location_of(value));
+  if (finding.tests.empty() && !value.string_or("test", "").empty())
+    finding.tests.push_back(text_in(value, "test"));
+  if (finding.label.empty()) label_finding(finding);
+  return finding;
 }
 
 Location location_of(const Value& value) {

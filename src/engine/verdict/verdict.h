@@ -22,7 +22,7 @@ enum class Outcome {
   kAnswered,
   kUnchanged
 };
-enum class StepKind { kCheck, kRequirements, kRedBefore, kFormat, kLint, kHooks, kTypes, kBuild };
+enum class StepKind { kCheck, kRequirements, kRedBefore, kFormat, kLint, kHooks, kTypes, kBuild, kReview };
 enum class StepResult { kFailed, kNotTried, kPassed };  // the worst first
 enum class Severity { kReview, kWarning, kNote };       // the worst first
 // Who wrote the deciding tests, the least independent first.
@@ -51,6 +51,20 @@ struct Location {
   std::int64_t end_line = 0;
 };
 
+struct ProbeRun {
+  std::int64_t status = 0;  // its exit status
+  std::string output = "";
+};
+
+// A reviewer's script, which ez ran without and with the change. Its texts may be cut.
+struct Probe {
+  std::string script;
+  std::string artifact = "";  // that has the whole script
+  ProbeRun before = {};
+  ProbeRun after = {};
+  std::string dispute = "";  // why the author thinks that it is wrong
+};
+
 struct Finding {
   std::string kind;
   Severity severity = Severity::kNote;
@@ -59,6 +73,9 @@ struct Finding {
   std::vector<Location> locations = {};
   std::vector<std::string> tests = {};
   std::string command = "";  // that reproduces it
+  std::optional<Probe> probe = {};
+  std::string label = "";    // "deleted test"
+  std::string subject = "";  // one short line: the test or the place
 };
 
 // All texts may quote commands and names of tests, which are untrusted.
@@ -83,6 +100,7 @@ struct Verdict {
 
 // Parts that evidence has in the same form as a verdict.
 [[nodiscard]] Step read_step(const Value& value);
+[[nodiscard]] Finding read_finding(const Value& value);
 [[nodiscard]] Location location_of(const Value& value);
 [[nodiscard]] std::optional<TestCounts> test_counts_in(const Value& map);
 

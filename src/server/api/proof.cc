@@ -16,6 +16,7 @@
 #include "engine/work_item.h"
 #include "git/workspace/file_lock.h"
 #include "security/crypto/dsse.h"
+#include "verdict/review.h"
 
 namespace ez::api {
 namespace {
@@ -186,7 +187,7 @@ Result<Value> signed_proof(const Services& services, const core::Run& run) {
                              {"finished_at", format_time(run.finished_ms)},
                              {"cost_microusd", run.cost_microusd},
                              {"changes", std::move(changes)}});
-  predicate.set("verdict", core::Verdicts(run).of_run());
+  predicate.set("verdict", verdict::without_quotes(core::Verdicts(run).of_run()));
   if (has_claims) {
     EZ_ASSIGN(Value goal, proven_goal(run));
     predicate.set("goal", std::move(goal));

@@ -1,0 +1,91 @@
+#include "verdict/review.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/name_list.h"
+#include "base/value_members.h"
+#include "verdict/labels.h"
+#include "verdict/steps.h"
+
+namespace ez::verdict {
+namespace {
+
+struct ReviewTally {
+  std::vector<std::string> tasks, unread;
+  std::set<std::string> reviewers, reasons;
+  bool is_whole = true;
+  std::int64_t probes = 0, reproduced = 0, fixed = 0, open = 0;
+
+  void add(const std::string& task, const Value& review) {
+    const auto count = [&](std::string_view key) {
+      return std::clamp<std::int64_t>(member_at(review, "probes").int_or(key, 0), 0, INT32_MAX);
+    };
+    if (tasks.size() < kMaxListedNames) tasks.push_back(task);
+    const std::string_view state = review.string_or("state", "");
+    if (state == "reviewed" || state == "partly")
+      reviewers.emplace(review.string_or("agent_type", "an agent"));
+    probes += count("handed_in");
+    reproduced += count("reproduced");
+    fixed += count("fixed");
+    open += std::ranges::count_if(list_at(review, "findings"), [](const Value& finding) {
+      return finding.string_or("severity", "") == "review" && member_at(finding, "probe").is_map();
+    });
+    if (state == "reviewed") return;
+    is_whole = false;
+    if (!review.string_or("reason", "").empty()) reasons.emplace(review.string_or("reason", ""));
+    for (std::string& file : texts_at(review, "unread")) unread.push_back(std::move(file));
+  }
+};
+
+}  // namespace
+
+std::optional<ReviewStep> review_step_of(const RunFacts& run) {
+  ReviewTally all;
+  for (const TaskFacts& task : run.tasks) {
+    const Value& review = member_at(task.evidence, "review");
+    if (review.is_map() && (task.progress == Progress::kMerged || task.progress == Progress::kFlagged))
+      all.add(task.id, review);
+  }
+  if (all.tasks.empty()) return std::nullopt;
+  ReviewStep out{{StepKind::kReview, StepResult::kNotTried, "review"}, "not reviewed"};
+  Step& step = out.step;
+  step.tasks = all.tasks;
+  if (!all.reasons.empty()) step.reason = first_names({all.reasons.begin(), all.reasons.end()});
+  if (!all.unread.empty())
+    step.reason += (step.reason.empty() ? "not read: " : "; not read: ") + first_names(all.unread);
+  if (!all.reviewers.empty()) {
+    step.result = all.open > 0 ? StepResult::kFailed : StepResult::kPassed;
+    step.text += " by " + first_names({all.reviewers.begin(), all.reviewers.end()}) + " (" +
+                 std::to_string(all.probes) + (all.probes == 1 ? " probe, " : " probes, ") +
+                 std::to_string(all.reproduced) + " reproduced" +
+                 (all.reproduced > 0 ? ", " + std::to_string(all.fixed) + " fixed)" : ")");
+    out.reservation = all.is_whole ? "" : "partly reviewed";
+  }
+  if (all.open > 0) {
+    out.reservation = std::to_string(all.open) + (all.open == 1 ? " probe fails" : " probes fail") +
+                      (all.is_whole ? "" : "; " + out.reservation);
+  }
+  if (!step.reason.empty()) step.text += "; " + step.reason;
+  return out;
+}
+
+bool quotes_reviewer(const Finding& finding) {
+  return finding.kind.starts_with("probe_") || finding.kind == "review_note" ||
+         finding.kind == "change_asked";
+}
+
+Value without_quotes(const Value& verdict) {
+  std::optional<Verdict> read = verdict_in(Value::Map{{"verdict", verdict}});
+  if (!read) return verdict;
+  for (Finding& finding : read->findings) {
+    finding.probe.reset();
+    if (!quotes_reviewer(finding)) continue;
+    finding.text = finding.label;
+    finding.command.clear();
+    label_finding(finding);
+  }
+  return to_value(*read);
+}
+
+}  // namespace ez::verdict

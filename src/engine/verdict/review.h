@@ -1,0 +1,22 @@
+// What a verdict says about the reviews of a run's work, from `evidence.review` of its tasks. Pure.
+#pragma once
+
+#include "verdict/facts.h"
+
+namespace ez::verdict {
+
+struct ReviewStep {
+  Step step;
+  std::string reservation;  // for the headline; empty: none
+};
+
+// One for all tasks. Nothing where no review was asked for.
+[[nodiscard]] std::optional<ReviewStep> review_step_of(const RunFacts& run);
+
+[[nodiscard]] bool quotes_reviewer(const Finding& finding);
+
+// A verdict's value without the words of reviewers and the outputs of probes, which may not travel in a
+// proof.
+[[nodiscard]] Value without_quotes(const Value& verdict);
+
+}  // namespace ez::verdict
