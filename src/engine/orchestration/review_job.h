@@ -15,7 +15,7 @@ inline constexpr std::string_view kUntrustedCommit = "REVIEW_JOB_UNTRUSTED";
 
 // Of a task's definition.
 [[nodiscard]] bool is_review_task(const auto& task) {
-  return std::ranges::any_of(task.env, [](const auto& one) { return one.name == kReviewedCommit; });
+  return std::ranges::any_of(task.env, [](const auto& one) { return one.first == kReviewedCommit; });
 }
 
 // Of a work item; empty: it has no such variable.
