@@ -52,6 +52,7 @@ ez_client_part(http chunked.cc client.cc curl_handle.cc endpoint.cc message.cc p
                tls.cc tls_files.cc transfers.cc upgrade.cc url.cc wire.cc)
 ez_client_part(models glob.cc ready_made.cc)
 ez_client_part(personal *.cc)
+ez_client_part(jobs applied.cc)
 ez_client_part(mcp *.cc)
 ez_client_part(project product_guess.cc project.cc trees.cc)
 ez_client_part(sandbox files.cc process.cc process_portable.cc tool_chains.cc tool_files.cc tool_versions.cc)

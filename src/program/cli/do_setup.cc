@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "base/value_members.h"
-#include "cli/do_apply.h"
 #include "cli/prompt.h"
 #include "cli/repository.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "jobs/apply.h"
 #include "orchestration/baseline.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/setup_job.h"
@@ -85,9 +85,9 @@ Result<bool> deliver_description(std::ostream& out, const SetupOrder& order, con
     out << by_hand << std::endl;
     return false;
   }
-  auto made = own_git_line(order.top, {"add", "--force", "--", path});
+  auto made = jobs::own_git_line(order.top, {"add", "--force", "--", path});
   if (made.ok())
-    made = own_git_line(
+    made = jobs::own_git_line(
         order.top, {"commit", "--quiet", "-m", "chore: describe the project's checks for ez", "--", path});
   if (!made.ok()) return Error(Code::GitFailed, made.error().message(), by_hand);
   out << path << " is committed on your branch." << std::endl;

@@ -1,9 +1,6 @@
 // ez do: from a sentence to a checked branch, in the repository here. It is an ordinary run.
-#include <algorithm>
 #include <filesystem>
-#include <sstream>
 
-#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
 #include "cli/do_follow_up.h"
@@ -14,7 +11,6 @@
 #include "cli/project_tools.h"
 #include "cli/repository.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -39,39 +35,8 @@ struct DoJob {
   std::string check;
 };
 
-// A second run, on the server of the first.
-Status check_merge_commit(Session& session, const Arguments& given, const DoJob& about,
-                          const std::string& top, const std::string& commit) {
-  std::ostringstream unprinted;  // --json prints one run
-  Session inner(session.ports, given.has("json") ? unprinted : session.out, session.err);
-  inner.out << "\nYour branch has new commits, so the work is checked together with them." << std::endl;
-  Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json"});
-  arguments.add("input", "commit=" + commit);
-  jobs::Request request;
-  request.work = jobs::MergeCheck{};
-  request.verify = about.check;
-  request.network = about.request.network;
-  EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, about.repository));
-  EZ_ASSIGN(std::string source, job_source(arguments, job));
-  MadeRun made = made_run_of("ez do", std::move(source));
-  made.sum_up = [](Api& api, const std::string& run) -> Result<int> {
-    EZ_ASSIGN(const Value view, api.get(run_target(run)));
-    if (view.string_or("state", "") == "succeeded") return kExitOk;
-    return Error(Code::VerifyFailed, "--apply: the check does not pass with your new commits; `ez logs " +
-                                         run + " check` says why");
-  };
-  EZ_ASSIGN(const int status, run_job(inner, arguments, made, top, true));
-  return status == kExitOk ? Status() : Error(Code::CallCancelled, "--apply: the check was interrupted");
-}
-
-bool has_setup_failures(const Value& task) {
-  const Value* evidence = task.find("evidence");
-  const Value* tests = evidence == nullptr ? nullptr : evidence->find("tests");
-  return tests != nullptr && !view_items(*tests, "setup_failures").empty();
-}
-
 Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const std::string& run,
-                   const DoJob& about, const std::optional<Applying>& apply) {
+                   const DoJob& about, const std::optional<jobs::Applying>& apply) {
   EZ_ASSIGN(const Value view, api.get(run_target(run)));
   const bool succeeded = view.string_or("state", "") == "succeeded";
   const bool applies = apply && succeeded && !view.string_or("head", "").empty();
@@ -80,27 +45,12 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
               do_ending_text(api, view, about.check, !applies && !about.request.pull_request));
     session.out << text;
     if (apply && !succeeded)
-      session.out << "  Nothing was applied. If the run goes on, merge its branch yourself.\n";
+      session.out << "  Nothing was applied. If the run succeeds later, `ez apply " << run
+                  << "` applies it.\n";
     session.out.flush();
   }
   if (!applies) return succeeded ? kExitOk : kExitNegative;
-  if (std::ranges::any_of(view_items(view, "tasks"), has_setup_failures)) {
-    return Error(Code::VerifyFailed,
-                 "--apply: some tests failed before their assertions, so they did not check the change",
-                 "Nothing was applied. Run those tests on the branch yourself; `git merge " +
-                     std::string(view.string_or("branch", "")) + "` takes it over.");
-  }
-  if (about.check.empty() && member_at(view, "verdict").string_or("outcome", "") == "not_checked") {
-    return Error(
-        Code::VerifyFailed, "--apply: there are no tests, and no other step has checked the change",
-        "Nothing was applied; `git merge " + std::string(view.string_or("branch", "")) + "` takes it over.");
-  }
-  const auto check = [&](const std::string& commit) {
-    return check_merge_commit(session, arguments, about, apply->repository, commit);
-  };
-  EZ_TRY(apply_branch(*apply, std::string(view.string_or("branch", "")), check));
-  if (!arguments.has("json"))
-    session.out << "  It is " << (apply->squash ? "committed on" : "merged into") << " your branch.\n";
+  EZ_TRY(apply_work(session, arguments, *apply, view, about.check, about.request.network));
   return kExitOk;
 }
 
@@ -138,9 +88,9 @@ Result<int> run_do(Session& session, const Arguments& given) {
   } else if (given.has("task")) {
     return Error(Code::InvalidArgument, "--task goes with --continue");
   }
-  std::optional<Applying> apply;
+  std::optional<jobs::Applying> apply;
   if (given.has("apply") || given.has("squash") || given.has("signoff"))
-    apply = Applying{top, given.has("squash") || given.has("signoff"), given.has("signoff"), "", ""};
+    apply = jobs::Applying{top, given.has("squash") || given.has("signoff"), given.has("signoff")};
   if (apply && (about.request.pull_request || given.has("with-changes")))
     return Error(Code::InvalidArgument, "--apply goes together with neither --pr nor --with-changes");
   if (apply) EZ_TRY(prepare_applying(*apply));

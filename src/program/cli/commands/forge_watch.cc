@@ -5,11 +5,11 @@
 #include "base/ascii.h"
 #include "base/sha256.h"
 #include "cli/commands/forge.h"
-#include "cli/do_apply.h"
 #include "cli/do_job.h"
 #include "cli/repository.h"
 #include "cli/text.h"
 #include "config/repository_source.h"
+#include "jobs/apply.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -20,7 +20,7 @@ constexpr std::int64_t kIssueBudgetMicrousd = 10'000'000;
 // Empty when there is none; without a password.
 std::string origin_of_clone(const std::string& top) {
   if (top.empty()) return "";
-  const auto origin = own_git_line(top, {"config", "--get", "remote.origin.url"});
+  const auto origin = jobs::own_git_line(top, {"config", "--get", "remote.origin.url"});
   if (!origin.ok()) return "";
   const std::size_t at = origin->rfind('@');
   if (!origin->starts_with("http") || at == origin->npos) return *origin;
@@ -35,8 +35,8 @@ Result<jobs::Repository> look_at_watched(const std::string& top, const std::stri
     return jobs::look_at_repository(top);
   const agents::TemporaryFolder folder("watch");
   if (!folder.path().empty() &&
-      own_git_line(folder.path(), {"-c", "core.askPass=true", "-c", "core.symlinks=false", "clone", "--quiet",
-                                   "--depth=1", "--", address + ".git", "."})
+      jobs::own_git_line(folder.path(), {"-c", "core.askPass=true", "-c", "core.symlinks=false", "clone",
+                                         "--quiet", "--depth=1", "--", address + ".git", "."})
           .ok())
     return jobs::look_at_repository(folder.path());
   return Error(Code::InvalidArgument, "your git cannot clone " + address + " to find its tests",

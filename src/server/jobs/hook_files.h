@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace ez::cli {
+namespace ez::jobs {
 
 struct HookSetting {
   std::string top;                   // of the working tree, absolute and without links
@@ -19,4 +19,4 @@ struct HookSetting {
 [[nodiscard]] std::vector<std::string> files_run_by_git(const HookSetting& setting,
                                                         const std::vector<std::string>& changed);
 
-}  // namespace ez::cli
+}  // namespace ez::jobs

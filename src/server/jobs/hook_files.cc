@@ -1,4 +1,4 @@
-#include "cli/do_hook_files.h"
+#include "jobs/hook_files.h"
 
 #include <fnmatch.h>
 #include <unistd.h>
@@ -15,7 +15,7 @@
 #include "languages/ecosystem.h"
 #include "languages/text.h"
 
-namespace ez::cli {
+namespace ez::jobs {
 namespace {
 
 constexpr std::string_view kHooksOfMerge = "post-merge post-index-change reference-transaction pre-auto-gc";
@@ -177,4 +177,4 @@ std::vector<std::string> files_run_by_git(const HookSetting& setting,
   return run;
 }
 
-}  // namespace ez::cli
+}  // namespace ez::jobs

@@ -1,0 +1,21 @@
+#include "jobs/applied.h"
+
+#include "git/workspace/git.h"
+
+namespace ez::jobs {
+
+bool is_applied(const std::string& repository, const std::string& head) {
+  if (!repository.starts_with('/') || head.empty()) return false;
+  const auto applied = [&]() -> Result<bool> {
+    EZ_ASSIGN(const agents::Git git, agents::Git::open(repository));
+    EZ_ASSIGN(const std::string work, git.commit_of(head));
+    if (work.empty()) return false;
+    if (git.text({"merge-base", "--is-ancestor", work, "HEAD"}).ok()) return true;
+    EZ_ASSIGN(const std::string merged, git.text({"merge-tree", "--write-tree", "HEAD", work}));
+    EZ_ASSIGN(const std::string present, git.text({"rev-parse", "HEAD^{tree}"}));
+    return merged == present;
+  }();
+  return applied.ok() && *applied;
+}
+
+}  // namespace ez::jobs
