@@ -65,6 +65,11 @@ CheckRules protection_of(const Task& author) {
   return rules;
 }
 
+bool has_rules_besides_probes(const Task& author) {
+  return author.checks.find("probes") != nullptr ? author.checks.as_map().size() > 1
+                                                 : !author.checks.is_null();
+}
+
 bool same_surroundings(const Task& one, const Task& other) {
   return to_canonical(task_like(one)) == to_canonical(task_like(other));
 }
@@ -178,7 +183,7 @@ class PublishingTasks {
     task.when = *Expression::parse(output_has(review_task(round), "merge"));
     task.run = *Template::parse("true");
     task.merges = *Expression::parse(output_of(review_task(round)) + ".merge");
-    if (task.verify && !authors_[0].checks.is_null())
+    if (task.verify && has_rules_besides_probes(authors_[0]))
       task.checks = check_rules_value(protection_of(authors_[0]));
     if (!task.resolver && authors_[0].agent.type != kAutoType) {
       const auto resolver = std::make_shared<Resolver>();

@@ -13,6 +13,7 @@
 #include "cli/run_picture.h"
 #include "cli/run_terms.h"
 #include "cli/text.h"
+#include "orchestration/file/check_rules.h"
 #include "orchestration/job_workflow.h"
 #include "sandbox/files.h"
 
@@ -29,6 +30,15 @@ bool job_stands(const Value& run) {
            return is_over(state) || waits_for_person(state) || state == "question" || state == "waiting" ||
                   state == "skipped";
          });
+}
+
+Status check_same_review(const Arguments& given, const orchestration::Task& task) {
+  const auto review = orchestration::check_rules_of(task.checks).review;
+  const bool names_another =
+      given.has("reviewer") && (!review || review->agents != std::vector{given.text("reviewer")});
+  if (!names_another && !(review && given.has("no-review"))) return {};
+  return Error(Code::InvalidArgument, "a follow-up is reviewed as its job was",
+               "Leave --no-review and --reviewer out, or start a new job.");
 }
 
 class FollowUpCall {
@@ -186,6 +196,7 @@ Result<EarlierJob> find_earlier_job(const Session& session, const Arguments& giv
   const auto named =
       std::ranges::find_if(tasks, [&](const auto& task) { return task.agent.type == job.agent; });
   if (named != tasks.end() && !named->agent.model.empty()) job.agent += "/" + named->agent.model;
+  if (named != tasks.end()) EZ_TRY(check_same_review(given, *named));
   job.pull_request = !parsed.workflow->publish.is_null();
   if (strip(given.text("verify", job.check)) != job.check)
     return Error(Code::InvalidArgument, "--verify: a follow-up keeps the check of its job",

@@ -8,6 +8,7 @@
 #include "cli/project_tools.h"
 #include "cli/run_terms.h"
 #include "cli/terminal.h"
+#include "cli/text.h"
 #include "jobs/workflow_text.h"
 
 namespace ez::cli {
@@ -18,10 +19,22 @@ Result<jobs::Request> read_job_options(const Arguments& given, std::int64_t usua
   request.budget_microusd = std::llround(usd * 1e6);
   if (given.has("verify")) request.verify = given.text("verify");
   request.pull_request = given.has("pr");
+  request.review = !given.has("no-review");
+  request.reviewer = given.text("reviewer");
   request.network = given.list("network");
   request.asks_for_hosts =
       ::isatty(STDIN_FILENO) == 1 && is_live_terminal() && !given.has("json") && !given.has("yes");
   return request;
+}
+
+Status find_named_reviewer(const jobs::Request& request, const std::string& data, Api* server,
+                           bool for_issues) {
+  if (request.reviewer.empty()) return {};
+  const auto found = find_agent(request.reviewer, data, server, for_issues);
+  if (found.ok()) return {};
+  if (found.error().code() != Code::AgentTypeUnknown) return found.error().in("--reviewer");
+  return Error(Code::AgentTypeUnknown, "--reviewer: no agent type is named " + printable(request.reviewer),
+               std::string(found.error().hint()));
 }
 
 std::string job_agent_name(const FoundAgent& agent) {

@@ -7,8 +7,16 @@
 
 namespace ez::cli {
 
-// --verify, --budget and --pr.
+inline constexpr OptionSpec kNoReviewOption{"--no-review", "", "have no reviewer probe the work"};
+inline constexpr OptionSpec kReviewerOption{"--reviewer", "TYPE",
+                                            "the agent type that reviews (the author's)"};
+
+// --verify, --budget, --pr and those two.
 [[nodiscard]] Result<jobs::Request> read_job_options(const Arguments& given, std::int64_t usual_microusd);
+
+// Before anything is spent: whether the reviewer that is named, if any, can work. As find_agent().
+[[nodiscard]] Status find_named_reviewer(const jobs::Request& request, const std::string& data, Api* server,
+                                         bool for_issues = false);
 
 // "type" or "type/model".
 [[nodiscard]] std::string job_agent_name(const FoundAgent& agent);

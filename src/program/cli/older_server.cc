@@ -24,6 +24,19 @@ Value without_description(Value workflow) {
   return without_member(workflow, "environment");
 }
 
+// False: no agent's task has such a review.
+bool remove_probing_reviews(Value& workflow) {
+  Value::List tasks = list_at(workflow, "tasks");
+  bool any = false;
+  for (Value& task : tasks) {
+    if (task.find("prompt") == nullptr || !member_at(task, "review").bool_or("probes", false)) continue;
+    task = without_member(task, "review");
+    any = true;
+  }
+  workflow.set("tasks", std::move(tasks));
+  return any;
+}
+
 }  // namespace
 
 std::optional<WorkflowFile> for_older_server(WorkflowFile job, const Error& refusal, std::ostream& notes) {
@@ -44,6 +57,8 @@ std::optional<WorkflowFile> for_older_server(WorkflowFile job, const Error& refu
   } else if (member_at(workflow, "defaults").find("agent_network") != nullptr && refuses("agent_network")) {
     notes << "note: the server is older than this ez, so its agents reach no package registry\n";
     workflow.set("defaults", without_member(member_at(workflow, "defaults"), "agent_network"));
+  } else if (refuses("probes") && remove_probing_reviews(workflow)) {
+    notes << "note: the server is older than this ez, so the work is not reviewed\n";
   } else {
     return std::nullopt;
   }

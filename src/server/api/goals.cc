@@ -7,6 +7,7 @@
 #include "core/goal_view.h"
 #include "engine/resume.h"
 #include "models/gateway/gateway.h"
+#include "orchestration/file/check_rules.h"
 #include "orchestration/goal/edits.h"
 #include "planning/goal_estimate.h"
 
@@ -39,8 +40,10 @@ Result<Value> view_with_estimates(const Services& services, const core::Run& run
     if (found == efforts.end()) return std::nullopt;
     return planning::StepEffort{found->second.microusd, found->second.ms};
   };
+  const bool reviewed =
+      orchestration::check_rules_of(run.workflow->registered->definition->tasks[0].checks).review.has_value();
   Value view = core::goal_view(run);
-  view.set("estimate", planning::estimate_goal(*run.goal, 0, history, types, prices));
+  view.set("estimate", planning::estimate_goal(*run.goal, 0, history, types, prices, reviewed));
   Value::List changes = view.find("changes")->as_list();
   for (std::size_t i = 0; i < changes.size(); ++i) {
     if (run.goal->wishes[i].state != goals::WishState::kProposed) continue;
@@ -48,7 +51,7 @@ Result<Value> view_with_estimates(const Services& services, const core::Run& run
     if (!goals::apply_edits(changed, run.goal->wishes[i].edits, {goals::Authority::kWish, "", ""}).ok())
       continue;
     const auto first = static_cast<goals::Index>(run.goal->steps.size());
-    changes[i].set("estimate", planning::estimate_goal(changed, first, history, types, prices));
+    changes[i].set("estimate", planning::estimate_goal(changed, first, history, types, prices, reviewed));
   }
   view.set("changes", std::move(changes));
   return view;

@@ -22,6 +22,8 @@ JobOrder read_job_order(Fields& fields, std::string_view check) {
   JobOrder order;
   order.repository = fields.need_line("repository", kMaxJobPathBytes);
   order.wanted.agent = fields.line("agent", kMaxJobNameBytes);
+  order.wanted.review = fields.flag("review", true);
+  order.wanted.reviewer = fields.line("reviewer", kMaxJobNameBytes);
   if (!strip(check).empty()) order.wanted.verify = check;
   const double usd = fields.real("cost_budget").value_or(engine::to_usd(config::kUsualBudgetMicrousd));
   if (usd <= engine::to_usd(config::kMaxMoneyMicrousd))

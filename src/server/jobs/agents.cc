@@ -67,6 +67,7 @@ Result<std::string> choose_agent(const Request& request, const orchestration::Ag
   if (const auto* goal = std::get_if<Goal>(&request.work)) named = goal->agents;
   order.insert(order.begin(), named.begin(), named.end());
   const auto first = std::ranges::find_if(order, can_work);
+  if (!request.reviewer.empty()) named.push_back(request.reviewer);
   named.push_back(request.agent.empty() && first != order.end() ? *first : request.agent);
   for (const std::string& agent : named) {
     if (agent == orchestration::kAutoType || can_work(agent)) continue;

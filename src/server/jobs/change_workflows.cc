@@ -33,6 +33,7 @@ Value change_task(const Request& request, const Change& change, const std::strin
   Value::List after(change.after.begin(), change.after.end());
   if (!check.empty()) after.emplace(after.begin(), orchestration::kBaselineTask);
   if (!after.empty()) task.set("dependencies", std::move(after));
+  add_reviewer(task, request);
   return task;
 }
 

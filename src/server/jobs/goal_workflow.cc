@@ -62,6 +62,7 @@ Status add_goal(Job& job, const Request& request, const Goal& goal, const std::s
                           {"prompt", prompt}};
   job.workflow.set("description", utf8_prefix(headline_of(description), kMaxGoalTitle));
   job.workflow.set("goal", std::move(rules));
+  add_reviewer(task, request);
   task.set("timeout", separate_check_time(job.workflow));
   job.workflow.set("tasks", Value::List{task});
   job.notes = std::move(specs.notes);

@@ -60,10 +60,22 @@ Status add_agent_network(Value& workflow, const Request& request) {
   return {};
 }
 
+Status check_reviewer_name(const Request& request) {
+  if (request.reviewer.empty()) return {};
+  if (!request.review)
+    return Error(Code::InvalidArgument, "a reviewer is named, but the review is turned off",
+                 "Give one of the two.");
+  if (config::is_name(request.reviewer) && request.reviewer != "exec" && request.reviewer != "auto")
+    return {};
+  return Error(Code::InvalidArgument, "the reviewer must be an agent type, without a model",
+               "`ez agent --list-types` shows the types; agents.yaml adds one with another model.");
+}
+
 }  // namespace
 
 Result<Job> make_job(const Request& request, const Repository& repository) {
   EZ_TRY(repository.described);
+  EZ_TRY(check_reviewer_name(request));
   Job job{common_workflow(request, repository), {}};
   const std::string check = check_of(request, repository);
   if (const auto* asked = std::get_if<Goal>(&request.work)) {

@@ -6,11 +6,15 @@
 #include <algorithm>
 #include <random>
 
+#include "base/json.h"
 #include "base/value_members.h"
 #include "config/source_tree.h"
 #include "jobs/attachment.h"
 #include "jobs/workflow_text.h"
+#include "orchestration/file/check_rules.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/goal/course.h"
+#include "orchestration/goal/expansion.h"
 #include "orchestration/publishing.h"
 #include "prompts/attached.h"
 
@@ -82,6 +86,47 @@ TEST(Job, ReviewersSteerAnAgentThatHasOnlyTheNamedHosts) {
   ASSERT_TRUE(revise != workflow.tasks.end());
   EXPECT_THAT(texts_at(revise->conversation, "network"), testing::ElementsAre("example.org"));
   EXPECT_FALSE(revise->conversation.bool_or("ask_for_hosts", false));
+}
+
+// "ID:probes" or "ID:opinion" for each task that has a review.
+std::vector<std::string> reviewed_tasks(const Request& request) {
+  const auto parsed =
+      orchestration::parse_workflow(workflow_text(make_job(request, tested_repository())->workflow));
+  if (!parsed.ok()) return {parsed.diagnostics[0].to_string()};
+  orchestration::Workflow workflow = *parsed.workflow;
+  if (!workflow.goal.is_null())
+    workflow = *orchestration::goals::expand(workflow, *orchestration::goals::start_goal(workflow, {}, {}));
+  std::vector<std::string> out;
+  for (const orchestration::Task& task : workflow.tasks) {
+    const auto review = orchestration::check_rules_of(task.checks).review;
+    if (!review) continue;
+    EXPECT_EQ(task.checks.find("review") == nullptr, review->probes);  // the key that older workers read
+    EXPECT_EQ(review->agents.empty() ? "" : review->agents[0], request.reviewer);
+    out.push_back(task.id + (review->probes ? ":probes" : ":opinion"));
+  }
+  return out;
+}
+
+TEST(Job, WhatAgentsBuildIsReviewedUnlessThatIsTurnedOff) {
+  std::vector<Request> requests = requests_of_each_kind("Fix it.");
+  std::get<Goal>(requests[3].work).plan = parsed_or_null(R"([
+    {"edit":"add_task","id":"built","prompt":"x","verify":"x"},
+    {"edit":"add_task","id":"read","prompt":"x","verify":"x","review":true},
+    {"edit":"add_task","id":"script","run":"x","verify":"x"}])")
+                                              .as_list();
+  for (const char* reviewer : {"claude", ""}) {
+    for (Request& request : requests) request.reviewer = reviewer;
+    EXPECT_THAT(reviewed_tasks(requests[0]), testing::ElementsAre("change:probes", "null:probes"));
+    EXPECT_THAT(reviewed_tasks(requests[1]), testing::IsSupersetOf({"change:probes", "pr-revise-1:probes"}));
+    EXPECT_THAT(reviewed_tasks(requests[2]), testing::IsEmpty());
+    EXPECT_THAT(reviewed_tasks(requests[3]), testing::ElementsAre("built:probes", "read:opinion"));
+  }
+  for (Request& request : requests) {
+    request.review = false;
+    EXPECT_THAT(reviewed_tasks(request), testing::IsSubsetOf({"read:opinion"}));
+    request.reviewer = "claude";
+    EXPECT_EQ(make_job(request, tested_repository()).error().code(), Code::InvalidArgument);
+  }
 }
 
 TEST(Job, ARequestIsToldFromItsAttachments) {

@@ -60,6 +60,7 @@ Result<PlannedJob> plan_job(planning::PlanRequest wanted, const std::vector<std:
   goal.inputs = inputs;
   goal.yes = true;
   request.agent = goal.agents.front();
+  request.review = wanted.review;
   PlannedJob job;
   EZ_TRY(write_planned(request, repository, Code::InvalidArgument, job));
   wanted.taken_ids.emplace(goals::kSuiteId);
@@ -70,7 +71,7 @@ Result<PlannedJob> plan_job(planning::PlanRequest wanted, const std::vector<std:
   EZ_ASSIGN(job.plan, planner(wanted));
   goal.plan = job.plan.edits;
   EZ_TRY(write_planned(request, repository, Code::PlanInvalid, job));
-  job.estimate = planning::estimate_plan(job.goal, wanted.types, prices);
+  job.estimate = planning::estimate_plan(job.goal, wanted.types, prices, wanted.review);
   request.budget_microusd =
       std::max(config::kUsualBudgetMicrousd, planning::cost_range(job.estimate.cost_microusd).second);
   EZ_TRY(write_planned(request, repository, Code::PlanInvalid, job));
@@ -84,6 +85,7 @@ Result<Job> planning_job(const planning::PlanRequest& wanted, const std::string&
   goal.description += "\n\n" + planning::planning_terms(wanted);
   if (!mistakes.empty()) goal.description += "\n\n" + prompts::text("new/again", {{"mistakes", mistakes}});
   request.agent = agent;
+  request.review = false;
   request.budget_microusd = wanted.limit_microusd;
   EZ_ASSIGN(Job job, make_job(request, {}));
   Value task = list_at(job.workflow, "tasks").front();

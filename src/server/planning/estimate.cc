@@ -28,14 +28,15 @@ std::int64_t percent(std::int64_t of, std::int64_t by) { return of / 100 * by + 
 void price_task(TaskEstimate& out, const std::optional<models::Price>& price) {
   const Value& size = member_at(member_at(usual_effort(), "sizes"), out.size);
   const Value& factor = member_at(member_at(usual_effort(), "types"), out.agent);
-  const std::int64_t tokens_percent = factor.int_or("tokens_percent", 100);
+  const std::int64_t whole = 100 + (out.reviewed ? usual_effort().int_or("review_percent", 0) : 0);
+  const std::int64_t tokens_percent = percent(factor.int_or("tokens_percent", 100), whole);
+  const std::int64_t minutes_percent = percent(factor.int_or("minutes_percent", 100), whole);
   models::Usage usage;
   usage.input_tokens = percent(size.int_or("input_tokens", 0), tokens_percent);
   usage.cache_read_tokens = percent(size.int_or("cached_tokens", 0), tokens_percent);
   usage.output_tokens = percent(size.int_or("output_tokens", 0), tokens_percent);
   out.tokens = (usage.input_tokens + usage.cache_read_tokens + usage.output_tokens) * out.instances;
-  out.minutes =
-      std::max<std::int64_t>(1, percent(size.int_or("minutes", 0), factor.int_or("minutes_percent", 100)));
+  out.minutes = std::max<std::int64_t>(1, percent(size.int_or("minutes", 0), minutes_percent));
   out.priced = price.has_value();
   if (price) {
     models::Price one_call = *price;

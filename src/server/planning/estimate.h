@@ -16,6 +16,7 @@ struct TaskEstimate {
   std::string agent;   // its type
   std::string size;    // empty for commands
   bool priced = true;  // false: the model has no price, so its cost is not in the sum
+  bool reviewed = false;
   std::int64_t instances = 1;
   std::int64_t tokens = 0;  // of all instances
   std::int64_t cost_microusd = 0;

@@ -10,12 +10,14 @@ namespace {
 
 namespace goals = orchestration::goals;
 
-TaskEstimate estimate_step(const goals::Step& step, const std::optional<models::Price>& price) {
+TaskEstimate estimate_step(const goals::Step& step, const std::optional<models::Price>& price,
+                           bool reviewed) {
   TaskEstimate usual;
   usual.task = step.id;
   usual.agent = step.agent.empty() ? "exec" : step.agent.substr(0, step.agent.find('/'));
   if (!step.agent.empty())
     usual.size = step.role != goals::Role::kWork ? "small" : step.size.empty() ? "medium" : step.size;
+  usual.reviewed = (reviewed || step.review) && step.role == goals::Role::kWork;
   usual.instances = std::max<std::int64_t>(step.candidates, 1);
   price_task(usual, step.agent.empty() ? models::Price() : price);
   return usual;
@@ -59,7 +61,7 @@ std::optional<models::Price> price_of_agent(const std::string& agent, const orch
 }
 
 Value estimate_goal(const goals::Goal& goal, goals::Index first, const EffortHistory& history,
-                    const orchestration::AgentTypes& types, const models::PriceTable& prices) {
+                    const orchestration::AgentTypes& types, const models::PriceTable& prices, bool reviewed) {
   const std::vector<bool> live = goals::live_steps(goal);
   std::vector<std::int64_t> durations(goal.steps.size());
   std::int64_t cost = 0, tasks = 0, known = 0;
@@ -67,7 +69,7 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const EffortHis
     const goals::Step& step = goal.steps[i];
     if (!live[i] || i < first || step.agent.empty()) continue;
     const std::optional<StepEffort> seen = history(step);
-    const TaskEstimate usual = estimate_step(step, price_of_agent(step.agent, types, prices));
+    const TaskEstimate usual = estimate_step(step, price_of_agent(step.agent, types, prices), reviewed);
     const StepEffort effort = seen.value_or(StepEffort{usual.cost_microusd, usual.minutes * 60'000});
     ++tasks;
     if (seen) ++known;
@@ -85,7 +87,7 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const EffortHis
 }
 
 Estimate estimate_plan(const goals::Goal& goal, const std::vector<orchestration::AgentType>& types,
-                       const models::PriceTable& prices) {
+                       const models::PriceTable& prices, bool reviewed) {
   const std::vector<bool> live = goals::live_steps(goal);
   std::vector<std::int64_t> durations(goal.steps.size());
   Estimate out;
@@ -95,8 +97,8 @@ Estimate estimate_plan(const goals::Goal& goal, const std::vector<orchestration:
     const auto type = std::ranges::find(types, step.agent, &orchestration::AgentType::name);
     const std::string model = type == types.end() || type->models.empty() ? "" : type->models.front();
     const Result<models::Price> price = prices.find("", model);
-    const TaskEstimate& task =
-        out.tasks.emplace_back(estimate_step(step, price.ok() ? std::optional(*price) : std::nullopt));
+    const TaskEstimate& task = out.tasks.emplace_back(
+        estimate_step(step, price.ok() ? std::optional(*price) : std::nullopt, reviewed));
     out.cost_microusd += task.cost_microusd;
     out.minutes_alone += task.minutes * task.instances;
     durations[i] = task.minutes * 60'000;

@@ -21,10 +21,10 @@ using EffortHistory = std::function<std::optional<StepEffort>(const orchestratio
 
 // {cost_microusd, cost_low_microusd, cost_high_microusd, duration_ms, tasks, unplanned, basis} of the steps
 // from `first` on that can run. `unplanned` counts the open requirements that have no task yet, which are not
-// in it.
+// in it. `reviewed`: the goal has the work of its agents reviewed.
 [[nodiscard]] Value estimate_goal(const orchestration::goals::Goal& goal, orchestration::goals::Index first,
                                   const EffortHistory& history, const orchestration::AgentTypes& types,
-                                  const models::PriceTable& prices);
+                                  const models::PriceTable& prices, bool reviewed);
 
 struct Estimate {
   std::vector<TaskEstimate> tasks;  // of the plan, and those that write its checks
@@ -36,7 +36,7 @@ struct Estimate {
 // Task by task, for a goal that has not begun. A subscription is priced like the API.
 [[nodiscard]] Estimate estimate_plan(const orchestration::goals::Goal& goal,
                                      const std::vector<orchestration::AgentType>& types,
-                                     const models::PriceTable& prices);
+                                     const models::PriceTable& prices, bool reviewed);
 
 // Of "type" or "type/model". Nullopt: it works on a subscription, or no price is known.
 [[nodiscard]] std::optional<models::Price> price_of_agent(const std::string& agent,

@@ -53,6 +53,7 @@ struct PlanRequest {
   std::int64_t limit_microusd = 0;              // reading ends when half of it is spent; 0: no limit
   PlanRepository repository;
   std::set<std::string> taken_ids;  // of requirements and milestones that the goal has besides
+  bool review = true;               // of the planned tasks
 };
 
 struct Plan {

@@ -158,7 +158,8 @@ TEST(Estimate, AddsUpTasksAndFollowsTheLongestPath) {
       R"({"dated":"2026-01-01","models":[{"provider":"anthropic","model":"claude-opus-5-5","input":1000000,)"
       R"("output":10000000,"cache_read":100000,"context_tokens":1000,"max_output_tokens":1000}]})");
   ASSERT_TRUE(prices.ok());
-  const Estimate estimate = estimate_plan(goal, plan_request().types, *prices);
+  const Estimate estimate = estimate_plan(goal, plan_request().types, *prices, false);
+  EXPECT_EQ(estimate_plan(goal, plan_request().types, *prices, true).cost_microusd, 1'200'000);
   ASSERT_EQ(estimate.tasks.size(), 4u);
   // 200,000 in at $1, 2,000,000 cached at $0.10, 40,000 out at $10, each a million.
   EXPECT_EQ(estimate.tasks[0].cost_microusd, 200'000 + 200'000 + 400'000);

@@ -184,7 +184,9 @@ void settle_checks(Decoder& decoder, const Fields& fields, Task& task) {
     if (whole.ok()) task.verify = *whole;
   }
   if (task.verify || fields.get("verify")) return;
-  if (rules.red_green || rules.review || !rules.candidates.empty() ||
+  // The planned tasks of a goal have the checks.
+  const bool lacks_check_to_review = rules.review && !Fields(decoder, decoder.tree.root()).get("goal");
+  if (rules.red_green || lacks_check_to_review || !rules.candidates.empty() ||
       (rules.protect && fields.get("protect"))) {
     decoder.error(fields.node(),
                   "`protect`, `proof`, `review` and `candidates` need a check, and the task has none",

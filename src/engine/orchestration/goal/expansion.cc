@@ -65,7 +65,11 @@ class Expansion {
       Task& task = tasks.emplace_back(registered_.tasks[i]);
       std::erase(task.dependencies, 0U);
       for (std::uint32_t& dependency : task.dependencies) dependency += shift;
-      if (task.prompt && !task.verify) task.verify = literal("true");  // the gate has the requirements
+      if (!task.prompt || task.verify) continue;
+      task.verify = literal("true");  // the gate has the requirements
+      CheckRules rules;
+      rules.review = check_rules_of(model_.checks).review;
+      if (rules.review && rules.review->probes) task.checks = check_rules_value(rules);
     }
   }
 
@@ -122,7 +126,12 @@ class Expansion {
     }
     // First, so that the workflow's own patterns can free them.
     rules.patterns.insert(rules.patterns.begin(), {"accept*.sh", "smoke*.sh", "e2e*.sh"});
-    if (step.review && !rules.review) rules.review.emplace();
+    if (step.review) {
+      // The plan asks for another agent's approval, without which the work must not land.
+      if (!rules.review) rules.review.emplace();
+      rules.review->probes = false;
+    }
+    if (!task.prompt && rules.review && rules.review->probes) rules.review.reset();  // no author would answer
     if (step.candidates > 1) rules.candidates.assign(static_cast<std::size_t>(step.candidates), "");
     task.checks = check_rules_value(rules);  // also for a script, which is as untrusted as an agent
     task.overlap = model_.overlap;

@@ -122,6 +122,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
             find_agent(given.text("agent", earlier ? earlier->agent : ""), data, server.get()));
   say("agent", agent.text);
   for (const auto& [title, text] : agent.details) say(title, text);
+  EZ_TRY(find_named_reviewer(about.request, data, server.get()));
   const bool is_local = !server || server->has_own_shell();
   if (is_local) EZ_TRY(prepare_sign_in(agent, data));
   about.request.agent = job_agent_name(agent);
@@ -173,6 +174,8 @@ Command do_command() {
        {"--task", "TASK", "with --continue: the task whose agent gets the message"},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
        {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       kReviewerOption,
+       kNoReviewOption,
        {"--budget", "USD", "the most that it may cost"},
        {"--network", "A,B", "hosts that agents reach besides the package registries; `none`: not even those",
         true},

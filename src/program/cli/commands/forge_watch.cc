@@ -6,6 +6,7 @@
 #include "base/sha256.h"
 #include "cli/commands/forge.h"
 #include "cli/do_job.h"
+#include "cli/older_server.h"
 #include "cli/repository.h"
 #include "cli/text.h"
 #include "config/repository_source.h"
@@ -74,10 +75,17 @@ Status refuse_second_repository(Api& api, const std::string& name, const std::st
 
 // Gives the trigger.
 Result<Value> register_watch(Api& api, const Arguments& arguments, const std::string& name,
-                             const jobs::Job& job, const Value& source) {
+                             const jobs::Job& job, const Value& source, std::ostream& notes) {
   EZ_ASSIGN(const std::string name_space, api.name_space());
   EZ_ASSIGN(const std::string text, job_source(arguments, job));
-  EZ_TRY(api.post("/v1/workflows", Value::Map{{"source", text}, {"namespace", name_space}}));
+  std::optional<WorkflowFile> file = made_run_of(name, text).file;
+  while (true) {
+    const auto registered =
+        api.post("/v1/workflows", Value::Map{{"source", file->source}, {"namespace", name_space}});
+    if (registered.ok()) break;
+    file = for_older_server(*file, registered.error(), notes);
+    if (!file) return registered.error();
+  }
   const Value inputs(Value::Map{{"repo", "${{ event.repository }}"},
                                 {"title", "${{ event.issue.title }}"},
                                 {"body", "${{ event.issue.body }}"}});
@@ -126,6 +134,7 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   const bool of_tickets = arguments.has("PROJECT");
   EZ_ASSIGN(jobs::Request request, read_job_options(arguments, kIssueBudgetMicrousd));
   const std::vector<std::string> reviewers = arguments.list(of_tickets ? "reviewer" : "allow");
+  if (of_tickets) request.reviewer.clear();  // there, --reviewer names people
   EZ_ASSIGN(const auto api, session.connect(arguments));
   if (of_tickets) {
     EZ_ASSIGN(const Value tried,
@@ -146,6 +155,7 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const FoundAgent agent,
             find_agent(arguments.text("agent"), data, api.get(), /*for_issues=*/true));
   request.agent = job_agent_name(agent);
+  EZ_TRY(find_named_reviewer(request, data, api.get(), /*for_issues=*/true));
   const std::string watched(source.string_or("tracker", address));
   const std::string name = watch_name(watched, cause);
   request.work = jobs::Issue{name, reviewers};
@@ -155,7 +165,7 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   source.set("repository", address);
   if (!of_tickets)
     EZ_TRY(api->post("/v1/forges/labels", Value::Map{{"repository", address}, {"name", cause}}));
-  EZ_ASSIGN(const Value trigger, register_watch(*api, arguments, name, job, source));
+  EZ_ASSIGN(const Value trigger, register_watch(*api, arguments, name, job, source, session.err));
   report.set("name", name);
   print_findings(session, arguments, report);
   if (arguments.has("json")) return kExitOk;
@@ -180,6 +190,8 @@ Command forge_watch_command() {
        {"--network", "A,B", "hosts that agents reach (none); `registries` lets them add packages", true},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
        {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       kReviewerOption,
+       kNoReviewOption,
        {"--budget", "USD", "the most that one issue may cost (10)"},
        {"--allow", "LOGIN", "whose labels and reviews count (all who may write); several times", true},
        {"--save", "FILE", "also write the workflow there, to edit and register it"},
@@ -204,6 +216,7 @@ Command tracker_watch_command() {
        {"--network", "A,B", "hosts that agents reach (none); `registries` lets them add packages", true},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
        {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       kNoReviewOption,
        {"--budget", "USD", "the most that one ticket may cost (10)"},
        {"--json", "", "as JSON"}},
       {{"PROJECT", "the address of the project or team"},

@@ -55,6 +55,7 @@ Result<FoundAgent> find_goal_agents(const Arguments& given, const std::string& d
   for (const std::string& agent : agents) {
     if (agent != orchestration::kAutoType) EZ_TRY(find_agent(agent, data, server));
   }
+  EZ_TRY(find_named_reviewer(request, data, server));
   const bool first_plans = !agents.empty() && agents[0] != orchestration::kAutoType;
   EZ_ASSIGN(const FoundAgent planner,
             find_agent(given.text("agent", first_plans ? agents[0] : ""), data, server));
@@ -126,6 +127,8 @@ Command goal_start_command() {
            {"--deadline", "TIME", "the longest that it may take, such as 24h"},
            {"--agent", "TYPE", "the agent type, or TYPE/MODEL, that plans (the first that is found)"},
            {"--types", "A,B", "agent types that do the work, or auto (the planner's)", true},
+           kReviewerOption,
+           kNoReviewOption,
            {"--network", "A,B",
             "hosts that agents reach besides the package registries; `none`: not even those", true},
            {"--verify", "COMMAND", "the project's tests, in place of those that are found"},

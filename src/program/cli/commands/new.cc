@@ -16,6 +16,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/run_file.h"
 #include "cli/do_agent.h"
+#include "cli/do_job.h"
 #include "cli/new_agent.h"
 #include "cli/new_repository.h"
 #include "cli/repository.h"
@@ -268,6 +269,7 @@ struct Planned {
 
 Result<Planned> plan_from(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(planning::PlanRequest request, plan_request_of(arguments));
+  request.review = !arguments.has("no-review");
   PlanningFolder folder;
   EZ_ASSIGN(const auto model, open_planner(session, arguments, request.limit_microusd));
   EZ_ASSIGN(const std::optional<PlanningAgent> agent, choose_planning_agent(arguments, *model, request));
@@ -328,6 +330,7 @@ Command new_command() {
            {"-y,--yes", "", "do not ask: with --run run it, otherwise only write it"},
            {"-i,--input", "NAME=VALUE",
             "an input of the run; repo is what the planner reads (the repository here)", true},
+           kNoReviewOption,
            {"--tries", "N", "answers of the model until its plan has no mistakes (4)"},
            {"--max-cost", "USD", "what planning may cost (2)"},
            {"--models", "FILE", "providers and models (<data>/models.yaml when it is there)"},

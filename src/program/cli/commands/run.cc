@@ -185,7 +185,11 @@ Result<Value> register_chosen(Session& session, Api& api, const config::Endpoint
   while (true) {
     auto registered = may_be_account(endpoint) ? find_or_register(api, file, session.err)
                                                : register_workflow(api, file, "");
-    if (registered.ok() || !is_job) return registered;
+    if (registered.ok()) return registered;
+    // `ez new` writes its job, a goal with a reviewer, to a file.
+    const orchestration::Workflow& workflow = *file.parsed.workflow;
+    if (!is_job && (workflow.goal.is_null() || workflow.tasks[0].checks.find("probes") == nullptr))
+      return registered;
     auto plainer = for_older_server(file, registered.error(), session.err);
     if (!plainer) return registered;
     file = std::move(*plainer);
