@@ -3,6 +3,7 @@
 #include "base/value_members.h"
 #include "config/source_tree.h"
 #include "orchestration/file/yaml_text.h"
+#include "orchestration/review_job.h"
 #include "orchestration/setup_job.h"
 
 namespace ez::cli {
@@ -24,12 +25,12 @@ Value without_description(Value workflow) {
   return without_member(workflow, "environment");
 }
 
-// False: no agent's task has such a review.
+// False: no task has such a review.
 bool remove_probing_reviews(Value& workflow) {
   Value::List tasks = list_at(workflow, "tasks");
   bool any = false;
   for (Value& task : tasks) {
-    if (task.find("prompt") == nullptr || !member_at(task, "review").bool_or("probes", false)) continue;
+    if (!member_at(task, "review").bool_or("probes", false)) continue;
     task = without_member(task, "review");
     any = true;
   }
@@ -45,9 +46,10 @@ std::optional<WorkflowFile> for_older_server(WorkflowFile job, const Error& refu
   };
   config::SourceError error;
   const auto tree = config::SourceTree::parse(job.source, error);
-  // An older worker would not try what the set-up agent proposes.
+  // An older worker would not try what the set-up agent proposes, nor review a commit.
   if (tree == nullptr || job.parsed.workflow == nullptr ||
-      job.parsed.workflow->name == orchestration::kSetupWorkflow)
+      job.parsed.workflow->name == orchestration::kSetupWorkflow ||
+      job.parsed.workflow->name == orchestration::kReviewWorkflow)
     return std::nullopt;
   Value workflow = tree->to_value(tree->root());
   if (workflow.find("environment") != nullptr &&

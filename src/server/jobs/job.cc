@@ -61,7 +61,7 @@ Status add_agent_network(Value& workflow, const Request& request) {
 }
 
 Status check_reviewer_name(const Request& request) {
-  if (request.reviewer.empty()) return {};
+  if (request.reviewer.empty() || std::holds_alternative<Review>(request.work)) return {};
   if (!request.review)
     return Error(Code::InvalidArgument, "a reviewer is named, but the review is turned off",
                  "Give one of the two.");
