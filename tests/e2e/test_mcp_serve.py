@@ -44,7 +44,7 @@ class ProtocolTest(EmptyHome):
         tools = self.client().request("tools/list")["result"]["tools"]
         for tool in tools:
             check(tool["inputSchema"])
-        self.assertEqual([tool["name"] for tool in tools if not tool["annotations"]["readOnlyHint"]], ["start", "reply", "cancel"])
+        self.assertEqual([tool["name"] for tool in tools if not tool["annotations"]["readOnlyHint"]], ["start", "review", "reply", "cancel"])
         self.assertLess(len(json.dumps(tools)), 3 * 2500)  # test_mcp_sdks.py counts real tokens
 
     def test_bad_messages_get_errors_and_the_next_is_served(self):

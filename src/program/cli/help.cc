@@ -39,8 +39,9 @@ const std::vector<Group>& groups() {
       {"Teams and security",
        {"login", "logout", "account", "key", "secrets", "auth", "audit", "tls", "encryption"}},
       {"Servers, agents, messages",
-       {"down", "cluster", "agent", "agents", "operator", "env", "mcp", "namespace", "queue", "dlq", "doctor",
-        "backup", "restore", "upgrade", "downgrade", "recover", "bench", "completion", "version"}}};
+       {"down",    "cluster",   "agent",   "agents", "operator",   "env",    "mcp",
+        "hook",    "namespace", "queue",   "dlq",    "doctor",     "backup", "restore",
+        "upgrade", "downgrade", "recover", "bench",  "completion", "version"}}};
   return all;
 }
 
@@ -98,6 +99,7 @@ std::string group_summary(std::string_view group) {
       {"account", "People and services: add, list, roles, passwords, second factors"},
       {"key", "API keys: create, list, rotate, revoke"},
       {"knowledge", "What agents have learned: lessons, solutions, queries"},
+      {"hook", "Have ez review what your own agent changes"},
       {"mcp", "Use ez from your own agent, and sign in at MCP servers"},
       {"namespace", "Shares and limits of namespaces"},
       {"prices", "What calls to models cost: list, update, set"},

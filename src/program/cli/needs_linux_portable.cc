@@ -2,6 +2,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/compare_history.h"
 #include "cli/commands/forge.h"
+#include "cli/commands/mcp_install.h"
 #include "cli/embedded_server.h"
 #include "cli/run_checks.h"
 
@@ -36,6 +37,7 @@ Command env_rm_command() { return on_linux("env rm"); }
 Command env_rebuild_command() { return on_linux("env rebuild"); }
 Command env_setup_command() { return on_linux("env setup"); }
 Command env_try_command() { return on_linux("env try"); }
+Command hook_run_command() { return on_linux("hook run"); }
 Command mcp_login_command() { return on_linux("mcp login"); }
 Command mcp_list_command() { return on_linux("mcp list"); }
 Command mcp_logout_command() { return on_linux("mcp logout"); }

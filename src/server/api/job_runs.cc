@@ -5,12 +5,14 @@
 #include "api/mcp_calls.h"
 #include "api/run_starts.h"
 #include "api/shells.h"
+#include "base/sha256.h"
 #include "config/repository_source.h"
 #include "config/text.h"
 #include "core/stored_workflow.h"
 #include "core/subscription.h"
 #include "git/workspace/git_start.h"
 #include "jobs/agents.h"
+#include "jobs/review_target.h"
 #include "jobs/workflow_text.h"
 #include "models/gateway/gateway.h"
 #include "orchestration/file/parse.h"
@@ -28,6 +30,7 @@ struct JobStart {
   Request request;   // its query and headers
   Value start;       // the body of POST /v1/runs, without the version
   Value view;        // the answer, without the run
+  std::optional<jobs::ReviewTarget> target;
   // From read_job_state():
   core::WorkflowVersions versions;
   std::string shell;
@@ -88,6 +91,7 @@ Result<jobs::Repository> look_at_job_repository(const Services& services, const 
 Status choose_job_agent(const Context& context, JobStart& job) {
   const Services& services = context.services;
   jobs::Request& wanted = job.order.wanted;
+  if (job.target && !wanted.review) return {};
   EZ_ASSIGN(const orchestration::AgentTypes types,
             services.plan_types ? services.plan_types() : orchestration::builtin_agent_types());
   const auto chosen = jobs::choose_agent(wanted, types, job.served, [&](const std::string& model) {
@@ -100,6 +104,7 @@ Status choose_job_agent(const Context& context, JobStart& job) {
       job.order.key.empty() ? !chosen.ok() && job.served.empty() : !chosen.ok() || more_may_come;
   if (waits && now_ms - context.started_ms < jobs::kWorkersComeWithinMs)
     return overloaded("the server has just started, and its workers are still registering");
+  if (!chosen.ok() && job.target && wanted.agent.empty() && wanted.reviewer.empty()) return {};  // no probes
   EZ_TRY(chosen);
   wanted.agent = *chosen;
   if (services.gateway == nullptr) return {};
@@ -141,13 +146,15 @@ void register_job(Context& context, const DeferredPtr& answer, const JobStartPtr
 
 Status begin_job(Context& context, const DeferredPtr& answer, const JobStartPtr& job) {
   const jobs::Request& wanted = job->order.wanted;
-  EZ_ASSIGN(const jobs::Repository repository, look_at_job_repository(context.services, job->order));
+  EZ_ASSIGN(const jobs::Repository repository,
+            job->target ? job->target->repository : look_at_job_repository(context.services, job->order));
   EZ_TRY(choose_job_agent(context, *job));
   EZ_ASSIGN(const jobs::Job made, jobs::make_job(wanted, repository));
   const std::string source = jobs::workflow_text(made.workflow);
   const orchestration::ParsedWorkflow parsed = orchestration::parse_workflow(source);
   if (!parsed.ok()) return Error(Code::RequestInvalid, parsed.diagnostics.front().message);
   job->view = Value::Map{{"created", false}, {"notes", Value::List(made.notes.begin(), made.notes.end())}};
+  if (job->target) job->view.set("notes", Value::List{"reviews " + job->target->text});
   if (job->order.tells_terms) {
     job->view.set("agent", wanted.agent);
     job->view.set("verify", jobs::check_of(wanted, repository));
@@ -158,6 +165,52 @@ Status begin_job(Context& context, const DeferredPtr& answer, const JobStartPtr&
   } else {
     register_job(context, answer, job, *parsed.workflow, source);
   }
+  return {};
+}
+
+void admit_job(Context& context, const DeferredPtr& answer, const JobStartPtr& job) {
+  context.services.engine.read([&context, answer, job](const core::State& state) {
+    read_job_state(state, context.services.shells, *answer, *job);
+    const bool is_keyed = !job->order.key.empty() && !job->order.dry_run;
+    const RunId repeated = is_keyed && !job->request.headers.find("idempotency-key")
+                               ? find_repeated_job(state, context.services.clock.now_ms(), *job)
+                               : RunId{};
+    const Status room =
+        is_keyed && !repeated.valid() ? limit_calling_agent(context, state, answer, *job) : Status();
+    if (!room.ok()) return answer->problem(room.error());
+    transfer(context, answer, [&context, answer, job, repeated] {
+      if (repeated.valid()) {
+        answer->json(200, Value(Value::Map{{"run", to_text(repeated)}, {"created", false}}));
+      } else if (const Status begun = begin_job(context, answer, job); !begun.ok()) {
+        answer->problem(begun.error());
+      }
+    });
+  });
+}
+
+// An equal request means another review once the files have changed, so the change is found first.
+Status admit_review(Context& context, const DeferredPtr& answer, const JobStartPtr& job) {
+  JobOrder& order = job->order;
+  EZ_TRY(config::parse_repository_sources(order.repository));
+  EZ_TRY(security::confine_repository(order.repository, context.services.repository_roots));
+  if (config::is_mirrored(order.repository)) {
+    return Error(Code::RequestInvalid, "repository: a change to review must be in a folder on the server",
+                 "Run `ez review` in a clone.");
+  }
+  EZ_TRY(agents::check_start_point({order.repository, "", "", false}));
+  EZ_ASSIGN(jobs::ReviewTarget target, jobs::find_review_target(order.repository, order.target));
+  if (target.is_empty) {
+    answer->json(200, Value(Value::Map{{"created", false}}));
+    return {};
+  }
+  jobs::Review& review = std::get<jobs::Review>(order.wanted.work);
+  if (!review.asked.empty()) target.review.asked = review.asked;
+  review = target.review;
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(order.repository));
+  EZ_ASSIGN(const std::string tree, git.text({"rev-parse", review.commit + "^{tree}"}));
+  order.key = "job-" + sha256_hex(order.key + review.base + tree + review.asked) + "-";
+  job->target = std::move(target);
+  admit_job(context, answer, job);
   return {};
 }
 
@@ -178,23 +231,14 @@ Status start_job(Context& context, const Request& request, const DeferredPtr& an
                           {"inputs", Value::Map{{"repo", order.repository}}},
                           {"with_changes", order.with_changes}};
   job->order = std::move(order);
-  context.services.engine.read([&context, answer, job](const core::State& state) {
-    read_job_state(state, context.services.shells, *answer, *job);
-    const bool is_keyed = !job->order.key.empty() && !job->order.dry_run;
-    const RunId repeated = is_keyed && !job->request.headers.find("idempotency-key")
-                               ? find_repeated_job(state, context.services.clock.now_ms(), *job)
-                               : RunId{};
-    const Status room =
-        is_keyed && !repeated.valid() ? limit_calling_agent(context, state, answer, *job) : Status();
-    if (!room.ok()) return answer->problem(room.error());
-    transfer(context, answer, [&context, answer, job, repeated] {
-      if (repeated.valid()) {
-        answer->json(200, Value(Value::Map{{"run", to_text(repeated)}, {"created", false}}));
-      } else if (const Status begun = begin_job(context, answer, job); !begun.ok()) {
-        answer->problem(begun.error());
-      }
+  if (std::holds_alternative<jobs::Review>(job->order.wanted.work)) {
+    transfer(context, answer, [&context, answer, job] {
+      if (const Status found = admit_review(context, answer, job); !found.ok())
+        answer->problem(found.error());
     });
-  });
+  } else {
+    admit_job(context, answer, job);
+  }
   return {};
 }
 

@@ -9,6 +9,7 @@ namespace ez::api {
 struct JobOrder {
   jobs::Request wanted;
   std::string repository;
+  std::string target;  // of a review, as jobs::find_review_target() takes it
   bool with_changes = false;
   bool dry_run = false;
   bool tells_terms = false;  // the answer also has agent, verify and budget_microusd

@@ -4,6 +4,7 @@
 #include "base/fields.h"
 #include "base/json.h"
 #include "base/sha256.h"
+#include "base/value_members.h"
 #include "config/text.h"
 #include "config/usual_budget.h"
 #include "engine/selection/scorebook.h"
@@ -50,20 +51,33 @@ Status read_job_tasks(const Value::List& tasks, jobs::Changes& changes) {
   return jobs::check_size(changes);
 }
 
+Status read_job_change(const Value& change, JobOrder& order) {
+  Fields fields(change, "change");
+  order.target = fields.line("target", kMaxJobPathBytes);
+  order.wanted.work.emplace<jobs::Review>().asked = strip(fields.text("request", kMaxJobBody));
+  return fields.done();
+}
+
 Status create_job(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(Value body, request.json_object());
   Fields fields(body);
   jobs::Changes changes;
   EZ_TRY(read_job_tasks(fields.list("tasks", jobs::kMaxChanges), changes));
   const std::string goal(strip(fields.text("goal", jobs::kMaxGoalDescription)));
-  if (changes.empty() == goal.empty()) fields.fail("tasks", "give either these or a goal");
+  const Value change = fields.map("change");
+  const bool reviews = member_at(body, "change").is_map();
+  if (reviews && !(changes.empty() && goal.empty()))
+    fields.fail("change", "goes with neither tasks nor a goal");
+  if (!reviews && changes.empty() == goal.empty()) fields.fail("tasks", "give either these or a goal");
   JobOrder order = read_job_order(fields, fields.text("verify", kMaxJobCheckBytes));
   order.wanted.work = std::move(changes);
   if (!goal.empty()) order.wanted.work.emplace<jobs::Goal>().description = goal;
+  if (reviews) EZ_TRY(read_job_change(change, order));
   order.tells_terms = true;
   order.again = fields.flag("again", false);
   order.dry_run = fields.flag("dry_run", false);
   order.with_changes = fields.flag("with_changes", false);
+  if (reviews && order.with_changes) fields.fail("with_changes", "does not go with a change to review");
   EZ_TRY(fields.done());
   body.set("again", false);
   order.key = "job-" + sha256_hex(answer->principal() + "\n" + to_json(body)) + "-";

@@ -80,8 +80,8 @@ class McpReply {
 
 bool is_mcp_wait(const Value& message) {
   if (message.is_list()) return std::ranges::any_of(message.as_list(), is_mcp_wait);
-  return message.string_or("method", "") == "tasks/result" ||
-         member_at(message, "params").string_or("name", "") == "wait";
+  const std::string_view tool = member_at(message, "params").string_or("name", "");
+  return message.string_or("method", "") == "tasks/result" || tool == "wait" || tool == "review";
 }
 
 // Empty without a session: the request ids of two clients may be equal.

@@ -11,6 +11,7 @@
 #include "base/untrusted.h"
 #include "base/value_members.h"
 #include "http/url.h"
+#include "mcp/review.h"
 #include "verdict/findings.h"
 
 namespace ez::mcp {
@@ -200,6 +201,7 @@ Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail 
                           std::string_view only_task) {
   Backend& backend = *exchange.backend;
   EZ_ASSIGN(const Value run, backend.get(run_path(id)));
+  if (is_finished_review(run)) return report_review(run);
   const Value definition = is_do_run(run) ? definition_of(backend, run) : Value();
   const Value::List tasks = tasks_by_urgency(run, only_task);
   const auto verdict = verdict::verdict_in(only_task.empty() || tasks.empty() ? run : tasks.front());

@@ -12,7 +12,6 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-constexpr std::int64_t kUsualWaitSeconds = 45;  // many clients give up on a call after 60
 constexpr std::int64_t kMaxWaitSeconds = 600;
 constexpr milliseconds kFirstPoll{25};
 constexpr milliseconds kSlowestPoll{500};
@@ -24,22 +23,22 @@ constexpr std::size_t kMaxToldTasks = 50;
 // It counts notifications, not tasks: the number has to rise, and clients restart their timeouts on each.
 class Progress {
  public:
-  explicit Progress(const ToolCall& call) : call_(call) {}
+  Progress(const Exchange& exchange, const Value& token) : exchange_(exchange), token_(token) {}
 
   void report(const std::string& message) {
-    const Value& token = call_.progress_token;
-    if (!call_.exchange.notify || !(token.is_string() || token.is_int())) return;
+    if (!exchange_.notify || !(token_.is_string() || token_.is_int())) return;
     if (message == last_ && steady_clock::now() < due_) return;
     last_ = message;
     due_ = steady_clock::now() + kProgressEvery;
-    call_.exchange.notify(Value::Map{
+    exchange_.notify(Value::Map{
         {"jsonrpc", "2.0"},
         {"method", "notifications/progress"},
-        {"params", Value::Map{{"progressToken", token}, {"progress", ++sent_}, {"message", message}}}});
+        {"params", Value::Map{{"progressToken", token_}, {"progress", ++sent_}, {"message", message}}}});
   }
 
  private:
-  const ToolCall& call_;
+  const Exchange& exchange_;
+  const Value& token_;
   std::string last_;
   steady_clock::time_point due_;
   int sent_ = 0;
@@ -105,26 +104,32 @@ Result<std::string> status_tool(const ToolCall& call) {
   return lists ? recent_runs(*call.exchange.backend) : status_text(call.exchange, run);
 }
 
-Result<std::string> wait_tool(const ToolCall& call) {
-  const std::string run = read_run(call.arguments);
-  const std::int64_t seconds = call.arguments.integer("seconds", 0, INT32_MAX).value_or(kUsualWaitSeconds);
-  EZ_TRY(call.arguments.done());
-  const auto until = steady_clock::now() + std::chrono::seconds(std::min(seconds, kMaxWaitSeconds));
-  Progress progress(call);
-  EZ_TRY(call.exchange.backend->get(run_path(run, "?tasks=false")));  // it may start the server
+Status wait_for_run(const Exchange& exchange, const std::string& run, std::chrono::seconds most,
+                    const Value& progress_token) {
+  const auto until = steady_clock::now() + most;
+  Progress progress(exchange, progress_token);
+  EZ_TRY(exchange.backend->get(run_path(run, "?tasks=false")));  // it may start the server
   auto answered = steady_clock::now();
   for (milliseconds poll = kFirstPoll;; poll = std::min(2 * poll, kSlowestPoll)) {
-    const Result<Value> view = poll_run(*call.exchange.backend, run);
+    const Result<Value> view = poll_run(*exchange.backend, run);
     const auto now = steady_clock::now();
     if (view.ok()) {
-      if (needs_attention(*view) || now >= until) break;
+      if (needs_attention(*view) || now >= until) return {};
       answered = now;
       progress.report(run_headline(*view));
     } else if (!view.error().retry() || now >= until || now - answered >= kLongestOutage) {
       return view.error();
     }
-    if (!call.exchange.pause(poll)) return wait_interrupted();
+    if (!exchange.pause(poll)) return wait_interrupted();
   }
+}
+
+Result<std::string> wait_tool(const ToolCall& call) {
+  const std::string run = read_run(call.arguments);
+  const std::int64_t seconds = call.arguments.integer("seconds", 0, INT32_MAX).value_or(kUsualWait.count());
+  EZ_TRY(call.arguments.done());
+  EZ_TRY(wait_for_run(call.exchange, run, std::chrono::seconds(std::min(seconds, kMaxWaitSeconds)),
+                      call.progress_token));
   return status_text(call.exchange, run);
 }
 

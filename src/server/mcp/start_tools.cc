@@ -9,7 +9,6 @@
 namespace ez::mcp {
 namespace {
 
-constexpr std::size_t kMaxArgumentBytes = 256 * 1024;
 constexpr std::size_t kMaxJobTasks = 20;
 constexpr std::size_t kMaxNamedFiles = 5;
 constexpr int kMaxStartTries = 50;
@@ -38,7 +37,7 @@ Result<Job> read_job(const ToolCall& call) {
   const double limit = static_cast<double>(exchange.budget_microusd) / 1e6;
   const double budget = arguments.real("budget_usd").value_or(limit);
   if (budget <= 0) arguments.fail("budget_usd", "must be above zero");
-  Checkout checkout{arguments.line("repository", kMaxPathBytes), {}};
+  const std::string repository = arguments.line("repository", kMaxPathBytes);
   Value body = Value::Map{{"goal", goal},
                           {"verify", arguments.text("verify", kMaxArgumentBytes)},
                           {"agent", agent.empty() ? exchange.agent : agent},
@@ -54,27 +53,11 @@ Result<Job> read_job(const ToolCall& call) {
                  "budget_usd: the limit for a run is " + money_text(exchange.budget_microusd),
                  "Leave budget_usd out. Only the user can raise the budget, once the run has started.");
   }
-  if (exchange.locate) {
-    EZ_ASSIGN(checkout, exchange.locate(checkout.repository));
-  }
-  if (checkout.repository.empty()) {
-    return Error(Code::RequestInvalid, "repository: this server does not know your project",
-                 "Give its git URL (`git remote get-url origin`), or its path on the server.");
-  }
+  EZ_ASSIGN(Checkout checkout, find_checkout(exchange, repository));
   if (!prompt.empty()) tasks.emplace_back(Value::Map{{"prompt", prompt}});
   body.set("tasks", std::move(tasks));
   body.set("repository", checkout.repository);
   return Job{std::move(body), std::move(checkout.uncommitted)};
-}
-
-// A repeated job is the same run, so trying again is safe.
-Result<Value> post_job(const Exchange& exchange, const Job& job) {
-  for (int tries = 1;; ++tries) {
-    Result<Value> answer = exchange.backend->post("/v1/jobs", job.body);
-    if (answer.ok() || answer.error().code() != Code::Overloaded || tries == kMaxStartTries ||
-        !exchange.pause(kStartRetry))
-      return answer;
-  }
 }
 
 std::string terms_text(const Job& job, const Value& answer) {
@@ -114,9 +97,31 @@ Result<std::string> validate_workflow(const Exchange& exchange, const std::strin
 
 }  // namespace
 
+Result<Checkout> find_checkout(const Exchange& exchange, const std::string& named) {
+  Checkout checkout{named, {}};
+  if (exchange.locate) {
+    EZ_ASSIGN(checkout, exchange.locate(named));
+  }
+  if (checkout.repository.empty()) {
+    return Error(Code::RequestInvalid, "repository: this server does not know your project",
+                 "Give its git URL (`git remote get-url origin`), or its path on the server.");
+  }
+  return checkout;
+}
+
+// A repeated job is the same run, so trying again is safe.
+Result<Value> post_job(const Exchange& exchange, const Value& body) {
+  for (int tries = 1;; ++tries) {
+    Result<Value> answer = exchange.backend->post("/v1/jobs", body);
+    if (answer.ok() || answer.error().code() != Code::Overloaded || tries == kMaxStartTries ||
+        !exchange.pause(kStartRetry))
+      return answer;
+  }
+}
+
 Result<std::string> start_tool(const ToolCall& call) {
   EZ_ASSIGN(const Job job, read_job(call));
-  EZ_ASSIGN(const Value answer, post_job(call.exchange, job));
+  EZ_ASSIGN(const Value answer, post_job(call.exchange, job.body));
   const std::string run(answer.string_or("run", ""));
   const std::string next = "Next: Call wait with run " + run + ".";
   if (answer.bool_or("created", true)) return "Run " + run + " started." + terms_text(job, answer) + next;
@@ -131,7 +136,7 @@ Result<std::string> validate_tool(const ToolCall& call) {
     return validate_workflow(call.exchange, source);
   EZ_ASSIGN(Job job, read_job(call));
   job.body.set("dry_run", true);
-  EZ_ASSIGN(const Value answer, post_job(call.exchange, job));
+  EZ_ASSIGN(const Value answer, post_job(call.exchange, job.body));
   return "The plan is valid." + terms_text(job, answer) + "Next: Call start with the same arguments.";
 }
 

@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t kMaxErrorBytes = 4'000;
 constexpr std::pair<std::string_view, Tool> kTools[] = {
     {"start", start_tool},   {"validate", validate_tool}, {"status", status_tool}, {"wait", wait_tool},
-    {"result", result_tool}, {"reply", reply_tool},       {"cancel", cancel_tool}};
+    {"result", result_tool}, {"reply", reply_tool},       {"cancel", cancel_tool}, {"review", review_tool}};
 
 // Their descriptions are not repeated, to save tokens.
 void add_arguments_of(const Value& other, Value& tool) {

@@ -21,6 +21,17 @@ using Tool = Result<std::string> (*)(const ToolCall&);
 [[nodiscard]] Result<std::string> result_tool(const ToolCall& call);
 [[nodiscard]] Result<std::string> reply_tool(const ToolCall& call);
 [[nodiscard]] Result<std::string> cancel_tool(const ToolCall& call);
+[[nodiscard]] Result<std::string> review_tool(const ToolCall& call);
+
+// The repository that is `named`, or else the caller's.
+[[nodiscard]] Result<Checkout> find_checkout(const Exchange& exchange, const std::string& named);
+// POST /v1/jobs, repeated while the server is not ready.
+[[nodiscard]] Result<Value> post_job(const Exchange& exchange, const Value& body);
+
+inline constexpr std::chrono::seconds kUsualWait{45};  // many clients give up on a call after 60
+// Until the run needs attention, or the time is over.
+[[nodiscard]] Status wait_for_run(const Exchange& exchange, const std::string& run, std::chrono::seconds most,
+                                  const Value& progress_token = {});
 
 // Null when there is none of that name.
 [[nodiscard]] Tool find_tool(std::string_view name);
@@ -29,6 +40,7 @@ using Tool = Result<std::string> (*)(const ToolCall&);
 // An error becomes a result too, so that the model sees it.
 [[nodiscard]] Value tool_result(const Result<std::string>& text);
 
+inline constexpr std::size_t kMaxArgumentBytes = 256 * 1024;
 inline constexpr std::size_t kMaxNameBytes = 200;
 inline constexpr std::size_t kMaxPathBytes = 4'096;
 // The argument `run`, which is required.

@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "cli/mcp_install/setup.h"
+#include "cli/mcp_install/hook_setup.h"
 #include "cli/prompt.h"
 #include "cli/text.h"
 
@@ -31,6 +31,7 @@ std::string setup_text(const Setup& setup) {
 Value setup_json(const Setup& setup, bool changed) {
   Value::List files;
   for (const FileChange* file : {&setup.settings, &setup.skill, &setup.receipt}) {
+    if (file->path.empty()) continue;
     files.emplace_back(Value::Map{{"path", file->path},
                                   {"action", action_of(*file)},
                                   {"details", Value::List(file->details.begin(), file->details.end())}});
@@ -81,6 +82,25 @@ Result<int> uninstall_from_host(Session& session, const Arguments& arguments) {
       "ez is not installed in " + host.title + "; nothing was changed.\n");
 }
 
+Result<int> install_hook(Session& session, const Arguments& arguments) {
+  if (!hook_run_command().run) return needs_linux("the stop hook");
+  EZ_ASSIGN(const Host host, find_hook_host(arguments.text("PROGRAM")));
+  EZ_ASSIGN(const Launch launch, launch_for(host, arguments));
+  return show_and_apply(
+      session, arguments, [&] { return plan_hook_install(host, launch); },
+      "Installed. In new sessions of " + host.title +
+          ", ez reviews each turn that changes files.\n`ez hook uninstall claude` undoes this.\n",
+      "The hook is already installed; nothing was changed.\n");
+}
+
+Result<int> uninstall_hook(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const Host host, find_hook_host(arguments.text("PROGRAM")));
+  return show_and_apply(
+      session, arguments, [&] { return plan_hook_uninstall(host); },
+      "Uninstalled. Restart " + host.title + " if it is running.\n",
+      "The hook is not installed; nothing was changed.\n");
+}
+
 }  // namespace
 }  // namespace mcp_install
 
@@ -92,12 +112,21 @@ std::vector<Command> mcp_install_commands() {
       {"--budget", "USD", "the most that one run may spend, as for `ez mcp serve`"},
       {"--agent", "TYPE", "the agent that does the work, as for `ez mcp serve`"}};
   install_options.insert(install_options.end(), options.begin(), options.end());
+  std::vector<OptionSpec> hook_options{kHookBudgetOption, kHookAgentOption};
+  hook_options.insert(hook_options.end(), options.begin(), options.end());
+  const std::vector<OperandSpec> hook_operands{{"PROGRAM", "claude"}};
   const std::vector<OperandSpec> operands{{"PROGRAM", mcp_install::kHostNames}};
   return {{"mcp install", "Add ez to your agent or editor, as an MCP server and a skill",
            "  ez mcp install claude\n  ez mcp install codex --dry-run\n", install_options, operands, true,
            mcp_install::install_into_host},
           {"mcp uninstall", "Remove ez from your agent or editor", "  ez mcp uninstall claude\n", options,
-           operands, false, mcp_install::uninstall_from_host}};
+           operands, false, mcp_install::uninstall_from_host},
+          {"hook install", "Have ez review what your own agent changed, before it stops",
+           "  ez hook install claude\n  ez hook install claude --agent none\n", hook_options, hook_operands,
+           true, mcp_install::install_hook},
+          {"hook uninstall", "Remove the stop hook from your agent", "  ez hook uninstall claude\n", options,
+           hook_operands, false, mcp_install::uninstall_hook},
+          hook_run_command()};
 }
 
 }  // namespace ez::cli
