@@ -4,6 +4,7 @@ tests/conformance/upstream.py, and answers what it would refuse with 400; `refus
 
 - the conversation is offered one of the tools of the agent under test (`tools`): first a call that writes the file, then one that
   looks at it, then a text that ends the turn;
+- the reviewer of a job finds nothing;
 - everything else, side calls for a title for example: a short text.
 
 The first time it writes the wrong word, after a failed check the right one.
@@ -20,6 +21,8 @@ from upstream import (Refused, anthropic_answer, anthropic_events, chat_chunks, 
                       read_responses, responses_events)
 
 SECRET = "sk-this-is-the-providers-key"
+REVIEWER = "Review a change that somebody else has made, by running it"
+SHELLS = ("run_command", "Bash", "bash", "exec_command", "shell_command", "run_shell_command")
 PRICES = {"dated": "2026-11-26", "models": [
     {"provider": "one", "model": "scripted-1", "input": 1_000_000, "output": 10_000_000, "cache_read": 100_000,
      "max_output_tokens": 64000}]}
@@ -124,6 +127,18 @@ class Provider:
         (folder / "models.yaml").write_text(MODELS % (self.url, dialect))
         return str(folder / "models.yaml")
 
+    def answer(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
+        return (self.review if REVIEWER in text else self.reply)(offered, results, text)
+
+    def review(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
+        output = {"summary": "I found no fault."}
+        if "finish" in offered:
+            return "It is reviewed.", [("finish", {**output, "output": output})]
+        shell = next((name for name in SHELLS if name in offered), None)
+        if shell is None or results > 0:
+            return "It is reviewed.", []
+        return "I answer.", [(shell, arguments_of(offered[shell], f"echo '{json.dumps(output)}' > /ez/out/output.json", ""))]
+
     def reply(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
         """`offered`: the inputs of the tools by name; `results`: how many calls of them were answered so far."""
         pair = next((pair for pair in self.tools if pair[0] in offered and pair[1] in offered), None)
@@ -155,7 +170,7 @@ class Provider:
             offered = {tool.get("name"): tool.get("input_schema", {}) for tool in body.get("tools", [])}
             blocks = [block for message in body["messages"] if isinstance(message["content"], list) for block in message["content"]]
             results = sum(block["type"] == "tool_result" for block in blocks)
-            text, calls = self.reply(offered, results, json.dumps(body["messages"]))
+            text, calls = self.answer(offered, results, json.dumps(body["messages"]))
             if not body.get("stream"):
                 return self.send_json(handler, anthropic_answer(model, text, calls))
             return self.send_events(handler, [(name, {"type": name, **data}) for name, data in anthropic_events(model, text, calls)])
@@ -166,7 +181,7 @@ class Provider:
             # The tools of an MCP server stand in a namespace, which a call names.
             spaces = {tool["name"]: space["name"] for space in body.get("tools", []) for tool in space.get("tools", [])}
             results = sum(item.get("type", "").endswith("_output") for item in items)
-            text, calls = self.reply(dict.fromkeys(spaces, {}) | offered, results, json.dumps(body["input"]))
+            text, calls = self.answer(dict.fromkeys(spaces, {}) | offered, results, json.dumps(body["input"]))
             events = list(responses_events(model, text, calls))
             for _, data in events:
                 if data.get("item", {}).get("name") in spaces:
@@ -177,7 +192,7 @@ class Provider:
             read_chat(as_published(body))
             offered = {tool["function"]["name"]: tool["function"].get("parameters", {}) for tool in body.get("tools", [])}
             results = sum(message["role"] == "tool" for message in body["messages"])
-            text, calls = self.reply(offered, results, json.dumps(body["messages"]))
+            text, calls = self.answer(offered, results, json.dumps(body["messages"]))
             usage = body.get("stream_options", {}).get("include_usage", False)
             if not body.get("stream"):
                 return self.send_json(handler, self.whole(list(chat_chunks(model, text, calls, True)), text))

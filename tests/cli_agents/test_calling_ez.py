@@ -144,6 +144,21 @@ model_providers.one = {{name = "one", base_url = "{self.caller.url}/v1", wire_ap
         self.type(EZ, "mcp", "uninstall", "claude")
         self.assertEqual(json.loads((self.home / ".claude.json").read_text()), settings)
 
+    def test_the_stop_hook_tells_claude_code_a_fault_once(self):
+        def reply(offered, results, text):
+            heard = text.count("ez has reviewed what changed")
+            if "Bash" in offered and results == heard:  # it never gets it right
+                return "I write it.", [("Bash", {"command": f"echo wrong{heard} > one.word"})]
+            return f"Told {heard} time(s), of the test: {'test_each_has_its_name' in text}", []
+
+        self.prepare({})
+        self.caller.reply = reply
+        self.type(EZ, "hook", "install", "claude", "--agent", "none")
+        said = self.type("claude", "-p", "Create one.word", "--permission-mode", "default", "--allowedTools", "Bash",
+                         ANTHROPIC_BASE_URL=self.caller.url, CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC="1")
+        self.assertIn("Told 1 time(s), of the test: True", said)
+        self.assertEqual((self.caller.refused, self.workers.seen), ([], []))
+
     def test_three_tasks_of_claude_code(self):
         self.prepare(THREE_TASKS)
         self.environment["CLAUDE_CONFIG_DIR"] = str(self.home / "work")

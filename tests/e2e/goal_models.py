@@ -57,6 +57,13 @@ class ScriptedModel(Provider):
     def tokens_of_answer(self) -> int:
         return min(self.output_tokens.get(self.call.task, 12), self.call.most_tokens)
 
+    def review(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
+        if "review" in self.scripts:
+            return self.reply(offered, results, text)
+        self.call.task = "review"
+        self.costs.append(10 * self.tokens_of_answer())
+        return super().review(offered, results, text)
+
     def reply(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
         own_shell = next((name for name in SHELLS if name in offered), None)
         self.call.task = task = next((found.expand(name) for name, form in TASKS.items() if (found := re.search(form, text))), "")

@@ -6,6 +6,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 PRICES = {"dated": "2026-11-22", "models": [
     {"provider": "one", "model": "scripted-1", "input": 1_000_000, "output": 10_000_000, "max_output_tokens": 1000}]}
 SECRET = "sk-this-is-the-providers-key"
+REVIEWER = "Review a change that somebody else has made, by running it"
+NO_FAULT = ("finish", {"summary": "Reviewed.", "output": {"summary": "I found no fault."}})
 MODELS = """
 providers:
   one: {base_url: "%s/v1", dialects: [%s], models: ["scripted-*"], keys: [{env: EZ_TEST_KEY}]}
@@ -58,13 +60,14 @@ def chat_stream(turn: int, name: str, arguments: dict) -> str:
 
 
 class Provider:
-    """One call of a tool for each request; the last one again and again."""
+    """One call of a tool for each request; the last one again and again. A job's reviewer finds nothing, unless the script has an output."""
 
     def __init__(self, script: list, stream=messages_stream):
         provider = self
         self.script = script
         self.headers: dict[str, str] = {}  # of its answers, besides the usual ones
         self.requests: list = []
+        self.reviews: list = []  # the requests of such a reviewer
         self.lock = threading.Lock()
 
         class Handler(BaseHTTPRequestHandler):
@@ -72,16 +75,18 @@ class Provider:
 
             def do_POST(self):  # the name that http.server asks for
                 body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                unscripted = REVIEWER in json.dumps(body) and not any("output" in call[1] for call in script)
+                calls, requests = ([NO_FAULT], provider.reviews) if unscripted else (script, provider.requests)
                 with provider.lock:
-                    provider.requests.append(body)
-                    turn = len(provider.requests) - 1
+                    requests.append(body)
+                    turn = len(requests) - 1
                 self.send_response(200)
                 self.send_header("Content-Type", "text/event-stream")
                 self.send_header("Connection", "close")
                 for name, value in provider.headers.items():
                     self.send_header(name, value)
                 self.end_headers()
-                self.wfile.write(stream(turn, *script[min(turn, len(script) - 1)]).encode())
+                self.wfile.write(stream(turn, *calls[min(turn, len(calls) - 1)]).encode())
                 self.close_connection = True
 
             def log_message(self, *_):

@@ -22,9 +22,8 @@ from harness import EZ, PATIENCE, Sandbox, Server, ez, git, make_repository, wai
 from pictures import png
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "cli_agents"))
-from provider import SECRET, Provider, arguments_of  # noqa: E402
+from provider import SECRET, SHELLS, Provider, arguments_of  # noqa: E402
 
-SHELLS = ("run_command", "Bash", "bash", "exec_command", "shell_command", "run_shell_command")
 QUESTION = {"question": "Which database?", "choices": ["SQLite", "PostgreSQL"]}
 LONG = 5 * PATIENCE
 OUTPUT_TOKENS = 12  # of each answer
@@ -53,7 +52,7 @@ class Planned(Provider):
         self.server.handle_error = lambda *_: None  # its clients are killed
         self.plan: list[Step] = []
         self.bill: list[Paid] = []
-        self.side_tokens: list[int] = []  # of calls that are no step: titles, summaries
+        self.side_tokens: list[int] = []  # of calls that are no step: titles, summaries, reviews
         self.call = threading.local()
 
     def serve(self, handler: Any, path: str, body: dict) -> None:
@@ -69,6 +68,10 @@ class Planned(Provider):
 
     def tokens(self) -> int:
         return sum(paid.tokens for paid in self.bill) + sum(self.side_tokens)
+
+    def review(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
+        self.side_tokens.append(self.call.input_tokens + OUTPUT_TOKENS)
+        return super().review(offered, results, text)
 
     def reply(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
         shell = next((name for name in SHELLS if name in offered), None)
