@@ -180,6 +180,13 @@ class SentPromptsTest(PromptCase):
                                      answers(fails_with="lacks a word"), shell("echo yes > word"), FINISH, answers(approved=True, findings=[])],
                                     verify="sh tests/test_word.sh", check={"agent": "model"}, review={"agents": ["model"], "focus": ["spelling"]}))
 
+    def test_probes(self):
+        self.commit({"word.sh": "word() {\n  echo no\n}\n", "say.sh": ". ./word.sh\nword\n"})
+        probe = {"number": 1, "file": "word.sh", "line": 2, "claim": "say.sh no longer says no"}
+        self.assert_told(self.start([shell("sed -i s/no/yes/ word.sh"), FINISH, shell("echo 'sh say.sh | grep no' | /ez/probe"),
+                                     answers(summary="It says yes.", probes=[probe]), shell("echo As asked. > /ez/out/probe-1.dispute"), FINISH,
+                                     answers(withdrawn=[1])], verify="sh say.sh | grep yes", review={"probes": True}))
+
     def test_judges(self):
         self.assert_told(self.start([shell("echo yes > word"), FINISH, answers(approved=True, reason="Fine.")], verify="test -s word",
                                     quorum={"agents": ["model", "model"], "by": "judge"}))

@@ -269,7 +269,8 @@ Status work(const config::AgentOptions& given) {
   agents::Subscriptions subscriptions(options.subscription);
   const agents::RunnerPorts for_runners{*web, types, &sign_ins, &subscriptions};
   const agents::Agents runners{types, options.types,
-                               std::bind_front(agents::make_runner, for_runners, std::cref(remotes))};
+                               std::bind_front(agents::make_runner, for_runners, std::cref(remotes)),
+                               &for_runners.web};
   const agents::ServerPorts server{server_calls,      *secret_source, sealed_inputs,
                                    *knowledge_source, *conversations, sessions};
   std::vector<std::unique_ptr<agents::Worker>> workers;

@@ -26,9 +26,16 @@ struct TaskSpending {
   std::set<std::string> models;
 };
 
-// Scenarios have their own place, without what the product printed.
+// Scenarios have their own place, without what the product printed. Of a review, it has the figures.
 Value proven_evidence(const std::string& json) {
   Value evidence = parsed_or_null(json);
+  if (const Value* review = evidence.find("review")) {
+    Value figures;
+    for (const char* key : {"state", "agent_type", "rounds", "probes", "unread_count"}) {
+      if (const Value* member = review->find(key)) figures.set(key, *member);
+    }
+    evidence.set("review", std::move(figures));
+  }
   if (evidence.find("acceptance") == nullptr) return evidence;
   Value rest;
   for (const auto& [key, member] : evidence.as_map()) {

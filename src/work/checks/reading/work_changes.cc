@@ -10,61 +10,16 @@
 #include "checks/reading/inline_tests.h"
 #include "checks/reading/project_files.h"
 #include "checks/reading/test_reader.h"
+#include "checks/reading/tree_edits.h"
 #include "git/workspace/changes.h"
 #include "languages/ecosystem.h"
 #include "orchestration/file/environment.h"
-#include "sandbox/files.h"
 
 namespace ez::agents::checks {
 namespace {
 
-constexpr std::size_t kMaxReadBlob = 4 << 20;
 constexpr std::size_t kMaxListing = 256 << 20;
 constexpr std::size_t kMaxStubFiles = 100;
-
-// What is too large to read stands as its name: it differs from any other text.
-Result<std::string> blob_text(const Git& git, const std::string& mode, const std::string& blob) {
-  if (!is_file_mode(mode)) return std::string();
-  GitCall call;
-  call.arguments = {"cat-file", "blob", blob};
-  call.max_output_bytes = kMaxReadBlob;
-  auto said = git.run(call);
-  if (said.ok() && said->exit_code == 0 && !said->cut) return std::move(said->out);
-  EZ_TRY(git.text({"cat-file", "-e", blob}));
-  return blob;
-}
-
-Result<std::string> stored_blob(const Git& git, std::string text) {
-  GitCall store;
-  store.arguments = {"hash-object", "-w", "--stdin"};
-  store.input = std::move(text);
-  return git.text(store);
-}
-
-// A line for `git update-index --index-info`; an empty mode removes the path.
-std::string index_entry(const std::string& commit, const std::string& mode, const std::string& blob,
-                        const std::string& path) {
-  return (mode.empty() ? "0 " + std::string(commit.size(), '0') : mode + " " + blob) + "\t" + path + '\0';
-}
-
-Result<std::string> edited_commit(const Git& git, const std::string& commit, const std::string& parent,
-                                  std::string entries) {
-  if (entries.empty()) return commit;
-  const TemporaryFolder folder("check");
-  if (folder.path().empty()) return Error(Code::IoFailed, "no temporary folder for the tree of a check");
-  GitCall call;
-  call.index_file = folder.path() + "/index";
-  call.work_tree = folder.path();
-  call.arguments = {"read-tree", commit};
-  EZ_TRY(git.text(call));
-  call.arguments = {"update-index", "-z", "--index-info"};
-  call.input = std::move(entries);
-  EZ_TRY(git.text(call));
-  call.input.clear();
-  call.arguments = {"write-tree"};
-  EZ_ASSIGN(const std::string tree, git.text(call));
-  return git.text({"commit-tree", tree, "-p", parent, "-m", "a tree for a check"});
-}
 
 // When git cannot tell, it does.
 Result<bool> code_uses_any(const Git& git, const std::string& commit, const std::set<std::string>& names) {

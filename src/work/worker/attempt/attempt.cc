@@ -5,6 +5,7 @@
 #include "checks/check_time.h"
 #include "orchestration/file/shell_place.h"
 #include "worker/attempt/colleagues.h"
+#include "worker/attempt/reviewer.h"
 #include "worker/steps/artifacts.h"
 #include "worker/steps/check.h"
 #include "worker/steps/commit.h"
@@ -71,7 +72,7 @@ class Attempt {
     place_.emplace(job_, *workspace_, std::move(options));
     work_.emplace(runner_, request_.work_in(*place_));
     check_.emplace(CheckRequest{*place_, std::bind_front(checks::ask_colleague, std::cref(request_)),
-                                std::bind_front(&Attempt::fix, this)});
+                                std::bind_front(&Attempt::fix, this), reviewer_of(request_)});
     EZ_TRY(connected);
     return check_->begin();
   }

@@ -22,6 +22,7 @@ struct Agents {
   const orchestration::AgentTypes& types;
   std::vector<std::string> served;  // the types whose tasks this worker takes
   MakeRunner make;
+  http::Web* web = nullptr;  // to the gateway; null: what they have used is not known
 };
 
 // What a worker has through its link to a server.

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checks/hunks/program_text.h"
+#include "checks/probes/control_trees.h"
 #include "checks/steps/step_plan.h"
 #include "languages/syntax/syntax.h"
 
@@ -78,9 +79,7 @@ std::string broken_text(const std::string& path, const std::string& text, Breaka
   }
   if (how == Breakage::kFunctions) return with_early_returns(path, text);
   if (how == Breakage::kHarmless) return text + "\n\n\n";
-  // At both ends: a shell never reads past `exit`, and PHP prints what precedes its tag.
-  const std::string error = "\n)]} broken on purpose by ez\n";
-  return error + text + error;
+  return checks::with_syntax_errors(text);
 }
 
 std::vector<std::string> sources_of_part(const orchestration::ProjectPart& part,

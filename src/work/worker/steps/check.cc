@@ -7,7 +7,7 @@ namespace ez::agents {
 CheckStep::CheckStep(CheckRequest request) : job_(request.place.job()), fix_(std::move(request.fix)) {
   if (job_.item.verify.empty()) return;
   if (!job_.item.checks.is_null() && request.place.workspace().request().mode == WorkspaceMode::kWrite) {
-    judge_.emplace(request.place, std::move(request.ask));
+    judge_.emplace(request.place, std::move(request.ask), std::move(request.reviewer));
   } else {
     plain_.emplace(request.place);
   }

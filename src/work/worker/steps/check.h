@@ -2,8 +2,8 @@
 // work is then checked again.
 #pragma once
 
+#include "checks/judge/work_judge.h"
 #include "checks/plain_check.h"
-#include "checks/work_judge.h"
 
 namespace ez::agents {
 
@@ -12,8 +12,9 @@ inline constexpr std::chrono::milliseconds kQuickCheck{5'000};
 
 struct CheckRequest {
   Workplace& place;
-  checks::AskColleague ask;  // reviewers
-  WorkJudge::Mend fix;       // the author
+  checks::AskColleague ask;   // reviewers
+  WorkJudge::Mend fix;        // the author
+  checks::Reviewer reviewer;  // with probes
 };
 
 class CheckStep {

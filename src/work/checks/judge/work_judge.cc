@@ -1,4 +1,4 @@
-#include "checks/work_judge.h"
+#include "checks/judge/work_judge.h"
 
 #include <algorithm>
 
@@ -28,6 +28,8 @@ std::string doubts_text(const checks::Examination& examination) {
   return out;
 }
 
+bool is_of_probe(const checks::Finding& doubt) { return doubt.kind.starts_with("probe_"); }
+
 Result<bool> has_changed_since(const Workplace& place, const std::string& commit) {
   const Workspace& workspace = place.workspace();
   EZ_TRY(keep_secrets_out(workspace, place.job().secrets));
@@ -39,7 +41,7 @@ Result<bool> has_changed_since(const Workplace& place, const std::string& commit
 
 }  // namespace
 
-WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask)
+WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer)
     : place_(place),
       ask_(std::move(ask)),
       git_(*place.workspace().git()),
@@ -47,7 +49,10 @@ WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask)
       paths_(checks::protected_paths_of(place.item())),
       acceptance_(place, ask_, rules_),
       base_(place.workspace().start()),
-      judged_(base_) {}
+      judged_(base_) {
+  if (rules_.review && rules_.review->probes)
+    probes_.emplace(place, std::move(reviewer), *rules_.review, paths_, shares_);
+}
 
 Status WorkJudge::begin() {
   if (rules_.test.empty()) return {};
@@ -78,10 +83,15 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
     if (!mended.ok()) place_.log().note(mended.error().to_string());
     return has_changed_since(place_, judged_);
   };
-  while (true) {
-    EZ_ASSIGN(const bool again, judge_once(ask_author));
-    if (!again) break;
+  Result<bool> again = true;
+  while (again.ok() && *again) again = judge_once(ask_author);
+  place_.reserve_time(-reserve_);
+  if (probes_) probes_->end_rounds();
+  if (before_fix_ && (!again.ok() || last_.failure) && !place_.cancel().cancelled()) {
+    EZ_TRY(go_back_to(*before_fix_, again.ok() ? *last_.failure : again.error()));
+    return acceptance_.put_scripts();
   }
+  if (!again.ok()) return again.error();
   if (!last_.failure && changes_ && !rules_.strong && checks::has_check(place_.item())) {
     gaps_ = checks::find_gaps(place_, rules_, *changes_, gaps_, last_);
     if (!gave_up && last_.doubts.empty()) EZ_TRY(close_gaps(mend));
@@ -111,7 +121,13 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
     EZ_TRY(acceptance_.put_scripts());
     return mend(*last_.failure, last_.details);
   }
-  if (rules_.review && !work.id.empty()) return ask_reviewers(changes, mend);
+  if (rules_.review && !work.id.empty()) {
+    if (!probes_) return ask_reviewers(changes, mend);
+    EZ_TRY(probes_->judge(changes, last_));
+    if (probes_->hand_to_author()) return tell_findings(mend);
+    if (std::ranges::any_of(last_.doubts, is_of_probe)) return false;
+    if (before_fix_) before_fix_ = as_passed();
+  }
   if (last_.doubts.empty() || told_doubts_) return false;
   // Once: an agent that took a short cut often finds the right way, and nobody has to wait for a person.
   told_doubts_ = true;
@@ -188,6 +204,32 @@ Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const 
               review_.findings);
 }
 
+Result<bool> WorkJudge::tell_findings(const Mend& mend) {
+  if (const auto left = place_.job().time_left(); left && !before_fix_) {
+    reserve_ = *left / 4;
+    place_.reserve_time(reserve_);
+  }
+  before_fix_ = as_passed();
+  std::string text = prompts::text("feedback/probes") + "\n\n" + last_.details;
+  if (!std::ranges::all_of(last_.doubts, is_of_probe) && !std::exchange(told_doubts_, true))
+    text += "\n" + prompts::text("feedback/doubts");
+  return mend(Error(Code::CheckRefused, doubts_text(last_)), text);
+}
+
+WorkJudge::Passed WorkJudge::as_passed() const {
+  return {judged_, last_, probes_ ? probes_->record : std::nullopt};
+}
+
+Status WorkJudge::go_back_to(const Passed& passed, const Error& why) {
+  place_.log().note("the work is kept as it passed before: " + why.message());
+  judged_ = passed.commit;
+  last_ = passed.examination;
+  if (probes_) probes_->record = passed.review;
+  EZ_TRY(git_.text(place_.workspace().git_call({"read-tree", "--reset", "-u", judged_})));
+  EZ_TRY(git_.text(place_.workspace().git_call({"clean", "-ffdq"})));
+  return {};
+}
+
 Status WorkJudge::close_gaps(const Mend& mend) {
   const Workspace& workspace = place_.workspace();
   const auto left = place_.job().time_left();
@@ -195,16 +237,13 @@ Status WorkJudge::close_gaps(const Mend& mend) {
   if (gaps_.summary.empty() || place_.item().prompt.empty() || (left && *left < kLeastTimeForTests) ||
       place_.item().conversation.bool_or("recorded", false) || !workspace.modules().empty())
     return {};
-  const auto passed = std::tuple(judged_, last_);
+  const Passed passed = as_passed();
   const std::chrono::milliseconds reserve = left.value_or(std::chrono::milliseconds(0)) / 2;
   place_.reserve_time(reserve);
   const Status asked = ask_for_tests(mend);
   place_.reserve_time(-reserve);
   if (asked.ok()) return {};
-  place_.log().note("the work is kept as it passed before: " + asked.error().message());
-  std::tie(judged_, last_) = passed;
-  EZ_TRY(git_.text(workspace.git_call({"read-tree", "--reset", "-u", judged_})));
-  EZ_TRY(git_.text(workspace.git_call({"clean", "-ffdq"})));
+  EZ_TRY(go_back_to(passed, asked.error()));
   return place_.cancel().cancelled() ? asked : Status();
 }
 
@@ -245,6 +284,7 @@ Status WorkJudge::is_as_judged(const std::string& commit) const {
 void WorkJudge::report(protocol::TaskResult& result) {
   shares_.artifacts.insert(shares_.artifacts.end(), acceptance_.pictures().begin(),
                            acceptance_.pictures().end());
+  if (probes_) probes_->store_probes();
   checks::add_share(result, shares_, "");
   if (result.outcome != protocol::Outcome::kSucceeded) return;
   protocol::TaskResult of_check;
@@ -256,9 +296,14 @@ void WorkJudge::report(protocol::TaskResult& result) {
   if (!result.commit.empty()) result.evidence.set("commit", result.commit);
   if (!last_.red_before_skipped.empty()) result.evidence.set("red_before_skipped", last_.red_before_skipped);
   // Half of what is left: later steps add evidence too.
-  const std::size_t used = std::min(to_json(result.evidence).size(), protocol::kMaxEvidenceBytes);
-  result.evidence.set("findings",
-                      checks::finding_values(last_.doubts, (protocol::kMaxEvidenceBytes - used) / 2));
+  const auto room = [&] {
+    return (protocol::kMaxEvidenceBytes -
+            std::min(to_json(result.evidence).size(), protocol::kMaxEvidenceBytes)) /
+           2;
+  };
+  result.evidence.set("findings", checks::finding_values(last_.doubts, room()));
+  if (probes_ && probes_->record && !result.commit.empty())
+    result.evidence.set("review", probes_->record->evidence(room()));
   const Status same = is_as_judged(result.commit.empty() ? result.base : result.commit);
   if (same.ok() && last_.doubts.empty()) return;
   const Error why =

@@ -10,6 +10,7 @@
 #include "checks/acceptance.h"
 #include "checks/examination.h"
 #include "checks/gaps.h"
+#include "checks/probes/probe_review.h"
 #include "checks/review.h"
 
 namespace ez::agents {
@@ -20,7 +21,7 @@ class WorkJudge {
   using Mend = std::function<Result<bool>(const Error& failure, const std::string& text)>;
 
   // The place outlives this; report() does not need its workspace.
-  WorkJudge(Workplace& place, checks::AskColleague ask);
+  WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer);
 
   // Before the work: a test that was written for it comes into the workspace.
   [[nodiscard]] Status begin();
@@ -32,6 +33,13 @@ class WorkJudge {
   void report(protocol::TaskResult& result);
 
  private:
+  // Work whose checks have passed, kept while its author goes on.
+  struct Passed {
+    std::string commit;
+    checks::Examination examination;
+    std::optional<checks::ReviewRecord> review;
+  };
+
   // True: there is new work to judge.
   [[nodiscard]] Result<bool> judge_once(const Mend& mend);
   // Sets last_. Work that is as it was at the last examination is not checked again.
@@ -39,6 +47,9 @@ class WorkJudge {
                                                 const std::string& earlier);
   [[nodiscard]] Status examine(const checks::WorkChanges& changes);
   [[nodiscard]] Result<bool> ask_reviewers(const checks::WorkChanges& changes, const Mend& mend);
+  [[nodiscard]] Result<bool> tell_findings(const Mend& mend);
+  [[nodiscard]] Passed as_passed() const;
+  [[nodiscard]] Status go_back_to(const Passed& passed, const Error& why);
   // Of work that has passed. Its author may add tests, once; unless that passes too, it is undone.
   [[nodiscard]] Status close_gaps(const Mend& mend);
   // An error: what the author has changed is not taken.
@@ -63,6 +74,9 @@ class WorkJudge {
   bool baseline_suffices_ = false;  // as long as nothing is changed
   bool told_doubts_ = false;
   protocol::TaskResult shares_;  // of the reviewers and the acceptance agents
+  std::optional<checks::ProbeReview> probes_;
+  std::optional<Passed> before_fix_;      // of the probes' findings
+  std::chrono::milliseconds reserve_{0};  // of the time, to go back to that
 };
 
 }  // namespace ez::agents

@@ -1,0 +1,320 @@
+#include "checks/probes/probe_review.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/display_text.h"
+#include "base/json.h"
+#include "base/shortened.h"
+#include "base/value_members.h"
+#include "checks/asked_changes.h"
+#include "checks/colleagues.h"
+#include "checks/reading/check_text.h"
+#include "checks/request.h"
+#include "prompts/prompts.h"
+#include "sandbox/files.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxHandedInProbes = 8;  // of one answer; also the findings of a review
+constexpr std::size_t kMaxReviewNotes = 5;
+constexpr std::size_t kMaxClaimLength = 300;
+constexpr std::size_t kMaxDisputeBytes = 1'000;
+constexpr std::size_t kMaxRequestBytes = 16 * 1024;
+constexpr std::size_t kMaxFindingsText = 8 * 1024;
+constexpr std::size_t kMaxTriedOutput = 3 * 1024;
+constexpr std::size_t kLeastProbeQuote = 8;
+
+// Without bounds: an answer that is too long is cut, which costs no further turn.
+constexpr std::string_view kSearchSchema = R"({
+  "type": "object", "required": ["summary"],
+  "properties": {
+    "summary": {"type": "string"},
+    "probes": {"type": "array", "items": {
+      "type": "object", "required": ["file", "line", "claim"],
+      "properties": {"file": {"type": "string"}, "line": {"type": "integer"}, "claim": {"type": "string"},
+                     "number": {"type": "integer"}, "script": {"type": "string"},
+                     "quote": {"type": "string"}}}},
+    "notes": {"type": "array", "items": {
+      "type": "object", "required": ["text"],
+      "properties": {"file": {"type": "string"}, "line": {"type": "integer"},
+                     "text": {"type": "string"}}}}}})";
+constexpr std::string_view kDisputeSchema = R"({
+  "type": "object", "properties": {"withdrawn": {"type": "array", "items": {"type": "integer"}}}})";
+
+// It has a place only in a file that the work has.
+Finding placed_finding(const char* kind, std::string_view text, const Value& said, const Git& git,
+                       const std::string& commit) {
+  Finding finding{kind, clipped(printable(text), kMaxClaimLength)};
+  std::string file = printable(said.string_or("file", ""));
+  for (const std::string_view root : {"/workspace/", "./"}) {
+    if (file.starts_with(root)) file.erase(0, root.size());
+  }
+  if (!protocol::is_safe_path(file) || !git.text({"cat-file", "-e", commit + ":" + file}).ok())
+    return finding;
+  finding.file = file;
+  finding.line = finding.end_line = std::clamp<std::int64_t>(said.int_or("line", 0), 0, INT32_MAX);
+  return finding;
+}
+
+bool is_quoted_from(std::string request, std::string quote) {
+  for (std::string* text : {&request, &quote})
+    std::erase_if(*text, [](char c) { return static_cast<unsigned char>(c) <= ' '; });
+  return !quote.empty() && quote.size() >= std::min(kLeastProbeQuote, request.size()) &&
+         contains(request, quote);
+}
+
+std::string dispute_name(const ProbeFinding& finding) { return finding.name() + ".dispute"; }
+
+std::string dispute_in(const Workplace& place, const ProbeFinding& finding) {
+  const auto file = open_beneath(place.ez_dir() + "/out", dispute_name(finding));
+  if (!file.ok()) return "";
+  const auto text = read_all(file->get(), kMaxProbeBytes);
+  return text.ok() ? shortened(place.job().secrets.masked(strip(*text)), kMaxDisputeBytes) : "";
+}
+
+}  // namespace
+
+ProbeReview::ProbeReview(Workplace& place, Reviewer reviewer, const orchestration::ReviewRules& rules,
+                         const ProtectedPaths& paths, protocol::TaskResult& shares)
+    : place_(place),
+      reviewer_(std::move(reviewer)),
+      rules_(rules),
+      paths_(paths),
+      shares_(shares),
+      agent_(rules.agents.empty() ? reviewer_.own_type : rules.agents.front()) {}
+
+Status ProbeReview::judge(const WorkChanges& changes, Examination& examination) {
+  const std::string flags = flags_section(examination);
+  if (!record) {
+    if (flags.empty() && changes.paths(affects_behaviour).empty()) return {};
+    record.emplace();
+    if (const Status searched = search(changes, examination); !searched.ok())
+      record->reason = searched.error().message();
+    if (!record->answered) place_.log().note("not reviewed: " + record->reason);
+  } else if (record->answered) {
+    run_again(changes, examination.work);
+    ask_again(changes, flag_answers_.contains(flags) ? "" : flags);
+  }
+  if (place_.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during the review");
+  if (!record->answered) return {};
+  record->rounds = std::max<std::int64_t>(record->rounds, 1);
+  const auto answers = flag_answers_.find(flags);
+  record->asked =
+      settle_flags(place_.item(), answers == flag_answers_.end() ? Value() : answers->second, examination);
+  std::string details;
+  for (const ProbeFinding& finding : record->findings) {
+    if (!finding.is_open()) continue;
+    examination.doubts.push_back(finding.claim);
+    details += finding.text(kMaxFindingsText / record->findings.size());
+  }
+  if (!details.empty()) examination.details.insert(0, std::string(strip(details)) + "\n\n");
+  examination.evidence.set("doubts", name_values(finding_texts(examination.doubts)));
+  return {};
+}
+
+std::string ProbeReview::request_section() const {
+  return quoted_section("The request",
+                        shortened(place_.job().secrets.masked(request_of(place_.item())), kMaxRequestBytes));
+}
+
+std::string ProbeReview::search_prompt(const ReviewParts& all, const ReviewPart& part) const {
+  std::string out =
+      prompts::text("team/prober", {{"seconds", std::to_string(trials_->run_limit().count() / 1'000)}}) +
+      "\n";
+  if (!rules_.focus.empty()) out += "\nLook above all at: " + name_list(rules_.focus) + ".\n";
+  out += request_section();
+  out += quoted_section(all.parts.size() == 1 ? "The change" : "Your part of the change", part.diff);
+  if (!all.others.empty()) out += quoted_section("Also changed", name_list(all.others));
+  out += quoted_section("Some uses of the changed names", part.callers);
+  return out + quoted_section("The check, which passed",
+                              shortened(place_.job().secrets.masked(place_.item().verify), 600));
+}
+
+Status ProbeReview::search(const WorkChanges& changes, const Examination& examination) {
+  if (agent_.empty()) return Error(Code::AgentTypeUnknown, "no reviewer is available");
+  // What probes show depends on time, which a recording cannot repeat.
+  if (place_.item().conversation.bool_or("recorded", false))
+    return Error(Code::WrongState, "recorded runs have no reviewer");
+  if (calls_++ >= rules_.rounds) return Error(Code::WrongState, "its code was changed too late");
+  EZ_ASSIGN(const ReviewParts all, review_parts(*place_.workspace().git(), paths_, changes));
+  probed_ = changes.work();
+  has_news_ = true;
+  trials_.emplace(place_, paths_, changes.base(), probed_, examination.work.process.duration);
+  record->unread = all.unread;
+  if (!all.unread.empty()) record->reason = "the change is too large to be read whole";
+  Status status;
+  for (const ReviewPart& part : all.parts) {
+    const Result<Value> answer = status.ok() ? ask(changes, search_prompt(all, part), kSearchSchema,
+                                                   record->answered ? "" : flags_section(examination))
+                                             : status.error();
+    if (answer.ok()) {
+      take_findings(*answer, changes.work());
+      continue;
+    }
+    status = answer.error();
+    for (const std::string& file : part.files) {
+      if (std::ranges::count(record->unread, file) == 0) record->unread.push_back(file);
+    }
+  }
+  record->tried = std::ssize(trials_->tried());
+  return status;
+}
+
+Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& prompt, std::string_view schema,
+                               const std::string& flags) {
+  const auto try_probe = [this](const std::string& script, const Cancellation& cancel) {
+    const ProbeTrial trial = trials_->attempt(script, cancel);
+    return "Probe " + std::to_string(trial.number) + ", " + std::string(explanation_of(trial.outcome)) +
+           "\n" + trial.outputs(kMaxTriedOutput);
+  };
+  ReviewerCall call{item_without_secrets(place_.job()), changes.work(), try_probe, record->cost_microusd};
+  protocol::WorkItem& item = call.item;
+  const std::size_t slash = agent_.find('/');
+  give_to(item, agent_.substr(0, slash));
+  if (slash != std::string::npos) item.agent_model = agent_.substr(slash + 1);
+  item.env.emplace_back("EZ_BASE", changes.base());
+  item.prompt = prompt + flags;
+  item.output_schema = *parse_json(schema);
+  if (!flags.empty()) {
+    Value properties = member_at(item.output_schema, "properties");
+    properties.set("flags", flags_schema());
+    item.output_schema.set("properties", std::move(properties));
+  }
+  place_.log().note("review, round " + std::to_string(calls_) + " of " + std::to_string(rules_.rounds));
+  const ReviewerAnswer answer = reviewer_.ask(call);
+  add_share(shares_, answer.result, "review/" + std::to_string(++transcripts_) + "/" + item.agent_type + "/");
+  record->agent_type = item.agent_type;
+  record->cost_microusd += answer.cost_microusd;
+  if (const Status ended = status_of(answer.result); !ended.ok())
+    return Error(ended.error().code(), "the reviewer gave no answer: " + printable(ended.error().message()));
+  flag_answers_[flags] = member_at(answer.result.output, "flags");
+  return answer.result.output;
+}
+
+void ProbeReview::take_findings(const Value& answer, const std::string& commit) {
+  const Git& git = *place_.workspace().git();
+  if (std::exchange(record->answered, true)) record->summary += " ";
+  record->summary += clipped(printable(answer.string_or("summary", "")), 2 * kMaxClaimLength);
+  for (const Value& note : list_at(answer, "notes")) {
+    if (record->notes.size() < kMaxReviewNotes)
+      record->notes.push_back(placed_finding("review_note", note.string_or("text", ""), note, git, commit));
+  }
+  std::size_t taken = 0;
+  record->handed_in += std::ssize(list_at(answer, "probes"));
+  for (const Value& probe : list_at(answer, "probes")) {
+    std::string script(probe.string_or("script", ""));
+    const auto known = std::ranges::find(trials_->tried(), probe.int_or("number", 0), &ProbeTrial::number);
+    if (script.empty() && known != trials_->tried().end()) script = known->script;
+    const bool has_room = ++taken <= kMaxHandedInProbes && record->findings.size() < kMaxHandedInProbes;
+    const ProbeTrial trial =
+        has_room && !script.empty() ? trials_->attempt(script, place_.cancel()) : ProbeTrial();
+    if (trial.outcome == ProbeOutcome::kUntried) record->reason = "some probes were not tried";
+    const bool is_unmet = trial.outcome == ProbeOutcome::kUnmet;
+    if (!is_unmet && trial.outcome != ProbeOutcome::kRegression) continue;
+    if (std::ranges::any_of(record->findings,
+                            [&](const auto& one) { return one.trial.number == trial.number; }))
+      continue;
+    Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression",
+                                   probe.string_or("claim", ""), probe, git, commit);
+    if (claim.text.empty()) claim.text = "a probe fails";
+    if (!is_unmet || is_quoted_from(request_of(place_.item()), std::string(probe.string_or("quote", "")))) {
+      place_.log().note("finding: " + claim.text);
+      record->findings.push_back({std::move(claim), trial});
+    } else if (record->notes.size() < kMaxReviewNotes) {
+      claim.kind = "review_note";
+      record->notes.push_back(std::move(claim));
+    }
+  }
+}
+
+bool ProbeReview::hand_to_author() {
+  const auto is_unanswered = [](const ProbeFinding& one) { return one.is_open() && one.dispute.empty(); };
+  if (!record || !std::exchange(has_news_, false) || hand_overs_ >= rules_.rounds ||
+      place_.item().prompt.empty() || std::ranges::none_of(record->findings, is_unanswered))
+    return false;
+  const std::string folder = place_.ez_dir() + "/review";
+  if (!make_folders(folder).ok()) return false;
+  for (const ProbeFinding& finding : record->findings) {
+    if (!write_file(folder + "/" + finding.name() + ".sh", finding.trial.script + "\n").ok()) return false;
+    ::unlink((place_.ez_dir() + "/out/" + dispute_name(finding)).c_str());  // of an earlier attempt
+  }
+  if (++hand_overs_ == 1) place_.show({folder, "/ez/review", false});
+  record->rounds = std::max<std::int64_t>(record->rounds, hand_overs_);
+  return true;
+}
+
+void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
+  const auto since =
+      diff_trees(*place_.workspace().git(), std::exchange(probed_, changes.work()), changes.work());
+  if (since.ok() && since->empty()) return;
+  has_news_ = true;
+  for (ProbeFinding& finding : record->findings) {
+    if (finding.withdrawn) continue;
+    const ProbeRun ran = trials_->repeat(finding.trial.script, probed_);
+    finding.fixed = ran.status == 0;
+    if (!finding.fixed) finding.trial.after = ran;
+    place_.log().note("probe " + std::to_string(finding.trial.number) +
+                      (finding.fixed ? " passes now" : " still fails"));
+  }
+  if (std::ranges::none_of(record->findings, &ProbeFinding::fixed)) return;
+  const Result<bool> noticed = tests_notice_fix(changes, check);
+  record->fix_is_tested = noticed.ok() ? std::optional(*noticed) : std::nullopt;
+}
+
+Result<bool> ProbeReview::tests_notice_fix(const WorkChanges& changes, const CheckRun& check) const {
+  EZ_ASSIGN(const WorkChanges fix,
+            WorkChanges::read(*place_.workspace().git(), paths_, trials_->work(), changes.work()));
+  EZ_ASSIGN(const std::string commit, fix.base_with_new_tests());
+  if (commit == fix.base()) return false;
+  CheckOptions options = limited_by(check.process.duration);
+  options.excused = check.excused;
+  EZ_ASSIGN(const CheckRun ran, run_clean_check(place_.job(), commit, options));
+  return fails_beyond(ran, check);
+}
+
+void ProbeReview::ask_again(const WorkChanges& changes, const std::string& flags) {
+  std::string disputes;
+  for (ProbeFinding& finding : record->findings) {
+    if (hand_overs_ == 0 || !finding.is_open() || !finding.dispute.empty()) continue;
+    finding.dispute = dispute_in(place_, finding);
+    if (!finding.dispute.empty()) disputes += finding.text(kMaxFindingsText / 2);
+  }
+  if ((disputes.empty() && flags.empty()) || calls_ >= rules_.rounds) return;
+  record->rounds = std::max<std::int64_t>(record->rounds, ++calls_);
+  const Result<Value> answer =
+      ask(changes, prompts::text("team/prober-again") + "\n" + request_section() + disputes, kDisputeSchema,
+          flags);
+  if (!answer.ok()) return;
+  for (ProbeFinding& finding : record->findings) {
+    if (!finding.dispute.empty() &&
+        std::ranges::count(list_at(*answer, "withdrawn"), Value(finding.trial.number)) > 0)
+      finding.withdrawn = true;
+  }
+}
+
+void ProbeReview::store_probes() const {
+  if (!record || record->findings.empty()) return;
+  const TemporaryFolder folder("probes");
+  if (folder.path().empty()) return;
+  const std::string path = folder.path() + "/text";
+  for (const ProbeFinding& finding : record->findings) {
+    const ProbeTrial& trial = finding.trial;
+    for (const auto& [suffix, text] : {std::pair(".sh", "#!/bin/bash\nset -eo pipefail\n" + trial.script),
+                                       {".before.txt", trial.before.output},
+                                       {".after.txt", trial.after.output}}) {
+      const Status written = write_file(path, text + "\n");
+      const auto stored =
+          written.ok() ? store_artifact("review/" + finding.name() + suffix, path, place_.job().artifacts)
+                       : written.error();
+      if (!stored.ok()) return place_.log().note("the probes were not kept: " + stored.error().message());
+      // Before the reviewer's own files, which may be too many.
+      shares_.artifacts.insert(shares_.artifacts.begin(), *stored);
+    }
+  }
+}
+
+}  // namespace ez::agents::checks

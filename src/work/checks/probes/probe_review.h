@@ -1,0 +1,59 @@
+// The review of one attempt by probes (docs/workflows/probes.md). The reviewer searches once. After that ez
+// runs the probes itself, and asks again only about disputes and new changes to tests.
+//
+// Threads: of the Workplace.
+#pragma once
+
+#include "checks/examination.h"
+#include "checks/probes/review_parts.h"
+#include "checks/probes/review_record.h"
+#include "checks/probes/reviewer.h"
+
+namespace ez::agents::checks {
+
+class ProbeReview {
+ public:
+  // The place, the rules and the paths outlive it. What the reviewer costs and leaves is added to `shares`.
+  ProbeReview(Workplace& place, Reviewer reviewer, const orchestration::ReviewRules& rules,
+              const ProtectedPaths& paths, protocol::TaskResult& shares);
+
+  // Of work whose checks have passed: settles its flags, and adds a doubt for each open finding. The only
+  // error is TASK_CANCELLED; any other is the reason why it was not reviewed.
+  [[nodiscard]] Status judge(const WorkChanges& changes, Examination& examination);
+  // Whether the author is to hear the open findings now. Their scripts are then in its place.
+  [[nodiscard]] bool hand_to_author();
+  // From now on no agent is asked.
+  void end_rounds() { calls_ = hand_overs_ = rules_.rounds; }
+  // Adds scripts and outputs to the shares.
+  void store_probes() const;
+
+  // Of the work that was judged last; nullopt: it needs no review. Whoever takes work back puts this back.
+  std::optional<ReviewRecord> record;
+
+ private:
+  [[nodiscard]] Status search(const WorkChanges& changes, const Examination& examination);
+  [[nodiscard]] std::string search_prompt(const ReviewParts& all, const ReviewPart& part) const;
+  void take_findings(const Value& answer, const std::string& commit);
+  void run_again(const WorkChanges& changes, const CheckRun& check);
+  [[nodiscard]] Result<bool> tests_notice_fix(const WorkChanges& changes, const CheckRun& check) const;
+  void ask_again(const WorkChanges& changes, const std::string& flags);
+  [[nodiscard]] Result<Value> ask(const WorkChanges& changes, const std::string& prompt,
+                                  std::string_view schema, const std::string& flags);
+  [[nodiscard]] std::string request_section() const;
+
+  Workplace& place_;
+  const Reviewer reviewer_;
+  const orchestration::ReviewRules& rules_;
+  const ProtectedPaths& paths_;
+  protocol::TaskResult& shares_;
+  std::string agent_;  // TYPE or TYPE/MODEL; empty: there is none
+  std::optional<ProbeTrials> trials_;
+  std::string probed_;                         // the commit that the findings are about
+  bool has_news_ = false;                      // the author has not heard of the probes on that commit
+  std::map<std::string, Value> flag_answers_;  // by the flags' section of the prompt
+  std::uint32_t calls_ = 0;                    // the parts of the search count as one
+  std::uint32_t hand_overs_ = 0;
+  int transcripts_ = 0;
+};
+
+}  // namespace ez::agents::checks

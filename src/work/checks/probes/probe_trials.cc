@@ -1,0 +1,192 @@
+#include "checks/probes/probe_trials.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/plain_output.h"
+#include "base/shortened.h"
+#include "checks/build_cache.h"
+#include "checks/check_time.h"
+#include "checks/colleagues.h"
+#include "checks/probes/control_trees.h"
+#include "checks/reading/check_text.h"
+#include "workplace/visit.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr int kWrongResultStatus = 42;  // no interpreter or test runner ends with it by itself
+constexpr int kStoppedProbeStatus = 124;
+constexpr std::size_t kMaxTriedProbes = 32;
+constexpr std::size_t kMaxProbeOutput = 16 * 1024;
+constexpr std::chrono::milliseconds kLeastProbeLimit = std::chrono::minutes(1);
+constexpr std::chrono::milliseconds kMostProbeLimit = std::chrono::minutes(5);
+constexpr int kProbeLimitsInAll = 10;
+constexpr int kProbeRepetitions = 4;
+constexpr std::chrono::seconds kProbeRepetitionTime{10};  // after that, no further repetition begins
+
+std::string probe_run_text(std::string_view when, const ProbeRun& run, std::size_t max_bytes) {
+  std::string out =
+      std::string(when) + (run.status < 0 ? ": not started" : ": status " + std::to_string(run.status));
+  const std::string printed = shortened(run.output, max_bytes);
+  for (const std::string_view line : lines_of(printed)) out.append("\n> ").append(line);
+  return out + "\n";
+}
+
+}  // namespace
+
+std::string_view explanation_of(ProbeOutcome outcome) {
+  switch (outcome) {
+    case ProbeOutcome::kPasses:
+      return "no finding: it passes after the change";
+    case ProbeOutcome::kRegression:
+      return "reproduced: it passes before the change and fails after it";
+    case ProbeOutcome::kUnmet:
+      return "reproduced: it fails on both trees, and counts only with a quote of the request";
+    case ProbeOutcome::kBroken:
+      return "no finding: it fails on both trees, and does not print a wrong result and exit with 42";
+    case ProbeOutcome::kUnstable:
+      return "no finding: it is flaky or too slow, or depends on comments in the source or on git";
+    case ProbeOutcome::kRunsNoCode:
+      return "no finding: it still exits with 0 or 42 when the project's code cannot be loaded";
+    case ProbeOutcome::kUntried:
+      break;
+  }
+  return "not tried: its tree could not be prepared, or probes have reached a limit of size, number or time";
+}
+
+std::string ProbeTrial::outputs(std::size_t max_bytes_each) const {
+  if (before.status == after.status && before.output == after.output)
+    return probe_run_text("Before and after the change", after, max_bytes_each);
+  return probe_run_text("Before the change", before, max_bytes_each) +
+         probe_run_text("After the change", after, max_bytes_each);
+}
+
+protocol::WorkItem item_without_secrets(const Job& job) {
+  protocol::WorkItem item = side_item(job.item);
+  item.secrets.clear();
+  item.dependencies.clear();
+  item.inputs = item.item = {};
+  std::erase_if(item.env,
+                [&](const auto& variable) { return job.secrets.masked(variable.second) != variable.second; });
+  // The commands in an item's variables decide what is installed, like its check.
+  item.env.emplace_back("EZ_CHECK", shortened(job.secrets.masked(job.item.verify), kMaxProbeBytes));
+  return item;
+}
+
+ProbeTrials::ProbeTrials(const Workplace& place, const ProtectedPaths& paths, std::string base,
+                         std::string work, std::chrono::milliseconds check_time)
+    : job_(place.job()),
+      git_(*place.workspace().git()),
+      paths_(paths),
+      base_(std::move(base)),
+      work_(std::move(work)),
+      item_(item_without_secrets(job_)),
+      run_limit_(std::clamp(2 * check_time, kLeastProbeLimit, kMostProbeLimit)),
+      time_left_(kProbeLimitsInAll * run_limit_) {
+  item_.sandbox.network = item_.sandbox.shared_ports = false;
+  item_.sandbox.hosts.clear();
+  if (const auto of_checks = check_timeout(place); of_checks.count() > 0)
+    run_limit_ = std::min(run_limit_, of_checks);
+}
+
+Result<ProbeRun> ProbeTrials::run(const Job& job, const std::string& script,
+                                  const std::string& commit) const {
+  ProbeRun ran;
+  VisitRequest tree{workspace_of(job.item, commit)};
+  tree.quiet = true;
+  const auto look = [&](Workplace& place) -> Status {
+    bring_build_cache(place, job_.item.verify);
+    const auto keep = [&](std::string_view bytes) { ran.output += bytes; };
+    const auto bound = [](SandboxSpec& spec) { spec.limits.output_mb = 1; };
+    EZ_ASSIGN(const SandboxOutcome ended, place.run_shell(script, run_limit_, keep, true, nullptr, bound));
+    const ProcessOutcome& process = ended.process;
+    ran.status = process.stopped ? kStoppedProbeStatus : process.exit_code;
+    ran.duration = process.duration;
+    if (process.stopped) ran.output += "\n[ez] stopped: " + process.stopped->message();
+    return {};
+  };
+  const Status visited = visit_tree(job, std::move(tree), look).status;
+  if (job.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled during a probe");
+  if (!visited.ok() && visited.error().code() != Code::EnvironmentFailed) return visited.error();
+  if (!visited.ok()) ran.output = visited.error().message();
+  ran.output = shortened(job.secrets.masked(strip(plain_output(ran.output), "\n")), kMaxProbeOutput);
+  return ran;
+}
+
+Result<bool> ProbeTrials::notices_broken_code(const Job& job, const ProbeTrial& trial) const {
+  const bool passed = trial.before.status == 0;
+  const ControlTrees trees{git_, paths_, passed ? base_ : work_, passed ? work_ : base_};
+  // The first tree seldom needs an environment of its own.
+  for (const bool all : {false, true}) {
+    EZ_ASSIGN(const std::string commit, trees.broken(trial.script, all));
+    EZ_ASSIGN(const ProbeRun ran, run(job, trial.script, commit));
+    // A probe that has never passed must also tell a crash from a wrong result: the crash may be its own.
+    if (ran.status != 0 && (passed || ran.status != kWrongResultStatus)) return true;
+  }
+  return false;
+}
+
+Result<bool> ProbeTrials::is_stable(const Job& job, const ProbeTrial& trial) const {
+  const bool passed = trial.before.status == 0;
+  const ControlTrees of_base{git_, paths_, base_, work_};
+  const ControlTrees of_work{git_, paths_, work_, base_};
+  // What an unmet probe searches for is in neither version, but in its own text.
+  EZ_ASSIGN(const std::string after, of_work.commented(passed ? "" : trial.script));
+  EZ_ASSIGN(const std::string before, passed ? of_base.commented("") : Result<std::string>(after));
+  const auto end = std::chrono::steady_clock::now() + kProbeRepetitionTime;
+  for (int i = 0; i < kProbeRepetitions && std::chrono::steady_clock::now() < end; ++i) {
+    EZ_ASSIGN(const ProbeRun first, run(job, trial.script, before));
+    if (first.status != (passed ? 0 : trial.after.status)) return false;
+    EZ_ASSIGN(const ProbeRun second, run(job, trial.script, after));
+    if (second.status != trial.after.status) return false;
+  }
+  return true;
+}
+
+Result<ProbeOutcome> ProbeTrials::decide(const Job& job, ProbeTrial& trial) const {
+  EZ_ASSIGN(trial.before, run(job, trial.script, base_));
+  EZ_ASSIGN(trial.after, run(job, trial.script, work_));
+  if (trial.after.status < 0) return ProbeOutcome::kUntried;
+  if (trial.after.status == 0) return ProbeOutcome::kPasses;
+  const bool passed = trial.before.status == 0;
+  if (!passed && (trial.after.status != kWrongResultStatus || trial.after.output.empty()))
+    return trial.before.status < 0 ? ProbeOutcome::kUntried : ProbeOutcome::kBroken;
+  if (trial.after.status == kStoppedProbeStatus && trial.before.duration > run_limit_ / 4)
+    return ProbeOutcome::kUnstable;
+  EZ_ASSIGN(const bool runs_code, notices_broken_code(job, trial));
+  if (!runs_code) return ProbeOutcome::kRunsNoCode;
+  EZ_ASSIGN(const bool stable, is_stable(job, trial));
+  if (!stable) return ProbeOutcome::kUnstable;
+  return passed ? ProbeOutcome::kRegression : ProbeOutcome::kUnmet;
+}
+
+ProbeTrial ProbeTrials::attempt(const std::string& script, const Cancellation& cancel) {
+  ProbeTrial trial;
+  trial.script = strip(script);
+  if (const auto known = std::ranges::find(tried_, trial.script, &ProbeTrial::script); known != tried_.end())
+    return *known;
+  if (const auto left = job_.time_left()) time_left_ = std::min(time_left_, *left / 2);
+  if (script.size() > kMaxProbeBytes || tried_.size() == kMaxTriedProbes || time_left_.count() <= 0 ||
+      cancel.cancelled())
+    return trial;
+  protocol::WorkItem item = item_;
+  item.start_to_close_ms = time_left_.count();
+  const Job job = job_.of(item, cancel).restarted();
+  const Result<ProbeOutcome> outcome = decide(job, trial);
+  time_left_ = job.time_left().value_or(time_left_);
+  if (cancel.cancelled()) return trial;
+  if (outcome.ok()) trial.outcome = *outcome;
+  trial.number = std::ssize(tried_) + 1;
+  job_.log.note("probe " + std::to_string(trial.number) + ", " + std::string(explanation_of(trial.outcome)) +
+                (outcome.ok() ? "" : " (" + outcome.error().message() + ")"));
+  return tried_.emplace_back(std::move(trial));
+}
+
+ProbeRun ProbeTrials::repeat(const std::string& script, const std::string& commit) const {
+  Result<ProbeRun> ran = run(job_.of(item_), script, commit);
+  if (ran.ok() && ran->status == 0) ran = run(job_.of(item_), script, commit);
+  return ran.ok() ? *ran : ProbeRun{-1, ran.error().message()};
+}
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,35 @@
+#include <gtest/gtest.h>
+
+#include "base/json.h"
+#include "base/value_members.h"
+#include "checks/probes/control_trees.h"
+#include "checks/probes/review_record.h"
+
+namespace ez::agents::checks {
+namespace {
+
+TEST(ControlTrees, OtherLinesBecomeCommentsOfTheLanguage) {
+  const std::tuple<std::string, std::string, std::string> sources[] = {
+      {"a.py", "x = 1", "#"},        {"a.sh", "echo 1\n", "#"},       {"a.rb", "x = 1\n", "#"},
+      {"a.js", "let x = 1\n", "//"}, {"a.go", "package a\n", "//"},   {"a.c", "int x;\n", "//"},
+      {"a.rs", "fn f() {}\n", "//"}, {"A.java", "class A {}\n", "//"}};
+  for (const auto& [path, text, mark] : sources)
+    EXPECT_EQ(with_comments(path, text, "old \\\n" + text), text + "\n" + mark + " | old \\ |\n");
+  EXPECT_EQ(with_comments("a.vue", "<p/>\n", "old\n"), "<p/>\n\n");
+}
+
+TEST(ReviewRecord, OpenFindingsKeepTheirPlaceInEvidenceThatIsCut) {
+  ReviewRecord record;
+  record.answered = true;
+  const std::string text(16'000, 'x');
+  const ProbeTrial trial{1, text, ProbeOutcome::kRegression, {0, text}, {1, text}};
+  record.findings.assign(8, ProbeFinding{{"probe_regression", "it fails"}, trial});
+  record.asked.assign(50, Finding{"change_asked", text});
+  const Value evidence = record.evidence(6'000);
+  EXPECT_LE(to_json(evidence).size(), 6'000U);
+  ASSERT_GE(list_at(evidence, "findings").size(), 8U);
+  EXPECT_EQ(list_at(evidence, "findings")[7].string_or("severity", ""), "review");
+}
+
+}  // namespace
+}  // namespace ez::agents::checks

@@ -1,0 +1,43 @@
+// What a review with probes has found, and how that is told to agents and in the evidence
+// (docs/workflows/probes.md). Pure.
+#pragma once
+
+#include "checks/findings.h"
+#include "checks/probes/probe_trials.h"
+
+namespace ez::agents::checks {
+
+// A fault that ez has reproduced.
+struct ProbeFinding {
+  Finding claim;
+  ProbeTrial trial;          // `after` is its last failure
+  std::string dispute = "";  // the author's reason
+  bool fixed = false;
+  bool withdrawn = false;  // the reviewer has accepted the dispute
+
+  [[nodiscard]] bool is_open() const { return !fixed && !withdrawn; }
+  [[nodiscard]] std::string name() const { return "probe-" + std::to_string(trial.number); }
+  // With its script and both outputs, in about so many bytes.
+  [[nodiscard]] std::string text(std::size_t max_bytes) const;
+};
+
+struct ReviewRecord {
+  bool answered = false;
+  std::string reason;  // why all or some of it was not reviewed
+  std::string agent_type;
+  std::string summary;
+  std::vector<std::string> unread;
+  std::int64_t rounds = 0;
+  std::int64_t tried = 0;
+  std::int64_t handed_in = 0;
+  std::int64_t cost_microusd = 0;
+  std::vector<ProbeFinding> findings;
+  std::optional<bool> fix_is_tested;  // the work's tests fail without the fixes; nullopt: not known
+  std::vector<Finding> asked;
+  std::vector<Finding> notes;
+
+  // Texts are cut, and then the last findings left out, until its JSON fits into `room` bytes.
+  [[nodiscard]] Value evidence(std::size_t room) const;
+};
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,12 @@
+// Runs the reviewer of checks/probes as a colleague, within its share of the attempt's turns, time and money.
+#pragma once
+
+#include "checks/probes/reviewer.h"
+#include "worker/attempt/attempt.h"
+
+namespace ez::agents {
+
+// The request outlives the result.
+[[nodiscard]] checks::Reviewer reviewer_of(const AttemptRequest& attempt);
+
+}  // namespace ez::agents
