@@ -32,7 +32,8 @@ change asks:
   passed: `test -e README.md` on a clean checkout of #
   note: change: its check passed before it began, too
 
-  git merge ez/r1
+  ez review r1   shows the findings and the changes
+  ez apply r1    merges ez/r1 into your branch
   ez do --continue "TEXT"   goes on with the agent""")
 
     def test_flagged_work_is_accepted_and_applied(self):

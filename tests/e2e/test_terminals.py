@@ -84,7 +84,7 @@ class Terminals(DoCase):
     def test_checks_and_merges_have_the_tools_of_the_second_terminal(self):
         self.ez("run", self.workflow(WAIT), **self.terminal(1))
         said = self.ez("do", "A by: touch a", "B by: touch b", "--agent", "mine", "--verify", "test $(node --version) = v2.0.0", **self.terminal(2))
-        self.assertIn("git merge ez/r2", said)
+        self.assertIn("ez apply r2", said)
 
     def test_a_revived_run_is_not_paid_with_another_key(self):
         self.ez("run", self.workflow(WAIT, ASK), **self.terminal(1))

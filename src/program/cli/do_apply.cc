@@ -37,13 +37,14 @@ Status check_merge_commit(Session& session, const Arguments& given, const jobs::
 }  // namespace
 
 Status apply_work(Session& session, const Arguments& given, jobs::Applying applying, const Value& run,
-                  const std::string& check, const std::vector<std::string>& network) {
+                  const Result<std::string>& check, const std::vector<std::string>& network) {
   jobs::Request request;
   request.work = jobs::MergeCheck{};
-  request.verify = check;
   request.network = network;
-  if (!check.empty()) applying.allows_unchecked = true;
-  EZ_TRY(jobs::apply_run(applying, run, [&](const std::string& commit) {
+  if (check.ok() && !check->empty()) applying.allows_unchecked = true;
+  EZ_TRY(jobs::apply_run(applying, run, [&](const std::string& commit) -> Status {
+    EZ_TRY(check);
+    request.verify = *check;
     return check_merge_commit(session, given, request, applying.repository, commit);
   }));
   if (!given.has("json"))

@@ -8,8 +8,9 @@ namespace ez::cli {
 
 // Applies the run of that view, and says so. When the person's branch has moved, a run of `check` (empty:
 // there is none), which reaches `network`, tries the merge first.
+// An error in its place counts only then.
 [[nodiscard]] Status apply_work(Session& session, const Arguments& given, jobs::Applying applying,
-                                const Value& run, const std::string& check,
+                                const Value& run, const Result<std::string>& check,
                                 const std::vector<std::string>& network);
 
 // Before anything is spent on --pr. `data`: of the server that will be started; empty when one runs, whose

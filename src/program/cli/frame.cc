@@ -44,7 +44,7 @@ std::string_view state_word(const TaskPicture& task) {
   const std::string& state = task.state;
   if (has_queue_text(task)) return task.is_being_merged ? "merging" : "merge";
   if (state == "approval") return "approval?";
-  if (state == "conflict" && is_review_code(task.error_code)) return "review?";
+  if (needs_review(task)) return "needs review";
   if (state == "merge_queued" || state == "merge_ready") return "merge";
   if (state == "backoff") return "retries";
   return state;
@@ -104,6 +104,7 @@ std::string command_for(const RunPicture& run, const TaskPicture& task) {
   const std::string place = run.id + " " + task.id;
   if (task.state == "question") return "ez answer " + place + " TEXT";
   if (task.state == "paused") return "ez retry " + place + "   or   ez reject " + place;
+  if (needs_review(task)) return "ez review " + run.id + "   or   ez approve " + place;
   return "ez approve " + place + "   or   ez reject " + place;
 }
 
@@ -150,7 +151,9 @@ class Drawing {
   }
 
   std::string head() const {
-    std::string text = run_.id + "  " + printable(run_.workflow) + "  " + run_.state + "  " +
+    const bool waits = run_.state == "running" && std::ranges::any_of(run_.tasks, needs_review);
+    std::string text = run_.id + "  " + printable(run_.workflow) + "  " +
+                       (waits ? "needs review" : run_.state) + "  " +
                        duration_text((run_.finished_ms != 0 ? run_.finished_ms : now_ms_) - run_.created_ms);
     if (run_.cost_microusd != 0 || !run_.cost_note.empty() || run_.budget_microusd != 0)
       text += "  " + money_text(run_.cost_microusd) + run_.cost_note;
@@ -301,7 +304,7 @@ std::string step_text(const RunPicture& run, const TaskPicture& task, const LogS
 std::string stop_line(const TaskPicture& task) {
   if (task.state == "approval") return task.id + " waits for approval";
   if (task.state == "question") return task.id + " asks";
-  if (task.state == "conflict" && is_review_code(task.error_code)) return task.id + " needs review";
+  if (needs_review(task)) return task.id + " needs review";
   return task.id + " " + task.state;
 }
 
@@ -355,6 +358,18 @@ std::string remarks_text(const RunPicture& run) {
   return out;
 }
 
+std::string taking_over_text(const RunPicture& run) {
+  if (run.head.empty()) return "";
+  if (run.is_applied) return "  Your branch has this work.\n";
+  const std::string review = "  ez review " + run.id + "   shows the findings and the changes\n";
+  if (run.state != "succeeded")
+    return (std::ranges::any_of(run.tasks, needs_review) ? "" : review) + "  git merge " +
+           printable(run.branch) + "   takes the part that is merged so far\n";
+  const bool is_unchecked = run.verdict && run.verdict->outcome == verdict::Outcome::kNotChecked;
+  return review + "  ez apply " + run.id + (is_unchecked ? " --unchecked" : " ") + "   merges " +
+         printable(run.branch) + " into your branch\n";
+}
+
 std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
   const Counts counts = counts_of(run);
   std::string out = symbol(run.state, limits) + " run " + run.id + " (" + printable(run.workflow) + ") " +
@@ -382,13 +397,11 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
   if (!run.branch.empty()) {
     out += "  branch " + printable(run.branch) + (run.head.empty() ? "" : " at " + run.head.substr(0, 12)) +
            (run.repository.empty() ? "" : " of " + printable(run.repository)) + "\n";
-    const std::string branch = printable(run.branch);
-    if (!run.head.empty() && config::is_mirrored(run.repository)) {
+    if (!run.head.empty() && !run.is_applied && config::is_mirrored(run.repository)) {
       const bool one = config::is_repository_address(run.repository);
       out += "  ez fetch " + run.id + (one ? "" : " NAME") + "   brings it into your clone\n";
     }
-    if (!run.head.empty() && branch.starts_with("ez/"))
-      out += "  git merge " + branch + "   takes it over; git diff HEAD..." + branch + " shows it\n";
+    if (run.branch.starts_with("ez/")) out += taking_over_text(run);
   }
   std::size_t artifacts = 0;
   for (const TaskPicture& task : run.tasks) {

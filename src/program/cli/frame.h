@@ -50,6 +50,9 @@ struct FrameLimits {
 // What a person should know of tasks besides their state (lines, ended); empty when there is nothing.
 [[nodiscard]] std::string remarks_text(const RunPicture& run);
 
+// The commands that read and take over its merged work (lines, ended).
+[[nodiscard]] std::string taking_over_text(const RunPicture& run);
+
 // What happened, at the end: outcome, counts, failed tasks, artifacts, where to look.
 [[nodiscard]] std::string summary_text(const RunPicture& run, const FrameLimits& limits);
 

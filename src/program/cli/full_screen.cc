@@ -18,6 +18,7 @@ namespace {
 constexpr std::string_view kTakeScreen = "\x1b[?1049h\x1b[?7l\x1b[?25l\x1b[2J";
 constexpr std::string_view kGiveScreen = "\x1b[0m\x1b[?25h\x1b[?7h\x1b[?1049l";
 constexpr std::string_view kBeginFrame = "\x1b[?2026h", kEndFrame = "\x1b[?2026l";
+constexpr std::chrono::milliseconds kSequenceTime{50};  // that the rest of a sequence may take after Escape
 constexpr int kDeadly[] = {SIGQUIT, SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL};
 
 // For the handlers: whatever is interrupted, these hold what the terminal was like.
@@ -134,10 +135,29 @@ void FullScreen::draw(const std::vector<std::string>& lines) {
   lines_ = lines;
 }
 
+FrameLimits FullScreen::limits() {
+  const TerminalSize size = terminal_size();
+  return {size.columns, size.rows, wants_color(), writes_utf8()};
+}
+
+std::optional<std::vector<KeyPress>> FullScreen::wait_for_keys(StopSignals& signals,
+                                                               std::chrono::milliseconds most) {
+  std::vector<KeyPress> keys;
+  do {
+    std::string bytes;
+    if (signals.wait_for(reader_.pending() ? kSequenceTime : most, {STDIN_FILENO, event_.descriptor()}) !=
+            0 ||
+        !read_keys(bytes))
+      return std::nullopt;
+    for (const KeyPress& key : bytes.empty() ? reader_.flush() : reader_.take(bytes)) keys.push_back(key);
+  } while (reader_.pending());
+  return keys;
+}
+
 bool FullScreen::read_keys(std::string& bytes) {
   pollfd ready{STDIN_FILENO, POLLIN, 0};
   if (::poll(&ready, 1, 0) <= 0) return true;
-  char piece[256];
+  char piece[4096];
   const ssize_t got = ::read(STDIN_FILENO, piece, sizeof piece);
   if (got < 0) return errno == EINTR || errno == EAGAIN;
   if (got == 0) return (ready.revents & POLLHUP) == 0;

@@ -13,7 +13,10 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/stop_signals.h"
 #include "base/wake.h"
+#include "cli/frame.h"
+#include "cli/keys.h"
 #include "cli/terminal.h"
 
 namespace ez::cli {
@@ -29,15 +32,19 @@ class FullScreen {
   // Lines from the top; each must fit the width, and there must not be more than rows. Only what differs from
   // the last call is written, in one piece.
   void draw(const std::vector<std::string>& lines);
-  // Readable when the size has changed or the process goes on after a stop; draw() then draws everything.
-  [[nodiscard]] int event_fd() const { return event_.descriptor(); }
-  // The bytes of keys that were pressed; empty: none. False: the terminal is gone.
-  [[nodiscard]] bool read_keys(std::string& bytes);
+  // No keys after `most`, a wake of `signals`, a new size or a stop. Nothing when a signal ends the program
+  // or the terminal is gone.
+  [[nodiscard]] std::optional<std::vector<KeyPress>> wait_for_keys(StopSignals& signals,
+                                                                   std::chrono::milliseconds most);
+  [[nodiscard]] static FrameLimits limits();
 
  private:
   explicit FullScreen(Wake event) : event_(std::move(event)) {}
+  // False: the terminal is gone.
+  [[nodiscard]] static bool read_keys(std::string& bytes);
 
   const Wake event_;
+  KeyReader reader_;
   TerminalSize size_{0, 0};
   std::vector<std::string> lines_;
 };

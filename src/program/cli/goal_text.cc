@@ -236,8 +236,10 @@ std::string goal_ending_text(const Value& view, const FrameLimits& limits) {
   }
   if (const auto verdict = verdict::verdict_in(view); verdict && state == "succeeded")
     out += verdict_text(*verdict, limits);
-  if (part_of(run, "goal").int_or("holding", 0) > 0 && !run.string_or("head", "").empty())
-    out += "\n  git merge " + printable(run.string_or("branch", "")) + "\n  ez proof " + id + "\n";
+  RunPicture picture;
+  picture.take_run(run);
+  if (part_of(run, "goal").int_or("holding", 0) > 0 && !picture.head.empty())
+    out += "\n" + taking_over_text(picture) + "  ez proof " + id + "\n";
   if (state == "failed")
     out += "  ez retry " + id + "   or   ez goal change " + id + " TEXT   goes on from here\n";
   if (part_of(run, "goal").string_or("stop", "") == "set_aside")

@@ -23,7 +23,7 @@ struct Group {
 // The first group is for somebody who has used none of them yet.
 const std::vector<Group>& groups() {
   static const std::vector<Group> all{
-      {"Begin here", {"do", "goal", "init", "run", "show", "logs", "up"}},
+      {"Begin here", {"do", "goal", "review", "apply", "init", "run", "show", "logs", "up"}},
       {"Look at runs",
        {"ps", "follow", "top", "open", "preview", "why", "trace", "graph", "artifacts", "cost", "query"}},
       {"Talk to agents", {"questions", "answer", "tell", "attach"}},
@@ -48,13 +48,14 @@ const std::vector<Group>& groups() {
 std::string_view first_word(std::string_view path) { return path.substr(0, path.find(' ')); }
 
 // Words of other tools for what ez calls otherwise.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 24> kElsewhere{
-    {{"log", "logs"},    {"tail", "logs"},    {"ls", "ps"},          {"list", "ps"},
-     {"jobs", "ps"},     {"runs", "ps"},      {"describe", "show"},  {"inspect", "show"},
-     {"get", "show"},    {"watch", "follow"}, {"attach", "follow"},  {"serve", "up"},
-     {"server", "up"},   {"start", "run"},    {"exec", "run"},       {"submit", "run"},
-     {"apply", "run"},   {"stop", "down"},    {"kill", "cancel"},    {"abort", "cancel"},
-     {"create", "init"}, {"worker", "agent"}, {"workers", "agents"}, {"undo", "rollback"}}};
+constexpr std::array<std::pair<std::string_view, std::string_view>, 25> kElsewhere{
+    {{"log", "logs"},     {"tail", "logs"},    {"ls", "ps"},         {"list", "ps"},
+     {"jobs", "ps"},      {"runs", "ps"},      {"describe", "show"}, {"inspect", "show"},
+     {"get", "show"},     {"watch", "follow"}, {"attach", "follow"}, {"serve", "up"},
+     {"server", "up"},    {"start", "run"},    {"exec", "run"},      {"submit", "run"},
+     {"merge", "apply"},  {"diff", "review"},  {"stop", "down"},     {"kill", "cancel"},
+     {"abort", "cancel"}, {"create", "init"},  {"worker", "agent"},  {"workers", "agents"},
+     {"undo", "rollback"}}};
 
 }  // namespace
 
@@ -64,15 +65,15 @@ Usage: ez COMMAND [OPTIONS]; ez --help; ez --version
 
   do        Make a change, or ask a question: ez do 'Fix the rounding bug'
   goal      Build a product or a large change: ez goal @SPEC.md
+  review    Review a run, a branch or your own changes, findings first
+  apply     Merge the work of a run into your branch
   run       Run a workflow file
   init      Write a first workflow for this repository
   ps        List runs
   show      Show a run and its verdict
-  follow    Watch a run until it ends
   logs      Print the output of agents and checks
   open      Open the web console
   preview   Start the application that a run built
-  approve   Accept work that needs review
   retry     Try a failed or paused run again
   cancel    Stop a run
   pr        Open a pull request for a run

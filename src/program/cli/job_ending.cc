@@ -14,6 +14,7 @@
 #include "cli/text.h"
 #include "cli/verdict_text.h"
 #include "cli/view_items.h"
+#include "jobs/applied.h"
 #include "orchestration/baseline.h"
 #include "orchestration/publishing.h"
 
@@ -68,8 +69,7 @@ void add_stop(Api& api, const std::string& run, const Value& task, const FrameLi
     const bool is_flagged = code == "REVIEW_NEEDED";
     endings.stopped +=
         (is_flagged ? "" : error) + indented_lines(task.string_or("conflict", ""), "    ", kMaxEndingLines);
-    endings.commands += "  git diff HEAD..." + printable(task.string_or("branch", "")) +
-                        "   shows the work\n" +
+    endings.commands += "  ez review " + run + "   shows the findings and the changes\n" +
                         (is_flagged ? "  ez approve" + both + "   accepts it\n" : "") + "  ez retry" + both +
                         " -m TEXT   sends it back\n";
   } else if (state == "question" || (state == "paused" && code == "AGENT_ASKED")) {
@@ -129,8 +129,9 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
         std::ranges::count(run.tasks, std::string("failed"), &TaskPicture::state) != 0;
     if (endings.stopped.empty() && !has_failed_task && run.state != "cancelled" && !run.error.empty())
       out += "  " + printable(run.error) + "\n";
-    out +=
-        "  Run " + run.id + (is_over(run.state) ? " " + run.state : " waits for you") + "; " + facts + ".\n";
+    const std::string waits =
+        std::ranges::any_of(run.tasks, needs_review) ? " needs review" : " waits for you";
+    out += "  Run " + run.id + (is_over(run.state) ? " " + run.state : waits) + "; " + facts + ".\n";
   } else {
     out += verdict_text(*run.verdict, limits, facts);
   }
@@ -141,9 +142,8 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   }
   out += remarks_text(run) + pull_requests;
   if (is_live_terminal()) out = word_wrapped(out, terminal_size().columns);
-  if (says_merge && !run.head.empty())
-    endings.commands += "  git merge " + printable(run.branch) +
-                        (run.state == "succeeded" ? "\n" : "   takes the part that is merged so far\n");
+  run.is_applied = says_merge && jobs::is_applied(run.repository, run.head);
+  if (says_merge) endings.commands += taking_over_text(run);
   if (agents > 0 && is_over(run.state)) {
     const Result<Value> latest = latest_run(api);
     const bool is_latest = latest.ok() && latest->string_or("id", "") == run.id;

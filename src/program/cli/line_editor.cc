@@ -14,11 +14,6 @@ constexpr std::size_t kMaxEditorRows = 4;
 
 bool continues_character(char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; }
 
-// East Asian scripts and emoji take two columns. Too many only break a row early.
-std::size_t most_columns_of(std::uint32_t point) {
-  return point < 0x1100 || (point >= 0x1160 && point < 0x2300) ? 1 : 2;
-}
-
 }  // namespace
 
 std::size_t LineEditor::previous() const {

@@ -52,7 +52,7 @@ PersonRequest decision_request(const std::string& run, const Value& task) {
   const std::string said = lines(member_at(task, "output"), "summary", "    ");
   return {kReview, run, id,
           id + " needs review:\n" + why + (said.empty() ? "" : "  The agent says:\n" + said) +
-              "  git diff HEAD..." + printable(task.string_or("branch", "")) + "   shows all of the work\n"};
+              "  ez review " + run + "   shows all of the work\n"};
 }
 
 Result<PersonRequest> load_request(Api& api, const std::string& run, const std::string& task, bool of_goal) {

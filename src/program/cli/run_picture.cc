@@ -50,6 +50,10 @@ bool is_at_work(const TaskPicture& task) {
 
 bool is_review_code(std::string_view code) { return code == "REVIEW_NEEDED" || code == "TEST_REVIEW_NEEDED"; }
 
+bool needs_review(const TaskPicture& task) {
+  return task.state == "conflict" && is_review_code(task.error_code);
+}
+
 bool is_done(std::string_view state) {
   return state == "succeeded" || state == "failed" || state == "skipped" || state == "cancelled";
 }

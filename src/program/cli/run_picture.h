@@ -62,6 +62,7 @@ struct TaskPicture {
 [[nodiscard]] bool has_agent(const TaskPicture& task);   // that takes a prompt
 [[nodiscard]] bool is_at_work(const TaskPicture& task);  // its log may grow
 [[nodiscard]] bool is_review_code(std::string_view error_code);
+[[nodiscard]] bool needs_review(const TaskPicture& task);
 [[nodiscard]] bool is_done(std::string_view task_state);  // succeeded, failed, skipped, cancelled
 [[nodiscard]] bool waits_for_person(std::string_view task_state);
 [[nodiscard]] bool is_in_merge_queue(std::string_view task_state);
@@ -92,6 +93,7 @@ struct RunPicture {
   std::optional<verdict::Verdict> verdict;
   bool chooses_agents = false;
   bool is_goal = false;
+  bool is_applied = false;  // the person's branch is known to have its work
   std::int64_t requirements = 0;
   std::int64_t holding = 0;  // of them
 

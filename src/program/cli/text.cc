@@ -39,6 +39,10 @@ std::string clock_text(std::int64_t unix_ms) {
   return formatted("%02lld:%02lld:%02lld", seconds / 3600, seconds / 60 % 60, seconds % 60);
 }
 
+std::size_t most_columns_of(std::uint32_t point) {
+  return point < 0x1100 || (point >= 0x1160 && point < 0x2300) ? 1 : 2;
+}
+
 std::string indented_lines(std::string_view text, const std::string& indent, std::size_t most) {
   std::string out;
   for (std::string_view line : split_ended<std::string_view>(strip(text), '\n')) {

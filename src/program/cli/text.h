@@ -18,6 +18,9 @@ namespace ez::cli {
 // "16:48:00" (UTC) of it.
 [[nodiscard]] std::string clock_text(std::int64_t unix_ms);
 
+// East Asian scripts and emoji take two columns. Too many only break a row early.
+[[nodiscard]] std::size_t most_columns_of(std::uint32_t point);
+
 // Its first `most` lines, printable and ended.
 [[nodiscard]] std::string indented_lines(std::string_view text, const std::string& indent,
                                          std::size_t most = SIZE_MAX);

@@ -26,6 +26,7 @@ std::string state_of_listed(const Value& view) {
     return std::ranges::count(requests, wanted, [](const Value& one) { return one.string_or("state", ""); });
   };
   if (is_held(view)) return state + " (held)";
+  if (state == "running" && view.bool_or("needs_review", false)) return "needs review";
   if (view.bool_or("waiting_for_review", false)) return state + " (in review)";
   if (state == "cancelled" && count("closed") > 0) return state + " (closed unmerged)";
   if (!requests.empty() && count("merged") == std::ssize(requests)) return state + " (merged)";

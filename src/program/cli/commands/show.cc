@@ -9,10 +9,12 @@
 #include "cli/goal_text.h"
 #include "cli/latest_run.h"
 #include "cli/queue_text.h"
+#include "cli/repository.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/verdict_text.h"
 #include "cli/view_items.h"
+#include "jobs/applied.h"
 
 namespace ez::cli {
 namespace {
@@ -41,7 +43,11 @@ void print_conflicts(Session& session, const Value& view) {
     const std::string text = conflict_text(task, "  ");
     if (text.empty()) continue;
     const bool open = task.string_or("state", "") == "conflict";
-    session.out << (open ? "conflict  " : "merge  ") << printable(task.string_or("id", ""));
+    const bool is_flagged = is_review_code(member_at(task, "error").string_or("code", ""));
+    session.out << (!open        ? "merge  "
+                    : is_flagged ? "needs review  "
+                                 : "conflict  ")
+                << printable(task.string_or("id", ""));
     if (open) session.out << ": " << printable(task.string_or("message", ""));
     session.out << "\n" << text;
   }
@@ -138,6 +144,8 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
   }
   EZ_ASSIGN(const Value costs, api->get(run_target(arguments.text("RUN"), "/costs")));
   picture.take_costs(costs);
+  picture.is_applied = is_over(picture.state) && (jobs::is_applied(picture.repository, picture.head) ||
+                                                  jobs::is_applied(repository_of("."), picture.head));
   if (!is_over(picture.state) && picture.verdict) session.out << verdict_text(*picture.verdict, limits);
   session.out << (is_over(picture.state) ? summary_text(picture, limits)
                                          : remarks_text(picture) + replayed_line(picture));

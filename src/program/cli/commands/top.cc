@@ -22,7 +22,6 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr milliseconds kTopTick{1'000};  // the clock goes on although nothing happens
-constexpr milliseconds kEscapeTime{50};  // after Escape alone, so long the rest of a sequence may take
 constexpr std::size_t kMaxOrders = 16;   // keys faster than the server: more are dropped
 
 // What a look at the server wants to see.
@@ -166,50 +165,19 @@ class TopFeed {
   std::thread thread_;  // last: it uses all of the above
 };
 
-FrameLimits top_limits() {
-  FrameLimits limits;
-  limits.color = wants_color();
-  limits.unicode = writes_utf8();
-  const TerminalSize size = terminal_size();
-  limits.width = size.columns;
-  limits.height = size.rows;
-  return limits;
-}
-
-// The keys that were pressed. False: the terminal is gone.
-bool take_keys(FullScreen& screen, StopSignals& signals, KeyReader& reader, std::vector<KeyPress>& keys,
-               int& signal) {
-  std::string bytes;
-  if (!screen.read_keys(bytes)) return false;
-  keys = reader.take(bytes);
-  while (reader.pending()) {
-    signal = signals.wait_for(kEscapeTime, {STDIN_FILENO});
-    bytes.clear();
-    if (signal != 0 || !screen.read_keys(bytes) || bytes.empty()) {
-      for (const KeyPress& key : reader.flush()) keys.push_back(key);
-      break;
-    }
-    for (const KeyPress& key : reader.take(bytes)) keys.push_back(key);
-  }
-  return true;
-}
-
 Result<int> watch(Api& api, const std::string& server, milliseconds interval) {
   StopSignals signals;
   TopState state;
   TopFeed feed(api, server, interval, signals);
-  KeyReader reader;
   EZ_ASSIGN(const std::unique_ptr<FullScreen> screen, FullScreen::enter());
   while (true) {
     const std::shared_ptr<const TopData> data = feed.seen(state.message);
-    const FrameLimits limits = top_limits();
+    const FrameLimits limits = FullScreen::limits();
     screen->draw(draw_top(state, *data, system_clock().now_ms(), limits));
-    int signal = signals.wait_for(kTopTick, {STDIN_FILENO, screen->event_fd()});
-    if (signal != 0) return kExitInterrupted;
-    std::vector<KeyPress> keys;
-    if (!take_keys(*screen, signals, reader, keys, signal) || signal != 0) return kExitInterrupted;
+    const auto keys = screen->wait_for_keys(signals, kTopTick);
+    if (!keys) return kExitInterrupted;
     bool now = false;
-    for (const KeyPress& key : keys) {
+    for (const KeyPress& key : *keys) {
       const TopWish wish = press_key(state, *data, key, top_page(limits));
       if (wish.kind == TopWish::Kind::kQuit) return kExitOk;
       if (wish.kind == TopWish::Kind::kControl) {

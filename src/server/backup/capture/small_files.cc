@@ -26,8 +26,8 @@ constexpr std::string_view kGeneratedKeys[] = {"audit.key", "proof.key", "notice
 constexpr std::string_view kCapturedElsewhere[] = {"log/",   "queue/",   "blobs/",         "logs/",
                                                    "audit/", "mirrors/", "sealed-inputs/", "inventory.json"};
 constexpr std::string_view kTransientNames[] = {
-    "workspaces/", "environments/", "agents/",       "uploads/",      "snapshots/", "set-aside/",
-    "answers/",    "server.json",   "private-paths", "restored-from", "login.json", "run-accounts/"};
+    "workspaces/", "environments/", "agents/",       "uploads/",   "snapshots/",   "set-aside/",   "answers/",
+    "server.json", "private-paths", "restored-from", "login.json", "reviews.json", "run-accounts/"};
 constexpr std::string_view kOtherSuffixes[] = {".db", "-wal", "-shm", "-journal", ".lock", ".log", ".tmp"};
 
 bool is_no_small_file(const std::string& name) {

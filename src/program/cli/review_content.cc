@@ -1,0 +1,66 @@
+#include "cli/review_content.h"
+
+#include <algorithm>
+
+#include "base/value_members.h"
+
+namespace ez::cli {
+namespace {
+
+ReviewFile read_review_file(const Value& file) {
+  const auto text = [&](std::string_view key) { return std::string(file.string_or(key, "")); };
+  return {text("path"),
+          text("old_path"),
+          text("status"),
+          text("group"),
+          text("blob"),
+          text("task"),
+          file.bool_or("folded", false),
+          file.bool_or("binary", false),
+          file.int_or("added", 0),
+          file.int_or("removed", 0),
+          member_at(file, "patch").is_string() ? std::optional(text("patch")) : std::nullopt};
+}
+
+}  // namespace
+
+bool ReviewContent::offers(std::string_view action) const { return std::ranges::count(actions, action) > 0; }
+
+const ReviewFile* ReviewContent::find(const std::string& path, const std::string& task) const {
+  const ReviewFile* found = nullptr;
+  for (const ReviewFile& file : files) {
+    if (path.empty() || (file.path != path && file.old_path != path)) continue;
+    if (found == nullptr || (file.task == task && file.path == path)) found = &file;
+  }
+  return found;
+}
+
+ReviewContent read_review(const Value& view) {
+  ReviewContent review;
+  review.run = view.string_or("run", "");
+  review.title = view.string_or("title", "");
+  review.state = view.string_or("state", "");
+  review.kind = view.string_or("kind", "");
+  review.summary = view.string_or("summary", "");
+  review.review_summary = view.string_or("review_summary", "");
+  review.base = view.string_or("base", "");
+  review.head = view.string_or("head", "");
+  review.verdict = verdict::verdict_in(view).value_or(verdict::Verdict{verdict::Outcome::kUnchanged});
+  review.verdict.findings.clear();
+  review.applied = view.bool_or("applied", false);
+  review.added = view.int_or("added", 0);
+  review.removed = view.int_or("removed", 0);
+  review.more_files = view.int_or("more_files", 0);
+  review.waiting = texts_at(view, "waiting");
+  review.authors = texts_at(view, "authors");
+  review.actions = texts_at(view, "actions");
+  for (const Value& finding : list_at(view, "findings")) {
+    const Value& excerpt = member_at(finding, "excerpt");
+    review.findings.push_back({verdict::read_finding(finding), excerpt.int_or("line", 0),
+                               std::string(excerpt.string_or("text", ""))});
+  }
+  for (const Value& file : list_at(view, "files")) review.files.push_back(read_review_file(file));
+  return review;
+}
+
+}  // namespace ez::cli

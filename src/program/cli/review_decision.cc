@@ -1,0 +1,100 @@
+#include "cli/review_decision.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "base/split.h"
+#include "cli/commands/commands.h"
+#include "cli/follow.h"
+#include "cli/text.h"
+
+namespace ez::cli {
+namespace {
+
+Status demand_same_work(Api& api, const ReviewContent& seen) {
+  EZ_ASSIGN(const Value view, api.get(run_target(seen.run, "/review")));
+  const ReviewContent now = read_review(view);
+  if (now.head == seen.head && now.waiting == seen.waiting &&
+      std::ranges::equal(now.files, seen.files, {}, &ReviewFile::version, &ReviewFile::version))
+    return {};
+  return Error(Code::WrongState, seen.run + " has changed while you were reading",
+               "Nothing was done. `ez review " + seen.run + "` shows what is new.");
+}
+
+// Without those that another waiting task gets.
+std::string comments_for_task(const ReviewContent& review, const ReviewMarks& marks,
+                              const std::string& task) {
+  std::vector<std::string> parts;
+  for (const auto& [place, comment] : marks.comments) {
+    if (comment.task == task || std::ranges::count(review.waiting, comment.task) == 0)
+      parts.push_back(join_texts({place, comment.text}, ": "));
+  }
+  return join_texts(parts, "\n\n");
+}
+
+// The answer names the run that goes on, if that is another.
+Result<Value> send_review_back(Api& api, const ReviewContent& review, const ReviewMarks& marks) {
+  for (const std::string& task : review.waiting) {
+    const std::string own = comments_for_task(review, marks, task);
+    if (!own.empty()) EZ_TRY(api.post(task_target(review.run, task, "/retry"), Value::Map{{"comment", own}}));
+  }
+  if (!review.waiting.empty()) return Value();
+  const std::string text = comments_for_task(review, marks, "");
+  if (review.kind != "workflow")
+    return api.post(run_target(review.run, review.kind == "goal" ? "/goal/changes" : "/follow-ups"),
+                    Value::Map{{"text", text}});
+  if (review.authors.empty()) return Error(Code::WrongState, review.run + " has no work to send back");
+  const std::string& author = review.authors[0];
+  if (!is_over(review.state))
+    return api.post(task_target(review.run, author, "/retry"), Value::Map{{"comment", text}});
+  return api.post(run_target(review.run, "/retry"),
+                  Value::Map{{"tasks", Value::List{Value(author)}}, {"mode", "redo"}, {"comment", text}});
+}
+
+}  // namespace
+
+Status await_run(Session& session, const Arguments& arguments, const std::string& run) {
+  session.when_idle = WhenIdle::kStart;
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  FollowChoice choice = follow_choice(arguments);
+  choice.converses = choice.says_end = false;
+  choice.until_it_stands = true;
+  std::ostringstream unprinted;
+  Session follower(session.ports, arguments.has("json") ? unprinted : session.out, session.err);
+  EZ_ASSIGN(const Followed end, follow_run(follower, *api, run, choice));
+  return end.interrupted ? Error(Code::CallCancelled, "interrupted; " + run + " goes on") : Status();
+}
+
+Result<int> carry_out_review(Session& session, const Arguments& given, const ReviewContent& review,
+                             ReviewChoice choice, ReviewMarks& marks) {
+  Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace"});
+  arguments.add("RUN", review.run);
+  session.when_idle = WhenIdle::kStart;
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_TRY(demand_same_work(*api, review));
+  if (choice == ReviewChoice::kSendBack) {
+    EZ_ASSIGN(const Value answer, send_review_back(*api, review, marks));
+    marks.comments.clear();
+    const std::string next = printable(answer.string_or("run", review.run));
+    session.out << "Sent back. `ez follow " << next << "` follows the work; then `ez review " << next
+                << "` shows what is new.\n";
+    return kExitOk;
+  }
+  if (choice == ReviewChoice::kDiscard) {
+    EZ_TRY(api->post(run_target(review.run, is_over(review.state) ? "/discard" : "/cancel"), Value::Map{}));
+    session.out << "Discarded.";
+    if (!review.head.empty())
+      session.out << " `git branch NAME " << printable(review.head.substr(0, 12))
+                  << "` brings the work back.";
+    session.out << "\n";
+    return kExitOk;
+  }
+  for (const std::string& task : review.waiting)
+    EZ_TRY(api->post(task_target(review.run, task, "/approve"), Value::Map{}));
+  if (!is_over(review.state)) EZ_TRY(await_run(session, arguments, review.run));
+  if (choice == ReviewChoice::kPullRequest) return pr_command().run(session, arguments);
+  arguments.add("unchecked", "");  // they have seen the verdict
+  return apply_command().run(session, arguments);
+}
+
+}  // namespace ez::cli

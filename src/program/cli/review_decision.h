@@ -1,0 +1,18 @@
+// Carries out what a person has chosen on the review screen.
+#pragma once
+
+#include "cli/review_browser.h"
+#include "cli/session.h"
+
+namespace ez::cli {
+
+// Starts a server if none runs. Comments that were sent leave `marks`. WRONG_STATE when the work is no longer
+// that of `review`.
+[[nodiscard]] Result<int> carry_out_review(Session& session, const Arguments& given,
+                                           const ReviewContent& review, ReviewChoice choice,
+                                           ReviewMarks& marks);
+
+// Follows the run until it is over or waits for a person. CALL_CANCELLED after a signal.
+[[nodiscard]] Status await_run(Session& session, const Arguments& arguments, const std::string& run);
+
+}  // namespace ez::cli

@@ -1,0 +1,243 @@
+#include "cli/review_rows.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/ascii.h"
+#include "base/split.h"
+#include "cli/review_lines.h"
+#include "cli/text.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::size_t kFindingMargin = 3;  // lines on each side
+constexpr std::size_t kMaxPlainLines = 24, kMaxPlainNoteLines = 8, kMaxPlainFiles = 40,
+                      kMaxPlainColumns = 400;
+
+std::string files_counted(std::int64_t count) {
+  return std::to_string(count) + (count == 1 ? " file" : " files");
+}
+
+std::string lines_counted(std::int64_t added, std::int64_t removed) {
+  return "+" + std::to_string(added) + " -" + std::to_string(removed);
+}
+
+void add_text_rows(ReviewRows& rows, const ReviewRow& title, std::string_view text, std::size_t most) {
+  if (strip(text).empty()) return;
+  rows.push_back(title);
+  for (std::string& line : split_ended(indented_lines(text, "  ", most), '\n'))
+    rows.push_back({std::move(line)});
+}
+
+ReviewRow code_row(const PatchLine& line, const std::string& path, const ReviewFile* file) {
+  if (line.sign == '@' || line.sign == '\\') return {printable(line.text), "36", file};
+  const std::string number = std::to_string(line.sign == '-' ? line.old_line : line.line);
+  std::string text = padded("", kCodeGutter - 2 - std::min(number.size(), kCodeGutter - 2)) + number + " ";
+  for (const char c : line.text) text.append(c == '\t' ? 4 : 1, c == '\t' ? ' ' : c);
+  if (text.ends_with('\r')) text.pop_back();
+  return {printable(text),
+          line.sign == '+'   ? "32"
+          : line.sign == '-' ? "31"
+                             : "",
+          file, printable(path) + (line.sign == '-' ? ", removed line " : ":") + number};
+}
+
+std::vector<PatchLine> lines_of_file(const ReviewContent& review, const ReviewFile& file) {
+  if (file.patch || file.binary || !review.load_patch) return patch_lines(file.patch.value_or(""));
+  return patch_lines(review.load_patch(file.path).value_or(""));
+}
+
+ReviewRows location_rows(const ReviewContent& review, const ReviewFinding& finding,
+                         const verdict::Location& location) {
+  const ReviewFile* file = review.find(location.file, finding.task);
+  const auto lines = file == nullptr ? std::vector<PatchLine>() : lines_of_file(review, *file);
+  ReviewRows rows;
+  std::size_t next = 0;
+  for (const std::size_t at : lines_of_finding(lines, finding, location)) {
+    std::size_t from = at;
+    while (from > next && at - from < kFindingMargin && lines[from - 1].sign != '@') --from;
+    if (from > next && !rows.empty()) rows.push_back({"    …", "", file});
+    for (next = std::max(next, from);
+         next < lines.size() && next <= at + kFindingMargin && lines[next].sign != '@'; ++next)
+      rows.push_back(code_row(lines[next], location.file, file));
+  }
+  if (rows.empty() && &location == finding.locations.data()) {
+    std::int64_t line = finding.excerpt_line;
+    for (const std::string& text : split_ended(finding.excerpt, '\n'))
+      rows.push_back(code_row({' ', line++, 0, " " + text}, location.file, file));
+  }
+  rows.insert(
+      rows.begin(),
+      {printable(location.file) + (location.line > 0 ? ":" + std::to_string(location.line) : ""), "1", file});
+  return rows;
+}
+
+void add_probe_rows(ReviewRows& rows, const verdict::Probe& probe, std::size_t most) {
+  const auto add = [&](const std::string& when, const verdict::ProbeRun& ran) {
+    const std::string result = ran.status == 0 ? "passes" : "fails with status " + std::to_string(ran.status);
+    add_text_rows(rows, {when + " the change, the probe " + result + ":", ran.status == 0 ? "32;1" : "31;1"},
+                  strip(ran.output).empty() ? "(no output)" : ran.output, most);
+  };
+  add("Before", probe.before);
+  add("After", probe.after);
+  add_text_rows(rows, {"The author disputes it:", "1"}, probe.dispute, most);
+  add_text_rows(rows, {"The probe:", "1"}, probe.script, most);
+}
+
+std::string review_files_text(const ReviewContent& review) {
+  std::string out;
+  std::set<std::string> groups;
+  std::size_t named = 0;
+  for (const ReviewFile& file : review.files) {
+    if (groups.insert(file.group).second) out += group_title(review.files, file.group) + "\n";
+    if (!file.folded && ++named <= kMaxPlainFiles)
+      out += "  " + clipped(file_title(file), kMaxPlainColumns) + "\n";
+    if (!file.folded && named == kMaxPlainFiles + 1) out += "  …\n";
+  }
+  return out;
+}
+
+std::string review_commands_text(const ReviewContent& review) {
+  std::vector<std::vector<std::string>> rows;
+  const auto add = [&](const std::string& command, const std::string& effect) {
+    rows.push_back({"", printable(command), effect});
+  };
+  const std::string& run = review.run;
+  if (!review.head.empty())
+    add("git diff " + review.base.substr(0, 12) + " " + review.head.substr(0, 12), "shows the whole change");
+  for (const std::string& task : review.waiting) {
+    add("ez approve " + run + " " + task, "accepts it");
+    add("ez retry " + run + " " + task + " -m TEXT", "sends it back");
+  }
+  const std::string when = review.waiting.empty() ? "" : ", once it is accepted";
+  const bool is_unchecked = review.verdict.outcome == verdict::Outcome::kNotChecked;
+  if (review.offers("apply"))
+    add("ez apply " + run + (is_unchecked ? " --unchecked" : ""), "merges it into your branch" + when);
+  if (review.offers("pull_request")) add("ez pr " + run, "opens a pull request" + when);
+  if (review.offers("send_back") && review.waiting.empty() && !review.authors.empty()) {
+    add(review.kind == "goal"  ? "ez goal change " + run + " TEXT"
+        : review.kind == "job" ? "ez do --run " + run + " TEXT"
+                               : "ez retry " + run + " " + review.authors[0] + " --redo -m TEXT",
+        "sends it back");
+  }
+  if (review.offers("discard") && !review.waiting.empty()) add("ez cancel " + run, "discards it");
+  return table_text(rows);
+}
+
+}  // namespace
+
+char finding_key(std::size_t index) {
+  constexpr std::string_view kKeys = "123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+  return index < kKeys.size() ? kKeys[index] : '-';
+}
+
+std::string review_title(const ReviewContent& review) {
+  std::string title = printable(review.run) + " " + lower(title_of(review.verdict.outcome)) +
+                      (review.applied ? ", applied: " : ": ") +
+                      files_counted(std::ssize(review.files) + review.more_files) + ", " +
+                      lines_counted(review.added, review.removed);
+  // Several checks may share tests, so their counts do not add up.
+  const auto has_counts = [](const verdict::Step& step) { return step.tests.has_value(); };
+  if (std::ranges::count_if(review.verdict.steps, has_counts) != 1) return title;
+  const verdict::Step& step = *std::ranges::find_if(review.verdict.steps, has_counts);
+  if (step.result == verdict::StepResult::kNotTried) return title;
+  title +=
+      "; " + std::to_string(step.tests->passed) + (step.tests->passed == 1 ? " test passes" : " tests pass");
+  return step.tests->failed == 0 ? title : title + ", " + std::to_string(step.tests->failed) + " failed";
+}
+
+ReviewRow finding_row(const ReviewContent& review, std::size_t index) {
+  using enum verdict::Severity;
+  std::size_t width = 0;
+  for (const ReviewFinding& one : review.findings) width = std::max(width, one.label.size());
+  const ReviewFinding& finding = review.findings[index];
+  return {finding_key(index) + printable((finding.severity == kReview ? "! " : "  ") +
+                                         padded(finding.label, width) + "  " + finding.subject),
+          finding.severity == kReview    ? "31;1"
+          : finding.severity == kWarning ? "35"
+                                         : ""};
+}
+
+std::string file_title(const ReviewFile& file) {
+  const std::string how = file.status == "A"      ? ", new"
+                          : file.status == "D"    ? ", deleted"
+                          : file.old_path.empty() ? ""
+                                                  : ", was " + file.old_path;
+  return printable(file.path + "  " + (file.binary ? "binary" : lines_counted(file.added, file.removed)) +
+                   how);
+}
+
+std::string group_title(const std::vector<ReviewFile>& files, const std::string& group) {
+  return printable(group) + ", " + files_counted(std::ranges::count(files, group, &ReviewFile::group));
+}
+
+ReviewRows summary_rows(const ReviewContent& review, std::size_t most) {
+  ReviewRows rows{{printable(review.verdict.headline()), "1"}};
+  for (const std::string& line : review.verdict.lines()) rows.push_back({"  " + printable(line)});
+  add_text_rows(rows, {"The author says:", "1"}, review.summary, most);
+  add_text_rows(rows, {"The reviewer says:", "1"}, review.review_summary, most);
+  return rows;
+}
+
+ReviewRows finding_rows(const ReviewContent& review, std::size_t index, std::size_t most) {
+  const ReviewFinding& finding = review.findings[index];
+  ReviewRows rows{finding_row(review, index)};
+  if (finding.text != finding.subject) rows.push_back({"   " + printable(finding.text)});
+  std::size_t room = most * 2;
+  for (const verdict::Location& location : finding.locations) {
+    const ReviewRows lines = location_rows(review, finding, location);
+    const std::size_t shown = std::min({lines.size() - 1, most, room});
+    room -= shown;
+    std::copy_n(lines.begin(), shown + 1, std::back_inserter(rows));
+    if (shown > 0 && shown + 1 < lines.size())
+      rows.push_back({"    … and " + std::to_string(lines.size() - shown - 1) + " more", "", lines[0].file,
+                      lines[shown].place});
+  }
+  if (finding.probe) add_probe_rows(rows, *finding.probe, most);
+  add_text_rows(rows, {"To repeat it:", "1"}, finding.command, most);
+  return rows;
+}
+
+ReviewRows file_rows(const ReviewContent& review, const ReviewFile& file) {
+  const std::vector<PatchLine> lines = lines_of_file(review, file);
+  std::map<std::size_t, std::set<std::size_t>> findings;  // by their first line
+  for (std::size_t i = 0; i < review.findings.size(); ++i) {
+    for (const verdict::Location& location : review.findings[i].locations) {
+      if (location.file != file.path && location.file != file.old_path) continue;
+      const auto found = lines_of_finding(lines, review.findings[i], location);
+      findings[found.empty() ? 0 : found[0]].insert(i);
+    }
+  }
+  ReviewRows rows{{file_title(file), "1", &file}};
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    if (const auto here = findings.find(i); here != findings.end()) {
+      for (const std::size_t index : here->second) rows.emplace_back(finding_row(review, index)).file = &file;
+    }
+    rows.push_back(code_row(lines[i], file.path, &file));
+  }
+  if (lines.empty() && file.added + file.removed > 0)
+    rows.push_back({"Its patch could not be loaded; `git diff` shows it.", "", &file});
+  return rows;
+}
+
+std::string review_text(const ReviewContent& review) {
+  std::string out = review_title(review) + "\n";
+  const auto add = [&](const ReviewRows& rows) {
+    for (const ReviewRow& row : rows) out += clipped(row.text, kMaxPlainColumns) + "\n";
+    out += "\n";
+  };
+  ReviewRows list;
+  for (std::size_t i = 0; i < review.findings.size(); ++i) list.push_back(finding_row(review, i));
+  add(list);
+  add(summary_rows(review, kMaxPlainNoteLines));
+  for (std::size_t i = 0; i < review.findings.size(); ++i) {
+    const bool is_note = review.findings[i].severity == verdict::Severity::kNote;
+    const ReviewRows rows = finding_rows(review, i, is_note ? kMaxPlainNoteLines : kMaxPlainLines);
+    if (rows.size() > 1) add(rows);
+  }
+  return out + review_files_text(review) + "\n" + review_commands_text(review);
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,97 @@
+#include "cli/review_screen.h"
+
+#include <unistd.h>
+
+#include "cli/commands/commands.h"
+#include "cli/full_screen.h"
+#include "cli/keyboard.h"
+#include "cli/repository.h"
+#include "cli/review_decision.h"
+#include "cli/text.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::chrono::minutes kReviewIdleTime{1};
+
+Result<ReviewContent> load_review(Api& api, const std::string& run) {
+  EZ_ASSIGN(const Value view, api.get(run_target(run, "/review")));
+  ReviewContent review = read_review(view);
+  if (apply_command().run == nullptr) std::erase(review.actions, "apply");
+  review.load_patch = [&api, run](const std::string& path) -> std::optional<std::string> {
+    const auto alone = api.get(run_target(run, "/review?path=" + encode(path)));
+    const auto files = alone.ok() ? read_review(*alone).files : std::vector<ReviewFile>();
+    return files.empty() ? std::nullopt : files[0].patch;
+  };
+  return review;
+}
+
+// Where the server cannot tell, the whole change is shown.
+void load_review_news(Api& api, const std::string& last_head, ReviewContent& review) {
+  if (last_head.empty() || last_head == review.head) return;
+  const auto view = api.get(run_target(review.run, "/review?since=" + encode(last_head)));
+  if (!view.ok() || view->string_or("since", "").empty()) return;
+  if (auto files = read_review(*view).files; !files.empty()) review.news = std::move(files);
+}
+
+Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& marks) {
+  StopSignals signals;
+  EZ_ASSIGN(const std::unique_ptr<FullScreen> screen, FullScreen::enter());
+  discard_typed_input();
+  ReviewBrowser browser(review, marks, FullScreen::limits());
+  while (true) {
+    browser.resize(FullScreen::limits());
+    screen->draw(browser.draw());
+    const auto keys = screen->wait_for_keys(signals, kReviewIdleTime);
+    if (!keys) return ReviewChoice::kInterrupted;
+    if (const auto choice = browser.press(*keys)) return *choice;
+  }
+}
+
+}  // namespace
+
+Result<int> show_review(Session& session, const Arguments& arguments, const std::string& run) {
+  Session reader(session.ports, session.out, session.err);
+  reader.when_idle = WhenIdle::kRead;
+  EZ_ASSIGN(const auto api, reader.connect(arguments));
+  EZ_ASSIGN(ReviewContent review, load_review(*api, run));
+  EZ_ASSIGN(const Value summary, api->get(run_target(run, "?tasks=false")));
+  const std::string folder(summary.string_or("repository", ""));
+  // Only a running server knows its forges.
+  if (reader.reads_data() && review.offers("apply") &&
+      (!folder.starts_with('/') || !remote_addresses(folder).empty()))
+    review.actions.emplace_back("pull_request");
+  if (arguments.has("plain") || !is_live_terminal() || ::isatty(STDIN_FILENO) != 1 || review.files.empty()) {
+    session.out << review_text(review);
+    return kExitOk;
+  }
+  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+  // Each review of a person's own change is a new run, on the same base.
+  const std::string key = folder + " " + (review.kind == "review" ? review.base : run);
+  std::optional<ReviewMarks> kept = load_review_marks(data, key);
+  if (!kept)
+    kept = load_review_marks(data, folder + " " + std::string(summary.string_or("resumed_from", "")));
+  ReviewMarks marks = kept.value_or(ReviewMarks());
+  load_review_news(*api, std::exchange(marks.head, review.head), review);
+  const auto save = [&] {
+    if (const Status saved = save_review_marks(data, key, marks); !saved.ok())
+      session.err << "note: your marks and comments are not kept: " << printable(saved.error().message())
+                  << "\n";
+  };
+  session.out.flush();
+  EZ_ASSIGN(const ReviewChoice choice, browse_review(review, marks));
+  save();
+  if (choice == ReviewChoice::kInterrupted) return kExitInterrupted;
+  session.out << review_title(review) << std::endl;
+  if (choice == ReviewChoice::kLeave) {
+    for (std::size_t i = 0; i < review.findings.size(); ++i)
+      session.out << finding_row(review, i).text << "\n";
+    if (!marks.comments.empty()) session.out << "Your comments are kept, and not sent yet.\n";
+    return kExitOk;
+  }
+  Result<int> status = carry_out_review(session, arguments, review, choice, marks);
+  if (choice == ReviewChoice::kSendBack) save();
+  return status;
+}
+
+}  // namespace ez::cli
