@@ -102,6 +102,10 @@ class MoreProbesTest(ProbeCase):
         self.assert_kinds(review, "probe_regression", "probe_unmet")
         self.assertEqual((review["findings"][0]["probe"]["dispute"], self.log.count("review, round"), self.log.count("is started again")), ("No.", 2, 2))
 
+    def test_code_that_replaces_a_bent_test_is_searched(self):
+        author = f'if grep -q "another look" $PROMPT; then {writes(PROJECT)}{FAULTY}else echo pass > tests/test_shop.py; fi'
+        self.assert_kinds(self.review(hands_in(EMPTY), author), "probe_regression")
+
     def test_a_fix_without_a_test_is_named(self):
         self.assertIn("without a test", self.review(hands_in(EMPTY), then(FIX))["findings"][0]["text"])
         self.assertEqual(self.log.count("review, round"), 1)
@@ -145,7 +149,7 @@ class MoreProbesTest(ProbeCase):
 class MoreModelsTest(PromptCase):
     def begin(self, *reviewer: tuple, **keys) -> str:
         self.commit(PROJECT)
-        return self.start([shell(FAULTY), FINISH, *reviewer], verify=VERIFY, review={"probes": True}, **keys)
+        return self.start([shell(FAULTY), FINISH, *reviewer, ("finish", {"output": {}})], verify=VERIFY, review={"probes": True}, **keys)
 
     def reason(self, run: str) -> str:
         self.summary(run)

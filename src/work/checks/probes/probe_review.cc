@@ -89,9 +89,12 @@ ProbeReview::ProbeReview(Workplace& place, Reviewer reviewer, const orchestratio
 
 Status ProbeReview::judge(const WorkChanges& changes, Examination& examination) {
   const std::string flags = flags_section(examination);
-  if (!record) {
-    if (flags.empty() && changes.paths(affects_behaviour).empty()) return {};
-    record.emplace();
+  if (!record && flags.empty() && changes.paths(affects_behaviour).empty()) return {};
+  const bool outdated = is_outdated(changes);
+  if (outdated) record->reason = "its code was changed after the review";
+  if (!record || (outdated && calls_ < rules_.rounds)) {
+    const std::int64_t spent = record ? record->cost_microusd : 0;
+    record.emplace().cost_microusd = spent;
     if (const Status searched = search(changes, examination); !searched.ok())
       record->reason = searched.error().message();
     if (!record->answered) place_.log().note("not reviewed: " + record->reason);
@@ -101,7 +104,6 @@ Status ProbeReview::judge(const WorkChanges& changes, Examination& examination) 
   }
   if (place_.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during the review");
   if (!record->answered) return {};
-  record->rounds = std::max<std::int64_t>(record->rounds, 1);
   const auto answers = flag_answers_.find(flags);
   record->asked =
       settle_flags(place_.item(), answers == flag_answers_.end() ? Value() : answers->second, examination);
@@ -114,6 +116,12 @@ Status ProbeReview::judge(const WorkChanges& changes, Examination& examination) 
   if (!details.empty()) examination.details.insert(0, std::string(strip(details)) + "\n\n");
   examination.evidence.set("doubts", name_values(finding_texts(examination.doubts)));
   return {};
+}
+
+bool ProbeReview::is_outdated(const WorkChanges& changes) const {
+  if (!record || !record->answered || !record->findings.empty()) return false;
+  const auto since = WorkChanges::read(*place_.workspace().git(), paths_, probed_, changes.work());
+  return since.ok() && !since->paths(affects_behaviour).empty();
 }
 
 std::string ProbeReview::request_section() const {
@@ -130,7 +138,7 @@ std::string ProbeReview::search_prompt(const ReviewParts& all, const ReviewPart&
   out += quoted_section(all.parts.size() == 1 ? "The change" : "Your part of the change", part.diff);
   if (!all.others.empty()) out += quoted_section("Also changed", name_list(all.others));
   out += quoted_section("Some uses of the changed names", part.callers);
-  return out + quoted_section("The check, which passed",
+  return out + quoted_section("The check that ez ran",
                               shortened(place_.job().secrets.masked(place_.item().verify), 600));
 }
 
@@ -143,6 +151,7 @@ Status ProbeReview::search(const WorkChanges& changes, const Examination& examin
   EZ_ASSIGN(const ReviewParts all, review_parts(*place_.workspace().git(), paths_, changes));
   probed_ = changes.work();
   has_news_ = true;
+  record->rounds = calls_;
   trials_.emplace(place_, paths_, changes.base(), probed_, examination.work.process.duration);
   record->unread = all.unread;
   if (!all.unread.empty()) record->reason = "the change is too large to be read whole";

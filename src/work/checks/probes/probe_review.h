@@ -1,5 +1,5 @@
 // The review of one attempt by probes (docs/workflows/probes.md). The reviewer searches once. After that ez
-// runs the probes itself, and asks again only about disputes and new changes to tests.
+// runs the probes itself, and asks again only about disputes and changes that no finding has caused.
 //
 // Threads: of the Workplace.
 #pragma once
@@ -31,6 +31,8 @@ class ProbeReview {
   std::optional<ReviewRecord> record;
 
  private:
+  // Whether the code has changed since the search, and not to fix a finding.
+  [[nodiscard]] bool is_outdated(const WorkChanges& changes) const;
   [[nodiscard]] Status search(const WorkChanges& changes, const Examination& examination);
   [[nodiscard]] std::string search_prompt(const ReviewParts& all, const ReviewPart& part) const;
   void take_findings(const Value& answer, const std::string& commit);
