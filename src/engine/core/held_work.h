@@ -18,6 +18,10 @@ inline constexpr std::string_view kTestReviewNeeded = "TEST_REVIEW_NEEDED";
   return code == kReviewNeeded || code == kTestReviewNeeded;
 }
 
+[[nodiscard]] inline bool needs_review(const Task& task) {
+  return task.state == TaskState::kConflict && task.get().error.code == kReviewNeeded;
+}
+
 [[nodiscard]] inline std::string held_work_message(const TaskDetail& detail) {
   if (detail.error.code == kTestReviewNeeded)
     return "The test for this task is on " + detail.branch +

@@ -2,6 +2,7 @@
 
 #include "base/value_members.h"
 #include "config/repository_source.h"
+#include "core/held_work.h"
 #include "core/run_title.h"
 #include "core/variables.h"
 #include "core/view_number.h"
@@ -81,6 +82,14 @@ std::int64_t cost_of_children(const Run& run) {
   return microusd;
 }
 
+bool has_work_to_review(const Run& run) {
+  if (run.counts[static_cast<int>(TaskState::kConflict)] == 0) return false;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (needs_review(run.tasks[i])) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Value::List pull_requests_of(const Run& run) {
@@ -124,6 +133,7 @@ Value run_digest(const Run& run) {
   if (Value::List requests = pull_requests_of(run); !requests.empty())
     digest.emplace_back("pull_requests", std::move(requests));
   if (waits_for_review(run)) digest.emplace_back("waiting_for_review", true);
+  if (has_work_to_review(run)) digest.emplace_back("needs_review", true);
   if (run.subscription_microusd != 0) digest.emplace_back("subscription_microusd", run.subscription_microusd);
   if (run.extra_usage_microusd != 0) digest.emplace_back("extra_usage_microusd", run.extra_usage_microusd);
   if (run.cost_microusd == 0) return digest;
@@ -138,6 +148,7 @@ void show_digest(const Value& digest, Value& view) {
   for (const std::string_view key : {"subscription_microusd", "extra_usage_microusd"}) {
     if (const Value* amount = digest.find(key)) view.set(key, *amount);
   }
+  if (digest.bool_or("needs_review", false)) view.set("needs_review", true);
   view.set("pull_requests", list_at(digest, "pull_requests"));
   view.set("waiting_for_review", digest.bool_or("waiting_for_review", false));
 }

@@ -128,6 +128,7 @@ Offer Actions::of_run(const Deferred& caller, const core::Run& run) const {
   consider("signal", "/signals/{name}");
   consider("migrate", "/migrate");
   consider("pull_request", "/pull-requests");
+  consider("discard", "/discard");
   consider("change_goal", "/goal/changes", going_on);
   consider("edit_goal", "/goal/edits", Demand{Permission::kWorkflowWrite, {run.definition().name}});
   return offer;

@@ -11,6 +11,7 @@
 #include "api/monitoring.h"
 #include "api/queue_consumers.h"
 #include "api/repositories.h"
+#include "api/review.h"
 #include "api/review_comments.h"
 #include "api/revocations.h"
 #include "api/secrets.h"
@@ -112,6 +113,7 @@ void Api::add_routes(Router& router) {
   add_forge_setup_routes(router, context);
   add_answer_link_routes(router, context);
   add_trigger_routes(router, context);
+  add_review_routes(router, context);
   add_action_routes(router, context);
   add_waiting_routes(router, context);
   add_openapi_routes(router, context, first_route);

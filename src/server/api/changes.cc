@@ -10,7 +10,6 @@
 #include "api/repositories.h"
 #include "api/task_control.h"
 #include "config/repository_source.h"
-#include "git/workspace/changes.h"
 #include "git/workspace/run_merges.h"
 
 namespace ez::api {
@@ -20,11 +19,6 @@ using agents::Git;
 using security::Permission;
 
 constexpr std::int64_t kMaxAttempt = 1'000'000;
-
-struct Range {
-  std::string from, to;  // commits; empty: nothing was changed
-  bool merged = false;
-};
 
 Result<std::string> common_ancestor(const Git& git, const std::string& one, const std::string& other) {
   return git.text({"merge-base", one, other});
@@ -47,60 +41,11 @@ Result<std::string> unmerged_work(const Git& git, const core::Run& run, const co
   return git.commit_of(commit);
 }
 
-Result<Range> range_of_task(const Git& git, const core::Run& run, const core::Task& task,
-                            std::uint32_t attempt) {
-  const core::TaskDetail& detail = task.get();
-  if (!detail.head.empty() && attempt == task.attempt) {
-    EZ_ASSIGN(const std::string merge, git.commit_of(detail.head));
-    EZ_ASSIGN(const std::string before, git.commit_of(detail.head + "^1"));
-    EZ_ASSIGN(const std::string work, git.commit_of(detail.head + "^2"));
-    if (merge.empty()) {
-      return Error(Code::RepositoryInvalid,
-                   "the repository does not have the merge " + detail.head.substr(0, 64));
-    }
-    // Another merge stands there when the task had changed nothing.
-    if (!work.empty() && (detail.commit.empty() || work == detail.commit)) return Range{before, merge, true};
-    return Range{"", "", true};
-  }
-  EZ_ASSIGN(const std::string work, unmerged_work(git, run, task, attempt));
-  if (work.empty()) return Range{};
-  EZ_ASSIGN(std::string base, git.commit_of("refs/heads/" + run.branch));
-  if (base.empty()) base = run.start_commit.empty() ? "HEAD" : run.start_commit;
-  EZ_ASSIGN(const std::string from, common_ancestor(git, base, work));
-  return Range{from, work, false};
-}
-
-// From before its first merge to after its last one.
-Result<Range> range_of_run(const Git& git, const core::Run& run) {
-  std::vector<agents::MergedTask> merged;
-  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
-    const core::Task& task = run.tasks[i];
-    const core::TaskDetail& detail = task.get();
-    if (!detail.head.empty() && !task.seeded)
-      merged.push_back({run.key_of(task), detail.commit, detail.head});
-  }
-  if (merged.empty()) return Range{};
-  EZ_ASSIGN(const agents::RunMerges found,
-            agents::find_run_merges(git, to_text(run.id), merged, run.created_ms / 1000));
-  if (found.merges.empty()) return Range{};
-  return Range{found.merges.back().before, found.merges.front().commit, true};
-}
-
 Value text_or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
-
-Value file_view(const agents::FileChange& file) {
-  return Value(Value::Map{{"path", Value(file.path)},
-                          {"old_path", text_or_null(file.old_path)},
-                          {"status", Value(std::string(1, file.status))},
-                          {"binary", Value(file.binary)},
-                          {"added", Value(file.added)},
-                          {"removed", Value(file.removed)},
-                          {"patch", file.patch ? Value(*file.patch) : Value()}});
-}
 
 Result<Value> changes_view(const Services& services, const core::Run& run, std::optional<std::uint32_t> task,
                            std::int64_t attempt, std::optional<std::size_t> file) {
-  Range range;
+  CommitRange range;
   agents::Changes changes;
   if (!run.repository.empty()) {
     EZ_ASSIGN(const Git git, open_repository_of(services, run));
@@ -116,7 +61,7 @@ Result<Value> changes_view(const Services& services, const core::Run& run, std::
     }
   }
   Value::List files;
-  for (const agents::FileChange& one : changes.files) files.push_back(file_view(one));
+  for (const agents::FileChange& one : changes.files) files.push_back(changed_file_view(one));
   return Value(Value::Map{{"run", Value(to_text(run.id))},
                           {"task", task ? Value(run.key_of(run.tasks[*task])) : Value()},
                           {"from", text_or_null(range.from)},
@@ -153,6 +98,56 @@ Status show_changes(Context& context, Request& request, const DeferredPtr& answe
 }
 
 }  // namespace
+
+Result<CommitRange> range_of_task(const Git& git, const core::Run& run, const core::Task& task,
+                                  std::uint32_t attempt) {
+  const core::TaskDetail& detail = task.get();
+  if (!detail.head.empty() && attempt == task.attempt) {
+    EZ_ASSIGN(const std::string merge, git.commit_of(detail.head));
+    EZ_ASSIGN(const std::string before, git.commit_of(detail.head + "^1"));
+    EZ_ASSIGN(const std::string work, git.commit_of(detail.head + "^2"));
+    if (merge.empty()) {
+      return Error(Code::RepositoryInvalid,
+                   "the repository does not have the merge " + detail.head.substr(0, 64));
+    }
+    // Another merge stands there when the task had changed nothing.
+    if (!work.empty() && (detail.commit.empty() || work == detail.commit))
+      return CommitRange{before, merge, true};
+    return CommitRange{"", "", true};
+  }
+  EZ_ASSIGN(const std::string work, unmerged_work(git, run, task, attempt));
+  if (work.empty()) return CommitRange{};
+  EZ_ASSIGN(std::string base, git.commit_of("refs/heads/" + run.branch));
+  if (base.empty()) base = run.start_commit.empty() ? "HEAD" : run.start_commit;
+  EZ_ASSIGN(const std::string from, common_ancestor(git, base, work));
+  return CommitRange{from, work, false};
+}
+
+Result<CommitRange> range_of_run(const Git& git, const core::Run& run) {
+  std::vector<agents::MergedTask> merged;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    const core::TaskDetail& detail = task.get();
+    if (!detail.head.empty() && !task.seeded)
+      merged.push_back({run.key_of(task), detail.commit, detail.head});
+  }
+  if (merged.empty()) return CommitRange{};
+  EZ_ASSIGN(const agents::RunMerges found,
+            agents::find_run_merges(git, to_text(run.id), merged, run.created_ms / 1000));
+  if (found.merges.empty()) return CommitRange{};
+  return CommitRange{found.merges.back().before, found.merges.front().commit, true};
+}
+
+Value changed_file_view(const agents::FileChange& file) {
+  return Value(Value::Map{{"path", Value(file.path)},
+                          {"old_path", text_or_null(file.old_path)},
+                          {"status", Value(std::string(1, file.status))},
+                          {"blob", text_or_null(file.blob)},
+                          {"binary", Value(file.binary)},
+                          {"added", Value(file.added)},
+                          {"removed", Value(file.removed)},
+                          {"patch", file.patch ? Value(*file.patch) : Value()}});
+}
 
 Result<Git> open_repository_of(const Services& services, const core::Run& run) {
   EZ_ASSIGN(const std::string folder,

@@ -1,14 +1,25 @@
-// Where the work of a task is that was not merged.
+// Where the work of a run or a task is in its repository.
 #pragma once
 
 #include <string>
 
 #include "core/run.h"
-#include "git/workspace/git.h"
+#include "git/workspace/changes.h"
 
 namespace ez::api {
 
 struct Services;
+
+struct CommitRange {
+  std::string from, to;  // commits; empty: nothing was changed
+  bool merged = false;
+};
+
+// From before its first merge to after its last one.
+[[nodiscard]] Result<CommitRange> range_of_run(const agents::Git& git, const core::Run& run);
+[[nodiscard]] Result<CommitRange> range_of_task(const agents::Git& git, const core::Run& run,
+                                                const core::Task& task, std::uint32_t attempt);
+[[nodiscard]] Value changed_file_view(const agents::FileChange& file);
 
 // The run's repository, or the server's mirror of it.
 [[nodiscard]] Result<agents::Git> open_repository_of(const Services& services, const core::Run& run);

@@ -37,6 +37,8 @@ std::vector<FileChange> files_of(std::string_view text) {
     const std::string head(take_until(text, '\0'));
     FileChange file;
     file.status = head[head.rfind(' ') + 1];
+    if (const auto words = split_between(head, ' '); file.status != 'D' && words.size() > 3)
+      file.blob = words[3];
     file.path = take_until(text, '\0');
     if (file.status == 'R' || file.status == 'C')
       file.old_path = std::exchange(file.path, take_until(text, '\0'));
@@ -75,7 +77,7 @@ std::string hunks_of(std::string_view section) {
 
 Result<Changes> read_changes(const Git& git, const std::string& from, const std::string& to,
                              std::optional<std::size_t> only) {
-  GitCall list = diff_call({"--raw", "--numstat", "-z"}, from, to);
+  GitCall list = diff_call({"--raw", "--no-abbrev", "--numstat", "-z"}, from, to);
   list.max_output_bytes = kMaxListBytes;
   EZ_ASSIGN(const std::string listed, git.text(list));
   Changes out;

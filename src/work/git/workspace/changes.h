@@ -25,6 +25,7 @@ struct FileChange {
   bool binary = false;
   std::int64_t added = 0, removed = 0;  // lines
   std::optional<std::string> patch;     // its hunks as git writes them; absent when it is too large
+  std::string blob = "";                // the id of its new content; empty when it was deleted
 };
 
 struct Changes {

@@ -1,0 +1,208 @@
+#include "api/review.h"
+
+#include <algorithm>
+
+#include "api/actions.h"
+#include "api/review_view.h"
+#include "base/fields.h"
+#include "base/value_members.h"
+#include "config/repository_source.h"
+#include "core/view.h"
+#include "git/workspace/git_run_branch.h"
+#include "http/gate.h"
+#include "identity/records.h"
+#include "jobs/apply.h"
+#include "security/confinement.h"
+#include "teamwork/publishing/target.h"
+#include "teamwork/teamwork.h"
+
+namespace ez::api {
+namespace {
+
+using security::Permission;
+
+constexpr std::chrono::seconds kDiscardLockWait{10};
+constexpr std::size_t kMaxOntoBytes = 1'024;
+
+// The branch to which the server may apply the run for this caller; empty: none. The checkout has to be
+// plainly the caller's: they hold the token file of a single server, call from its machine and started the
+// run.
+std::string callers_branch(const Services& services, const Deferred& caller, const core::Run& run,
+                           const agents::Git& git) {
+  const bool is_theirs = caller.principal() == identity::kTokenFilePrincipal &&
+                         run.principal == caller.principal() && caller.caller().client.empty() &&
+                         http::is_loopback_name(caller.question(Permission::kSelf, "").address) &&
+                         services.member == nullptr && !config::is_mirrored(run.repository) &&
+                         !git.top().empty();
+  if (!is_theirs) return "";
+  agents::GitCall call;
+  call.arguments = {"symbolic-ref", "--quiet", "--short", "HEAD"};
+  call.git_dir = git.own_dir();
+  const Result<std::string> branch = git.text(call);
+  return branch.ok() ? *branch : "";
+}
+
+// A branch that the workflow names may have other work, and a mirror's goes with its run.
+bool has_disposable_branch(const core::Run& run) {
+  return !run.head.empty() && !config::is_mirrored(run.repository) &&
+         agents::run_of_branch(run.branch) == to_text(run.id);
+}
+
+// The decisions that fit the state of the run and the rights of the caller.
+Value::List review_actions(const Services& services, const Actions& actions, const Deferred& caller,
+                           const core::Run& run, const Value& view, bool has_branch) {
+  if (member_at(view, "head").is_null() || view.string_or("kind", "") == "review") return {};
+  const Offer offer = actions.of_run(caller, run);
+  const auto may = [&](std::string_view name) { return std::ranges::count(offer.actions, Value(name)) > 0; };
+  const std::vector<std::string> waiting = texts_at(view, "waiting");
+  const bool may_approve = !waiting.empty() && std::ranges::all_of(waiting, [&](const std::string& task) {
+    return !actions.of_task(caller, run, run.find(task), {"approve"}).actions.empty();
+  });
+  const bool is_over = core::is_terminal(run.state);
+  const bool is_undecided = is_over && has_branch && !view.bool_or("applied", false);
+  Value::List out;
+  // A run that publishes its work opens the pull request itself.
+  const bool publishes = !run.definition().publish.is_null();
+  if (!publishes && (may_approve || (is_undecided && run.state == core::RunState::kSucceeded)))
+    out.emplace_back("apply");
+  if (publishes ? may_approve
+                : (may_approve || is_undecided) && may("pull_request") && services.teamwork != nullptr &&
+                      teamwork::first_project(services.teamwork->ports(), run).ok())
+    out.emplace_back("pull_request");
+  if (!list_at(view, "authors").empty() && may(run.goal && waiting.empty() ? "change_goal" : "retry"))
+    out.emplace_back("send_back");
+  if (is_over ? is_undecided && has_disposable_branch(run) && may("discard") : may("cancel"))
+    out.emplace_back("discard");
+  return out;
+}
+
+Result<Value> review_for_caller(const Services& services, const Actions& actions, const Deferred& caller,
+                                const core::Run& run, const agents::Git& git, const ReviewQuery& query) {
+  EZ_ASSIGN(Value view, review_view(git, run, query));
+  EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));
+  const bool has_result = core::is_terminal(run.state) && !run.head.empty();
+  view.set("applied", has_result && !git.top().empty() && jobs::is_applied(git.top(), run.head));
+  view.set("branch", run.head.empty() || tip.empty() ? Value() : Value(run.branch));
+  const std::string onto = callers_branch(services, caller, run, git);
+  view.set("apply_to", onto.empty() ? Value() : Value(onto));
+  view.set("actions", review_actions(services, actions, caller, run, view, has_result && !tip.empty()));
+  return view;
+}
+
+Result<Value> apply_for_caller(const Services& services, const Deferred& caller, const core::Run& run,
+                               const agents::Git& git, const std::string& onto) {
+  const std::string id = to_text(run.id), by_hand = "Run `ez apply " + id + "` in your checkout.";
+  const std::string branch = callers_branch(services, caller, run, git);
+  if (branch.empty())
+    return Error(Code::PermissionDenied,
+                 "the server applies work only to a branch that its owner has checked out", by_hand);
+  if (branch != onto) return Error(Code::WrongState, "the checkout is on " + branch + " now", by_hand);
+  EZ_TRY(security::confine_repository(run.repository, services.repository_roots));
+  jobs::Applying applying;
+  applying.repository = git.top();
+  applying.allows_unchecked = true;
+  // Their branch must have the base, or it would get commits that the review did not show.
+  EZ_ASSIGN(const CommitRange range, range_of_run(git, run));
+  applying.commit = run.start_commit.empty() ? range.from : run.start_commit;
+  const Status applied = jobs::apply_run(applying, core::run_view(run), [&](const std::string&) -> Status {
+    return Error(Code::WrongState, branch + " has new commits, with which the work has to be checked first");
+  });
+  if (!applied.ok()) return Error(Code::WrongState, applied.error().message(), by_hand);
+  return Value(Value::Map{{"run", id}, {"branch", branch}, {"commit", run.head}});
+}
+
+Result<Value> discard_run_branch(const Services& services, const core::Run& run, const agents::Git& git) {
+  const std::string id = to_text(run.id);
+  if (!core::is_terminal(run.state))
+    return Error(Code::WrongState, id + " is not over", "`ez cancel " + id + "` ends it.");
+  if (!has_disposable_branch(run))
+    return Error(Code::WrongState, id + " has no branch of its own in a local repository");
+  EZ_TRY(security::confine_repository(run.repository, services.repository_roots));
+  EZ_ASSIGN(const agents::FileLock lock, git.lock_branches(kDiscardLockWait));
+  EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));
+  if (!tip.empty()) {
+    EZ_ASSIGN(const std::string folder, git.checked_out_at(run.branch, lock));
+    if (!folder.empty())
+      return Error(Code::WrongState, run.branch + " is checked out in " + folder,
+                   "Switch to another branch first.");
+    EZ_ASSIGN(const bool deleted, git.move_branch(run.branch, "", run.head, "ez: discarded", lock));
+    if (!deleted)
+      return Error(Code::WrongState, run.branch + " has changed since the run ended",
+                   "`git branch -D " + run.branch + "` deletes it anyway.");
+  }
+  return Value(Value::Map{{"run", id}, {"branch", run.branch}, {"commit", run.head}});
+}
+
+// Answers with the result of `work`, which may wait for git.
+Status answer_from_repository(
+    Context& context, Request& request, const DeferredPtr& answer, Permission permission,
+    const std::function<Result<Value>(const core::Run&, const agents::Git&)>& work) {
+  EZ_ASSIGN(const RunId id, run_of(request));
+  with_run(context, answer, id, permission, [&context, answer, work](const Cow<core::Run>& run) {
+    if (run->repository.empty())
+      return answer->problem(Error(Code::WrongState, to_text(run->id) + " has no repository"));
+    transfer(context, answer, [&context, answer, work, run] {
+      const Result<agents::Git> git = open_repository_of(context.services, *run);
+      if (!git.ok()) return answer->problem(git.error());
+      answer->result(200, work(*run, *git));
+    });
+  });
+  return {};
+}
+
+Status show_review(Context& context, const std::shared_ptr<const Actions>& actions, Request& request,
+                   const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace", "since", "path"}));
+  ReviewQuery query;
+  if (const std::string* path = request.query.find("path")) query.path = *path;
+  if (const std::string* since = request.query.find("since")) {
+    if (!agents::is_object_id(*since))
+      return Error(Code::RequestInvalid, "since: must be the full id of a commit");
+    query.since = *since;
+  }
+  return answer_from_repository(
+      context, request, answer, Permission::kRunRead,
+      [&context, actions, answer, query](const core::Run& run, const agents::Git& git) {
+        return review_for_caller(context.services, *actions, *answer, run, git, query);
+      });
+}
+
+Status apply_reviewed_run(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const Value body, request.json_object());
+  Fields fields(body);
+  const std::string onto = fields.need_line("branch", kMaxOntoBytes);
+  EZ_TRY(fields.done());
+  return answer_from_repository(context, request, answer, Permission::kRunControl,
+                                [&context, answer, onto](const core::Run& run, const agents::Git& git) {
+                                  return apply_for_caller(context.services, *answer, run, git, onto);
+                                });
+}
+
+Status discard_reviewed_run(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const Value body, request.json_object());
+  EZ_TRY(Fields(body).done());
+  return answer_from_repository(context, request, answer, Permission::kRunControl,
+                                std::bind_front(discard_run_branch, std::cref(context.services)));
+}
+
+}  // namespace
+
+void add_review_routes(Router& router, Context& context) {
+  add_route(router, context,
+            {Method::kPost, "/v1/runs/{run}/apply", Permission::kRunControl,
+             "Apply the work of a run to your checkout", apply_reviewed_run});
+  add_route(router, context,
+            {Method::kPost, "/v1/runs/{run}/discard", Permission::kRunControl,
+             "Delete the branch of a finished run", discard_reviewed_run});
+  const auto actions = std::make_shared<const Actions>(router, *context.services.authorizer);
+  Route route;
+  route.pattern = "/v1/runs/{run}/review";
+  route.permission = Permission::kRunRead;
+  route.summary = "The findings and files of a run, for its review";
+  route.body_limit = kSmallBody;
+  route.asks_again = true;
+  route.handler = handler(context, std::bind_front(show_review, std::ref(context), actions));
+  router.add(std::move(route));
+}
+
+}  // namespace ez::api

@@ -1,0 +1,11 @@
+// The review of a run, and the decisions on its work (docs/adr/0255-one-review-view.md).
+#pragma once
+
+#include "api/context.h"
+
+namespace ez::api {
+
+// Call it after the other routes that act on runs have been added.
+void add_review_routes(Router& router, Context& context);
+
+}  // namespace ez::api
