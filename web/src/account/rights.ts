@@ -20,7 +20,7 @@ export interface Caller {
 }
 
 export type RunRight =
-  | "cancel" | "pause" | "resume" | "retry" | "start" | "budget" | "change_goal" | "edit_goal"
+  | "cancel" | "pause" | "resume" | "retry" | "start" | "budget" | "change_goal" | "edit_goal" | "pull_request" | "discard"
   | "approve" | "reject" | "answer" | "tell" | "take_over";
 
 export const CallerContext = createContext<Caller | undefined>(undefined);

@@ -1,4 +1,5 @@
 // What the API answers, as far as the console reads it; /openapi.json has all of it.
+import type { WorkFinding } from "./review";
 
 export type RunState = "running" | "paused" | "queued" | "succeeded" | "failed" | "cancelled";
 export type TaskState =
@@ -50,6 +51,7 @@ export interface Run {
   issue: { url: string; number: number; key?: string } | null;
   pull_requests: PullRequest[];
   waiting_for_review: boolean;
+  needs_review?: boolean;
   progress: { done: number; total: number };
   labels?: Record<string, string>;
   priority?: string;
@@ -153,16 +155,11 @@ export interface Step {
   result: "passed" | "failed" | "not_tried";
   text: string;
 }
-export interface Finding {
-  severity: "review" | "warning" | "note";
-  task: string | null;
-  text: string;
-}
 export interface Verdict {
   outcome: "pending" | "checked" | "partly_checked" | "not_checked" | "needs_review" | "failed" | "blocked" | "answered" | "unchanged";
   headline: string;
   steps: Step[];
-  findings: Finding[];
+  findings: WorkFinding[];
   left_out: number;
 }
 export interface Approval {
@@ -241,6 +238,7 @@ export interface FileChange {
   added: number;
   removed: number;
   patch: string | null;
+  blob: string | null;
 }
 export interface Changes {
   from: string | null;

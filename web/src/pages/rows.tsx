@@ -46,12 +46,12 @@ export function RunRows({ runs, label }: { runs: Run[]; label: string }) {
             <tr key={run.id}>
               <td><div class="main-cell">
                 <Standing run={run} bare />
-                <a class="row-link" href={addressOf(run)}>
+                <a class="row-link" href={addressOf(run, run.needs_review && !run.goal ? "/changes" : "")}>
                   <b>{line(titleOf(run), 70)}</b> <span class="id">{run.id}</span>
                 </a>
                 {run.namespace !== currentNamespace() && <span class="label">{line(run.namespace, 40)}</span>}
                 {run.goal && <span class="badge">{run.goal.requirements === 0 ? "goal" : `${run.goal.holding} of ${run.goal.requirements} hold`}</span>}
-                {run.waiting_for_person ? <span class="badge ask">{count(run.waiting_for_person, "decision")}</span> : null}
+                {run.waiting_for_person ? <span class="badge ask">{run.needs_review ? "needs review" : count(run.waiting_for_person, "decision")}</span> : null}
                 {run.error && !lookAtForge(run) ? <span class="why-line">{line(run.error.message || run.error.code, 110)}</span> : <Labels run={run} />}
               </div><ForgeLinks run={run} /></td>
               <td class="soft number wide">{line(person(run.started_by ?? ""), 24)}</td>

@@ -68,15 +68,15 @@ function About({ run }: { run: FullRun }) {
   );
 }
 
-// `brief`: a task is open, for which a phone needs the room.
-function Head({ run, brief }: { run: FullRun; brief: boolean }) {
+// `brief`: a task is open, for which a phone needs the room; likewise `reviewing`.
+function Head({ run, brief, reviewing }: { run: FullRun; brief: boolean; reviewing: boolean }) {
   const may = useRunRights(run.id);
   const actions = runActions(run).filter(({ needs }) => may(needs));
   const red = brief || run.error?.code !== "VERIFY_FAILED" ? undefined : run.tasks.find(failedItsCheck);
   useOffer(run.id, actions);
   useTitle(`${line(titleOf(run), 60)} ${run.id}`);
   return (
-    <header class={brief ? "of-run brief" : "of-run"}>
+    <header class={brief ? "of-run brief" : reviewing ? "of-run brief reviewing" : "of-run"}>
       <div class="title">
         <Standing run={run} />
         <h1>{titleOf(run)} <span class="id">{run.id}</span></h1>
@@ -118,11 +118,11 @@ export function RunPage({ id, view: wanted, task, waiting }: { id: string; view:
   const ofGoal = view === "goal" || view === "plan";
   return (
     <>
-      <Head run={run} brief={view === "tasks" && chosen !== undefined} />
+      <Head run={run} brief={view === "tasks" && chosen !== undefined} reviewing={view === "changes"} />
       <div class="tab-line"><Tabs tabs={tabs} label="Of this run" /><Command text={`ez ${ofGoal ? "goal " : ""}show ${run.id}`} /></div>
       <Trouble problem={problem} />
       {ofGoal && <GoalPage run={run} view={view} selected={task} waiting={waiting} />}
-      {view === "changes" && <RunReview run={run} />}
+      {view === "changes" && <RunReview key={run.id} run={run} />}
       {view === "preview" && <PreviewEntrance run={run.id} task={task} />}
       {view === "costs" && <RunCosts run={run} />}
       {view === "files" && <RunFiles run={run} />}

@@ -17,8 +17,8 @@ import { NotifyButton, notifies } from "../ui/notify";
 import { Mark } from "../ui/state";
 import { InReview } from "./pull-requests";
 
-const KINDS = { approval: "Approval", conflict: "Does not merge", review: "Work needs a review", test: "Test needs a review", failure: "Out of attempts" } as const;
-const DETAILS = { conflict: "What conflicts", review: "What is in doubt", test: "The test and how it fails" } as const;
+const KINDS = { approval: "Approval", conflict: "Does not merge", review: "Needs review", test: "Test needs a review", failure: "Out of attempts" } as const;
+const DETAILS = { conflict: "What conflicts", review: "Flagged changes", test: "The test and how it fails" } as const;
 
 export type Waits = Live<Page<Awaited>>;
 
@@ -88,7 +88,7 @@ export function Decision({ item }: { item: Awaited }) {
         ))}
       </div>
       <div class="buttons">
-        <a class="button plain" href={addressOf(item.run_summary, path`/tasks/${item.task}?tab=changes`)}>Review</a>
+        <a class="button plain" href={addressOf(item.run_summary, kind === "review" && !item.run_summary.goal ? "/changes" : path`/tasks/${item.task}?tab=changes`)}>Review</a>
         {actions.map((action) => (
           <Button key={action.name} kind={action.kind} icon={action.icon} onClick={() => perform(action)}>{action.name}</Button>
         ))}

@@ -1,14 +1,14 @@
 // Comments on lines. The server stores them; sending a task back gives its agent those that are not sent yet.
 import { useRunRights } from "../account/rights";
 import { asProblem, get, path, post, remove } from "../api/client";
-import type { Run } from "../api/types";
+import type { FullRun } from "../api/types";
 import { POLL_MS, useLive } from "../lib/live";
 import { count, line, person, plain } from "../lib/text";
 import { sendBack } from "../run/actions";
 import { Button, Time, Trouble } from "../ui/basics";
 import { ask, type Question } from "../ui/dialog";
 import { Markdown } from "../ui/markdown";
-import type { Commenting, DiffLine } from "./changes";
+import type { Commenting, DiffLine } from "./patch";
 
 const MESSAGE_BYTES = 3920; // of the 4,096 that a task is sent back with; the longest comment fits
 
@@ -28,16 +28,19 @@ interface Remark {
 const quoteOf = (at: DiffLine): string => Array.from(plain(at.text.trim().slice(0, 400))).slice(0, 200).join("");
 const messageOf = (remarks: Remark[]): string => remarks.map((remark) => `${remark.path}:${remark.line}: ${remark.text}`).join("\n");
 
-function sendRemarks(run: Run, task: string, unsent: Remark[]): Question {
+function sendRemarks(run: FullRun, task: string, unsent: Remark[]): Question {
   const fitting = unsent.filter((_, index) => new TextEncoder().encode(messageOf(unsent.slice(0, index + 1))).length <= MESSAGE_BYTES);
   let to = run.id;
-  const question = sendBack(run, task, messageOf(fitting), (next) => { to = next; });
+  // Work that waits goes back to its agent, also in a goal.
+  const waits = run.tasks.some(({ id, state }) => id === task && state === "conflict");
+  const question = sendBack(waits ? { id: run.id, state: run.state } : run, task, messageOf(fitting), (next) => { to = next; });
+  if (unsent.length === 0) return question;
   const rest = fitting.length < unsent.length ? ` One message holds ${fitting.length} of the ${unsent.length} comments; the others stay for the next round.` : "";
   return {
     ...question,
     text: `${question.text ?? ""}${rest}`,
-    act: async (comment, chosen) => {
-      const said = await question.act(comment, chosen);
+    act: async (comment, chosen, signal) => {
+      const said = await question.act(comment, chosen, signal);
       // A failure from here on must not offer to send the task back a second time.
       return post(path`/v1/runs/${run.id}/sent-comments`, { ids: fitting.map((remark) => remark.id), to })
         .then(() => said, (error: unknown) => `${said}, but its comments are not marked as sent: ${asProblem(error).message}`);
@@ -64,7 +67,7 @@ function RemarkView({ run, remark, placed = false }: { run: string; remark: Rema
   );
 }
 
-export function useRemarks(run: Run, authors: (file: string, signal: AbortSignal) => Promise<string[]>) {
+export function useRemarks(run: FullRun, authors: (file: string, signal: AbortSignal) => Promise<string[]>) {
   const target = path`/v1/runs/${run.id}/comments`;
   const { data, problem } = useLive(target, (signal) => get<{ items: Remark[]; may_comment: boolean }>(target, {}, signal), POLL_MS);
   const maySend = useRunRights(run.id)(run.goal ? "change_goal" : "retry");
@@ -100,5 +103,15 @@ export function useRemarks(run: Run, authors: (file: string, signal: AbortSignal
       {sent.length > 0 && <details class="sent-remarks"><summary>{count(sent.length, "sent comment")}</summary>{list(sent)}</details>}
     </>
   );
-  return { commenting, element };
+  // With the comments of the first task that has some; without any, the person chooses the task.
+  const sendOne = (tasks: string[]): Question => {
+    const of = (task: string): Question => sendRemarks(run, task, unsent.filter((remark) => remark.task === task));
+    const first = of(unsent[0]?.task ?? tasks[0] ?? "");
+    if (unsent.length > 0 || tasks.length < 2 || run.goal) return first;
+    return {
+      ...first, title: "Send a task back?", choice: { label: "Task", required: true, options: () => Promise.resolve(tasks) },
+      command: (comment, task) => of(task).command?.(comment, "") ?? "", act: (comment, task, signal) => of(task).act(comment, "", signal),
+    };
+  };
+  return { commenting, element, sendBack: sendOne };
 }

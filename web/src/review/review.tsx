@@ -1,28 +1,77 @@
-// The review of a task or of a whole run: the changes, the checks beside them, and comments that send tasks back.
-import { get, path } from "../api/client";
+// The review of a task or of a whole run: findings first, the changes, the checks beside them, and comments that send tasks back.
+import { useEffect, useRef, useState } from "preact/hooks";
+import { get, path, type Problem } from "../api/client";
+import type { Review, ReviewFile } from "../api/review";
 import type { Attempt, Changes, FullRun, Task } from "../api/types";
+import { useLive } from "../lib/live";
+import { go, usePlace, withQuery } from "../lib/router";
+import { isOver } from "../run/actions";
+import { Button, Trouble } from "../ui/basics";
 import { Acceptance, lastScenarios, scenariosOf } from "./acceptance";
 import { ChangesView } from "./changes";
 import { RunChecks, TaskCheck } from "./check";
+import { reviewDecisions } from "./decisions";
+import type { Jump } from "./file";
+import { recordLook } from "./looks";
+import { Overview } from "./overview";
 import { useRemarks } from "./remarks";
 
 const MOST_ASKED = 24; // tasks whose changes are read to find who changed a file
 
 // The tasks that may have changed the file, the last one first.
-async function authorsOf(run: FullRun, file: string, signal: AbortSignal): Promise<string[]> {
-  const merged = run.tasks.filter((task) => task.merged_head !== null).sort((a, b) => (b.finished_at ?? "").localeCompare(a.finished_at ?? "")).map((task) => task.id);
-  const changes = await Promise.all(merged.slice(0, MOST_ASKED).map((task) => get<Changes>(path`/v1/runs/${run.id}/changes`, { task }, signal)));
-  const authors = merged.filter((_, index) => changes[index]?.files.some((one) => one.path === file) ?? true);
-  return authors.length > 0 ? authors : merged;
+async function authorsOf(run: FullRun, shown: string[], file: string, signal: AbortSignal): Promise<string[]> {
+  const tasks = [...new Set([...shown, ...run.tasks.filter((task) => task.merged_head !== null).map((task) => task.id)])];
+  const changes = await Promise.all(tasks.slice(0, MOST_ASKED).map((task) => get<Changes>(path`/v1/runs/${run.id}/changes`, { task }, signal)));
+  const authors = tasks.filter((_, index) => changes[index]?.files.some((one) => one.path === file) ?? true);
+  return authors.length > 0 ? authors : tasks;
+}
+
+function Loading({ problem }: { problem: Problem | undefined }) {
+  return problem ? <Trouble problem={problem} /> : <p class="soft loading">Reading the changes …</p>;
+}
+
+// It stays on the screen while a newer one is read.
+function useReview(run: FullRun, since: string | undefined) {
+  const found = useLive(`review ${run.id} ${since ?? ""}`, async (signal) => {
+    const review = await get<Review>(path`/v1/runs/${run.id}/review`, { since }, signal);
+    return { ...review, earlier: recordLook(run, review) };
+  });
+  const held = run.tasks.filter(({ state }) => state === "conflict" || state === "paused").map((task) => `${task.id}.${task.attempt}`);
+  const stamp = [run.state, run.head, run.verdict?.headline, ...held].join(" ");
+  const read = useRef(stamp);
+  useEffect(() => {
+    if (read.current !== stamp) found.again();
+    read.current = stamp;
+  }, [stamp]);
+  return found;
 }
 
 export function RunReview({ run }: { run: FullRun }) {
-  const remarks = useRemarks(run, (file, signal) => authorsOf(run, file, signal));
+  const since = usePlace().query.get("since") ?? undefined;
+  const { data: review, problem } = useReview(run, since);
+  const [jump, setJump] = useState<Jump>();
+  const remarks = useRemarks(run, (file, signal) => authorsOf(run, review?.authors ?? [], file, signal));
+  const load = async (file: ReviewFile, _: number, signal: AbortSignal): Promise<ReviewFile | undefined> =>
+    (await get<Review>(path`/v1/runs/${run.id}/review`, { since, path: file.path }, signal)).files.find((one) => one.task === file.task);
+  const compareWith = (commit = ""): void => {
+    setJump(undefined);
+    go(withQuery({ since: commit }));
+  };
   return (
     <>
+      {review && <><Trouble problem={problem} /><Overview run={run} review={review} actions={reviewDecisions(run, review, remarks.sendBack(review.authors))} show={(id) => setJump({ id })} /></>}
       {remarks.element}
       <div class="review">
-        <ChangesView run={run.id} stamp={run.head ?? ""} comment={remarks.commenting} />
+        {review ? (
+          <ChangesView
+            run={run} findings={review.findings} jump={jump} load={load} nothing={review.since === null ? undefined : "Nothing has changed since your last look."}
+            comment={review.kind === "review" ? { ...remarks.commenting, add: undefined } : remarks.commenting}
+            changes={{ ...review, from: review.since ?? review.base, to: review.head, merged: review.head === null ? isOver(run.state) : review.files.every((file) => !file.task) }}
+          >
+            {since && <span class="badge ask">{review.since ? "since your last look" : "all changes: your last look cannot be compared"}</span>}
+            {since ? <Button onClick={() => compareWith()}>All changes</Button> : review.earlier && <Button onClick={() => compareWith(review.earlier)}>Since my last look</Button>}
+          </ChangesView>
+        ) : <Loading problem={problem} />}
         <div class="beside"><Acceptance scenarios={lastScenarios(run.tasks)} run={run.id} /><RunChecks run={run} /></div>
       </div>
     </>
@@ -31,11 +80,16 @@ export function RunReview({ run }: { run: FullRun }) {
 
 export function TaskReview({ run, task, earlier }: { run: FullRun; task: Task; earlier: Pick<Attempt, "number" | "error"> | undefined }) {
   const remarks = useRemarks(run, () => Promise.resolve([task.id]));
+  const read = (signal: AbortSignal, file?: number): Promise<Changes> => get(path`/v1/runs/${run.id}/changes`, { task: task.id, attempt: earlier?.number, file }, signal);
+  const { data, problem } = useLive(`changes ${run.id} ${task.id} ${earlier?.number ?? ""} ${task.state} ${task.attempt}`, read);
+  const findings = earlier ? [] : task.verdict?.findings.filter((finding) => finding.locations.length > 0 || finding.probe) ?? [];
   return (
     <>
       {remarks.element}
       <div class="review">
-        <ChangesView run={run.id} task={task.id} attempt={earlier?.number} stamp={`${task.state} ${task.attempt}`} comment={remarks.commenting} />
+        {data
+          ? <ChangesView run={run} changes={data} findings={findings} load={async (_, number, signal) => (await read(signal, number)).files[0]} comment={remarks.commenting} />
+          : <Loading problem={problem} />}
         <div class="beside"><Acceptance scenarios={earlier ? [] : scenariosOf(task)} /><TaskCheck run={run.id} task={task} earlier={earlier} /></div>
       </div>
     </>

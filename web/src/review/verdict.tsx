@@ -1,10 +1,11 @@
 // The server's verdict, as it is worded there. Only checked work is green.
-import type { Finding, Step, Verdict } from "../api/types";
+import type { WorkFinding } from "../api/review";
+import type { Step, Verdict } from "../api/types";
 import { line } from "../lib/text";
 import { Mark, type Tone } from "../ui/state";
 
 const TONES: Partial<Record<Verdict["outcome"], Tone>> = { pending: "run", checked: "good", partly_checked: "ask", not_checked: "ask", needs_review: "ask", failed: "bad", blocked: "bad" };
-const LABELS: Record<Step["result"] | Finding["severity"], string> = { passed: "soft", failed: "bad", not_tried: "ask", review: "ask", warning: "ask", note: "soft" };
+const LABELS: Record<Step["result"] | WorkFinding["severity"], string> = { passed: "soft", failed: "bad", not_tried: "ask", review: "ask", warning: "ask", note: "soft" };
 const MOST_CHARACTERS = 1200;
 
 // Commands stand between backticks.

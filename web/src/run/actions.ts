@@ -13,6 +13,7 @@ import { takeOver } from "./take-over";
 
 export interface Action {
   name: string;
+  key?: string; // comes before what that key does elsewhere
   needs: RunRight;
   icon: IconName;
   kind: "main" | "plain" | "danger";

@@ -6,7 +6,7 @@ import type { FullRun, Task } from "../api/types";
 import { go } from "../lib/router";
 import { line } from "../lib/text";
 import { duration } from "../lib/time";
-import { toneOf, wordOf, type Tone } from "../ui/state";
+import { stateOf, toneOf, wordOf, type Tone } from "../ui/state";
 import { criticalPath, HEIGHT, layOut, layOutInRows, WIDTH, type Edge, type Node } from "./layout";
 
 const MARGIN = 20;
@@ -45,7 +45,7 @@ function note(task: Task, instances: Task[], took: number): string {
   if (task.state === "succeeded" && took > 0) return duration(took);
   if (task.state === "running" && task.attempt > 1) return `running, attempt ${task.attempt}`;
   if (task.state === "signal" && task.id.startsWith("pr-")) return "waits for the forge";
-  return wordOf(task.state, true);
+  return wordOf(stateOf(task), true);
 }
 
 function Edges({ edges, critical }: { edges: Edge[]; critical: Set<string> }) {

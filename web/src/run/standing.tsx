@@ -37,7 +37,7 @@ export function lookAtForge(run: Run): Look | undefined {
 
 export function Standing({ run, bare = false }: { run: Run; bare?: boolean }) {
   const look = lookAtForge(run);
-  return look ? <Marked {...look} bare={bare} /> : <State state={run.state} bare={bare} />;
+  return look ? <Marked {...look} bare={bare} /> : <State state={run.needs_review && run.state === "running" ? "needs_review" : run.state} bare={bare} />;
 }
 
 export function ForgeLinks({ run }: { run: Run }) {

@@ -12,7 +12,7 @@ import { RunReview, TaskReview } from "../review/review";
 import { Button, Command, Copy, Empty, Tabs, Time, type Tab } from "../ui/basics";
 import { Icon } from "../ui/icons";
 import { useOffer } from "../ui/offers";
-import { Mark, State, toneOf } from "../ui/state";
+import { Mark, State, stateOf, toneOf } from "../ui/state";
 import { perform, takesPrompts, taskActions } from "./actions";
 import { Artifacts } from "./artifacts";
 import { checkOut } from "./branches";
@@ -91,7 +91,7 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
   return (
     <section ref={section} class="task" aria-label={`Task ${task.id}`}>
       <header class="of-task">
-        <State state={task.state} ofTask bare />
+        <State state={stateOf(task)} ofTask bare />
         <h2>{line(task.name, 120)}</h2>
         {task.name !== task.id && <code class="id">{plain(task.id)}</code>}
         <span class="grow" />

@@ -6,7 +6,7 @@ import { useNow } from "../lib/live";
 import { line, plain } from "../lib/text";
 import { duration } from "../lib/time";
 import { Button } from "../ui/basics";
-import { State, toneOf } from "../ui/state";
+import { State, stateOf, toneOf } from "../ui/state";
 import { isOver } from "./actions";
 
 const STEP = 200;
@@ -23,7 +23,7 @@ function Row({ run, task, selected, all, now }: { run: string; task: Task; selec
   return (
     <tr class={selected ? "selected" : undefined}>
       <td><div class="main-cell">
-        <State state={task.state} ofTask bare />
+        <State state={stateOf(task)} ofTask bare />
         <a class={task.group === null ? "row-link" : "row-link inner"} href={path`/runs/${run}/tasks/${task.id}`} aria-current={selected ? "true" : undefined}>
           {task.group === null ? line(task.name, 70) : `${plain(task.id)} ${line(JSON.stringify(task.item), 50)}`}
         </a>

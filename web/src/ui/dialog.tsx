@@ -25,7 +25,7 @@ export interface Question {
   choice?: { label: string; required?: boolean; options: (signal: AbortSignal) => Promise<string[]> }; // the first is chosen at first
   command?: (comment: string, chosen: string) => string; // the same in a terminal
   steps?: Step[]; // what only a terminal can do
-  act: (comment: string, chosen: string) => Promise<string>; // gives what to say afterwards
+  act: (comment: string, chosen: string, left: AbortSignal) => Promise<string>; // gives what to say afterwards
 }
 
 let show: ((question: Question) => void) | undefined;
@@ -43,7 +43,11 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
   const [comment, setComment] = useState(question.given ?? "");
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem>();
-  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const [left] = useState(() => new AbortController());
+  useLayoutEffect(() => {
+    dialog.current?.showModal();
+    return () => left.abort();
+  }, []);
   const { data: options = [], problem: unlisted } = useLive("options", (signal) => question.choice?.options(signal) ?? Promise.resolve([]));
   const [picked, setPicked] = useState<string>();
   const chosen = picked ?? options[0] ?? "";
@@ -52,7 +56,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
     if (busy || missing) return;
     setBusy(true);
     try {
-      const said = await question.act(comment.trim(), chosen);
+      const said = await question.act(comment.trim(), chosen, left.signal);
       close();
       say(said);
       refresh();

@@ -21,12 +21,13 @@ const HELP: [string, string][] = [
   ["a  x", "approve, reject"],
   ["r  b", "retry, send back with a comment"],
   ["p", "pause or resume the run"],
+  ["a  p  c  d", "under Changes: apply, open a pull request, send back, discard"],
   ["t", "dark or light"],
   ...PLACES.map((entry): [string, string] => [`g ${entry.key}`, entry.name]),
 ];
 
 function step(by: number): void {
-  const rows = [...document.querySelectorAll<HTMLElement>(".row-link, .decision .of a")];
+  const rows = [...document.querySelectorAll<HTMLElement>(".row-link, .decision .of a, .finding-list a")];
   const now = rows.indexOf(document.activeElement as HTMLElement);
   const next = rows[now < 0 ? (by > 0 ? 0 : rows.length - 1) : Math.max(0, Math.min(rows.length - 1, now + by))];
   next?.focus();
@@ -47,7 +48,7 @@ function up(): void {
 }
 
 function isTyping(target: EventTarget | null): boolean {
-  return target instanceof HTMLElement && (target.matches("input, textarea, select") || target.isContentEditable);
+  return target instanceof HTMLElement && (target.matches("input:not(.viewed input), textarea, select") || target.isContentEditable);
 }
 
 export function Keys() {
@@ -67,7 +68,8 @@ export function Keys() {
       const there = event.timeStamp - went < TOGETHER_MS ? PLACES.find((entry) => entry.key === key) : undefined;
       went = -Infinity;
       const wanted = ACTIONS[key];
-      const action = wanted && [...offered()].reverse().find((offer) => wanted.includes(offer.action.name))?.action;
+      const actions = offered().map((offer) => offer.action).reverse();
+      const action = actions.find((one) => one.key === key) ?? actions.find((one) => wanted?.includes(one.name));
       if (there) go(there.href);
       else if (key === "g") went = event.timeStamp;
       else if (key === "/") search();

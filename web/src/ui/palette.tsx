@@ -83,7 +83,7 @@ function Opened({ close }: { close: () => void }) {
     { name: "Dark or light", note: "theme", icon: "moon", act: switchTheme },
     { name: `Switch single keys ${singleKeysOn() ? "off" : "on"}`, note: "keyboard shortcuts", icon: "keys", act: switchSingleKeys },
   ];
-  const found = (runs.data?.items ?? []).map((run): Entry => ({ name: `${titleOf(run)} ${run.id}`, note: lookAtForge(run)?.word ?? run.state, icon: "runs", act: () => go(path`/runs/${run.id}`) }));
+  const found = (runs.data?.items ?? []).map((run): Entry => ({ name: `${titleOf(run)} ${run.id}`, note: lookAtForge(run)?.word ?? (run.needs_review ? "needs review" : run.state), icon: "runs", act: () => go(path`/runs/${run.id}`) }));
   const entries = [...fixed.filter((entry) => matches(entry, wanted)), ...found].slice(0, MOST);
   const chosen = Math.min(at, entries.length - 1);
   const choose = (entry: Entry | undefined): void => {

@@ -1,9 +1,10 @@
 // States, the same everywhere: a shape, a colour and a word, so that none of them is needed alone.
-import type { RunState, TaskState } from "../api/types";
+import type { RunState, Task, TaskState } from "../api/types";
+import { conflictKind } from "../review/conflict-kind";
 
 export type Tone = "run" | "good" | "bad" | "ask" | "hold" | "idle";
 
-const STATES: Record<RunState | TaskState, { tone: Tone; word: string }> = {
+const STATES: Record<RunState | TaskState | "needs_review", { tone: Tone; word: string }> = {
   running: { tone: "run", word: "running" },
   queued: { tone: "idle", word: "queued" },
   paused: { tone: "hold", word: "paused" },
@@ -19,6 +20,7 @@ const STATES: Record<RunState | TaskState, { tone: Tone; word: string }> = {
   merging: { tone: "run", word: "merging" },
   backoff: { tone: "hold", word: "tries again" },
   conflict: { tone: "ask", word: "conflict" },
+  needs_review: { tone: "ask", word: "needs review" },
   expanded: { tone: "run", word: "running" },
   skipped: { tone: "idle", word: "skipped" },
   timer: { tone: "hold", word: "waits for a time" },
@@ -26,6 +28,8 @@ const STATES: Record<RunState | TaskState, { tone: Tone; word: string }> = {
   question: { tone: "ask", word: "asks a question" },
   child: { tone: "run", word: "runs a workflow" },
 };
+
+export const stateOf = (task: Task): string => (task.state === "conflict" && conflictKind(task.error) !== "conflict" ? "needs_review" : task.state);
 
 // A paused task has used up its attempts and asks; a paused run was paused by somebody.
 export function toneOf(state: string, ofTask = false): Tone {
@@ -54,7 +58,7 @@ const SHAPES = {
   merged: "M4.5 14V5.2a1.5 1.5 0 1 1 .01 0C5 8 7.5 9.5 10.5 9.5a1.5 1.5 0 1 1 0 .01",
 };
 export type Shape = keyof typeof SHAPES;
-const SHAPE_OF: Record<string, Shape> = { skipped: "skipped", cancelled: "stopped" };
+const SHAPE_OF: Record<string, Shape> = { skipped: "skipped", cancelled: "stopped", needs_review: "review" };
 
 export function Mark({ tone, shape, size = 16 }: { tone: Tone; shape?: Shape | undefined; size?: number }) {
   const drawing = shape ? SHAPES[shape] : MARKS[tone];

@@ -1,0 +1,50 @@
+// GET /v1/runs/{run}/review.
+import type { FileChange, Verdict } from "./types";
+
+export interface Place {
+  file: string;
+  line?: number;
+  end_line?: number;
+}
+export interface ProbeRun {
+  status: number;
+  output: string;
+}
+export interface WorkFinding {
+  severity: "review" | "warning" | "note";
+  task: string | null;
+  text: string;
+  label: string;
+  subject: string;
+  locations: Place[];
+  tests: string[];
+  command: string | null;
+  probe: { script: string; artifact: string | null; before: ProbeRun; after: ProbeRun; dispute: string | null } | null;
+  excerpt?: { line: number; text: string };
+}
+// The changes of one task lack these members.
+export interface ReviewFile extends FileChange {
+  group?: string;
+  folded?: boolean;
+  task?: string | null;
+}
+export interface Review {
+  kind: string;
+  verdict: Verdict | null;
+  summary: string;
+  review_summary: string;
+  base: string | null;
+  head: string | null;
+  since: string | null;
+  branch: string | null;
+  applied: boolean;
+  apply_to: string | null;
+  added: number;
+  removed: number;
+  more_files: number;
+  waiting: string[];
+  authors: string[];
+  findings: WorkFinding[];
+  files: ReviewFile[];
+  actions: string[];
+}

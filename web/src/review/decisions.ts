@@ -1,0 +1,107 @@
+// What a person can do with reviewed work: apply it, open a pull request, send it back or discard it.
+import { get, path, post, Problem } from "../api/client";
+import type { Review } from "../api/review";
+import type { FullRun, Run } from "../api/types";
+import { copyText } from "../lib/browser";
+import { inNamespace } from "../lib/command";
+import { shell } from "../lib/text";
+import { isOver, type Action } from "../run/actions";
+import { isMirrored } from "../run/branches";
+import type { Question } from "../ui/dialog";
+
+const MERGE_POLL_MS = 500;
+
+// It may be called again after a failure.
+function approver(run: Run, review: Review): () => Promise<void> {
+  const left = new Set(review.waiting);
+  return async () => {
+    for (const task of left) {
+      await post(path`/v1/runs/${run.id}/tasks/${task}/approve`);
+      left.delete(task);
+    }
+  };
+}
+
+async function untilSucceeded(id: string, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    const { state, waiting_for_person } = await get<Run>(path`/v1/runs/${id}`, { tasks: "false" }, signal);
+    if (state === "succeeded") return;
+    if (state !== "running" || waiting_for_person) throw new Problem(409, "WRONG_STATE", `The work is approved, but ${id} has stopped without success. Its page says why.`, "");
+    await new Promise((resolve) => setTimeout(resolve, MERGE_POLL_MS));
+  }
+}
+
+function afterApproval(run: Run, review: Review, question: Question): Question {
+  if (review.waiting.length === 0) return question;
+  const approve = approver(run, review);
+  return {
+    ...question,
+    text: `This approves the flagged changes, and waits for their merge and its check. ${question.text ?? ""}`,
+    confirm: `Approve and ${question.confirm.toLowerCase()}`,
+    act: async (comment, chosen, signal) => {
+      await approve();
+      await untilSucceeded(run.id, signal);
+      return question.act(comment, chosen, signal);
+    },
+  };
+}
+
+function approval(run: Run, review: Review): Question {
+  const approve = approver(run, review);
+  return {
+    title: `Approve ${review.waiting.join(", ")}?`, text: "The work is merged into the run's branch, and the run goes on.", confirm: "Approve",
+    act: () => approve().then(() => "The work is approved"),
+  };
+}
+
+function applying(run: Run, branch: string | null): Question {
+  const command = (): string => `ez ${isMirrored(run) ? "fetch" : "apply"} ${run.id}`;
+  if (branch === null) {
+    return {
+      title: `Apply ${run.id} in your terminal`, text: "This server does not change your checkout. Run the command there.", confirm: "Copy it", command,
+      act: () => copyText(inNamespace(command())).then(() => "Copied"),
+    };
+  }
+  return {
+    title: `Apply ${run.id} to ${branch}?`, text: `The branch ${branch} in ${run.repository ?? ""} gets the work.`, confirm: "Apply", command,
+    act: () => post(path`/v1/runs/${run.id}/apply`, { branch }).then(() => `${run.id} is applied to ${branch}`),
+  };
+}
+
+function publishing(run: Run): Question {
+  return {
+    title: `Open a pull request for ${run.id}?`, text: "The run's branch is pushed to the forge.", confirm: "Open it", command: () => `ez pr ${run.id}`,
+    act: async () => {
+      const { requests } = await post<{ requests: { number: number }[] }>(path`/v1/runs/${run.id}/pull-requests`);
+      return requests.length > 0 ? `Opened ${requests.map(({ number }) => `#${number}`).join(", ")}` : "No pull request was opened";
+    },
+  };
+}
+
+function discarding(run: Run): Question {
+  const common = { title: `Discard the work of ${run.id}?`, confirm: "Discard", danger: true };
+  if (!isOver(run.state)) {
+    return {
+      ...common, text: "The whole run is cancelled. Your checkout stays as it is.", command: () => `ez cancel ${run.id}`,
+      act: () => post(path`/v1/runs/${run.id}/cancel`).then(() => `${run.id} is cancelled`),
+    };
+  }
+  return {
+    ...common, text: `The branch ${run.branch ?? ""} is deleted.`, steps: [{ text: "To get it back", command: `git branch ${shell(run.branch ?? "")} ${run.head ?? ""}` }],
+    act: () => post(path`/v1/runs/${run.id}/discard`).then(() => `${run.id} is discarded`),
+  };
+}
+
+export function reviewDecisions(run: FullRun, review: Review, sendBack: Question): Action[] {
+  const may = (name: string): boolean => review.actions.includes(name);
+  // Work that is still to come has not been seen, so it is not applied along with an approval.
+  const goesOn = review.waiting.length > 0 && (review.kind === "goal" || run.tasks.some(({ id, state }) => !isOver(state) && state !== "skipped" && !review.waiting.includes(id)));
+  const all: [boolean, Action][] = [
+    [goesOn && (may("apply") || may("pull_request")), { name: "Approve", key: "a", needs: "approve", icon: "check", kind: "main", question: approval(run, review) }],
+    [!goesOn && may("apply"), { name: "Apply", key: "a", needs: "approve", icon: "check", kind: "main", question: afterApproval(run, review, applying(run, review.apply_to)) }],
+    [!goesOn && may("pull_request"), { name: "Pull request", key: "p", needs: "pull_request", icon: "branch", kind: "plain", question: afterApproval(run, review, publishing(run)) }],
+    [may("send_back"), { name: "Send back", key: "c", needs: "retry", icon: "comment", kind: "plain", question: sendBack }],
+    [may("discard"), { name: "Discard", key: "d", needs: "discard", icon: "cross", kind: "danger", question: discarding(run) }],
+  ];
+  return all.flatMap(([offered, action]) => (offered ? [action] : []));
+}
