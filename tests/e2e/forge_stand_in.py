@@ -214,6 +214,21 @@ class StandIn:
     def head(self, request: Item) -> str:
         return self.tip(request.branch, request.from_fork)
 
+    def diff_lines(self, request: Item) -> set[tuple[str, str, int | None, int | None]]:
+        """Old path, new path, old number and new number of each line that its diff shows."""
+        shown = set()
+        for file in git(self.bare, "diff", "-M", f"{request.base}...{self.head(request)}").split("diff --git a/")[1:]:
+            paths = file.partition("\n")[0].split(" b/")
+            for old, new, hunk in re.findall(r"(?m)^@@ -(\d+)\S* \+(\d+).*\n((?:[-+ ].*\n?)*)", file):
+                olds, news = itertools.count(int(old)), itertools.count(int(new))
+                shown |= {(*paths, None if line[0] == "+" else next(olds), None if line[0] == "-" else next(news)) for line in hunk.splitlines()}
+        return shown
+
+    def edit(self, number: str, text: str) -> Note:
+        note = next(note for one in self.requests for note in one.notes if note.id == int(number) and note.author == self.account and not note.path)
+        note.text = text
+        return note
+
     def conflicts(self, request: Item) -> bool:
         if (sides := (self.tip(request.base), self.head(request))) not in self.merges:
             self.merges[sides] = subprocess.run(["git", "-C", self.bare, "merge-tree", "--write-tree", *sides], capture_output=True).returncode == 1

@@ -211,6 +211,16 @@ class GitHub(StandIn):
         return [{**comment(note), **place(note), "pull_request_review_id": note.id,
                  **({"in_reply_to_id": note.parent} if note.parent else {})} for note in self.item(number).notes if note.path]
 
+    @route("PATCH ~/issues/comments/{}", "body!")
+    def update_comment(self, number: str, given: Json) -> Json:
+        return comment(self.edit(number, given["body"]))
+
+    @route("POST ~/pulls/{}/comments", "body! commit_id! path! line! side")
+    def create_line_comment(self, number: str, given: Json) -> Json:
+        one, line = self.item(number), -given["line"] if given.get("side") == "LEFT" else given["line"]
+        assert given["commit_id"] == self.head(one) and (given["path"], line) in {(path, new or -old) for _, path, old, new in self.diff_lines(one)}
+        return comment(self.say(one, self.account, given["body"], given["path"], lines=(line, line)))
+
     @route("POST ~/pulls/{}/comments/{}/replies", "body!")
     def reply(self, number: str, parent: str, given: Json) -> Json | Answer:
         if any(note.dormant and note.author == self.account for note in self.item(number).notes):

@@ -3,6 +3,7 @@ import base64
 import hmac
 import json
 import re
+import subprocess
 import time
 from typing import Any
 from urllib.parse import quote
@@ -84,6 +85,11 @@ class GitLab(StandIn):
                 "created_at": one.created_at, "merge_commit_sha": None, "squash_commit_sha": one.merged_as,
                 "draft": one.draft, "source_project_id": 1 + one.from_fork, "target_project_id": 1, "reviewers": [user(login) for login in one.reviewers]}
 
+    def diff_refs(self, one: Item) -> Json:
+        start, head = self.tip(one.base), self.head(one)
+        base = subprocess.run(["git", "-C", self.bare, "merge-base", start, head], capture_output=True, text=True).stdout.strip()
+        return {"base_sha": base, "start_sha": start, "head_sha": head}
+
     @route("GET /user")
     def own_user(self) -> Json:
         return user("bot")
@@ -131,7 +137,20 @@ class GitLab(StandIn):
 
     @route("GET ~/merge_requests/{}")
     def merge_request(self, number: str) -> Json:
-        return self.shown(self.item(number))
+        return {**self.shown(self.item(number)), "diff_refs": self.diff_refs(self.item(number))}
+
+    @route("POST ~/merge_requests/{}/discussions", "body! position!")
+    def create_thread(self, number: str, given: Json) -> Json:
+        one, place = self.item(number), given["position"]
+        assert place["position_type"] == "text" and self.diff_refs(one).items() <= place.items()
+        assert (place["old_path"], place["new_path"], place.get("old_line"), place.get("new_line")) in self.diff_lines(one)
+        line = place.get("new_line") or -place["old_line"]
+        note = self.say(one, self.account, without_commands(given["body"]), place["new_path"], lines=(line, line))
+        return {"id": f"{note.id:040x}", "notes": [shown_note(note)]}
+
+    @route("PUT ~/merge_requests/{}/notes/{}", "body!")
+    def update_note(self, _request: str, number: str, given: Json) -> Json:
+        return shown_note(self.edit(number, without_commands(given["body"])))
 
     @route("PUT ~/merge_requests/{}", "title description add_labels reviewer_ids")
     def update(self, number: str, given: Json) -> Json:

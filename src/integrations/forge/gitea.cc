@@ -88,17 +88,20 @@ class GiteaProject final : public GitHubStyleProject {
     EZ_ASSIGN(const Value::List reviews, list(pull_path(number) + "/reviews"));
     EZ_ASSIGN(const std::vector<Comment> lines, line_comments(number, reviews));
     const auto first = std::ranges::find(lines, thread, &Comment::thread);
-    // A new review would submit the one that the token's owner is still writing.
-    const bool has_draft = std::ranges::any_of(reviews, [&](const Value& review) {
-      return text_at(review, "state") == "PENDING" && text_at(review, "user.login") == account;
-    });
-    if (has_draft || first == lines.end() || first->line.empty()) return comment_on_issue(number, text);
-    Value comments;
-    comments.push(
-        Value::Map{{"path", first->path},
-                   {"body", text},
-                   {first->on_old_side ? "old_position" : "new_position", leading_number(first->line)}});
-    return change("POST", pull_path(number) + "/reviews", {{"event", "COMMENT"}, {"comments", comments}});
+    if (has_draft(reviews, account) || first == lines.end() || first->line.empty())
+      return comment_on_issue(number, text);
+    return change("POST", pull_path(number) + "/reviews",
+                  line_review(first->path, leading_number(first->line), first->on_old_side, text));
+  }
+
+  Status comment_on_line(const PullRequest& known, const DiffLine& place, const std::string& text) override {
+    EZ_ASSIGN(const std::string account, connection().account());
+    EZ_ASSIGN(const Value::List reviews, list(pull_path(known.number) + "/reviews"));
+    if (has_draft(reviews, account)) return Error(Code::ForgeRefused, account + " has a pending review");
+    const bool is_removed = place.line == 0;
+    Value::Map review = line_review(place.path, is_removed ? place.old_line : place.line, is_removed, text);
+    review.emplace_back("commit_id", known.head);
+    return change("POST", pull_path(known.number) + "/reviews", std::move(review));
   }
 
   Result<std::vector<std::string>> store_pictures(std::int64_t number,
@@ -184,6 +187,21 @@ class GiteaProject final : public GitHubStyleProject {
   }
 
  private:
+  // A new review would submit the one that the token's owner is still writing.
+  static bool has_draft(const Value::List& reviews, const std::string& account) {
+    return std::ranges::any_of(reviews, [&](const Value& review) {
+      return text_at(review, "state") == "PENDING" && text_at(review, "user.login") == account;
+    });
+  }
+
+  static Value::Map line_review(const std::string& path, std::int64_t line, bool on_old_side,
+                                const std::string& text) {
+    Value comments;
+    comments.push(
+        Value::Map{{"path", path}, {"body", text}, {on_old_side ? "old_position" : "new_position", line}});
+    return Value::Map{{"event", "COMMENT"}, {"comments", comments}};
+  }
+
   static Comment line_comment_of(const Value& item) {
     Comment comment = comment_of(item, "line");
     comment.on_old_side = item.int_or("original_position", 0) > 0;

@@ -86,6 +86,15 @@ class GitHubProject final : public GitHubStyleProject {
     return comment_on_issue(number, text);
   }
 
+  Status comment_on_line(const PullRequest& known, const DiffLine& place, const std::string& text) override {
+    return change("POST", pull_path(known.number) + "/comments",
+                  {{"body", text},
+                   {"commit_id", known.head},
+                   {"path", place.path},
+                   {"line", place.line == 0 ? place.old_line : place.line},
+                   {"side", place.line == 0 ? "LEFT" : "RIGHT"}});
+  }
+
   // No API attaches a file. They become a commit without a parent, under a reference that is no branch:
   // clones do not fetch it, and no workflow runs for it.
   Result<std::vector<std::string>> store_pictures(std::int64_t number,

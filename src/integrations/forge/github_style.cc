@@ -28,7 +28,10 @@ PullRequest GitHubStyleProject::request_of(const Value& item) {
           .updated_ms = time_at(item, "updated_at"),
           .created_ms = time_at(item, "created_at"),
           .merged_ms = time_at(item, "merged_at"),
-          .merge_commit = text_at(item, "merge_commit_sha")};
+          .merge_commit = text_at(item, "merge_commit_sha"),
+          .author_id = text_at(item, "user.id"),
+          // At Gitea, whoever may read can push a pull request that has no branch (AGit).
+          .from_fork = !is_from(item, "") || text_at(item, "head.ref").starts_with("refs/")};
 }
 
 Issue GitHubStyleProject::issue_of(const Value& item) {
@@ -147,6 +150,10 @@ Status GitHubStyleProject::add_reviewer(std::int64_t number, const std::string& 
   names.push(team ? login.substr(slash + 1) : login);
   return change("POST", pull_path(number) + "/requested_reviewers",
                 {{team ? "team_reviewers" : "reviewers", names}});
+}
+
+Status GitHubStyleProject::edit_comment(std::int64_t, const std::string& id, const std::string& text) {
+  return change("PATCH", "/issues/comments/" + id.substr(id.find('-') + 1), {{"body", text}});
 }
 
 Result<std::vector<CommitStatus>> GitHubStyleProject::combined_status(const std::string& commit,

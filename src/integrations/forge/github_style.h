@@ -19,6 +19,7 @@ class GitHubStyleProject : public Project {
                           const std::string& body) override;
   Status add_labels(std::int64_t number, const std::vector<std::string>& labels) override;
   Status add_reviewer(std::int64_t number, const std::string& login) override;
+  Status edit_comment(std::int64_t number, const std::string& id, const std::string& text) override;
   Status set_status(const std::string& commit, const CommitStatus& status) override;
   Result<Issue> issue(std::int64_t number) override;
   Result<std::vector<Comment>> issue_comments(std::int64_t number) override;

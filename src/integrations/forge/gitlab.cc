@@ -147,6 +147,24 @@ class GitLabProject final : public Project {
     return change("POST", request_path(number) + place + "/notes", {{"body", text}});
   }
 
+  Status comment_on_line(const PullRequest& known, const DiffLine& place, const std::string& text) override {
+    EZ_ASSIGN(const Value item, call("GET", request_path(known.number)));
+    if (text_at(item, "diff_refs.head_sha") != known.head)
+      return Error(Code::ForgeRefused, "the diff of " + known.url + " ends at another commit");
+    Value position(
+        Value::Map{{"position_type", "text"}, {"new_path", place.path}, {"old_path", place.old_path}});
+    for (const std::string_view key : {"base_sha", "start_sha", "head_sha"})
+      position.set(key, text_at(member_at(item, "diff_refs"), key));
+    if (place.line != 0) position.set("new_line", place.line);
+    if (place.old_line != 0) position.set("old_line", place.old_line);
+    return change("POST", request_path(known.number) + "/discussions",
+                  {{"body", text}, {"position", position}});
+  }
+
+  Status edit_comment(std::int64_t number, const std::string& id, const std::string& text) override {
+    return change("PUT", request_path(number) + "/notes/" + id.substr(id.find('-') + 1), {{"body", text}});
+  }
+
   Result<std::vector<std::string>> store_pictures(std::int64_t,
                                                   const std::vector<PictureFile>& files) override {
     std::vector<std::string> addresses;
@@ -271,7 +289,9 @@ class GitLabProject final : public Project {
             .created_ms = time_at(item, "created_at"),
             .merged_ms = time_at(item, "merged_at"),
             .merge_commit =
-                std::string(item.string_or("merge_commit_sha", item.string_or("squash_commit_sha", "")))};
+                std::string(item.string_or("merge_commit_sha", item.string_or("squash_commit_sha", ""))),
+            .author_id = text_at(item, "author.id"),
+            .from_fork = text_at(item, "source_project_id") != text_at(item, "target_project_id")};
   }
 
   static Issue issue_of(const Value& item) {

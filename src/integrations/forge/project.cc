@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/split.h"
+#include "http/url.h"
+
 namespace ez::forge {
 
 void Checks::add_problem(const std::string& text) {
@@ -14,6 +17,30 @@ Status Checks::cannot_read(const std::string& what, const Error& error) {
   if (error.retry()) return error;
   add_problem("ez cannot read " + what + " (" + error.message() + ")");
   return {};
+}
+
+std::string head_ref(ForgeType type, std::int64_t number) {
+  return (type == ForgeType::kGitLab ? "refs/merge-requests/" : "refs/pull/") + std::to_string(number) +
+         "/head";
+}
+
+Value request_view(const PullRequest& request) {
+  return Value::Map{{"number", request.number}, {"url", request.url},       {"title", request.title},
+                    {"body", request.body},     {"author", request.author}, {"base", request.base},
+                    {"head", request.head},     {"fork", request.from_fork}};
+}
+
+std::string Project::file_url(const std::string& commit, const std::string& path, std::int64_t line,
+                              std::int64_t end_line) const {
+  const bool is_gitlab = settings().type == ForgeType::kGitLab;
+  const bool is_gitea = settings().type == ForgeType::kGitea;
+  std::string out = url() + (is_gitlab ? "/-/blob/" : is_gitea ? "/src/commit/" : "/blob/") + commit;
+  for (const std::string& part : split_between(path, '/')) {
+    if (!part.empty() && part != "." && part != "..") out += "/" + http::percent_encode(part);
+  }
+  if (line > 0) out += "#L" + std::to_string(line);
+  if (line > 0 && end_line > line) out += (is_gitlab ? "-" : "-L") + std::to_string(end_line);
+  return out;
 }
 
 RepositoryFacts Project::facts_of(const Value& repository, const std::string& name_key,

@@ -43,6 +43,16 @@ struct PullRequest {
   // These two mean something only once it is merged, and a forge may not tell them.
   std::int64_t merged_ms = 0;
   std::string merge_commit{};  // the last commit that it put on the base
+  std::string author_id{};
+  bool from_fork = true;  // its head is no branch of this repository
+};
+
+// A line of the diff of a pull request.
+struct DiffLine {
+  std::string path;
+  std::string old_path;       // differs only after a rename
+  std::int64_t line = 0;      // 0: it was removed
+  std::int64_t old_line = 0;  // 0: it was added
 };
 
 struct NewPullRequest {
@@ -76,6 +86,9 @@ struct Checks {
 class Project : public IssueSource {
  public:
   [[nodiscard]] const std::string& root() const { return root_; }  // its path in the API
+  // The page of a file, with those lines marked unless `line` is 0. It is safe as the target of a link.
+  [[nodiscard]] std::string file_url(const std::string& commit, const std::string& path, std::int64_t line,
+                                     std::int64_t end_line) const;
 
   [[nodiscard]] virtual Result<RepositoryFacts> facts() = 0;
   [[nodiscard]] Result<std::string> default_branch();
@@ -103,6 +116,12 @@ class Project : public IssueSource {
   // Goes below the pull request while the account has a review of its own pending.
   [[nodiscard]] virtual Status reply(std::int64_t number, const std::string& thread,
                                      const std::string& text) = 0;
+  // Starts a thread in the diff up to `known.head`. FORGE_REFUSED when the forge takes none there.
+  [[nodiscard]] virtual Status comment_on_line(const PullRequest& known, const DiffLine& place,
+                                               const std::string& text) = 0;
+  // `id`: that of a Comment below the pull request.
+  [[nodiscard]] virtual Status edit_comment(std::int64_t number, const std::string& id,
+                                            const std::string& text) = 0;
   // Gives for each file the address under which the request's description shows it to those who may read it.
   [[nodiscard]] virtual Result<std::vector<std::string>> store_pictures(
       std::int64_t number, const std::vector<PictureFile>& files) = 0;
@@ -143,6 +162,11 @@ class Project : public IssueSource {
  private:
   const std::string root_;
 };
+
+// The ref under which the repository has the head of a pull request, also of one from a fork.
+[[nodiscard]] std::string head_ref(ForgeType type, std::int64_t number);
+// As the API shows it: {number, url, title, body, author, base, head, fork}.
+[[nodiscard]] Value request_view(const PullRequest& request);
 
 [[nodiscard]] std::unique_ptr<Project> github_project(Connection& connection, const std::string& name);
 [[nodiscard]] std::unique_ptr<Project> gitlab_project(Connection& connection, const std::string& name);

@@ -13,6 +13,9 @@
 namespace ez::forge {
 
 inline constexpr std::size_t kMaxSettingsBytes = 64 * 1024;
+// Of the watched pull requests of one repository.
+inline constexpr std::int64_t kUsualReviewsPerDay = 20;
+inline constexpr std::int64_t kMaxReviewsPerDay = 200;  // they fit one setting of the queue
 
 // What `KEY_file` or `KEY_env` names.
 struct SecretSource {
