@@ -65,7 +65,7 @@ ez_client_part(checks check_text.cc protected_paths.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.
 ez_client_part(cli *.cc BUT api_artifacts.cc apply.cc local_models.cc run_checks.cc compare_history.cc history/*.cc hook_run.cc hook_turn.cc
                agent.cc bench*.cc clean.cc do.cc do_*.cc doctor*.cc down.cc environment*.cc flaky.cc goal_start.cc goal_files.cc mcp.cc new.cc new_*.cc operator.cc prices.cc
-               forge_watch.cc queue_bench.cc rollback.cc test.cc up.cc upgrade.cc validate.cc)
+               forge_watch.cc pull_request_target.cc queue_bench.cc rollback.cc test.cc up.cc upgrade.cc validate.cc)
 ez_client_part(app main_portable.cc)
 target_compile_definitions(ez_app PRIVATE EZ_VERSION="${EZ_VERSION}")
 include(src/engine/prompts/embedded.cmake)

@@ -76,6 +76,15 @@ std::vector<std::string> remote_addresses(const std::string& repository) {
   return addresses;
 }
 
+std::string remote_address(const std::string& repository, const std::string& remote) {
+  if (repository.empty()) return "";
+  std::string address = ask_git(repository, {"config", "--get", "remote." + remote + ".url"}).value_or("");
+  std::erase(address, '\n');
+  const std::size_t at = address.rfind('@');
+  if (!address.starts_with("http") || at == address.npos) return address;
+  return address.substr(0, address.find("://") + 3) + address.substr(at + 1);
+}
+
 bool has_commit(const std::string& repository) {
   return ask_git(repository, {"rev-parse", "--verify", "--quiet", "HEAD^{commit}"}).has_value();
 }

@@ -14,6 +14,8 @@ namespace ez::cli {
 [[nodiscard]] std::string repository_of(const std::string& folder);
 
 [[nodiscard]] std::vector<std::string> remote_addresses(const std::string& repository);
+// Without a password; empty: there is no such remote.
+[[nodiscard]] std::string remote_address(const std::string& repository, const std::string& remote);
 
 // Whether it has a commit to work on.
 [[nodiscard]] bool has_commit(const std::string& repository);

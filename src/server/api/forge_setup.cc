@@ -131,6 +131,20 @@ Status create_forge_label(Context& context, Request& request, const DeferredPtr&
   });
 }
 
+Status read_pull_request(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const Value body, request.json_object());
+  Fields fields(body);
+  const std::string repository = fields.need_line("repository", kMaxForgeAddress);
+  const std::int64_t number = fields.need_number("number", 1, INT32_MAX);
+  EZ_TRY(fields.done());
+  const std::string name_space(request.name_space());
+  return answer_from_forge(context, answer, [=](const teamwork::Ports& ports) -> Result<Value> {
+    EZ_ASSIGN(const auto project, ports.forges.project(name_space, repository));
+    EZ_ASSIGN(const forge::PullRequest found, project->request(number));
+    return forge::request_view(found);
+  });
+}
+
 Status take_trial_step(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const Value body, request.json_object());
   Fields fields(body);
@@ -165,6 +179,8 @@ void add_forge_setup_routes(Router& router, Context& context) {
        "Check the chain from an issue to a pull request", check_forges},
       {Method::kPost, "/v1/forges/labels", Permission::kWorkflowWrite, "Create a label in a repository",
        create_forge_label},
+      {Method::kPost, "/v1/forges/pull-request", Permission::kWorkflowWrite, "Look up a pull request",
+       read_pull_request},
       {Method::kPost, "/v1/forges/trials", Permission::kWorkflowWrite,
        "Take a step of a trial in a scratch repository", take_trial_step}};
   add_endpoints(router, context, endpoints);
