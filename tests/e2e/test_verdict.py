@@ -80,7 +80,12 @@ class EveryClient(ForgeCase):
                 self.assertEqual(json.loads(self.ez("proof", name, "--json"))["predicate"]["verdict"], verdict)
             for client, text in shown.items():
                 with self.subTest(client=client, verdict=verdict["headline"]):
-                    self.assertIn(without_layout("\n".join(lines_of(verdict))), without_layout(text))
+                    if client == "pull request":  # findings first, each under its label
+                        headline, *steps = lines_of({**verdict, "findings": []})
+                        parts = [headline, *(one[key] for one in verdict["findings"] for key in ("label", "text")), *steps]
+                        self.assertRegex(" ".join(text.split()), ".*".join(map(re.escape, parts)))
+                    else:
+                        self.assertIn(without_layout("\n".join(lines_of(verdict))), without_layout(text))
                     if verdict["outcome"] == "not_checked":
                         self.assertNotRegex(text, r"\bpass(ed|es)\b")
             is_green = bool(re.search("[✔+] " + re.escape(verdict["headline"]), shown["terminal"]))

@@ -37,7 +37,7 @@ constexpr std::size_t kMaxLayers = 10;
 constexpr std::size_t kMaxCheckResults = 50;
 // With a goal's requirements, screenshots and a template, these stay within GitHub's 65,536 characters.
 constexpr std::size_t kChecksBytes = 9'000;
-constexpr std::size_t kVerdictBytes = 3'000;
+constexpr std::size_t kEvidenceBytes = 23'000;  // the verdict gets what checks and requirements leave
 constexpr std::size_t kSummariesBytes = 8'000;
 constexpr std::size_t kSectionBytes = 4'500;
 constexpr std::size_t kAskedBytes = 3'000;
@@ -158,16 +158,13 @@ std::string task_row(const core::Run& run, std::uint32_t index) {
 }
 
 // A lower layer of a stack is judged on its own tree.
-std::string verdict_section(const core::Run& run, const Layer& layer) {
+std::string verdict_section(const core::Run& run, const Layer& layer, const LineLinks& links,
+                            std::size_t bytes) {
   const Value view(Value::Map{{"verdict", layer.name.empty() || layer.commit == run.head
                                               ? core::Verdicts(run).of_run()
                                               : core::Verdicts(run, layer.commit).of_tasks(layer.tasks)}});
   const auto verdict = verdict::verdict_in(view);
-  if (!verdict) return "";
-  std::string text = single_line(verdict->headline(), kExcerptBytes);
-  for (const std::string& line : verdict->lines()) text += "\n" + single_line(line, kExcerptBytes);
-  return "### " + std::string(title_of(verdict->outcome)) + "\n\n" +
-         code_block(text_start(text, kVerdictBytes));
+  return verdict ? verdict_text(*verdict, links, bytes) : "";
 }
 
 std::string task_story(const core::Run& run, std::uint32_t index) {
@@ -376,11 +373,8 @@ Result<std::string> request_title(const core::Run& run, const Value& rules, cons
 }
 
 Result<std::string> request_text(const Ports& ports, const core::Run& run, const Value& rules,
-                                 const Layer& layer) {
+                                 const Layer& layer, const LineLinks& links) {
   EZ_ASSIGN(const std::string asked, rendered_rule(run, rules, "body"));
-  std::string out = summaries_section(run, layer);
-  const std::string wish = prose_within(asked.empty() ? description_of(run) : asked, kAskedBytes);
-  out += (out.empty() || wish.empty() ? "" : "### Request\n\n") + wish;
   const auto check_text = [&](const CheckResult& check) {
     const orchestration::Task& definition = run.definition_of(run.tasks[check.task]);
     const std::string script = (definition.verify ? definition.verify : definition.run)->source();
@@ -388,8 +382,11 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
            code_block("$ " + text_start(script, 300) + "\n" + check_output(ports, run, check));
   };
   const std::string checks = bounded_section(check_results(run, layer), check_text, kChecksBytes);
-  out += verdict_section(run, layer);
-  if (shows_requirements(run, layer)) out += requirements_section(run);
+  const std::string requirements = shows_requirements(run, layer) ? requirements_section(run) : "";
+  const std::size_t left = kEvidenceBytes - std::min(kEvidenceBytes, checks.size() + requirements.size());
+  std::string out = summaries_section(run, layer) + verdict_section(run, layer, links, left) + requirements;
+  const std::string wish = prose_within(asked.empty() ? description_of(run) : asked, kAskedBytes);
+  out += (out.empty() || wish.empty() ? "" : "### Request\n\n") + wish;
   if (!checks.empty()) out += "### Output of the checks\n\n" + checks;
   out += "### Tasks\n\n| task | state | agent, models | files | cost |\n|---|---|---|---|---|\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_row(run, i); }) + "\n";

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "teamwork/ports.h"
+#include "teamwork/verdict_text.h"
 
 namespace ez::teamwork {
 
@@ -37,7 +38,7 @@ struct CheckResult {
 [[nodiscard]] Result<std::string> request_title(const core::Run& run, const Value& rules, const Layer& layer);
 // Within what all forges take.
 [[nodiscard]] Result<std::string> request_text(const Ports& ports, const core::Run& run, const Value& rules,
-                                               const Layer& layer);
+                                               const Layer& layer, const LineLinks& links);
 
 // ez's part of a description stands between two marks; what people write around it stays.
 [[nodiscard]] std::string framed_text(const std::string& text, const std::string& run_mark);

@@ -12,6 +12,7 @@
 #include "teamwork/publishing/head_checks.h"
 #include "teamwork/publishing/origins.h"
 #include "teamwork/publishing/requirements.h"
+#include "teamwork/verdict_text.h"
 
 namespace ez::teamwork {
 namespace {
@@ -207,6 +208,7 @@ Result<bool> Review::trusts(const Target& target, const forge::Person& person) {
 Status Review::gather_checks(const Proposal& proposal, Value& output) {
   std::vector<forge::CommitStatus> red = proposal.checks.all;
   std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
+  ignored.emplace_back(kReviewStatus);               // its findings are for a person to decide
   if (run_.goal) ignored.emplace_back(kGoalStatus);  // the goal has stopped, and no round changes that
   std::erase_if(red,
                 [&](const auto& each) { return !each.failed || forge::matches_any(ignored, each.name); });
