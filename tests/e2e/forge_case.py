@@ -29,6 +29,8 @@ def script(name: str, **keys: Any) -> Json:
 
 
 class ForgeCase(unittest.TestCase):
+    more_types: dict[str, list[str]] = {}  # the commands of further agents
+
     def setUp(self) -> None:
         self.box = Sandbox()
         self.addCleanup(self.box.close)
@@ -47,12 +49,13 @@ class ForgeCase(unittest.TestCase):
 
     def up(self, forge: Any, others: Json | None = None, **settings: Any) -> None:
         self.forge = forge
+        commands = {name: ["bash", "-ec", AGENT, "{prompt_file}", name] for name in ("author", "other")} | self.more_types
         types = {name: {"runner": "cli", "models": ["one-1"], "limits": {"checks": 0},
-                        "cli": {"events": "text", "command": ["bash", "-ec", AGENT, "{prompt_file}", name]}} for name in ("author", "other")}
+                        "cli": {"events": "text", "command": command}} for name, command in commands.items()}
         (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": types}))
         (self.box.data / "forges.yaml").write_text("\ufeff" + json.dumps({"forges": {"main": {**self.settings(forge), **settings}, **(others or {})}}))
         (self.box.data / "notices.yaml").write_text("url: https://ez.example.test\n")
-        self.server = Server(self.box.data, agents=2, extra=["--agent-types", "exec,author,other"]).start()
+        self.server = Server(self.box.data, agents=2, extra=["--agent-types", ",".join(["exec", *types])]).start()
         self.addCleanup(self.server.stop)
 
     def register(self, tasks: list[Json], **keys: Any) -> None:

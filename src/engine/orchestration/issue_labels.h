@@ -16,6 +16,9 @@ inline constexpr std::string_view kIssueAddressLabel = "ez/issue-url";
 inline constexpr std::string_view kTriggerLabel = "ez/trigger";
 inline constexpr std::string_view kLastCommentLabel = "ez/last-comment";  // that the run's inputs have
 
+// Ties a run to the review of a watched pull request.
+inline constexpr std::string_view kReviewLabel = "ez/review";
+
 // Begins the comment with which ez cancels a run whose issue was withdrawn.
 inline constexpr std::string_view kStoppedByIssue = "its issue ";
 

@@ -59,16 +59,26 @@ std::string title_label(const Value& issue) {
   return std::string(utf8_prefix(title, orchestration::kMaxLabelValueBytes - kMore.size())).append(kMore);
 }
 
+void add_start_label(core::pb::StartRun& start, std::string_view name, std::string_view value) {
+  if (!orchestration::is_label_value(value)) return;
+  core::pb::Label* added = start.add_labels();
+  added->set_name(std::string(name));
+  added->set_value(std::string(value));
+}
+
 }  // namespace
+
+void add_pull_request(const TriggerSpec& spec, const Value& event, core::pb::StartRun& start) {
+  const Value* request = event.find("pull_request");
+  if (request == nullptr || spec.forge.is_null()) return;
+  add_start_label(start, orchestration::kIssueTitleLabel, title_label(*request));
+  add_start_label(start, orchestration::kTriggerLabel, spec.name);
+  add_start_label(start, orchestration::kReviewLabel, event.string_or("review", ""));
+}
 
 Status add_issue(engine::Engine& engine, const TriggerSpec& spec, const Value& issue, Value& inputs,
                  core::pb::StartRun& start) {
-  const auto label = [&](std::string_view name, std::string_view value) {
-    if (!orchestration::is_label_value(value)) return;
-    core::pb::Label* added = start.add_labels();
-    added->set_name(std::string(name));
-    added->set_value(std::string(value));
-  };
+  const auto label = std::bind_front(add_start_label, std::ref(start));
   label(orchestration::kIssueLabel,
         std::string(spec.forge.string_or("tracker", spec.forge.string_or("repository", ""))) + "#" +
             std::to_string(issue.int_or("number", 0)));

@@ -10,4 +10,7 @@ namespace ez::messaging {
 [[nodiscard]] Status add_issue(engine::Engine& engine, const TriggerSpec& spec, const Value& issue,
                                Value& inputs, core::pb::StartRun& start);
 
+// Labels the run, if the event is that of a watched pull request.
+void add_pull_request(const TriggerSpec& spec, const Value& event, core::pb::StartRun& start);
+
 }  // namespace ez::messaging

@@ -393,6 +393,7 @@ void Triggers::handle(Job job) {
       return give_back(job, kBusy, added.error().to_string());
     if (asker_) start.set_principal(asker_(trigger.spec, job.delivery.message));
   }
+  add_pull_request(trigger.spec, *message.find("payload"), start);
   start.set_inputs(to_json(inputs));
   for (const auto& [name, value] : job.delivery.message.headers) {
     const auto sender = name == "traceparent" ? parse_traceparent(value) : std::nullopt;

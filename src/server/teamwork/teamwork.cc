@@ -59,13 +59,15 @@ Status Teamwork::take_webhook(std::string_view name, const forge::HeaderLookup& 
   }
   publisher_.take_webhook(subject);
   outcomes_.take_webhook(subject);
-  if (!subject.issues.empty() || subject.is_push || subject.is_about_repository)
-    intake_.repository_changed(subject.repository);
+  const bool concerns_all = !subject.issues.empty() || subject.is_push || subject.is_about_repository;
+  if (concerns_all || !subject.requests.empty())
+    intake_.repository_changed(subject.repository, !concerns_all);
   return {};
 }
 
 void Teamwork::finished(const Cow<core::Run>& run) {
   publisher_.finished(*run);
+  intake_.finished(*run);
   if (run->definition().name != orchestration::kCheckWorkflow) notifier_.look_at(*run);
 }
 

@@ -1,5 +1,5 @@
 // ez forge watch and ez tracker watch: the workflow of `ez do`, started by an issue or a ticket. It is an
-// ordinary workflow and trigger.
+// ordinary workflow and trigger. So is the review of watched pull requests.
 #include <algorithm>
 
 #include "base/ascii.h"
@@ -10,7 +10,9 @@
 #include "cli/repository.h"
 #include "cli/text.h"
 #include "config/repository_source.h"
+#include "forge/settings.h"
 #include "jobs/apply.h"
+#include "jobs/watched_review.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -18,20 +20,10 @@ namespace {
 
 constexpr std::int64_t kIssueBudgetMicrousd = 10'000'000;
 
-// Empty when there is none; without a password.
-std::string origin_of_clone(const std::string& top) {
-  if (top.empty()) return "";
-  const auto origin = jobs::own_git_line(top, {"config", "--get", "remote.origin.url"});
-  if (!origin.ok()) return "";
-  const std::size_t at = origin->rfind('@');
-  if (!origin->starts_with("http") || at == origin->npos) return *origin;
-  return origin->substr(0, origin->find("://") + 3) + origin->substr(at + 1);
-}
-
 // In the clone here, or else in one that is made with the person's own credentials.
 Result<jobs::Repository> look_at_watched(const std::string& top, const std::string& address) {
   EZ_ASSIGN(const config::RepositorySource watched, config::parse_repository_source(address));
-  const auto origin = config::parse_repository_source(origin_of_clone(top));
+  const auto origin = config::parse_repository_source(remote_address(top, "origin"));
   if (origin.ok() && origin->is_address() && lower("/" + watched.path).ends_with(lower("/" + origin->path)))
     return jobs::look_at_repository(top);
   const agents::TemporaryFolder folder("watch");
@@ -86,9 +78,11 @@ Result<Value> register_watch(Api& api, const Arguments& arguments, const std::st
     file = for_older_server(*file, registered.error(), notes);
     if (!file) return registered.error();
   }
-  const Value inputs(Value::Map{{"repo", "${{ event.repository }}"},
-                                {"title", "${{ event.issue.title }}"},
-                                {"body", "${{ event.issue.body }}"}});
+  const Value inputs = source.string_or("on", "") == "pull_request"
+                           ? jobs::watched_review_inputs()
+                           : Value(Value::Map{{"repo", "${{ event.repository }}"},
+                                              {"title", "${{ event.issue.title }}"},
+                                              {"body", "${{ event.issue.body }}"}});
   return api.post("/v1/triggers/" + name,
                   Value::Map{{"workflow", name}, {"inputs", inputs}, {"forge", source}});
 }
@@ -123,12 +117,59 @@ std::string ticket_states_text(const Value& trigger) {
   return out + "\n";
 }
 
+// Sets the request's agent, and says who it is. Unless one is named, reviews do without.
+Result<std::string> choose_watch_reviewer(Api& api, const Arguments& arguments, jobs::Request& request) {
+  if (!request.review) return std::string("none");
+  EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+  const std::string named = arguments.text("reviewer", arguments.text("agent"));
+  const auto agent = find_agent(named, data, &api, /*for_issues=*/true);
+  if (!agent.ok() && named.empty()) return "none, so there are no probes: " + agent.error().message();
+  EZ_TRY(agent);
+  request.agent = job_agent_name(*agent);
+  return agent->text;
+}
+
+Result<int> watch_pull_requests(Session& session, const Arguments& arguments, const std::string& top,
+                                const std::string& given) {
+  if (arguments.has("label") || arguments.has("network"))
+    return Error(Code::InvalidArgument, "--label and --network are for issues, not for --pull-requests");
+  EZ_ASSIGN(jobs::Request request, read_job_options(arguments, jobs::kReviewBudgetMicrousd));
+  EZ_ASSIGN(const std::int64_t per_day,
+            arguments.number("per-day", forge::kUsualReviewsPerDay, 1, forge::kMaxReviewsPerDay));
+  const std::vector<std::string> allow = arguments.list("allow");
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(Value report, api->post("/v1/forges/check",
+                                    Value::Map{{"repository", given}, {"needs_writers", allow.empty()}}));
+  if (!report.bool_or("healthy", false)) return print_findings(session, arguments, report);
+  const std::string address(report.string_or("repository", ""));
+  EZ_ASSIGN(const jobs::Repository repository, repository_with_check(request, top, address));
+  EZ_ASSIGN(const std::string reviewer, choose_watch_reviewer(*api, arguments, request));
+  const std::string name = watch_name(address, "pull,requests");  // no label has a comma
+  EZ_ASSIGN(const jobs::Job job, jobs::watched_review_job(request, repository, name));
+  const Value source(Value::Map{{"on", "pull_request"},
+                                {"repository", address},
+                                {"per_day", per_day},
+                                {"allow", Value::List(allow.begin(), allow.end())}});
+  EZ_TRY(register_watch(*api, arguments, name, job, source, session.err));
+  report.set("name", name);
+  print_findings(session, arguments, report);
+  if (arguments.has("json")) return kExitOk;
+  session.out << "\ncheck    " << printable(jobs::check_of(request, repository)) << "\nreviewer "
+              << printable(reviewer) << "\nbudget   " << money_text(request.budget_microusd)
+              << " for each of at most " << per_day << " reviews a day\n\nez reviews the pull requests of "
+              << printable(address) << "; a stranger's when you comment `/ez review`.\n`ez trigger remove "
+              << name << "` stops that.\n";
+  return kExitOk;
+}
+
 Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   const std::string top = repository_of(".");
-  const std::string given = arguments.text("REPOSITORY", origin_of_clone(top));
+  const std::string given = arguments.text("REPOSITORY", remote_address(top, "origin"));
   if (given.empty())
     return Error(Code::InvalidArgument, "no repository is named",
                  "Name its address, or run this in a clone of it.");
+  if (arguments.has("pull-requests")) return watch_pull_requests(session, arguments, top, given);
+  if (arguments.has("per-day")) return Error(Code::InvalidArgument, "--per-day needs --pull-requests");
   EZ_ASSIGN(Value source, read_watch_cause(arguments));
   const std::string cause = watch_cause(source);
   const bool of_tickets = arguments.has("PROJECT");
@@ -185,14 +226,17 @@ Command forge_watch_command() {
   return {
       "forge watch",
       "Turn the labelled issues of a repository into pull requests",
-      "  ez forge watch\n  ez forge watch https://github.com/acme/app --label agent --verify 'make test'\n",
+      "  ez forge watch\n  ez forge watch https://github.com/acme/app --label agent --verify 'make test'\n"
+      "  ez forge watch --pull-requests\n",
       {{"--label", "NAME", "the label that starts the work (ez); it is created if it is missing"},
+       {"--pull-requests", "", "instead: review the pull requests that people open"},
+       {"--per-day", "N", "the most such reviews in 24 hours (20)"},
        {"--network", "A,B", "hosts that agents reach (none); `registries` lets them add packages", true},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
        {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
        kReviewerOption,
        kNoReviewOption,
-       {"--budget", "USD", "the most that one issue may cost (10)"},
+       {"--budget", "USD", "the most that one issue (10) or review (3) may cost"},
        {"--allow", "LOGIN", "whose labels and reviews count (all who may write); several times", true},
        {"--save", "FILE", "also write the workflow there, to edit and register it"},
        {"--json", "", "as JSON"}},

@@ -7,6 +7,7 @@
 #include "base/fields.h"
 #include "base/json.h"
 #include "base/untrusted.h"
+#include "orchestration/issue_labels.h"
 #include "orchestration/time/cadence.h"
 #include "queue/embedded/embedded_bus.h"
 #include "queue/wait_for.h"
@@ -17,6 +18,7 @@
 #include "teamwork/intake/issue_comments.h"
 #include "teamwork/intake/issue_pictures.h"
 #include "teamwork/markdown.h"
+#include "teamwork/reviews/watched_pulls.h"
 #include "teamwork/setup/registry.h"
 #include "teamwork/setup/trackers.h"
 
@@ -57,7 +59,7 @@ Result<Value> read_ticket_states(const Value& given) {
 
 class Intake::Watch {
  public:
-  Watch(Intake& owner, std::string key) : owner_(owner), key_(std::move(key)) {}
+  Watch(Intake& owner, std::string key) : owner_(owner), key_(std::move(key)), pulls_(owner.ports_) {}
 
   Jobs::Pause turn() {
     {
@@ -72,8 +74,10 @@ class Intake::Watch {
     view_.set("problem", pause_ms.ok() ? Value() : Value(pause_ms.error().to_string()));
     if (pause_ms.ok()) view_.set("looked_at", format_time(system_clock().now_ms()));
     const std::lock_guard lock(owner_.mutex_);
-    if (const auto entry = owner_.entries_.find(key_); entry != owner_.entries_.end())
+    if (const auto entry = owner_.entries_.find(key_); entry != owner_.entries_.end()) {
       entry->second.view = view_;
+      entry->second.pull_problem = setting("on") == "pull_request" ? pulls_.problem() : "";
+    }
     return pause_ms.ok() ? Jobs::Pause(*pause_ms) : backoff_.failed();
   }
 
@@ -104,6 +108,7 @@ class Intake::Watch {
         cursor_ = *kept;
     }
     if (setting("on") == "schedule") return look_at_clock();
+    if (setting("on") == "pull_request") return look_at_pulls();
     EZ_TRY(setting("on") == "push" ? look_at_branch() : look_at_issues());
     return std::min(project_->settings().poll_ms, pause_after_webhook_ms(webhook_age_ms));
   }
@@ -186,6 +191,15 @@ class Intake::Watch {
       EZ_TRY(keep(cursor_));
     }
     return cadence.next_ms(now, now + 60'000, {}).value_or(now + 60'000) - now;
+  }
+
+  Result<std::int64_t> look_at_pulls() {
+    const auto keep_reviews = [this](const Value::List& reviews) {
+      cursor_.set("reviews", reviews);
+      return keep(cursor_);
+    };
+    return pulls_.look({trigger_.name_space, trigger_.name, trigger_.source, list_at(cursor_, "reviews"),
+                        keep_reviews, std::bind_front(&Watch::emit, this)});
   }
 
   Status look_at_issues() {
@@ -316,6 +330,7 @@ class Intake::Watch {
 
   Intake& owner_;
   const std::string key_;
+  WatchedPulls pulls_;
   ForgeTrigger trigger_;
   std::unique_ptr<forge::IssueSource> project_;
   std::int64_t webhook_ms_ = 0;
@@ -333,8 +348,9 @@ Result<Value> Intake::read_source(const std::string& name_space, const Value& gi
       tickets.empty() ? fields.need_line("repository", 500) : fields.line("repository", 500);
   const std::string on = fields.need_line("on", 20);
   const bool of_issues = on == "label" || on == "assignment" || on == "state";
-  if (!of_issues && on != "push" && on != "schedule")
-    fields.fail("on", "must be label, assignment, state, push or schedule");
+  const bool of_pulls = on == "pull_request";
+  if (!of_issues && !of_pulls && on != "push" && on != "schedule")
+    fields.fail("on", "must be label, assignment, state, pull_request, push or schedule");
   if (!tickets.empty() && !of_issues) fields.fail("tracker", "has no meaning on " + on);
   EZ_ASSIGN(const Value states, read_ticket_states(fields.any("states")));
   if (tickets.empty() && (on == "state" || !states.is_null()))
@@ -350,9 +366,11 @@ Result<Value> Intake::read_source(const std::string& name_space, const Value& gi
   read("assignee", on == "assignment", false);
   read("state", on == "state", false);
   read("cron", on == "schedule", false);
-  read("branch", false, !of_issues);
+  read("branch", false, !of_issues && !of_pulls);
+  if (of_pulls)
+    source.set("per_day", fields.number("per_day", forge::kUsualReviewsPerDay, 1, forge::kMaxReviewsPerDay));
   const std::vector<std::string> allow = fields.lines("allow", 200, 100);
-  if (!allow.empty() && !of_issues) fields.fail("allow", "has no meaning on " + on);
+  if (!allow.empty() && !of_issues && !of_pulls) fields.fail("allow", "has no meaning on " + on);
   if (text_at(source, "label").find(',') != std::string::npos)
     fields.fail("label", "is one label, without a comma");
   (void)fields.any("since");  // of a trigger that is sent back as it was shown
@@ -415,14 +433,22 @@ void Intake::watch(const ForgeTrigger& trigger) {
   if (!jobs_.wake(key)) jobs_.add(key, [one = std::make_shared<Watch>(*this, key)] { return one->turn(); });
 }
 
-void Intake::repository_changed(const std::string& url) {
+void Intake::repository_changed(const std::string& url, bool only_pulls) {
   const std::lock_guard lock(mutex_);
   for (const auto& [key, entry] : entries_) {
+    if (only_pulls && text_at(entry.trigger.source, "on") != "pull_request") continue;
     const bool backs_off = !text_at(entry.view, "problem").empty();
     if (!backs_off && entry.trigger.source.find("tracker") == nullptr &&
         lower(text_at(entry.trigger.source, "repository")) == lower(url))
       jobs_.wake(key);
   }
+}
+
+void Intake::finished(const core::Run& run) {
+  const std::string* trigger = orchestration::find_label(run.get_labels(), orchestration::kTriggerLabel);
+  if (trigger != nullptr &&
+      orchestration::find_label(run.get_labels(), orchestration::kReviewLabel) != nullptr)
+    jobs_.wake(cursor_key(run.workflow->namespace_name, *trigger));
 }
 
 std::optional<Asker> Intake::asker_of(const std::string& name_space, const std::string& name,
@@ -442,7 +468,8 @@ Value Intake::view(const std::string& name_space, const std::string& name) const
   const std::lock_guard lock(mutex_);
   const auto entry = entries_.find(cursor_key(name_space, name));
   Value out = entry == entries_.end() ? Value(Value::Map{}) : entry->second.view;
-  const std::string of_run = runs_.problem(name_space, name);
+  std::string of_run = runs_.problem(name_space, name);
+  if (of_run.empty() && entry != entries_.end()) of_run = entry->second.pull_problem;
   if (!of_run.empty() && text_at(out, "problem").empty()) out.set("problem", of_run);
   return out;
 }

@@ -47,11 +47,12 @@ class Intake {
   [[nodiscard]] Value source_of(const std::string& name_space, const std::string& name) const;
   // A trigger whose source is null is forgotten.
   void watch(const ForgeTrigger& trigger);
-  void repository_changed(const std::string& url);
+  void repository_changed(const std::string& url, bool only_pulls = false);
   // As WebhookSubject::tracker names it.
   void tracker_changed(const std::string& url);
   // The run is new or has changed. Does not wait.
   void look_at(const core::Run& run) { runs_.look_at(run); }
+  void finished(const core::Run& run);
   // Who labelled or assigned the issue. None for a message that somebody else has put on the trigger's topic.
   [[nodiscard]] std::optional<Asker> asker_of(const std::string& name_space, const std::string& name,
                                               const queue::Message& event) const;
@@ -64,6 +65,7 @@ class Intake {
     ForgeTrigger trigger;
     Value view = Value::Map{};
     std::int64_t webhook_ms = 0;  // the last one of its tracker
+    std::string pull_problem{};
   };
 
   const Ports& ports_;
