@@ -5,7 +5,7 @@ import subprocess
 import unittest
 
 from goal_case import GoalCase, checked, plans, requirement, task, writes_check
-from harness import EZ, Problem, git
+from harness import EZ, Problem, ez, git
 from terminal import Terminal
 
 
@@ -42,7 +42,11 @@ class GoalCommandTest(GoalCase):
         self.end()
         self.assertRegex(self.type_in("show", self.run_id), r"(?s)2 of 2 requirements hold.*How the plan changed.*also B\n +\+ requirement B")
 
-        git(self.repository, "merge", "-q", f"ez/{self.run_id}")
+        git(self.repository, "config", "user.name", "Ada")
+        git(self.repository, "config", "user.email", "ada@example.org")
+        git(self.repository, "commit", "--allow-empty", "-qm", "Meanwhile")
+        applied = ez("apply", data=self.box.data, cwd=self.repository)
+        self.assertRegex(applied.stdout + applied.stderr, "(?s)checked together.*merged into your branch")
         recorded = self.repository / ".ez/requirements.md"
         with recorded.open("a") as file:
             file.write("\n## C\n\nThe file C says yes.\n\n```sh\ngrep -qx yes C\n```\n")

@@ -17,6 +17,8 @@
 namespace ez::cli {
 namespace {
 
+constexpr int kMaxContinuedRuns = 50;
+
 // The run's checks as one command.
 Result<std::string> check_of_applied_run(Api& api, const Value& run) {
   const std::string id(run.string_or("id", "")), name(run.string_or("workflow", ""));
@@ -53,6 +55,25 @@ Result<std::string> check_of_applied_run(Api& api, const Value& run) {
   if (checks.size() == 1) return checks[0];
   for (std::string& check : checks) check = "bash -eo pipefail -c " + pasteable_word(check);
   return join_texts(checks, " &&\n");
+}
+
+// The person's commit on which the work began. A retry or a changed goal begins on the work of an earlier
+// run.
+Result<std::string> base_of_applied_run(Api& api, Value run, const std::string& top) {
+  std::string base;
+  const auto is_within = [&](std::string_view commit) {
+    return jobs::own_git_line(top, {"merge-base", "--is-ancestor", "--", base, std::string(commit)}).ok();
+  };
+  for (int i = 0; i < kMaxContinuedRuns; ++i) {
+    if (base.empty() || is_within(run.string_or("head", ""))) {
+      EZ_ASSIGN(const Value review, api.get(run_target(run.string_or("id", ""), "/review")));
+      base = std::string(review.string_or("base", base));
+    }
+    const std::string earlier(run.string_or("resumed_from", ""));
+    if (earlier.empty() || is_within("HEAD")) break;
+    EZ_ASSIGN(run, api.get(run_target(earlier, "?tasks=false")));
+  }
+  return base;
 }
 
 // Reviews and checks of merges are runs too.
@@ -102,8 +123,7 @@ Result<int> run_apply(Session& session, const Arguments& given) {
   jobs::Applying applying{top, given.has("squash") || given.has("signoff"), given.has("signoff")};
   applying.allows_unchecked = given.has("unchecked");
   if (has_work) {
-    EZ_ASSIGN(const Value review, api->get(run_target(id, "/review")));
-    applying.commit = review.string_or("base", "");
+    EZ_ASSIGN(applying.commit, base_of_applied_run(*api, run, top));
   }
   EZ_TRY(apply_work(session, arguments, applying, run, check_of_applied_run(*api, run), {}));
   return session.print_answer(arguments, answer, "");
