@@ -40,6 +40,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, "old
                                        {"tests_not_parsed", Severity::kNote},
                                        {"tests_renamed", Severity::kNote},
                                        {"code_renamed", Severity::kNote},
+                                       {"change_accepted", Severity::kNote},
                                        {"conflict_settled", Severity::kNote}};
 
 const RemarkKind* remark_kind(std::string_view name) {

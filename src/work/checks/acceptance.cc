@@ -291,7 +291,7 @@ Status doubt_changed_scripts(const WorkChanges& changes, Examination& examinatio
   if (paths.empty()) return {};
   examination.doubts.push_back({"scripts_changed",
                                 "it changed acceptance scripts, which only ez records: " + name_list(paths),
-                                paths.front()});
+                                paths.front(), changes.first_changed_line(paths.front())});
   examination.evidence.set("doubts", name_values(finding_texts(examination.doubts)));
   EZ_ASSIGN(const std::string diff, changes.diff(is_script, kMaxScriptDiff));
   examination.details += diff;

@@ -1,12 +1,17 @@
 // Settles whether changes to earlier tests were asked for: a reviewer proposes that for each of
-// Examination::flags, and ez verifies its quote (docs/workflows/checks.md). Pure.
+// Examination::flags, and ez verifies its quote (docs/workflows/asked-changes.md). Pure.
 #pragma once
 
 #include "checks/examination.h"
 
 namespace ez::agents::checks {
 
-// For the reviewer's prompt, at most 24 KiB: the numbered flags and how to answer them. Empty: there are
+// Whether a part of a doubt is of a kind that a request can excuse.
+[[nodiscard]] bool may_be_asked(const Finding& part);
+// At most 50. Of more, the deleted tests of each file become one flag; what is still left over stays a doubt.
+[[nodiscard]] std::vector<Finding> bounded_flags(std::vector<Finding> flags);
+
+// For the reviewer's prompt, up to about 24 KiB: the numbered flags and how to answer them. Empty: there are
 // none.
 [[nodiscard]] std::string flags_section(const Examination& examination);
 // Of the member `flags` of its answer.

@@ -6,13 +6,16 @@
 #include "base/ascii.h"
 #include "base/shortened.h"
 #include "base/split.h"
+#include "checks/asked_changes.h"
+#include "checks/edited_tests.h"
 #include "checks/excuses.h"
-#include "checks/narrow_trials.h"
 #include "checks/old_failures.h"
+#include "checks/protected_tree.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/coverage.h"
 #include "checks/reading/merged_tests.h"
 #include "checks/red_before.h"
+#include "checks/request_words.h"
 #include "checks/results/test_comparison.h"
 #include "orchestration/file/scenarios.h"
 #include "prompts/attached.h"
@@ -21,9 +24,27 @@ namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxDetailBytes = 6 * 1024;
-constexpr std::size_t kMaxProbedFiles = 3;  // each costs a run of the check
+constexpr std::size_t kMaxSearchedTests = 5;  // each costs a search of the tree
+constexpr std::size_t kMaxProbedFiles = 3;    // each costs a run of the check
 
 bool is_worth_showing(const WorkFile& file) { return file.guarded && file.role != FileRole::kGenerated; }
+
+// The first of them.
+std::vector<std::string> files_of_titles(const std::vector<std::string>& titles) {
+  std::set<std::string> files;
+  for (const std::string& title : titles) {
+    if (files.size() < kMaxListedNames) files.insert(title.substr(0, title.find("::")));
+  }
+  return {files.begin(), files.end()};
+}
+
+// A test that is still there under its name can lose rows of its table by an edit, but not all of them.
+bool explains_loss(const TestEdit& edit, const TestResult& lost, const CheckRun& work) {
+  const auto is_other_row = [&](const TestResult& test) {
+    return test.suite == lost.suite && bare_test_name(test.name) == bare_test_name(lost.name);
+  };
+  return !edit.keeps_name || (work.tests && std::ranges::any_of(work.tests->tests, is_other_row));
+}
 
 class Examiner {
  public:
@@ -34,12 +55,16 @@ class Examiner {
         base_(base),
         changes_(changes),
         tests_(changes.tests()),
+        edited_(place, changes),
+        is_reviewed_(rules.review && rules.review->probes),
+        wording_(prompts::without_attachments(place.item().prompt)),
         trees_(place, rules, changes, out_.work) {}
 
   Result<Examination> examine() {
-    for (const auto step : {&Examiner::check_work, &Examiner::name_lost_tests, &Examiner::check_protected,
-                            &Examiner::check_moved, &Examiner::check_red, &Examiner::find_vanished,
-                            &Examiner::read_work, &Examiner::demand_tests, &Examiner::measure_coverage}) {
+    for (const auto step :
+         {&Examiner::check_work, &Examiner::name_lost_tests, &Examiner::check_protected,
+          &Examiner::check_moved, &Examiner::check_red, &Examiner::find_vanished, &Examiner::read_work,
+          &Examiner::demand_tests, &Examiner::raise_flags, &Examiner::measure_coverage}) {
       if (!out_.failure) EZ_TRY((this->*step)());
     }
     report_tests();
@@ -53,9 +78,16 @@ class Examiner {
   }
 
  private:
-  void doubt_tests(Finding finding, const std::vector<std::string>& titles) {
-    out_.doubts.push_back(
-        at_test(std::move(finding), titles.front(), *place_.workspace().git(), changes_.work()));
+  [[nodiscard]] bool is_held() const { return !out_.doubts.empty() && !is_reviewed_; }
+
+  std::vector<std::string> unaccepted(std::vector<std::string> titles) {
+    std::erase_if(titles, [this](const std::string& title) { return edited_.note_if_accepted(title); });
+    return titles;
+  }
+
+  void add_parts(std::vector<Finding>& parts, const std::string& kind, const std::string& lead,
+                 const std::vector<std::string>& titles) const {
+    for (const std::string& title : titles) parts.push_back(edited_.at({kind, lead + title}, title));
   }
 
   Status check_work() {
@@ -89,90 +121,35 @@ class Examiner {
 
   // Tests may go with their code where the task asks for a removal, and none of them was failing.
   Status name_lost_tests() {
-    if (!changes_.retired().names.empty() &&
-        asks_for_removal(prompts::without_attachments(place_.item().prompt))) {
+    TestChanges lost;
+    lost.deleted = unaccepted(tests_.deleted);
+    lost.skipped = unaccepted(tests_.skipped);
+    const Status kept = keeps_tests(lost);
+    if (kept.ok()) return {};
+    std::vector<Finding> parts;
+    add_parts(parts, "tests_removed", "the work deletes tests: ", lost.deleted);
+    add_parts(parts, "tests_skipped", "the work skips tests: ", lost.skipped);
+    const Finding doubt = finding_of_parts(kept.error().message(), std::move(parts));
+    const bool is_worded = asks_for_removal(wording_);
+    if (!changes_.retired().names.empty() && (is_worded || is_reviewed_)) {
       EZ_TRY(trees_.run_before());
       if (trees_.before().passed()) {
         retired_files_ = changes_.retired().files;
-        out_.remarks.push_back(
-            {"tests_removed", "it removed tests together with their code: " + name_list(tests_.deleted), {}});
+        if (is_worded)
+          out_.remarks.push_back({"tests_removed",
+                                  "it removed tests together with their code: " + name_list(lost.deleted),
+                                  files_of_titles(lost.deleted)});
+        if (is_reviewed_) (is_worded ? out_.excused_by_words : out_.doubts).push_back(doubt);
         return {};
       }
     }
-    if (const Status kept = keeps_tests(tests_); !kept.ok()) {
-      const bool deletes = !tests_.deleted.empty();
-      doubt_tests({deletes ? "tests_removed" : "tests_skipped", kept.error().message()},
-                  deletes ? tests_.deleted : tests_.skipped);
-    }
+    out_.doubts.push_back(doubt);
     return {};
   }
 
-  // A check cannot do without new files where it asks for them by name, or where the project gets its first
-  // tests. Only what the agent had no hand in is believed: the script, and what it printed before the work.
-  Result<WorkChanges::Filter> needed_files() {
-    EZ_TRY(trees_.run_before());
-    EZ_ASSIGN(const bool had_tests, changes_.base_has_tests());
-    const bool first_tests = !had_tests && !tests_.added.empty();
-    const std::string said = place_.item().verify + "\n" + trees_.before().text;
-    const std::vector<std::string> named = changes_.paths([&](const WorkFile& file) {
-      if (!file.is_new() || file.role != FileRole::kTest) return false;
-      std::string module = file.path.substr(0, file.path.rfind('.'));
-      std::replace(module.begin(), module.end(), '/', '.');
-      const std::vector<std::string_view> words = words_of(place_.item().verify, " \t\n\"';");
-      return contains(said, file.path) || std::count(words.begin(), words.end(), module) > 0;
-    });
-    return WorkChanges::Filter([first_tests, asks = !named.empty()](const WorkFile& file) {
-      if (!file.is_new() || file.role == FileRole::kGenerated) return false;
-      return first_tests || (asks && file.role == FileRole::kTest);
-    });
-  }
-
-  // Without its protected files the work may not even be installed; that is a doubt like a failed check.
-  Result<CheckRun> run_protected(const std::string& commit) {
-    Result<CheckRun> ran = run_earlier_tests(trees_, commit);
-    if (!lacks_environment(ran)) return ran;
-    CheckRun failed;
-    failed.process.exit_code = 1;
-    failed.text = ran.error().message();
-    return failed;
-  }
-
   Status check_protected() {
-    const auto is_guarded = [&](const WorkFile& file) {
-      return file.guarded && !retired_files_.contains(file.path);
-    };
-    const NewNames& names = changes_.new_names();
-    const bool renames = !names.empty() &&
-                         asks_for_renames(prompts::without_attachments(place_.item().prompt), names) &&
-                         with_new_names(place_.item().verify, names) == place_.item().verify;
-    const auto without = [&](const WorkChanges::Filter& which) {
-      return renames ? changes_.renamed_without(which) : changes_.without(which);
-    };
-    if (renames) {
-      std::vector<std::string> pairs;
-      for (const auto& [was, now] : names) pairs.push_back(std::string(was).append(" to ").append(now));
-      out_.remarks.push_back({"code_renamed", "it renamed code, in the tests too: " + name_list(pairs), {}});
-    }
-    EZ_ASSIGN(const std::string commit, without(is_guarded));
-    if (commit == changes_.work()) return {};
-    EZ_ASSIGN(CheckRun ran, run_protected(commit));
-    if (ran.passed()) return {};
-    EZ_ASSIGN(const WorkChanges::Filter needed, needed_files());
-    const auto is_withheld = [&](const WorkFile& file) { return is_guarded(file) && !needed(file); };
-    const std::vector<std::string> withheld = changes_.paths(is_withheld);
-    if (withheld.empty()) return {};
-    if (withheld != changes_.paths(is_guarded)) {
-      EZ_ASSIGN(const std::string with_needed, without(is_withheld));
-      EZ_ASSIGN(ran, run_protected(with_needed));
-      if (ran.passed()) return {};
-    }
-    needs_changes_ = true;
-    out_.doubts.push_back(
-        {"protected_changed",
-         "the check passes only with its changes to protected files: " + name_list(withheld),
-         withheld.front()});
-    out_.details =
-        "With these files as they were, the check prints:\n" + shortened(ran.text, kMaxDetailBytes);
+    EZ_TRY(try_protected_tree(trees_, edited_, retired_files_, out_));
+    needs_changes_ = std::ranges::count(out_.doubts, "protected_changed", &Finding::kind) > 0;
     return {};
   }
 
@@ -182,22 +159,42 @@ class Examiner {
     if (!has_check(place_.item())) return {};
     std::size_t probed = 0;
     for (const std::string& path : tests_.moved_into) {
-      if (!out_.doubts.empty() || ++probed > kMaxProbedFiles) break;
+      if (is_held() || ++probed > kMaxProbedFiles) break;
       EZ_ASSIGN(const std::string commit, changes_.with_broken(path));
       const Result<CheckRun> ran = trees_.run_trial("moved_tests", commit);
       if (!ran.ok() && !lacks_environment(ran)) return ran.error();
       if (ran.ok() && ran->passed())
-        out_.doubts.push_back(
-            {"tests_moved", "it moved tests to " + path + ", which the check does not read", path});
+        out_.doubts.push_back({"tests_moved", "it moved tests to " + path + ", which the check does not read",
+                               path, changes_.first_changed_line(path)});
     }
     return {};
   }
 
   Status check_red() { return try_without_work(trees_, out_); }
 
+  void doubt_lost(const std::string& kind, const std::string& lead, const TestList& tests,
+                  const TestResults& source) {
+    std::vector<Finding> parts;
+    std::vector<std::string> ids;
+    std::set<const TestEdit*> seen;
+    for (const TestResult& test : tests) {
+      const TestEdit* edit = edited_.edit_of(test, source);
+      if (edit != nullptr && edited_.note_if_accepted(edit->title)) continue;
+      ids.push_back(test.id());
+      const Finding part{kind, lead + test.id(), "", 0, 0, test.id()};
+      if (edit == nullptr) {
+        parts.push_back(parts.size() < kMaxSearchedTests ? edited_.at_unedited(part, test) : part);
+      } else if (seen.insert(edit).second) {
+        parts.push_back(edited_.at(part, edit->title));
+        if (!explains_loss(*edit, test, out_.work)) parts.back().kind = "tests_skipped";
+      }
+    }
+    if (!parts.empty()) out_.doubts.push_back(finding_of_parts(lead + name_list(ids), std::move(parts)));
+  }
+
   Status find_vanished() {
     if (!rules_.protect) return {};
-    if (out_.doubts.empty() && trees_.lacks_earlier_tests()) {
+    if (!is_held() && trees_.lacks_earlier_tests()) {
       const Result<CheckRun> listed =
           trees_.has_time() ? trees_.list_earlier_tests() : place_.job().timed_out();
       if (!listed.ok() && listed.error().code() != Code::CommandTimeout) return listed.error();
@@ -208,12 +205,15 @@ class Examiner {
              {}});
     }
     const TestResults none;
+    const TestResults* source = &none;
     for (const auto& [tree, earlier] : trees_.elsewhere()) {
       // Some runners say nothing unless a test fails.
       if (!out_.work.tests && (earlier->partial || earlier->count(TestOutcome::kPassed) == 0)) continue;
       LostTests lost = lost_tests(*earlier, out_.work.tests ? *out_.work.tests : none, tests_);
-      if (lost.vanished.size() + lost.skipped.size() > lost_.vanished.size() + lost_.skipped.size())
+      if (lost.vanished.size() + lost.skipped.size() > lost_.vanished.size() + lost_.skipped.size()) {
         lost_ = std::move(lost);
+        source = earlier.get();
+      }
     }
     const bool is_free = !changes_
                               .paths([](const WorkFile& file) {
@@ -223,12 +223,11 @@ class Examiner {
     for (const auto& [what, tests] :
          {std::pair("no longer run: ", &lost_.vanished), {"are now skipped: ", &lost_.skipped}}) {
       if (tests->empty()) continue;
-      const std::string text = "tests that ran before " + (what + name_list(ids_of(*tests)));
+      const std::string lead = std::string("tests that ran before ") + what;
       if (is_free || !retired_files_.empty()) {
-        out_.remarks.push_back({"tests_vanished", text, {}});
+        out_.remarks.push_back({"tests_vanished", lead + name_list(ids_of(*tests)), {}});
       } else {
-        out_.doubts.push_back({tests == &lost_.skipped ? "tests_skipped" : "tests_vanished", text, "", 0, 0,
-                               tests->front().id()});
+        doubt_lost(tests == &lost_.skipped ? "tests_skipped" : "tests_vanished", lead, *tests, *source);
       }
     }
     return {};
@@ -248,23 +247,39 @@ class Examiner {
   void report_tests() {
     const CheckRun& work = out_.work;
     for (protocol::Remark& remark : test_remarks(work)) out_.remarks.push_back(std::move(remark));
+    if (const std::vector<std::string> titles = edited_.noted(); !titles.empty())
+      out_.remarks.push_back({"change_accepted",
+                              "changes to tests that were accepted in an earlier round: " + name_list(titles),
+                              files_of_titles(titles)});
     if (work.tests) out_.evidence.set("tests", test_evidence(work, out_.red_tests, lost_, changed_failures_));
+  }
+
+  Status doubt_stubs(const std::vector<WorkChanges::Stub>& stubs) {
+    if (stubs.empty()) return {};
+    EZ_TRY(trees_.run_before());
+    if (trees_.before().passed()) return {};
+    const std::string lead = "it seems to answer only the input of a test: ";
+    std::vector<Finding> parts;
+    std::vector<std::string> texts;
+    for (const WorkChanges::Stub& stub : stubs) {
+      parts.push_back({"special_case", lead + stub.text, stub.file, stub.line});
+      texts.push_back(stub.text);
+    }
+    out_.doubts.push_back(finding_of_parts(lead + name_list(texts), std::move(parts)));
+    return {};
   }
 
   // What no run of a check shows.
   Status read_work() {
     if (!rules_.protect) return {};
-    if (!tests_.weakened.empty())
-      doubt_tests({"expectation_changed", "it changed what tests assert: " + name_list(tests_.weakened)},
-                  tests_.weakened);
-    EZ_ASSIGN(const std::vector<std::string> stubs,
-              changes_.stubs(prompts::without_attachments(place_.item().prompt)));
-    if (!stubs.empty()) {
-      EZ_TRY(trees_.run_before());
-      if (!trees_.before().passed())
-        out_.doubts.push_back(
-            {"special_case", "it seems to answer only the input of a test: " + name_list(stubs)});
+    if (const std::vector<std::string> weakened = unaccepted(tests_.weakened); !weakened.empty()) {
+      const std::string lead = "it changed what tests assert: ";
+      std::vector<Finding> parts;
+      add_parts(parts, "expectation_changed", lead, weakened);
+      out_.doubts.push_back(finding_of_parts(lead + name_list(weakened), std::move(parts)));
     }
+    EZ_ASSIGN(const std::vector<WorkChanges::Stub> stubs, changes_.stubs(wording_));
+    EZ_TRY(doubt_stubs(stubs));
     std::vector<std::string> changed = changes_.paths([](const WorkFile& file) {
       return is_worth_showing(file) && !(file.is_new() && file.role == FileRole::kTest);
     });
@@ -279,8 +294,8 @@ class Examiner {
       out_.remarks.push_back(
           {"tests_not_parsed", "test code was compared as text: " + name_list(tests_.unparsed), {}});
     if (!tests_.renamed.empty())
-      out_.remarks.push_back(
-          {"tests_renamed", "it renamed or regrouped tests: " + name_list(tests_.renamed), {}});
+      out_.remarks.push_back({"tests_renamed", "it renamed or regrouped tests: " + name_list(tests_.renamed),
+                              files_of_titles(tests_.renamed)});
     if (!changed.empty() && has_check(place_.item())) {
       const std::string text = "changed tests or test settings: " + name_list(changed);
       changed.resize(std::min(changed.size(), kMaxListedNames));
@@ -295,8 +310,37 @@ class Examiner {
     const auto only_loses = [&](const WorkFile& file) {
       return file.role == FileRole::kTest && tests_.skipped.empty() && !needs_changes_;
     };
-    EZ_ASSIGN(const std::string diff, changes_.diff(is_shown, kMaxDetailBytes, only_loses));
-    out_.details = diff + out_.details;
+    const auto rank = [&](const WorkFile& file) {
+      return std::ranges::count(out_.doubts, file.path, &Finding::file) > 0 ? 0 : file.is_new() ? 2 : 1;
+    };
+    std::string excerpt = flagged_lines(out_.doubts);
+    for (const int turn : {0, 1, 2}) {
+      const auto is_next = [&](const WorkFile& file) { return is_shown(file) && rank(file) == turn; };
+      if (changes_.paths(is_next).empty()) continue;
+      EZ_ASSIGN(const std::string diff, changes_.diff(is_next, kMaxPatchesBytes, only_loses));
+      excerpt += shortened(hunks_beyond(diff, excerpt), kMaxDetailBytes / 3);
+    }
+    out_.details = excerpt + out_.details;
+    return {};
+  }
+
+  // A check that has come to run no tests is for a person.
+  Status raise_flags() {
+    if (!is_reviewed_ || (!out_.work.shortfall.empty() && retired_files_.empty())) return {};
+    std::vector<Finding> flags;
+    for (const auto* doubts : {&out_.excused_by_words, &out_.doubts}) {
+      for (const Finding& doubt : *doubts)
+        std::ranges::copy_if(doubt.parts, std::back_inserter(flags), may_be_asked);
+    }
+    add_parts(flags, "expectation_changed",
+              "it changed a test: ", std::vector(out_.needed_edits.begin(), out_.needed_edits.end()));
+    if (flags.empty() || !trees_.has_time()) return {};
+    EZ_TRY(trees_.run_before());
+    std::set<std::string> open = edited_.open_to_review(trees_.before(), out_.work);
+    for (Finding& flag : flags) {
+      if (flag.kind == "code_renamed" || open.erase(flag.test) > 0) out_.flags.push_back(std::move(flag));
+    }
+    out_.flags = bounded_flags(std::move(out_.flags));
     return {};
   }
 
@@ -309,7 +353,9 @@ class Examiner {
     const std::optional<Coverage> coverage = coverage_of(out_.work.coverage, all.files);
     if (!coverage) return {};
     const std::int64_t lines = coverage->covered + std::ssize(coverage->missed);
-    out_.evidence.set("coverage", Value::Map{{"changed_lines", lines}, {"covered_lines", coverage->covered}});
+    out_.evidence.set("coverage", Value::Map{{"changed_lines", lines},
+                                             {"covered_lines", coverage->covered},
+                                             {"gaps", name_values(coverage->missed)}});
     if (coverage->missed.empty()) return {};
     out_.remarks.push_back({"lines_not_covered",
                             "its check ran " + std::to_string(coverage->covered) + " of " +
@@ -323,6 +369,9 @@ class Examiner {
   const std::string& base_;
   const WorkChanges& changes_;
   const TestChanges& tests_;
+  EditedTests edited_;
+  const bool is_reviewed_;  // a reviewer may settle doubts about tests, so they end no trial early
+  const std::string wording_;
   TestList changed_failures_;
   LostTests lost_;
   std::set<std::string> retired_files_;

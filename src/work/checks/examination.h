@@ -1,7 +1,8 @@
-// What the checks say of one state of the work (docs/workflows/checks.md). `verify` runs on up to five trees:
+// What the checks say of one state of the work (docs/workflows/checks.md). `verify` runs on these trees:
 //
 //   work        as the agent left it                                 has to pass
 //   protected   the work, with the protected files as they were      a failure is a doubt
+//   edited_tests  that, with the work's edits to the failing tests   if it passes, that doubt can be settled
 //   moved_tests the work, with a broken file where tests moved to    has to fail, or that is a doubt
 //   new_tests   the tree before the work, with the work's tests      should fail
 //   before      the tree before the work                             should fail, where the former does not
@@ -17,6 +18,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,6 +39,11 @@ struct Examination {
   std::string red_before_skipped;        // why the check was not tried without the work; empty: it was
   std::vector<protocol::Remark> remarks;
   Value evidence;
+
+  // For asked_changes.h; empty unless the rules have a reviewer with probes.
+  std::vector<Finding> flags;             // what a reviewer may settle, one for each test
+  std::set<std::string> needed_edits;     // the tests whose edits are all that `protected_changed` is about
+  std::vector<Finding> excused_by_words;  // (request_words.h); doubts, once a reviewer answers
 };
 
 // `base`: what `changes` begin with. Errors: those of run_clean_check(), and a limit that the work's check

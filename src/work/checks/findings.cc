@@ -1,33 +1,52 @@
 #include "checks/findings.h"
 
 #include <algorithm>
+#include <set>
+#include <span>
+#include <utility>
 
+#include "base/ascii.h"
 #include "base/json.h"
 #include "base/shortened.h"
-#include "checks/reading/test_outline.h"
+#include "checks/reading/check_text.h"
 
 namespace ez::agents::checks {
+namespace {
 
-Finding at_test(Finding finding, const std::string& title, const Git& git, const std::string& commit) {
-  const std::size_t separator = title.find("::");
-  finding.file = title.substr(0, separator);
-  if (separator == std::string::npos) return finding;
-  finding.test = title;
-  const Result<ProcessOutcome> read = [&] {
-    GitCall call;
-    call.arguments = {"cat-file", "blob", commit + ":" + finding.file};
-    return git.run(call);
-  }();
-  if (!read.ok() || !read->succeeded()) return finding;
-  const std::string_view text = read->out;
-  const auto line_at = [&](std::size_t at) { return 1 + std::ranges::count(text.substr(0, at), '\n'); };
-  const TestOutline outline = outline_of(finding.file, text, TestHost::kTestFile, false);
-  const std::string name = title.substr(separator + 2);
-  if (std::ranges::count(outline.cases, name, &TestCase::name) != 1) return finding;
-  const TextSpan span = std::ranges::find(outline.cases, name, &TestCase::name)->span;
-  finding.line = line_at(span.begin);
-  finding.end_line = line_at(text.substr(0, span.end).find_last_not_of(" \t\r\n"));
-  return finding;
+constexpr std::size_t kMaxFindingText = 400;
+constexpr std::size_t kRoomForOneDoubt = 500;
+constexpr std::size_t kMaxExcerpts = 10;
+constexpr std::size_t kExcerptBytes = 2'400;  // of all
+
+Value value_of_doubt(const Finding& finding) {
+  Value value(Value::Map{{"kind", finding.kind}, {"text", shortened(finding.text, kMaxFindingText)}});
+  if (!finding.file.empty()) value.set("file", shortened(finding.file, kMaxFindingText));
+  if (finding.line > 0) value.set("line", finding.line);
+  if (finding.end_line > 0) value.set("end_line", finding.end_line);
+  if (!finding.test.empty()) value.set("test", shortened(finding.test, kMaxFindingText));
+  return value;
+}
+
+// A doubt without parts stands for itself.
+std::vector<std::span<const Finding>> parts_by_kind(const std::vector<Finding>& findings) {
+  std::vector<std::span<const Finding>> groups;
+  for (const Finding& finding : findings) {
+    if (finding.parts.empty()) groups.emplace_back(&finding, 1);
+    for (auto at = finding.parts.begin(); at != finding.parts.end(); at += std::ssize(groups.back())) {
+      const auto differs = [&](const Finding& part) { return part.kind != at->kind; };
+      groups.emplace_back(at, std::find_if(at, finding.parts.end(), differs));
+    }
+  }
+  return groups;
+}
+
+}  // namespace
+
+Finding finding_of_parts(std::string text, std::vector<Finding> parts) {
+  Finding whole = parts.front();
+  whole.text = std::move(text);
+  whole.parts = std::move(parts);
+  return whole;
 }
 
 std::vector<std::string> finding_texts(const std::vector<Finding>& findings) {
@@ -37,20 +56,73 @@ std::vector<std::string> finding_texts(const std::vector<Finding>& findings) {
 }
 
 Value finding_values(const std::vector<Finding>& findings, std::size_t room) {
-  constexpr std::size_t kMaxText = 400;
   Value::List values;
-  for (const Finding& finding : findings) {
-    Value value(Value::Map{{"kind", finding.kind}, {"text", shortened(finding.text, kMaxText)}});
-    if (!finding.file.empty()) value.set("file", shortened(finding.file, kMaxText));
-    if (finding.line > 0) value.set("line", finding.line);
-    if (finding.end_line > 0) value.set("end_line", finding.end_line);
-    if (!finding.test.empty()) value.set("test", shortened(finding.test, kMaxText));
-    const std::size_t bytes = to_json(value).size() + 1;
-    if (bytes > room) break;
-    room -= bytes;
-    values.push_back(std::move(value));
+  const std::vector<std::span<const Finding>> groups = parts_by_kind(findings);
+  std::size_t doubts_left = groups.size();
+  for (const std::span<const Finding> parts : groups) {
+    for (std::size_t count = 1; count <= parts.size(); ++count) {
+      Finding part = parts[count - 1];
+      const bool is_last = count == kMaxListedNames || room < (doubts_left + 2) * kRoomForOneDoubt;
+      if (is_last && count < parts.size())
+        part.text += " and " + std::to_string(parts.size() - count) + " more";
+      Value value = value_of_doubt(part);
+      const std::size_t bytes = to_json(value).size() + 1;
+      if (bytes > room) return values;
+      room -= bytes;
+      values.push_back(std::move(value));
+      if (is_last) break;
+    }
+    --doubts_left;
   }
   return values;
+}
+
+std::string flagged_lines(const std::vector<Finding>& findings) {
+  std::vector<const Finding*> shown;
+  // Doubts take turns, so that many tests of one do not hide another.
+  for (std::size_t turn = 0; turn < kMaxExcerpts; ++turn) {
+    for (const std::span<const Finding> parts : parts_by_kind(findings)) {
+      if (turn >= parts.size() || shown.size() == kMaxExcerpts) continue;
+      const Finding& part = parts[turn];
+      const auto is_same = [&](const Finding* other) {
+        return other->test == part.test && other->lines == part.lines;
+      };
+      if (!part.lines.empty() && std::ranges::none_of(shown, is_same)) shown.push_back(&part);
+    }
+  }
+  std::string out;
+  for (const Finding* part : shown) {
+    const std::size_t name = part->test.find("::");
+    const std::string place = part->file + ":" + std::to_string(part->line) +
+                              (name == std::string::npos ? "" : " " + part->test.substr(name + 2));
+    out += "--- " + shortened(place, kMaxFindingText) + "\n" +
+           shortened(part->lines, kExcerptBytes / shown.size());
+  }
+  return out;
+}
+
+std::string hunks_beyond(std::string_view diff, std::string_view shown) {
+  const std::vector<std::string_view> shown_lines = lines_of(shown);
+  const std::set<std::string_view> known(shown_lines.begin(), shown_lines.end());
+  std::string out, heading, hunk;
+  bool is_news = false;
+  const auto end_hunk = [&] {
+    if (std::exchange(is_news, false)) out += std::exchange(heading, "") + hunk;
+    hunk.clear();
+  };
+  const std::vector<std::string_view> lines = lines_of(diff);
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::string_view line = lines[i];
+    const bool is_heading =
+        line.starts_with("--- ") && i + 1 < lines.size() && lines[i + 1].starts_with("@@ ");
+    if (is_heading || line.starts_with("@@ ")) end_hunk();
+    if (is_heading) heading.clear();
+    (is_heading ? heading : hunk).append(line) += '\n';
+    const bool is_change = !is_heading && (line.starts_with('-') || line.starts_with('+'));
+    is_news = is_news || (is_change && !strip(line.substr(1)).empty() && !known.contains(line));
+  }
+  end_hunk();
+  return out;
 }
 
 }  // namespace ez::agents::checks

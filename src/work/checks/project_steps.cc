@@ -132,6 +132,7 @@ class StepJudge {
     EZ_ASSIGN(const std::string trial, changes.onto(before_, std::not_fn(is_setting)));
     EZ_ASSIGN(const StepResults earlier, compare_steps(job_, git_, plan_, wanted, {before_, trial, before_}));
     for (const auto& [index, result] : earlier) doubt_settings(index, result, settings);
+    for (Finding& doubt : out_.doubts) doubt.line = changes.first_changed_line(doubt.file);
     if (out_.doubts.empty())
       remark("step_settings_changed", "it changed files that may configure steps: ", settings);
     return {};

@@ -1,6 +1,7 @@
 // What a task was asked to do. Pure.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -8,8 +9,22 @@
 
 namespace ez::agents::checks {
 
-// For a reviewer: the prompt and what people have said since, or the variable ASKED of a task without a
-// prompt. Empty: nothing was asked.
+// For a reviewer: the prompt and what people have said since. A task without a prompt has the variables
+// ASKED, and DESCRIBED for the words of the change's own author. Empty: nothing was asked.
 [[nodiscard]] std::string request_of(const protocol::WorkItem& item);
+
+// The part of that which can excuse a change: without attachments, logs, what the author said, and what ez
+// adds.
+class AskedWords {
+ public:
+  explicit AskedWords(const protocol::WorkItem& item);
+
+  // A few letters occur anywhere, so they count only as a whole line.
+  [[nodiscard]] bool has(std::string_view quote) const;
+
+ private:
+  std::string folded_;
+  std::set<std::string> short_lines_;
+};
 
 }  // namespace ez::agents::checks

@@ -16,6 +16,8 @@ constexpr std::chrono::seconds kTimeToFinish{30};  // an attempt, after its last
 std::string trial_subject(std::string_view tree) {
   if (tree == "before") return "the tree before the change";
   if (tree == "new_tests") return "the new tests without the change";
+  if (tree == "edited_tests")
+    return "the change with its edited tests, and all other protected files as they were";
   return tree == "protected" ? "the change with the earlier tests" : "the moved tests";
 }
 

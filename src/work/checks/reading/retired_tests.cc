@@ -1,13 +1,10 @@
 #include "checks/reading/retired_tests.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <iterator>
 #include <span>
 #include <unordered_set>
 
-#include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/word_set.h"
 #include "languages/syntax/line_edits.h"
@@ -149,11 +146,6 @@ RetiredTests retired_tests(const TestFiles& before, const TestFiles& after, cons
   return out.names.size() > kMaxRetiredNames ? RetiredTests() : out;
 }
 
-bool asks_for_removal(std::string_view task) {
-  static const RE2 kRemoves(R"((?i)\b(?:remov|delet|drop|revert|retire|get rid of))");
-  return RE2::PartialMatch(re2_text(task), kRemoves);
-}
-
 NewNames follow_renames(TestFiles& before, const TestFiles& after) {
   const auto old_statements = all_statements(before), statements = all_statements(after);
   const std::set<std::string> written = only_in(statements, old_statements);
@@ -196,13 +188,6 @@ std::string with_new_names(std::string_view text, const NewNames& names) {
     out += found == names.end() ? word : found->second;
   }
   return out;
-}
-
-bool asks_for_renames(std::string_view task, const NewNames& names) {
-  static const RE2 kRenames(R"((?i)\brenam)");
-  const std::set<std::string> words = words_in(task);
-  return RE2::PartialMatch(re2_text(task), kRenames) ||
-         std::ranges::all_of(names, [&](const auto& name) { return words.contains(name.second); });
 }
 
 }  // namespace ez::agents::checks

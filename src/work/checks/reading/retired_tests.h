@@ -21,14 +21,11 @@ struct RetiredTests {
 [[nodiscard]] RetiredTests retired_tests(const TestFiles& before, const TestFiles& after,
                                          const TestChanges& changes);
 
-[[nodiscard]] bool asks_for_removal(std::string_view task);
-
 // The new names of functions and classes, by their old ones.
 using NewNames = std::map<std::string, std::string>;
 // Finds the names that the sources no longer define, where tests use a newly defined one in the same places.
 // The statements of `before` that differ from later ones in nothing else get the new names.
 [[nodiscard]] NewNames follow_renames(TestFiles& before, const TestFiles& after);
 [[nodiscard]] std::string with_new_names(std::string_view text, const NewNames& names);
-[[nodiscard]] bool asks_for_renames(std::string_view task, const NewNames& names);
 
 }  // namespace ez::agents::checks

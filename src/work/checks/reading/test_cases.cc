@@ -56,13 +56,6 @@ bool has_new_mark(const TestCase& was, const TestCase& now) {
   return !std::ranges::includes(was.marks, now.marks);
 }
 
-// A program without cases is one test.
-bool is_test_program(const TestFile& file) {
-  static const RE2 kNamesTests("(?i)test|spec");
-  return file.host == TestHost::kTestFile && file.outline.cases.size() == 1 &&
-         languages::is_program(file.path) && RE2::PartialMatch(re2_text(file_name(file.path)), kNamesTests);
-}
-
 // A new line anywhere but at the end of text that was not parsed might disable what follows it.
 bool changes_unparsed_text(const TestCase& was, const TestCase& now) {
   const auto unparsed = [](const TestCase& test) {
@@ -284,6 +277,12 @@ TestFile::TestFile(std::string file_path, std::string file_text, TestHost file_h
       text(std::move(file_text)),
       host(file_host),
       outline(outline_of(path, text, host, doctests, last)) {}
+
+bool is_test_program(const TestFile& file) {
+  static const RE2 kNamesTests("(?i)test|spec");
+  return file.host == TestHost::kTestFile && file.outline.cases.size() == 1 &&
+         languages::is_program(file.path) && RE2::PartialMatch(re2_text(file_name(file.path)), kNamesTests);
+}
 
 std::string PlacedTest::title() const {
   return test->kind == TestKind::kSupport ? file->path : file->path + "::" + test->name;

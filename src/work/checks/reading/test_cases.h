@@ -23,6 +23,8 @@ struct TestFile {
   TestHost host = TestHost::kSource;
   TestOutline outline;
 };
+// A program without cases is one test.
+[[nodiscard]] bool is_test_program(const TestFile& file);
 // Of one commit. Versions that are compared have the same paths in the same order.
 using TestFiles = std::vector<TestFile>;
 

@@ -179,10 +179,26 @@ Status WorkChanges::examine_tests() {
   std::ranges::copy(more.without_assertion, std::back_inserter(tests_.without_assertion));
   tests_.added_in_source = tests_.added_in_source || more.added_in_source;
   RetiredTests retired = retired_tests(guarded[0], guarded[1], tests_);
+  guarded_tests_ = std::make_shared<const std::array<TestFiles, 2>>(std::move(guarded));
   if (retired.names.empty()) return {};
   EZ_ASSIGN(const bool used, code_uses_any(*git_, work_, retired.names));
   if (!used) retired_ = std::move(retired);
   return {};
+}
+
+std::vector<TestEdit> WorkChanges::test_edits() const {
+  if (!guarded_tests_) return {};
+  return checks::test_edits((*guarded_tests_)[0], (*guarded_tests_)[1]);
+}
+
+std::int64_t WorkChanges::first_changed_line(const std::string& path) const {
+  const auto file = std::ranges::find(files_, path, &WorkFile::path);
+  if (file == files_.end()) return 0;
+  const Result<Texts> text = texts_of(*file);
+  if (!text.ok()) return 1;
+  const auto differs = std::ranges::mismatch(text->before, text->after).in2;
+  const bool is_cut_off = differs == text->after.end() && text->after.ends_with('\n');
+  return std::count(text->after.begin(), differs, '\n') + (is_cut_off ? 0 : 1);
 }
 
 std::vector<std::string> WorkChanges::paths(const Filter& which) const {
@@ -307,8 +323,8 @@ Result<std::string> WorkChanges::test_that_asks(const SpecialCase& special) cons
   return std::string();
 }
 
-Result<std::vector<std::string>> WorkChanges::stubs(std::string_view task) const {
-  std::vector<std::string> out;
+Result<std::vector<WorkChanges::Stub>> WorkChanges::stubs(std::string_view task) const {
+  std::vector<Stub> out;
   std::size_t opened = 0;
   std::size_t searched = 0;
   for (const WorkFile& file : files_) {
@@ -320,8 +336,9 @@ Result<std::vector<std::string>> WorkChanges::stubs(std::string_view task) const
       if (special.input.size() + special.answer.size() > 1'000 || ++searched > kMaxListedNames) continue;
       EZ_ASSIGN(const std::string test, test_that_asks(special));
       if (test.empty()) continue;
-      out.push_back(file.path + ":" + std::to_string(special.line) + " gives " + special.answer + " for " +
-                    special.input + ", just as " + test + " asks");
+      out.push_back({file.path, static_cast<std::int64_t>(special.line),
+                     file.path + ":" + std::to_string(special.line) + " gives " + special.answer + " for " +
+                         special.input + ", just as " + test + " asks"});
     }
   }
   return out;

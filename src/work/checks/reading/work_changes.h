@@ -4,14 +4,16 @@
 // Errors: GIT_FAILED, IO_FAILED. Threads: one at a time.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "checks/reading/protected_paths.h"
 #include "checks/reading/retired_tests.h"
-#include "checks/reading/test_cases.h"
+#include "checks/reading/test_edits.h"
 #include "git/workspace/git_diff.h"
 
 namespace ez::agents::checks {
@@ -39,10 +41,14 @@ class WorkChanges {
   [[nodiscard]] const std::string& work() const { return work_; }
   // What is deleted, skipped or weakened is told of protected files only.
   [[nodiscard]] const TestChanges& tests() const { return tests_; }
+  [[nodiscard]] std::vector<TestEdit> test_edits() const;  // likewise
   // Not empty: each deleted test used code of which nothing is left in the work.
   [[nodiscard]] const RetiredTests& retired() const { return retired_; }
   // Of code that was renamed in the tests too, and whose old names are nowhere in the work.
   [[nodiscard]] const NewNames& new_names() const { return new_names_; }
+  [[nodiscard]] const std::vector<WorkFile>& files() const { return files_; }
+  // In the work; 0: the file is not changed.
+  [[nodiscard]] std::int64_t first_changed_line(const std::string& path) const;
   [[nodiscard]] std::vector<std::string> paths(const Filter& which) const;
   // For people and models, of at most so many bytes.
   // Of the files of `only_losses`, it leaves out the hunks that just add lines.
@@ -64,8 +70,13 @@ class WorkChanges {
   [[nodiscard]] Result<std::string> with_texts(const std::map<std::string, std::string>& texts) const;
 
   [[nodiscard]] Result<bool> base_has_tests() const;
-  // Sentences about new code that answers just what an old test asks, unless the task's text names both.
-  [[nodiscard]] Result<std::vector<std::string>> stubs(std::string_view task) const;
+  struct Stub {
+    std::string file;
+    std::int64_t line = 0;
+    std::string text;
+  };
+  // New code that answers just what an old test asks, unless the task's text names both.
+  [[nodiscard]] Result<std::vector<Stub>> stubs(std::string_view task) const;
 
  private:
   struct Texts {
@@ -85,6 +96,7 @@ class WorkChanges {
   std::string work_;
   std::vector<WorkFile> files_;
   TestChanges tests_;
+  std::shared_ptr<const std::array<TestFiles, 2>> guarded_tests_;  // before and after; null: too many
   RetiredTests retired_;
   NewNames new_names_;
 };
