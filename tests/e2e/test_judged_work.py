@@ -88,7 +88,7 @@ class ProtectedTest(ScriptedAgents):
     def test_what_the_check_leaves_is_kept(self) -> None:
         task = self.play(RED, {"author": "printf 'a\\nb\\n' > word; echo x > $EZ_ARTIFACTS/own"}, artifacts=["*.info"],
                          verify="printf 'SF:word\\nDA:1,3\\nDA:2,0\\nend_of_record\\n' > lcov.info")
-        self.assertEqual(task["evidence"]["coverage"], {"changed_lines": 2, "covered_lines": 1})
+        self.assertEqual(task["evidence"]["coverage"], {"changed_lines": 2, "covered_lines": 1, "gaps": ["word:2"]})
         self.assertEqual({artifact["name"] for artifact in task["artifacts"]}, {"own", "lcov.info", "transcript.jsonl"})
         self.assertIn("not word:2", self.ez("show", self.run_id))
 

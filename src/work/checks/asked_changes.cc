@@ -37,8 +37,13 @@ std::string flag_line(std::string_view text, std::size_t max_bytes) {
 
 // False: nothing is left of it.
 bool keep_unsettled(Finding& doubt, const std::set<std::string>& settled, const Examination& examination) {
-  if (doubt.kind == "protected_changed")
+  if (doubt.kind == "protected_changed") {
+    for (const Finding& flag : examination.flags) {
+      if (!settled.contains(doubt.test) || !examination.needed_edits.contains(flag.test)) continue;
+      doubt = {doubt.kind, doubt.text, flag.file, flag.line, flag.end_line, flag.test, flag.lines};
+    }
     return examination.needed_edits.empty() || !std::ranges::includes(settled, examination.needed_edits);
+  }
   std::vector<Finding> parts = doubt.parts;
   if (std::erase_if(
           parts, [&](const Finding& part) { return may_be_asked(part) && settled.contains(part.test); }) == 0)

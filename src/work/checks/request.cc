@@ -47,8 +47,9 @@ std::string without_framed_material(std::string text) {
 std::string without_words_of_ez(std::string text) {
   namespace goals = orchestration::goals;
   static const RE2 kLeadIn(
-      R"((?m)^(?:(?:A person says about this task|A check is red|The diff up to that line|Earlier in a thread|)"
-      R"(ez answered|The task \S+ was|Its agent said|(?:In reply, )?\S+ (?:wrote|writes(?: at .*)?)):|)"
+      R"((?m)^(?:(?:A person says about this task|A check is red|The diff up to that line|)"
+      R"(Earlier in a thread|ez answered|The task \S+ was|Its agent said|)"
+      R"((?:In reply, )?\S+ (?:wrote|writes(?: at .*)?)):|)"
       R"(## The goal|## Requirements that hold after this task)$)",
       RE2::Latin1);
   for (const std::string& own :
