@@ -17,6 +17,7 @@
 #include "core/view_queue.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/publishing.h"
+#include "orchestration/review_job.h"
 #include "verdict/derive.h"
 #include "verdict/steps.h"
 
@@ -89,6 +90,22 @@ Value project_steps_on(const Run& run, const Task* last_merge, const std::string
     if (last.string_or("commit", "") == commit) return member_at(last, "steps");
   }
   return {};
+}
+
+// The task of `ez review` merges nothing: its own evidence has what the check of a merge would say.
+Value derived_value(verdict::RunFacts facts) {
+  if (facts.tasks.size() != 1 || !facts.tasks[0].only_reviews) return to_value(derive(facts));
+  verdict::TaskFacts& task = facts.tasks[0];
+  if (const Value* ran = task.evidence.find("check")) {
+    task.progress = verdict::Progress::kMerged;
+    for (verdict::CheckFacts& check : task.checks) check.last_run = *ran;
+    facts.commit = ran->string_or("commit", "");
+    facts.steps = member_at(task.evidence, "steps");
+  } else if (task.progress >= verdict::Progress::kAnswered) {
+    task.progress = verdict::Progress::kFailed;
+    task.error_code = "no review, since its worker is too old";
+  }
+  return to_value(derive(facts));
 }
 
 }  // namespace
@@ -173,6 +190,7 @@ verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
   verdict::TaskFacts facts{run_.key_of(task), progress_of(task), checks_of(index),
                            parsed_or_null(task.get().evidence)};
   facts.error_code = task.get().error.code;
+  facts.only_reviews = orchestration::is_review_task(run_.definition_of(task));
   for (const Remark& remark : task.get().remarks) {
     verdict::Finding& finding = facts.remarks.emplace_back();
     finding.kind = remark.kind;
@@ -211,7 +229,7 @@ Value Verdicts::of_tasks(std::span<const std::uint32_t> indexes) const {
   facts.commit = commit_;
   facts.is_settled = is_settled_;
   facts.steps = project_steps_on(run_, last_merge_, commit_);
-  return to_value(derive(facts));
+  return derived_value(std::move(facts));
 }
 
 Value Verdicts::of_run() const {
@@ -223,7 +241,7 @@ Value Verdicts::of_run() const {
   if (facts.tasks.empty() && !facts.goal) return {};
   facts.steps = project_steps_on(run_, last_merge_, commit_);
   if (run_.state == RunState::kFailed) facts.failure = run_.error.code;
-  return to_value(derive(facts));
+  return derived_value(std::move(facts));
 }
 
 }  // namespace ez::core

@@ -12,6 +12,8 @@ inline constexpr std::string_view kReviewWorkflow = "ez-review";
 // Variables of its task. Both have the commit; the second is set only for a stranger's.
 inline constexpr std::string_view kReviewedCommit = "REVIEW_JOB_COMMIT";
 inline constexpr std::string_view kUntrustedCommit = "REVIEW_JOB_UNTRUSTED";
+// Set where the person has declined a reviewer.
+inline constexpr std::string_view kWithoutReviewer = "REVIEW_JOB_CHECKS_ONLY";
 
 // Of a task's definition.
 [[nodiscard]] bool is_review_task(const auto& task) {

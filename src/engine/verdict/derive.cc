@@ -54,6 +54,7 @@ class Deriver {
     std::ranges::stable_sort(checks_, {}, [](const NamedStep& one) { return rank_of(one.step); });
     std::tie(out_.outcome, out_.summary) = run_.goal ? decide_goal(*run_.goal) : decide();
     add_project_steps();
+    if (std::ranges::any_of(run_.tasks, &TaskFacts::only_reviews)) decide_by_open_findings();
     for (const TaskFacts& task : run_.tasks) {
       // A goal plans other work in the place of a task that failed.
       const std::string why = run_.goal ? "" : why_stopped(task);
@@ -156,6 +157,21 @@ class Deriver {
       out_.summary += "; other steps have old failures";
     } else if (project_.has_untried) {
       out_.summary += "; some steps were not tried";
+    }
+  }
+
+  void decide_by_open_findings() {
+    const auto failed = std::ranges::find(project_.steps, StepResult::kFailed, &Step::result);
+    const auto open = std::ranges::count(out_.findings, Severity::kReview, &Finding::severity);
+    if (!checks_.empty() && checks_[0].step.result == StepResult::kFailed) {
+      out_.summary = checks_[0].name + " fails with the change";
+    } else if (failed != project_.steps.end() &&
+               std::ranges::count(out_.findings, "step_failed", &Finding::kind) > 0) {
+      out_.outcome = Outcome::kFailed;
+      out_.summary = failed->text + " fails with the change";
+    } else if (open > 0) {
+      out_.outcome = Outcome::kNeedsReview;
+      out_.summary.insert(0, std::to_string(open) + (open == 1 ? " finding; " : " findings; "));
     }
   }
 

@@ -33,6 +33,9 @@ struct TaskFacts {
   Value evidence = {};
   std::vector<Finding> remarks = {};  // with kind, text and locations
   std::string error_code = "";
+  // Of `ez review`. Its commit is the tree that is judged, so it counts as merged, but nobody has accepted
+  // it.
+  bool only_reviews = false;
 };
 
 struct GoalFacts {

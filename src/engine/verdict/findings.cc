@@ -28,6 +28,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, "old
                                        {"mutants_survived", Severity::kWarning},
                                        {"check_flaky", Severity::kWarning},
                                        {"same_number", Severity::kWarning},
+                                       {"check_broken", Severity::kWarning},
                                        {"no_tests", Severity::kWarning},
                                        {"service_absent", Severity::kWarning},
                                        {"step_silenced", Severity::kWarning},
@@ -133,12 +134,15 @@ std::vector<Finding> findings_of(const TaskFacts& task) {
   for (Finding& finding : out) {
     finding.task = task.id;
     if (finding.locations.empty()) finding.locations = places_of(finding, task.evidence);
+    if ((finding.kind == "test_failed" || finding.kind == "check_failed") && !task.checks.empty())
+      finding.command = task.checks[0].command;
     label_finding(finding);
     if (finding.kind == "hunks_untested" && !finding.locations.empty() && hunks.int_or("untried", 0) > 0) {
       finding.subject += " (" + std::to_string(hunks.int_or("untried", 0)) + " of " +
                          std::to_string(hunks.int_or("total", 0)) + " hunks not tried)";
     }
-    if (finding.severity != Severity::kReview || task.progress == Progress::kFlagged) continue;
+    if (finding.severity != Severity::kReview || task.progress == Progress::kFlagged || task.only_reviews)
+      continue;
     // Work that is not waiting has had its review. A probe fails all the same.
     finding.severity = finding.probe ? Severity::kWarning : Severity::kNote;
     if (task.progress == Progress::kMerged) finding.text.insert(0, "accepted in review: ");

@@ -29,6 +29,7 @@ std::string why_not_tried(const Step& step, const std::string& commit, const Val
   if (const std::string by(ran.string_or("superseded_by", "")); !by.empty()) return by + " supersedes it";
   if (!member_at(ran, "passed").is_bool()) return "it did not run on the final tree";
   if (step.commit != commit) return "it ran on another tree, " + step.commit.substr(0, kCommitDigits);
+  if (ran.bool_or("failed_before", false)) return "it fails without the change, too";
   if (ran.find("error") != nullptr) return "it could not be run";
   const std::optional<TestCounts> tests = step.tests ? step.tests : test_counts_in(evidence);
   if (!ran.bool_or("passed", false) || !tests || tests->passed > 0) return "";

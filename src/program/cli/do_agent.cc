@@ -86,9 +86,10 @@ class AgentSearch {
     return usable(*type, model, true);
   }
 
-  [[nodiscard]] Result<FoundAgent> first() const {
+  [[nodiscard]] Result<FoundAgent> first(const AgentFilter& fits = {}) const {
     std::vector<std::string> reasons;
     for (const std::string& name : jobs::preferred_agents(types_)) {
+      if (fits && !fits(*types_.find(name))) continue;
       auto found = usable(*types_.find(name), "", false);
       if (found.ok() || found.error().code() != Code::AgentProgramMissing) return found;
       if (std::ranges::count(reasons, found.error().message()) == 0)
@@ -205,17 +206,17 @@ class AgentSearch {
 
 }  // namespace
 
-Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server,
-                              bool for_issues) {
+Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server, bool for_issues,
+                              const AgentFilter& fits) {
   if (server != nullptr && server->has_own_shell() && !for_issues) {
     // A type that is unknown here may be that of a worker which somebody has started.
-    auto here = find_agent(asked, data, nullptr, for_issues);
+    auto here = find_agent(asked, data, nullptr, for_issues, fits);
     if (here.ok() || here.error().code() != Code::AgentTypeUnknown) return here;
   }
   for (int tries = 1;; ++tries) {
     AgentSearch search;
     EZ_TRY(search.read(data, server, for_issues));
-    auto found = asked.empty() ? search.first() : search.named(asked);
+    auto found = asked.empty() ? search.first(fits) : search.named(asked);
     if (found.ok()) describe_workers(search.workers(), *found);
     if (found.ok() || found.error().code() != Code::AgentProgramMissing || server == nullptr ||
         tries == kMaxLooksForWorkers || !has_just_started(*server))

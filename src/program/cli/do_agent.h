@@ -21,12 +21,15 @@ struct FoundAgent {
   std::vector<std::pair<std::string, std::string>> details{};
 };
 
+// Which types may be found without being named.
+using AgentFilter = std::function<bool(const orchestration::AgentType&)>;
+
 // `asked`: "type" or "type/model"; empty: the first that works, the person's own types before the built-in
 // ones. `server`: one that runs already, whose workers then decide; may be null. AGENT_TYPE_UNKNOWN,
 // AGENT_PROGRAM_MISSING with all that was looked for, and the errors of agents.yaml and models.yaml.
 // Subscriptions count only if they serve the caller, or issues.
 [[nodiscard]] Result<FoundAgent> find_agent(const std::string& asked, const std::string& data, Api* server,
-                                            bool for_issues = false);
+                                            bool for_issues = false, const AgentFilter& fits = {});
 // The same on this machine, among those types. `has_key` is asked with the name of a model.
 [[nodiscard]] Result<FoundAgent> find_local_agent(const std::string& asked, orchestration::AgentTypes types,
                                                   std::function<bool(const std::string&)> has_key);

@@ -19,6 +19,7 @@ struct FollowChoice {
   bool until_it_stands = false;
   bool until_it_asks = false;  // ends as soon as a task waits for an answer or an approval
   bool says_end = true;        // false: the caller sums the run up
+  bool outlives = true;        // false: the caller cancels the run after a signal
   Dangers told_dangers;        // by the forecast at the start
 };
 

@@ -3,6 +3,7 @@
 #include "cli/commands/compare_history.h"
 #include "cli/commands/forge.h"
 #include "cli/commands/mcp_install.h"
+#include "cli/do_review.h"
 #include "cli/embedded_server.h"
 #include "cli/run_checks.h"
 
@@ -71,6 +72,10 @@ Result<int> validate_listed(Session&, const Arguments&, const Value&, const Valu
 }
 
 Result<int> compare_on_history(Session&, const Arguments&) { return needs_linux("--history"); }
+
+Result<int> review_change(Session&, const Arguments&, const SumUpReview&) {
+  return needs_linux("reviewing a change that is no run");
+}
 
 std::string_view sbom_text() { return {}; }
 

@@ -89,6 +89,10 @@ bool has_commit(const std::string& repository) {
   return ask_git(repository, {"rev-parse", "--verify", "--quiet", "HEAD^{commit}"}).has_value();
 }
 
+bool has_branch(const std::string& repository, const std::string& name) {
+  return ask_git(repository, {"show-ref", "--verify", "refs/heads/" + name}).has_value();
+}
+
 bool is_committed(const std::string& repository, const std::string& path) {
   return ask_git_of_files(repository,
                           {"status", kNotIntoSubmodules, "--porcelain", "--ignored", "-uall", "--", path})

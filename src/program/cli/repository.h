@@ -19,6 +19,7 @@ namespace ez::cli {
 
 // Whether it has a commit to work on.
 [[nodiscard]] bool has_commit(const std::string& repository);
+[[nodiscard]] bool has_branch(const std::string& repository, const std::string& name);
 // False for a file that is changed, new or ignored.
 [[nodiscard]] bool is_committed(const std::string& repository, const std::string& path);
 // REPOSITORY_INVALID with the way out. `top`: as repository_of() gave it.

@@ -100,7 +100,9 @@ struct RunPicture {
   // Of `ez do`.
   [[nodiscard]] bool is_change_job() const { return workflow == "do"; }
   // Its workflow was made by ez.
-  [[nodiscard]] bool is_job() const { return is_change_job() || workflow == "do-check" || is_goal; }
+  [[nodiscard]] bool is_job() const {
+    return is_change_job() || workflow == "do-check" || workflow == "ez-review" || is_goal;
+  }
   [[nodiscard]] TaskPicture* find(std::string_view task);
   [[nodiscard]] const TaskPicture* find(std::string_view task) const;
   // Takes over a view of the run: its own fields, and its tasks when it has some. Tasks that are known are

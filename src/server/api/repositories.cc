@@ -16,6 +16,7 @@
 #include "git/remote/served_repository.h"
 #include "git/workspace/linked_content.h"
 #include "git/workspace/spool.h"
+#include "orchestration/review_job.h"
 #include "security/confinement.h"
 #include "security/lease_keys.h"
 #include "telemetry/log.h"
@@ -80,6 +81,8 @@ Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fe
       out.work.queued_commits.push_back(queued.commit);
       out.work.merge_branches.push_back({to_text(change.run), queued.branch});
     }
+  } else if (orchestration::is_review_task(run->definition_of(task))) {
+    out.work.queued_commits.emplace_back(run->inputs.string_or("commit", ""));
   } else {
     const engine::EarlierWork earlier = engine::earlier_work_of(*run, task);
     out.work.queued_commits = {earlier.commit, earlier.conflicting};

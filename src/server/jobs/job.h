@@ -46,6 +46,7 @@ struct Review {
   std::string commit;
   std::string asked;
   bool untrusted = false;  // a stranger's: it meets no subscription, personal setting or shared cache
+  bool is_asked_by_caller = false;  // otherwise `asked` is the text of the change's author
 };
 
 struct Goal {

@@ -200,9 +200,10 @@ Result<ReviewTarget> find_review_target(const std::string& folder, const std::st
   return name.empty() ? TargetFinder(git).current(outputs) : TargetFinder(git).named(name);
 }
 
-Result<ReviewTarget> find_uncommitted_target(const std::string& folder) {
+Result<ReviewTarget> find_uncommitted_target(const std::string& folder,
+                                             const std::vector<std::string>& outputs) {
   EZ_ASSIGN(const agents::Git git, agents::Git::open(folder));
-  return TargetFinder(git).uncommitted({});
+  return TargetFinder(git).uncommitted(outputs);
 }
 
 Result<ReviewTarget> target_of_review(const std::string& folder, Review review) {

@@ -20,7 +20,8 @@ struct ReviewTarget {
                                                       const std::vector<std::string>& outputs = {});
 
 // Only what is not committed: staged, unstaged and untracked. It may be empty.
-[[nodiscard]] Result<ReviewTarget> find_uncommitted_target(const std::string& folder);
+[[nodiscard]] Result<ReviewTarget> find_uncommitted_target(const std::string& folder,
+                                                           const std::vector<std::string>& outputs = {});
 
 // Of two commits that the repository has, which may be bare.
 [[nodiscard]] Result<ReviewTarget> target_of_review(const std::string& folder, Review review);

@@ -28,6 +28,7 @@ void add_review_of_commit(Value& workflow, const Request& request, const Review&
                           {"on_failure", "fail"}};
   // The task goes to a worker that has the reviewer. Only an older worker reads `run` or `prompt`.
   const std::string& reviewer = request.reviewer.empty() ? request.agent : request.reviewer;
+  if (!request.review) set_within(task, "env", orchestration::kWithoutReviewer, "1");
   if (reviewer.empty() || !request.review) {
     task.set("run", "echo 'ez review needs a newer worker'; exit 1");
   } else {
@@ -37,7 +38,8 @@ void add_review_of_commit(Value& workflow, const Request& request, const Review&
   }
   set_within(task, "env", orchestration::kReviewedCommit, "${{ inputs.commit }}");
   // What a stranger says of a change excuses nothing in it.
-  set_within(task, "env", review.untrusted ? "DESCRIBED" : "ASKED", "${{ inputs.request }}");
+  set_within(task, "env", review.untrusted && !review.is_asked_by_caller ? "DESCRIBED" : "ASKED",
+             "${{ inputs.request }}");
   if (review.untrusted) set_within(task, "env", orchestration::kUntrustedCommit, "${{ inputs.commit }}");
   workflow.set("tasks", Value::List{task});
 }

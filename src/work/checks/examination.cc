@@ -18,6 +18,7 @@
 #include "checks/request_words.h"
 #include "checks/results/test_comparison.h"
 #include "orchestration/file/scenarios.h"
+#include "orchestration/review_job.h"
 #include "prompts/attached.h"
 
 namespace ez::agents::checks {
@@ -65,7 +66,9 @@ class Examiner {
          {&Examiner::check_work, &Examiner::name_lost_tests, &Examiner::check_protected,
           &Examiner::check_moved, &Examiner::check_red, &Examiner::find_vanished, &Examiner::read_work,
           &Examiner::demand_tests, &Examiner::raise_flags, &Examiner::measure_coverage}) {
-      if (!out_.failure) EZ_TRY((this->*step)());
+      // A reviewed commit is not fixed and examined again, so its tests are read in any case.
+      const bool reads = step == &Examiner::name_lost_tests || step == &Examiner::read_work;
+      if (!out_.failure || (reads && orchestration::is_of_review(place_.item()))) EZ_TRY((this->*step)());
     }
     report_tests();
     out_.evidence.set("author", place_.item().agent_type);
@@ -301,7 +304,7 @@ class Examiner {
       changed.resize(std::min(changed.size(), kMaxListedNames));
       out_.remarks.push_back({"check_changed", text, std::move(changed)});
     }
-    if (out_.doubts.empty()) return {};
+    if (out_.doubts.empty() || out_.failure) return {};
     const auto is_shown = [&](const WorkFile& file) {
       return is_remarkable(file) || (needs_changes_ && is_worth_showing(file)) ||
              tests_.moved_into.contains(file.path) || (!stubs.empty() && file.role == FileRole::kSource);

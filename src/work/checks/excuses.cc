@@ -10,6 +10,7 @@
 #include "checks/results/flaky_store.h"
 #include "checks/results/test_watch.h"
 #include "checks/verdict_cache.h"
+#include "orchestration/review_job.h"
 #include "workplace/environment/environments.h"
 
 namespace ez::agents::checks {
@@ -436,7 +437,7 @@ bool is_known_flaky(const Job& job, const TestResult& test) {
 
 void remember_flaky(const Job& job, const TestResult& test) {
   job.log.note("flaky: " + test.id());
-  if (job.host.environments == nullptr) return;
+  if (job.host.environments == nullptr || orchestration::is_of_stranger(job.item)) return;
   const Status added = FlakyStore(job.host.environments->store().root()).add(flaky_record(job, test));
   if (!added.ok()) job.log.note("it is not remembered: " + added.error().to_string());
 }

@@ -11,6 +11,7 @@
 #include "checks/results/test_comparison.h"
 #include "checks/test_calls.h"
 #include "languages/syntax/syntax.h"
+#include "orchestration/review_job.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -153,15 +154,17 @@ TestList excuse_work(TreeRuns& trees, const CheckOptions& options, CheckRun& wor
   const CheckRun first = work;
   // A written test and a goal's requirement are red before the work on purpose, and so is a tree to repair.
   const bool repairs = item.checks.find("test_terms") != nullptr;
+  // Nobody was told to fix the old failures of a reviewed commit.
+  const bool is_review = orchestration::is_of_review(item);
   const bool may = !repairs && trees.changes().base() == place.workspace().start() && item.goal.is_null() &&
                    trees.rules().old_failures != orchestration::OldFailures::kRefuse &&
-                   (trees.accepts_changes() || !item.prompt.empty());
+                   (trees.accepts_changes() || !item.prompt.empty() || is_review);
   work = trees.settle("work", commit, options, first, [&](const TestResult& test) {
     return is_agreed_failure(place.job(), test) || (may && !names_test(item.verify, test));
   });
   if (work.old_failures.empty()) return {};
   if (trees.accepts_changes()) return changed_failures(trees, work.old_failures);
-  if (repairs) return {};
+  if (repairs || is_review) return {};
   const Result<std::string> why = why_failures_count(trees, work);
   if (why.ok() && why->empty()) return {};
   const std::string note = "the old failures count: " + (why.ok() ? *why : why.error().message());

@@ -14,6 +14,7 @@
 #include "checks/steps/step_sources.h"
 #include "git/workspace/changes.h"
 #include "languages/syntax/syntax.h"
+#include "orchestration/review_job.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -38,7 +39,8 @@ class StepJudge {
     EZ_TRY(judge_since(before_, false));
     EZ_TRY(try_earlier_settings(true));
     if (!results_.empty()) EZ_TRY(remark_on_silencing());
-    return report(kStepBytesOfWork);
+    // No merge follows a review.
+    return report(orchestration::is_of_review(job_.item) ? kStepBytesOfMerge : kStepBytesOfWork);
   }
 
   Result<StepReport> of_merge() {

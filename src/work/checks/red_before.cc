@@ -8,6 +8,7 @@
 #include "checks/narrow_trials.h"
 #include "checks/reading/check_text.h"
 #include "checks/verdict_cache.h"
+#include "orchestration/review_job.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -178,7 +179,8 @@ class RedTrial {
     }
     // With a green baseline nothing is claimed that a repetition could disprove.
     if (!trees_.before().passed() || has_been_flaky(place_.job()) ||
-        !baseline_verdict(place_.item(), changes_.base()).value_or(false))
+        !baseline_verdict(place_.item(), changes_.base())
+             .value_or(orchestration::is_of_review(place_.item())))
       EZ_TRY(repeat("before", changes_.base(), trees_.before(), kRepeats));
     if (!red_ && !flaky_ && out_.work.old_failures.empty())
       out_.remarks.push_back({"check_green_before", "its check passed before it began, too", {}});

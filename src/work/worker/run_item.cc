@@ -2,11 +2,13 @@
 
 #include "checks/final_check.h"
 #include "orchestration/preview.h"
+#include "orchestration/review_job.h"
 #include "worker/goal/goal_runner.h"
 #include "worker/goal/start_checks.h"
 #include "worker/merge/candidate.h"
 #include "worker/merge/merge.h"
 #include "worker/preview/preview.h"
+#include "worker/review/review_commit.h"
 #include "worker/setup/setup_attempt.h"
 #include "worker/steps/knowledge.h"
 #include "worker/team/voted_attempt.h"
@@ -32,6 +34,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
       return run_preview(job, *ports.link);
     if (auto refused = refuse_without_check(job)) return std::move(*refused);
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
+    if (*runner != nullptr && orchestration::is_of_review(item))
+      return review_commit({job, ports.agents, server, nullptr});
     AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge};
     if (*runner != nullptr && is_setup_task(item))

@@ -23,6 +23,7 @@
 #include "cli/view_items.h"
 #include "cli/workflow_file.h"
 #include "orchestration/job_workflow.h"
+#include "orchestration/review_job.h"
 
 namespace ez::cli {
 namespace {
@@ -58,7 +59,8 @@ Result<Value> gather_inputs(Session& session, const orchestration::Workflow& wor
                             const std::string& path, const Arguments& arguments) {
   EZ_ASSIGN(Value inputs, read_inputs(workflow, arguments.all("input"), session.err));
   choose_repositories(workflow, inputs, session.err);
-  if (!arguments.has("json") && !arguments.has("with-changes"))
+  if (!arguments.has("json") && !arguments.has("with-changes") &&
+      workflow.name != orchestration::kReviewWorkflow)
     say_what_is_left_out(workflow, inputs, path, session.err);
   EZ_TRY(orchestration::bind_inputs(workflow, inputs));
   return inputs;
@@ -84,7 +86,8 @@ Result<std::string> start_run(Session& session, Api& api, const Startable& what,
   if (!arguments.has("json")) {
     session.out << "run " << run << "  (" << registered.string_or("name", "");
     // Each job is a version of its own.
-    if (registered.string_or("name", "") != orchestration::kJobWorkflow)
+    if (const auto name = registered.string_or("name", "");
+        name != orchestration::kJobWorkflow && name != orchestration::kReviewWorkflow)
       session.out << " version " << registered.int_or("version", 0);
     session.out << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
     if (arguments.has("optimizer") || chooses_agents(*what.workflow))
@@ -246,7 +249,11 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
   }
   choice.until_it_stands = made != nullptr || !somebody_is_there();
   choice.says_end = made == nullptr;
+  choice.outlives = made == nullptr || !made->ends_with_caller;
+  choice.converses = choice.converses && choice.outlives;
   const auto end = follow_and_attend(session, connection.endpoint, *started, choice, made);
+  const bool cancelled = !choice.outlives && end.ok() && (end->interrupted || end->stands) &&
+                         api->post(run_target(*started, "/cancel"), Value::Map{}).ok();
   const auto status = [&]() -> Result<int> {
     if (!end.ok()) return end.error();
     if (end->interrupted) return kExitInterrupted;
@@ -255,8 +262,8 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
   }();
   // The next server would not show these folders to a run that goes on later.
   const bool needs_shown = end.ok() && end->stands && arguments.has("show");
-  end_server(session, connection, arguments, !end.ok() || end->interrupted || needs_shown,
-             end.ok() && end->stands ? *started : "");
+  end_server(session, connection, arguments, !cancelled && (!end.ok() || end->interrupted || needs_shown),
+             !cancelled && end.ok() && end->stands ? *started : "");
   if (made != nullptr && choice.converses) discard_typed_input();
   return status;
 }

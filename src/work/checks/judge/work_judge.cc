@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "base/json.h"
 #include "checks/baseline.h"
 #include "checks/colleagues.h"
+#include "checks/judge/report.h"
 #include "checks/project_steps.h"
 #include "checks/reading/check_text.h"
 #include "checks/tree_runs.h"
@@ -167,11 +167,7 @@ Status WorkJudge::examine(const checks::WorkChanges& changes) {
   }
   EZ_ASSIGN(examined_, checks::examine(place_, rules_, base_, changes));
   if (examined_.failure) return {};
-  if (!steps.evidence.is_null()) examined_.evidence.set("steps", steps.evidence);
-  examined_.doubts.insert(examined_.doubts.end(), steps.doubts.begin(), steps.doubts.end());
-  examined_.evidence.set("doubts", name_values(checks::finding_texts(examined_.doubts)));
-  examined_.remarks.insert(examined_.remarks.end(), steps.remarks.begin(), steps.remarks.end());
-  examined_.details += steps.details;
+  checks::add_steps(steps, examined_);
   if (rules_.strong) gaps_ = checks::find_gaps(place_, rules_, changes, gaps_, examined_);
   EZ_TRY(acceptance_.judge(base_, judged_, examined_, shares_));
   return examined_.failure ? Status() : checks::doubt_changed_scripts(changes, examined_);
@@ -287,23 +283,8 @@ void WorkJudge::report(protocol::TaskResult& result) {
   if (probes_) probes_->store_probes();
   checks::add_share(result, shares_, "");
   if (result.outcome != protocol::Outcome::kSucceeded) return;
-  protocol::TaskResult of_check;
-  of_check.artifacts = last_.work.artifacts;
-  checks::add_share(result, of_check, "");
-  result.remarks.insert(result.remarks.end(), last_.remarks.begin(), last_.remarks.end());
-  result.evidence = last_.evidence;
-  result.check_ms = std::max<std::int64_t>(last_.work.process.duration.count(), 1);
-  if (!result.commit.empty()) result.evidence.set("commit", result.commit);
-  if (!last_.red_before_skipped.empty()) result.evidence.set("red_before_skipped", last_.red_before_skipped);
-  // Half of what is left: later steps add evidence too.
-  const auto room = [&] {
-    return (protocol::kMaxEvidenceBytes -
-            std::min(to_json(result.evidence).size(), protocol::kMaxEvidenceBytes)) /
-           2;
-  };
-  result.evidence.set("findings", checks::finding_values(last_.doubts, room()));
-  if (probes_ && probes_->record && !result.commit.empty())
-    result.evidence.set("review", probes_->record->evidence(room()));
+  const bool has_review = probes_ && probes_->record && !result.commit.empty();
+  checks::report_examination(last_, has_review ? &*probes_->record : nullptr, result);
   const Status same = is_as_judged(result.commit.empty() ? result.base : result.commit);
   if (same.ok() && last_.doubts.empty()) return;
   const Error why =

@@ -260,7 +260,12 @@ Status WorkspaceManager::add_worktree(Workspace& workspace, bool reused) {
 Result<Workspace> WorkspaceManager::describe(const WorkspaceRequest& request) const {
   Workspace workspace;
   workspace.request_ = request;
-  if (request.mode == WorkspaceMode::kNone) return workspace;
+  if (request.mode == WorkspaceMode::kNone) {
+    // With an opened repository, it stands for a commit that is not checked out.
+    workspace.git_ = request.git;
+    if (request.git) workspace.start_ = request.commit;
+    return workspace;
+  }
   if (request.git) {
     workspace.git_ = request.git;
   } else {

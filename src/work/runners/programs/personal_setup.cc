@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "http/proxy.h"
 #include "orchestration/agent_types/agent_types_cli.h"
+#include "orchestration/review_job.h"
 #include "runners/programs/personal_account.h"
 #include "runners/programs/personal_files.h"
 #include "runners/programs/usage_check.h"
@@ -161,6 +162,9 @@ class SetupBringer {
 }  // namespace
 
 Status bring_personal_setup(Workplace& place, http::Web& web, orchestration::AgentType& type) {
+  const bool of_stranger = orchestration::is_of_stranger(place.item());
+  if (of_stranger && !type.cli.sign_in.empty())
+    return Error(Code::PermissionDenied, "a fork's code could read the sign-in of " + type.name);
   std::optional<personal::Setup> setup = personal_setup_of(type);
   if (!setup) return {};
   if (!type.cli.sign_in.empty()) {
@@ -169,7 +173,7 @@ Status bring_personal_setup(Workplace& place, http::Web& web, orchestration::Age
     EZ_TRY(personal::check_repository(*setup, place.item().workspace.repository));
   }
   allow_outside_tools(setup->program, place.item().sandbox, type.cli);
-  if (!takes_setup(type, *setup, place.item().model_gateway.url)) return {};
+  if (of_stranger || !takes_setup(type, *setup, place.item().model_gateway.url)) return {};
   return SetupBringer(place, std::move(*setup), type).bring(web);
 }
 

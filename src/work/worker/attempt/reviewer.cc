@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checks/colleagues.h"
-#include "languages/text.h"
+#include "orchestration/agent_types/reviewers.h"
 #include "orchestration/file/check_rules.h"
 #include "runners/programs/usage_check.h"
 #include "worker/attempt/probe_command.h"
@@ -15,15 +15,6 @@ constexpr std::int64_t kReviewerTurns = 16;
 constexpr std::chrono::milliseconds kReviewerTime = std::chrono::minutes(30);
 constexpr std::chrono::milliseconds kReviewerCancelPoll{50};
 constexpr std::chrono::seconds kReviewerUsagePoll{1};
-
-// A person's own script would take the review for a task.
-bool can_review(const orchestration::AgentType& type) {
-  if (type.runner == "llm") return true;
-  return std::ranges::any_of(orchestration::builtin_agent_types().types, [&](const auto& known) {
-    return !known.cli.command.empty() && !type.cli.command.empty() &&
-           known.cli.command.front() == languages::file_name(type.cli.command.front());
-  });
-}
 
 class ReviewerRunner final : public Runner {
  public:
@@ -146,7 +137,7 @@ checks::ReviewerAnswer ask_reviewer(const AttemptRequest& attempt, const checks:
 
 checks::Reviewer reviewer_of(const AttemptRequest& attempt) {
   const orchestration::AgentType* own = attempt.agents.types.find(attempt.job.item.agent_type);
-  return {own != nullptr && can_review(*own) ? own->name : "",
+  return {own != nullptr && orchestration::can_review(*own) ? own->name : "",
           std::bind_front(ask_reviewer, std::cref(attempt))};
 }
 

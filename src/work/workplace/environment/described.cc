@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "orchestration/job_workflow.h"
+#include "orchestration/review_job.h"
 #include "project/commit_tree.h"
 #include "project/runnable.h"
 
@@ -86,8 +87,8 @@ bool is_described_anew(const protocol::WorkItem& item, const Git& git, const std
     return described.ok() && project::test_script(*described).empty();
   };
   // The item may have said `parts: none`.
-  return item.workflow != orchestration::kJobWorkflow && lacks_tests(item.environment) &&
-         lacks_tests(Value::Map{{"from", "repository"}});
+  return item.workflow != orchestration::kJobWorkflow && !orchestration::is_of_review(item) &&
+         lacks_tests(item.environment) && lacks_tests(Value::Map{{"from", "repository"}});
 }
 
 void gain_parts(std::vector<orchestration::ProjectPart>& parts,
@@ -142,7 +143,7 @@ Result<orchestration::Environment> environment_at(const protocol::WorkItem& item
   EZ_ASSIGN(std::string start, commit_of_description(item, git));
   if (start.empty()) start = commit;
   EZ_ASSIGN(orchestration::Environment first, description_at(git, start, item.environment));
-  if (commit == start) return first;
+  if (commit == start || orchestration::is_of_review(item)) return first;
   if (is_described_anew(item, git, start)) return description_at(git, commit, item.environment);
   EZ_ASSIGN(const std::string file, project::environment_file_at(git, commit));
   EZ_ASSIGN(const Value said, project::written_description(file, item.environment));

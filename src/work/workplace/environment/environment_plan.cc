@@ -16,6 +16,7 @@
 #include "languages/ecosystem.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/services.h"
+#include "orchestration/review_job.h"
 #include "project/commit_tree.h"
 #include "project/setup_guess.h"
 #include "sandbox/sandbox_image.h"
@@ -61,6 +62,7 @@ Result<std::vector<TreeEntry>> list_tree(const Git& git, const std::string& comm
 
 std::string commands_of(const protocol::WorkItem& item) {
   std::string text = item.run_command + "\n" + item.verify + "\n" + item.merge.verify;
+  if (orchestration::is_of_review(item)) return text;  // its variables hold prose
   for (const auto& variable : item.env) text += "\n" + variable.second;
   return text;
 }
@@ -288,6 +290,8 @@ class EnvironmentPlanner {
     const std::string& name_space = from_.item.namespace_name;
     for (const orchestration::SetupSecret& secret : wish.secrets)
       parts.services += "secret " + (name_space.empty() ? "default" : name_space) + "/" + secret.name + "\n";
+    // What a stranger's install scripts have touched serves no other commit.
+    parts.services += orchestration::review_variable(from_.item, orchestration::kUntrustedCommit);
     std::vector<TreeEntry> files;
     std::copy_if(top_.begin(), top_.end(), std::back_inserter(files), [&](const TreeEntry& entry) {
       return entry.is_file && std::count(wish.key.begin(), wish.key.end(), entry.path) > 0;

@@ -1,0 +1,127 @@
+// ez review: the findings about a run, or about any change in the repository here.
+#include <algorithm>
+#include <filesystem>
+
+#include "base/ids.h"
+#include "base/json.h"
+#include "base/output_file.h"
+#include "base/value_members.h"
+#include "cli/commands/commands.h"
+#include "cli/do_review.h"
+#include "cli/keyboard.h"
+#include "cli/repository.h"
+#include "cli/review_screen.h"
+#include "cli/sarif.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr int kExitNoResult = 3;
+
+Value review_of_nothing() {
+  const verdict::Verdict nothing{verdict::Outcome::kUnchanged};
+  return Value::Map{{"run", Value()},
+                    {"headline", nothing.headline()},
+                    {"verdict", to_value(nothing)},
+                    {"findings", Value::List{}},
+                    {"files", Value::List{}}};
+}
+
+int exit_status_of_review(const Value& view, const verdict::Verdict& said) {
+  using enum verdict::Outcome;
+  const std::string_view state = view.string_or("state", "");
+  if (state == "cancelled" || (view.string_or("kind", "") == "review" && state != "succeeded"))
+    return kExitNoResult;
+  if (said.outcome == kFailed || said.outcome == kNeedsReview || said.outcome == kBlocked)
+    return kExitNegative;
+  const bool check_is_broken = std::ranges::count(said.findings, "check_broken", &verdict::Finding::kind) > 0;
+  return said.outcome == kPending || check_is_broken ? kExitNoResult : kExitOk;
+}
+
+Status check_review_options(const Arguments& given, bool of_run) {
+  if (given.has("CHANGE") && given.text("CHANGE").empty())
+    return Error(Code::InvalidArgument, "CHANGE is empty", "Leave it out to review the working tree.");
+  if (given.has("CHANGE") && given.has("uncommitted"))
+    return Error(Code::InvalidArgument, "--uncommitted and CHANGE exclude each other");
+  if (given.has("reviewer") && given.has("no-review"))
+    return Error(Code::InvalidArgument, "--reviewer and --no-review exclude each other");
+  for (const char* option : {"message", "verify", "reviewer", "budget"}) {
+    if (!of_run || !given.has(option)) continue;
+    return Error(Code::InvalidArgument,
+                 std::string("--") + option + " does not apply to a run, whose review is only shown",
+                 "`ez review ez/" + given.text("CHANGE") + "` reviews its branch anew.");
+  }
+  // Before anything is spent. A pipe can be opened only once.
+  std::error_code failed;
+  if (given.has("sarif") && !std::filesystem::is_other(given.text("sarif"), failed))
+    EZ_TRY(OutputFile::create(given.text("sarif")));
+  return {};
+}
+
+Result<int> run_review(Session& session, const Arguments& given) {
+  const std::string name = given.text("CHANGE");
+  const bool of_run = parse_run_id(name).has_value();
+  EZ_TRY(check_review_options(given, of_run));
+  Value view = review_of_nothing();
+  const auto load = [&](Api& api, const std::string& run) -> Result<int> {
+    EZ_ASSIGN(view, api.get(run_target(run, "/review")));
+    return kExitOk;
+  };
+  if (of_run) {
+    if (has_branch(".", name))
+      session.err << "note: " << name << " is taken as a run; heads/" << name << " is the branch\n";
+    EZ_ASSIGN(const auto api, session.connect(given));
+    EZ_TRY(load(*api, name));
+  } else {
+    EZ_ASSIGN(const int ended, review_change(session, given, load));
+    if (ended != kExitOk) return ended;
+  }
+  const verdict::Verdict said = verdict::verdict_in(view).value_or(verdict::Verdict{});
+  const int status = exit_status_of_review(view, said);
+  if (given.has("sarif")) {
+    const Value log = sarif_log(said, session.ports.version, status != kExitNoResult);
+    EZ_TRY(write_output_file(given.text("sarif"), to_json(log) + "\n"));
+  }
+  const std::string run(view.string_or("run", ""));
+  if (given.has("json") || run.empty()) {
+    session.print_answer(given, view, "Nothing to review: no file differs.\n");
+    return status;
+  }
+  if (!of_run) session.out << "\n";
+  EZ_ASSIGN(const int decided, show_review(session, given, run));
+  // At the screen, the person may have settled what the verdict was about.
+  const bool may_decide = has_keyboard() && !given.has("plain") && !list_at(view, "actions").empty();
+  return decided != kExitOk || may_decide ? decided : status;
+}
+
+}  // namespace
+
+Command review_command() {
+  return {"review",
+          "Check anybody's change, and show the findings first",
+          "  ez review\n"
+          "  ez review feature -m 'Round totals once'\n"
+          "  ez review origin/main...HEAD --no-review --sarif ez.sarif\n"
+          "  ez review 482\n"
+          "  ez review r12\n",
+          {{"-m,--message", "TEXT", "what the change is meant to do, in place of its commit messages"},
+           {"--uncommitted", "", "only the uncommitted changes, even if there are none"},
+           {"--verify", "COMMAND", "the check, in place of the tests that are found"},
+           {"--reviewer", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+           {"--no-review", "", "only the checks, without an agent"},
+           {"--budget", "USD", "the most that the reviewer may cost (3)"},
+           {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
+            true},
+           {"--sarif", "FILE", "also write the findings there, as SARIF 2.1.0"},
+           {"--plain", "", "text instead of the screen"},
+           {"--json", "", "the review as JSON"}},
+          {{"CHANGE",
+            "a run, branch, commit, range or pull request; without it, the uncommitted changes or else the "
+            "branch",
+            false}},
+          true,
+          run_review,
+          WhenIdle::kRead};
+}
+
+}  // namespace ez::cli

@@ -1,0 +1,131 @@
+#include "cli/do_review.h"
+
+#include <filesystem>
+#include <sstream>
+
+#include "cli/agent_types_file.h"
+#include "cli/do_job.h"
+#include "cli/pull_request_target.h"
+#include "cli/repository.h"
+#include "cli/text.h"
+#include "jobs/review_target.h"
+#include "orchestration/agent_types/reviewers.h"
+
+namespace ez::cli {
+namespace {
+
+constexpr std::size_t kLeastCommitDigits = 7;
+
+// `ez review --json > review.json` must not review that file.
+std::vector<std::string> files_of_report(const Arguments& given) {
+  std::vector<std::string> paths;
+  for (const std::string& name :
+       {given.text("sarif"), std::string("/dev/stdout"), std::string("/dev/stderr")}) {
+    std::error_code failed;
+    if (const auto path = std::filesystem::canonical(name, failed); !failed) paths.push_back(path.string());
+  }
+  return paths;
+}
+
+class ChangeReview {
+ public:
+  ChangeReview(Session& session, const Arguments& given) : session_(session), given_(given) {}
+
+  Result<int> run(const SumUpReview& sum_up) {
+    if (top_.empty() || !has_commit(top_)) return no_commit_here(top_);
+    EZ_ASSIGN(jobs::Request request, read_job_options(given_, jobs::kReviewBudgetMicrousd));
+    EZ_ASSIGN(data_, Session::data_dir(given_));
+    EZ_ASSIGN(server_, session_.connect_if_running(given_));
+    EZ_ASSIGN(jobs::ReviewTarget target, find_target());
+    say("change", target.text);
+    if (target.is_empty) return kExitOk;
+    EZ_TRY(target.repository.described);
+    if (given_.has("message")) {
+      target.review.asked = given_.text("message");
+      target.review.is_asked_by_caller = true;
+    }
+    request.work = target.review;
+    const std::string check = jobs::check_of(request, target.repository);
+    say("check", check.empty() ? "no tests were found before the change; --verify names a command" : check);
+    if (request.review) EZ_TRY(choose_reviewer(request, target.review.untrusted));
+    EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, target.repository));
+    EZ_ASSIGN(std::string source, job_source(given_, job));
+    MadeRun made = made_run_of("ez review", std::move(source));
+    made.sum_up = sum_up;
+    made.ends_with_caller = true;
+    return run_job(session_, given_, made, top_, !is_local());
+  }
+
+ private:
+  [[nodiscard]] bool is_local() const { return !server_ || server_->has_own_shell(); }
+
+  void say(std::string_view title, const std::string& text) {
+    session_.out << padded(title, 9) << printable(text) << std::endl;
+  }
+
+  Result<jobs::ReviewTarget> find_target() {
+    const std::string name = given_.text("CHANGE");
+    if (given_.has("uncommitted")) return jobs::find_uncommitted_target(top_, files_of_report(given_));
+    if (!names_pull_request(name)) return jobs::find_review_target(top_, name, files_of_report(given_));
+    // A few digits begin the id of some commit by chance.
+    if (auto local = jobs::find_review_target(top_, name);
+        local.ok() && (name.size() >= kLeastCommitDigits || !local->review.commit.starts_with(name))) {
+      session_.err << "note: " << printable(name)
+                   << " is a name in this repository; '#NUMBER' is a pull request\n";
+      return local;
+    }
+    EZ_ASSIGN(const PullRequestTarget pull, fetch_pull_request(top_, name, server_.get(), data_));
+    if (!pull.note.empty()) session_.err << "note: " << printable(pull.note) << "\n";
+    EZ_ASSIGN(jobs::ReviewTarget target,
+              jobs::target_of_review(top_, {pull.base, pull.head, pull.asked, pull.is_fork}));
+    target.text = "pull request " + std::to_string(pull.number) + ", " + target.text +
+                  (pull.is_fork ? ", as untrusted code" : "");
+    return target;
+  }
+
+  Status choose_reviewer(jobs::Request& request, bool untrusted) {
+    const auto fits = [&](const orchestration::AgentType& type) {
+      return orchestration::can_review(type) && (!untrusted || type.cli.sign_in.empty());
+    };
+    EZ_TRY(find_named_reviewer(request, data_, server_.get()));
+    Result<FoundAgent> agent = find_agent(request.reviewer, data_, server_.get(), false, fits);
+    if (agent.ok() && untrusted) {
+      EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data_));
+      if (const auto* type = types.find(agent->type); type != nullptr && !type->cli.sign_in.empty()) {
+        return Error(Code::InvalidArgument,
+                     "--reviewer: a fork's code could read the sign-in of " + agent->type,
+                     "Name an agent that uses an API key, or pass --no-review.");
+      }
+    }
+    if (agent.ok() && is_local()) {
+      if (const Status signed_in = prepare_sign_in(*agent, data_); !signed_in.ok()) agent = signed_in.error();
+    }
+    if (!agent.ok()) {
+      if (!request.reviewer.empty()) return agent.error();
+      const bool is_absent = agent.error().code() == Code::AgentProgramMissing;
+      say("reviewer", "none: " + (is_absent ? std::string("no agent was found") : agent.error().message()));
+      return {};
+    }
+    request.reviewer = job_agent_name(*agent);
+    say("reviewer", agent->text);
+    for (const auto& [title, text] : agent->details) say(title, text);
+    say("budget", "at most " + money_text(request.budget_microusd) + "; --no-review spends nothing");
+    return {};
+  }
+
+  Session& session_;
+  const Arguments& given_;
+  const std::string top_ = repository_of(".");
+  std::string data_;
+  std::unique_ptr<Api> server_;  // null: none runs
+};
+
+}  // namespace
+
+Result<int> review_change(Session& session, const Arguments& given, const SumUpReview& sum_up) {
+  std::ostringstream unprinted;  // --json prints the review alone
+  Session inner(session.ports, given.has("json") ? unprinted : session.out, session.err);
+  return ChangeReview(inner, given).run(sum_up);
+}
+
+}  // namespace ez::cli

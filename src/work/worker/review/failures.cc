@@ -1,0 +1,111 @@
+#include "worker/review/failures.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/re2_text.h"
+#include "base/shortened.h"
+#include "base/split.h"
+#include "checks/edited_tests.h"
+#include "checks/reading/check_text.h"
+#include "checks/results/test_comparison.h"
+#include "checks/steps/commit_files.h"
+#include "checks/steps/diagnostics.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::size_t kMaxFailureFindings = 8;
+constexpr std::size_t kMaxFailureWords = 250;
+
+// The lines of an output that name a line of a file, each place once.
+std::vector<checks::Finding> places_in_output(const Git& git, const std::string& commit, const char* kind,
+                                              const std::string& output) {
+  static const RE2 kPlace(R"re(([^\s"'():]+)(?::|\(|", line )(\d{1,8}))re");
+  const auto files = checks::paths_in_commit(git, commit);
+  if (!files.ok()) return {};
+  const checks::PrintedPaths paths(*files);
+  std::vector<checks::Finding> found;
+  for (const std::string& line : split_between(output, '\n')) {
+    checks::Finding place{kind, std::string(strip(line))};
+    if (!RE2::PartialMatch(line, kPlace, &place.file, &place.line)) continue;
+    place.file = paths.resolve(place.file, "");
+    const auto is_same = [&](const auto& one) { return one.file == place.file && one.line == place.line; };
+    if (!place.file.empty() && std::ranges::none_of(found, is_same)) found.push_back(std::move(place));
+  }
+  return found;
+}
+
+// A changed file comes first. Where the output names none, it is a changed file without a line.
+checks::Finding at_likely_place(const Git& git, const checks::WorkChanges& changes, const char* kind,
+                                const std::string& what, const std::string& output) {
+  std::vector<std::string> changed = changes.paths([](const checks::WorkFile&) { return true; });
+  std::vector<checks::Finding> places = places_in_output(git, changes.work(), kind, output);
+  std::ranges::stable_partition(places,
+                                [&](const auto& one) { return std::ranges::count(changed, one.file) > 0; });
+  std::ranges::stable_partition(changed,
+                                [&](const std::string& path) { return checks::contains(output, path); });
+  checks::Finding finding =
+      places.empty() ? checks::Finding{kind, "", changed.empty() ? "" : changed[0]} : places[0];
+  finding.text = what + (strip(output).empty() ? "" : ":\n" + last_words_of(output));
+  return finding;
+}
+
+std::size_t passed_tests_of(const checks::CheckRun& run) {
+  return run.tests ? run.tests->count(checks::TestOutcome::kPassed) : 0;
+}
+
+checks::TestList newly_failed(const checks::CheckRun& work, const checks::CheckRun& before) {
+  checks::TestList failed = work.tests ? work.tests->with(checks::TestOutcome::kFailed) : checks::TestList();
+  std::erase_if(failed, [&](const checks::TestResult& test) {
+    const checks::TestResult* same = before.tests ? before.tests->find(test) : nullptr;
+    return lists_test(work.excused, test) ||
+           (same != nullptr && same->outcome == checks::TestOutcome::kFailed &&
+            checks::fails_alike(test, *same));
+  });
+  return failed;
+}
+
+}  // namespace
+
+std::string last_words_of(std::string_view output) {
+  std::string_view end = strip(output);
+  while (end.size() > kMaxFailureWords && checks::contains(end, "\n")) end.remove_prefix(end.find('\n') + 1);
+  return shortened(end, kMaxFailureWords);
+}
+
+std::vector<checks::Finding> findings_of_check(const Workplace& place, const checks::WorkChanges& changes,
+                                               const checks::Examination& failed,
+                                               const checks::CheckRun& before) {
+  const checks::TestList tests = newly_failed(failed.work, before);
+  if (tests.empty() && !before.passed() && passed_tests_of(before) <= passed_tests_of(failed.work)) return {};
+  const checks::Finding whole = at_likely_place(*place.workspace().git(), changes, "check_failed",
+                                                failed.failure->message(), failed.details);
+  const checks::EditedTests sources(place, changes);
+  std::vector<checks::Finding> findings;
+  for (const checks::TestResult& test : tests) {
+    if (findings.size() == kMaxFailureFindings) {
+      findings.back().text.insert(0,
+                                  std::to_string(tests.size() - findings.size()) + " more tests fail, and ");
+      break;
+    }
+    const std::string text = test.id() + " fails" + (test.message.empty() ? "" : ": ") + test.message;
+    findings.push_back(
+        sources.at_unedited({"test_failed", text, whole.file, whole.line, 0, test.id()}, test));
+  }
+  if (findings.empty()) findings.push_back(whole);
+  return findings;
+}
+
+std::vector<checks::Finding> findings_of_steps(const Git& git, const checks::WorkChanges& changes,
+                                               const checks::StepReport& failed) {
+  std::vector<checks::Finding> findings =
+      places_in_output(git, changes.work(), "step_failed", failed.details);
+  if (findings.size() < 2)
+    return {at_likely_place(git, changes, "step_failed", failed.failure, failed.details)};
+  findings.resize(std::min(findings.size(), kMaxFailureFindings));
+  for (checks::Finding& finding : findings) finding.text.insert(0, failed.failure + ": ");
+  return findings;
+}
+
+}  // namespace ez::agents
