@@ -61,20 +61,20 @@ export async function api(method, path, body) {
   return JSON.parse(text);
 }
 
-// Milliseconds from the address to the runs on the home page.
-export async function firstViews(browser, rounds) {
+// Milliseconds from the address to the frame that shows the selector.
+export async function firstViews(browser, rounds, path = "/", selector = "table.runs") {
   const times = [];
   for (let round = 0; round < rounds; round++) {
     const fresh = await browser.newContext({ viewport: { width: 1360, height: 860 } }); // with nothing in its cache
     const first = await fresh.newPage();
-    await first.addInitScript(() => {
+    await first.addInitScript((wanted) => {
       new MutationObserver((_, observer) => {
-        if (!document.querySelector("table.runs")) return;
+        if (!document.querySelector(wanted)) return;
         observer.disconnect();
         requestAnimationFrame(() => { window.shown_ms = performance.now(); });
       }).observe(document, { childList: true, subtree: true });
-    });
-    await first.goto(signedIn("/"), { waitUntil: "commit" });
+    }, selector);
+    await first.goto(signedIn(path), { waitUntil: "commit" });
     times.push(await (await first.waitForFunction(() => window.shown_ms)).jsonValue());
     await fresh.close();
   }

@@ -353,7 +353,7 @@ export interface Trigger {
   started: number;
   failed: number;
   last_error?: string;
-  forge?: { repository: string; tracker?: string; state?: string; label?: string; assignee?: string; cron?: string };
+  forge?: { repository: string; tracker?: string; state?: string; label?: string; assignee?: string; on?: string; cron?: string };
   watch?: { looked_at?: string; problem?: string | null; last_refused?: string } | null;
 }
 export interface Forge {

@@ -12,7 +12,7 @@ import { Table } from "../ui/table";
 function Cause({ trigger: { forge, topic } }: { trigger: Trigger }) {
   if (!forge) return <>A message on <code>{plain(topic)}</code></>;
   const cause = forge.label ? `The label “${forge.label}”` : forge.assignee ? `An assignment to ${forge.assignee}`
-    : forge.state ? `The state “${forge.state}”` : forge.cron ? `The schedule ${forge.cron}` : "A push";
+    : forge.state ? `The state “${forge.state}”` : forge.cron ? `The schedule ${forge.cron}` : forge.on === "pull_request" ? "A pull request" : "A push";
   const place = forge.tracker ?? forge.repository;
   return <>{plain(cause)} in <Outside to={place}>{plain(place)}</Outside></>;
 }

@@ -31,9 +31,7 @@ const messageOf = (remarks: Remark[]): string => remarks.map((remark) => `${rema
 function sendRemarks(run: FullRun, task: string, unsent: Remark[]): Question {
   const fitting = unsent.filter((_, index) => new TextEncoder().encode(messageOf(unsent.slice(0, index + 1))).length <= MESSAGE_BYTES);
   let to = run.id;
-  // Work that waits goes back to its agent, also in a goal.
-  const waits = run.tasks.some(({ id, state }) => id === task && state === "conflict");
-  const question = sendBack(waits ? { id: run.id, state: run.state } : run, task, messageOf(fitting), (next) => { to = next; });
+  const question = sendBack(run, task, messageOf(fitting), (next) => { to = next; });
   if (unsent.length === 0) return question;
   const rest = fitting.length < unsent.length ? ` One message holds ${fitting.length} of the ${unsent.length} comments; the others stay for the next round.` : "";
   return {

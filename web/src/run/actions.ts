@@ -111,9 +111,10 @@ export async function changeGoal(run: string, text: string, sent?: (run: string)
   return answer.run === run ? "The planner works out the change" : `${answer.run} goes on with the goal`;
 }
 
-// Sends a task back to its agent; in a run that is over, in a new run. A goal does no task again: its planner gets the comment.
-export function sendBack(run: Pick<Run, "id" | "state" | "goal">, task: string, given = "", sent?: (run: string) => void): Question {
-  if (run.goal) {
+// Sends a task back to its agent; in a run that is over, in a new run. A goal does no finished task again: its planner gets the comment.
+export function sendBack(run: Pick<Run, "id" | "state" | "goal"> & { tasks?: Task[] }, task: string, given = "", sent?: (run: string) => void): Question {
+  const waits = run.tasks?.some(({ id, state }) => id === task && state === "conflict");
+  if (run.goal && !waits) {
     return {
       title: `Ask for a change of the work of ${task}?`, text: "The planner reads your comment and proposes a change of the goal.",
       confirm: "Ask for the change", comment: "What should be different", required: true, given: `About the work of task ${task}:\n${given}`,
@@ -125,10 +126,10 @@ export function sendBack(run: Pick<Run, "id" | "state" | "goal">, task: string, 
     title: `Send ${task} back?`,
     text: `The agent reads your comment, and goes on from its work. What depends on it follows.${over ? " This starts a new run, which keeps the rest." : ""}`,
     confirm: "Send it back", comment: "What should be different", required: true, given,
-    command: withComment(`ez retry ${run.id} ${task} --redo`),
+    command: withComment(`ez retry ${run.id} ${task}${waits ? "" : " --redo"}`),
     act: async (comment) => {
       if (!over) {
-        await post(path`/v1/runs/${run.id}/tasks/${task}/retry`, { mode: "redo", comment });
+        await post(path`/v1/runs/${run.id}/tasks/${task}/retry`, waits ? { comment } : { mode: "redo", comment });
         sent?.(run.id);
         return `${task} is done again`;
       }
