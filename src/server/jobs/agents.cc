@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "orchestration/agent_types/reviewers.h"
 #include "orchestration/file/definition.h"
 #include "planning/goal_estimate.h"
 
@@ -63,6 +64,13 @@ Result<std::string> choose_agent(const Request& request, const orchestration::Ag
   std::vector<std::string> order = preferred_agents(types);
   order.insert(order.end(), served.begin(), served.end());
   std::erase_if(order, lacks_key);
+  if (std::holds_alternative<Review>(request.work)) {
+    std::erase_if(order, [&](const std::string& name) {
+      const orchestration::AgentType* type = types.find(name);
+      return type == nullptr || !orchestration::can_review(*type);
+    });
+    if (!request.reviewer.empty()) order = {request.reviewer};
+  }
   std::vector<std::string> named;
   if (const auto* goal = std::get_if<Goal>(&request.work)) named = goal->agents;
   order.insert(order.begin(), named.begin(), named.end());
