@@ -61,6 +61,9 @@ class ReviewScreenTest(DoCase):
         self.step(terminal, "c", "Send back:")
         self.assertIn("ez follow r2", self.finish(terminal, "Two by: touch b.py\r"))
         self.ez("follow", "r2")
+        git(self.repository, "remote", "add", "origin", str(self.box.root / "no-forge"))
+        self.ez("down")
+        self.assertIn("FORGE_UNKNOWN", self.finish(self.review("r2"), "p"))
         self.assertIn("Discarded", self.finish(self.review("r2"), "d"))
         self.assertIn("has no branch", self.ez("apply", status=2))
 

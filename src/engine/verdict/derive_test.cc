@@ -117,6 +117,16 @@ TEST(Verdict, AProbeIsShownOnceAndStaysOutOfAProof) {
   EXPECT_EQ(to_json(without_quotes(to_value(verdict))).find("quoted"), std::string::npos);
 }
 
+TEST(Verdict, RemarksGetTheirLinesAndNameAFileOnce) {
+  TaskFacts task = merged("a", kPassed, R"({"steps": {"silenced": [{"file": "a.py", "line": 9}]}})");
+  task.remarks = {{"step_silenced", Severity::kNote, "", "one", {{"a.py"}, {"b.py"}}},
+                  {"check_changed", Severity::kNote, "", "two", {{"tox.ini"}}},
+                  {"step_settings_changed", Severity::kNote, "", "three", {{"tox.ini"}}}};
+  const Verdict verdict = derive({"head", {task}});
+  ASSERT_EQ(verdict.findings.size(), 2U);
+  EXPECT_EQ(verdict.findings[0].subject, "a.py:9 and 1 more");
+}
+
 TEST(Verdict, LimitsKeepTheWorstAndClientsReadWhatWasWritten) {
   RunFacts run{"head"};
   for (int i = 0; i < 100; ++i) {

@@ -70,14 +70,14 @@ void add_flags(const TaskFacts& task, std::vector<Finding>& out) {
 
 bool is_repeated(const Finding& remark, const std::vector<Finding>& earlier) {
   if (std::ranges::count(earlier, remark.text, &Finding::text) > 0) return true;
-  const auto is_flagged = [&](const Location& place) {
+  const auto is_named = [&](const Location& place) {
     return std::ranges::any_of(earlier, [&](const Finding& one) {
-      return one.severity == Severity::kReview && !one.probe &&
+      return (one.kind == "check_changed" || (one.severity == Severity::kReview && !one.probe)) &&
              std::ranges::count(one.locations, place.file, &Location::file) > 0;
     });
   };
-  return remark.kind == "check_changed" && !remark.locations.empty() &&
-         std::ranges::all_of(remark.locations, is_flagged);
+  return (remark.kind == "check_changed" || remark.kind == "step_settings_changed") &&
+         !remark.locations.empty() && std::ranges::all_of(remark.locations, is_named);
 }
 
 // Of a finding that has none itself.
@@ -100,6 +100,15 @@ std::vector<Location> places_of(const Finding& finding, const Value& evidence) {
   return places;
 }
 
+// A remark names whole files. The first of them get their lines.
+void narrow_to_lines(std::vector<Location>& files, const Value::List& places) {
+  std::vector<Location> lines;
+  std::ranges::transform(places, std::back_inserter(lines), location_of);
+  std::erase_if(
+      files, [&](const Location& one) { return std::ranges::count(lines, one.file, &Location::file) > 0; });
+  files.insert(files.begin(), lines.begin(), lines.end());
+}
+
 void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
   for (Finding finding : task.remarks) {
     const RemarkKind* kind = remark_kind(finding.kind);
@@ -110,6 +119,8 @@ void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
                                         : texts_at(member_at(task.evidence, "tests"), kind->tests);
     if ((finding.kind == "old_failures" || finding.kind == "setup_failures") && !task.checks.empty())
       finding.command = task.checks[0].command;
+    if (finding.kind == "step_silenced")
+      narrow_to_lines(finding.locations, list_at(member_at(task.evidence, "steps"), "silenced"));
     if (!is_repeated(finding, out)) out.push_back(std::move(finding));
   }
 }

@@ -29,7 +29,7 @@ constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"tests_flaky", "flaky test"},
     {"tests_without_assertion", "no assertion"},
     {"expectation_changed", "changed assertion"},
-    {"protected_changed", "protected file"},
+    {"protected_changed", "changed check"},
     {"check_changed", "tests or settings"},
     {"check_flaky", "flaky check"},
     {"check_green_before", "passed before"},

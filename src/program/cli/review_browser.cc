@@ -110,8 +110,7 @@ void ReviewBrowser::add_wrapped(const ReviewRow& row) {
   std::string_view rest = row.text;
   std::string indent;
   do {
-    const std::string part(
-        take_columns(rest, limits_.width - kCursorColumns - indent.size(), row.place.empty()));
+    const std::string part(take_columns(rest, limits_.width - kCursorColumns - indent.size(), true));
     lines_.push_back({{indent + part, row.color, row.file, row.place}, {}});
     indent = padded("", row.place.empty() ? 3 : kCodeGutter);
   } while (!rest.empty());

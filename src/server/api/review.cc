@@ -53,10 +53,14 @@ Value::List review_actions(const Services& services, const Actions& actions, con
                            const core::Run& run, const Value& view, bool has_branch) {
   if (member_at(view, "head").is_null() || view.string_or("kind", "") == "review") return {};
   const Offer offer = actions.of_run(caller, run);
-  const auto may = [&](std::string_view name) { return std::ranges::count(offer.actions, Value(name)) > 0; };
+  // Whoever reads a data directory without a server can start one, and decide there.
+  const bool owns_data = services.comments == nullptr && caller.principal() == identity::kTokenFilePrincipal;
+  const auto may = [&](std::string_view name) {
+    return owns_data || std::ranges::count(offer.actions, Value(name)) > 0;
+  };
   const std::vector<std::string> waiting = texts_at(view, "waiting");
   const bool may_approve = !waiting.empty() && std::ranges::all_of(waiting, [&](const std::string& task) {
-    return !actions.of_task(caller, run, run.find(task), {"approve"}).actions.empty();
+    return owns_data || !actions.of_task(caller, run, run.find(task), {"approve"}).actions.empty();
   });
   const bool is_over = core::is_terminal(run.state);
   const bool is_undecided = is_over && has_branch && !view.bool_or("applied", false);

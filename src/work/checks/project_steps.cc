@@ -84,8 +84,13 @@ class StepJudge {
     EZ_ASSIGN(const Changes changes, read_changes(git_, before_, commit_));
     std::vector<std::string> files;
     for (const FileChange& file : changes.files) {
-      if (file.patch && languages::is_program(file.path) && silences_tools(*file.patch))
-        files.push_back(file.path);
+      if (!file.patch || !languages::is_program(file.path)) continue;
+      const std::vector<int> lines = silencing_lines(*file.patch);
+      if (!lines.empty()) files.push_back(file.path);
+      for (const int line : lines) {
+        if (silenced_.size() < kMaxListedGaps)
+          silenced_.emplace_back(Value::Map{{"file", step_text(file.path)}, {"line", line}});
+      }
     }
     if (!files.empty())
       remark("step_silenced", "it added comments that silence a checker: ", std::move(files));
@@ -222,6 +227,7 @@ class StepJudge {
     if (!names.empty()) out_.failure = name_list(names) + (names.size() == 1 ? " fails" : " fail");
     if (!out_.details.empty()) job_.log.append(out_.details);
     out_.evidence = evidence(room);
+    if (!silenced_.empty()) out_.evidence.set("silenced", silenced_);
     return std::move(out_);
   }
 
@@ -231,6 +237,7 @@ class StepJudge {
   const std::string& before_;
   const std::string& commit_;
   std::vector<Change> changed_;
+  Value::List silenced_;  // places
   StepResults results_;
   StepReport out_;
 };

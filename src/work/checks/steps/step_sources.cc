@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "base/re2_text.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "checks/reading/check_text.h"
 
@@ -118,16 +119,23 @@ StepSources sources_of_step(const ProjectStep& step, const languages::FileTree& 
   return {std::move(follower.found.files), commands, std::move(follower.found.words)};
 }
 
-bool silences_tools(std::string_view patch) {
+std::vector<int> silencing_lines(std::string_view patch) {
   static const RE2 kDirective(R"((?i)(?:#|//|/\*) *(?:(?:\w+: *)?(?:noqa|nolint|nosec)\b|)"
                               R"(\w+: *(?:ignore|disable)|fmt: *(?:off|skip)|)"
                               R"(@?\w+-(?:disable|ignore|nocheck|expect-error))|#!?\[allow\(|@Suppress)");
-  int growth = 0;
-  for (const std::string_view line : lines_of(patch)) {
-    if (!line.starts_with('+') && !line.starts_with('-')) continue;
-    if (RE2::PartialMatch(re2_text(line), kDirective)) growth += line.front() == '+' ? 1 : -1;
+  static const RE2 kHunkHead(R"(^@@ \S+ \+(\d+))");
+  std::vector<int> added;
+  std::size_t removed = 0;
+  int number = 0;
+  for (const std::string_view line : split_ended<std::string_view>(patch, '\n')) {
+    if (line.starts_with('\\') || RE2::PartialMatch(re2_text(line), kHunkHead, &number)) continue;
+    const bool silences = RE2::PartialMatch(re2_text(line), kDirective);
+    if (silences && line.starts_with('+')) added.push_back(number);
+    if (silences && line.starts_with('-')) ++removed;
+    if (!line.starts_with('-')) ++number;
   }
-  return growth > 0;
+  if (added.size() <= removed) added.clear();
+  return added;
 }
 
 bool is_tool_setting(std::string_view path) {

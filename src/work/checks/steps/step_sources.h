@@ -18,6 +18,7 @@ struct StepSources {
 // Whether tools find a file of that name by themselves, and read settings from it.
 [[nodiscard]] bool is_tool_setting(std::string_view path);
 // Whether that diff adds more comments that turn a linter or a type checker off than it removes.
-[[nodiscard]] bool silences_tools(std::string_view patch);
+// Then the lines that it adds with one; otherwise none.
+[[nodiscard]] std::vector<int> silencing_lines(std::string_view patch);
 
 }  // namespace ez::agents::checks
