@@ -4,6 +4,7 @@ import type { Review } from "../api/review";
 import type { FullRun, Run } from "../api/types";
 import { copyText } from "../lib/browser";
 import { inNamespace } from "../lib/command";
+import { go } from "../lib/router";
 import { shell } from "../lib/text";
 import { isOver, type Action } from "../run/actions";
 import { isMirrored } from "../run/branches";
@@ -72,7 +73,8 @@ function publishing(run: Run): Question {
   return {
     title: `Open a pull request for ${run.id}?`, text: "The run's branch is pushed to the forge.", confirm: "Open it", command: () => `ez pr ${run.id}`,
     act: async () => {
-      const { requests } = await post<{ requests: { number: number }[] }>(path`/v1/runs/${run.id}/pull-requests`);
+      const { requests, followed_by } = await post<{ requests: { number: number }[]; followed_by?: string }>(path`/v1/runs/${run.id}/pull-requests`);
+      if (followed_by) go(path`/runs/${followed_by}`);
       return requests.length > 0 ? `Opened ${requests.map(({ number }) => `#${number}`).join(", ")}` : "No pull request was opened";
     },
   };

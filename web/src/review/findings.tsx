@@ -5,7 +5,7 @@ import { Copy } from "../ui/basics";
 import type { Pin } from "./pins";
 
 function Label({ finding, number }: { finding: WorkFinding; number: number }) {
-  return <><span class="soft number">{number}</span> <b class={`severity-${finding.severity}`}><span class="unseen">{finding.severity}: </span>{line(finding.label, 40)}</b></>;
+  return <><span class="soft number">{number}.</span> <b class={`severity-${finding.severity}`}><span class="unseen">{finding.severity}: </span>{line(finding.label, 40)}</b></>;
 }
 
 export function FindingList({ findings, show }: { findings: WorkFinding[]; show: (id: string) => void }) {

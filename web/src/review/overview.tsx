@@ -1,13 +1,10 @@
 // The first screen of a review: what was done, what was found, and the decision.
 import { useState } from "preact/hooks";
-import { get, path } from "../api/client";
 import type { Review } from "../api/review";
 import type { Run } from "../api/types";
-import { useLive } from "../lib/live";
 import { count, line, plain } from "../lib/text";
-import { isOver, perform, type Action } from "../run/actions";
+import { perform, type Action } from "../run/actions";
 import { Button } from "../ui/basics";
-import { Outside } from "../ui/markdown";
 import { useOffer } from "../ui/offers";
 import { FindingList } from "./findings";
 
@@ -16,20 +13,14 @@ const BRIEF_CHARACTERS = 160; // a long summary must not push the findings off t
 function Summary({ by, text }: { by: string; text: string }) {
   const [whole, setWhole] = useState(false);
   if (text.trim() === "") return null;
-  const brief = line(text, BRIEF_CHARACTERS);
+  const joined = text.trim().split(/\n\n+/).join(" · ");
+  const brief = line(joined, BRIEF_CHARACTERS);
   return (
     <p class="told">
       <b>{by}:</b> {whole ? plain(text) : brief}{" "}
-      {brief !== plain(text.trim()) && <button type="button" class="link" aria-expanded={whole} onClick={() => setWhole(!whole)}>{whole ? "less" : "more"}</button>}
+      {brief !== joined && <button type="button" class="link" aria-expanded={whole} onClick={() => setWhole(!whole)}>{whole ? "less" : "more"}</button>}
     </p>
   );
-}
-
-// The record of a run lacks those that were opened after its end.
-function PullRequests({ run }: { run: string }) {
-  const target = path`/v1/runs/${run}/pull-requests`;
-  const { data } = useLive(target, (signal) => get<{ requests: { url: string; number: number }[] }>(target, {}, signal));
-  return <>{data?.requests.map(({ url, number }) => <Outside key={url} to={url}>PR #{number}</Outside>)}</>;
 }
 
 export function Overview({ run, review, actions, show }: { run: Run; review: Review; actions: Action[]; show: (id: string) => void }) {
@@ -47,7 +38,6 @@ export function Overview({ run, review, actions, show }: { run: Run; review: Rev
         ))}
         {review.applied && <span class="badge">applied</span>}
         {!review.applied && run.head && review.branch === null && <span class="badge">branch deleted</span>}
-        {isOver(run.state) && review.actions.includes("pull_request") && <PullRequests run={run.id} />}
       </div>
     </section>
   );

@@ -2,6 +2,8 @@
 import type { Place, ReviewFile, WorkFinding } from "../api/review";
 import type { Row } from "./diff";
 
+const MOST_REPLACED = 8; // removed rows that stay together with those that replace them
+
 export interface Pin {
   id: string; // of its element
   number: number; // of the finding, from 1
@@ -29,5 +31,9 @@ export function rowsAt({ finding, place }: Pin, rows: Row[]): Row[] {
   if (named?.kind === "removed" && others.length === 0) return [named];
   const first = place?.line;
   if (first === undefined) return [];
-  return rows.filter((row) => row.new >= first && row.new <= (place?.end_line ?? first));
+  const own = rows.filter((row) => row.new >= first && row.new <= (place?.end_line ?? first));
+  if (own[0]?.kind !== "added") return own;
+  const above = rows.slice(0, rows.indexOf(own[0]));
+  const replaced = above.slice(above.findLastIndex((row) => row.kind !== "removed") + 1);
+  return replaced.length <= MOST_REPLACED ? [...replaced, ...own] : own;
 }

@@ -25,7 +25,7 @@ export function VerdictView({ verdict }: { verdict: Verdict }) {
   return (
     <div role="group" aria-label="Verdict">
       <VerdictHeadline verdict={verdict} />
-      {rows.map(({ label, text }, at) => <p key={at}><b class={LABELS[label]}>{label.replace("_", " ")}:</b> <Words text={text} /></p>)}
+      {rows.map(({ label, text }, at) => <p key={at} class={at < verdict.steps.length ? undefined : "of-finding"}><b class={LABELS[label]}>{label.replace("_", " ")}:</b> <Words text={text} /></p>)}
       {verdict.left_out > 0 && <p class="soft">and {verdict.left_out} more, which the tasks have</p>}
     </div>
   );
