@@ -63,7 +63,7 @@ class AskedTest(ShopCase):
         self.assert_waits(self.work(TAX + "sed -i s/7/8/ shop.py; echo 'rebate = lambda: 7' >> test_shop.py"), "protected files")
 
     def test_a_test_that_failed_before_is_not_settled(self) -> None:
-        self.assert_waits(self.work(TAX, files={**SHOP, "shop.py": SHOP["shop.py"].replace("110", "120")}), "test_total")
+        self.assert_waits(self.work(TAX + FEE, files={**SHOP, "shop.py": SHOP["shop.py"].replace("110", "120")}), "test_total")
 
 
 class MoreAskedTest(ShopCase):
@@ -101,7 +101,7 @@ class JobTest(JobCase):
     def test_what_a_person_accepted_is_not_flagged_again(self) -> None:
         self.ez("do", "Double it by: sed -i s/1/2/ shop.py test_shop.py", status=1)
         self.ez("approve", "r1", "change")
-        self.ez("watch", "r1")
+        self.ez("follow", "r1")
         self.assertIn("accepted in an earlier round", self.ez("do", "-c", "More by: echo '# more' >> test_shop.py"))
         self.assertIn("ez approve r3", self.ez("do", "-c", "Again by: sed -i s/2/3/ shop.py test_shop.py", status=1))
 
@@ -113,7 +113,7 @@ class MoreJobTest(JobCase):
         self.commit(SHOP)
         self.ez("do", "Tidy up by: sed -i '/def test_rebate/,$d' test_shop.py", "--agent", "mine", "--reviewer", "critic", status=1)
         self.ez("retry", "r1", "change", "-m", ASKED)
-        self.ez("watch", "r1")
+        self.ez("follow", "r1")
         self.assertRegex(self.ez("do", "-c", "Now by: " + TAX, "--apply"), r"(?s)Checked.*test_total")
         self.assertNotRegex((self.repository / "test_shop.py").read_text(), "test_rebate|110")
 

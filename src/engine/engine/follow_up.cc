@@ -79,6 +79,7 @@ EarlierRounds earlier_rounds(const core::Run& run, const core::Task& task) {
     rounds.add_request(seed->comment);
     for (const core::Artifact& file : seed->artifacts) rounds.add_file(file);
   }
+  if (!task.get().comment.empty()) rounds.add_request(task.get().comment);
   return rounds;
 }
 

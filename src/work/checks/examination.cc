@@ -4,7 +4,6 @@
 #include <set>
 
 #include "base/ascii.h"
-#include "base/shortened.h"
 #include "base/split.h"
 #include "checks/asked_changes.h"
 #include "checks/edited_tests.h"
@@ -321,7 +320,7 @@ class Examiner {
       const auto is_next = [&](const WorkFile& file) { return is_shown(file) && rank(file) == turn; };
       if (changes_.paths(is_next).empty()) continue;
       EZ_ASSIGN(const std::string diff, changes_.diff(is_next, kMaxPatchesBytes, only_loses));
-      excerpt += shortened(hunks_beyond(diff, excerpt), kMaxDetailBytes / 3);
+      excerpt += excerpt_of_lines(hunks_beyond(diff, excerpt), kMaxDetailBytes / 3);
     }
     out_.details = excerpt + out_.details;
     return {};

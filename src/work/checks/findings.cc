@@ -77,6 +77,17 @@ Value finding_values(const std::vector<Finding>& findings, std::size_t room) {
   return values;
 }
 
+std::string excerpt_of_lines(std::string_view lines, std::size_t max_bytes) {
+  const std::string text = shortened(lines, max_bytes);
+  if (lines.size() <= max_bytes) return text;
+  const std::size_t head = lines.rfind('\n', max_bytes / 2) + 1;
+  const std::size_t tail = lines.find('\n', lines.size() - max_bytes / 2) + 1;
+  if (head == 0 || tail <= head || tail == lines.size()) return text;
+  return shortened(lines.substr(0, head), max_bytes) + "[… " +
+         std::to_string(std::ranges::count(lines.substr(head, tail - head), '\n')) + " lines left out …]\n" +
+         shortened(lines.substr(tail), max_bytes);
+}
+
 std::string flagged_lines(const std::vector<Finding>& findings) {
   std::vector<const Finding*> shown;
   // Doubts take turns, so that many tests of one do not hide another.
@@ -96,7 +107,7 @@ std::string flagged_lines(const std::vector<Finding>& findings) {
     const std::string place = part->file + ":" + std::to_string(part->line) +
                               (name == std::string::npos ? "" : " " + part->test.substr(name + 2));
     out += "--- " + shortened(place, kMaxFindingText) + "\n" +
-           shortened(part->lines, kExcerptBytes / shown.size());
+           excerpt_of_lines(part->lines, kExcerptBytes / shown.size());
   }
   return out;
 }

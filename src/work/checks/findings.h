@@ -27,6 +27,8 @@ struct Finding {
 // Each part by itself, as far as their JSON fits into `room` bytes. Parts that are left out are counted.
 [[nodiscard]] Value finding_values(const std::vector<Finding>& findings, std::size_t room);
 
+// As shortened(), but between lines where they are short enough.
+[[nodiscard]] std::string excerpt_of_lines(std::string_view lines, std::size_t max_bytes);
 // The changed lines of the first parts, under their places: about a screen in all.
 [[nodiscard]] std::string flagged_lines(const std::vector<Finding>& findings);
 // A WorkChanges::diff() without the hunks whose changed lines are all in `shown`.
