@@ -188,6 +188,7 @@ ReviewRows finding_rows(const ReviewContent& review, std::size_t index, std::siz
   std::size_t room = most * 2;
   for (const verdict::Location& location : finding.locations) {
     const ReviewRows lines = location_rows(review, finding, location);
+    if (rows[0].file == nullptr) rows[0].file = lines[0].file;
     const std::size_t shown = std::min({lines.size() - 1, most, room});
     room -= shown;
     std::copy_n(lines.begin(), shown + 1, std::back_inserter(rows));
