@@ -8,9 +8,8 @@ from pathlib import Path
 from forge_case import ForgeCase, work
 from forge_stand_in import Answer, Item
 from gitea import PASSWORD, Gitea
-from github_stand_in import GitHub
-from gitlab_stand_in import GitLab
 from harness import ez, git
+from test_forge_setup import AdministeredGitHub, AdministeredGitLab
 
 GOOD = "def size(items):\n    return len(items)\n" + "".join(f"# line {number}\n" for number in range(3, 30))
 BAD = GOOD.replace("len(items)", "len(items) or 1")
@@ -38,7 +37,7 @@ def commit(clone: Path, files: dict[str, str]) -> str:
 
 
 class WatchCase(ForgeCase):
-    more_types = {"critic": ["python3", "-c", REVIEWER]}
+    more_types = {"critic": ["python3", "-c", f"exec(bytes.fromhex({REVIEWER.encode().hex()!r}))", "{prompt_file}"]}  # braces would be placeholders
 
     def begin(self, kind):
         forge = self.stand_in(kind)
@@ -48,7 +47,7 @@ class WatchCase(ForgeCase):
         return forge
 
     def watch(self, *options, verify=SUITE):
-        self.name = json.loads(ez("forge", "watch", self.forge.address, "--pull-requests", "--json", "--verify", verify, *options, data=self.box.data).stdout)["name"]
+        self.name = json.loads(self.ez("forge", "watch", self.forge.address, "--pull-requests", "--json", "--verify", verify, *options))["name"]
 
     def push(self, request, files):
         forge = self.forge
@@ -79,10 +78,10 @@ class WatchCase(ForgeCase):
 
 class WatchedPullsTest(WatchCase):
     def test_findings_on_github(self):
-        self.findings(self.begin(GitHub))
+        self.findings(self.begin(AdministeredGitHub))
 
     def test_findings_on_gitlab(self):
-        self.findings(self.begin(GitLab))
+        self.findings(self.begin(AdministeredGitLab))
 
     def findings(self, forge):
         self.watch("--reviewer", "critic")
@@ -101,8 +100,8 @@ class WatchedPullsTest(WatchCase):
         self.assertEqual((request.notes, len(self.runs())), (first, 2))
 
     def test_a_stranger_gets_one_review_for_each_comment_of_a_maintainer(self):
-        forge = self.begin(GitHub)
-        self.watch("--no-review", verify="test -s app.py")
+        forge = self.begin(AdministeredGitHub)
+        self.watch("--no-review", verify="printenv REVIEW_JOB_UNTRUSTED | grep -q .")
         forge.fork()
         request = self.propose("mallory", {"one": "1"}, from_fork=True)
         forge.say(request, "mallory", "/ez review")
@@ -119,7 +118,7 @@ class WatchedPullsTest(WatchCase):
         self.assertEqual(list(self.runs()), ["r1"])
 
     def test_stale_reviews_are_cancelled_and_count_towards_the_limit(self):
-        self.begin(GitLab)
+        self.begin(AdministeredGitLab)
         self.watch("--no-review", "--per-day", "3", verify="test ! -e slow || tail -f /dev/null")
         draft = self.propose("ada", {"draft": "1"}, draft=True)
         request = self.propose("ada", {"slow": "1"})
@@ -138,14 +137,14 @@ class WatchedPullsTest(WatchCase):
         self.assertEqual((len(self.runs()), self.status(draft)), (3, "none"))
 
     def test_kill_before_and_after_every_write(self):
-        forge = self.begin(GitHub)
+        forge = self.begin(AdministeredGitHub)
         self.watch("--reviewer", "critic")
         kills, killed, starting = [], threading.Event(), threading.Lock()
 
         def around(call, serve):
             write = (call, b"pending" in forge.current.body)
             if call.startswith("GET") or call.endswith(("upload-pack", "graphql")) or kills.count(write) == 2:
-                return serve()
+                return forge.before(call, serve)
             with starting:
                 if write in kills:
                     serve()
@@ -166,7 +165,7 @@ class WatchedPullsTest(WatchCase):
         self.assertEqual((len(self.runs()), [passed for _, _, passed in forge.statuses if passed is not None]), (1, [False]))
 
     def test_its_comments_start_no_follow_up(self):
-        forge = self.begin(GitHub)
+        forge = self.begin(AdministeredGitHub)
         self.watch("--reviewer", "critic")
         self.start([work("one", "sed -i 's/len(items)/& or 1/' app.py", verify=SUITE)])
         self.reaches("pr-review-1", "signal")
@@ -180,7 +179,7 @@ class WatchedPullsTest(WatchCase):
         self.assertEqual(([one["by"] for one in taken["comments"]], taken.get("checks", [])), (["ada"], []))
 
     def test_a_number_or_an_address_in_a_terminal(self):
-        forge = self.begin(GitLab)
+        forge = self.begin(AdministeredGitLab)
         base = forge.tip("main")
         request = self.propose("ada", {"app.py": BAD})
         self.commit_by_hand("main", "later.txt")
