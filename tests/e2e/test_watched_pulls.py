@@ -24,7 +24,7 @@ words = f"@ada <b>bold</b> [link](http://evil.test) #1 {os.urandom(4).hex()}\n/m
 def probe(line, empty):
     return {"file": path, "line": line, "claim": f"The size of {empty} is wrong. {words}",
             "script": f"python3 -B -c 'from app import size; print(\"size is\", size({empty})); exit(size({empty}))'"}
-print(json.dumps({"summary": words, "probes": [probe(line, "[]"), probe(25, "()")]}))
+json.dump({"summary": words, "probes": [probe(line, "[]"), probe(25, "()")]}, open("/ez/out/output.json", "w"))
 """
 
 

@@ -13,6 +13,7 @@
 #include "forge/settings.h"
 #include "jobs/apply.h"
 #include "jobs/watched_review.h"
+#include "orchestration/agent_types/reviewers.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -122,7 +123,7 @@ Result<std::string> choose_watch_reviewer(Api& api, const Arguments& arguments, 
   if (!request.review) return std::string("none");
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   const std::string named = arguments.text("reviewer", arguments.text("agent"));
-  const auto agent = find_agent(named, data, &api, /*for_issues=*/true);
+  const auto agent = find_agent(named, data, &api, /*for_issues=*/true, orchestration::can_review);
   if (!agent.ok() && named.empty()) return "none, so there are no probes: " + agent.error().message();
   EZ_TRY(agent);
   request.agent = job_agent_name(*agent);

@@ -22,6 +22,7 @@ constexpr std::size_t kMaxLineComments = 10;  // of one review
 verdict::Verdict verdict_of_review(const core::Run& run) {
   auto found =
       verdict::verdict_in(Value::Map{{"verdict", core::Verdicts(run).of_run()}}).value_or(verdict::Verdict());
+  for (verdict::Finding& finding : found.findings) finding.task.clear();  // it has only one
   if (run.state == core::RunState::kSucceeded) return found;
   found.outcome = verdict::Outcome::kNotChecked;
   found.summary = run.state == core::RunState::kCancelled ? "the review was cancelled"
