@@ -138,6 +138,11 @@ class TargetsTest(ReviewCase):
         steps = self.review("--no-review")["verdict"]["steps"]
         self.assertEqual([(one["kind"], one["result"]) for one in steps], [("check", "passed"), ("red_before", "passed"), ("review", "not_tried")])
 
+    def test_a_broken_environment_gives_no_result_and_says_why(self):
+        self.commit({".ez/environment.yaml": "setup: echo no registry; exit 1\n"})
+        self.commit({"shop.py": "TOTAL = 1\nTAX = 2\n"})
+        self.assertRegex(self.ez("review", "--json", status=3), "(?s)did not finish.*no registry")
+
     def test_an_interrupted_review_is_cancelled(self):
         with subprocess.Popen([EZ, "review", "--no-review", "--verify", "tail -f /dev/null", "--data", self.box.data], cwd=self.repository,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True) as process:

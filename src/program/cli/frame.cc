@@ -11,6 +11,7 @@
 #include "cli/text.h"
 #include "cli/verdict_text.h"
 #include "config/repository_source.h"
+#include "orchestration/review_job.h"
 #include "verdict/findings.h"
 
 namespace ez::cli {
@@ -315,6 +316,8 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   if (task.is_unused) return "";
   const std::string attempt = task.attempt > 1 ? " (attempt " + std::to_string(task.attempt) + ")" : "";
   const std::string why = task.error.empty() ? "" : ": " + printable(task.error);
+  // A review succeeds whatever it finds.
+  if (state == "succeeded" && run.workflow == orchestration::kReviewWorkflow) return "";
   if (state == "running") return task.id + " running" + attempt;
   if (state == "succeeded" || state == "cancelled") {
     const std::string time = elapsed(task, task.finished_ms);

@@ -12,6 +12,7 @@
 #include "cli/repository.h"
 #include "cli/review_screen.h"
 #include "cli/sarif.h"
+#include "cli/text.h"
 
 namespace ez::cli {
 namespace {
@@ -65,6 +66,10 @@ Result<int> run_review(Session& session, const Arguments& given) {
   Value view = review_of_nothing();
   const auto load = [&](Api& api, const std::string& run) -> Result<int> {
     EZ_ASSIGN(view, api.get(run_target(run, "/review")));
+    if (view.string_or("kind", "") != "review" || view.string_or("state", "") != "failed") return kExitOk;
+    EZ_ASSIGN(const Value task, api.get(task_target(run, "change")));
+    session.err << "The review did not finish; `ez logs " << run << " change` has more.\n"
+                << indented_lines(member_at(task, "error").string_or("message", ""), "  ");
     return kExitOk;
   };
   if (of_run) {
