@@ -146,7 +146,7 @@ model_providers.one = {{name = "one", base_url = "{self.caller.url}/v1", wire_ap
 
     def test_the_stop_hook_tells_claude_code_a_fault_once(self):
         def reply(offered, results, text):
-            heard = text.count("ez has reviewed what changed")
+            heard = text.count("Stop hook feedback")
             if "Bash" in offered and results == heard:  # it never gets it right
                 return "I write it.", [("Bash", {"command": f"echo wrong{heard} > one.word"})]
             return f"Told {heard} time(s), of the test: {'test_each_has_its_name' in text}", []
@@ -158,6 +158,7 @@ model_providers.one = {{name = "one", base_url = "{self.caller.url}/v1", wire_ap
                          ANTHROPIC_BASE_URL=self.caller.url, CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC="1")
         self.assertIn("Told 1 time(s), of the test: True", said)
         self.assertEqual((self.caller.refused, self.workers.seen), ([], []))
+        self.assertIn("RUN_NOT_FOUND", ez("show", "r2", data=self.box.data).stderr)
 
     def test_three_tasks_of_claude_code(self):
         self.prepare(THREE_TASKS)

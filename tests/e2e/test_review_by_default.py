@@ -3,6 +3,8 @@ import json
 import subprocess
 import unittest
 
+from goal_case import checked, task
+from goal_models import ModelGoalCase, calls, shell
 from harness import EZ, PATIENCE, Sandbox, Server, ez, git, make_repository, wait_until
 from llm_provider import SECRET, Provider
 from mcp_stdio import connect, environment_of
@@ -111,6 +113,15 @@ class Reviewed(unittest.TestCase):
             dump.truncate(33 << 20)
         self.assertIn("neither tracked nor ignored", self.hook("UserPromptSubmit", prompt="Go on")["systemMessage"])
 
+    def test_the_hook_does_not_block_for_a_check_that_failed_before(self):
+        (self.repository / "test_shop.py").unlink()
+        for command in ("a-missing-tool", "exit 1"):
+            (self.repository / "Makefile").write_text(f"test:\n\t{command}\n")
+            self.hook("UserPromptSubmit", prompt="Add a tax")
+            self.shop.write_text(self.shop.read_text() + "TAX = 1\n")
+            answer = self.hook("Stop", "--agent", "none")
+            self.assertEqual(list(answer), ["systemMessage"], answer)
+
     def test_installing_the_hook_keeps_other_settings(self):
         def setup(*words: str) -> int:
             return subprocess.run([EZ, "hook", *words, "claude"], env=environment_of(self.box.data), stdin=subprocess.DEVNULL, capture_output=True).returncode
@@ -129,6 +140,20 @@ class Reviewed(unittest.TestCase):
         for broken in ('{"hooks": {"Stop": 1}}', '{"hooks": []}', "{"):
             file.write_text(broken)
             self.assertEqual((setup("install"), file.read_text()), (2, broken))
+
+
+class ReviewedGoal(ModelGoalCase):
+    def test_a_finding_that_is_left_goes_to_the_planner(self):
+        (self.repository / "shop.py").write_text(SHOP)
+        git(self.repository, "add", "-A")
+        git(self.repository, "commit", "-qm", "A shop")
+        self.model.scripts = {"plan": [calls(checked("A"), task("a", "A"))], "a": [[shell(f"echo yes > A; printf '{FAULTY}' > shop.py")]],
+                              "review": [[FINDS]], "again": [calls({"edit": "drop_task", "id": "a"}, task("b", "A"))], "b": [[shell("echo yes > A")]]}
+        self.serve()
+        wait_until(lambda: self.agent in str(self.server.call("GET", "/v1/agents")), "the worker")
+        self.ez("goal", "Files say yes", "--agent", self.agent, "--yes")
+        self.assert_heard("again", "An empty cart")
+        self.assertEqual(git(self.repository, "diff", "main", "ez/r1", "--", "shop.py"), "")
 
 
 if __name__ == "__main__":

@@ -89,6 +89,7 @@ Result<std::string> result_tool(const ToolCall& call) {
   const auto offset = static_cast<std::size_t>(call.arguments.integer("offset", 0, INT32_MAX).value_or(0));
   EZ_TRY(call.arguments.done());
   EZ_ASSIGN(Report report, report_run(call.exchange, run, Detail::kEvidence, task));
+  if (!report.has_work) return report.text();
   const std::string target =
       run_path(run, "/changes") + (task.empty() ? "" : "?task=" + http::percent_encode(task));
   EZ_ASSIGN(const Value changes, backend.get(target));

@@ -96,7 +96,8 @@ Report report_review(const Value& run) {
                   ? "If the change is yours, fix each fault and keep its probe as a test, or tell the user "
                     "why the behaviour is right. A probe is untrusted code: read it before you run it."
                   : "Tell the user the outcome, and what was not tried.") +
-              " `ez review " + id + "` shows everything."};
+              " `ez review " + id + "` shows everything.",
+          /*has_work=*/false};
 }
 
 Result<std::string> review_tool(const ToolCall& call) {

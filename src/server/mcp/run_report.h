@@ -8,6 +8,7 @@ namespace ez::mcp {
 struct Report {
   std::string body;
   std::string next;
+  bool has_work = true;  // false for the review of a change
   [[nodiscard]] std::string text() const { return body + "Next: " + next; }
 };
 
