@@ -135,9 +135,9 @@ class Provider:
         if "finish" in offered:
             return "It is reviewed.", [("finish", {**output, "output": output})]
         shell = next((name for name in SHELLS if name in offered), None)
-        if shell is None or results > 0:
+        if shell is None or "I hand it in." in text:
             return "It is reviewed.", []
-        return "I answer.", [(shell, arguments_of(offered[shell], f"echo '{json.dumps(output)}' > /ez/out/output.json", ""))]
+        return "I hand it in.", [(shell, arguments_of(offered[shell], f"echo '{json.dumps(output)}' > /ez/out/output.json", ""))]
 
     def reply(self, offered: dict[str, dict], results: int, text: str) -> tuple[str, list]:
         """`offered`: the inputs of the tools by name; `results`: how many calls of them were answered so far."""

@@ -151,13 +151,13 @@ class Vendors:
 
     def answer_claude(self, call: BaseHTTPRequestHandler, body: dict[str, Any]) -> None:
         offered = {tool["name"]: tool.get("input_schema", {}) for tool in body.get("tools", [])}
-        text, calls = self.model.reply(offered, 0, json.dumps(body["messages"]))
+        text, calls = self.model.answer(offered, 0, json.dumps(body["messages"]))
         self.model.seen.append((call.path, {}, {}))  # which numbers the calls of tools
         self.model.send_events(call, [(name, {"type": name, **data}) for name, data in anthropic_events(body["model"], text, calls)])
 
     def answer_codex(self, call: BaseHTTPRequestHandler, body: dict[str, Any]) -> None:
         """Its current models reach every tool through one, which runs JavaScript."""
-        text, calls = self.model.reply({"exec_command": {"properties": {"cmd": {}}}}, 0, json.dumps(body["input"]))
+        text, calls = self.model.answer({"exec_command": {"properties": {"cmd": {}}}}, 0, json.dumps(body["input"]))
         number = next(self.numbers)
         items = [{"type": "message", "role": "assistant", "id": f"msg_{number}", "content": [{"type": "output_text", "text": text}]}]
         if calls:
@@ -172,7 +172,7 @@ class Vendors:
     def answer_gemini(self, call: BaseHTTPRequestHandler, request: dict[str, Any], streams: bool) -> None:
         offered = {tool["name"]: tool.get("parametersJsonSchema", {})
                    for group in request.get("tools", []) for tool in group.get("functionDeclarations", [])}
-        text, calls = self.model.reply(offered, 0, json.dumps(request["contents"]))
+        text, calls = self.model.answer(offered, 0, json.dumps(request["contents"]))
         parts = [{"text": text}, *({"functionCall": {"name": name, "args": arguments}} for name, arguments in calls)]
         answer = {"response": {"candidates": [{"content": {"role": "model", "parts": parts}, "finishReason": "STOP"}],
                                "usageMetadata": {"promptTokenCount": 100, "candidatesTokenCount": 20, "totalTokenCount": 120}}}

@@ -50,7 +50,7 @@ class DoTest(DoCase):
     def test_a_sentence_becomes_a_checked_branch_and_a_file_that_runs_again(self):
         said = self.ez("do", "Say ${{ nothing }} by: echo '# once' >> shop.py", "--save", "again.yaml")
         self.assertRegex(said, r"^check +python3 -m unittest discover\nproject +Python .*\nagent +mine ")
-        self.assertRegex(said, r"(?s)Each line was rounded.*Checked: .* passes; 1 file changed, \+1 -0; cost .*ez review r1 .*ez apply r1 ")
+        self.assertRegex(said, r"(?s)Each line was rounded.*Checked: .* passes; not reviewed; 1 file changed, \+1 -0; cost .*ez review r1 .*ez apply r1 ")
         self.assertEqual(git(self.repository, "log", "--format=%s", "HEAD..ez/r1").splitlines(),
                          ["Merge change of run r1: Round totals once", "Round totals once"])
         self.assertFalse((self.box.data / "server.json").exists())

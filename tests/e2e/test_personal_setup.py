@@ -34,7 +34,8 @@ class AnyProgram:
         done = self.in_terminal(EZ, *words)
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertNotIn("WebSearch", [tool.get("name") for _, body in self.vendors.requests for tool in body.get("tools", [])])
-        self.assertEqual(self.take_requests(), {by_hand}, done.stdout)
+        of_reviewer = (*by_hand[:-1], False)  # reviewers get no instruction files
+        self.assertEqual(self.take_requests(), {by_hand, of_reviewer}, done.stdout)
         self.assertRegex(done.stdout, rf"\naccount +.* at {by_hand[0]}\nmodel +{by_hand[1]}\b")
         return done.stdout
 

@@ -39,7 +39,7 @@ class StepsTest(StepsCase):
     def test_old_failures_missing_programs_and_uncovered_source_block_nobody(self):
         self.describe({"a.py": "# BAD\n", "b.py": "# BAD\n"}, paths=["*.py"], lint=[LINT, "false"], types="absent-checker")
         said = self.ez("do", "Move by: sed -i '1i # noqa' a.py; echo 'package main' > tool.go")
-        self.assertRegex(said, r"(?s)Partly checked: .* but `false` gave no result; 2 files.*what it reported before.*no step covers tool.go")
+        self.assertRegex(said, r"(?s)Partly checked: .* but `false` gave no result; not reviewed; 2 files.*what it reported before.*no step covers tool.go")
         self.assertIn("not tried: `absent-checker` (types); absent-checker is not installed", said)
         self.assertIn("warning: change: it added comments that silence a checker: a.py", said)
 
