@@ -5,7 +5,8 @@ import subprocess
 import unittest
 
 import test_do
-from harness import EZ, Server, git
+from far_worker import FarWorker, need_namespaces
+from harness import EZ, Sandbox, Server, git
 
 TESTS = test_do.PROJECT["test_shop.py"]
 PROBE = {"file": "shop.py", "line": 2, "claim": "The rate is gone", "script": "python3 -c 'import shop; print(shop.RATE)'"}
@@ -132,9 +133,14 @@ class TargetsTest(ReviewCase):
         (self.box.root / "home/.critic").write_text("{}")
         self.assertIn("could read the sign-in", self.ez("review", "7", "--reviewer", "critic", status=2))
 
-    def test_on_a_server_that_runs(self):
-        self.addCleanup(Server(self.box.data).start().stop)
-        self.commit({"shop.py": "TOTAL = 1\nTAX = 2\n", "test_shop.py": TESTS + case("tax", "shop.TAX, 2")})
+    def test_a_worker_elsewhere_gets_the_uncommitted_changes(self):
+        need_namespaces()
+        server, far = Server(self.box.data).start(), Sandbox()
+        self.addCleanup(server.stop)
+        self.addCleanup(far.close)
+        self.addCleanup(FarWorker(server, far.root / "far").close)
+        (self.repository / "shop.py").write_text("TOTAL = 1\nTAX = 2\n")
+        (self.repository / "test_shop.py").write_text(TESTS + case("tax", "shop.TAX, 2"))
         steps = self.review("--no-review")["verdict"]["steps"]
         self.assertEqual([(one["kind"], one["result"]) for one in steps], [("check", "passed"), ("red_before", "passed"), ("review", "not_tried")])
 
