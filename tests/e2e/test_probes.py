@@ -131,7 +131,7 @@ class MoreProbesTest(ProbeCase):
         self.assert_kinds(review, "probe_regression")
 
     def test_who_needs_no_reviewer_or_has_none(self):
-        self.assertIsNone(self.review("exit 1", "echo more > README.md"))
+        self.assertIsNone(self.review("exit 1", "mkdir docs; echo more | tee README.md docs/a.svg"))
         self.assertEqual(self.review("", review={"probes": True}), {"state": "not_reviewed", "reason": "no reviewer is available"})
         self.assertIn("output.json", self.review(answers({"probes": 7}))["reason"])
         self.assert_merged(self.view)

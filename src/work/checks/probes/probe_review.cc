@@ -12,6 +12,7 @@
 #include "checks/asked_changes.h"
 #include "checks/colleagues.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/folded_text.h"
 #include "checks/request.h"
 #include "prompts/prompts.h"
 #include "sandbox/files.h"
@@ -60,11 +61,15 @@ Finding placed_finding(const char* kind, std::string_view text, const Value& sai
   return finding;
 }
 
-bool is_quoted_from(std::string request, std::string quote) {
-  for (std::string* text : {&request, &quote})
-    std::erase_if(*text, [](char c) { return static_cast<unsigned char>(c) <= ' '; });
+bool is_quoted_from(std::string_view asked, std::string_view quoted) {
+  const std::string request = folded_text(asked);
+  const std::string quote = folded_text(quoted);
   return !quote.empty() && quote.size() >= std::min(kLeastProbeQuote, request.size()) &&
          contains(request, quote);
+}
+
+std::string runnable_probe(const ProbeFinding& finding) {
+  return "#!/bin/bash\nset -eo pipefail\n" + finding.trial.script;
 }
 
 std::string dispute_name(const ProbeFinding& finding) { return finding.name() + ".dispute"; }
@@ -230,7 +235,7 @@ void ProbeReview::take_findings(const Value& answer, const std::string& commit) 
     Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression",
                                    probe.string_or("claim", ""), probe, git, commit);
     if (claim.text.empty()) claim.text = "a probe fails";
-    if (!is_unmet || is_quoted_from(request_of(place_.item()), std::string(probe.string_or("quote", "")))) {
+    if (!is_unmet || is_quoted_from(request_of(place_.item()), probe.string_or("quote", ""))) {
       place_.log().note("finding: " + claim.text);
       record->findings.push_back({std::move(claim), trial});
     } else if (record->notes.size() < kMaxReviewNotes) {
@@ -248,7 +253,7 @@ bool ProbeReview::hand_to_author() {
   const std::string folder = place_.ez_dir() + "/review";
   if (!make_folders(folder).ok()) return false;
   for (const ProbeFinding& finding : record->findings) {
-    if (!write_file(folder + "/" + finding.name() + ".sh", finding.trial.script + "\n").ok()) return false;
+    if (!write_file(folder + "/" + finding.name() + ".sh", runnable_probe(finding) + "\n").ok()) return false;
     ::unlink((place_.ez_dir() + "/out/" + dispute_name(finding)).c_str());  // of an earlier attempt
   }
   if (++hand_overs_ == 1) place_.show({folder, "/ez/review", false});
@@ -312,7 +317,7 @@ void ProbeReview::store_probes() const {
   const std::string path = folder.path() + "/text";
   for (const ProbeFinding& finding : record->findings) {
     const ProbeTrial& trial = finding.trial;
-    for (const auto& [suffix, text] : {std::pair(".sh", "#!/bin/bash\nset -eo pipefail\n" + trial.script),
+    for (const auto& [suffix, text] : {std::pair(".sh", runnable_probe(finding)),
                                        {".before.txt", trial.before.output},
                                        {".after.txt", trial.after.output}}) {
       const Status written = write_file(path, text + "\n");

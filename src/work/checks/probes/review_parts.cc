@@ -7,6 +7,7 @@
 #include "base/shortened.h"
 #include "checks/changed_programs.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/file_groups.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -16,6 +17,10 @@ constexpr std::size_t kMaxReviewPartBytes = 48 * 1024;
 constexpr std::size_t kMaxSearchedNames = 12;
 constexpr std::size_t kMaxCallersOfName = 12;
 constexpr std::size_t kMaxCallersBytes = 4 * 1024;
+
+bool is_mere_document(std::string_view path) {
+  return languages::is_prose(path) || group_of(path) == FileGroup::kDocs;
+}
 
 // A file that fits into no part goes on in the next. False: there is no room for all of it.
 bool add_to_parts(std::vector<ReviewPart>& parts, const FileChange& file, std::string_view patch) {
@@ -74,13 +79,13 @@ std::string lines_that_use(const Git& git, const ProtectedPaths& paths, const st
 }  // namespace
 
 bool affects_behaviour(const WorkFile& file) {
-  if (file.role == FileRole::kSource) return !languages::is_prose(file.path) && !file.changes_only_tests;
+  if (file.role == FileRole::kSource) return !is_mere_document(file.path) && !file.changes_only_tests;
   return file.role != FileRole::kTest && file.role != FileRole::kGenerated;
 }
 
 Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, const WorkChanges& changes) {
   const auto is_read = [](const WorkFile& file) {
-    if (file.role == FileRole::kSource) return !languages::is_prose(file.path);
+    if (file.role == FileRole::kSource) return !is_mere_document(file.path);
     return file.role != FileRole::kLock && file.role != FileRole::kGenerated;
   };
   const auto rank = [&](const FileChange& file) {
