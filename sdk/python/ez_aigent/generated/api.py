@@ -219,6 +219,10 @@ class Api:
         """Create a label in a repository."""
         return cast("T.CreateForgeLabelAnswer", self._transport.call("POST", "/v1/forges/labels", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def look_up_pull_request(self, body: T.LookUpPullRequestBody, *, namespace: str | None = None, repeatable: bool = False) -> T.LookUpPullRequestAnswer:
+        """Look up a pull request."""
+        return cast("T.LookUpPullRequestAnswer", self._transport.call("POST", "/v1/forges/pull-request", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def take_forge_trial_step(self, body: T.TakeForgeTrialStepBody, *, namespace: str | None = None, repeatable: bool = False) -> T.TakeForgeTrialStepAnswer:
         """Take a step of a trial in a scratch repository."""
         return cast("T.TakeForgeTrialStepAnswer", self._transport.call("POST", "/v1/forges/trials", body, query={"namespace": namespace}, repeatable=repeatable))
@@ -531,6 +535,10 @@ class Api:
         """List what you may do with a run."""
         return cast("T.Actions", self._transport.call("GET", f"/v1/runs/{segment(run)}/actions", query={"namespace": namespace}, repeatable=repeatable))
 
+    def apply_run(self, run: str, body: T.ApplyRunBody, *, namespace: str | None = None, repeatable: bool = False) -> T.DecidedWork:
+        """Apply the work of a run to your checkout."""
+        return cast("T.DecidedWork", self._transport.call("POST", f"/v1/runs/{segment(run)}/apply", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def list_artifacts(self, run: str, *, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListArtifactsAnswer:
         """List the artifacts of a run."""
         return cast("T.ListArtifactsAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/artifacts", query={"limit": limit, "cursor": cursor, "namespace": namespace}, repeatable=repeatable))
@@ -570,6 +578,10 @@ class Api:
     def get_run_costs(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.GetRunCostsAnswer:
         """What a run cost, by task, agent, model and key."""
         return cast("T.GetRunCostsAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/costs", query={"namespace": namespace}, repeatable=repeatable))
+
+    def discard_run(self, run: str, body: T.DiscardRunBody | None = None, *, namespace: str | None = None, repeatable: bool = False) -> T.DecidedWork:
+        """Delete the branch of a finished run."""
+        return cast("T.DecidedWork", self._transport.call("POST", f"/v1/runs/{segment(run)}/discard", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def export_run(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.ExportedRun:
         """The whole record of a run."""
@@ -646,6 +658,10 @@ class Api:
     def retry_run(self, run: str, body: T.RetryRunBody | None = None, *, namespace: str | None = None, repeatable: bool = False) -> T.RetryRunAnswer:
         """Retry the paused tasks of a live run, or take up a finished one."""
         return cast("T.RetryRunAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/retry", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def show_review(self, run: str, *, since: str | None = None, path: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.Review:
+        """The findings and files of a run, for its review."""
+        return cast("T.Review", self._transport.call("GET", f"/v1/runs/{segment(run)}/review", query={"since": since, "path": path, "namespace": namespace}, repeatable=repeatable))
 
     def mark_comments_sent(self, run: str, body: T.MarkCommentsSentBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ReviewComments:
         """Mark comments as sent to their agent."""

@@ -382,6 +382,9 @@ AppendLogAnswer = TypedDict("AppendLogAnswer", {
     "size": "int",
     "truncated": "bool",
 })
+ApplyRunBody = TypedDict("ApplyRunBody", {
+    "branch": "str",
+})
 Approval_Error_1 = TypedDict("Approval_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
@@ -550,6 +553,7 @@ ChangeRequirementEdit = TypedDict("ChangeRequirementEdit", {
 Changes_Files_Item = TypedDict("Changes_Files_Item", {
     "added": "int",
     "binary": "bool",
+    "blob": NotRequired["str | None"],
     "old_path": "str | None",
     "patch": "str | None",
     "path": "str",
@@ -685,6 +689,11 @@ DecideTerminalBody = TypedDict("DecideTerminalBody", {
     "code": "str",
     "confirm": NotRequired["bool"],
 })
+DecidedWork = TypedDict("DecidedWork", {
+    "branch": "str",
+    "commit": "str",
+    "run": "str",
+})
 DeleteScheduleAnswer = TypedDict("DeleteScheduleAnswer", {
     "deleted": NotRequired["bool"],
     "name": NotRequired["str"],
@@ -715,6 +724,7 @@ DiscardDeadLettersBody = TypedDict("DiscardDeadLettersBody", {
     "reason": NotRequired["str"],
     "topic": NotRequired["str"],
 })
+DiscardRunBody: TypeAlias = "dict[str, Any]"
 DropRequirementEdit = TypedDict("DropRequirementEdit", {
     "edit": "Literal['drop_requirement']",
     "id": "str",
@@ -868,7 +878,8 @@ ForgeSource = TypedDict("ForgeSource", {
     "branch": NotRequired["str"],
     "cron": NotRequired["str"],
     "label": NotRequired["str"],
-    "on": "Literal['label', 'assignment', 'state', 'push', 'schedule']",
+    "on": "Literal['label', 'assignment', 'state', 'pull_request', 'push', 'schedule']",
+    "per_day": NotRequired["int"],
     "repository": "str",
     "since": NotRequired["str"],
     "state": NotRequired["str"],
@@ -1549,6 +1560,20 @@ LookUpConsentAnswer = TypedDict("LookUpConsentAnswer", {
 LookUpConsentBody = TypedDict("LookUpConsentBody", {
     "query": "str",
 })
+LookUpPullRequestAnswer = TypedDict("LookUpPullRequestAnswer", {
+    "author": "str",
+    "base": "str",
+    "body": "str",
+    "fork": "bool",
+    "head": "str",
+    "number": "int",
+    "title": "str",
+    "url": "str",
+})
+LookUpPullRequestBody = TypedDict("LookUpPullRequestBody", {
+    "number": "int",
+    "repository": "str",
+})
 LookUpTerminalAnswer = TypedDict("LookUpTerminalAnswer", {
     "address": "str",
     "asked_at": "str",
@@ -2214,6 +2239,30 @@ RetryTaskEdit = TypedDict("RetryTaskEdit", {
     "agent": NotRequired["str"],
     "review": NotRequired["bool"],
 })
+Review = TypedDict("Review", {
+    "actions": "list[str]",
+    "added": "int",
+    "applied": "bool",
+    "apply_to": "str | None",
+    "authors": "list[str]",
+    "base": "str | None",
+    "branch": "str | None",
+    "files": "list[ReviewFile]",
+    "findings": "list[VerdictFinding]",
+    "head": "str | None",
+    "headline": "str",
+    "kind": "str",
+    "more_files": "int",
+    "removed": "int",
+    "review_summary": "str",
+    "run": "str",
+    "since": "str | None",
+    "state": "str",
+    "summary": "str",
+    "title": "str | None",
+    "verdict": "Verdict | None",
+    "waiting": "list[str]",
+})
 ReviewComment_Sent_1 = TypedDict("ReviewComment_Sent_1", {
     "at": "str",
     "by": "str",
@@ -2234,6 +2283,19 @@ ReviewComment = TypedDict("ReviewComment", {
 ReviewComments = TypedDict("ReviewComments", {
     "items": "list[ReviewComment]",
     "may_comment": "bool",
+})
+ReviewFile = TypedDict("ReviewFile", {
+    "added": "int",
+    "binary": "bool",
+    "blob": "str | None",
+    "folded": "bool",
+    "group": "str",
+    "old_path": "str | None",
+    "patch": "str | None",
+    "path": "str",
+    "removed": "int",
+    "status": "str",
+    "task": "str | None",
 })
 RevokeApiKeyAnswer = TypedDict("RevokeApiKeyAnswer", {
     "ended": NotRequired["Ended"],
@@ -2330,6 +2392,7 @@ Run = TypedDict("Run", {
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[Run_Migrations_Item]"],
     "namespace": "str",
+    "needs_review": NotRequired["bool"],
     "parent": NotRequired["Run_Parent_1 | None"],
     "priority": NotRequired["Priority"],
     "progress": NotRequired["Run_Progress"],
@@ -2441,6 +2504,7 @@ RunFull = TypedDict("RunFull", {
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[RunFull_Migrations_Item]"],
     "namespace": "str",
+    "needs_review": NotRequired["bool"],
     "parent": NotRequired["RunFull_Parent_1 | None"],
     "priority": NotRequired["Priority"],
     "progress": NotRequired["RunFull_Progress"],
@@ -2777,8 +2841,14 @@ StartGoalBody = TypedDict("StartGoalBody", {
     "files": NotRequired["dict[str, str]"],
     "pull_request": NotRequired["bool"],
     "repository": "str",
+    "review": NotRequired["bool"],
+    "reviewer": NotRequired["str"],
     "suite": NotRequired["str"],
     "yes": NotRequired["bool"],
+})
+StartJobBody_Change = TypedDict("StartJobBody_Change", {
+    "request": NotRequired["str"],
+    "target": NotRequired["str"],
 })
 StartJobBody_Tasks_Item = TypedDict("StartJobBody_Tasks_Item", {
     "after": NotRequired["list[str]"],
@@ -2789,10 +2859,13 @@ StartJobBody_Tasks_Item = TypedDict("StartJobBody_Tasks_Item", {
 StartJobBody = TypedDict("StartJobBody", {
     "again": NotRequired["bool"],
     "agent": NotRequired["str"],
+    "change": NotRequired["StartJobBody_Change"],
     "cost_budget": NotRequired["float"],
     "dry_run": NotRequired["bool"],
     "goal": NotRequired["str"],
     "repository": "str",
+    "review": NotRequired["bool"],
+    "reviewer": NotRequired["str"],
     "tasks": NotRequired["list[StartJobBody_Tasks_Item]"],
     "verify": NotRequired["str"],
     "with_changes": NotRequired["bool"],
@@ -3090,16 +3163,39 @@ Verdict = TypedDict("Verdict", {
     "steps": "list[VerdictStep]",
     "summary": "str",
 })
+VerdictFinding_Excerpt = TypedDict("VerdictFinding_Excerpt", {
+    "line": NotRequired["int"],
+    "text": NotRequired["str"],
+})
 VerdictFinding_Locations_Item = TypedDict("VerdictFinding_Locations_Item", {
     "end_line": NotRequired["int"],
     "file": NotRequired["str"],
     "line": NotRequired["int"],
 })
+VerdictFinding_Probe_1_After = TypedDict("VerdictFinding_Probe_1_After", {
+    "output": NotRequired["str"],
+    "status": NotRequired["int"],
+})
+VerdictFinding_Probe_1_Before = TypedDict("VerdictFinding_Probe_1_Before", {
+    "output": NotRequired["str"],
+    "status": NotRequired["int"],
+})
+VerdictFinding_Probe_1 = TypedDict("VerdictFinding_Probe_1", {
+    "after": NotRequired["VerdictFinding_Probe_1_After"],
+    "artifact": NotRequired["str | None"],
+    "before": NotRequired["VerdictFinding_Probe_1_Before"],
+    "dispute": NotRequired["str | None"],
+    "script": NotRequired["str"],
+})
 VerdictFinding = TypedDict("VerdictFinding", {
     "command": "str | None",
+    "excerpt": NotRequired["VerdictFinding_Excerpt"],
     "kind": "str",
+    "label": NotRequired["str"],
     "locations": "list[VerdictFinding_Locations_Item]",
+    "probe": NotRequired["VerdictFinding_Probe_1 | None"],
     "severity": "Literal['review', 'warning', 'note']",
+    "subject": NotRequired["str"],
     "task": "str | None",
     "tests": "list[str]",
     "text": "str",

@@ -265,6 +265,11 @@ export class Api {
     return this.transport.call("POST", `/v1/forges/labels`, { body, query, ...options });
   }
 
+  /** Look up a pull request. */
+  lookUpPullRequest(body: T.LookUpPullRequestBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.LookUpPullRequestAnswer> {
+    return this.transport.call("POST", `/v1/forges/pull-request`, { body, query, ...options });
+  }
+
   /** Take a step of a trial in a scratch repository. */
   takeForgeTrialStep(body: T.TakeForgeTrialStepBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.TakeForgeTrialStepAnswer> {
     return this.transport.call("POST", `/v1/forges/trials`, { body, query, ...options });
@@ -655,6 +660,11 @@ export class Api {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/actions`, { query, ...options });
   }
 
+  /** Apply the work of a run to your checkout. */
+  applyRun(run: string, body: T.ApplyRunBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.DecidedWork> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/apply`, { body, query, ...options });
+  }
+
   /** List the artifacts of a run. */
   listArtifacts(run: string, query: { limit?: number; cursor?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListArtifactsAnswer> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/artifacts`, { query, ...options });
@@ -703,6 +713,11 @@ export class Api {
   /** What a run cost, by task, agent, model and key. */
   getRunCosts(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetRunCostsAnswer> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/costs`, { query, ...options });
+  }
+
+  /** Delete the branch of a finished run. */
+  discardRun(run: string, body: T.DiscardRunBody | undefined = undefined, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.DecidedWork> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/discard`, { body, query, ...options });
   }
 
   /** The whole record of a run. */
@@ -798,6 +813,11 @@ export class Api {
   /** Retry the paused tasks of a live run, or take up a finished one. */
   retryRun(run: string, body: T.RetryRunBody | undefined = undefined, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.RetryRunAnswer> {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/retry`, { body, query, ...options });
+  }
+
+  /** The findings and files of a run, for its review. */
+  showReview(run: string, query: { since?: string; path?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.Review> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/review`, { query, ...options });
   }
 
   /** Mark comments as sent to their agent. */

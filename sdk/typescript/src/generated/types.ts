@@ -453,6 +453,11 @@ export type AppendLogAnswer = {
   truncated: boolean;
 };
 
+export type ApplyRunBody = {
+  /** `apply_to` of the review. */
+  branch: string;
+};
+
 export type Approval = {
   conflict?: string | null;
   /** What went wrong. */
@@ -676,6 +681,8 @@ export type Changes = {
   files: Array<{
     added: number;
     binary: boolean;
+    /** The id of its new content; null when it was deleted. */
+    blob?: string | null;
     /** Where it was before. */
     old_path: string | null;
     /** Its hunks as a unified diff; null when they are too large to come along. */
@@ -848,6 +855,14 @@ export type DecideTerminalBody = {
   confirm?: boolean;
 };
 
+export type DecidedWork = {
+  /** That has got the work, or was deleted. */
+  branch: string;
+  /** The last one of the run. */
+  commit: string;
+  run: string;
+};
+
 export type DeleteScheduleAnswer = {
   deleted?: boolean;
   name?: string;
@@ -887,6 +902,8 @@ export type DiscardDeadLettersBody = {
   /** Of topics that match. */
   topic?: string;
 };
+
+export type DiscardRunBody = Record<string, unknown>;
 
 export type DropRequirementEdit = {
   edit: "drop_requirement";
@@ -1073,7 +1090,9 @@ export type ForgeSource = {
   branch?: string;
   cron?: string;
   label?: string;
-  on: "label" | "assignment" | "state" | "push" | "schedule";
+  on: "label" | "assignment" | "state" | "pull_request" | "push" | "schedule";
+  /** On `pull_request`: the most reviews in 24 hours (20). */
+  per_day?: number;
   /** With `tracker` it is only passed on in the event, and may be empty. */
   repository: string;
   /** Set by the server: what happened earlier starts nothing. */
@@ -1904,6 +1923,24 @@ export type LookUpConsentAnswer = {
 
 export type LookUpConsentBody = {
   query: string;
+};
+
+export type LookUpPullRequestAnswer = {
+  author: string;
+  /** A branch. */
+  base: string;
+  body: string;
+  fork: boolean;
+  /** A commit. */
+  head: string;
+  number: number;
+  title: string;
+  url: string;
+};
+
+export type LookUpPullRequestBody = {
+  number: number;
+  repository: string;
 };
 
 export type LookUpTerminalAnswer = {
@@ -2823,6 +2860,45 @@ export type RetryTaskEdit = {
   review?: boolean;
 };
 
+export type Review = {
+  /** Those of apply, pull_request, send_back and discard that fit the run and your rights. */
+  actions: Array<string>;
+  added: number;
+  /** The checkout has the work. */
+  applied: boolean;
+  /** The branch to which the server would apply it for you; null: use `ez apply`. */
+  apply_to: string | null;
+  /** Tasks that can be sent back. */
+  authors: Array<string>;
+  base: string | null;
+  /** Of the run, while it exists. */
+  branch: string | null;
+  /** In reading order. */
+  files: Array<ReviewFile>;
+  findings: Array<VerdictFinding>;
+  /** Null: nothing was changed. */
+  head: string | null;
+  headline: string;
+  /** job, goal, review or workflow. */
+  kind: string;
+  /** Files that are not named here. */
+  more_files: number;
+  removed: number;
+  /** What the reviewing agents say. */
+  review_summary: string;
+  run: string;
+  /** What the files are compared with in place of `base`. */
+  since: string | null;
+  /** Of the run. */
+  state: string;
+  /** What the authors say. */
+  summary: string;
+  title: string | null;
+  verdict: Verdict | null;
+  /** Tasks whose work is shown and needs a review. */
+  waiting: Array<string>;
+};
+
 export type ReviewComment = {
   author: string;
   created_at: string;
@@ -2847,6 +2923,25 @@ export type ReviewComment = {
 export type ReviewComments = {
   items: Array<ReviewComment>;
   may_comment: boolean;
+};
+
+export type ReviewFile = {
+  added: number;
+  binary: boolean;
+  /** The id of its new content; null when it was deleted. */
+  blob: string | null;
+  folded: boolean;
+  /** source, tests, settings, docs, lock or generated. */
+  group: string;
+  old_path: string | null;
+  /** Its hunks; null when they are too large to come along. */
+  patch: string | null;
+  path: string;
+  removed: number;
+  /** As git says it. */
+  status: string;
+  /** Whose unmerged work its diff includes. */
+  task: string | null;
 };
 
 export type RevokeApiKeyAnswer = {
@@ -2944,6 +3039,8 @@ export type Run = {
     to?: number;
   }>;
   namespace: string;
+  /** Work of it is flagged, and waits for a person. Absent otherwise. */
+  needs_review?: boolean;
   /** The run and its task that started this one. */
   parent?: {
     run?: string;
@@ -3447,6 +3544,10 @@ export type StartGoalBody = {
   pull_request?: boolean;
   /** A path on the server, or an address. It needs a commit. */
   repository: string;
+  /** A reviewer probes changes to code. */
+  review?: boolean;
+  /** Its agent type; absent: the author's. */
+  reviewer?: string;
   /** The project's tests. */
   suite?: string;
   /** The planner's defaults and its plan need no person. */
@@ -3458,6 +3559,13 @@ export type StartJobBody = {
   again?: boolean;
   /** A type, or type/model; absent: the first that a worker can run. */
   agent?: string;
+  /** In place of tasks: reviews a change of a repository on the server, as `ez review` does. If no file differs, the answer has no run. */
+  change?: {
+    /** What the change is meant to do; absent: its commit messages. */
+    request?: string;
+    /** A branch, a commit or a range; absent: what is not committed, or else the current branch. */
+    target?: string;
+  };
   /** Dollars. */
   cost_budget?: number;
   /** Only validates. */
@@ -3466,6 +3574,10 @@ export type StartJobBody = {
   goal?: string;
   /** A path on the server, or an address. */
   repository: string;
+  /** A reviewer probes changes to code. */
+  review?: boolean;
+  /** Its agent type; absent: the author's. */
+  reviewer?: string;
   /** At most 20, with 60,000 bytes of prompts together. */
   tasks?: Array<{
     /** The ids of its dependencies. */
@@ -3873,13 +3985,36 @@ export type Verdict = {
 export type VerdictFinding = {
   /** Reproduces it. */
   command: string | null;
+  /** In a review: the lines around the first location. */
+  excerpt?: {
+    line?: number;
+    text?: string;
+  };
   kind: string;
+  /** Its kind, for people. */
+  label?: string;
   locations: Array<{
     end_line?: number;
     file?: string;
     line?: number;
   }>;
+  /** A reviewer's script, which ez ran without and with the change. Its texts may be cut. */
+  probe?: {
+    after?: {
+      output?: string;
+      status?: number;
+    };
+    artifact?: string | null;
+    before?: {
+      output?: string;
+      status?: number;
+    };
+    dispute?: string | null;
+    script?: string;
+  } | null;
   severity: "review" | "warning" | "note";
+  /** The test or the place, in one short line. */
+  subject?: string;
   /** Whose work it is about. */
   task: string | null;
   tests: Array<string>;
@@ -3891,7 +4026,7 @@ export type VerdictStep = {
   command: string | null;
   /** On which it last ran. */
   commit: string | null;
-  /** check, requirements, red_before, format, lint, hooks, types or build. */
+  /** check, requirements, red_before, format, lint, hooks, types, build or review. */
   kind: string;
   /** Why it was not tried, or why its pass does not make the work checked. */
   reason: string | null;
