@@ -42,6 +42,7 @@ class StepsTest(StepsCase):
         self.assertRegex(said, r"(?s)Partly checked: .* but `false` gave no result; not reviewed; 2 files.*what it reported before.*no step covers tool.go")
         self.assertIn("not tried: `absent-checker` (types); absent-checker is not installed", said)
         self.assertIn("warning: change: it added comments that silence a checker: a.py", said)
+        self.assertRegex(self.ez("review", "r1"), "silenced checker +a.py:1\n")
 
     def test_a_linter_does_not_enter_installed_packages(self):
         walk = "import os, sys\nsys.exit(any('bad.py' in files for _, _, files in os.walk('.')))\n"

@@ -1,7 +1,7 @@
 """Reading and deciding in the terminal: the screen of `ez review`, its plain text, and `ez apply`."""
 import json
 
-from harness import EZ, git, make_repository
+from harness import EZ, git, make_repository, wait_until
 from terminal import Terminal
 from test_do import KEYS, DoCase
 
@@ -46,7 +46,7 @@ class ReviewScreenTest(DoCase):
         stale, terminal = self.review(), self.review()
         self.assertIn("[x] shop.py", self.step(terminal, "c", "Send back:"))
         self.assertIn("Sent back", self.finish(terminal, "\r"))
-        self.ez("follow", "r1", status=1)
+        wait_until(lambda: "needs review" in self.ez("ps"), "the second attempt")
         self.assertIn("has changed while you were reading", self.finish(stale, "a"))
         terminal = self.review()
         self.assertRegex(terminal.screen, r"since your last look.*\n +source, 1 file\n +\[ \] shop.py +\+1 -0\n\n")
