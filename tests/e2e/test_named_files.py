@@ -70,7 +70,7 @@ class NamedFilesTest(unittest.TestCase):
 
 
 READS = "name: reads\ninputs: {text: {type: string, default: ''}}\ntasks:\n  - {id: t, prompt: '${{ inputs.text }}', agent: {type: claude}}\n"
-WRITTEN = {"--output", "--out", "--save", "--log-file", "--save-key", "--csv", "secrets keygen FILE"}
+WRITTEN = {"--output", "--out", "--save", "--log-file", "--save-key", "--csv", "--sarif", "secrets keygen FILE"}
 SHARED = {"--token-file", "--ca-file"}  # every command that asks a server reads them in the same place
 # What a command needs besides, to get as far as reading the file ({}). Without a line here: the command and the option alone.
 CALLS = {
