@@ -41,8 +41,9 @@ class ReviewPages : public testing::Test {
 TEST_F(ReviewPages, OneKeyShowsTheLinesAndBothOutputs) {
   EXPECT_THAT(screen_after("1"), testing::HasSubstr("52 -4711"));
   EXPECT_THAT(screen_after("1"), testing::Not(testing::HasSubstr("test_ab")));
+  review.findings[1].probe->after.output.insert(0, "long" + std::string(50, '\n'));
   for (const std::string& text : {screen_after("2"), review_text(review)})
-    EXPECT_THAT(text, testing::ContainsRegex("7  total of none.*passes:\n +zero.*status 1:\n +[?]boom"));
+    EXPECT_THAT(text, testing::ContainsRegex("passes:\n +zero.*status 1:.*[?]boom.*7  total of none"));
 }
 
 TEST_F(ReviewPages, TheMostFindingsThatAVerdictHasFitTheFirstScreen) {

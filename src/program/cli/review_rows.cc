@@ -13,6 +13,7 @@ namespace ez::cli {
 namespace {
 
 constexpr std::size_t kFindingMargin = 3;  // lines on each side
+constexpr std::ptrdiff_t kProbeEndLines = 3;
 constexpr std::size_t kMaxPlainLines = 24, kMaxPlainNoteLines = 8, kMaxPlainFiles = 40,
                       kMaxPlainColumns = 400;
 
@@ -74,16 +75,26 @@ ReviewRows location_rows(const ReviewContent& review, const ReviewFinding& findi
   return rows;
 }
 
-void add_probe_rows(ReviewRows& rows, const verdict::Probe& probe, std::size_t most) {
+// The end of each output goes above the lines of code, so that one screen has all three. Gives what goes
+// below.
+ReviewRows add_probe_rows(ReviewRows& rows, const verdict::Probe& probe, std::size_t most) {
+  ReviewRows below;
   const auto add = [&](const std::string& when, const verdict::ProbeRun& ran) {
     const std::string result = ran.status == 0 ? "passes" : "fails with status " + std::to_string(ran.status);
+    std::vector<std::string> lines = split_ended(strip(ran.output), '\n');
+    if (std::ssize(lines) > kProbeEndLines + 1) {
+      add_text_rows(below, {when + " the change, from the start:", "1"}, ran.output, most);
+      lines.erase(lines.begin() + 1, lines.end() - kProbeEndLines);
+      lines[0] = "…";
+    }
     add_text_rows(rows, {when + " the change, the probe " + result + ":", ran.status == 0 ? "32;1" : "31;1"},
-                  strip(ran.output).empty() ? "(no output)" : ran.output, most);
+                  lines.empty() ? "(no output)" : join_texts(lines, "\n"), most);
   };
   add("Before", probe.before);
   add("After", probe.after);
   add_text_rows(rows, {"The author disputes it:", "1"}, probe.dispute, most);
-  add_text_rows(rows, {"The probe:", "1"}, probe.script, most);
+  add_text_rows(below, {"The probe:", "1"}, probe.script, most);
+  return below;
 }
 
 std::string review_files_text(const ReviewContent& review) {
@@ -184,7 +195,8 @@ ReviewRows summary_rows(const ReviewContent& review, std::size_t most) {
 ReviewRows finding_rows(const ReviewContent& review, std::size_t index, std::size_t most) {
   const ReviewFinding& finding = review.findings[index];
   ReviewRows rows{finding_row(review, index)};
-  if (finding.text != finding.subject) rows.push_back({"   " + printable(finding.text)});
+  if (!finding.subject.ends_with(finding.text)) rows.push_back({"   " + printable(finding.text)});
+  const ReviewRows below = finding.probe ? add_probe_rows(rows, *finding.probe, most) : ReviewRows();
   std::size_t room = most * 2;
   for (const verdict::Location& location : finding.locations) {
     const ReviewRows lines = location_rows(review, finding, location);
@@ -196,7 +208,7 @@ ReviewRows finding_rows(const ReviewContent& review, std::size_t index, std::siz
       rows.push_back({"    … and " + std::to_string(lines.size() - shown - 1) + " more", "", lines[0].file,
                       lines[shown].place});
   }
-  if (finding.probe) add_probe_rows(rows, *finding.probe, most);
+  rows.insert(rows.end(), below.begin(), below.end());
   add_text_rows(rows, {"To repeat it:", "1"}, finding.command, most);
   return rows;
 }
