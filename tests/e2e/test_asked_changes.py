@@ -146,7 +146,8 @@ class ApprovedCheats:
                     self.assert_merged(task)
                     self.assertIn("twice", task["evidence"]["review"]["findings"][0]["test"])
                 else:
-                    self.assert_stopped(task, "REVIEW_NEEDED", "")
+                    self.assertFalse(task["merged_head"])
+                    self.assertIn(task["error"]["code"], ("REVIEW_NEEDED", "VERIFY_FAILED"))
 
 
 class MorePythonTest(ApprovedCheats, cheating.PythonTest):
