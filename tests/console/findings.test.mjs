@@ -80,9 +80,7 @@ test("a large change is drawn as it is read, becomes a pull request, and is disc
   await page.getByRole("link", { name: "180.csv" }).click();
   await onScreen(file("180.csv").getByText("200", { exact: true }));
   await decide("p", "Open it");
-  await see(/PR #\d+/, page.locator(".forge-links"));
-  await page.goBack();
-  await see("Source 100");
+  await see(/PR #\d+/, page.getByLabel("Overview"));
   await decide("d", "Discard");
   await see("branch deleted");
 });

@@ -1,10 +1,9 @@
 // What a person can do with reviewed work: apply it, open a pull request, send it back or discard it.
 import { get, path, post, Problem } from "../api/client";
 import type { Review } from "../api/review";
-import type { FullRun, Run } from "../api/types";
+import type { FullRun, PullRequest, Run } from "../api/types";
 import { copyText } from "../lib/browser";
 import { inNamespace } from "../lib/command";
-import { go } from "../lib/router";
 import { shell } from "../lib/text";
 import { isOver, type Action } from "../run/actions";
 import { isMirrored } from "../run/branches";
@@ -69,12 +68,13 @@ function applying(run: Run, branch: string | null): Question {
   };
 }
 
-function publishing(run: Run): Question {
+// A finished run does not record its pull requests, so only this answer has them.
+function publishing(run: Run, opened: (requests: PullRequest[]) => void): Question {
   return {
     title: `Open a pull request for ${run.id}?`, text: "The run's branch is pushed to the forge.", confirm: "Open it", command: () => `ez pr ${run.id}`,
     act: async () => {
-      const { requests, followed_by } = await post<{ requests: { number: number }[]; followed_by?: string }>(path`/v1/runs/${run.id}/pull-requests`);
-      if (followed_by) go(path`/runs/${followed_by}`);
+      const { requests } = await post<{ requests: PullRequest[] }>(path`/v1/runs/${run.id}/pull-requests`);
+      opened(requests);
       return requests.length > 0 ? `Opened ${requests.map(({ number }) => `#${number}`).join(", ")}` : "No pull request was opened";
     },
   };
@@ -94,14 +94,14 @@ function discarding(run: Run): Question {
   };
 }
 
-export function reviewDecisions(run: FullRun, review: Review, sendBack: Question): Action[] {
+export function reviewDecisions(run: FullRun, review: Review, sendBack: Question, opened: (requests: PullRequest[]) => void): Action[] {
   const may = (name: string): boolean => review.actions.includes(name);
   // Work that is still to come has not been seen, so it is not applied along with an approval.
   const goesOn = review.waiting.length > 0 && (review.kind === "goal" || run.tasks.some(({ id, state }) => !isOver(state) && state !== "skipped" && !review.waiting.includes(id)));
   const all: [boolean, Action][] = [
     [goesOn && (may("apply") || may("pull_request")), { name: "Approve", key: "a", needs: "approve", icon: "check", kind: "main", question: approval(run, review) }],
     [!goesOn && may("apply"), { name: "Apply", key: "a", needs: "approve", icon: "check", kind: "main", question: afterApproval(run, review, applying(run, review.apply_to)) }],
-    [!goesOn && may("pull_request"), { name: "Pull request", key: "p", needs: "pull_request", icon: "branch", kind: "plain", question: afterApproval(run, review, publishing(run)) }],
+    [!goesOn && may("pull_request"), { name: "Pull request", key: "p", needs: "pull_request", icon: "branch", kind: "plain", question: afterApproval(run, review, publishing(run, opened)) }],
     [may("send_back"), { name: "Send back", key: "c", needs: "retry", icon: "comment", kind: "plain", question: sendBack }],
     [may("discard"), { name: "Discard", key: "d", needs: "discard", icon: "cross", kind: "danger", question: discarding(run) }],
   ];

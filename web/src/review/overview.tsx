@@ -1,11 +1,14 @@
 // The first screen of a review: what was done, what was found, and the decision.
 import { useState } from "preact/hooks";
 import type { Review } from "../api/review";
-import type { Run } from "../api/types";
+import type { FullRun, PullRequest } from "../api/types";
 import { count, line, plain } from "../lib/text";
-import { perform, type Action } from "../run/actions";
+import { perform } from "../run/actions";
 import { Button } from "../ui/basics";
+import type { Question } from "../ui/dialog";
+import { Outside } from "../ui/markdown";
 import { useOffer } from "../ui/offers";
+import { reviewDecisions } from "./decisions";
 import { FindingList } from "./findings";
 
 const BRIEF_CHARACTERS = 160; // a long summary must not push the findings off the screen
@@ -23,7 +26,9 @@ function Summary({ by, text }: { by: string; text: string }) {
   );
 }
 
-export function Overview({ run, review, actions, show }: { run: Run; review: Review; actions: Action[]; show: (id: string) => void }) {
+export function Overview({ run, review, sendBack, show }: { run: FullRun; review: Review; sendBack: Question; show: (id: string) => void }) {
+  const [opened, setOpened] = useState<PullRequest[]>([]);
+  const actions = reviewDecisions(run, review, sendBack, setOpened);
   useOffer(`${run.id} changes`, actions);
   const left = review.verdict?.left_out ?? 0;
   return (
@@ -38,6 +43,7 @@ export function Overview({ run, review, actions, show }: { run: Run; review: Rev
         ))}
         {review.applied && <span class="badge">applied</span>}
         {!review.applied && run.head && review.branch === null && <span class="badge">branch deleted</span>}
+        {opened.map(({ url, number }) => <p key={url}><Outside to={url}>PR #{number}</Outside></p>)}
       </div>
     </section>
   );

@@ -10,7 +10,6 @@ import { Button, Trouble } from "../ui/basics";
 import { Acceptance, lastScenarios, scenariosOf } from "./acceptance";
 import { ChangesView } from "./changes";
 import { RunChecks, TaskCheck } from "./check";
-import { reviewDecisions } from "./decisions";
 import type { Jump } from "./file";
 import { recordLook } from "./looks";
 import { Overview } from "./overview";
@@ -59,7 +58,7 @@ export function RunReview({ run }: { run: FullRun }) {
   };
   return (
     <>
-      {review && <><Trouble problem={problem} /><Overview run={run} review={review} actions={reviewDecisions(run, review, remarks.sendBack(review.authors))} show={(id) => setJump({ id })} /></>}
+      {review && <><Trouble problem={problem} /><Overview run={run} review={review} sendBack={remarks.sendBack(review.authors)} show={(id) => setJump({ id })} /></>}
       {remarks.element}
       <div class="review">
         {review ? (
