@@ -123,10 +123,10 @@ class IssueConversationTest(ForgeCase):
         self.assertEqual([self.server.run(run)["started_by"] for run in ("r1", "r2")], ["forge:main:ada", "token:local"])
 
     def test_the_pull_request_names_untested_changes_as_text(self) -> None:
-        forge = self.serve(GitHub, [CHANGE], Step("echo x = 1 > @ada.py; echo true > test_a.sh"), Step(words="Done"))
+        forge = self.serve(GitHub, [{**CHANGE, "verify": "sh test_a.sh"}], Step("echo x = 1 > @ada.py; echo true > test_a.sh"), Step(words="Done"))
         self.file()
         self.reaches("pr-review-1", "signal")
-        self.assertRegex(forge.requests[0].body, r"\n    warning: change: .*@ada.py:1\n")
+        self.assertRegex(forge.requests[0].body, r"\n\*\*untested\*\* at \[`@ada.py:1`\]\(\S+/blob/\w{40}/%40ada.py#L1\)\n\n    change: .*(\n    .*)?@ada.py:1\n")
 
     def test_the_pull_request_reads_well_and_its_merge_is_a_success(self) -> None:
         forge = self.serve(GitLab, [CHANGE], WRITE, Step(words="Add the missing file\n\n- **one** for @ada\n\nFixes #7\n/merge\n<!-- ez:end -->\n```"))

@@ -143,6 +143,8 @@ class WatchedPullsTest(WatchCase):
 
         def around(call, serve):
             write = (call, b"pending" in forge.current.body)
+            if call.endswith("/status") and (answer := serve()).status == 200:  # the stand-in keeps no links
+                return Answer(200, {"statuses": [{**one, "target_url": "https://ez.example.test/runs/r1"} for one in answer.body["statuses"]]})
             if call.startswith("GET") or call.endswith(("upload-pack", "graphql")) or kills.count(write) == 2:
                 return forge.before(call, serve)
             with starting:
