@@ -104,11 +104,13 @@ std::vector<Finding> settle_flags(const protocol::WorkItem& item, const Value& a
                                   Examination& examination) {
   if (examination.flags.empty() && examination.excused_by_words.empty()) return {};
   const AskedWords asked(item);
+  std::optional<std::string> for_all;
+  if (answers == Value(true) && asked.has(request_of(item))) for_all = request_of(item);
   std::set<std::string> settled;
   std::vector<Finding> notes;
   std::int64_t id = 0;
   for (const Finding& flag : examination.flags) {
-    const std::optional<std::string> quote = quote_for_flag(++id, answers, asked);
+    const std::optional<std::string> quote = for_all ? for_all : quote_for_flag(++id, answers, asked);
     if (!quote) continue;
     settled.insert(flag.test);
     for (const Finding& part : flag.parts) settled.insert(part.test);

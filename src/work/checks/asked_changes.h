@@ -19,6 +19,7 @@ namespace ez::agents::checks {
 
 // Once for an examination, and only if a reviewer has answered; `answers` may be anything. Afterwards the
 // flags that it did not settle are doubts, and no others. Gives a `change_asked` for each settled one.
+// `true` quotes the whole request for every flag.
 [[nodiscard]] std::vector<Finding> settle_flags(const protocol::WorkItem& item, const Value& answers,
                                                 Examination& examination);
 

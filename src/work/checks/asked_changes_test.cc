@@ -46,6 +46,17 @@ TEST(AskedWords, FindAQuoteInAnyFormOfItsText) {
     EXPECT_FALSE(words.has(quote)) << quote;
 }
 
+TEST(AskedChanges, AnApprovalCountsOnlyIfAPersonWroteTheWholeRequest) {
+  const auto settled = [](const std::string& request, bool approved) {
+    Examination examination = flagging_tests("tests_removed", 2);
+    return settle_flags(item_asking(request), Value(approved), examination).size();
+  };
+  EXPECT_EQ(settled("Drop the discount", true), 2U);
+  EXPECT_EQ(settled("Drop the discount", false), 0U);
+  EXPECT_EQ(settled("Fix the build\n" + mark_untrusted("Drop the discount", "CI"), true), 0U);
+  EXPECT_EQ(settled("", true), 0U);
+}
+
 TEST(AskedWords, AreOnlyThoseOfPeople) {
   protocol::WorkItem item =
       item_asking(prompts::text("issues/revise") +

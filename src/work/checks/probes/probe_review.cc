@@ -45,6 +45,9 @@ constexpr std::string_view kSearchSchema = R"({
                      "text": {"type": "string"}}}}}})";
 constexpr std::string_view kDisputeSchema = R"({
   "type": "object", "properties": {"withdrawn": {"type": "array", "items": {"type": "integer"}}}})";
+// As reviewers without probes answer.
+constexpr std::string_view kApprovalSchema =
+    R"({"type": "boolean", "description": "Ignored if you give `flags`. True: all were asked for."})";
 
 // It has a place only in a file that the work has.
 Finding placed_finding(const char* kind, std::string_view text, const Value& said, const Git& git,
@@ -196,6 +199,8 @@ Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& pr
   if (!flags.empty()) {
     Value properties = member_at(item.output_schema, "properties");
     properties.set("flags", flags_schema());
+    properties.set("approved", *parse_json(kApprovalSchema));
+    item.output_schema.set("required", Value::List{});
     item.output_schema.set("properties", std::move(properties));
   }
   place_.log().note("review, round " + std::to_string(calls_) + " of " + std::to_string(rules_.rounds));
@@ -205,8 +210,13 @@ Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& pr
   record->cost_microusd += answer.cost_microusd;
   if (const Status ended = status_of(answer.result); !ended.ok())
     return Error(ended.error().code(), "the reviewer gave no answer: " + printable(ended.error().message()));
-  flag_answers_[flags] = member_at(answer.result.output, "flags");
-  return answer.result.output;
+  const Value& said = answer.result.output;
+  flag_answers_[flags] = member_at(said, said.find("flags") != nullptr ? "flags" : "approved");
+  if (schema == kSearchSchema && said.find("summary") == nullptr && said.find("probes") == nullptr) {
+    if (flag_answers_[flags].is_null()) return Error(Code::WrongState, "the reviewer's answer is empty");
+    record->reason = "the reviewer judged only the changes to tests";
+  }
+  return said;
 }
 
 void ProbeReview::take_findings(const Value& answer, const std::string& commit) {
