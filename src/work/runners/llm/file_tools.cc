@@ -22,12 +22,32 @@ struct Desk {
   std::uint64_t left_bytes;
   std::string ez_dir;
 
+  // The tree that holds a path, and the path in it. Of /ez, these are the folders that commands may write
+  // too.
+  [[nodiscard]] std::pair<TreeFiles, std::string_view> locate(std::string_view path) const {
+    if (ez_dir.empty() || !(path.starts_with("/ez/out/") || path.starts_with("/ez/artifacts/")))
+      return {files, path};
+    return {TreeFiles(ez_dir), path.substr(std::string_view("/ez/").size())};
+  }
+  [[nodiscard]] Result<std::string> read(std::string_view path) const {
+    const auto [tree, name] = locate(path);
+    return tree.read(name);
+  }
+  [[nodiscard]] bool exists(std::string_view path) const {
+    const auto [tree, name] = locate(path);
+    return tree.exists(name);
+  }
+  [[nodiscard]] Status remove(std::string_view path) const {
+    const auto [tree, name] = locate(path);
+    return tree.remove(name);
+  }
   // Writes, as long as there is room.
   Status write(std::string_view path, const std::string& bytes) {
     if (bytes.size() > left_bytes)
       return Error(Code::DiskLimit, "the file tools have written as much as this attempt may");
     left_bytes -= bytes.size();
-    return files.write(path, bytes);
+    const auto [tree, name] = locate(path);
+    return tree.write(name, bytes);
   }
 };
 using DeskPtr = std::shared_ptr<Desk>;
@@ -48,8 +68,8 @@ ToolAnswer image_answer(const std::string& bytes) {
 
 ToolAnswer read_file_tool(const Desk& desk, const Value& input) {
   const std::string path = text_of(input, "path");
-  const auto text = path.starts_with("/ez/") && !desk.ez_dir.empty() ? read_ez_file(desk.ez_dir, path)
-                                                                     : desk.files.read(path);
+  const auto text =
+      path.starts_with("/ez/") && !desk.ez_dir.empty() ? read_ez_file(desk.ez_dir, path) : desk.read(path);
   if (!text.ok()) return tool_failure(text.error());
   if (picture_info(*text)) return image_answer(*text);
   const TextFile file(*text);
@@ -100,7 +120,7 @@ ToolAnswer edit_file_tool(Desk& desk, const Value& input) {
   const std::string new_text = text_of(input, "new_text");
   if (old_text.empty()) return tool_error("old_text is empty; use write_file for a new file");
   if (old_text == new_text) return tool_error("old_text and new_text are the same");
-  const auto text = desk.files.read(path);
+  const auto text = desk.read(path);
   if (!text.ok()) return tool_failure(text.error());
   const TextFile file(*text, TextFile::is_literal(old_text));
   const std::string& old = file.text();
@@ -129,8 +149,8 @@ ToolAnswer edit_file_tool(Desk& desk, const Value& input) {
 ToolAnswer write_file_tool(Desk& desk, const Value& input) {
   const std::string path = text_of(input, "path");
   const std::string content = text_of(input, "content");
-  const bool there = desk.files.exists(path);
-  const auto old = desk.files.read(path);
+  const bool there = desk.exists(path);
+  const auto old = desk.read(path);
   const TextFile file(old.ok() ? std::string_view(*old) : "");
   const auto bytes = file.edited({{0, file.text().size(), content}});
   if (!bytes.ok()) return tool_failure(bytes.error());
@@ -157,11 +177,12 @@ ToolAnswer apply_patch_tool(Desk& desk, const Value& input) {
       return tool_error("the patch names " + path + " twice; nothing was changed");
     std::string old;
     if (file.old_path.empty()) {
-      if (desk.files.exists(path))
+      if (desk.exists(path))
         return tool_error(path + " is there already, the patch would create it; nothing was changed");
-      if (auto clean = TreeFiles::clean(path); !clean.ok()) return tool_failure(clean.error());
+      if (auto clean = TreeFiles::clean(desk.locate(path).second); !clean.ok())
+        return tool_failure(clean.error());
     } else {
-      auto text = desk.files.read(file.old_path);
+      auto text = desk.read(file.old_path);
       if (!text.ok()) return tool_failure(text.error());
       old = std::move(*text);
     }
@@ -177,8 +198,7 @@ ToolAnswer apply_patch_tool(Desk& desk, const Value& input) {
   }
   std::string done;
   for (const Change& change : changes) {
-    const Status status =
-        change.text ? desk.write(change.path, *change.text) : desk.files.remove(change.path);
+    const Status status = change.text ? desk.write(change.path, *change.text) : desk.remove(change.path);
     if (!status.ok()) {
       ToolAnswer answer = tool_failure(status.error());
       if (!done.empty()) answer.text += "; changed before that:" + done;

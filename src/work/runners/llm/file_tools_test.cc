@@ -27,7 +27,9 @@ class FileToolsTest : public ::testing::Test {
     ASSERT_EQ(::mkfifo((tree_ + "/pipe").c_str(), 0644), 0);
     FileToolLimits limits;
     limits.max_written_bytes = 10'000;
-    ASSERT_TRUE(add_file_tools(box_, TreeFiles(tree_), limits, [] { return false; }).ok());
+    ASSERT_TRUE(add_file_tools(
+                    box_, TreeFiles(tree_), limits, [] { return false; }, dir_ / "ez")
+                    .ok());
   }
   ToolAnswer run(const std::string& name, Value::Map input) {
     return box_.run({"id", name, Value(std::move(input)), ""});
@@ -50,6 +52,24 @@ class FileToolsTest : public ::testing::Test {
   std::string tree_ = dir_ / "tree";
   ToolBox box_;
 };
+
+TEST_F(FileToolsTest, WritesOnlyTheWritableFoldersOfEz) {
+  spill(dir_ / "ez/check", "kept");
+  for (const std::string path : {"/ez/out/environment.yaml", "/ez/artifacts/a/b"}) {
+    ok("write_file", {{"path", path}, {"content", "one"}});
+    ok("edit_file", {{"path", path}, {"old_text", "one"}, {"new_text", "two"}});
+    EXPECT_EQ(ok("read_file", {{"path", path}}), "1\ttwo\n");
+    EXPECT_EQ(slurp(dir_.path() + path), "two");
+  }
+  ASSERT_EQ(::symlink("..", (dir_ / "ez/out/up").c_str()), 0);
+  ASSERT_EQ(::symlink("../check", (dir_ / "ez/out/link").c_str()), 0);
+  for (const char* path : {"/ez/check", "/ez/files/a", "/ez/outer/a", "/ez/out/", "/ez/out/../check",
+                           "/ez/out/up/check", "/ez/out/link"}) {
+    refused("write_file", {{"path", path}, {"content", "x"}});
+    refused("read_file", {{"path", path}});
+  }
+  EXPECT_EQ(slurp(dir_ / "ez/check"), "kept");
+}
 
 TEST_F(FileToolsTest, ReadsWithLineNumbersAndInParts) {
   EXPECT_EQ(ok("read_file", {{"path", "src/a.txt"}}), "1\tone\n2\ttwo\n3\tthree\n");

@@ -99,7 +99,7 @@ Result<std::string> read_ez_file(const std::string& ez_dir, std::string_view pat
   const auto refuse = [&](const std::string& why) {
     return Error(Code::InvalidArgument, shortened(path, 300) + ": " + why);
   };
-  for (const std::string folder : {"/pictures/", "/dependencies/", "/files/", "/artifacts/"}) {
+  for (const std::string folder : {"/pictures/", "/dependencies/", "/files/", "/artifacts/", "/out/"}) {
     if (!path.starts_with("/ez" + folder)) continue;
     const std::string name(path.substr(3 + folder.size()));
     if (!protocol::is_safe_path(name)) return refuse("a path may not hold \"..\" or empty parts");
@@ -109,7 +109,7 @@ Result<std::string> read_ez_file(const std::string& ez_dir, std::string_view pat
     if (!bytes.ok()) return refuse(bytes.error().message());
     return bytes;
   }
-  return refuse("of /ez, only pictures, dependencies, files and artifacts can be read");
+  return refuse("of /ez, only pictures, dependencies, files, artifacts and out can be read");
 }
 
 Value PictureStore::keep(const std::string& bytes) const {

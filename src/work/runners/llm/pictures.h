@@ -34,8 +34,8 @@ std::size_t replace_pictures(Value::List& messages, std::size_t count, const std
 // they are likely to show it. The text then says so.
 void withhold_secret_pictures(ToolAnswer& answer, const AttemptSecrets& secrets);
 
-// A file below /ez/pictures, /ez/dependencies, /ez/files or /ez/artifacts, by its path in the sandbox; no
-// link is followed. INVALID_ARGUMENT.
+// A file below /ez/pictures, /ez/dependencies, /ez/files, /ez/artifacts or /ez/out, by its path in the
+// sandbox; no link is followed. INVALID_ARGUMENT.
 [[nodiscard]] Result<std::string> read_ez_file(const std::string& ez_dir, std::string_view path);
 
 class PictureStore {
