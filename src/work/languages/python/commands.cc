@@ -30,7 +30,8 @@ std::string with_python_packages(const FileTree& top, const std::string& folder,
 CommandRules command_rules() {
   using enum ToolRole;
   CommandRules out{"python",
-                   "*.py *.pyi *.pyx *.html *.toml *.cfg *.ini requirements*.txt uv.lock poetry.lock"};
+                   "*.py *.pyi *.pyx *.html *.toml *.cfg *.ini *requirements*.txt **/requirements/*.txt "
+                   "uv.lock poetry.lock"};
   out.wrappers = {{R"((?:uv run|uvx|uv tool run|(?:poetry|pipenv|pipx|rye) run)(?: (?:--(?:with[\w-]*)"
                    "|(?:only-|no-)?group|extra|python|from|package|project|env-file|resolution)"
                    R"(|-p) \S+| -\S+)* )",
