@@ -36,6 +36,17 @@ class StepsTest(StepsCase):
         self.assertEqual(git(self.repository, "show", "ez/r1:shop.py"), "TOTAL = 1\n# GOOD\n")
         self.assertEqual(self.ez("logs", "r1", "change").count("checking lint: "), 2, "the merge reuses the result")
 
+    def test_the_check_command_ends_with_the_failed_step_and_the_feedback_names_it_once(self):
+        self.describe(lint=LINT)
+        self.agent('if grep "check has failed" "$0" >&2; then sed -i s/BAD/GOOD/ shop.py\n'
+                   'else echo "# BAD" >> shop.py; echo "last: $(/ez/check | tail -n 1)" >&2; fi')
+        self.ez("do", "Comment")
+        self.assertRegex(self.ez("logs", "r1", "change"), r"(?s)last: FAILED: `[^\n]*`\n.*The task's check has failed\.\n")
+
+    def test_a_learned_python_part_covers_all_lists_of_requirements(self):
+        self.commit({"dev-requirements.txt": "", "setup.py": "", "static/app.js": ""})
+        self.assertRegex(self.ez("env", "show"), r"(?s)paths:.*\*requirements\*.txt.*requirements/\*.txt")
+
     def test_old_failures_missing_programs_and_uncovered_source_block_nobody(self):
         self.describe({"a.py": "# BAD\n", "b.py": "# BAD\n"}, paths=["*.py"], lint=[LINT, "false"], types="absent-checker")
         said = self.ez("do", "Move by: sed -i '1i # noqa' a.py; echo 'package main' > tool.go")

@@ -20,6 +20,7 @@ step() {
     *)
       tail -n 60 "$log"
       echo "FAILED: $name. Only what your change adds counts. All output is in $log"
+      failures="${failures:+$failures, }$name"
       return $ended
       ;;
   esac

@@ -29,7 +29,7 @@ constexpr std::size_t kMaxBrowserProbeBytes = 1'000;
 // The list of tests that passed would fill the agent's context.
 constexpr std::string_view kCheckCommandStart = R"sh(cd /workspace || exit
 [ ! -e /ez/migrate.sh ] || bash /ez/migrate.sh
-status=0
+status=0 failures=
 quietly() {
   log=$(mktemp /tmp/check.XXXXXX) || return
   "$@" > "$log" 2>&1 || { failed=$?; cat "$log"; rm "$log"; return $failed; }
@@ -126,8 +126,10 @@ Status add_check_command(Workplace& place, const std::vector<AgentCheck>& checks
     const ProductUse use = product_use_of(check.script);
     script += "quietly ";
     if (has_product && use.address && !use.live) script += "/ez/acceptance/with-product ";
-    script += shell + check.path + " < /dev/null || { status=$?; echo \"FAILED: " + check.title + "\"; }\n";
+    script += shell + check.path + " < /dev/null || { status=$?; failures=\"${failures:+$failures, }" +
+              check.title + "\"; }\n";
   }
+  script += "[ -z \"$failures\" ] || printf 'FAILED: %s\\n' \"$failures\"\n";
   return add_ez_command(place, "check", script + "exit $status\n");
 }
 

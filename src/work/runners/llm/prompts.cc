@@ -210,8 +210,11 @@ std::string feedback_prompt(const Error& failure, const std::string& text, bool 
   } else if (failure.code() == Code::CheckRefused) {
     out = prompts::text("feedback/objection", {{"reason", reason}, {"details", details}});
   } else {
+    constexpr std::string_view kSaidAlready = "the check failed: ";
+    const std::string cause = reason.substr(reason.starts_with(kSaidAlready) ? kSaidAlready.size() : 0);
     out = prompts::text("feedback/check-failed",
-                        {{"failure", reason}, {"printed", details.empty() ? "" : "\n\n" + details}});
+                        {{"failure", details.starts_with(cause) ? "" : " (" + cause + ")"},
+                         {"printed", details.empty() ? "" : "\n\n" + details}});
   }
   return std::string(strip(out)) + "\n" + prompts::text("feedback/reply");
 }
