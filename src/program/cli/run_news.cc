@@ -82,7 +82,8 @@ void RunNews::look_for_final_check() {
   if (check == nullptr || check->string_or("state", "") != "running") return;
   const std::string commit(check->string_or("commit", ""));
   if (std::exchange(told_final_tree_, commit) == commit) return;
-  state_.tell("the checks of the merged tasks run on the final tree " + printable(commit.substr(0, 12)));
+  state_.tell("the checks of the merged tasks run on the final tree " + printable(commit.substr(0, 12)) +
+              "; its dependencies may have to be installed first");
 }
 
 // A change also moves up without an event of its own.
