@@ -125,7 +125,7 @@ class TrialTest(SetupCase):
         self.commit({"web/app.js": "export function one() {\n  return 1;\n}\n",
                      FILE: json.dumps({"parts": {"all": {"test": "python3 -m unittest", "lint": "sh -n generate"}}})})
         self.agent(proposal(), proposal({"paths": ["*.py"], "lint": "! grep -rn import --include '*.py' ."}))
-        self.assertRegex(self.ez("env", "setup"), r"(?s)dropped: `sh -n generate`.*fails on the untouched tree.*cover web/\*.js.*git add")
+        self.assertRegex(self.ez("env", "setup"), r"(?s)`! grep[^\n]*` in place of `sh -n generate`.*Still open.*fails on the untouched tree.*cover web/\*.js.*git add")
         self.assertRegex(self.ez("logs", "r1", "setup"), r"(?s)syntax errors in web/\*.js.*`sh -n generate` is dropped")
         self.assertIn("not committed", self.ez("env", "setup", status=2))
 
@@ -135,6 +135,10 @@ class TrialTest(SetupCase):
         self.agent(proposal({"test": TESTS + " -p '*_*.py'"}), proposal())
         self.assertRegex(self.ez("env", "setup"), "fail on the untouched tree: .*test_old")
         self.assertIn("many tests that end in an exception", self.ez("logs", "r1", "setup"))
+
+    def test_a_described_product_leads_to_the_preview(self):
+        self.agent(proposal(product={"run": "python3 -m http.server -b 127.0.0.1 $PORT"}))
+        self.assertRegex(self.ez("env", "setup", "--apply"), "(?s)the product starts.*is committed.*ez preview")
 
     def test_an_invalid_committed_file_is_replaced(self):
         self.commit({FILE: "parts: [\n"})

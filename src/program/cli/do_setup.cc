@@ -110,6 +110,9 @@ Result<SetupEnd> set_project_up(Session& session, const Arguments& given, const 
   EZ_ASSIGN(end.status, run_job(session, arguments, made, order.top, order.has_server));
   if (file.empty()) return end;
   EZ_ASSIGN(end.committed, deliver_description(out, order, file));
+  if (const auto described = orchestration::parse_environment_file(file);
+      described.ok() && described->product)
+    out << "  ez preview RUN   starts the product with the changes of a later run" << std::endl;
   return end;
 }
 

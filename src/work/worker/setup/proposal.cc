@@ -26,6 +26,22 @@ bool accounts_for(const orchestration::Environment& description, const std::stri
   return has_step_near(description, folder, is_same) || std::ranges::any_of(description.not_run, is_same);
 }
 
+// The only new command near `folder` that passes `test`; empty: there is none, or several.
+template <typename Test>
+std::string only_new_command(const orchestration::Environment& before,
+                             const orchestration::Environment& proposed, const std::string& folder,
+                             const Test& test) {
+  std::vector<std::string> found;
+  for (const orchestration::ProjectPart& part : described_parts(proposed)) {
+    for (const orchestration::PartStep& step : part.steps) {
+      if (folders_overlap(part.folder, folder) && test(step) &&
+          !accounts_for(before, part.folder, step.command))
+        found.push_back(step.command);
+    }
+  }
+  return found.size() == 1 ? found.front() : "";
+}
+
 }  // namespace
 
 const std::vector<orchestration::ProjectPart>& described_parts(
@@ -56,12 +72,16 @@ DroppedChecks dropped_checks(const orchestration::Environment& before,
     for (const orchestration::PartStep& step : part.steps) {
       if (accounts_for(proposed, part.folder, step.command)) continue;
       const auto is_of_kind = [&](const orchestration::PartStep& other) { return other.kind == step.kind; };
-      (has_step_near(proposed, part.folder, is_of_kind) ? dropped.replaced : dropped.lost)
+      if (std::string next = only_new_command(before, proposed, part.folder, is_of_kind); !next.empty()) {
+        dropped.replaced.emplace_back(step.command, std::move(next));
+        continue;
+      }
+      (has_step_near(proposed, part.folder, is_of_kind) ? dropped.unmatched : dropped.lost)
           .push_back(step.command);
     }
   }
   for (const orchestration::SkippedStep& step : before.not_run) {
-    if (!accounts_for(proposed, "", step.command)) dropped.replaced.push_back(step.command);
+    if (!accounts_for(proposed, "", step.command)) dropped.unmatched.push_back(step.command);
   }
   return dropped;
 }

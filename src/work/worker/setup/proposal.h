@@ -12,8 +12,9 @@ namespace ez::agents {
 
 // Commands of `before` that it neither runs nor lists in `not_run`.
 struct DroppedChecks {
-  std::vector<std::string> replaced;  // another step may stand for them
-  std::vector<std::string> lost;      // no step of their kind is left for their folder
+  std::vector<std::pair<std::string, std::string>> replaced;  // each with the new command in its place
+  std::vector<std::string> unmatched;                         // another step may stand for them
+  std::vector<std::string> lost;  // no step of their kind is left for their folder
 };
 [[nodiscard]] DroppedChecks dropped_checks(const orchestration::Environment& before,
                                            const orchestration::Environment& proposed);

@@ -139,7 +139,10 @@ class SetupRole final : public AgentRole {
       problems_ = problems_text(trial);
       return Error(Code::CheckRefused, trial.problems.front().what);
     }
-    for (const std::string& command : dropped.replaced)
+    for (const auto& [old, next] : dropped.replaced)
+      trial.shown.insert(trial.shown.begin(),
+                         "`" + checks::check_name(next) + "` in place of `" + checks::check_name(old) + "`");
+    for (const std::string& command : dropped.unmatched)
       trial.gaps.insert(trial.gaps.begin(), "replaced or dropped: `" + checks::check_name(command) + "`");
     Value output = setup_output(text, *proposed, std::move(trial));
     output.set("summary",
