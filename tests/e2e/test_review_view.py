@@ -86,6 +86,8 @@ class ReviewView(unittest.TestCase):
         (mine := self.repository / "a.py").write_text("mine")
         self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch="main")
         self.assertEqual((mine.read_text(), self.git("rev-parse", "HEAD")), ("mine", base))
+        (self.repository / ".gitignore").write_text("a.py\n")
+        self.assertRaisesRegex(Problem, "ignored files.*a.py", self.post, "apply", branch="main")
         mine.unlink()
         self.assertEqual(self.post("apply", branch="main"), self.post("apply", branch="main"))
         self.assertEqual((mine.read_text(), self.review()["applied"], self.review()["actions"]), ("1\n", True, ["send_back"]))

@@ -93,6 +93,22 @@ Status refuse_hooks_of_work(const std::string& repository, const std::string& tr
                    clipped(printable(name_list(run)), 600));
 }
 
+// Git protects untracked files from a merge, but overwrites ignored ones such as .env.
+Status refuse_ignored_files(const std::string& repository, const std::string& tree) {
+  EZ_ASSIGN(const std::string added,
+            own_git(repository, {"diff-tree", "-r", "-z", "--name-only", "--no-renames", "--diff-filter=A",
+                                 "HEAD", tree, "--"}));
+  std::string present;
+  for (const std::string& path : split_ended(added, '\0')) {
+    if (::access(join_texts({repository, path}, "/").c_str(), F_OK) == 0) present += path + '\0';
+  }
+  if (present.empty()) return {};
+  const auto ignored = own_git(repository, {"check-ignore", "-z", "--stdin"}, present);
+  if (!ignored.ok()) return {};  // none of them
+  return Error(Code::RepositoryInvalid, "a merge would overwrite your ignored files. Move them away first: " +
+                                            clipped(printable(name_list(split_ended(*ignored, '\0'))), 600));
+}
+
 // The messages of the work, oldest first, without the trailers that name run and task.
 Result<std::string> squashed_message(const std::string& repository, const std::string& branch) {
   EZ_ASSIGN(const std::string all,
@@ -115,6 +131,7 @@ Status apply_branch(const Applying& applying, const std::string& branch, const C
     EZ_ASSIGN(const std::string present, own_git_line(repository, {"rev-parse", "HEAD^{tree}"}));
     if (!forward && present == checked) return {};
     EZ_TRY(refuse_hooks_of_work(repository, checked, !forward));
+    EZ_TRY(refuse_ignored_files(repository, checked));
     if (applying.squash) {
       EZ_ASSIGN(message, squashed_message(repository, ref));
     } else if (!forward) {
