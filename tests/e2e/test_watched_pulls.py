@@ -123,12 +123,16 @@ class WatchedPullsTest(WatchCase):
         draft = self.propose("ada", {"draft": "1"}, draft=True)
         request = self.propose("ada", {"slow": "1"})
         self.until(lambda: self.status(request) is None)
+        first = self.forge.head(request)
         self.push(request, {"slow": "2"})
         self.until(lambda: self.runs() == {"r1": "cancelled", "r2": "running"})
+        self.assertEqual(self.forge.statuses_of(first), {"ez-review": False})
+        self.until(lambda: self.status(request) is None)
         request.state = "closed"
         self.until(lambda: self.runs()["r2"] == "cancelled")
+        self.assertIs(self.status(request), False)
         request.state = "open"
-        self.until(lambda: "r3" in self.runs())
+        self.until(lambda: "r3" in self.runs() and self.status(request) is None)
         self.ez("cancel", "r3")
         self.assertFalse(self.is_green(request))
         self.assertRegex("".join(self.answers(request)), r"^### Not checked\s+Not checked: the review was cancelled")

@@ -38,6 +38,10 @@ std::string Project::file_url(const std::string& commit, const std::string& path
   for (const std::string& part : split_between(path, '/')) {
     if (!part.empty() && part != "." && part != "..") out += "/" + http::percent_encode(part);
   }
+  // A rendered document has no lines to link to.
+  for (const char* ending : {".md", ".markdown", ".mdx", ".rst", ".adoc", ".csv"}) {
+    if (line > 0 && path.ends_with(ending)) out += is_gitea ? "?display=source" : "?plain=1";
+  }
   if (line > 0) out += "#L" + std::to_string(line);
   if (line > 0 && end_line > line) out += (is_gitlab ? "-" : "-L") + std::to_string(end_line);
   return out;

@@ -177,6 +177,7 @@ Status WatchedPulls::advance(Value& review, const std::map<std::string, RunId>& 
   if (text_at(review, "state") == "running") return {};
   EZ_TRY(project_->set_status(
       request.head, {std::string(kReviewStatus), false, "Reviewing", ports_.link_to(*run), "", true}));
+  review.set("head", request.head);
   review.set("run", static_cast<std::int64_t>(id.value));
   return enter(review, "running");
 }
@@ -184,7 +185,13 @@ Status WatchedPulls::advance(Value& review, const std::map<std::string, RunId>& 
 // look() then cancels its run.
 Status WatchedPulls::withdraw(Value& review) {
   seen_[review.int_or("number", 0)].due_ms = now_ms_;
-  return enter(review, "withdrawn");
+  EZ_TRY(enter(review, "withdrawn"));  // first, so that a forge that refuses keeps no run going
+  const std::string head = text_at(review, "head"), name(kReviewStatus);
+  if (head.empty()) return {};  // it has set no status
+  EZ_ASSIGN(const auto known, project_->statuses(head));
+  const auto status = std::ranges::find(known, name, &forge::CommitStatus::name);
+  if (status == known.end() || !status->pending) return {};
+  return project_->set_status(head, {name, true, "Not checked: the review was cancelled", status->url, ""});
 }
 
 Status WatchedPulls::enter(Value& review, std::string_view state) {
