@@ -97,6 +97,16 @@ class MoreProbesTest(ProbeCase):
         self.assert_kinds(self.review(hands_in(UNMET)), "probe_unmet")
         self.assert_kinds(self.review(hands_in(UNMET, quote="Round the report.")), "review_note")
 
+    def test_a_retry_keeps_an_open_probe_until_it_passes(self):
+        too_long_for_evidence = "# Padding.\n" * 300 + EMPTY
+        self.assert_kinds(self.review(hands_in(too_long_for_evidence)), "probe_regression")
+        for reviewer, author, kind in [("exit 3", FAULTY, "probe_regression"), (hands_in(), FAULTY, "probe_regression"), ("exit 3", then(FIX), "probe_fixed")]:
+            (self.scripts / f"{self.task}.other").write_text(reviewer)
+            (self.scripts / f"{self.task}.mender").write_text(author)
+            self.server.call("POST", f"/v1/runs/{self.run_id}/tasks/{self.task}/retry", {})
+            self.view = self.settled()
+            self.assert_kinds(self.view["evidence"]["review"], kind)
+
     def test_nagging_ends_after_two_rounds(self):
         review = self.review(hands_in(EMPTY, UNMET, withdrawn=[2]), then("echo No. > /ez/out/probe-1.dispute; echo '# more' >> shop.py"))
         self.assert_kinds(review, "probe_regression", "probe_unmet")
@@ -132,6 +142,7 @@ class MoreProbesTest(ProbeCase):
 
     def test_who_needs_no_reviewer_or_has_none(self):
         self.assertIsNone(self.review("exit 1", "mkdir docs; echo more | tee README.md docs/a.svg"))
+        self.assertNotIn("not reviewed", self.ez("show", self.run_id))
         self.assertEqual(self.review("", review={"probes": True}), {"state": "not_reviewed", "reason": "no reviewer is available"})
         self.assertIn("output.json", self.review(answers({"probes": 7}))["reason"])
         self.assert_merged(self.view)
@@ -139,6 +150,7 @@ class MoreProbesTest(ProbeCase):
     def test_a_large_change_is_read_in_parts(self):
         review = self.review(hands_in(), FAULTY + "for name in a b c d; do seq 7000 > $name.csv; done")
         self.assertEqual((review["state"], review["unread"], self.log.count("review, round")), ("partly", ["d.csv"], 3))
+        self.assertEqual(review["summary"], "It rounds.")
 
     def test_passing_work_outlasts_a_reviewer_or_a_fix_that_hangs(self):
         self.assertEqual(self.review("echo tail -f /dev/null | /ez/probe", timeout={"start_to_close": "20s"})["state"], "not_reviewed")

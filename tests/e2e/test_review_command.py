@@ -133,6 +133,37 @@ class TargetsTest(ReviewCase):
         (self.box.root / "home/.critic").write_text("{}")
         self.assertIn("could read the sign-in", self.ez("review", "7", "--reviewer", "critic", status=2))
 
+    def test_the_worker_itself_refuses_a_sign_in_for_a_fork(self):
+        self.reviewer(sign_in=[".critic"])
+        (self.box.root / "home").mkdir(exist_ok=True)
+        (self.box.root / "home/.critic").write_text("{}")
+        self.commit({"shop.py": "TOTAL = 1\nTAX = 2\n"})
+        base, head = git(self.repository, "rev-parse", "HEAD~", "HEAD").split()
+        for run, untrusted, words in [("r1", "", "review by critic"), ("r2", head, "could read the sign-in")]:
+            (path := self.box.root / "review.yaml").write_text(json.dumps({"name": "pull", "repository": str(self.repository), "base": base, "tasks": [{
+                "id": "change", "agent": {"type": "critic"}, "prompt": "Nothing.", "verify": "true", "review": {"probes": True, "agents": ["critic"]},
+                "env": {"REVIEW_JOB_COMMIT": head, "REVIEW_JOB_UNTRUSTED": untrusted}}]}))
+            self.ez("run", str(path), "--follow")
+            self.assertIn(words, self.ez("show", run, "--json"))
+
+    def test_a_follow_up_keeps_an_open_probe(self):
+        self.commit({"shop.py": "TOTAL = 1\nRATE = 2\n"})
+        command = ["sh", "-c", 'test $EZ_RUN = r1 && printf %s "$0" > "$EZ_OUTPUT"', json.dumps({"summary": "Read", "probes": [PROBE]}), "{prompt_file}"]
+        types = {"critic": command, "author": ["sh", "-c", "echo TOTAL = 1 > shop.py; touch $EZ_RUN.md", "{prompt_file}"]}
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {
+            name: {"runner": "cli", "cli": {"command": words}} for name, words in types.items()}}))
+        self.ez("do", "Tidy up", "--agent", "author", "--reviewer", "critic", status=1)
+        self.ez("cancel", "r1")
+        self.assertIn("1 probe fails; not reviewed", self.ez("do", "-c", "Go on", status=1))
+
+    def test_a_server_without_a_worker_is_named(self):
+        self.addCleanup(Server(self.box.data).start().stop)
+        with subprocess.Popen(["timeout", "60", EZ, "review", "--no-review", "--json", "--data", self.box.data], cwd=self.repository,
+                              stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as process:
+            said = process.stderr.readline()
+            process.terminate()
+        self.assertIn("waits until the server has a worker", said)
+
     def test_a_worker_elsewhere_gets_the_uncommitted_changes(self):
         need_namespaces()
         server, far = Server(self.box.data).start(), Sandbox()

@@ -191,6 +191,13 @@ verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
                            parsed_or_null(task.get().evidence)};
   facts.error_code = task.get().error.code;
   facts.only_reviews = orchestration::is_review_task(run_.definition_of(task));
+  // An older worker judges the work, and ignores that probes were asked for.
+  if (!facts.only_reviews && run_.definition_of(task).checks.find("probes") != nullptr &&
+      facts.evidence.find("runs") != nullptr && facts.evidence.find("review") == nullptr &&
+      !facts.evidence.bool_or("needs_no_review", false)) {
+    facts.evidence.set("review",
+                       Value::Map{{"state", "not_reviewed"}, {"reason", "its worker asked no reviewer"}});
+  }
   for (const Remark& remark : task.get().remarks) {
     verdict::Finding& finding = facts.remarks.emplace_back();
     finding.kind = remark.kind;

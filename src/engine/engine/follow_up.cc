@@ -23,6 +23,17 @@ constexpr std::size_t kMaxEarlierRequests = 30;
 constexpr std::size_t kMaxEarlierRequestBytes = 2'000;
 constexpr std::size_t kMaxFollowUpFiles = 100;
 
+// The findings by probes for which the task's last work was held, in this run or the one that it follows.
+Value::List open_probes_of(const core::Run& run, const core::Task& task) {
+  if (!task.get().head.empty() || task.state == core::TaskState::kSucceeded) return {};
+  const core::Seed* seed = core::follow_up_seed(run, task);
+  if (task.get().evidence.empty() && seed != nullptr)
+    return list_at(parsed_or_null(seed->output), "open_probes");
+  Value::List open = list_at(member_at(parsed_or_null(task.get().evidence), "review"), "findings");
+  std::erase_if(open, [](const Value& finding) { return finding.string_or("severity", "") != "review"; });
+  return open;
+}
+
 bool is_by_one_author(const Value& checks) {
   const orchestration::CheckRules rules = orchestration::check_rules_of(checks);
   return !rules.write && rules.race.empty() && rules.candidates.empty();
@@ -154,6 +165,7 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
                                            {"new_commits", work.has_new_commits},
                                            {"since_ms", work.since_ms},
                                            {"findings", has_finding ? task.get().findings : ""},
+                                           {"open_probes", open_probes_of(run, task)},
                                            {"network", list_at(allowed, "network")},
                                            {"requests", std::move(rounds.requests)}})));
   seed.clear_artifacts();
@@ -186,6 +198,10 @@ void add_messages(protocol::WorkItem& item, const core::Run& run, const core::Ta
 }
 
 void add_earlier_work(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {
+  if (item.checks.find("probes") != nullptr) {
+    if (Value::List open = open_probes_of(run, task); !open.empty())
+      item.conversation.set("open_probes", std::move(open));
+  }
   const core::Seed* seed = core::follow_up_seed(run, task);
   if (seed == nullptr || !item.prompt.given() || !task.get().head.empty() || !is_by_one_author(item.checks))
     return;

@@ -13,7 +13,8 @@ namespace ez::engine {
 
 namespace {
 
-// The failures that a task was allowed to leave, its steps, and the tests that its merge lost; empty: none.
+// The failures that a task was allowed to leave, its steps and review, and the tests that its merge lost;
+// empty: none.
 std::string lasting_evidence(const core::Task& task) {
   const Value evidence = parsed_or_null(task.get().evidence);
   Value tests = member_at(evidence, "tests");
@@ -26,6 +27,7 @@ std::string lasting_evidence(const core::Task& task) {
   if (tests.int_or("failed", 0) != 0 || tests.find("lost_tests") != nullptr)
     lasting.set("tests", std::move(tests));
   if (const Value* steps = evidence.find("steps")) lasting.set("steps", *steps);
+  if (const Value* review = evidence.find("review")) lasting.set("review", *review);
   return lasting.is_null() ? "" : to_json(lasting);
 }
 

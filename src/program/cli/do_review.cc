@@ -1,5 +1,6 @@
 #include "cli/do_review.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <sstream>
 
@@ -15,6 +16,7 @@ namespace ez::cli {
 namespace {
 
 constexpr std::size_t kLeastCommitDigits = 7;
+constexpr std::size_t kMaxListedReviewWorkers = 20'000;
 
 // `ez review --json > review.json` must not review that file.
 std::vector<std::string> files_of_report(const Arguments& given) {
@@ -48,6 +50,7 @@ class ChangeReview {
     const std::string check = jobs::check_of(request, target.repository);
     say("check", check.empty() ? "no tests were found before the change; --verify names a command" : check);
     if (request.review) EZ_TRY(choose_reviewer(request, target.review.untrusted));
+    if (request.reviewer.empty()) note_missing_worker();
     EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, target.repository));
     EZ_ASSIGN(std::string source, job_source(given_, job));
     MadeRun made = made_run_of("ez review", std::move(source));
@@ -61,6 +64,16 @@ class ChangeReview {
 
   void say(std::string_view title, const std::string& text) {
     session_.out << padded(title, 9) << printable(text) << std::endl;
+  }
+
+  // Also with --json, which shows no progress. It is no error: a worker may be started on demand.
+  void note_missing_worker() {
+    if (is_local()) return;
+    const auto workers = list_all(*server_, "/v1/agents", kMaxListedReviewWorkers);
+    const auto runs_checks = [](const Value& worker) { return worker.string_or("type", "") == "exec"; };
+    if (workers.ok() && std::ranges::none_of(*workers, runs_checks))
+      session_.err << "note: the review waits until the server has a worker; `ez agent` starts one"
+                   << std::endl;
   }
 
   Result<jobs::ReviewTarget> find_target() {

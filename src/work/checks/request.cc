@@ -72,12 +72,15 @@ std::string request_of(const protocol::WorkItem& item) {
          (described.empty() ? "" : "\n\n" + mark_untrusted(described, "the author of the change"));
 }
 
-AskedWords::AskedWords(const protocol::WorkItem& item) {
+AskedWords::AskedWords(const protocol::WorkItem& item, Scope scope) {
   std::string text = request_of(item);
-  // A goal's task begins with its planner's words, which may repeat what an author has reported.
-  if (item.goal.find("description") != nullptr)
-    text.erase(0, std::min(text.find("\n\n## Requirements that hold"), text.find("\n\n## The goal\n")));
-  text = without_words_of_ez(without_framed_material(prompts::without_attachments(text)));
+  if (scope == Scope::kExcusing) {
+    // A goal's task begins with its planner's words, which may repeat what an author has reported.
+    if (item.goal.find("description") != nullptr)
+      text.erase(0, std::min(text.find("\n\n## Requirements that hold"), text.find("\n\n## The goal\n")));
+    text = without_framed_material(prompts::without_attachments(text));
+  }
+  text = without_words_of_ez(std::move(text));
   folded_ = folded_text(text);
   for (const std::string_view line : words_of(text, "\n")) {
     if (std::string folded = folded_text(line); !folded.empty() && folded.size() < kLeastQuoteBytes)

@@ -17,7 +17,9 @@ namespace ez::agents::checks {
 // adds.
 class AskedWords {
  public:
-  explicit AskedWords(const protocol::WorkItem& item);
+  // A change can be held to more than can excuse it: kWithMaterial leaves out only what ez adds.
+  enum class Scope { kExcusing, kWithMaterial };
+  explicit AskedWords(const protocol::WorkItem& item, Scope scope = Scope::kExcusing);
 
   // A few letters occur anywhere, so they count only as a whole line.
   [[nodiscard]] bool has(std::string_view quote) const;

@@ -285,6 +285,7 @@ void WorkJudge::report(protocol::TaskResult& result) {
   if (result.outcome != protocol::Outcome::kSucceeded) return;
   const bool has_review = probes_ && probes_->record && !result.commit.empty();
   checks::report_examination(last_, has_review ? &*probes_->record : nullptr, result);
+  if (probes_ && !has_review) result.evidence.set("needs_no_review", true);
   const Status same = is_as_judged(result.commit.empty() ? result.base : result.commit);
   if (same.ok() && last_.doubts.empty()) return;
   const Error why =

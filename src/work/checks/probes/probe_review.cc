@@ -12,7 +12,6 @@
 #include "checks/asked_changes.h"
 #include "checks/colleagues.h"
 #include "checks/reading/check_text.h"
-#include "checks/reading/folded_text.h"
 #include "checks/request.h"
 #include "prompts/prompts.h"
 #include "sandbox/files.h"
@@ -27,7 +26,8 @@ constexpr std::size_t kMaxDisputeBytes = 1'000;
 constexpr std::size_t kMaxRequestBytes = 16 * 1024;
 constexpr std::size_t kMaxFindingsText = 8 * 1024;
 constexpr std::size_t kMaxTriedOutput = 3 * 1024;
-constexpr std::size_t kLeastProbeQuote = 8;
+constexpr std::int64_t kFirstEarlierProbe = 101;  // above the numbers that a reviewer's trials get
+constexpr std::string_view kProbeHeader = "#!/bin/bash\nset -eo pipefail\n";
 
 // Without bounds: an answer that is too long is cut, which costs no further turn.
 constexpr std::string_view kSearchSchema = R"({
@@ -64,15 +64,25 @@ Finding placed_finding(const char* kind, std::string_view text, const Value& sai
   return finding;
 }
 
-bool is_quoted_from(std::string_view asked, std::string_view quoted) {
-  const std::string request = folded_text(asked);
-  const std::string quote = folded_text(quoted);
-  return !quote.empty() && quote.size() >= std::min(kLeastProbeQuote, request.size()) &&
-         contains(request, quote);
+std::string runnable_probe(const ProbeFinding& finding) {
+  return std::string(kProbeHeader) + finding.trial.script;
 }
 
-std::string runnable_probe(const ProbeFinding& finding) {
-  return "#!/bin/bash\nset -eo pipefail\n" + finding.trial.script;
+// Of a probe in evidence, which may have cut it. One that is lost fails, so that a person decides.
+std::string whole_probe_script(const Job& job, const Value& probe) {
+  const TemporaryFolder folder("probes");
+  const auto stored = [&]() -> Result<std::string> {
+    const std::string sha256(probe.string_or("sha256", ""));
+    if (folder.path().empty() || sha256.empty()) return std::string();
+    EZ_TRY(job.artifacts.fetch(sha256, folder.path() + "/script"));
+    EZ_ASSIGN(const auto file, open_beneath(folder.path(), "script"));
+    return read_all(file.get(), 2 * kMaxProbeBytes);
+  }();
+  if (stored.ok() && stored->starts_with(kProbeHeader))
+    return std::string(strip(std::string_view(*stored).substr(kProbeHeader.size())));
+  const std::string_view shown = probe.string_or("script", "");
+  const bool is_lost = shown.empty() || contains(shown, " bytes left out ");
+  return std::string(is_lost ? "echo 'the script of this probe is lost'; exit 1" : shown);
 }
 
 std::string dispute_name(const ProbeFinding& finding) { return finding.name() + ".dispute"; }
@@ -97,24 +107,30 @@ ProbeReview::ProbeReview(Workplace& place, Reviewer reviewer, const orchestratio
 
 Status ProbeReview::judge(const WorkChanges& changes, Examination& examination) {
   const std::string flags = flags_section(examination);
-  if (!record && flags.empty() && changes.paths(affects_behaviour).empty()) return {};
+  const Value::List& earlier = list_at(place_.item().conversation, "open_probes");
+  if (!record && flags.empty() && earlier.empty() && changes.paths(affects_behaviour).empty()) return {};
   const bool outdated = is_outdated(changes);
   if (outdated) record->reason = "its code was changed after the review";
   if (!record || (outdated && calls_ < rules_.rounds)) {
     const std::int64_t spent = record ? record->cost_microusd : 0;
     record.emplace().cost_microusd = spent;
+    probed_ = changes.work();
+    has_news_ = true;
+    trials_.emplace(place_, paths_, changes.base(), probed_, examination.work.process.duration);
+    for (std::size_t i = 0; i < std::min(earlier.size(), kMaxHandedInProbes); ++i) run_earlier(earlier[i]);
     if (const Status searched = search(changes, examination); !searched.ok())
       record->reason = searched.error().message();
     if (!record->answered) place_.log().note("not reviewed: " + record->reason);
-  } else if (record->answered) {
+  } else {
     run_again(changes, examination.work);
-    ask_again(changes, flag_answers_.contains(flags) ? "" : flags);
+    if (record->answered) ask_again(changes, flag_answers_.contains(flags) ? "" : flags);
   }
   if (place_.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during the review");
-  if (!record->answered) return {};
-  const auto answers = flag_answers_.find(flags);
-  record->asked =
-      settle_flags(place_.item(), answers == flag_answers_.end() ? Value() : answers->second, examination);
+  if (record->answered) {
+    const auto answers = flag_answers_.find(flags);
+    record->asked =
+        settle_flags(place_.item(), answers == flag_answers_.end() ? Value() : answers->second, examination);
+  }
   std::string details;
   for (const ProbeFinding& finding : record->findings) {
     if (!finding.is_open()) continue;
@@ -124,6 +140,23 @@ Status ProbeReview::judge(const WorkChanges& changes, Examination& examination) 
   if (!details.empty()) examination.details.insert(0, std::string(strip(details)) + "\n\n");
   examination.evidence.set("doubts", name_values(finding_texts(examination.doubts)));
   return {};
+}
+
+void ProbeReview::run_earlier(const Value& finding) {
+  const Value& probe = member_at(finding, "probe");
+  const Value& before = member_at(probe, "before");
+  const bool is_unmet = finding.string_or("kind", "") == "probe_unmet";
+  Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression", finding.string_or("text", ""),
+                                 finding, *place_.workspace().git(), probed_);
+  ProbeTrial trial;
+  trial.number = kFirstEarlierProbe + std::ssize(record->findings);
+  trial.script = whole_probe_script(place_.job(), probe);
+  trial.before = {static_cast<int>(before.int_or("status", -1)), std::string(before.string_or("output", ""))};
+  trial.after = trials_->repeat(trial.script, probed_);
+  if (trial.after.status == 0) return place_.log().note("an earlier probe passes now: " + claim.text);
+  place_.log().note("an earlier probe still fails: " + claim.text);
+  ++record->handed_in;
+  record->findings.push_back({std::move(claim), std::move(trial)});
 }
 
 bool ProbeReview::is_outdated(const WorkChanges& changes) const {
@@ -157,10 +190,7 @@ Status ProbeReview::search(const WorkChanges& changes, const Examination& examin
     return Error(Code::WrongState, "recorded runs have no reviewer");
   if (calls_++ >= rules_.rounds) return Error(Code::WrongState, "its code was changed too late");
   EZ_ASSIGN(const ReviewParts all, review_parts(*place_.workspace().git(), paths_, changes));
-  probed_ = changes.work();
-  has_news_ = true;
   record->rounds = calls_;
-  trials_.emplace(place_, paths_, changes.base(), probed_, examination.work.process.duration);
   record->unread = all.unread;
   if (!all.unread.empty()) record->reason = "the change is too large to be read whole";
   Status status;
@@ -221,8 +251,10 @@ Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& pr
 
 void ProbeReview::take_findings(const Value& answer, const std::string& commit) {
   const Git& git = *place_.workspace().git();
-  if (std::exchange(record->answered, true)) record->summary += " ";
-  record->summary += clipped(printable(answer.string_or("summary", "")), 2 * kMaxClaimLength);
+  const AskedWords request(place_.item(), AskedWords::Scope::kWithMaterial);
+  record->answered = true;
+  const std::string summary = clipped(printable(answer.string_or("summary", "")), 2 * kMaxClaimLength);
+  if (!contains(record->summary, summary)) record->summary += (record->summary.empty() ? "" : " ") + summary;
   for (const Value& note : list_at(answer, "notes")) {
     if (record->notes.size() < kMaxReviewNotes)
       record->notes.push_back(placed_finding("review_note", note.string_or("text", ""), note, git, commit));
@@ -240,12 +272,12 @@ void ProbeReview::take_findings(const Value& answer, const std::string& commit) 
     const bool is_unmet = trial.outcome == ProbeOutcome::kUnmet;
     if (!is_unmet && trial.outcome != ProbeOutcome::kRegression) continue;
     if (std::ranges::any_of(record->findings,
-                            [&](const auto& one) { return one.trial.number == trial.number; }))
+                            [&](const auto& one) { return one.trial.script == trial.script; }))
       continue;
     Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression",
                                    probe.string_or("claim", ""), probe, git, commit);
     if (claim.text.empty()) claim.text = "a probe fails";
-    if (!is_unmet || is_quoted_from(request_of(place_.item()), probe.string_or("quote", ""))) {
+    if (!is_unmet || request.has(probe.string_or("quote", ""))) {
       place_.log().note("finding: " + claim.text);
       record->findings.push_back({std::move(claim), trial});
     } else if (record->notes.size() < kMaxReviewNotes) {
@@ -320,12 +352,12 @@ void ProbeReview::ask_again(const WorkChanges& changes, const std::string& flags
   }
 }
 
-void ProbeReview::store_probes() const {
+void ProbeReview::store_probes() {
   if (!record || record->findings.empty()) return;
   const TemporaryFolder folder("probes");
   if (folder.path().empty()) return;
   const std::string path = folder.path() + "/text";
-  for (const ProbeFinding& finding : record->findings) {
+  for (ProbeFinding& finding : record->findings) {
     const ProbeTrial& trial = finding.trial;
     for (const auto& [suffix, text] : {std::pair(".sh", runnable_probe(finding)),
                                        {".before.txt", trial.before.output},
@@ -335,6 +367,7 @@ void ProbeReview::store_probes() const {
           written.ok() ? store_artifact("review/" + finding.name() + suffix, path, place_.job().artifacts)
                        : written.error();
       if (!stored.ok()) return place_.log().note("the probes were not kept: " + stored.error().message());
+      if (stored->name.ends_with(".sh")) finding.sha256 = stored->sha256;
       // Before the reviewer's own files, which may be too many.
       shares_.artifacts.insert(shares_.artifacts.begin(), *stored);
     }

@@ -25,12 +25,14 @@ class ProbeReview {
   // From now on no agent is asked.
   void end_rounds() { calls_ = hand_overs_ = rules_.rounds; }
   // Adds scripts and outputs to the shares.
-  void store_probes() const;
+  void store_probes();
 
   // Of the work that was judged last; nullopt: it needs no review. Whoever takes work back puts this back.
   std::optional<ReviewRecord> record;
 
  private:
+  // A finding that an earlier attempt has left open stays one while its probe fails.
+  void run_earlier(const Value& finding);
   // Whether the code has changed since the search, and not to fix a finding.
   [[nodiscard]] bool is_outdated(const WorkChanges& changes) const;
   [[nodiscard]] Status search(const WorkChanges& changes, const Examination& examination);

@@ -36,6 +36,7 @@ Value probe_finding_value(const ProbeFinding& finding, std::optional<bool> is_te
                          {"artifact", "review/" + finding.name() + ".sh"},
                          {"before", value_of(finding.trial.before)},
                          {"after", value_of(finding.trial.after)}});
+  if (finding.is_open() && !finding.sha256.empty()) probe.set("sha256", finding.sha256);
   if (!finding.dispute.empty()) probe.set("dispute", shortened(finding.dispute, max_text));
   Value value = review_finding_value(shown, finding.is_open() ? "review" : "note");
   value.set("probe", std::move(probe));
@@ -70,7 +71,7 @@ Value ReviewRecord::evidence(std::size_t room) const {
   if (!reason.empty()) out.set("reason", shortened(reason, 400));
   if (!agent_type.empty()) out.set("agent_type", agent_type);
   if (cost_microusd > 0) out.set("cost_microusd", cost_microusd);
-  if (!answered) return out;
+  if (!answered && findings.empty()) return out;
   out.set("rounds", rounds);
   out.set("summary", shortened(summary, 600));
   out.set("unread", name_values(unread));

@@ -13,7 +13,8 @@ struct ProbeFinding {
   ProbeTrial trial;          // `after` is its last failure
   std::string dispute = "";  // the author's reason
   bool fixed = false;
-  bool withdrawn = false;  // the reviewer has accepted the dispute
+  bool withdrawn = false;   // the reviewer has accepted the dispute
+  std::string sha256 = "";  // of its script, once that is stored
 
   [[nodiscard]] bool is_open() const { return !fixed && !withdrawn; }
   [[nodiscard]] std::string name() const { return "probe-" + std::to_string(trial.number); }
