@@ -176,7 +176,8 @@ std::string ProbeReview::search_prompt(const ReviewParts& all, const ReviewPart&
       "\n";
   if (!rules_.focus.empty()) out += "\nLook above all at: " + name_list(rules_.focus) + ".\n";
   out += request_section();
-  out += quoted_section(all.parts.size() == 1 ? "The change" : "Your part of the change", part.diff);
+  out += quoted_section(
+      all.parts.size() == 1 ? "The change" : "Your part of the change; others review the rest", part.diff);
   if (!all.others.empty()) out += quoted_section("Also changed", name_list(all.others));
   out += quoted_section("Some uses of the changed names", part.callers);
   return out + quoted_section("The check that ez ran",
@@ -215,8 +216,9 @@ Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& pr
                                const std::string& flags) {
   const auto try_probe = [this](const std::string& script, const Cancellation& cancel) {
     const ProbeTrial trial = trials_->attempt(script, cancel);
+    const bool differs = trial.outcome == ProbeOutcome::kPasses && trial.before.output != trial.after.output;
     return "Probe " + std::to_string(trial.number) + ", " + std::string(explanation_of(trial.outcome)) +
-           "\n" + trial.outputs(kMaxTriedOutput);
+           (differs ? ", but its two outputs differ\n" : "\n") + trial.outputs(kMaxTriedOutput);
   };
   ReviewerCall call{item_without_secrets(place_.job()), changes.work(), try_probe, record->cost_microusd};
   protocol::WorkItem& item = call.item;
