@@ -43,7 +43,7 @@ Status apply_work(Session& session, const Arguments& given, jobs::Applying apply
   request.network = network;
   if (check.ok() && !check->empty()) applying.allows_unchecked = true;
   EZ_TRY(jobs::apply_run(applying, run, [&](const std::string& commit) -> Status {
-    EZ_TRY(check);
+    if (!check.ok()) return check.error();
     request.verify = *check;
     return check_merge_commit(session, given, request, applying.repository, commit);
   }));
