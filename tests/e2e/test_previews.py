@@ -279,6 +279,12 @@ class Bounds(PreviewCase):
         greedy = {"run": "python3 -c 'taken = b\"x\" * (400 << 20)' && exec node product.js"}
         self.assertRegex(ez("preview", self.play("First", product=greedy), data=self.data).stderr, "(?i)PRODUCT_FAILED(?s:.*)memory")
 
+    def test_a_job_gets_the_memory_that_previews_may_have(self) -> None:
+        self.serve(previews={"memory_mb": 2100})
+        greedy = {"run": "python3 -c 'import signal; taken = b\"x\" * (2200 << 20); signal.pause()'"}
+        run = self.play("First", environment={"from": "repository", "product": greedy})
+        self.assertIn("allowed are 2100", ez("preview", run, data=self.data).stderr)
+
     def test_requests_are_bounded(self) -> None:
         self.serve(agents=0)
         worker = Worker(self.server, "one", 2, self.box.root / "workspaces").start()

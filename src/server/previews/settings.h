@@ -11,7 +11,7 @@ namespace ez::previews {
 struct Settings {
   std::string url;  // "https://*.previews.example.com"; empty: under localhost
   std::int64_t running = 8;
-  std::int64_t memory_mb = 2'048;
+  std::int64_t memory_mb = 4'096;
   std::int64_t idle_ms = 15 * 60'000;
   std::int64_t lifetime_ms = 8 * 3'600'000;
 

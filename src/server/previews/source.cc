@@ -50,7 +50,11 @@ std::string canonical_for(const core::Run& run, const orchestration::Task* model
     if (model->agent.type == "exec") task.agent.capabilities = model->agent.capabilities;
   }
   task.sandbox.network = task.sandbox.shared_ports = false;  // a list of hosts stays
-  task.sandbox.memory_mb = std::min(task.sandbox.memory_mb, static_cast<std::uint32_t>(settings.memory_mb));
+  // A job's limit is not in its definition: its worker sets it.
+  const bool has_own_limit = !task.environment || task.environment->find("from") == nullptr ||
+                             task.sandbox.memory_mb != plain->tasks.front().sandbox.memory_mb;
+  const auto most = static_cast<std::uint32_t>(settings.memory_mb);
+  task.sandbox.memory_mb = has_own_limit ? std::min(task.sandbox.memory_mb, most) : most;
   task.timeout.start_to_close_ms = settings.lifetime_ms + kPastLifetimeMs;
   return orchestration::to_canonical(workflow);
 }
