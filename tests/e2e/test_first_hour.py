@@ -117,8 +117,7 @@ class FirstHour(unittest.TestCase):
         guide = git(repository, "show", f"{view['branch']}:AGENTS.md")
         self.assertIn("| src | 1 |", guide)
         self.assertIn("unittest discover -s src", guide)
-        merge = re.search(r"(?m)^  git (merge \S+)", told).group(1).split()
-        git(repository, *merge)
+        self.ez(*re.search(r"(?m)^  ez (apply .*?)  ", told).group(1).split(), cwd=repository)
         self.assertTrue((repository / "AGENTS.md").exists())
 
     def test_changes_are_taken_along_when_that_is_asked_for(self):
