@@ -29,6 +29,7 @@ class ReviewScreenTest(DoCase):
     def test_waiting_work_is_read_sent_back_and_applied(self):
         self.assertIn("ez review r1", self.ez("do", FLAGGED + '; ! grep -q "test_shop.py:4: Say w[h]y" "$0" || echo WHY = 1 >> shop.py', status=1))
         self.assertRegex(self.ez("ps"), "r1 +do +needs review")
+        self.assertRegex(self.ez("review", status=1), "^r1 needs review")
         self.assertNotIn("conflict", self.ez("show"))
         self.assertIn("r1 needs review", self.ez("apply", status=3))
         self.assertRegex(self.ez("review", "r1", status=1), r"(?s)^r1 needs review: 3 files.* 4 \+ +self.assertEqual\(shop.TOTAL, 22\).*ez approve r1 change")

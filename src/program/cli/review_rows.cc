@@ -77,21 +77,21 @@ ReviewRows location_rows(const ReviewContent& review, const ReviewFinding& findi
 
 // The end of each output goes above the lines of code, so that one screen has all three. Gives what goes
 // below.
-ReviewRows add_probe_rows(ReviewRows& rows, const verdict::Probe& probe, std::size_t most) {
+ReviewRows add_probe_rows(ReviewRows& rows, const verdict::Probe& probe, bool is_fixed, std::size_t most) {
   ReviewRows below;
   const auto add = [&](const std::string& when, const verdict::ProbeRun& ran) {
     const std::string result = ran.status == 0 ? "passes" : "fails with status " + std::to_string(ran.status);
     std::vector<std::string> lines = split_ended(strip(ran.output), '\n');
     if (std::ssize(lines) > kProbeEndLines + 1) {
-      add_text_rows(below, {when + " the change, from the start:", "1"}, ran.output, most);
+      add_text_rows(below, {when + ", from the start:", "1"}, ran.output, most);
       lines.erase(lines.begin() + 1, lines.end() - kProbeEndLines);
       lines[0] = "…";
     }
-    add_text_rows(rows, {when + " the change, the probe " + result + ":", ran.status == 0 ? "32;1" : "31;1"},
+    add_text_rows(rows, {when + ", the probe " + result + ":", ran.status == 0 ? "32;1" : "31;1"},
                   lines.empty() ? "(no output)" : join_texts(lines, "\n"), most);
   };
-  add("Before", probe.before);
-  add("After", probe.after);
+  add("Before the change", probe.before);
+  add(is_fixed ? "Before the fix" : "After the change", probe.after);
   add_text_rows(rows, {"The author disputes it:", "1"}, probe.dispute, most);
   add_text_rows(below, {"The probe:", "1"}, probe.script, most);
   return below;
@@ -196,7 +196,9 @@ ReviewRows finding_rows(const ReviewContent& review, std::size_t index, std::siz
   const ReviewFinding& finding = review.findings[index];
   ReviewRows rows{finding_row(review, index)};
   if (!finding.subject.ends_with(finding.text)) rows.push_back({"   " + printable(finding.text)});
-  const ReviewRows below = finding.probe ? add_probe_rows(rows, *finding.probe, most) : ReviewRows();
+  const ReviewRows below = finding.probe
+                               ? add_probe_rows(rows, *finding.probe, finding.kind == "probe_fixed", most)
+                               : ReviewRows();
   std::size_t room = most * 2;
   for (const verdict::Location& location : finding.locations) {
     const ReviewRows lines = location_rows(review, finding, location);

@@ -9,6 +9,7 @@
 #include "cli/commands/commands.h"
 #include "cli/do_review.h"
 #include "cli/keyboard.h"
+#include "cli/latest_run.h"
 #include "cli/repository.h"
 #include "cli/review_screen.h"
 #include "cli/sarif.h"
@@ -59,8 +60,25 @@ Status check_review_options(const Arguments& given, bool of_run) {
   return {};
 }
 
+// What a bare `ez review` means in a clean working tree. Empty: the latest run here waits for nobody.
+std::string run_awaiting_review(Session& session, const Arguments& given) {
+  for (const char* option :
+       {"uncommitted", "message", "verify", "reviewer", "no-review", "budget", "sarif", "json"}) {
+    if (given.has(option)) return "";
+  }
+  const std::string top = repository_of(".");
+  if (top.empty() || !session.endpoint(given).ok()) return "";
+  if (const auto changed = changes_in(top, ""); !changed || !changed->empty()) return "";
+  const auto api = session.connect(given);
+  if (!api.ok()) return "";
+  const Result<Value> run = latest_run(**api);
+  const bool waits = run.ok() && run->string_or("finished_at", "").empty() &&
+                     member_at(*run, "verdict").string_or("outcome", "") == "needs_review";
+  return waits ? std::string(run->string_or("id", "")) : "";
+}
+
 Result<int> run_review(Session& session, const Arguments& given) {
-  const std::string name = given.text("CHANGE");
+  const std::string name = given.has("CHANGE") ? given.text("CHANGE") : run_awaiting_review(session, given);
   const bool of_run = parse_run_id(name).has_value();
   EZ_TRY(check_review_options(given, of_run));
   Value view = review_of_nothing();
@@ -102,31 +120,32 @@ Result<int> run_review(Session& session, const Arguments& given) {
 }  // namespace
 
 Command review_command() {
-  return {"review",
-          "Check anybody's change, and show the findings first",
-          "  ez review\n"
-          "  ez review feature -m 'Round totals once'\n"
-          "  ez review origin/main...HEAD --no-review --sarif ez.sarif\n"
-          "  ez review 482\n"
-          "  ez review r12\n",
-          {{"-m,--message", "TEXT", "what the change is meant to do, in place of its commit messages"},
-           {"--uncommitted", "", "only the uncommitted changes, even if there are none"},
-           {"--verify", "COMMAND", "the check, in place of the tests that are found"},
-           {"--reviewer", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
-           {"--no-review", "", "only the checks, without an agent"},
-           {"--budget", "USD", "the most that the reviewer may cost (3)"},
-           {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
-            true},
-           {"--sarif", "FILE", "also write the findings there, as SARIF 2.1.0"},
-           {"--plain", "", "text instead of the screen"},
-           {"--json", "", "the review as JSON"}},
-          {{"CHANGE",
-            "a run, branch, commit, range or pull request; without it, the uncommitted changes or else the "
-            "branch",
-            false}},
-          true,
-          run_review,
-          WhenIdle::kRead};
+  return {
+      "review",
+      "Check anybody's change, and show the findings first",
+      "  ez review\n"
+      "  ez review feature -m 'Round totals once'\n"
+      "  ez review origin/main...HEAD --no-review --sarif ez.sarif\n"
+      "  ez review 482\n"
+      "  ez review r12\n",
+      {{"-m,--message", "TEXT", "what the change is meant to do, in place of its commit messages"},
+       {"--uncommitted", "", "only the uncommitted changes, even if there are none"},
+       {"--verify", "COMMAND", "the check, in place of the tests that are found"},
+       {"--reviewer", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       {"--no-review", "", "only the checks, without an agent"},
+       {"--budget", "USD", "the most that the reviewer may cost (3)"},
+       {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
+        true},
+       {"--sarif", "FILE", "also write the findings there, as SARIF 2.1.0"},
+       {"--plain", "", "text instead of the screen"},
+       {"--json", "", "the review as JSON"}},
+      {{"CHANGE",
+        "a run, branch, commit, range or pull request; without it, the uncommitted changes, a waiting run "
+        "or the branch",
+        false}},
+      true,
+      run_review,
+      WhenIdle::kRead};
 }
 
 }  // namespace ez::cli
