@@ -72,8 +72,7 @@ std::string run_awaiting_review(Session& session, const Arguments& given) {
   const auto api = session.connect(given);
   if (!api.ok()) return "";
   const Result<Value> run = latest_run(**api);
-  const bool waits = run.ok() && run->string_or("finished_at", "").empty() &&
-                     member_at(*run, "verdict").string_or("outcome", "") == "needs_review";
+  const bool waits = run.ok() && run->bool_or("needs_review", false);
   return waits ? std::string(run->string_or("id", "")) : "";
 }
 
