@@ -67,9 +67,11 @@ std::string run_awaiting_review(Session& session, const Arguments& given) {
     if (given.has(option)) return "";
   }
   const std::string top = repository_of(".");
-  if (top.empty() || !session.endpoint(given).ok()) return "";
+  if (top.empty()) return "";
   if (const auto changed = changes_in(top, ""); !changed || !changed->empty()) return "";
-  const auto api = session.connect(given);
+  Session reader(session.ports, session.out, session.err);
+  reader.when_idle = WhenIdle::kRead;
+  const auto api = reader.connect(given);
   if (!api.ok()) return "";
   const Result<Value> run = latest_run(**api);
   const bool waits = run.ok() && run->bool_or("needs_review", false);
