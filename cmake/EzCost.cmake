@@ -9,7 +9,7 @@ set(EZ_HOT
   orchestration/dag.cc orchestration/graph.cc orchestration/rank.cc orchestration/labels.cc orchestration/vote.cc
   orchestration/selection/*.cc orchestration/inputs.cc orchestration/definition.cc orchestration/check_rules.cc
   orchestration/goal/goal.cc orchestration/goal/edits.cc orchestration/goal/course.cc orchestration/goal/expansion.cc
-  orchestration/goal/stored_goal.cc
+  orchestration/goal/stored_goal.cc orchestration/goal/bookkeeping.cc orchestration/goal/verification.cc
   orchestration/conversation_rules.cc source_tree.cc source_yaml.cc tree_builder.cc
   queue/embedded/*.cc queue/message.cc queue/topic.cc queue/manager_bus.cc
   models/gateway/answer.cc models/gateway/call.cc models/gateway/gateway.cc models/gateway/gatherer.cc

@@ -124,7 +124,7 @@ std::vector<std::uint32_t> ended_steps(const Run& run) {
 }  // namespace
 
 Status open_goal(const Context& context, Run& run, const Value& earlier) {
-  EZ_ASSIGN(goals::Goal goal, goals::start_goal(run.definition(), earlier, moment_of(run, context.now_ms)));
+  EZ_ASSIGN(goals::Goal goal, goals::start_goal(run.definition(), earlier, moment_of(run, context)));
   run.goal = std::make_shared<const goals::Goal>(std::move(goal));
   EZ_ASSIGN(run.workflow, expanded_version(run));
   return {};
@@ -149,6 +149,12 @@ void intern_goal_classes(State& state, Run& run) {
 
 goals::Moment moment_of(const Run& run, std::int64_t now_ms) {
   return {run.head.empty() ? run.start_commit : run.head, now_ms, !run.merge_queue.empty()};
+}
+
+goals::Moment moment_of(const Run& run, const Context& context) {
+  goals::Moment moment = moment_of(run, context.now_ms);
+  moment.long_goal = context.semantics >= kLongGoalSemantics;
+  return moment;
 }
 
 const goals::Step* step_of(const Run& run, std::uint32_t index) {
@@ -180,7 +186,7 @@ std::optional<TaskError> judge_goal_attempt(const Context& context, Run& run, st
   }
   if (result.outcome() != pb::ReportResult::SUCCEEDED) return std::nullopt;
   const Value output = parsed_or_null(result.output().empty() ? result.output_whole() : result.output());
-  const auto refusal = goals::judge_output(*run.goal, index, output, moment_of(run, context.now_ms));
+  const auto refusal = goals::judge_output(*run.goal, index, output, moment_of(run, context));
   if (!refusal) return std::nullopt;
   return TaskError{std::string(refusal->error.name()), refusal->error.message(), refusal->final};
 }
@@ -198,7 +204,7 @@ bool advance_goal(Context& context, Run& run) {
   const std::vector<std::uint32_t> ended = ended_steps(run);
   if (ended.empty() && !run.goal->due) return false;
   goals::Goal goal = *run.goal;
-  const goals::Moment moment = moment_of(run, context.now_ms);
+  const goals::Moment moment = moment_of(run, context);
   for (const std::uint32_t index : ended) {
     if (goal.steps[index].outcome != goals::Outcome::kOpen) continue;  // a plan has just dropped it
     note_effort(context.state, run, index);

@@ -24,6 +24,7 @@ namespace goals = orchestration::goals;
 void intern_goal_classes(State& state, Run& run);
 
 [[nodiscard]] goals::Moment moment_of(const Run& run, std::int64_t now_ms);
+[[nodiscard]] goals::Moment moment_of(const Run& run, const Context& context);
 // Null for a task of another run, and for those of `publish`.
 [[nodiscard]] const goals::Step* step_of(const Run& run, std::uint32_t index);
 // Whether the tasks that depend on this one may begin. In a goal they wait for the planner when it has

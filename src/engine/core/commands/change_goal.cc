@@ -17,8 +17,8 @@ Status apply_change_goal(Context& context, const pb::ChangeGoal& command) {
     context.effects.reply.said = static_cast<std::uint32_t>(goal.wishes.size());
   } else {
     EZ_ASSIGN(const Value edits, parse_json(command.edits()));
-    const auto lines = goals::edit_by_hand(goal, edits, command.principal(), command.text(),
-                                           moment_of(*run, context.now_ms));
+    const auto lines =
+        goals::edit_by_hand(goal, edits, command.principal(), command.text(), moment_of(*run, context));
     if (!lines.ok()) return lines.error();
   }
   set_goal(context, *run, std::move(goal));

@@ -10,7 +10,8 @@ namespace ez::orchestration::goals {
 struct Moment {
   std::string head;  // of the run's branch; empty: not known yet
   std::int64_t now_ms = 0;
-  bool merging = false;  // changes are on their way to the branch
+  bool merging = false;   // changes are on their way to the branch
+  bool long_goal = true;  // false in a log before semantics 11
 };
 
 // `earlier`: continuation() of the goal that this one goes on with; null: none. It may also have a person's
