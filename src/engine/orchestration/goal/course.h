@@ -43,6 +43,7 @@ struct Ending {
   Outcome outcome = Outcome::kDone;
   Value output;
   std::string landed;  // the commit on which its merge has run its check; empty: it merged nothing
+  Value sampled;       // `requirements` of that merge's evidence
   bool clean = true;   // that check saw no files that a fresh checkout lacks
   bool strict = true;  // false in a log before semantics 9, which ignores what that added to outputs
   std::string code;    // of its error

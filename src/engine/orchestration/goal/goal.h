@@ -67,6 +67,10 @@ struct Requirement {
   bool set_aside = false;
   bool has_held = false;
   bool awaits_verdict = false;  // its task is done, but no merge has run the check
+  bool awaits_repair = false;   // it is broken, and the planner is not asked yet (repairs.h)
+  bool passed_alone = false;    // its check has, with a product and files of its own
+  std::int64_t repairs = 0;
+  std::int64_t outdated_steps = 0;  // so many steps had been added before a merge last told of it
   Index check_step = kNone;
   std::int64_t renewals = 0;  // checks after the first
   std::int64_t rewrites = 0;  // those of them that replaced an accepted one
@@ -79,6 +83,7 @@ struct Requirement {
 struct Milestone {
   std::string id;
   std::string title;
+  bool checked = false;  // it was reached, and all checks were run for that
 };
 
 struct Step {
@@ -97,6 +102,8 @@ struct Step {
   std::vector<Index> requirements;
   std::vector<Index> checks;  // of work: the step that has the check of each of its requirements
   bool review = false;
+  bool repairs = false;  // of work: it repairs what the merge of its dependency broke
+  bool alone = false;    // of a verification: no checks share a product
   std::int64_t candidates = 0;
   std::int64_t budget_microusd = 0;
   std::int64_t questions = 0;
@@ -139,6 +146,8 @@ struct Goal {
   std::vector<std::string> agents;  // that its tasks may have; never empty
   std::string planner;
   bool publishes = false;
+  bool samples = false;  // a merge runs a share of the checks; false in a goal from before semantics 11
+  std::string recorded;  // a digest of the states for which the final record was last begun
   std::vector<Milestone> milestones;
   std::vector<Requirement> requirements;
   std::vector<Step> steps;

@@ -25,6 +25,10 @@ void members(auto& io, Is<Requirement> auto& it) {
   io("set_aside", it.set_aside);
   io("has_held", it.has_held);
   io("awaits_verdict", it.awaits_verdict);
+  io("awaits_repair", it.awaits_repair);
+  io("passed_alone", it.passed_alone);
+  io("repairs", it.repairs);
+  io("outdated_steps", it.outdated_steps);
   io("check_step", it.check_step);
   io("renewals", it.renewals);
   io("rewrites", it.rewrites);
@@ -37,6 +41,7 @@ void members(auto& io, Is<Requirement> auto& it) {
 void members(auto& io, Is<Milestone> auto& it) {
   io("id", it.id);
   io("title", it.title);
+  io("checked", it.checked);
 }
 
 void members(auto& io, Is<Step> auto& it) {
@@ -55,6 +60,8 @@ void members(auto& io, Is<Step> auto& it) {
   io("requirements", it.requirements);
   io("checks", it.checks);
   io("review", it.review);
+  io("repairs", it.repairs);
+  io("alone", it.alone);
   io("candidates", it.candidates);
   io("budget_microusd", it.budget_microusd);
   io("questions", it.questions);
@@ -95,6 +102,8 @@ void members(auto& io, Is<Goal> auto& it) {
   io("agents", it.agents);
   io("planner", it.planner);
   io("publishes", it.publishes);
+  io("samples", it.samples);
+  io("recorded", it.recorded);
   io("milestones", it.milestones);
   io("requirements", it.requirements);
   io("steps", it.steps);
