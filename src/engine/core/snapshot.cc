@@ -106,6 +106,26 @@ Status encode(const Spending& spending, Encoder& encoder) {
   return {};
 }
 
+Status encode(const LateSessions& sessions, Encoder& encoder) {
+  for (const auto& [key, late] : sessions) {
+    pb::Item item;
+    pb::LateSessionRecord& out = *item.mutable_late_session();
+    out.set_run(key.first.value);
+    out.set_task(key.second);
+    out.set_fence(late.fence.value);
+    out.mutable_artifact()->set_name(late.artifact.name);
+    out.mutable_artifact()->set_sha256(late.artifact.sha256);
+    out.mutable_artifact()->set_size(late.artifact.size);
+    EZ_TRY(encoder.add(item));
+  }
+  return {};
+}
+
+void decode(const pb::LateSessionRecord& in, State& state) {
+  state.late_sessions[{RunId{in.run()}, in.task()}] = {
+      Fence{in.fence()}, {in.artifact().name(), in.artifact().sha256(), in.artifact().size()}};
+}
+
 void decode(const pb::SetSpendingLimit& in, State& state) {
   state.spending.limits[{in.person(), in.client()}] = {in.microusd(), in.period_ms()};
 }
@@ -193,6 +213,9 @@ class Decoder {
       case pb::Item::kSpending:
         decode(item.spending(), state_);
         break;
+      case pb::Item::kLateSession:
+        decode(item.late_session(), state_);
+        break;
       case pb::Item::kRate:
         put_rate(state_, item.rate().key(), item.rate().full_us());
         break;
@@ -278,6 +301,7 @@ Frozen freeze(const State& state) {
   frozen.cost_totals = state.cost_totals;
   frozen.experience = state.experience;
   frozen.spending = state.spending;
+  frozen.late_sessions = state.late_sessions;
   for (const auto& [name, id] : state.namespace_ids) {
     const Namespace& owner = state.namespaces[id];
     // One that a workflow names comes back with it.
@@ -351,6 +375,7 @@ Status encode_snapshot(const Frozen& frozen, const std::function<Status(std::str
     EZ_TRY(encoder.add(item));
   }
   EZ_TRY(encode(frozen.spending, encoder));
+  EZ_TRY(encode(frozen.late_sessions, encoder));
   if (!frozen.experience.empty()) {
     pb::Item item;
     encode_experience(frozen.experience, *item.mutable_experience());

@@ -37,6 +37,7 @@ struct Frozen {
   CostTable cost_totals;
   Experience experience;
   Spending spending;
+  LateSessions late_sessions;
   std::map<std::uint64_t, Cow<RunPage>> pages;
 };
 

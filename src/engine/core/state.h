@@ -136,6 +136,13 @@ struct Spending {
   std::map<Spender, Cow<SpentByHour>> spent;
 };
 
+// The session of an attempt that was still running when its goal ended (core/take_over.h).
+struct LateSession {
+  Fence fence;
+  Artifact artifact;  // without a hash until its worker reports
+};
+using LateSessions = std::map<std::pair<RunId, std::uint32_t>, LateSession>;  // by run and task
+
 struct RunPage {
   static constexpr std::uint64_t kRuns = 128;
   std::array<Cow<Run>, kRuns> runs;
@@ -179,6 +186,7 @@ class State {
   CostTable cost_totals;  // by namespace, model and key
   Experience experience;
   Spending spending;
+  LateSessions late_sessions;
 
   // ---- derived: rebuilt from the above ----
   std::map<std::string, NamespaceId> namespace_ids;

@@ -14,12 +14,14 @@ struct Moment {
   bool long_goal = true;  // false in a log before semantics 11
 };
 
-// `earlier`: continuation() of the goal that this one goes on with; null: none. It may also have a person's
-// `edits` and their `reason`. Errors: PLAN_INVALID.
+// `earlier`: continuation() or whole_continuation() of the goal that this one goes on with; null: none. It
+// may also have a person's `edits` and their `reason`. Errors: PLAN_INVALID.
 [[nodiscard]] Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Moment& moment);
 // What a new run needs to go on with a goal that has ended: its requirements, the wishes that were left
 // unplanned, and one more wish unless that has no text.
 [[nodiscard]] Value continuation(const Goal& goal, const Wish& wish);
+// The same with all its steps, as the member `goal` (reopening.h).
+[[nodiscard]] Value whole_continuation(Goal reopened, const Wish& wish);
 
 // Errors: WRONG_STATE when the goal is ending; PLAN_INVALID, after which `goal` is to be thrown away.
 [[nodiscard]] Status add_wish(Goal& goal, Wish wish);

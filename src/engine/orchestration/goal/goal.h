@@ -142,6 +142,12 @@ struct Change {
   std::vector<std::string> lines;
 };
 
+// A run whose steps this goal has taken over, with their ids and indexes.
+struct EarlierRun {
+  std::string id;
+  std::string traceparent;  // by which a worker finds its sessions
+};
+
 struct Goal {
   std::vector<std::string> agents;  // that its tasks may have; never empty
   std::string planner;
@@ -153,8 +159,10 @@ struct Goal {
   std::vector<Step> steps;
   std::vector<Wish> wishes;
   std::vector<Change> changes;
-  std::vector<Reason> reasons;  // for the next round
-  std::vector<Reason> round;    // of the round that is under way
+  std::vector<EarlierRun> earlier_runs;  // the newest last
+  std::int64_t earlier_microusd = 0;     // what all earlier runs have cost
+  std::vector<Reason> reasons;           // for the next round
+  std::vector<Reason> round;             // of the round that is under way
   std::int64_t rounds = 0;
   std::int64_t idle_rounds = 0;   // in a row after which no requirement held for the first time
   std::int64_t quiet_rounds = 0;  // of any kind since one did

@@ -98,6 +98,11 @@ void members(auto& io, Is<Change> auto& it) {
   io("lines", it.lines);
 }
 
+void members(auto& io, Is<EarlierRun> auto& it) {
+  io("id", it.id);
+  io("traceparent", it.traceparent);
+}
+
 void members(auto& io, Is<Goal> auto& it) {
   io("agents", it.agents);
   io("planner", it.planner);
@@ -109,6 +114,8 @@ void members(auto& io, Is<Goal> auto& it) {
   io("steps", it.steps);
   io("wishes", it.wishes);
   io("changes", it.changes);
+  io("earlier_runs", it.earlier_runs);
+  io("earlier_microusd", it.earlier_microusd);
   io("reasons", it.reasons);
   io("round", it.round);
   io("rounds", it.rounds);

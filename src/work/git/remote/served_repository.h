@@ -32,6 +32,7 @@ struct LeasedWork {
   std::vector<TaskBranch> merge_branches;   // of the changes that it may land
   std::vector<std::string> queued_commits;  // all that a candidate merges, or a follow-up continues
   std::string task;
+  std::vector<std::string> earlier_runs = {};  // whose attempts at that task it may continue
 };
 
 // As RecordLanding, with the branch.
