@@ -123,7 +123,7 @@ std::vector<std::uint32_t> ended_steps(const Run& run) {
 
 }  // namespace
 
-Status open_goal(const Context& context, Run& run, const Value& earlier) {
+Status open_goal(const Context& context, Run& run, const Value& earlier, const Value&) {
   EZ_ASSIGN(goals::Goal goal, goals::start_goal(run.definition(), earlier, moment_of(run, context)));
   run.goal = std::make_shared<const goals::Goal>(std::move(goal));
   EZ_ASSIGN(run.workflow, expanded_version(run));

@@ -16,8 +16,10 @@ class ReportResult;
 
 namespace goals = orchestration::goals;
 
-// For a run of a workflow with `goal` that has no tasks yet. `earlier` as in goals::start_goal().
-[[nodiscard]] Status open_goal(const Context& context, Run& run, const Value& earlier);
+// For a run of a workflow with `goal` that has no tasks yet. `earlier` as in goals::start_goal(),
+// `sources` as in goals::start_sync().
+[[nodiscard]] Status open_goal(const Context& context, Run& run, const Value& earlier,
+                               const Value& sources = {});
 // The same for a run that is read.
 [[nodiscard]] Status restore_goal(Run& run, const std::string& stored);
 // After either, before the run becomes a live one.

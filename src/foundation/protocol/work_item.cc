@@ -72,6 +72,7 @@ void describe_workspace(Io& io, Item& workspace) {
   io.text("run_head", workspace.run_head, unset);
   io.number("run_created_ms", workspace.run_created_ms, 0, kAny, unset);
   io.text("key", workspace.key);
+  io.flag("of_goal", workspace.of_goal, Unset::kLeftOut);
   if (Io::kReads || !workspace.repositories.empty())
     io.texts("repositories", workspace.repositories, kMaxListed);
 }

@@ -150,6 +150,7 @@ struct WorkItem {
     std::int64_t run_created_ms = 0;        // tells runs of one number apart; 0: an older server
     std::string key;                        // opens the repository at the server; ends with the lease
     std::vector<std::string> repositories;  // of a run on several: those that the task may change
+    bool of_goal = false;  // work goes on from run_head, whatever a person does with run_branch
   } workspace;
   struct {
     std::string branch;

@@ -189,6 +189,8 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
       return end_work(goal, index, ending);
     case Role::kVerify:
       return end_verification(goal, index, ending, moment);
+    case Role::kSync:
+      return;
     case Role::kRecord:
       return end_record(goal, index, ending);
   }

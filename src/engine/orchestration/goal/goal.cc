@@ -178,7 +178,7 @@ std::string_view to_text(Standing standing) {
 }
 
 std::string_view to_text(Role role) {
-  constexpr std::string_view kNames[] = {"plan", "approve", "check", "work", "verify", "record"};
+  constexpr std::string_view kNames[] = {"plan", "approve", "check", "work", "verify", "record", "sync"};
   return kNames[static_cast<int>(role)];
 }
 

@@ -36,7 +36,7 @@ inline constexpr Index kNone = UINT32_MAX;
 
 // The numbers of these are stored.
 enum class Standing : std::uint8_t { kOpen, kHolds, kBroken, kUncheckable, kWaived, kDropped };
-enum class Role : std::uint8_t { kPlan, kApprove, kCheck, kWork, kVerify, kRecord };
+enum class Role : std::uint8_t { kPlan, kApprove, kCheck, kWork, kVerify, kRecord, kSync };
 enum class Outcome : std::uint8_t { kOpen, kDone, kFailed, kDropped };
 enum class WishState : std::uint8_t { kPending, kProposed, kAccepted, kRejected, kFailed };
 // Why no more work is planned.
@@ -148,6 +148,27 @@ struct EarlierRun {
   std::string traceparent;  // by which a worker finds its sessions
 };
 
+// A branch on which people commit while the goal runs (sync.h).
+struct Source {
+  std::string kind;             // "branch": the run's; "earlier": of a run that it continues; "base"
+  std::string name;             // of a base that nobody has looked up yet: "HEAD"
+  std::int64_t created_ms = 0;  // of the earlier run
+  std::string merged;           // its commit that was merged last
+  std::string refused;          // its commit whose merge failed last
+  std::int64_t failures = 0;    // of merges in a row
+  std::string problem;          // why the goal may lack commits of it
+};
+
+struct Sync {
+  std::vector<Source> sources;
+  Index first = kNone;          // the step at the start, for which all work waits
+  std::int64_t milestones = 0;  // that were reached when the last step began
+  std::int64_t progress = 0;    // a count that grows with each ended plan and task, at that time
+  std::int64_t steps = 0;       // since that count has changed
+  bool idle = false;            // nothing else ran when the last step began
+  bool due = false;             // a source is known to have new commits
+};
+
 struct Goal {
   std::vector<std::string> agents;  // that its tasks may have; never empty
   std::string planner;
@@ -159,6 +180,7 @@ struct Goal {
   std::vector<Step> steps;
   std::vector<Wish> wishes;
   std::vector<Change> changes;
+  Sync sync;
   std::vector<EarlierRun> earlier_runs;  // the newest last
   std::int64_t earlier_microusd = 0;     // what all earlier runs have cost
   std::vector<Reason> reasons;           // for the next round

@@ -103,6 +103,26 @@ void members(auto& io, Is<EarlierRun> auto& it) {
   io("traceparent", it.traceparent);
 }
 
+void members(auto& io, Is<Source> auto& it) {
+  io("kind", it.kind);
+  io("name", it.name);
+  io("created_ms", it.created_ms);
+  io("merged", it.merged);
+  io("refused", it.refused);
+  io("failures", it.failures);
+  io("problem", it.problem);
+}
+
+void members(auto& io, Is<Sync> auto& it) {
+  io("sources", it.sources);
+  io("first", it.first);
+  io("milestones", it.milestones);
+  io("progress", it.progress);
+  io("steps", it.steps);
+  io("idle", it.idle);
+  io("due", it.due);
+}
+
 void members(auto& io, Is<Goal> auto& it) {
   io("agents", it.agents);
   io("planner", it.planner);
@@ -114,6 +134,7 @@ void members(auto& io, Is<Goal> auto& it) {
   io("steps", it.steps);
   io("wishes", it.wishes);
   io("changes", it.changes);
+  io("sync", it.sync);
   io("earlier_runs", it.earlier_runs);
   io("earlier_microusd", it.earlier_microusd);
   io("reasons", it.reasons);
@@ -131,7 +152,7 @@ void members(auto& io, Is<Goal> auto& it) {
 }
 
 constexpr Standing last_of(Standing) { return Standing::kDropped; }
-constexpr Role last_of(Role) { return Role::kRecord; }
+constexpr Role last_of(Role) { return Role::kSync; }
 constexpr Outcome last_of(Outcome) { return Outcome::kDropped; }
 constexpr WishState last_of(WishState) { return WishState::kFailed; }
 constexpr Stop last_of(Stop) { return Stop::kInterrupted; }
@@ -217,7 +238,8 @@ bool has_sound_indexes(const Goal& goal) {
   const auto sound_requirement = [&](const Requirement& requirement) {
     return in(requirement.milestone, goal.milestones) && in(requirement.check_step, goal.steps);
   };
-  return !goal.agents.empty() && std::ranges::all_of(goal.steps, sound_step) &&
+  return !goal.agents.empty() && in(goal.sync.first, goal.steps) &&
+         std::ranges::all_of(goal.steps, sound_step) &&
          std::ranges::all_of(goal.requirements, sound_requirement) &&
          std::ranges::all_of(goal.wishes, [&](const Wish& wish) { return in(wish.step, goal.steps); });
 }

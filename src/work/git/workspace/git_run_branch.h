@@ -23,14 +23,16 @@ struct RunOrigin {
   std::string head;             // of the branch after the last merge, as the server knows it; empty: none yet
   std::string base;             // where it begins; empty: HEAD of the working tree that was named
   std::int64_t created_ms = 0;  // of the run; 0: not known, then `branch` is this run's
+  bool of_goal = false;         // goal_branch.h applies
 };
 
 struct RunBranch {
   std::string name;
-  std::string head;     // empty: there is no such branch yet
-  bool moved = false;   // name is not origin.branch
-  bool barred = false;  // a branch `ez` is in the way of all ez/…
-  bool taken = false;   // there is a branch ez/<run>, so none can be below it
+  std::string head;      // empty: there is no such branch yet
+  bool moved = false;    // name is not origin.branch
+  bool barred = false;   // a branch `ez` is in the way of all ez/…
+  bool taken = false;    // there is a branch ez/<run>, so none can be below it
+  bool differs = false;  // `head` is a goal's, and the branch is at another commit
 };
 
 // GIT_FAILED.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "git/workspace/git.h"
+#include "git/workspace/git_run_branch.h"
 
 namespace ez::agents {
 
@@ -18,6 +19,7 @@ struct Landing {
   std::string head;
   std::string task;
   std::vector<std::string> task_branches;  // see drop_merged_branches()
+  RunOrigin origin = {};                   // of a goal, `before` is its head (goal_branch.h)
 };
 
 // Puts the head on the run's record; an empty one takes that back. LEASE_STALE.

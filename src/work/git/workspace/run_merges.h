@@ -29,9 +29,10 @@ struct MergedTask {
 
 struct RunMerge {
   std::string task;
-  std::string commit;  // the merge
-  std::string before;  // its first parent: the branch before it
-  std::string work;    // its second parent
+  std::string commit;      // the merge
+  std::string before;      // its first parent: the branch before it
+  std::string work;        // its second parent
+  bool of_people = false;  // a goal has merged commits that are not its work
 };
 
 struct RunMerges {

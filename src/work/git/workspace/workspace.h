@@ -70,7 +70,10 @@ struct WorkspaceRequest {
   std::optional<Git> git = std::nullopt;  // the repository, where it has been opened for this request already
   std::optional<WorkspaceStart> start = std::nullopt;  // likewise: what find_start() has just said
   const Cancellation* cancel = nullptr;                // ends the wait of create() for a worktree
-  [[nodiscard]] RunOrigin origin() const { return {run, run_branch, run_head, base, run_created_ms}; }
+  bool of_goal = false;
+  [[nodiscard]] RunOrigin origin() const {
+    return {run, run_branch, run_head, base, run_created_ms, of_goal};
+  }
 };
 
 // What a workspace may stand on: an environment whose folder become_ground() has filled. The workspace begins
@@ -219,7 +222,9 @@ struct MergeRequest {
   // Asked first about a conflict. Nullopt: it is none for rules.
   std::function<Result<std::optional<Settlement>>(const Git& git, const MergeProblem& problem)> settle = {};
   const Cancellation* cancel = nullptr;  // ends the wait for other merges
-  [[nodiscard]] RunOrigin origin() const { return {run, into, run_head, base, run_created_ms}; }
+  bool of_goal = false;
+  bool of_people = false;  // `commit` is no work of the run
+  [[nodiscard]] RunOrigin origin() const { return {run, into, run_head, base, run_created_ms, of_goal}; }
 };
 
 // A merge commit, before the branch moves to it.
