@@ -32,6 +32,7 @@ CostKey cost_key(const State& state, const Lease& lease, CostSource source, Cost
 
 void add_cost(Context& context, Run& run, CostKey key, CostSum sum) {
   sum.microusd = std::clamp<std::int64_t>(sum.microusd, 0, kMaxCost - run.cost_microusd);
+  sum.unconfirmed_microusd = std::clamp<std::int64_t>(sum.unconfirmed_microusd, 0, sum.microusd);
   run.cost_microusd += sum.microusd;
   if (!run.costs) run.costs = Cow<CostTable>(CostTable());
   // What a child cost is in the totals already, by its own lines.
@@ -124,15 +125,25 @@ std::int64_t may_cost(const Run& run, const Lease& lease) {
   return lease.reserve_microusd + lendable(run, lease);
 }
 
-void add_child_cost(Context& context, Run& run, std::uint32_t task, RunId child, std::int64_t microusd) {
+void add_child_cost(Context& context, Run& run, std::uint32_t task, const Run& child) {
+  const std::int64_t microusd = child.cost_microusd + child.reserved_microusd;
   if (microusd <= 0) return;
   CostKey key;
   key.task = task;
-  key.model = to_text(child);
+  key.model = to_text(child.id);
   key.source = CostSource::kChild;
   CostSum sum;
   sum.microusd = microusd;
+  if (context.semantics >= kLongGoalSemantics)
+    sum.unconfirmed_microusd = unconfirmed_cost(child) + child.reserved_microusd;
   add_cost(context, run, std::move(key), sum);
+}
+
+std::int64_t unconfirmed_cost(const Run& run) {
+  if (!run.costs) return 0;
+  std::int64_t microusd = 0;
+  for (const auto& [key, sum] : *run.costs) microusd += unconfirmed_part(key, sum);
+  return microusd;
 }
 
 bool needs_reserve(const Run& run, const Task& task) {
@@ -277,6 +288,8 @@ void forfeit_reserve(Context& context, Run& run, Lease lease) {
   if (run.budget_microusd == 0 || lease.reserve_microusd <= 0) return;
   free_reserve(context, run, lease);
   if (lease.metered) return;  // what it spent is known
+  const auto agent = context.state.agents.find(lease.agent);
+  if (agent != context.state.agents.end() && agent->second.metered) return;  // it had not made a call yet
   CostSum sum;
   sum.microusd = lease.reserve_microusd;
   add_cost(context, run, cost_key(context.state, lease, CostSource::kUnsettled), sum);

@@ -70,8 +70,11 @@ void charge_extra_usage(Context& context, Run& run, Lease& lease, CostKey key, C
 // The child's budget has grown by so much. Gives the parent; null: it has none with a budget.
 Run* reserve_with_parent(Context& context, const Run& run, std::int64_t microusd);
 
-// A run that this task had started has cost so much.
-void add_child_cost(Context& context, Run& run, std::uint32_t task, RunId child, std::int64_t microusd);
+// A run that this task had started is over. What it still reserves counts as spent.
+void add_child_cost(Context& context, Run& run, std::uint32_t task, const Run& child);
+
+// The part of the run's cost that is an upper bound: calls and agents that were lost.
+[[nodiscard]] std::int64_t unconfirmed_cost(const Run& run);
 
 // Warns once when cost has passed the run's mark.
 void warn_of_cost(Context& context, Run& run);

@@ -11,6 +11,7 @@ void CostSum::add(const CostSum& other) {
   output_tokens += other.output_tokens;
   microusd += other.microusd;
   subscription_microusd += other.subscription_microusd;
+  unconfirmed_microusd += other.unconfirmed_microusd;
 }
 
 void add_cost_line(CostTable& table, std::size_t limit, CostKey key, const CostSum& sum) {
@@ -26,6 +27,10 @@ void add_cost_line(CostTable& table, std::size_t limit, CostKey key, const CostS
     found = table.try_emplace(std::move(key)).first;
   }
   found->second.add(sum);
+}
+
+std::int64_t unconfirmed_part(const CostKey& key, const CostSum& sum) {
+  return key.source == CostSource::kUnsettled ? sum.microusd : sum.unconfirmed_microusd;
 }
 
 std::string_view to_text(CostSource source) {

@@ -42,6 +42,7 @@ struct CostSum {
   std::uint64_t output_tokens = 0;
   std::int64_t microusd = 0;
   std::int64_t subscription_microusd = 0;  // the list price of what a plan includes
+  std::int64_t unconfirmed_microusd = 0;   // read it with unconfirmed_part()
   void add(const CostSum& other);
 };
 
@@ -52,6 +53,9 @@ inline constexpr std::size_t kMaxRunCosts = 20'000;
 inline constexpr std::size_t kMaxCostTotals = 2'000;
 
 void add_cost_line(CostTable& table, std::size_t limit, CostKey key, const CostSum& sum);
+
+// The part of a line's cost that is an upper bound, because no provider's answer has confirmed it.
+[[nodiscard]] std::int64_t unconfirmed_part(const CostKey& key, const CostSum& sum);
 
 // "gateway", "agent", "unsettled", "child", "subscription", "extra_usage".
 [[nodiscard]] std::string_view to_text(CostSource source);

@@ -1,5 +1,6 @@
 #include "core/view.h"
 
+#include "core/budget.h"
 #include "core/view_number.h"
 
 namespace ez::core {
@@ -23,6 +24,7 @@ Value line_of(const CostKey& key, const CostSum& sum) {
                         {"source", Value(to_text(key.source))},
                         {"replayed", Value(key.replayed)}});
   put_sum(line, sum);
+  line.set("unconfirmed_microusd", unconfirmed_part(key, sum));
   return line;
 }
 
@@ -51,6 +53,7 @@ Value costs_view(const Run& run) {
       {"items", Value(std::move(lines))}});
   all.subscription_microusd = run.subscription_microusd;
   put_sum(view, all);
+  view.set("unconfirmed_microusd", unconfirmed_cost(run));
   view.set("extra_usage_microusd", run.extra_usage_microusd);
   return view;
 }
@@ -58,14 +61,16 @@ Value costs_view(const Run& run) {
 Value cost_totals_view(const CostTable& totals, const std::string& name_space) {
   Value::List lines;
   CostSum all;
+  std::int64_t unconfirmed = 0;
   for (const auto& [key, sum] : totals) {
     if (!name_space.empty() && key.name_space != name_space) continue;
     Value line = line_of(key, sum);
     line.set("namespace", key.name_space.empty() ? Value() : Value(key.name_space));
     lines.push_back(std::move(line));
     all.add(sum);
+    unconfirmed += unconfirmed_part(key, sum);
   }
-  Value view(Value::Map{{"items", Value(std::move(lines))}});
+  Value view(Value::Map{{"items", Value(std::move(lines))}, {"unconfirmed_microusd", unconfirmed}});
   put_sum(view, all);
   return view;
 }

@@ -166,7 +166,7 @@ void take_back(Context& context, const Run& child) {
   if (index == UINT32_MAX || parent->tasks[index].state != TaskState::kChild) return;
   if (parent->tasks[index].get().child != child.id) return;
   // Leases that are still out may have spent all that was set aside for them.
-  add_child_cost(context, *parent, index, child.id, child.cost_microusd + child.reserved_microusd);
+  add_child_cost(context, *parent, index, child);
   parent->extra_usage_microusd += child.extra_usage_microusd;
   const std::string name = to_text(child.id) + " (" + child.definition().name + ")";
   if (child.state == RunState::kSucceeded) {
@@ -214,7 +214,7 @@ void leave_child(Context& context, Run& run, std::uint32_t index) {
   Run* child = id.valid() ? context.state.write_run(id) : nullptr;
   if (child == nullptr) return;
   forfeit_allowances(context, *child);  // nobody will say any more what its calls of models cost
-  add_child_cost(context, run, index, id, child->cost_microusd + child->reserved_microusd);
+  add_child_cost(context, run, index, *child);
   context.family.stops.emplace_back(id, run.id);
 }
 

@@ -295,6 +295,7 @@ void encode_cost(const CostKey& key, const CostSum& sum, pb::CostRow& out) {
   out.set_output_tokens(sum.output_tokens);
   out.set_microusd(sum.microusd);
   out.set_subscription_microusd(sum.subscription_microusd);
+  out.set_unconfirmed_microusd(sum.unconfirmed_microusd);
 }
 
 std::pair<CostKey, CostSum> decode_cost(const pb::CostRow& in) {
@@ -310,7 +311,7 @@ std::pair<CostKey, CostSum> decode_cost(const pb::CostRow& in) {
   key.replayed = in.replayed();
   return {std::move(key),
           {in.calls(), in.failed(), in.input_tokens(), in.cache_read_tokens(), in.cache_write_tokens(),
-           in.output_tokens(), in.microusd(), in.subscription_microusd()}};
+           in.output_tokens(), in.microusd(), in.subscription_microusd(), in.unconfirmed_microusd()}};
 }
 
 void encode_run(const Run& run, pb::Run& out) {

@@ -2,6 +2,7 @@
 
 #include "base/value_members.h"
 #include "config/repository_source.h"
+#include "core/budget.h"
 #include "core/held_work.h"
 #include "core/run_title.h"
 #include "core/variables.h"
@@ -137,6 +138,8 @@ Value run_digest(const Run& run) {
   if (run.subscription_microusd != 0) digest.emplace_back("subscription_microusd", run.subscription_microusd);
   if (run.extra_usage_microusd != 0) digest.emplace_back("extra_usage_microusd", run.extra_usage_microusd);
   if (run.cost_microusd == 0) return digest;
+  if (const std::int64_t unconfirmed = unconfirmed_cost(run); unconfirmed != 0)
+    digest.emplace_back("unconfirmed_microusd", unconfirmed);
   if (!run.repository.empty()) digest.emplace_back("repository", repository_names(run));
   if (const std::int64_t children = cost_of_children(run); children != 0)
     digest.emplace_back("children_microusd", children);
@@ -145,7 +148,8 @@ Value run_digest(const Run& run) {
 
 void show_digest(const Value& digest, Value& view) {
   for (const std::string_view key : {"title", "issue", "progress"}) view.set(key, member_at(digest, key));
-  for (const std::string_view key : {"subscription_microusd", "extra_usage_microusd"}) {
+  for (const std::string_view key :
+       {"subscription_microusd", "extra_usage_microusd", "unconfirmed_microusd"}) {
     if (const Value* amount = digest.find(key)) view.set(key, *amount);
   }
   if (digest.bool_or("needs_review", false)) view.set("needs_review", true);

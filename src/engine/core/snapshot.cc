@@ -57,6 +57,7 @@ void encode(const Agent& agent, pb::Agent& out) {
   out.set_merges(agent.merges);
   out.set_principal(agent.principal);
   out.set_subscription_agents(agent.subscription_agents);
+  out.set_metered(agent.metered);
   for (const std::string& other : agent.shared_with) out.add_shared_with(other);
   for (const auto& offer : agent.offers) *out.add_offers() = *offer;
 }
@@ -161,6 +162,7 @@ void decode(const pb::Agent& in, State& state) {
   agent.merges = in.merges();
   agent.principal = in.principal();
   agent.subscription_agents = in.subscription_agents();
+  agent.metered = in.metered();
   agent.shared_with.assign(in.shared_with().begin(), in.shared_with().end());
   for (const pb::ModelOffer& offer : in.offers())
     agent.offers.push_back(std::make_shared<pb::ModelOffer>(offer));

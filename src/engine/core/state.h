@@ -52,6 +52,7 @@ struct Agent {
   std::vector<std::shared_ptr<const pb::ModelOffer>> offers;
   std::int32_t slower_permille = 0;  // than is usual for its tasks (core/run_plan.h)
   bool merges = false;               // it takes candidates of the merge queue, whatever its type
+  bool metered = false;              // it spends nothing that is not metered, so its loss forfeits no reserve
 
   std::string principal;  // who registered it, and owns its subscriptions (core/subscription.h)
   std::uint32_t subscription_agents = 0;  // at once, over all workers of this owner and type; 0: it has none

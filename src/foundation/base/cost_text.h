@@ -1,4 +1,4 @@
-// The cost of work as it is shown to people, with what subscriptions did. Pure.
+// The cost of work as it is shown to people, with what is unconfirmed and what subscriptions did. Pure.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,8 @@ namespace ez {
 
 // Follows the money: " ($1.20 of it extra usage) + $3.00 on a subscription (list price)". May be empty.
 [[nodiscard]] std::string subscription_note(std::int64_t subscription_microusd,
-                                            std::int64_t extra_usage_microusd);
+                                            std::int64_t extra_usage_microusd,
+                                            std::int64_t unconfirmed_microusd);
 // Of the API's view of a run or of costs.
 [[nodiscard]] std::string subscription_note(const Value& view);
 [[nodiscard]] std::string cost_in_words(const Value& view);

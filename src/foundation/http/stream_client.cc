@@ -58,6 +58,7 @@ struct StreamClient::Impl {
     int status = 0;
     bool has_head = false;  // given to the sink
     bool paused = false;
+    bool sent = false;                // known of a call that is at_most_once
     CallEnd reason = CallEnd::kDone;  // why we ended it, when it was us
     std::int64_t due_us = kNever;
     std::int64_t listed_us = kNever;  // where it stands in deadlines_; moved lazily
@@ -138,6 +139,11 @@ struct StreamClient::Impl {
   static int on_timer(CURLM*, long timeout_ms, void* self) {
     static_cast<Impl*>(self)->curl_due_us = timeout_ms < 0 ? kNever : now_us() + timeout_ms * 1000;
     return 0;
+  }
+
+  // There is a connection, and the request is about to be written to it.
+  static int on_request(void* self, char*, char*, int, int) {
+    return std::exchange(static_cast<Call*>(self)->sent, true) ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
   }
 
   static std::size_t on_header(char* data, std::size_t size, std::size_t count, void* self) {
@@ -231,6 +237,10 @@ struct StreamClient::Impl {
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, &call);
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &Impl::on_body);
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, &call);
+    if (call.request.at_most_once) {
+      curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, &Impl::on_request);
+      curl_easy_setopt(easy, CURLOPT_PREREQDATA, &call);
+    }
     call.headers = curl_slist_append(call.headers, "Expect:");  // no waiting for 100 Continue
     for (const auto& [name, value] : call.request.headers) {
       call.headers = curl_slist_append(call.headers, (name + ": " + value).c_str());
@@ -265,7 +275,12 @@ struct StreamClient::Impl {
       curl_easy_cleanup(call.easy);
     }
     --open_count;
-    call.sink->ended(end, detail);
+    call.sink->ended(call.request.at_most_once ? end_by_sending(end, call.sent) : end, detail);
+  }
+
+  static CallEnd end_by_sending(CallEnd end, bool sent) {
+    if (sent) return end == CallEnd::kNoConnect ? CallEnd::kCut : end;
+    return end == CallEnd::kCancelled || end == CallEnd::kRefused ? CallEnd::kRefused : CallEnd::kNoConnect;
   }
 
   // libcurl may be inside this call's own callback; it is only marked there and ended afterwards.
@@ -320,6 +335,7 @@ struct StreamClient::Impl {
       const CURLcode code = message->data.result;
       std::string detail;
       if (code != CURLE_OK) detail = call.error[0] != '\0' ? call.error.data() : curl_easy_strerror(code);
+      if (code == CURLE_ABORTED_BY_CALLBACK) detail = "it was closed without an answer";
       const CallEnd end = end_of(call, code);
       if (const Proxy proxy =
               end == CallEnd::kNoConnect ? proxy_for(call.request.url, call.request.proxy) : Proxy();

@@ -10,7 +10,7 @@
 // its body, its answer's head (at most max_head_bytes) and one piece of at most 64 KiB.
 //
 // Connections are kept and used again; libcurl sends a request once more by itself when a kept connection
-// turns out to be closed before a byte of the answer came, and only then.
+// turns out to be closed before a byte of the answer came, and only then, unless the call is `at_most_once`.
 #pragma once
 
 #include <chrono>
@@ -41,6 +41,8 @@ struct StreamCall {
   CallTimeouts timeouts;
   std::optional<std::string> proxy{};                // in place of the environment's
   std::shared_ptr<const std::string> authorities{};  // PEM, in place of the client's; may be null
+  // Never sent a second time, and it ends with kRefused or kNoConnect exactly when nothing of it was sent.
+  bool at_most_once = false;
 };
 
 enum class CallEnd : std::uint8_t {

@@ -18,6 +18,7 @@
 #include "git/workspace/workspace.h"
 #include "healing/child_agent.h"
 #include "http/web.h"
+#include "orchestration/agent_types/agent_types_cli.h"
 #include "runners/conversation/session_store.h"
 #include "runners/mcp/mcp_sign_in.h"
 #include "runners/programs/cli_runner.h"
@@ -114,6 +115,8 @@ agents::Worker::Options settings_of(const config::AgentOptions& options, const s
   if (const orchestration::AgentType* known = types.find(type)) {
     settings.registration.models = agents::offered_models(*known, sandbox, options.endpoint.url);
     settings.registration.own_account = !known->cli.sign_in.empty();
+    settings.registration.metered = known->runner == "llm" || settings.registration.own_account ||
+                                    orchestration::mentions(known->cli, "{gateway}");
     std::vector<std::string>& all = settings.registration.capabilities;
     all.insert(all.end(), known->capabilities.begin(), known->capabilities.end());
     std::sort(all.begin(), all.end());

@@ -49,6 +49,7 @@ Status register_agent(Context& context, Request& request, const DeferredPtr& ans
   }
   agent.set_capacity(static_cast<std::uint32_t>(fields.number("capacity", 1, 1, kMaxCapacity)));
   agent.set_merges(fields.flag("merges", false));
+  agent.set_metered(fields.flag("metered", false));
   read_subscription(fields, agent);
   read_offers(context, fields, agent);
   agent.set_principal(answer->principal());

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/value_members.h"
 #include "core/acceptance_view.h"
+#include "core/budget.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_view.h"
@@ -194,6 +195,8 @@ Result<Value> signed_proof(const Services& services, const core::Run& run) {
                              {"finished_at", format_time(run.finished_ms)},
                              {"cost_microusd", run.cost_microusd},
                              {"changes", std::move(changes)}});
+  if (const std::int64_t unconfirmed = core::unconfirmed_cost(run); unconfirmed != 0)
+    predicate.set("unconfirmed_microusd", unconfirmed);
   predicate.set("verdict", verdict::without_quotes(core::Verdicts(run).of_run()));
   if (has_claims) {
     EZ_ASSIGN(Value goal, proven_goal(run));

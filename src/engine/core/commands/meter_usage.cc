@@ -34,6 +34,7 @@ void apply_meter_usage(Context& context, const pb::MeterUsage& command) {
   State& state = context.state;
   for (const pb::MeterUsage::Row& row : command.rows()) {
     auto [key, sum] = metered_line(row);
+    if (context.semantics >= kLongGoalSemantics) sum.unconfirmed_microusd = row.unconfirmed_microusd();
     if (row.fence() == 0) {
       key.name_space = bounded(row.namespace_());
       add_cost_line(state.cost_totals, kMaxCostTotals, std::move(key), sum);

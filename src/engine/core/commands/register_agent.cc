@@ -84,6 +84,7 @@ Status apply_register_agent(Context& context, const pb::RegisterAgent& command) 
                            agent.capabilities.end());
   agent.capacity = command.capacity();
   agent.merges = command.merges() && context.semantics >= kMergeQueueSemantics;
+  agent.metered = command.metered() && context.semantics >= kLongGoalSemantics;
   for (const pb::ModelOffer& offer : command.offers()) {
     if (agent.offers.size() < kMaxOffers) agent.offers.push_back(std::make_shared<pb::ModelOffer>(offer));
   }

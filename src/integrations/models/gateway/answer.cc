@@ -75,6 +75,8 @@ void Call::head(int status, http::HeaderList headers) {
   status_ = status;
   headers_ = std::move(headers);
   core_.metrics.first_byte(target().provider->name, core_.clock.monotonic_us() - attempt_.begin_us);
+  if (risks_money(attempt_.target))
+    core_.reachability.heard(address_of(attempt_.target, attempt_.key), attempt_.begin_us / 1'000);
   const auto type = http::find_header(headers_, "content-type");
   const bool events = status / 100 == 2 && type && type->starts_with("text/event-stream");
   if (events && target().stream && !plan_.stream) gatherer_ = std::make_unique<Gatherer>(target().dialect);
@@ -284,6 +286,7 @@ void Call::settle_stream(const StreamSummary& seen) {
     if (!input) usage.input_tokens = target().input_upper;
     usage.output_tokens = std::min(seen.output_bytes, target().output_upper);
     most = sum_of(usage);
+    most.unconfirmed_microusd = most.microusd;
   }
   settle(most);
 }

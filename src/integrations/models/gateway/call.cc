@@ -1,6 +1,7 @@
 #include "models/gateway/call.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/foreign_json.h"
 #include "models/cloud/credentials.h"
@@ -12,6 +13,9 @@ namespace {
 
 constexpr std::int64_t kFirstBackoffMs = 300;
 constexpr std::int64_t kMaxBackoffMs = 8'000;
+constexpr std::int64_t kLongWaitMs = 250;  // worth two records of the log, to hold no money meanwhile
+constexpr std::int64_t kLogRoomPollMs = 500;
+constexpr std::int64_t kSilentPatienceMs = 10'000;
 // Whose limit it was is the run's to say: the task's own cannot be raised while it runs.
 constexpr std::string_view kBudgetHint =
     "`ez budget RUN` shows the limits: the run's can be raised there, a task's own in its workflow "
@@ -63,10 +67,11 @@ void Call::reserve() {
       const bool poor = status.error().code() == Code::BudgetExceeded;
       if (poor && lower_output(self->plan_)) return self->reserve();
       if (poor) self->core_.ledger.refused(self->request_.account, status.error().message());
-      const ProviderError error = Gateway::error_of(
+      const Error error =
           poor ? Error(Code::BudgetExceeded, status.error().message(), std::string(kBudgetHint))
-               : status.error());
-      if (!self->core_.http->post([self, error] { self->fail(error); })) self->fail(error);
+               : status.error();
+      if (!self->core_.http->post([self, error] { self->not_reserved(error); }))
+        self->fail(Gateway::error_of(error));
       return;
     }
     if (self->core_.http->post([self] { self->go(); })) return;
@@ -76,7 +81,21 @@ void Call::reserve() {
   });
 }
 
+void Call::not_reserved(const Error& error) {
+  if (error.code() == Code::LogDiskFull && waited_ms_ < providers_->config.max_wait.count())
+    return wait(kLogRoomPollMs);
+  fail(Gateway::error_of(error));
+}
+
+// A crash charges what is reserved, and nothing is at a provider while the call waits.
+void Call::release() {
+  if (!std::exchange(reserved_, false)) return;
+  released_ = true;
+  core_.ledger.release(request_.account, plan_.upper_microusd);
+}
+
 void Call::go() {
+  if (std::exchange(released_, false)) core_.ledger.abandon(request_.account, 0);
   reserved_ = true;
   if (over_id_ == 0) {
     over_id_ = core_.ledger.on_over(request_.account, [weak = weak_from_this()] {
@@ -91,28 +110,42 @@ void Call::next() {
   if (concluded_) return;
   if (broken_off())
     return fail(Gateway::error_of(Error(Code::LeaseStale, "the work that this call was for is over")));
-  if (!reserved_) return reserve();  // an attempt has used up what was set aside
+  std::int64_t silent_ms = 0;
   std::int64_t soonest_ms = 0;
   std::string why;
   for (std::size_t i = 0; i < plan_.targets.size(); ++i) {
     KeyPool& pool = providers_->pool(*plan_.targets[i].provider);
-    if (std::find(skip_[i].begin(), skip_[i].end(), false) == skip_[i].end()) continue;
-    const KeyPool::Choice choice = pool.take(now_ms(), plan_.targets[i].model, plan_.input_likely, skip_[i],
+    std::vector<bool> skip = skip_[i];
+    if (const std::int64_t ms = skip_silent(i, skip); ms > 0) {
+      silent_ms = sooner(silent_ms, ms);
+      if (!last_error_)
+        last_error_ =
+            make_error(ErrorKind::kConnection, plan_.targets[i].provider->name + " has stopped answering");
+    }
+    if (std::find(skip.begin(), skip.end(), false) == skip.end()) continue;
+    if (!reserved_) return reserve();  // it has waited, or an attempt has used up what was set aside
+    const KeyPool::Choice choice = pool.take(now_ms(), plan_.targets[i].model, plan_.input_likely, skip,
                                              request_.account->info.name_space);
     if (choice.key) return send(i, *choice.key);
     if (!last_error_) last_error_ = choice.because;
     if (!why.empty()) why += "; ";
     why += choice.why;
-    if (choice.wait_ms > 0 && (soonest_ms == 0 || choice.wait_ms < soonest_ms)) soonest_ms = choice.wait_ms;
+    soonest_ms = sooner(soonest_ms, choice.wait_ms);
+  }
+  if (silent_ms > 0 && waited_ms_ + silent_ms <= kSilentPatienceMs) {
+    release();
+    return wait(sooner(soonest_ms, silent_ms));
   }
   if (soonest_ms > 0 && waited_ms_ + soonest_ms <= providers_->config.max_wait.count())
     return wait(soonest_ms);
   ProviderError error = last_error_ ? *last_error_ : make_error(ErrorKind::kRateLimit, why);
+  soonest_ms = sooner(soonest_ms, silent_ms);
   if (soonest_ms > 0) error.retry_after_ms = soonest_ms;
   fail(std::move(error));
 }
 
 void Call::wait(std::int64_t ms) {
+  if (ms >= kLongWaitMs) release();
   waited_ms_ += ms;
   const std::int64_t jitter =
       static_cast<std::int64_t>(core_.random.below(static_cast<std::uint64_t>(ms / 5 + 1)));
@@ -152,6 +185,7 @@ void Call::send(std::size_t target_index, std::size_t key) {
 }
 
 void Call::retry(const ProviderError& error) {
+  if (!probed_address_.empty()) return fail(error);
   last_error_ = error;
   if (learn_refused_images(error) || learn_refusal(error)) return next();
   const ProviderKey& used = providers_->pool(*target().provider).key(attempt_.key);
@@ -200,18 +234,21 @@ UsageKey Call::usage_key() {
 }
 
 void Call::settle(UsageSum sum) {
-  if (!reserved_) return;
-  reserved_ = false;
+  if (!reserved_ && !released_) return;
+  const std::int64_t held_microusd = reserved_ ? plan_.upper_microusd : 0;
+  reserved_ = released_ = false;
   const bool sent = attempts_ > 0;
+  if (sent) note_reachability(attempt_, sum);
   UsageKey key = sent ? usage_key() : UsageKey{"", plan_.model, "", false};
   if (sum.microusd > plan_.upper_microusd) sum.microusd = plan_.upper_microusd;
   core_.metrics.usage(key, sum);
   settled_.add(sum);
-  core_.ledger.settle(request_.account, plan_.upper_microusd, std::move(key), sum);
+  core_.ledger.settle(request_.account, held_microusd, std::move(key), sum);
 }
 
 // The attempt got no answer although its request may have been carried out: it cost what it may have cost.
 void Call::burn() {
+  if (status_ >= 400) return;  // it was refused, and only the reason is lost
   ++burns_;
   settle(most_of(target(), std::nullopt));
 }
@@ -219,7 +256,9 @@ void Call::burn() {
 void Call::conclude(std::string_view outcome) {
   if (concluded_) return;
   concluded_ = true;
-  if (reserved_) {
+  if (!probed_address_.empty() && core_.http->on_thread())
+    core_.reachability.probed(probed_address_, status_ != 0 && burns_ == 0, steady_ms());
+  if (reserved_ || released_) {
     UsageSum nothing;
     nothing.calls = nothing.failed = burns_ > 0 ? 0 : 1;  // counted with what it cost
     settle(nothing);

@@ -52,12 +52,16 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   // hedge.cc: the legs of an attempt.
   void launch(Attempt attempt, Rendered rendered, bool is_hedge);
   void hedge(std::uint32_t attempt);
+  [[nodiscard]] bool may_hedge(std::uint32_t attempt) const;
+  [[nodiscard]] bool send_hedge();
   void lead(Leg& leg);
   void drop(Leg& leg, http::CallEnd end, const std::string& detail);
   void settle_leg(const Leg& leg, http::CallEnd end);
 
   // call.cc: money, keys, retries.
   void reserve();
+  void not_reserved(const Error& error);
+  void release();
   void go();
   void next();
   void send(std::size_t target, std::size_t key);
@@ -73,6 +77,16 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   [[nodiscard]] PlannedTarget& target() { return plan_.targets[attempt_.target]; }
   [[nodiscard]] UsageKey usage_key();
   [[nodiscard]] std::int64_t now_ms() { return core_.clock.now_ms(); }
+  [[nodiscard]] std::int64_t steady_ms() { return core_.clock.monotonic_us() / 1'000; }
+
+  // probes.cc: addresses that have lost a paid call.
+  [[nodiscard]] const std::string& address_of(std::size_t target, std::size_t key) const;
+  [[nodiscard]] bool risks_money(std::size_t target) const;
+  // Adds the keys at such addresses to `skip`. When to ask again; 0: there are none.
+  std::int64_t skip_silent(std::size_t target, std::vector<bool>& skip);
+  void send_free_probe(std::size_t target, std::size_t key);
+  [[nodiscard]] bool send_small_probe(std::size_t target, std::size_t key);
+  void note_reachability(const Attempt& attempt, const UsageSum& sum);
 
   // refusals.cc: members that a provider refuses by name.
   [[nodiscard]] std::string refusal_key(std::size_t target) const;
@@ -125,7 +139,9 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
 
   // The HTTP client's thread only:
   bool reserved_ = false;
-  int burns_ = 0;  // attempts that cost something and gave nothing
+  bool released_ = false;       // it waits, and the ledger has it with a reservation of nothing
+  std::string probed_address_;  // of a small probe
+  int burns_ = 0;               // attempts that cost something and gave nothing
   bool concluded_ = false;
   UsageSum settled_;
   std::uint32_t attempts_ = 0;
@@ -161,6 +177,11 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   std::unique_ptr<Gatherer> gatherer_;        // a stream that the client did not ask for
   std::unique_ptr<StreamWriter> writer_;
 };
+
+// Of two waits, where 0 is none.
+[[nodiscard]] inline std::int64_t sooner(std::int64_t a_ms, std::int64_t b_ms) {
+  return a_ms == 0 || (b_ms != 0 && b_ms < a_ms) ? b_ms : a_ms;
+}
 
 [[nodiscard]] ProviderError error_of(http::CallEnd end, const std::string& detail,
                                      const std::string& provider);

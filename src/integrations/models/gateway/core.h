@@ -11,6 +11,7 @@
 #include "models/cassette/cassette.h"
 #include "models/gateway/gateway.h"
 #include "models/gateway/metrics.h"
+#include "models/gateway/reachability.h"
 #include "models/gateway/refusal_memory.h"
 
 namespace ez::models {
@@ -32,7 +33,7 @@ struct Gateway::Core {
         clock(given_clock),
         random(given_random),
         redactor(given_redactor),
-        ledger(bank, given_clock, [this] { flush_later(); }),
+        ledger(bank, [this] { flush_later(); }),
         metrics(registry) {}
 
   // Rows of many calls share a record of the log.
@@ -50,6 +51,7 @@ struct Gateway::Core {
   std::uint32_t hedge_timers = 0;
   std::uint32_t silence_timers = 0;  // likewise, streams whose silence is watched
   RefusalMemory refusals;            // likewise
+  Reachability reachability;         // likewise
 
   std::atomic<bool> stopped{false};
   const std::shared_ptr<const ProviderSet> own;

@@ -127,7 +127,7 @@ void Gateway::stop() {
     }
   }
   core_->http->stop();
-  (void)core_->ledger.flush(true);
+  (void)core_->ledger.flush();
 }
 
 }  // namespace ez::models

@@ -14,6 +14,7 @@ constexpr std::int64_t kMaxCredit = 10 * kOneHedge;
 // The client's timers are for the waits of retries as well, so that hedging may have a part of them only:
 // more calls than that at once are not hedged.
 constexpr std::uint32_t kMaxHedgeTimers = 1'024;
+constexpr std::chrono::milliseconds kSmallProbeTime{60'000};
 
 }  // namespace
 
@@ -106,6 +107,11 @@ void Call::launch(Attempt attempt, Rendered rendered, bool is_hedge) {
   http.timeouts = to.provider->timeouts;
   http.proxy = to.provider->proxy;
   http.authorities = to.provider->authorities;
+  http.at_most_once = to.upper_microusd > 0;
+  if (!probed_address_.empty())
+    http.timeouts.first_byte = http.timeouts.silence = std::min(http.timeouts.first_byte, kSmallProbeTime);
+  if (risks_money(attempt.target))
+    core_.reachability.sent(address_of(attempt.target, attempt.key), steady_ms());
   auto leg = std::make_shared<Leg>(shared_from_this(), attempt, std::move(rendered.dropped), is_hedge);
   legs_.push_back(leg);
   if (key.credentials == nullptr) {
@@ -133,20 +139,41 @@ void Call::launch(Attempt attempt, Rendered rendered, bool is_hedge) {
                                });
 }
 
-// Nothing has come of the attempt for so long: the same to another key or provider, when share and money
-// allow.
-void Call::hedge(std::uint32_t attempt) {
-  if (concluded_ || broken_off() || attempts_ != attempt || legs_.size() != 1) return;
+bool Call::may_hedge(std::uint32_t attempt) const {
+  if (concluded_ || broken_off() || attempts_ != attempt || legs_.size() != 1) return false;
   const Leg& first = *legs_.front();
   const bool early =  // the timers are full
       core_.clock.monotonic_us() - first.attempt_.begin_us < providers_->config.hedge_after.count() * 1'000;
-  if (first.state_ != Leg::State::kWaits || early || attempts_ - refusals_ >= providers_->config.max_attempts)
-    return;
-  const auto not_sent = [&](std::string_view why) { core_.metrics.hedged(target().provider->name, why); };
-  if (core_.hedge_credit < kOneHedge) return not_sent("over_share");
+  return first.state_ == Leg::State::kWaits && !early &&
+         attempts_ - refusals_ < providers_->config.max_attempts;
+}
+
+// Nothing has come of the attempt for so long: the same to another key or provider, when share and money
+// allow.
+void Call::hedge(std::uint32_t attempt) {
+  if (!may_hedge(attempt)) return;
+  if (core_.hedge_credit < kOneHedge) return core_.metrics.hedged(target().provider->name, "over_share");
+  core_.hedge_credit -= kOneHedge;
+  const std::int64_t microusd = plan_.upper_microusd;
+  const auto self = shared_from_this();
+  const auto go_on = [self, attempt, microusd](bool paid) {
+    if (paid && self->may_hedge(attempt) && self->send_hedge()) return;
+    self->core_.hedge_credit += kOneHedge;
+    if (paid) return self->core_.ledger.abandon(self->request_.account, microusd);
+    self->core_.metrics.hedged(self->target().provider->name, "no_money");
+  };
+  core_.ledger.reserve_spare(request_.account, microusd, [self, go_on, microusd](const Status& status) {
+    if (!self->core_.http->post(std::bind_front(go_on, status.ok())) && status.ok())
+      self->core_.ledger.abandon(self->request_.account, microusd);
+  });
+}
+
+bool Call::send_hedge() {
+  const Leg& first = *legs_.front();
   std::vector<std::vector<bool>> skip = skip_;
   skip[first.attempt_.target][first.attempt_.key] = true;
   for (std::size_t i = 0; i < plan_.targets.size(); ++i) {
+    skip_silent(i, skip[i]);
     if (std::find(skip[i].begin(), skip[i].end(), false) == skip[i].end()) continue;
     const PlannedTarget& to = plan_.targets[i];
     KeyPool& pool = providers_->pool(*to.provider);
@@ -154,18 +181,17 @@ void Call::hedge(std::uint32_t attempt) {
         pool.take(now_ms(), to.model, plan_.input_likely, skip[i], request_.account->info.name_space);
     if (!choice.key) continue;
     Result<Rendered> rendered = body_for(plan_, to, request_.body);
-    const bool paid = rendered.ok() && core_.ledger.reserve_now(request_.account, plan_.upper_microusd);
-    if (!paid) {
+    if (!rendered.ok()) {
       pool.forgotten(*choice.key);
       pool.release(*choice.key, request_.account->info.name_space);
-      if (!rendered.ok()) continue;
-      return not_sent("no_money");
+      continue;
     }
-    core_.hedge_credit -= kOneHedge;
     ++attempts_;
-    return launch({i, *choice.key, core_.clock.monotonic_us()}, std::move(rendered).value(), true);
+    launch({i, *choice.key, core_.clock.monotonic_us()}, std::move(rendered).value(), true);
+    return true;
   }
-  not_sent("no_key");
+  core_.metrics.hedged(target().provider->name, "no_key");
+  return false;
 }
 
 // From here on the call is about this leg; another one is broken off.
@@ -192,7 +218,7 @@ void Call::lead(Leg& leg) {
 void Call::drop(Leg& leg, http::CallEnd end, const std::string& detail) {
   const PlannedTarget& to = plan_.targets[leg.attempt_.target];
   KeyPool& pool = providers_->pool(*to.provider);
-  if (end != http::CallEnd::kCancelled) {
+  if (end != http::CallEnd::kCancelled && !broken_off()) {
     const ProviderError error = leg.status_ != 0 && end == http::CallEnd::kDone
                                     ? parse_error(to.dialect, leg.status_, leg.headers_, leg.body_, now_ms())
                                     : error_of(end, detail, to.provider->name);
@@ -216,6 +242,7 @@ void Call::settle_leg(const Leg& leg, http::CallEnd end) {
   UsageSum sum;
   const bool sent = end != http::CallEnd::kNoConnect && end != http::CallEnd::kRefused;
   if (sent && leg.status_ == 0) sum = most_of(to, std::nullopt);
+  if (end != http::CallEnd::kCancelled) note_reachability(leg.attempt_, sum);
   UsageKey key{to.provider->name, to.model, pool.key(leg.attempt_.key).label, false};
   core_.metrics.usage(key, sum);
   if (request_.on_end) {

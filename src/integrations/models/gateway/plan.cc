@@ -230,8 +230,12 @@ Result<Rendered> body_for(Plan& plan, const PlannedTarget& target, std::string_v
   return out;
 }
 
+const std::string& base_url_of(const Provider& provider, const ProviderKey& key) {
+  return key.base_url.empty() ? provider.base_url : key.base_url;
+}
+
 std::string url_for(const Plan& plan, const PlannedTarget& target, const ProviderKey& key) {
-  const std::string& base = key.base_url.empty() ? target.provider->base_url : key.base_url;
+  const std::string& base = base_url_of(*target.provider, key);
   if (target.provider->cloud != Cloud::kNone)
     return cloud_url(target.provider->cloud, base, cloud_call(plan, target));
   if (plan.endpoint == Endpoint::kEmbeddings) return base + "/embeddings";
@@ -290,6 +294,7 @@ UsageSum most_of(const PlannedTarget& target, const std::optional<Usage>& input)
   sum.cache_write_tokens = static_cast<std::uint64_t>(usage.cache_write_tokens);
   sum.output_tokens = static_cast<std::uint64_t>(usage.output_tokens);
   sum.microusd = input ? cost_of(target, usage) : target.upper_microusd;
+  sum.unconfirmed_microusd = sum.microusd - (input ? cost_of(target, *input) : 0);
   return sum;
 }
 

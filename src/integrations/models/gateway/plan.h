@@ -53,6 +53,7 @@ inline constexpr std::int64_t kLeastOutput = 1'024;
 // The bytes for the target, and what they leave out. Errors: DIALECT_UNSUPPORTED, JSON_INVALID.
 // `plan.request.stream` becomes the target's.
 [[nodiscard]] Result<Rendered> body_for(Plan& plan, const PlannedTarget& target, std::string_view body);
+[[nodiscard]] const std::string& base_url_of(const Provider& provider, const ProviderKey& key);
 [[nodiscard]] std::string url_for(const Plan& plan, const PlannedTarget& target, const ProviderKey& key);
 // With the key: the only place where a secret is put into a request. Credentials of a cloud add their proof
 // when the request is complete.

@@ -37,6 +37,7 @@ struct UsageSum {
   std::uint64_t cache_write_tokens = 0;
   std::uint64_t output_tokens = 0;
   std::int64_t microusd = 0;
+  std::int64_t unconfirmed_microusd = 0;  // the part of it that is an upper bound
   void add(const UsageSum& other);
 };
 

@@ -1,20 +1,10 @@
 #include "models/ledger/ledger.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace ez::models {
 namespace {
-
-// An allowance beyond what the next call needs, so that most calls need no trip through the log: small enough
-// that a crash, which counts it as spent, costs little.
-std::int64_t wanted(std::int64_t need, std::int64_t limit) {
-  constexpr std::int64_t kLeast = 50'000;  // five cents
-  constexpr std::int64_t kCalls = 4;
-  constexpr std::int64_t kShare = 8;
-  if (need > INT64_MAX / 8) return need;
-  const std::int64_t want = std::max(need * kCalls, kLeast);
-  return limit < 0 ? want : std::max(need, std::min(want, limit / kShare));
-}
 
 std::string holder_of(const LeaseInfo& info) {
   return info.task.empty() ? info.agent : "task " + info.task + " of " + to_text(info.run);
@@ -34,6 +24,7 @@ void UsageSum::add(const UsageSum& other) {
   cache_write_tokens += other.cache_write_tokens;
   output_tokens += other.output_tokens;
   microusd += other.microusd;
+  unconfirmed_microusd += other.unconfirmed_microusd;
 }
 
 AccountPtr Ledger::find(Fence fence) const {
@@ -78,9 +69,18 @@ AccountPtr Ledger::open_free(const std::string& principal, const std::string& na
 
 void Ledger::reserve(const AccountPtr& account, std::int64_t microusd,
                      std::function<void(const Status&)> done) {
+  admit(account, {microusd, std::move(done), false});
+}
+
+void Ledger::reserve_spare(const AccountPtr& account, std::int64_t microusd,
+                           std::function<void(const Status&)> done) {
+  admit(account, {microusd, std::move(done), true});
+}
+
+void Ledger::admit(const AccountPtr& account, Account::Waiter waiter) {
+  const std::int64_t microusd = waiter.need;
   const LeaseInfo& info = account->info;
   std::unique_lock lock(account->mutex_);
-  account->used_us_ = clock_.monotonic_us();
   std::optional<Error> refused;
   if (account->closed_) {
     refused = stale(info);
@@ -91,7 +91,7 @@ void Ledger::reserve(const AccountPtr& account, std::int64_t microusd,
   }
   if (refused) {
     lock.unlock();
-    return done(*refused);
+    return waiter.done(*refused);
   }
   const bool unlimited = !info.fence.valid() || microusd == 0;
   if (unlimited || (account->waiters_.empty() && account->free_ >= microusd)) {
@@ -101,24 +101,11 @@ void Ledger::reserve(const AccountPtr& account, std::int64_t microusd,
     }
     ++account->calls_;
     lock.unlock();
-    return done({});
+    return waiter.done({});
   }
-  account->waiters_.push_back({microusd, std::move(done)});
+  account->waiters_.push_back(std::move(waiter));
   lock.unlock();
   pump(account);
-}
-
-bool Ledger::reserve_now(const AccountPtr& account, std::int64_t microusd) {
-  const bool unlimited = !account->info.fence.valid() || microusd == 0;
-  std::lock_guard lock(account->mutex_);
-  if (account->closed_) return false;
-  if (!unlimited) {
-    if (account->free_ < microusd || !account->waiters_.empty()) return false;
-    account->free_ -= microusd;
-    account->reserved_ += microusd;
-  }
-  ++account->calls_;
-  return true;
 }
 
 // Serves those that wait, in order: from what is free, then from the lease, then from what calls give back.
@@ -127,10 +114,11 @@ void Ledger::pump(const AccountPtr& account) {
   while (true) {
     std::function<void(const Status&)> granted;
     std::int64_t need = 0;
+    std::int64_t want = 0;  // one draw serves all who wait
     bool fresh = false;
     {
       std::lock_guard lock(a.mutex_);
-      if (a.waiters_.empty() || a.drawing_ || a.closed_) return;
+      if (a.waiters_.empty() || a.drawing_ || a.returning_ > 0 || a.closed_) return;
       Account::Waiter& first = a.waiters_.front();
       if (a.free_ >= first.need) {
         a.free_ -= first.need;
@@ -140,6 +128,8 @@ void Ledger::pump(const AccountPtr& account) {
         a.waiters_.pop_front();
       } else {
         need = first.need - a.free_;
+        for (const Account::Waiter& waiter : a.waiters_) want += std::min(waiter.need, INT64_MAX - want);
+        want -= a.free_;
         a.drawing_ = true;
         a.free_at_draw_ = a.free_;
         fresh = a.fresh_;
@@ -149,38 +139,41 @@ void Ledger::pump(const AccountPtr& account) {
       granted({});
       continue;
     }
-    bank_.draw(
-        a.info.fence, need, wanted(need, a.info.limit_microusd), fresh,
-        [this, account](Result<std::int64_t> drawn) {
-          std::vector<std::function<void(const Status&)>> failed;
-          Account& held = *account;
-          bool go_on = true;
-          UsageBatch late;
-          {
-            std::lock_guard lock(held.mutex_);
-            held.drawing_ = false;
-            // What a forgotten allowance held was counted as spent with the first draw that the log knows of.
-            const bool answered = drawn.ok() || drawn.error().code() == Code::BudgetExceeded;
-            if (answered) held.fresh_ = false;
-            if (drawn.ok() && held.closed_) {
-              late.returns.push_back({held.info.fence, *drawn});
-            } else if (drawn.ok()) {
-              held.free_ += *drawn;
-            } else if (drawn.error().code() == Code::BudgetExceeded && held.free_ != held.free_at_draw_) {
-              // A call gave something back meanwhile: less is needed now.
-            } else if (drawn.error().code() == Code::BudgetExceeded && held.reserved_ > 0) {
-              go_on = false;  // calls under way will give something back: settle() goes on
-            } else if (!held.waiters_.empty()) {
-              failed.push_back(std::move(held.waiters_.front().done));
-              held.waiters_.pop_front();
-            }
-          }
-          send(std::move(late));
-          for (const auto& done : failed) done(drawn.error());
-          if (go_on) pump(account);
-        });
-    return;
+    return bank_.draw(a.info.fence, need, want, fresh,
+                      [this, account](const Result<std::int64_t>& drawn) { take_draw(account, drawn); });
   }
+}
+
+void Ledger::take_draw(const AccountPtr& account, const Result<std::int64_t>& drawn) {
+  Account& a = *account;
+  const bool poor = !drawn.ok() && drawn.error().code() == Code::BudgetExceeded;
+  std::function<void(const Status&)> failed;
+  std::unique_lock lock(a.mutex_);
+  a.drawing_ = false;
+  // What a forgotten allowance held was counted as spent with the first draw that the log knows of.
+  if (drawn.ok() || poor) a.fresh_ = false;
+  if (drawn.ok()) {
+    a.free_ += *drawn;
+  } else if (a.waiters_.empty() || (poor && a.free_ != a.free_at_draw_)) {
+    // It is closed, or a call gave something back meanwhile.
+  } else if (poor && a.reserved_ > 0 && !a.waiters_.front().spare) {
+    return;  // calls under way will give something back: settle() goes on
+  } else {
+    failed = std::move(a.waiters_.front().done);
+    a.waiters_.pop_front();
+  }
+  changed(account, lock);
+  if (failed) failed(drawn.error());
+}
+
+// Unlocks. The lease of a closed account may still live, cancelled, until the agent has answered.
+void Ledger::changed(const AccountPtr& account, std::unique_lock<std::mutex>& lock) {
+  if (account->closed_ || (account->free_ > 0 && account->reserved_ == 0 && account->waiters_.empty())) {
+    lock.unlock();
+    return record({account});
+  }
+  mark(account, lock);
+  pump(account);
 }
 
 void Ledger::mark(const AccountPtr& account, std::unique_lock<std::mutex>& lock) {
@@ -206,20 +199,24 @@ void Ledger::settle(const AccountPtr& account, std::int64_t reserved_microusd, U
     account->free_ += reserved_microusd - sum.microusd;
   }
   --account->calls_;
-  account->used_us_ = clock_.monotonic_us();
+  sum.unconfirmed_microusd = std::min(sum.unconfirmed_microusd, sum.microusd);
   account->total_.add(sum);
   account->rows_[std::move(key)].add(sum);
-  if (account->closed_) {
-    // Perhaps its lease still lives, cancelled, until the agent has answered.
-    UsageBatch batch;
-    take_rows(*account, batch);
-    if (account->free_ > 0) batch.returns.push_back({account->info.fence, account->free_});
-    account->free_ = 0;
-    lock.unlock();
-    return send(std::move(batch));
-  }
-  mark(account, lock);
-  pump(account);
+  changed(account, lock);
+}
+
+void Ledger::release(const AccountPtr& account, std::int64_t reserved_microusd) {
+  if (!account->info.fence.valid() || reserved_microusd == 0) return;
+  std::unique_lock lock(account->mutex_);
+  account->reserved_ -= reserved_microusd;
+  account->free_ += reserved_microusd;
+  changed(account, lock);
+}
+
+void Ledger::abandon(const AccountPtr& account, std::int64_t reserved_microusd) {
+  release(account, reserved_microusd);
+  std::lock_guard lock(account->mutex_);
+  --account->calls_;
 }
 
 Ledger::Total Ledger::total(const AccountPtr& account) const {
@@ -250,23 +247,15 @@ void Ledger::forget(const AccountPtr& account, std::uint64_t abort) {
   account->aborts_.erase(found);
 }
 
-void Ledger::take_rows(Account& account, UsageBatch& batch) {
-  for (auto& [key, sum] : account.rows_) {
-    batch.rows.push_back({account.info.fence, account.info.name_space, key, sum});
-  }
-  account.rows_.clear();
-}
-
 void Ledger::close(Fence fence) {
   AccountPtr account;
   {
     std::lock_guard lock(mutex_);
-    const auto found = accounts_.find(fence.value);
-    if (found == accounts_.end()) return;
-    account = std::move(found->second);
-    accounts_.erase(found);
+    auto found = accounts_.extract(fence.value);
+    if (!found) found = unrecorded_.extract(fence.value);
+    if (!found) return;
+    account = std::move(found.mapped());
   }
-  UsageBatch batch;
   std::deque<Account::Waiter> waiters;
   std::map<std::uint64_t, std::function<void()>> aborts;
   {
@@ -274,11 +263,8 @@ void Ledger::close(Fence fence) {
     account->closed_ = true;
     waiters.swap(account->waiters_);
     aborts.swap(account->aborts_);
-    take_rows(*account, batch);
-    if (account->free_ > 0) batch.returns.push_back({fence, account->free_});
-    account->free_ = 0;
   }
-  send(std::move(batch));
+  record({account});
   for (auto& [id, abort] : aborts) abort();
   for (const Account::Waiter& waiter : waiters) waiter.done(stale(account->info));
 }
@@ -291,68 +277,75 @@ void Ledger::give_back(RunId run) {
       if (account->info.run == run) accounts.push_back(account);
     }
   }
-  UsageBatch batch;
-  for (const AccountPtr& account : accounts) {
-    std::lock_guard lock(account->mutex_);
-    take_rows(*account, batch);
-    if (account->free_ > 0) batch.returns.push_back({account->info.fence, account->free_});
-    account->free_ = 0;
-  }
-  send(std::move(batch));
+  record(accounts);
 }
 
-bool Ledger::flush(bool all) {
-  std::vector<AccountPtr> dirty, idle;
-  const std::int64_t now_us = clock_.monotonic_us();
+bool Ledger::flush() {
+  std::vector<AccountPtr> dirty;
   {
     std::lock_guard lock(mutex_);
     dirty.swap(dirty_);
+    unrecorded_.clear();  // they are dirty too
     flushing_ = true;
   }
-  UsageBatch batch;
   for (const AccountPtr& account : dirty) {
-    std::unique_lock lock(account->mutex_);
+    std::lock_guard lock(account->mutex_);
     account->dirty_ = false;
-    take_rows(*account, batch);
-    if (account->closed_ || account->free_ == 0) continue;
-    const bool at_rest = account->calls_ == 0 && account->waiters_.empty() && !account->drawing_;
-    if (all || (at_rest && now_us - account->used_us_ >= kIdleReturnUs)) {
-      batch.returns.push_back({account->info.fence, account->free_});
-      account->free_ = 0;
-    } else {
-      mark(account, lock);  // looked at again until it has nothing
-    }
   }
-  send(std::move(batch));
+  record(dirty);
   std::lock_guard lock(mutex_);
   flushing_ = !dirty_.empty();
   return flushing_;
 }
 
-void Ledger::send(UsageBatch batch) {
+// One account's part of a batch.
+struct Ledger::Statement {
+  AccountPtr account;
+  std::map<UsageKey, UsageSum> rows;
+  std::int64_t returned_microusd = 0;
+};
+
+void Ledger::record(const std::vector<AccountPtr>& accounts) {
+  UsageBatch batch;
+  const auto statements = std::make_shared<std::vector<Statement>>();  // the bank's answer may come later
+  for (const AccountPtr& account : accounts) {
+    const LeaseInfo& info = account->info;
+    std::lock_guard lock(account->mutex_);
+    const std::int64_t returned = account->waiters_.empty() ? std::exchange(account->free_, 0) : 0;
+    if (returned == 0 && account->rows_.empty()) continue;
+    for (const auto& [key, sum] : account->rows_)
+      batch.rows.push_back({info.fence, info.name_space, key, sum});
+    if (returned > 0) batch.returns.push_back({info.fence, returned});
+    statements->push_back({account, std::exchange(account->rows_, {}), returned});
+    ++account->returning_;
+  }
   if (batch.empty()) return;
-  auto held = std::make_shared<UsageBatch>(batch);
-  bank_.record(std::move(batch), [this, held](const Status& status) {
-    if (!status.ok() && status.error().code() != Code::OutcomeUnknown) put_back(*held);
+  bank_.record(std::move(batch), [this, statements](const Status& status) {
+    if (status.ok() || status.error().code() == Code::OutcomeUnknown) return;
+    for (const Statement& statement : *statements) put_back(statement, status.error().code());
   });
+  for (const Statement& statement : *statements) {
+    {
+      std::lock_guard lock(statement.account->mutex_);
+      --statement.account->returning_;
+    }
+    pump(statement.account);
+  }
 }
 
-// The log did not take it: it is tried again with the next flush.
-void Ledger::put_back(const UsageBatch& batch) {
-  for (const UsageRow& row : batch.rows) {
-    const AccountPtr account = row.fence.valid() ? find(row.fence) : open_free("", row.name_space);
-    if (!account) continue;  // its lease is over: what was drawn counted as spent
-    std::unique_lock lock(account->mutex_);
-    account->rows_[row.key].add(row.sum);
-    mark(account, lock);
-  }
-  for (const AllowanceReturn& given : batch.returns) {
-    const AccountPtr account = find(given.fence);
-    if (!account) continue;
-    std::unique_lock lock(account->mutex_);
-    account->free_ += given.microusd;
-    mark(account, lock);
-  }
+// The log did not take it: it is tried again with the next flush, and before the result of its lease.
+void Ledger::put_back(const Statement& statement, Code why) {
+  const AccountPtr& account = statement.account;
+  std::unique_lock lock(account->mutex_);
+  const bool closed = account->closed_;
+  if (closed && why != Code::LogDiskFull && why != Code::Overloaded)
+    return;  // what was drawn counts as spent
+  for (const auto& [key, sum] : statement.rows) account->rows_[key].add(sum);
+  account->free_ += statement.returned_microusd;
+  mark(account, lock);
+  if (!closed) return;
+  std::lock_guard mine(mutex_);
+  unrecorded_.emplace(account->info.fence.value, account);
 }
 
 }  // namespace ez::models

@@ -4,9 +4,9 @@
 //   lease's reserve ── draw (log) ──▶ free ── reserve ──▶ reserved by calls ── settle ──▶ rows (log, batched)
 //                   ◀─ give back ────────◀──────────────────────────── rest ──┘
 //
-// A draw is durable before a call that needs it leaves; a row may reach the log later, because until then its
-// money counts as drawn. So a crash never loses money out of sight: what was drawn and not recorded counts as
-// spent.
+// A draw is durable before a call that needs it leaves, and a crash counts what was drawn and not recorded as
+// spent. So only what waiting calls need is drawn, and the rest goes back when an account's last call ends,
+// or with the next flush while others are under way.
 //
 // When the money does not suffice while other calls of the lease are under way, a call waits (in order) for
 // what they give back; when nothing is under way it is refused with BUDGET_EXCEEDED.
@@ -25,14 +25,12 @@
 #include <unordered_map>
 #include <vector>
 
-#include "base/clock.h"
 #include "models/ledger/bank.h"
 
 namespace ez::models {
 
 inline constexpr std::size_t kMaxAccounts = 100'000;
 inline constexpr std::size_t kMaxWaiters = 1'000;
-inline constexpr std::int64_t kIdleReturnUs = 2'000'000;  // an idle account gives its allowance back
 
 class Ledger;
 
@@ -47,6 +45,7 @@ class Account {
   struct Waiter {
     std::int64_t need = 0;
     std::function<void(const Status&)> done;
+    bool spare = false;
   };
   std::mutex mutex_;
   // Guarded by mutex_:
@@ -61,7 +60,7 @@ class Account {
   std::string refusal_;
   std::map<std::uint64_t, std::function<void()>> aborts_;
   std::uint64_t next_abort_ = 1;
-  std::int64_t used_us_ = 0;
+  std::uint32_t returning_ = 0;  // batches that the bank has not been given yet: no draw may overtake them
   bool fresh_ = false;
   bool drawing_ = false;
   bool closed_ = false;
@@ -71,10 +70,9 @@ using AccountPtr = std::shared_ptr<Account>;
 
 class Ledger {
  public:
-  // Both outlive the ledger.
+  // The bank outlives the ledger.
   // `wake` (any thread, quick) is called when there is something for flush() to do.
-  Ledger(Bank& bank, Clock& clock, std::function<void()> wake = nullptr)
-      : bank_(bank), clock_(clock), wake_(std::move(wake)) {}
+  explicit Ledger(Bank& bank, std::function<void()> wake = nullptr) : bank_(bank), wake_(std::move(wake)) {}
 
   // The account of a live lease; found in memory when it was asked for before. Errors: LEASE_STALE,
   // OVERLOADED.
@@ -86,8 +84,13 @@ class Ledger {
 
   // `done` once: OK when so much is set aside, BUDGET_EXCEEDED, LEASE_STALE, OVERLOADED, or the log's error.
   void reserve(const AccountPtr& account, std::int64_t microusd, std::function<void(const Status&)> done);
-  // The same out of what is free in memory alone, at once; false: not so much, or others wait for it.
-  [[nodiscard]] bool reserve_now(const AccountPtr& account, std::int64_t microusd);
+  // The same, but BUDGET_EXCEEDED where that would wait for other calls to end.
+  void reserve_spare(const AccountPtr& account, std::int64_t microusd,
+                     std::function<void(const Status&)> done);
+  // Gives a reservation back unused. The call stays under way, with a reservation of nothing.
+  void release(const AccountPtr& account, std::int64_t reserved_microusd);
+  // The call is over, and there is nothing to record.
+  void abandon(const AccountPtr& account, std::int64_t reserved_microusd);
   // The call is over; at most what was reserved is counted.
   void settle(const AccountPtr& account, std::int64_t reserved_microusd, UsageKey key, UsageSum sum);
 
@@ -114,25 +117,28 @@ class Ledger {
   // Gives back what the accounts of a run do not need just now; for a run that is about to be cancelled.
   void give_back(RunId run);
 
-  // Records what is not recorded and gives idle allowances back. Call it a moment after `wake`; true: again
-  // in a moment. With `all` everything that is free is given back: the server stops.
-  bool flush(bool all = false);
+  // Records what is not recorded and gives back what is free. Call it a moment after `wake`; true: again in a
+  // moment.
+  bool flush();
 
  private:
+  void admit(const AccountPtr& account, Account::Waiter waiter);
   void pump(const AccountPtr& account);
+  void take_draw(const AccountPtr& account, const Result<std::int64_t>& drawn);
+  void changed(const AccountPtr& account, std::unique_lock<std::mutex>& lock);
   void mark(const AccountPtr& account, std::unique_lock<std::mutex>& lock);
-  void take_rows(Account& account, UsageBatch& batch);
-  void send(UsageBatch batch);
-  void put_back(const UsageBatch& batch);
+  struct Statement;
+  void record(const std::vector<AccountPtr>& accounts);
+  void put_back(const Statement& statement, Code why);
   [[nodiscard]] AccountPtr find(Fence fence) const;
 
   Bank& bank_;
-  Clock& clock_;
   const std::function<void()> wake_;
   mutable std::mutex mutex_;
   std::unordered_map<std::uint64_t, AccountPtr> accounts_;  // by fence
   std::map<std::string, AccountPtr> free_accounts_;         // by principal and namespace
   std::vector<AccountPtr> dirty_;
+  std::unordered_map<std::uint64_t, AccountPtr> unrecorded_;  // closed ones for which the log had no room
   bool flushing_ = false;  // flush() is running, or is going to be called again
 };
 

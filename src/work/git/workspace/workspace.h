@@ -350,6 +350,7 @@ class WorkspaceManager {
   void note_usage(const Workspace& workspace, std::uint64_t bytes);
   // What all workspaces under the root use, by their records.
   [[nodiscard]] std::uint64_t used_bytes() const;
+  [[nodiscard]] const Options& options() const { return options_; }
 
  private:
   [[nodiscard]] Result<UniqueFd> new_owner(std::string& id);

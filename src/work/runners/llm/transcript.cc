@@ -5,7 +5,6 @@
 
 #include <cerrno>
 
-#include "base/file_io.h"
 #include "base/json.h"
 #include "sandbox/files.h"
 
@@ -43,11 +42,14 @@ Status Transcript::make_durable() {
 }
 
 void Transcript::write(std::string_view text) {
-  if (!write_fully(file_.get(), text)) {
-    cut_ = true;
-    return;
-  }
+  unwritten_ += text;
   bytes_ += text.size();
+  while (!unwritten_.empty()) {
+    const ssize_t wrote = ::write(file_.get(), unwritten_.data(), unwritten_.size());
+    if (wrote < 0 && errno == EINTR) continue;
+    if (wrote <= 0) return;
+    unwritten_.erase(0, static_cast<std::size_t>(wrote));
+  }
 }
 
 void read_transcript(const std::string& path,

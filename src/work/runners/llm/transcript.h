@@ -34,6 +34,7 @@ class Transcript {
   std::mutex mutex_;
   UniqueFd file_;
   std::size_t bytes_ = 0;
+  std::string unwritten_;  // what a full disk has refused; it is written before the next line
   bool cut_ = false;
   bool durable_ = false;
 };

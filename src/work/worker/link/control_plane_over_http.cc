@@ -80,6 +80,7 @@ class HttpControlPlane final : public agents::ControlPlane {
                           {"capacity", Value(registration.capacity)}});
     if (registration.bids) body.set("bids", true);
     if (registration.merges) body.set("merges", true);
+    if (registration.metered) body.set("metered", true);
     Value leases;
     for (const Fence fence : registration.leases) leases.push(static_cast<std::int64_t>(fence.value));
     if (!leases.is_null()) body.set("leases", std::move(leases));

@@ -172,8 +172,9 @@ class Worker::Impl {
         if (stopping_ && known_bad.empty()) return false;
       }
       auto registered = plane_.register_agent(registration);
-      // An older server knows no such fields. Without the second one it ends those leases.
+      // An older server knows no such fields. Without the last one it ends those leases.
       if (!registered.ok() && registered.error().code() == Code::RequestInvalid) {
+        if (std::exchange(registration.metered, false)) continue;
         if (std::exchange(registration.merges, false)) continue;
         registration.leases.clear();
       }

@@ -48,6 +48,7 @@ struct Registration {
   std::vector<Fence> leases = {};        // of an earlier worker of this name, which this one goes on with
   bool merges = false;  // it takes merges whatever its type, and candidates of the merge queue
   config::SubscriptionTerms subscription = {};  // with own_account
+  bool metered = false;                         // it spends only through the gateway or a subscription
 };
 struct Registered {
   std::string agent;                   // "a7"

@@ -16,6 +16,7 @@
 
 namespace ez::agents {
 
+class DiskWatch;
 class Environments;
 namespace checks {
 class IdleSlots;
@@ -29,6 +30,7 @@ struct Host {
   Environments* environments = nullptr;      // null: workspaces hold the repository alone
   checks::VerdictCache* verdicts = nullptr;  // null: every check runs
   checks::IdleSlots* slots = nullptr;        // null: a job has only its own
+  DiskWatch* disk = nullptr;                 // set by run_job()
 };
 
 struct Job {
