@@ -1,4 +1,4 @@
-# A server and a worker: docs/operate/containers.md
+# A server and a worker: docs/operate/deploy.md
 name: ez
 
 x-ez: &ez

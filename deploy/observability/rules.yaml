@@ -1,5 +1,5 @@
 # For Prometheus. The server has this very file built in and evaluates it too, so it keeps to the part of
-# PromQL that docs/operate/alerts.md lists.
+# PromQL that docs/operate/telemetry.md lists.
 groups:
   - name: ez
     rules:

@@ -57,7 +57,7 @@ void last(std::int64_t ms);
 // For servers that will be killed: the queues of that topic exist, and have existed for a while.
 // RabbitMQ 3.10 writes down where a new quorum queue lives only after it has answered: killed within half a
 // second, it has lost the queue for good, with the messages that it confirmed
-// (docs/messaging/broker-details.md).
+// (docs/messaging/brokers.md).
 void make_queues_first(queue::Bus& bus, const std::string& topic);
 
 // 50,000 messages (EZ_LOAD_MESSAGES) into that topic.

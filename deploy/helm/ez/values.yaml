@@ -1,4 +1,4 @@
-# docs/operate/helm.md explains these values.
+# docs/operate/kubernetes.md explains these values.
 image: ez-aigent:0.1.0
 imagePullSecrets: []
 

@@ -1,4 +1,4 @@
-"""Which proxy a call goes through, by the rules of docs/operate/networks.md."""
+"""Which proxy a call goes through, by the rules of docs/operate/deploy.md."""
 import base64
 import ipaddress
 import os

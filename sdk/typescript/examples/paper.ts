@@ -1,4 +1,4 @@
-// All services of the SDK in one program. docs/sdk/services.md says what each needs.
+// All services of the SDK in one program. docs/sdk/clients.md says what each needs.
 import { KnowledgeGraph, OrchestrationEngine, QueueManager, VaultClient } from 'ez-aigent';
 import { TelemetryService } from 'ez-aigent/telemetry';
 

@@ -1,4 +1,4 @@
-// Requests through the proxy of the environment, by the rules of docs/operate/networks.md. Node 20 ignores its variables.
+// Requests through the proxy of the environment, by the rules of docs/operate/deploy.md. Node 20 ignores its variables.
 import http from "node:http";
 import https from "node:https";
 import { BlockList, isIP } from "node:net";

@@ -1,5 +1,5 @@
 // The final check: a run does not succeed while the check of a merged task is red on its final tree
-// (docs/workflows/final-check.md).
+// (docs/workflows/merge-queue.md).
 //
 // It begins when no task that may change the tree is open. The distinct checks are leased side by side,
 // each as a merge of the task that has it; that task stays succeeded. A red check reopens the task whose

@@ -1,4 +1,4 @@
-// A live run moves to another version of its workflow. docs/workflows/new-versions.md is the promise.
+// A live run moves to another version of its workflow. docs/workflows/files.md is the promise.
 //
 // Tasks that have begun keep their outcome, lease and place, and must do the same work in the new version;
 // all others are those of the new version. Everything that is derived of the run's tasks (timers, ready sets,

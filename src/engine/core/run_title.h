@@ -8,7 +8,7 @@
 namespace ez::core {
 
 // Plain text of at most 120 characters; empty when the run has only its workflow's name.
-// docs/runs/titles.md lists the sources.
+// docs/runs/start-and-watch.md lists the sources.
 [[nodiscard]] std::string run_title(const Run& run);
 
 }  // namespace ez::core

@@ -1,7 +1,7 @@
 // Signals that came for a run: those that no task waited for yet, and the ids of those that were counted.
 //
 // A signal has a name and a payload, and is taken by one task that waits for that name: the one that has
-// waited longest. What comes before its wait is kept, in order. docs/workflows/waits.md explains it.
+// waited longest. What comes before its wait is kept, in order. docs/workflows/schedules.md explains it.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// Whom a subscription serves (docs/agents/subscription-budgets.md). Its owner is whoever registered the
+// Whom a subscription serves (docs/agents/command-line-agents.md). Its owner is whoever registered the
 // worker.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The merge queue as people and programs see it (docs/runs/watch-the-merge-queue.md). Pure.
+// The merge queue as people and programs see it (docs/workflows/merge-queue.md). Pure.
 #pragma once
 
 #include <functional>

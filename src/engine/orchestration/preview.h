@@ -1,4 +1,4 @@
-// A running preview is a run of one workflow, which the server registers itself (docs/runs/previews.md).
+// A running preview is a run of one workflow, which the server registers itself (docs/agents/product.md).
 // Lists, reports, events and notifications leave such runs out.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The job of `ez env setup`, as its worker and its client recognise it (docs/agents/setup.md).
+// The job of `ez env setup`, as its worker and its client recognise it (docs/agents/environments.md).
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
 // A test file: what the tasks of a workflow are to answer, who decides what and when, and what is expected to
-// come of it. docs/workflows/testing.md explains every key.
+// come of it. docs/workflows/files.md explains every key.
 //
 // Plain data. Times are simulated milliseconds; every expectation keeps its place in the file.
 #pragma once

@@ -1,4 +1,4 @@
-// The terms on which a worker offers its user's subscriptions (docs/agents/subscription-budgets.md).
+// The terms on which a worker offers its user's subscriptions (docs/agents/command-line-agents.md).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Which proxy a call goes through (docs/operate/networks.md). Thread-safe.
+// Which proxy a call goes through (docs/operate/deploy.md). Thread-safe.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // TaskReply: what the consumer of a topic sends for a task that it took there: a result
-// (protocol/task_result.h) or a sign of life with what the attempt printed. docs/messaging/dispatch.md is for
+// (protocol/task_result.h) or a sign of life with what the attempt printed. docs/messaging/queues.md is for
 // those who write consumers.
 #pragma once
 

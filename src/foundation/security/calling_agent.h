@@ -1,5 +1,5 @@
 // A calling agent: an MCP client that acts for a person or a service. It has their rights at most, and of
-// those only what the tools of the MCP server need (docs/agents/mcp-http.md). Pure.
+// those only what the tools of the MCP server need (docs/start/your-agent.md). Pure.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
 // A sealed input: the value of a run's input, signed by its submitter (JWT) and then encrypted for a worker
-// (JWE). To the server it is a text like any other. docs/security/sealed-inputs.md has the format.
+// (JWE). To the server it is a text like any other. docs/security/secrets.md has the format.
 //
 // Thread-safe: no state.
 #pragma once

@@ -144,7 +144,7 @@ class ChainCheck {
     if (const std::string refused = forge::text_at(watch, "last_refused");
         !refused.empty() && !tracker.empty())
       findings_.notice("trigger", spec.name + " last refused " + refused,
-                       "docs/forges/trackers.md says who may start work, and on which tickets.");
+                       "docs/forges/issues.md says who may start work, and on which tickets.");
     look_at_workflow(spec);
   }
 

@@ -1,4 +1,4 @@
-// /mcp: the Streamable HTTP transport of the MCP server (docs/agents/mcp-http.md).
+// /mcp: the Streamable HTTP transport of the MCP server (docs/start/your-agent.md).
 #include <algorithm>
 #include <condition_variable>
 

@@ -1,4 +1,4 @@
-// The server as the OAuth authorization server of its own MCP endpoint (docs/agents/mcp-http.md).
+// The server as the OAuth authorization server of its own MCP endpoint (docs/start/your-agent.md).
 #pragma once
 
 #include "api/context.h"

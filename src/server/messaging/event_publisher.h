@@ -1,5 +1,5 @@
 // Changes of runs and tasks as CloudEvents 1.0 on a topic of the queue, for other systems
-// (docs/messaging/events.md).
+// (docs/messaging/queues.md).
 //
 // At least once, in the order of the log for each run. An event's id comes from its place in the log, so it
 // is the same after every restart and on every replica; the queue drops what it knows, a consumer may do the

@@ -1,4 +1,4 @@
-// The scenarios of one attempt (docs/workflows/acceptance.md). A script that exists is replayed; where there
+// The scenarios of one attempt (docs/agents/product.md). A script that exists is replayed; where there
 // is none, or one of its steps fails, a fresh agent tries the scenario and its steps are replayed. Only a
 // replay makes a scenario hold.
 //

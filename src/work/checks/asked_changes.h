@@ -1,5 +1,5 @@
 // Settles whether changes to earlier tests were asked for: a reviewer proposes that for each of
-// Examination::flags, and ez verifies its quote (docs/workflows/asked-changes.md). Pure.
+// Examination::flags, and ez verifies its quote (docs/workflows/checks.md). Pure.
 #pragma once
 
 #include "checks/examination.h"

@@ -1,5 +1,5 @@
 // How the time of an attempt is divided between its agent and its checks
-// (docs/workflows/slow-suites.md#time).
+// (docs/workflows/verdict.md#time).
 //
 // Threads: of the Workplace.
 #pragma once

@@ -1,5 +1,5 @@
 // Which tests can tell a tree from one that has other versions of some test files
-// (docs/workflows/slow-suites.md).
+// (docs/workflows/verdict.md).
 //
 // Threads: any.
 #pragma once

@@ -1,5 +1,5 @@
 // A task's check on the run's final tree and, when it is red, the search for the merge that broke it
-// (docs/workflows/final-check.md). Nothing in the repository is changed.
+// (docs/workflows/merge-queue.md). Nothing in the repository is changed.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// Which parts of work that passes its check are untested (docs/workflows/untested-changes.md).
+// Which parts of work that passes its check are untested (docs/workflows/checks.md).
 //
 // Threads: of the Workplace.
 #pragma once

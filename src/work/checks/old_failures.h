@@ -1,4 +1,4 @@
-// Which tests may go on failing after a task's work (docs/workflows/test-results.md#old-failures). The risk
+// Which tests may go on failing after a task's work (docs/workflows/verdict.md#old-failures). The risk
 // is a red test that the task was meant to fix. That is told from the check and the code, never from the
 // prompt.
 //

@@ -1,4 +1,4 @@
-// Judges a change by the project's format, lint, hook, type and build steps (docs/workflows/steps.md).
+// Judges a change by the project's format, lint, hook, type and build steps (docs/workflows/verdict.md).
 //
 // Errors: those of plan_steps() and run_steps(). Threads: any number at once.
 #pragma once

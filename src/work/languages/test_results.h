@@ -1,4 +1,4 @@
-// What the test runners of one run of a check have reported (docs/workflows/test-results.md). Pure.
+// What the test runners of one run of a check have reported (docs/workflows/verdict.md). Pure.
 #pragma once
 
 #include <functional>

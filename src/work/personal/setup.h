@@ -1,5 +1,5 @@
 // How a person has set up Claude Code, Codex or Gemini CLI: the account, address and model that the program
-// uses in their terminal. docs/agents/your-setup.md lists the sources.
+// uses in their terminal. docs/agents/command-line-agents.md lists the sources.
 //
 // It only reads files and variables. No program is started, since `claude auth status` renews the sign-in.
 // Thread-safe: no state.

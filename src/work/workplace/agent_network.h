@@ -1,4 +1,4 @@
-// What the agent of an attempt reaches beyond its checks (docs/agents/packages.md).
+// What the agent of an attempt reaches beyond its checks (docs/agents/sandbox.md).
 //
 // Threads: any.
 #pragma once

@@ -1,5 +1,5 @@
-// Votes: the `quorum` of a task, the count, and the weights of voters (docs/workflows/votes.md). Pure, and in
-// integers, because the core keeps the weights.
+// Votes: the `quorum` of a task, the count, and the weights of voters (docs/workflows/reviews.md). Pure, and
+// in integers, because the core keeps the weights.
 #pragma once
 
 #include <array>

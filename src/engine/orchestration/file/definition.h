@@ -109,7 +109,7 @@ struct AgentNeed {
   std::vector<std::string> choices;  // of the type auto; empty: all that are served
 };
 
-// Who settles what does not merge before a person has to; docs/workflows/conflicts.md.
+// Who settles what does not merge before a person has to; docs/workflows/merge-queue.md.
 struct Resolver {
   AgentNeed agent;                              // without capabilities: it works where the merge is
   std::optional<Template> run;                  // of an exec resolver: its script

@@ -1,4 +1,4 @@
-// A workflow of GitHub Actions as one of ez (docs/forges/github-actions.md). A step or job whose meaning
+// A workflow of GitHub Actions as one of ez (docs/sdk/clients.md). A step or job whose meaning
 // would change is left out whole, and named. Pure.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Scenarios of `accept`, and the names and checks that follow from their text (docs/workflows/acceptance.md).
+// Scenarios of `accept`, and the names and checks that follow from their text (docs/agents/product.md).
 // Pure.
 #pragma once
 

@@ -1,4 +1,4 @@
-// `services` of an environment, as they are written (docs/agents/services.md). Pure.
+// `services` of an environment, as they are written (docs/agents/environments.md). Pure.
 #pragma once
 
 #include "orchestration/file/environment.h"

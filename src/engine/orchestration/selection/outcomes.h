@@ -1,4 +1,4 @@
-// Tables of who solved which task for how much, as CSV (RFC 4180): docs/agents/experiments.md.
+// Tables of who solved which task for how much, as CSV (RFC 4180): docs/agents/selection.md.
 #pragma once
 
 #include <map>

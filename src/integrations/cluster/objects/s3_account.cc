@@ -13,7 +13,7 @@ Error no_s3_key(const Address& address, const std::string& why) {
   return Error(
       Code::InvalidArgument, "there is no key for " + address.shown() + ": " + why,
       "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, write s3://KEY_ID@BUCKET?password_file=FILE, "
-      "or use a role or a profile (docs/operate/credentials.md).");
+      "or use a role or a profile (docs/operate/configuration.md).");
 }
 
 Result<models::CloudSource> key_of_address(const Address& address) {

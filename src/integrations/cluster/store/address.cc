@@ -64,7 +64,7 @@ Result<std::int64_t> Address::take_number(const std::string& name, std::int64_t 
 Status Address::done() const {
   if (options.empty()) return {};
   return Error(Code::InvalidArgument, scheme + ":// has no option '" + options.begin()->first + "'",
-               "docs/operate/cluster-stores.md lists the options.");
+               "docs/operate/cluster.md lists the options.");
 }
 
 std::string Address::shown() const {

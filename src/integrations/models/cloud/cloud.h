@@ -1,5 +1,5 @@
 // Clouds that sell other vendors' models: where a request to one goes, in which dialect, how it names the
-// model, and whose price it has. Pure; docs/agents/clouds.md has the configuration.
+// model, and whose price it has. Pure; docs/agents/models.md has the configuration.
 //
 //   bedrock  Amazon: {root}/anthropic/v1/messages, {root}/openai/v1/chat/completions, …/responses
 //   vertex   Google: {root}/v1/projects/P/locations/L/publishers/anthropic/models/M:streamRawPredict,

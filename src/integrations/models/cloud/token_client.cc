@@ -37,7 +37,7 @@ http::WebRequest post_form(std::string url, const TokenForm& form) {
 
 Error sign_in_error(const std::string& message, const std::string& hint) {
   return Error(Code::Unauthenticated, message,
-               hint.empty() ? "docs/operate/credentials.md describes the accounts at each cloud." : hint);
+               hint.empty() ? "docs/operate/configuration.md describes the accounts at each cloud." : hint);
 }
 
 std::string element_text(std::string_view xml, const std::string& name) {

@@ -1,5 +1,5 @@
 // The Kafka backend, over librdkafka: Kafka 2.4 or newer. How it keeps the promises of queue/bus.h:
-// docs/messaging/broker-details.md.
+// docs/messaging/brokers.md.
 #pragma once
 
 #include <cstdint>

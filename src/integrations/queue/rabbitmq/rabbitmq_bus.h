@@ -1,5 +1,5 @@
 // The RabbitMQ backend: AMQP 0-9-1 over librabbitmq, RabbitMQ 3.10 or newer. How it keeps the promises of
-// queue/bus.h: docs/messaging/broker-details.md.
+// queue/bus.h: docs/messaging/brokers.md.
 #pragma once
 
 #include <cstdint>

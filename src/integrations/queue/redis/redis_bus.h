@@ -1,5 +1,5 @@
 // The Redis backend: streams of Redis 7, one server, a primary that Sentinels watch, or a cluster. How it
-// keeps the promises of queue/bus.h: docs/messaging/broker-details.md.
+// keeps the promises of queue/bus.h: docs/messaging/brokers.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// env setup: an agent describes the project where the rules are not enough (docs/agents/setup.md).
+// env setup: an agent describes the project where the rules are not enough (docs/agents/environments.md).
 #include "cli/commands/commands.h"
 #include "cli/do_setup.h"
 #include "cli/repository.h"

@@ -36,7 +36,7 @@ Command queue_bench_command() {
           "  ez queue bench --json\n  ez queue bench --messages 200000 --bytes 100 --keys 1000\n"
           "  ez queue bench --backend redis://localhost:6379 --messages 200000\n",
           {{"--backend", "URL",
-            "a broker: redis://, amqp:// or kafka:// (docs/messaging/broker-details.md); without it the "
+            "a broker: redis://, amqp:// or kafka:// (docs/messaging/brokers.md); without it the "
             "embedded queue"},
            {"--messages", "N", "how many (1000000)"},
            {"--bytes", "N", "of each payload (1024)"},

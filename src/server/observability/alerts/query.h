@@ -1,5 +1,5 @@
-// The part of PromQL that rules inside the server may use (docs/operate/alerts.md), and the recent values of
-// metrics that it is evaluated over. One thread at a time.
+// The part of PromQL that rules inside the server may use (docs/operate/telemetry.md), and the recent values
+// of metrics that it is evaluated over. One thread at a time.
 #pragma once
 
 #include <deque>

@@ -1,5 +1,5 @@
 // LossWatch: notices that the cluster's store has lost what this member saw, tells the other members, and
-// sets the local copies aside (docs/operate/cluster-stores.md). The witness outlives the process in
+// sets the local copies aside (docs/operate/cluster.md). The witness outlives the process in
 // seen.json. One thread.
 #pragma once
 

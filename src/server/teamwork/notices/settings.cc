@@ -94,7 +94,7 @@ Result<NoticeSettings> load_notices(const std::string& path) {
   }
   if (settings.channels.size() > kMaxNoticeChannels) root.fail("channels", "at most 32 are allowed");
   if (const Status done = root.done(); !done.ok())
-    return Error(Code::InvalidArgument, done.error().message(), "docs/forges/notices.md has the settings.");
+    return Error(Code::InvalidArgument, done.error().message(), "docs/forges/setup.md has the settings.");
   if (std::ranges::count(settings.channels, "issue", &ChannelSettings::type) == 0) {
     settings.channels.emplace_back().name = "(issue)";
     settings.channels.back().type = "issue";

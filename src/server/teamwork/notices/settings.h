@@ -1,4 +1,4 @@
-// notices.yaml (docs/forges/notices.md). Without it, only an issue that started a run is told of it.
+// notices.yaml (docs/forges/setup.md). Without it, only an issue that started a run is told of it.
 #pragma once
 
 #include <map>

@@ -76,7 +76,7 @@ Result<std::string> try_sign_in(forge::Connection& connection) {
     return Error(Code::ForgeRefused, why,
                  "Check that the token is one of " + settings.user +
                      " and has not expired. A scoped token needs read:jira-work, write:jira-work and "
-                     "read:jira-user, and Atlassian's gateway as its API (docs/forges/trackers.md).");
+                     "read:jira-user, and Atlassian's gateway as its API (docs/forges/issues.md).");
   }
   if (settings.type == ForgeType::kJiraDataCenter) {
     return Error(Code::ForgeRefused, why,

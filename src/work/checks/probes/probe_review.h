@@ -1,4 +1,4 @@
-// The review of one attempt by probes (docs/workflows/probes.md). The reviewer searches once. After that ez
+// The review of one attempt by probes (docs/workflows/reviews.md). The reviewer searches once. After that ez
 // runs the probes itself, and asks again only about disputes and changes that no finding has caused.
 //
 // Threads: of the Workplace.

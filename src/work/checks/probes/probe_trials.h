@@ -1,5 +1,5 @@
 // Runs a reviewer's probes before and after a change, and decides by experiment what they show
-// (docs/workflows/probes.md). Each run has a clean checkout with the project's services, and no network or
+// (docs/workflows/reviews.md). Each run has a clean checkout with the project's services, and no network or
 // secret.
 //
 // Threads: one at a time.

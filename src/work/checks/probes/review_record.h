@@ -1,5 +1,5 @@
 // What a review with probes has found, and how that is told to agents and in the evidence
-// (docs/workflows/probes.md). Pure.
+// (docs/workflows/reviews.md). Pure.
 #pragma once
 
 #include "checks/findings.h"

@@ -1,4 +1,4 @@
-// Runs each language's tests.corpus; docs/contributing/test-queries.md has the format.
+// Runs each language's tests.corpus; docs/contributing/languages.md has the format.
 #include <gtest/gtest.h>
 
 #include <filesystem>

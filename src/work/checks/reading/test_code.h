@@ -1,5 +1,5 @@
 // A parsed file with the roles that its language's query tests.scm gives to nodes, and its statements. The
-// captures are explained in docs/contributing/test-queries.md. Pure.
+// captures are explained in docs/contributing/languages.md. Pure.
 #pragma once
 
 #include <map>

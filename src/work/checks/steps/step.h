@@ -1,4 +1,4 @@
-// A check of a project other than its tests (docs/workflows/steps.md).
+// A check of a project other than its tests (docs/workflows/verdict.md).
 #pragma once
 
 #include "orchestration/file/environment.h"

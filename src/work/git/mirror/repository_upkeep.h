@@ -1,5 +1,5 @@
 // RepositoryUpkeep: the thread that removes old branches of runs and packs references and objects, so that no
-// attempt or merge does. docs/operate/retention.md states the rules.
+// attempt or merge does. docs/operate/deploy.md states the rules.
 //
 // Threads: any.
 #pragma once

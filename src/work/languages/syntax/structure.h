@@ -1,5 +1,5 @@
 // What a source file defines and imports, by its language's query `structure`. The captures are listed in
-// docs/contributing/structure-queries.md. Pure.
+// docs/contributing/languages.md. Pure.
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// Agents of other systems that a worker stands in for (docs/agents/auctions.md). Each is an agent type here:
+// Agents of other systems that a worker stands in for (docs/agents/selection.md). Each is an agent type here:
 // it is asked for bids, and what it delivers is laid into a workspace and checked like any other work.
 #pragma once
 

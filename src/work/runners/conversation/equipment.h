@@ -1,5 +1,5 @@
 // What every agent gets in its workplace: the repository's layout, /ez/check and /ez/browser
-// (docs/agents/prompts.md).
+// (docs/agents/mcp.md).
 #pragma once
 
 #include "runners/llm/prompts.h"

@@ -1,5 +1,5 @@
 // What a repository tells agents (AGENTS.md and its kin, rules, skills), for whichever agent works in it.
-// docs/agents/instructions.md lists the files.
+// docs/agents/mcp.md lists the files.
 #pragma once
 
 #include "workplace/workplace.h"

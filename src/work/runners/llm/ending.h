@@ -1,4 +1,4 @@
-// How an agent says that its work has ended: docs/agents/outcomes.md. Pure.
+// How an agent says that its work has ended: docs/agents/types.md. Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Gives an attempt of Claude Code, Codex or Gemini CLI the setup of the worker's user, without their keys.
-// What agents.yaml or the task says wins. docs/agents/your-setup.md
+// What agents.yaml or the task says wins. docs/agents/command-line-agents.md
 #pragma once
 
 #include "http/web.h"

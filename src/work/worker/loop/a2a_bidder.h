@@ -1,4 +1,4 @@
-// Bids for an agent of another system that a worker stands in for (docs/agents/auctions.md).
+// Bids for an agent of another system that a worker stands in for (docs/agents/selection.md).
 #pragma once
 
 #include <thread>

@@ -1,4 +1,4 @@
-// Settling a conflict without a model, where that is safe (docs/workflows/conflicts.md).
+// Settling a conflict without a model, where that is safe (docs/workflows/merge-queue.md).
 //
 // Threads: plain functions. Without lock files, the same problem gives the same tree on every worker.
 #pragma once

@@ -1,4 +1,4 @@
-// An attempt whose item may have a quorum (docs/workflows/votes.md): its voters are heard and counted, and
+// An attempt whose item may have a quorum (docs/workflows/reviews.md): its voters are heard and counted, and
 // the result names them.
 #pragma once
 

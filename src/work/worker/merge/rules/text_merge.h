@@ -1,4 +1,4 @@
-// A three-way merge of one text file by rules that go beyond git's (docs/workflows/conflicts.md). Pure,
+// A three-way merge of one text file by rules that go beyond git's (docs/workflows/merge-queue.md). Pure,
 // deterministic and bounded.
 #pragma once
 
