@@ -70,6 +70,8 @@ Status carry_out(Context& context, const pb::Command& command) {
       return apply_meter_subscription(context, command.meter_subscription());
     case pb::Command::kSetSpendingLimit:
       return apply_set_spending_limit(context, command.set_spending_limit());
+    case pb::Command::kReportOutage:
+      return apply_report_outage(context, command.report_outage());
     case pb::Command::kImportRun:
       return apply_import_run(context, command.import_run());
     case pb::Command::kPlaceBid:

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/command.pb.h"
+#include "core/outage.h"
 #include "core/ready.h"
 #include "core/selection.h"
 #include "core/subscription.h"
@@ -22,23 +23,37 @@ std::int64_t first_free_ms(const State& state, const Run& run, ClassId ability, 
   return first;
 }
 
+// A worker that names a time, as for a missing sign-in, expects the key to come.
+bool may_wait_for_outage(const Run& run, const pb::ReportResult& result, std::int64_t now_ms) {
+  return !has_waited_too_long(run, result.outage(), now_ms) &&
+         (result.not_before_ms() > 0 || !has_never_worked(run, result.outage(), true));
+}
+
 }  // namespace
 
 bool put_off(Context& context, Run& run, std::uint32_t index, const Lease& lease,
              const pb::ReportResult& command, const TaskError& error) {
-  if (command.not_before_ms() <= 0) return false;
+  const bool is_outage = context.semantics >= kLongGoalSemantics && command.has_outage();
+  if (command.not_before_ms() <= 0 && !is_outage) return false;
+  const pb::Outage& outage = command.outage();
   State& state = context.state;
   const std::int64_t now = context.now_ms;
   // The result names a time of the wall clock.
   std::int64_t due = std::clamp(command.not_before_ms() + context.ahead_ms, now, now + kMaxDelayMs);
+  if (command.not_before_ms() <= 0)
+    due = now + outage_pause_ms(context, outage, outage_waited_ms(run, outage.cause(), now));
   const auto agent = state.agents.find(lease.agent);
   const bool rests = command.agent_rests() && agent != state.agents.end();
   if (rests) agent->second.rests_until_ms = due;
-  if (run.tasks[index].delays >= kMaxDelays) return false;
+  if (!is_outage && run.tasks[index].delays >= kMaxDelays) return false;
+  if (is_outage && !may_wait_for_outage(run, command, now)) {
+    if (run.goal) give_up_goal(context, run, outage, error.code);
+    return run.goal != nullptr;
+  }
 
   const orchestration::Task& definition = run.definition_of(run.tasks[index]);
   Task& task = run.tasks.write(index);
-  ++task.delays;
+  if (!is_outage || task.delays < kMaxLosses) ++task.delays;
   if (rests) {
     const orchestration::AgentNeed need = task.get().selection ? definition.agent : agent_need(run, task);
     due = first_free_ms(state, run, state.class_of(need.type, need.capabilities), due);
@@ -63,6 +78,7 @@ bool put_off(Context& context, Run& run, std::uint32_t index, const Lease& lease
     enqueue(context, run, index);
   } else {
     state.set_timer(run.id, index, run.tasks.write(index).due_ms, due);
+    if (is_outage) begin_outage_wait(context, run, index, outage, due);
   }
   return true;
 }

@@ -16,7 +16,8 @@ class ReportResult;
 inline constexpr std::uint32_t kMaxDelays = 50;  // of one task in a row; then it is a failure
 inline constexpr std::int64_t kMaxDelayMs = 8LL * 24 * 3'600'000;  // of one: limits by the week exist
 
-// False: the result names no time, or has put the task off too often. It is an ordinary failure then.
+// False: the result names neither a time nor an outage, or the task has waited too often or too long
+// (outage.h). It is an ordinary failure then.
 //
 // An agent that rests gets nothing before that time. The task goes to another one that may do it, at once, or
 // waits for the first of them. Never sooner again than retry.backoff says. A time that lies behind the task's

@@ -3,8 +3,8 @@
 namespace ez::core {
 
 std::string_view to_text(RunNotice notice) {
-  constexpr std::string_view kNames[] = {"none",     "cost_warning", "deadline_warning", "budget_exceeded",
-                                         "migrated", "plan_changed"};
+  constexpr std::string_view kNames[] = {
+      "none", "cost_warning", "deadline_warning", "budget_exceeded", "migrated", "plan_changed", "outage"};
   return kNames[static_cast<int>(notice)];
 }
 

@@ -29,6 +29,7 @@ struct Reply {
   std::uint32_t said = 0;      // TellTask, ChangeGoal: the number of the message or wish
   std::int64_t microusd = 0;   // DrawAllowance: what was drawn
   std::string stop;            // MeterSubscription: why the agent must not go on; empty: it may
+  std::int64_t pause_ms = 0;   // ReportOutage: until the next try; 0: the attempt has to end
 };
 
 // What a follower is told besides changes of state.
@@ -39,6 +40,7 @@ enum class RunNotice : std::uint8_t {
   kBudgetExceeded,   // the money left does not suffice for what comes next
   kMigrated,         // the run has another version now: its tasks are numbered anew
   kPlanChanged,      // its goal has other tasks or wishes now; the numbers of tasks stay
+  kOutage,           // it has begun or ceased to wait for trouble outside the work
 };
 
 // A change that people and consoles follow. `task` is kNoInstance for changes of the run itself.

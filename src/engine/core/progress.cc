@@ -9,6 +9,8 @@
 #include "core/follow_up_seed.h"
 #include "core/goal_run.h"
 #include "core/merges.h"
+#include "core/outage.h"
+#include "core/outage_view.h"
 #include "core/rate.h"
 #include "core/ready.h"
 #include "core/schedule.h"
@@ -327,6 +329,7 @@ void move(Context& context, Run& run, std::uint32_t index, TaskEvent event) {
   if (task.state == TaskState::kReady || task.state == TaskState::kMergeReady)
     erase_ready(context.state, run, index);
   if (is_in_merge_queue(task.state) || is_in_merge_queue(*to)) note_merge_step(context, run, task, *to);
+  if (run.outages) end_outage_wait(context, run, index);
   if (task.state == TaskState::kChild) leave_child(context, run, index);
   if (task.state == TaskState::kThrottled) leave_line(context.state, run, index, context.freed_keys);
   context.state.set_timer(run.id, index, task.due_ms, 0);
@@ -521,6 +524,7 @@ void end_lease(Context& context, Run& run, std::uint32_t index, bool tell) {
   const auto lease = context.state.leases.find(task.fence);
   EZ_CHECK(lease != context.state.leases.end(), "a task names a lease that does not exist");
   task.fence = Fence{};
+  if (run.outages) end_outage_wait(context, run, index);
   keep_landing(run, task);
   if (task.rechecks) --context.state.namespaces[run.workflow->name_space].running;
   if (tell) {
@@ -557,6 +561,7 @@ void settle(Context& context, Run& run) {
   close_goal(run);
   forfeit_allowances(context, run);  // nobody will account for it any more
   run.finished_ms = context.now_ms;
+  if (run.error.code == "TASK_TIMEOUT") run.error.message += outage_at_end_text(run);
   context.state.set_timer(run.id, kRunTimer, run.deadline_ms, 0);
   context.state.set_timer(run.id, kRunWarnTimer, run.warn_ms, 0);
   leave_run_place(context.state, run, context.freed_keys);

@@ -26,6 +26,7 @@ namespace ez::core {
 
 namespace pb {
 class Conversation;
+class OutageHistory;
 class QueuePlace;
 class QueueRecord;
 class RunPlan;
@@ -299,6 +300,7 @@ struct Run {
   std::shared_ptr<const std::vector<Migration>> migrations;  // likewise; oldest first
   std::shared_ptr<const pb::RunPlan> plan;                   // likewise; run_plan.h
   std::shared_ptr<const pb::QueueRecord> queue_record;       // likewise; merge_line.h
+  std::shared_ptr<const pb::OutageHistory> outages;          // likewise; outage.h
   std::shared_ptr<const orchestration::goals::Goal> goal;    // likewise; goal_run.h
   std::vector<std::uint32_t> merge_queue;                    // tasks whose changes wait to land, oldest first
   Cow<Mail> mail;                                            // empty: no signal ever came

@@ -363,6 +363,7 @@ void encode_run(const Run& run, pb::Run& out) {
     record.set_next(run.rollback->next);
     record.set_over(run.rollback->over);
   }
+  if (run.outages) *out.mutable_outages() = *run.outages;
   if (run.queue_record) *out.mutable_queue_record() = *run.queue_record;
   if (run.final_check) encode_final_check(*run.final_check, *out.mutable_final_check());
   if (run.migrations) {
@@ -483,6 +484,7 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
     if (!known) return Error(Code::SnapshotDamaged, "the rollback of " + to_text(run.id) + " names no tasks");
     run.rollback = std::make_shared<const Rollback>(std::move(rollback));
   }
+  if (in.has_outages()) run.outages = std::make_shared<pb::OutageHistory>(in.outages());
   if (in.has_queue_record()) run.queue_record = std::make_shared<pb::QueueRecord>(in.queue_record());
   if (in.has_final_check()) EZ_TRY(decode_final_check(in.final_check(), run));
   if (!in.migrations().empty()) {

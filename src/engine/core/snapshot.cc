@@ -80,6 +80,8 @@ void encode(const Lease& lease, pb::Lease& out) {
   out.set_reported_microusd(lease.reported_microusd);
   out.set_last_report(lease.last_report);
   out.set_refused_microusd(lease.refused_microusd);
+  out.set_excused_ms(lease.excused_ms);
+  out.set_excused_until_ms(lease.excused_until_ms);
 }
 
 Status encode(const Spending& spending, Encoder& encoder) {
@@ -173,7 +175,8 @@ void decode(const pb::Lease& in, State& state) {
   state.add_lease({Fence{in.fence()}, RunId{in.run()}, in.task(), in.attempt(), AgentId{in.agent()},
                    in.merge(), in.cancelled(), in.granted_ms(), in.heartbeat_ms(), in.task_key(),
                    static_cast<std::int64_t>(in.reserve()) - 1, in.open_microusd(), in.metered(),
-                   in.lent_microusd(), in.reported_microusd(), in.last_report(), in.refused_microusd()});
+                   in.lent_microusd(), in.reported_microusd(), in.last_report(), in.refused_microusd(),
+                   in.excused_ms(), in.excused_until_ms()});
 }
 
 class Decoder {

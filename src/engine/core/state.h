@@ -79,6 +79,8 @@ struct Lease {
   std::int64_t reported_microusd = 0;  // by agents on a subscription
   std::uint64_t last_report = 0;       // of those
   std::int64_t refused_microusd = 0;   // what it last asked for in vain at a limit (core/limit_stop.h)
+  std::int64_t excused_ms = 0;         // waits for outages, which are no part of start_to_close
+  std::int64_t excused_until_ms = 0;   // the end of the last of them
 };
 
 // The clock went on by `slept_ms` until `at_ms`, and no agent could work.

@@ -8,6 +8,7 @@
 #include "core/final_check.h"
 #include "core/goal_view.h"
 #include "core/held_work.h"
+#include "core/outage_view.h"
 #include "core/run_digest.h"
 #include "core/selection.h"
 #include "core/variables.h"
@@ -208,6 +209,8 @@ Value run_summary(const Run& run) {
                  {"resumed_from", run.resumed_from.valid() ? Value(to_text(run.resumed_from)) : Value()},
                  {"parent", parent_view(run)}});
   if (run.goal) summary.set("goal", goal_summary(run));
+  if (run.outages) summary.set("outages", outages_view(run, false));
+  if (Value::List open = outages_view(run, true); !open.empty()) summary.set("waiting_for", std::move(open));
   show_digest(run_digest(run), summary);
   return summary;
 }
@@ -283,6 +286,8 @@ Value task_view(const Run& run, std::uint32_t index) {
     map.emplace_back("merge_check", std::move(check));
   if (Value verdict = final_verdict(task); !verdict.is_null())
     map.emplace_back("final_check", std::move(verdict));
+  if (Value outage = task_outage_view(run, index); !outage.is_null())
+    map.emplace_back("waiting_for", std::move(outage));
   if (is_unused_task(run, task)) map.emplace_back("unused", true);
   if (detail.selection) map.emplace_back("selection", selection_view(*detail.selection));
   if (definition.compensates)

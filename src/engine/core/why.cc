@@ -10,6 +10,7 @@
 #include "core/goal_run.h"
 #include "core/held_work.h"
 #include "core/merge_line.h"
+#include "core/outage_view.h"
 #include "core/ready.h"
 #include "core/selection.h"
 #include "core/view_number.h"
@@ -34,7 +35,7 @@ class Why {
 
   Value view() {
     if (!is_terminal(task_.state)) of_run();
-    of_task();
+    if (!outage()) of_task();
     final_check();
     of_plan();
     if (const auto& selection = task_.get().selection)
@@ -75,6 +76,22 @@ class Why {
         "The run waits for a place under the concurrency key '" + run_.concurrency_key + "' (limit " +
             std::to_string(limit) + "), which is held by " + names + ".",
         {{"key", text(run_.concurrency_key)}, {"limit", number(limit)}, {"held_by", Value(std::move(runs))}});
+  }
+
+  // Whether it waits for one.
+  bool outage() {
+    const Value waits = task_outage_view(run_, index_);
+    if (waits.is_null()) return false;
+    add("outage", std::string(waits.string_or("text", "")), {{"outage", waits}});
+    if (task_.state == TaskState::kBackoff) put_off("");
+    return true;
+  }
+
+  void put_off(const std::string& reason) {
+    add("put_off",
+        reason + "That uses up no attempt; `ez retry " + to_text(run_.id) + " " + run_.key_of(task_) +
+            "` lets another agent try it now.",
+        {{"until", text(format_time(task_.due_ms))}, {"error", error()}});
   }
 
   void final_check() {
@@ -151,13 +168,9 @@ class Why {
       case TaskState::kMerging:
         return merge_queue();
       case TaskState::kBackoff:
-        if (task_.delays > 0) {
-          return add("put_off",
-                     "It waits until " + format_time(task_.due_ms) + ": " + task_.get().error.message +
-                         ". That uses up no attempt; `ez retry " + to_text(run_.id) + " " +
-                         run_.key_of(task_) + "` lets another agent try it now.",
-                     {{"until", text(format_time(task_.due_ms))}, {"error", error()}});
-        }
+        if (task_.delays > 0)
+          return put_off("It waits until " + format_time(task_.due_ms) + ": " + task_.get().error.message +
+                         ". ");
         return add("backoff",
                    "Attempt " + std::to_string(task_.attempt) + " failed (" + task_.get().error.message +
                        "); the next one begins at " + format_time(task_.due_ms) + ".",

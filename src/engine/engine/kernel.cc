@@ -142,6 +142,8 @@ void Kernel::propose(core::pb::Command command, Done done) {
                       "spending limits need all members of the cluster to have this version",
                       "`ez cluster status` shows their versions."));
   }
+  if (options_.semantics < core::kLongGoalSemantics && command.has_report_outage())
+    return done(Error(Code::WrongState, "waiting needs all members of the cluster to have this version"));
   if (command.has_report_result() && !command.report_result().output_whole().empty())
     fit_whole_output(state_, *command.mutable_report_result());
   stamp(command, read_clock());
@@ -172,6 +174,7 @@ LeaderClock::Reading Kernel::read_clock() {
   core::pb::Command command;
   stamp(command, at);
   command.mutable_note_sleep()->set_slept_ms(slept_ms_);
+  command.mutable_note_sleep()->set_disk_full(counters_.disk_full_since_ms != 0);
   const std::size_t size = command.ByteSizeLong();
   sleep_outstanding_ = true;
   push(std::move(command), size,
@@ -189,6 +192,18 @@ void Kernel::forgive_standstill() {
   const std::int64_t now_us = clock_.monotonic_us();
   if (now_us - step_us_ > kStandstillUs) liveness_.reset(state_, now_us);
   step_us_ = now_us;
+}
+
+// While the log is full no agent can report anything, so that time counts like a sleep.
+void Kernel::note_disk(const Status& appended) {
+  if (appended.ok()) counters_.disk_full_since_ms = 0;
+  if (appended.ok() || appended.error().code() != Code::LogDiskFull) return;
+  const std::int64_t before_us = std::exchange(disk_full_us_, clock_.monotonic_us());
+  if (counters_.disk_full_since_ms == 0) {
+    counters_.disk_full_since_ms = clock_.now_ms();
+  } else {
+    slept_ms_ += (disk_full_us_ - before_us) / 1'000;
+  }
 }
 
 void Kernel::append_proposals() {
@@ -212,6 +227,7 @@ void Kernel::append_proposals() {
     in_flight_ += count;
     tickets_.emplace(ticket.value, std::move(proposals));
     const Status status = log_.append(epoch_, ticket, std::move(batch));
+    note_disk(status);
     if (status.ok()) continue;
     auto refused = std::move(tickets_.at(ticket.value));
     tickets_.erase(ticket.value);

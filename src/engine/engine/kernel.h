@@ -71,6 +71,7 @@ struct KernelOptions {
 };
 
 struct KernelCounters {
+  std::int64_t disk_full_since_ms = 0;  // since when the log refuses records for that; 0: it does not
   std::uint64_t records = 0;
   std::uint64_t commands = 0;
   std::uint64_t refused = 0;
@@ -165,6 +166,7 @@ class Kernel final : public log::LogListener {
   void failed(const Error& error) override;
 
   void append_proposals();
+  void note_disk(const Status& appended);
   void carry_out(const core::pb::Command& command, const log::Record& record, std::uint32_t semantics,
                  std::uint64_t& event_id, Done* done);
   void note(const core::pb::Command& command);
@@ -208,7 +210,8 @@ class Kernel final : public log::LogListener {
   std::int64_t ahead_ms_ = 0;  // of that clock before the machine's
   std::int64_t slept_ms_ = 0;  // that the log does not know of yet
   bool sleep_outstanding_ = false;
-  std::int64_t step_us_ = 0;  // when the last step began
+  std::int64_t disk_full_us_ = 0;  // when the log last refused a record for want of room
+  std::int64_t step_us_ = 0;       // when the last step began
   std::optional<Error> failure_;
   KernelCounters counters_;
 };

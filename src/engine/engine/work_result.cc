@@ -86,6 +86,17 @@ void add_lists(ReportResult& out, TaskResult& result) {
   }
 }
 
+// Some errors are outages whichever worker reports them.
+Outage outage_of_result(const TaskResult& result) {
+  if (result.outcome != Outcome::kFailed) return {};
+  if (result.outage) return result.outage;
+  if (result.error_code == "DISK_FULL") return {OutageCause::kDisk, result.error_message};
+  if (result.not_before_ms <= 0) return {};
+  if (result.error_code == "SIGN_IN_MISSING") return {OutageCause::kKey, result.error_message};
+  if (result.error_code != "AGENT_LIMIT_REACHED") return {};
+  return {OutageCause::kUsageLimit, result.error_message, result.not_before_ms};
+}
+
 void fill_report(ReportResult& out, RunId run, TaskResult& result) {
   out.set_fence(result.fence.value);
   out.set_run(run.value);
@@ -100,6 +111,7 @@ void fill_report(ReportResult& out, RunId run, TaskResult& result) {
     out.set_not_before_ms(result.not_before_ms);
     out.set_agent_rests(result.agent_rests);
   }
+  if (const Outage outage = outage_of_result(result)) *out.mutable_outage() = logged_outage(outage);
   if (!result.output.is_null()) out.set_output(to_json(result.output));
   if (!result.evidence.is_null()) out.set_evidence(to_json(result.evidence));
   if (!result.knowledge.is_null()) out.set_knowledge(to_json(result.knowledge));
@@ -139,6 +151,15 @@ Status check_stored(const storage::BlobStore& blobs, const std::string& where, c
 }
 
 }  // namespace
+
+core::pb::Outage logged_outage(const Outage& outage) {
+  core::pb::Outage logged;
+  logged.set_cause(std::string(outage_name(outage.cause)));
+  logged.set_message(outage.message);
+  logged.set_reset_ms(outage.reset_ms);
+  logged.set_model(outage.model);
+  return logged;
+}
 
 Status take_result(WorkResult& out, TaskResult&& result, const std::string& where,
                    const storage::BlobStore& blobs) {

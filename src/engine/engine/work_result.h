@@ -29,6 +29,8 @@ struct WorkResult {
 [[nodiscard]] Status take_result(WorkResult& out, protocol::TaskResult&& result, const std::string& where,
                                  const storage::BlobStore& blobs);
 
+[[nodiscard]] core::pb::Outage logged_outage(const Outage& outage);
+
 // A large output stays whole only for a task whose output expressions of its workflow ask for. When those of
 // a run would have more than kMaxWholeBytes together, the attempt has failed. For the thread that owns the
 // state.

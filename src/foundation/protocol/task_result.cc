@@ -5,6 +5,7 @@
 #include "protocol/json_reader.h"
 #include "protocol/json_writer.h"
 #include "protocol/limits.h"
+#include "protocol/outage_report.h"
 
 namespace ez::protocol {
 namespace {
@@ -152,6 +153,7 @@ void describe(Io& io, Message& result) {
   io.number("changed_files", result.changed_files, 0, kMaxFiles);
   io.time("not_before", result.not_before_ms);
   io.flag("agent_rests", result.agent_rests, Unset::kLeftOut);
+  describe_outage(io, result.outage);
   io.prose("findings", result.findings, kMaxFindings);
   describe_question(io, result.question);
   io.number("heard", result.heard, 0, INT32_MAX, Unset::kLeftOut);

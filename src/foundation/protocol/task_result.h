@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/outage.h"
 #include "base/result.h"
 #include "base/value.h"
 #include "protocol/work_item.h"
@@ -92,6 +93,7 @@ struct TaskResult {
   // "agent_rests".
   std::int64_t not_before_ms = 0;
   bool agent_rests = false;
+  Outage outage;           // that has caused the failure: the task waits, and the attempt counts as none
   std::string findings;    // of a failure: what the next attempt has to know; at most kMaxFindings are kept
   Question question;       // of a failure, with a text: the task waits for the answer
   std::int64_t heard = 0;  // number of the last message that reached the agent

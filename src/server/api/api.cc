@@ -70,6 +70,7 @@ void Api::add_routes(Router& router) {
   add_budget_routes(router, context);
   add_spending_limit_routes(router, context);
   add_usage_report_routes(router, context);
+  add_outage_routes(router, context);
   add_cost_routes(router, context);
   add_selection_routes(router, context);
   add_model_routes(router, context);

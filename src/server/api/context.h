@@ -213,6 +213,7 @@ void add_export_routes(Router& router, Context& context);
 void add_budget_routes(Router& router, Context& context);
 void add_spending_limit_routes(Router& router, Context& context);
 void add_usage_report_routes(Router& router, Context& context);
+void add_outage_routes(Router& router, Context& context);
 void add_signal_routes(Router& router, Context& context);
 void add_conversation_routes(Router& router, Context& context);
 void add_query_routes(Router& router, Context& context);

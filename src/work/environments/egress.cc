@@ -115,6 +115,7 @@ class Egress::Impl {
         proxy_(std::move(proxy)),
         setting_(rules.setting),
         refusal_(rules.refusal),
+        on_connect_(rules.on_connect),
         report_(std::move(report)),
         limits_(limits),
         outside_(std::move(outside)),
@@ -191,6 +192,7 @@ class Egress::Impl {
     if (!server.valid()) return unreachable(client, *request, host + " does not answer");
     if (by_proxy ? !open_by_proxy(client, server.get(), *request) : !open(client, server.get(), *request))
       return;
+    if (on_connect_) on_connect_(request->authority(), true);
     relay(client, server.get(), stop_.descriptor(), limits_.idle,
           request->tunnel ? RelayWay::kNoLimit : request->body_bytes);
   }
@@ -241,6 +243,7 @@ class Egress::Impl {
   }
 
   void unreachable(int client, const ProxyRequest& request, const std::string& why) {
+    if (on_connect_) on_connect_(request.authority(), false);
     tell(request, "not reached: " + why);
     answer(client, "502 " + why, why);
   }
@@ -279,6 +282,7 @@ class Egress::Impl {
   const std::optional<ProxyAddress> proxy_;
   const std::string setting_;
   const decltype(EgressRules::refusal) refusal_;
+  const decltype(EgressRules::on_connect) on_connect_;
   const Report report_;
   const EgressLimits limits_;
   const EgressOutside outside_;

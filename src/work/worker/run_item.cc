@@ -1,8 +1,10 @@
 #include "worker/run_item.h"
 
+#include "base/json.h"
 #include "checks/final_check.h"
 #include "orchestration/preview.h"
 #include "orchestration/review_job.h"
+#include "worker/calls/server_calls.h"
 #include "worker/goal/goal_runner.h"
 #include "worker/goal/start_checks.h"
 #include "worker/merge/candidate.h"
@@ -12,6 +14,7 @@
 #include "worker/setup/setup_attempt.h"
 #include "worker/steps/knowledge.h"
 #include "worker/team/voted_attempt.h"
+#include "workplace/job/outage_wait.h"
 #include "workplace/run_job.h"
 
 namespace ez::agents {
@@ -29,6 +32,12 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
   const ServerPorts* server = ports.server;
   JobRequest request{ports.host, ports.artifacts, item, log, cancel};
   if (server != nullptr) request.secrets = {&server->secrets, &server->sealed_inputs};
+  LeaseWaits waits([&](const protocol::OutageReport& report) -> Result<std::int64_t> {
+    EZ_ASSIGN(const Value answer,
+              server->calls.call("/v1/work/outage", parsed_or_null(to_json(report)), cancel));
+    return answer.int_or("pause_ms", 0);
+  });
+  if (server != nullptr) request.waits = &waits;
   return run_job(request, [&](const Job& job) {
     if (item.workflow == orchestration::kPreviewWorkflow && ports.link != nullptr)
       return run_preview(job, *ports.link);

@@ -35,7 +35,8 @@ protocol::TaskResult run_job(const JobRequest& request, const AttemptSecrets::Wo
   if (const std::unique_ptr<LogSpool> log = open_unnamed_spool(request.log)) {
     const DescribedItem described = described_item(request.item);
     for (const std::string& note : described.notes) log->note(note);
-    const Job job{request.host, described.item, *log, request.cancel, request.artifacts, secrets, began};
+    const Job job{request.host, described.item, *log, request.cancel, request.artifacts,
+                  secrets,      began,          {},   request.waits};
     result = secrets.around(request.secrets, job, work);
     if (!described.new_check.empty() && result.evidence.is_map())
       result.evidence.set("project_check", shortened(described.new_check, kMaxReportedCheck));

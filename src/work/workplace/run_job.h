@@ -16,6 +16,7 @@ struct JobRequest {
   LogPort& log;
   const Cancellation& cancel;
   SecretSources secrets = {};
+  LeaseWaits* waits = nullptr;
 };
 
 // Blocks; any number of threads at once. Always gives a result of this item; what went wrong is in its error.

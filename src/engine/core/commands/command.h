@@ -30,6 +30,7 @@ Status apply_backfill_schedule(Context& context, const pb::BackfillSchedule& com
 Status apply_import_run(Context& context, const pb::ImportRun& command);
 Status apply_migrate_run(Context& context, const pb::MigrateRun& command);
 Status apply_draw_allowance(Context& context, const pb::DrawAllowance& command);
+Status apply_report_outage(Context& context, const pb::ReportOutage& command);
 Status apply_place_bid(Context& context, const pb::PlaceBid& command);
 
 // These are never refused.

@@ -29,13 +29,13 @@ bool wait_on(Context& context, Run& run, std::uint32_t index) {
 
 // Sets the timer anew when the task's time has not passed yet: while the machine slept nobody could work.
 bool wait_out_sleep(Context& context, Run& run, std::uint32_t index, std::int64_t begin_ms,
-                    std::int64_t limit_ms) {
+                    std::int64_t limit_ms, std::int64_t excused_ms = 0) {
   const State& state = context.state;
-  if (state.sleeps.empty()) return false;
+  if (state.sleeps.empty() && excused_ms == 0) return false;
   const Task& task = run.tasks[index];
   const std::int64_t close_ms = run.definition_of(task).timeout.schedule_to_close_ms;
   std::int64_t due = INT64_MAX;
-  if (limit_ms != 0) due = begin_ms + limit_ms + state.slept_since(begin_ms);
+  if (limit_ms != 0) due = begin_ms + limit_ms + excused_ms + state.slept_since(begin_ms);
   if (close_ms != 0) due = std::min(due, task.scheduled_ms + close_ms + state.slept_since(task.scheduled_ms));
   if (due == INT64_MAX || due <= context.now_ms) return false;
   context.state.set_timer(run.id, index, run.tasks.write(index).due_ms, due);
@@ -86,7 +86,9 @@ void fire(Context& context, Run& run, std::uint32_t index) {
           0, true, false);
     case TaskState::kRunning:
     case TaskState::kMerging:
-      if (wait_out_sleep(context, run, index, context.state.leases.at(task.fence).granted_ms, limit)) return;
+      if (const Lease& lease = context.state.leases.at(task.fence);
+          wait_out_sleep(context, run, index, lease.granted_ms, limit, lease.excused_ms))
+        return;
       return time_out(
           context, run, index,
           {"TASK_TIMEOUT", closed ? close_text : "start_to_close of " + std::to_string(limit) + " ms passed"},

@@ -391,6 +391,7 @@ void Call::streamed(http::CallEnd end, const std::string& detail) {
     return retry(error);
   }
   settle_stream(seen);
+  note_outage(&error);
   if (!seen.failed) write_error(error);  // otherwise the client has it
   finish_stream(error_kind_name(error.kind));
 }

@@ -6,6 +6,7 @@
 #include "base/foreign_json.h"
 #include "models/cloud/credentials.h"
 #include "models/dialect/listing.h"
+#include "models/gateway/outage_of.h"
 #include "telemetry/log.h"
 
 namespace ez::models {
@@ -221,6 +222,7 @@ void Call::retry(const ProviderError& error) {
   core_.metrics.retried(target().provider->name, error_kind_name(error.kind));
   // A key that has to wait rests in its pool; a provider that fails gets a moment.
   if (is_providers_fault(error.kind) && !others) {
+    if (error.retry_after_ms > providers_->config.max_wait.count()) return fail(error);
     return wait(error.retry_after_ms
                     ? std::max<std::int64_t>(*error.retry_after_ms, 1)
                     : std::min(kFirstBackoffMs << std::min(attempts_ - 1, 10U), kMaxBackoffMs));
@@ -256,6 +258,7 @@ void Call::burn() {
 void Call::conclude(std::string_view outcome) {
   if (concluded_) return;
   concluded_ = true;
+  if (outcome == "ok") note_outage(nullptr);
   if (!probed_address_.empty() && core_.http->on_thread())
     core_.reachability.probed(probed_address_, status_ != 0 && burns_ == 0, steady_ms());
   if (reserved_ || released_) {
@@ -273,9 +276,21 @@ void Call::conclude(std::string_view outcome) {
     request_.on_end({request_.account->info, plan_.model, provider, model, outcome, took_us, settled_});
 }
 
+void Call::note_outage(const ProviderError* error) {
+  if (plan_.endpoint == Endpoint::kCountTokens || !request_.account->info.fence.valid()) return;
+  Outage outage = error == nullptr ? Outage() : outage_of(*error, now_ms());
+  if (outage) {
+    if (core_.redactor != nullptr) outage.message = core_.redactor->redact(outage.message);
+    outage.model = plan_.targets.empty() ? plan_.model : target().model;
+    outage.costly = settled_.microusd > 0;
+  }
+  request_.account->outages.note(plan_.model, std::move(outage), core_.clock.monotonic_us());
+}
+
 void Call::fail(ProviderError error) {
   if (concluded_) return;
   const bool gone = cancelled_.load();
+  if (!gone) note_outage(&error);
   conclude(gone ? "cancelled" : error_kind_name(error.kind));
   if (core_.redactor != nullptr) error.message = core_.redactor->redact(error.message);
   if (attempts_ > 0) {

@@ -71,6 +71,7 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   void burn();
   void conclude(std::string_view outcome);
   void fail(ProviderError error);
+  void note_outage(const ProviderError* error);  // null: the call was answered
   void lease_over();
   void stop_upstream();
   [[nodiscard]] bool broken_off() const { return cancelled_.load() || over_.load(); }

@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "models/ledger/bank.h"
+#include "models/ledger/call_outages.h"
 
 namespace ez::models {
 
@@ -39,6 +40,7 @@ class Account {
  public:
   explicit Account(LeaseInfo given) : info(std::move(given)), fresh_(info.has_open) {}
   const LeaseInfo info;
+  CallOutages outages;
 
  private:
   friend class Ledger;

@@ -107,6 +107,13 @@ void KeyPool::notice_rotation(std::size_t index, std::int64_t now_ms) {
   key.rotated_ms = now_ms;
 }
 
+void KeyPool::retry_refused_keys(std::int64_t now_ms) {
+  if (!std::ranges::all_of(keys_, [&](const Key& key) { return key.rest.until_ms > now_ms; })) return;
+  for (Key& key : keys_) {
+    if (key.retry_ms <= now_ms) key.rest = {};
+  }
+}
+
 KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::int64_t tokens,
                               const std::vector<bool>& skip, const std::string& tenant) {
   std::lock_guard lock(mutex_);
@@ -114,8 +121,10 @@ KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::
   if (!provider_.allows(now_ms)) {
     choice.wait_ms = std::max<std::int64_t>(1'000, provider_.opens_at_ms() - now_ms);
     choice.why = config_.name + " keeps failing and is given a pause";
+    choice.because = last_failure_;
     return choice;
   }
+  retry_refused_keys(now_ms);
   std::size_t waiting = 0, full = 0, places = 0;
   std::int64_t soonest = INT64_MAX;
   for (std::size_t i = 0; i < keys_.size(); ++i) {
@@ -223,6 +232,7 @@ void KeyPool::failed(std::size_t index, std::string_view model, const ProviderEr
       const bool brief = replaced && error.kind == ErrorKind::kAuthentication;
       rest(of_model ? used.rest : key.rest,
            now_ms + std::max(error.retry_after_ms.value_or(0), brief ? kFirstRestMs : kRefusedRestMs));
+      key.retry_ms = now_ms + std::max(error.retry_after_ms.value_or(0), kRefusedRetryMs);
       key.breaker.forgotten();
       provider_.succeeded();
       return;
@@ -233,6 +243,7 @@ void KeyPool::failed(std::size_t index, std::string_view model, const ProviderEr
     case ErrorKind::kInvalidAnswer:
       key.breaker.failed(now_ms);
       provider_.failed(now_ms);
+      last_failure_ = error;
       return;
     default:  // the request was at fault: the provider works
       key.breaker.succeeded();

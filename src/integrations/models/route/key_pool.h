@@ -31,7 +31,9 @@ namespace ez::models {
 class KeyPool {
  public:
   static constexpr std::int64_t kRefusedRestMs = 300'000;  // a key that is not accepted, or has no money
-  static constexpr std::int64_t kFirstRestMs = 1'000;      // a 429 that does not say how long; then doubled
+  // While all keys are refused, they are tried so often: somebody may have added credit.
+  static constexpr std::int64_t kRefusedRetryMs = 10'000;
+  static constexpr std::int64_t kFirstRestMs = 1'000;  // a 429 that does not say how long; then doubled
   static constexpr std::int64_t kMaxRestMs = 60'000;
   static constexpr std::size_t kMaxModels = 64;  // of one key that are remembered: those used last
 
@@ -93,6 +95,7 @@ class KeyPool {
     std::uint32_t calls = 0;
     Resting rest;
     Breaker breaker;
+    std::int64_t retry_ms = 0;    // of a refused key: when it may be tried in spite of its rest
     std::string of_file;          // the secret as last seen, when it comes from a file
     std::int64_t rotated_ms = 0;  // when that changed
     std::map<std::string, Model, std::less<>> models;
@@ -102,12 +105,14 @@ class KeyPool {
   [[nodiscard]] static Model& model_of(Key& key, std::string_view model, std::int64_t now_ms);
   // A key whose file has changed is a new key: it does not rest for what the old one did.
   void notice_rotation(std::size_t index, std::int64_t now_ms);
+  void retry_refused_keys(std::int64_t now_ms);
   [[nodiscard]] std::size_t places_owed(const std::string& tenant, std::int64_t now_ms);
 
   const Provider& config_;
   mutable std::mutex mutex_;
   std::vector<Key> keys_;
   Breaker provider_;
+  std::optional<ProviderError> last_failure_;    // that counted for the breaker
   std::map<std::string, std::uint32_t> held_;    // by tenant: calls under way
   std::map<std::string, std::int64_t> refused_;  // and when it last found no place
 };

@@ -41,6 +41,7 @@ struct RunnerResponse {
   bool final = false;              // no retry fixes what went wrong
   // The agent's account has reached a limit until then: the attempt counts as none.
   std::int64_t put_off_until_ms = 0;
+  Outage outage;  // that has ended the work
 
   void remark_on_ended(std::size_t processes);           // which the work left running
   void remark_on_question(const std::string& question);  // which the agent had to answer itself

@@ -18,6 +18,7 @@
 #include <optional>
 #include <string>
 
+#include "environments/host_record.h"
 #include "environments/store.h"
 #include "git/workspace/workspace.h"
 #include "protocol/work_item.h"
@@ -45,6 +46,7 @@ struct EnvironmentNeed {
   SecretPort* secrets = nullptr;   // where a setup gets its own; null: there is no lease
   std::string failure;             // set by of(): why a setup that was guessed gave no environment
   bool tree_breaks_setup = false;  // set by of(): the same setup has worked on another tree, and fails here
+  std::string lost_host;  // set by of(): the setup has failed without this host, which earlier ones reached
 };
 
 class Environments {
@@ -96,6 +98,7 @@ class Environments {
   bool renew_ = false;
   std::mutex mutex_;
   std::deque<std::shared_ptr<const FailedGuess>> failed_;  // the oldest first; shared with who compares them
+  mutable environments::HostRecord hosts_;                 // of all setups
 };
 
 }  // namespace ez::agents

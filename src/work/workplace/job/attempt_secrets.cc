@@ -95,7 +95,8 @@ protocol::TaskResult AttemptSecrets::around(const SecretSources& sources, const 
   const bool sealed = sources.sealed != nullptr && sources.sealed->are_in(job.item);
   const auto work_on = [&](const protocol::WorkItem& item) {
     MaskedArtifacts artifacts(job.artifacts, *this, job.log);
-    protocol::TaskResult result = work({job.host, item, job.log, job.cancel, artifacts, *this, job.began});
+    protocol::TaskResult result =
+        work({job.host, item, job.log, job.cancel, artifacts, *this, job.began, {}, job.waits});
     cut_from(result);
     return result;
   };

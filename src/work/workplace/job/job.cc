@@ -1,17 +1,28 @@
 #include "workplace/job/job.h"
 
+#include "workplace/job/outage_wait.h"
+
 namespace ez::agents {
+namespace {
+
+// A clock that stands still while the lease waits for an outage.
+std::chrono::steady_clock::time_point working_time(const Job& job) {
+  return std::chrono::steady_clock::now() -
+         (job.waits != nullptr ? job.waits->waited() : LeaseWaits::Duration());
+}
+
+}  // namespace
 
 Job Job::restarted() const {
   Job again = *this;
-  again.began = std::chrono::steady_clock::now();
+  again.began = working_time(*this);
   return again;
 }
 
 std::optional<std::chrono::milliseconds> Job::time_left() const {
   using std::chrono::milliseconds;
   if (item.start_to_close_ms <= 0) return std::nullopt;
-  const auto used = std::chrono::duration_cast<milliseconds>(std::chrono::steady_clock::now() - began);
+  const auto used = std::chrono::duration_cast<milliseconds>(working_time(*this) - began);
   return milliseconds(item.start_to_close_ms) - used;
 }
 

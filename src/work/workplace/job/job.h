@@ -18,6 +18,7 @@ namespace ez::agents {
 
 class DiskWatch;
 class Environments;
+class LeaseWaits;
 namespace checks {
 class IdleSlots;
 class VerdictCache;
@@ -40,13 +41,15 @@ struct Job {
   const Cancellation& cancel;
   ArtifactPort& artifacts;  // masks the job's secrets in what it stores
   const AttemptSecrets& secrets;
-  std::chrono::steady_clock::time_point began;  // the item's start_to_close counts from here
+  std::chrono::steady_clock::time_point began;  // start_to_close counts from here, without waits
   std::string_view briefing = {};               // from the knowledge graph
+  LeaseWaits* waits = nullptr;                  // outage_wait.h; null: there is no server
+  bool may_wait = true;  // false: an outage ends this job, because others can do its work
 
   // The job of another item under the same lease: a reviewer, a candidate, a check.
   [[nodiscard]] Job of(const protocol::WorkItem& other) const { return of(other, cancel); }
   [[nodiscard]] Job of(const protocol::WorkItem& other, const Cancellation& own_cancel) const {
-    return {host, other, log, own_cancel, artifacts, secrets, began, briefing};
+    return {host, other, log, own_cancel, artifacts, secrets, began, briefing, waits, may_wait};
   }
   // The same job with all of its start_to_close again.
   [[nodiscard]] Job restarted() const;

@@ -1,0 +1,33 @@
+#include "environments/host_record.h"
+
+#include <algorithm>
+
+namespace ez::environments {
+
+void HostRecord::note(const std::string& authority, bool reached) {
+  const std::lock_guard lock(mutex_);
+  if (hosts_.size() >= kMaxHosts && !hosts_.contains(authority)) return;
+  Host& host = hosts_[authority];
+  host = {reached, reached || host.has_answered};
+}
+
+std::map<std::string, HostRecord::Host> HostRecord::hosts() const {
+  const std::lock_guard lock(mutex_);
+  return hosts_;
+}
+
+std::string HostRecord::lost(const HostRecord& history) const {
+  auto known = history.hosts();
+  for (const auto& [authority, host] : hosts()) {
+    if (!host.answers && known[authority].has_answered) return authority;
+  }
+  return "";
+}
+
+std::string HostRecord::all_unreached() const {
+  const auto all = hosts();
+  const bool any = std::ranges::any_of(all, [](const auto& entry) { return entry.second.has_answered; });
+  return all.empty() || any ? "" : all.begin()->first;
+}
+
+}  // namespace ez::environments
