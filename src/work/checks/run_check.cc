@@ -12,6 +12,7 @@
 #include "checks/verdict_turn.h"
 #include "config/text.h"
 #include "sandbox/timed_step.h"
+#include "workplace/job/disk_watch.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -82,7 +83,9 @@ bool fails_beyond(const CheckRun& run, const CheckRun& work) {
   });
 }
 
-CheckRun run_check(Workplace& place, const CheckCommand& command) {
+namespace {
+
+CheckRun run_check_once(Workplace& place, const CheckCommand& command) {
   CheckRun run;
   Sha256 digest;
   PlainOutput plain;
@@ -139,6 +142,20 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
     if (command.logged) place.log().note(note);
   }
   return run;
+}
+
+}  // namespace
+
+CheckRun run_check(Workplace& place, const CheckCommand& command) {
+  CheckRun run;
+  const Status status = retry_on_full_disk(place.job(), [&] {
+    run = run_check_once(place, command);
+    return run.verdict();
+  });
+  if (status.ok() || status.error().code() == run.verdict().error().code()) return run;
+  CheckRun no_verdict;
+  no_verdict.ran = status;
+  return no_verdict;
 }
 
 CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& command, const RunInPlace& check) {

@@ -14,10 +14,34 @@
 #include "worker/setup/setup_attempt.h"
 #include "worker/steps/knowledge.h"
 #include "worker/team/voted_attempt.h"
+#include "workplace/job/disk_watch.h"
 #include "workplace/job/outage_wait.h"
 #include "workplace/run_job.h"
 
 namespace ez::agents {
+namespace {
+
+// A merge can be repeated as a whole, whichever of its steps has met the full disk.
+protocol::TaskResult merge_with_room(const AttemptRequest& attempt) {
+  const Job& job = attempt.job;
+  protocol::TaskResult result;
+  Code code = Code::Internal;
+  const Status status = retry_on_full_disk(job, [&]() -> Status {
+    const std::int64_t spent = result.cost_microusd;
+    result = job.item.merge.final_check       ? check_final_tree(job)
+             : job.item.merge.changes.empty() ? run_merge(attempt)
+                                              : run_candidate(attempt);
+    result.cost_microusd += spent;
+    const CodeInfo* failure = find_code(result.error_code);
+    if (failure == nullptr) return {};
+    code = failure->code;
+    return Error(code, result.error_message);
+  });
+  if (!status.ok() && status.error().code() != code) conclude(job, status, result);
+  return result;
+}
+
+}  // namespace
 
 protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem& item, LogPort& log,
                               const Cancellation& cancel) {
@@ -49,10 +73,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge};
     if (*runner != nullptr && is_setup_task(item))
       return knowledge.reported(run_setup_task(attempt, std::move(*runner)));
-    return knowledge.reported(*runner != nullptr           ? execute_voted(attempt, **runner)
-                              : item.merge.final_check     ? check_final_tree(attempt.job)
-                              : item.merge.changes.empty() ? run_merge(attempt)
-                                                           : run_candidate(attempt));
+    return knowledge.reported(*runner != nullptr ? execute_voted(attempt, **runner)
+                                                 : merge_with_room(attempt));
   });
 }
 

@@ -7,6 +7,7 @@
 #include "base/shortened.h"
 #include "sandbox/timed_step.h"
 #include "workplace/environment/described_item.h"
+#include "workplace/job/disk_watch.h"
 
 namespace ez::agents {
 namespace {
@@ -14,9 +15,9 @@ namespace {
 constexpr std::size_t kMaxReportedCheck = 500;
 
 // The log lies outside of the workspace, which is removed before the upload ends; its name goes at once.
-std::unique_ptr<LogSpool> open_unnamed_spool(LogPort& port) {
-  char name[] = "/tmp/ez-log-XXXXXX";
-  const char* folder = ::mkdtemp(name);
+std::unique_ptr<LogSpool> open_unnamed_spool(LogPort& port, const std::string& parent) {
+  std::string name = parent + "/ez-log-XXXXXX";
+  const char* folder = ::mkdtemp(name.data());
   if (folder == nullptr) return nullptr;
   const std::string path = std::string(folder) + "/log";
   auto opened = LogSpool::open(path, port);
@@ -25,6 +26,21 @@ std::unique_ptr<LogSpool> open_unnamed_spool(LogPort& port) {
   return opened.ok() ? std::move(*opened) : nullptr;
 }
 
+// Transfers wait for room, here or at the server.
+class PatientArtifacts final : public ArtifactPort {
+ public:
+  explicit PatientArtifacts(const Job& job) : job_(job) {}
+  Status fetch(const std::string& sha256, const std::string& path) override {
+    return retry_on_full_disk(job_, [&] { return job_.artifacts.fetch(sha256, path); });
+  }
+  Result<protocol::ArtifactRef> store(const std::string& path) override {
+    return retry_on_full_disk<protocol::ArtifactRef>(job_, [&] { return job_.artifacts.store(path); });
+  }
+
+ private:
+  const Job job_;
+};
+
 }  // namespace
 
 protocol::TaskResult run_job(const JobRequest& request, const AttemptSecrets::Work& work) {
@@ -32,11 +48,20 @@ protocol::TaskResult run_job(const JobRequest& request, const AttemptSecrets::Wo
   StepRecorder steps;
   AttemptSecrets secrets;
   protocol::TaskResult result;
-  if (const std::unique_ptr<LogSpool> log = open_unnamed_spool(request.log)) {
+  std::unique_ptr<LogSpool> log = open_unnamed_spool(request.log, "/tmp");
+  if (!log) log = open_unnamed_spool(request.log, "/dev/shm");  // a job needs a log to wait for room in /tmp
+  if (log) {
     const DescribedItem described = described_item(request.item);
     for (const std::string& note : described.notes) log->note(note);
-    const Job job{request.host, described.item, *log, request.cancel, request.artifacts,
-                  secrets,      began,          {},   request.waits};
+    DiskWatch disk;
+    Host host = request.host;
+    host.disk = &disk;
+    const auto job_with = [&](ArtifactPort& port) {
+      return Job{host, described.item, *log, request.cancel, port, secrets, began, {}, request.waits};
+    };
+    PatientArtifacts artifacts(job_with(request.artifacts));
+    const Job job = job_with(artifacts);
+    wait_for_disk(job);
     result = secrets.around(request.secrets, job, work);
     if (!described.new_check.empty() && result.evidence.is_map())
       result.evidence.set("project_check", shortened(described.new_check, kMaxReportedCheck));

@@ -1,5 +1,7 @@
 #include "workplace/visit.h"
 
+#include "workplace/job/disk_watch.h"
+
 namespace ez::agents {
 
 VisitResponse visit_tree(const Job& job, VisitRequest request,
@@ -21,8 +23,9 @@ VisitResponse visit_tree(const Job& job, VisitRequest request,
   options.quiet = request.quiet;
   Workplace place(job, *workspace, std::move(options));
   const Workplace::Prepared prepared = place.prepare();
-  response.exit_code = prepared.exit_code;
-  response.status = prepared.status.ok() ? look(place) : prepared.status;
+  response.status = blame_full_disk(job, prepared.status.ok() ? look(place) : prepared.status);
+  if (response.status.ok() || response.status.error().code() != Code::DiskFull)
+    response.exit_code = prepared.exit_code;
   place.stop();
   remove_workspace(job, std::move(*workspace));
   return response;

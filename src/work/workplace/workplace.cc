@@ -13,6 +13,7 @@
 #include "workplace/agent_network.h"
 #include "workplace/environment/described.h"
 #include "workplace/environment/project_limits.h"
+#include "workplace/job/disk_watch.h"
 #include "workplace/product/product_on_demand.h"
 #include "workplace/steps/inputs.h"
 #include "workplace/steps/tools.h"
@@ -187,7 +188,13 @@ SandboxSpec Workplace::sandbox_spec() const {
 
 Result<SandboxOutcome> Workplace::run_command(SandboxSpec spec, milliseconds timeout,
                                               const Sandbox::Sink& sink, std::vector<std::string>* left) {
+  wait_for_disk(job_);
   const TimedStep step("sandbox");
+  const DiskPeriod period(job_);
+  spec.watch = [&period, inner = std::move(spec.watch)] {
+    (void)period.look();
+    return inner ? inner() : Status();
+  };
   if (left != nullptr) watch_leftovers(spec);
   const std::optional<milliseconds> remaining = job_.time_left();
   if (remaining && remaining->count() <= 0) return job_.timed_out();
@@ -195,10 +202,11 @@ Result<SandboxOutcome> Workplace::run_command(SandboxSpec spec, milliseconds tim
   spec.timeout = own_end ? *remaining : timeout;
   auto outcome = job_.secrets.run(job_.host.sandbox, std::move(spec), sink, job_.cancel);
   if (left != nullptr) *left = take_leftovers(ez_dir());
-  if (!outcome.ok()) return outcome.error();
+  if (!outcome.ok()) return blame_full_disk(job_, outcome.error()).error();
   job_.host.workspaces.note_usage(workspace_, outcome->disk_bytes);
   over_disk_ = outcome->over_disk;
   const std::optional<Error>& stopped = outcome->process.stopped;
+  if (!stopped && outcome->process.exit_code != 0) EZ_TRY(period.look());
   if (own_end && stopped && stopped->code() == Code::CommandTimeout) return job_.timed_out();
   if (stopped && learns_from_repository(job_.item)) {
     if (const std::string advice = limit_advice(stopped->code(), job_.item.sandbox); !advice.empty())

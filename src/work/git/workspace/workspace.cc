@@ -165,7 +165,7 @@ Status WorkspaceManager::check_budget(const std::string& repository) {
   if (::statvfs(options_.root.c_str(), &disk) == 0) {
     const std::uint64_t free = static_cast<std::uint64_t>(disk.f_bavail) * disk.f_frsize;
     if (free < options_.reserve_bytes + need) {
-      return Error(Code::WorkspaceBudget,
+      return Error(Code::DiskFull,
                    "the disk of " + options_.root + " has only " + std::to_string(free >> 20) + " MiB left");
     }
   }

@@ -27,6 +27,7 @@
 #include "runners/llm/replay.h"
 #include "runners/llm/transcript.h"
 #include "runners/mcp/mcp_tools.h"
+#include "workplace/job/disk_watch.h"
 #include "workplace/job/tree_secrets.h"
 
 namespace ez::agents {
@@ -262,6 +263,7 @@ class LlmRunner final : public Runner {
 
   Status drive(Workplace& place) {
     while (goes_on()) {
+      wait_for_disk(place.job());
       if (place.cancel().cancelled()) {
         loop_->stop(Error(Code::TaskCancelled, "cancelled while the agent was at work"));
       } else if (const auto left = place.job().time_left(); left && left->count() <= 0) {

@@ -41,7 +41,12 @@ ToolAnswer CommandTools::run(const std::string& command, milliseconds timeout) {
   ToolAnswer answer;
   if (!outcome.ok()) {
     answer = tool_error(outcome.error().message());
-    answer.fatal = outcome.error();
+    if (outcome.error().code() == Code::DiskFull) {
+      // The model is asked only when there is room again.
+      answer.text = "it failed while the machine's disk was full; there is room again\n" + output.take();
+    } else {
+      answer.fatal = outcome.error();
+    }
     return answer;
   }
   const ProcessOutcome& process = outcome->process;

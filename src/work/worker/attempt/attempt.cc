@@ -15,6 +15,7 @@
 #include "worker/steps/overlap_watch.h"
 #include "worker/steps/refused_hosts.h"
 #include "worker/steps/work.h"
+#include "workplace/job/disk_watch.h"
 #include "workplace/steps/inputs.h"
 #include "workplace/steps/workspace.h"
 
@@ -34,7 +35,9 @@ class Attempt {
                                &Attempt::output,    &Attempt::check,   &Attempt::artifacts};
     Status status;
     for (const Step step : kSteps) {
-      if (status.ok()) status = (this->*step)();
+      status = blame_full_disk(job_, (this->*step)());
+      if (!status.ok()) break;
+      wait_for_disk(job_);
     }
     if (!status.ok() && status.error().code() == Code::AgentBlocked) keep_artifacts_of_blocked();
     conclude(job_, status, result_);

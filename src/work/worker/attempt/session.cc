@@ -19,6 +19,7 @@
 #include "runners/conversation/session_store.h"
 #include "sandbox/files.h"
 #include "worker/steps/follow_up.h"
+#include "workplace/job/disk_watch.h"
 
 namespace ez::agents {
 namespace {
@@ -39,7 +40,7 @@ std::string_view session_end_of(const protocol::TaskResult& result, std::string_
   };
   if (!result.question.text.empty() ||
       among({"", "TASK_CANCELLED", "AGENT_LIMIT_REACHED", "SIGN_IN_MISSING", "BUDGET_EXCEEDED",
-             "MODEL_UNAVAILABLE", "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN"}))
+             "MODEL_UNAVAILABLE", "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN", "DISK_FULL"}))
     return "interrupted";
   return among({"VERIFY_FAILED", "OUTPUT_INVALID", "COMMAND_TIMEOUT", "AGENT_TURN_LIMIT", "AGENT_ASKED",
                 "AGENT_FAILED", "AGENT_BLOCKED", "PLAN_INVALID"})
@@ -94,7 +95,8 @@ class SessionRunner final : public Runner {
     if (kept && goes_on(kept->state) && kept->state.string_or("prompt", "") == sha256_hex(item_.prompt))
       state_.set("summary", member_at(kept->state, "summary"));
     if (store_ != nullptr)
-      note_failure(store_->make_durable(item_.fence, place().workspace().root(), talk_->transcript()));
+      keep(
+          [&] { return store_->make_durable(item_.fence, place().workspace().root(), talk_->transcript()); });
     save_in_workspace(nullptr);
     EZ_TRY(talk_->wait_for_server());
     EZ_TRY(inner_.work(*request_, response));
@@ -111,6 +113,7 @@ class SessionRunner final : public Runner {
   }
 
   void finish(const RunnerRequest& request, RunnerResponse& response) override {
+    if (talk_) wait_for_disk(job_);  // for the rest of the transcript
     inner_.finish(request_ ? *request_ : request, response);
     if (!talk_) return;
     if (has_worked_) note_summary(response);
@@ -133,17 +136,17 @@ class SessionRunner final : public Runner {
     state_.set("commit", result.commit);
     state_.set("session", talk_->has_session());
     state_.set("end", session_end_of(result, item_.conversation.string_or("last_error", "")));
-    if (store_ != nullptr) note_failure(store_->save(item_.fence, state_));
+    if (store_ != nullptr) keep([&] { return store_->save(item_.fence, state_); });
     if (may_come_back(result)) {
       state_.set("end", "accepted");
-      note_failure(upload(result));
+      keep([&] { return upload(result); });
     } else if (result.outcome == protocol::Outcome::kFailed ||
                result.outcome == protocol::Outcome::kCancelled) {
-      note_failure(upload(result));
+      keep([&] { return upload(result); });
     } else if (item_.workflow == orchestration::kJobWorkflow &&
                result.artifacts.size() < protocol::kMaxArtifacts) {
       state_.set("end", "spoiled");  // only a person's message continues it
-      note_failure(upload(result));
+      keep([&] { return upload(result); });
     }
   }
 
@@ -175,7 +178,8 @@ class SessionRunner final : public Runner {
     state_.set("summary", std::move(kept));
   }
 
-  void note_failure(const Status& status) {
+  void keep(const std::function<Status()>& write) {
+    const Status status = retry_on_full_disk(job_, write);
     if (!status.ok()) job_.log.note("the session could not be kept: " + status.error().to_string());
   }
 
@@ -186,7 +190,7 @@ class SessionRunner final : public Runner {
     state.set("branch", place().workspace().branch());
     state.set("boot", boot_of_machine());
     if (files == nullptr) state.set("root", place().workspace().root());
-    note_failure(store_->save(item_.fence, state, files));
+    keep([&] { return store_->save(item_.fence, state, files); });
   }
 
   Status upload(protocol::TaskResult& result) {
@@ -296,11 +300,13 @@ class SessionRunner final : public Runner {
     const Workspace& workspace = place().workspace();
     job_.log.note("goes on where attempt " + std::to_string(kept.state.int_or("attempt", 0)) + " was");
     std::string words;
-    const auto missing =
-        unpack_session_files(kept.files, place().ez_dir(), kept.state.string_or("agent", "") == agent());
+    const auto missing = retry_on_full_disk<std::string>(job_, [&] {
+      return unpack_session_files(kept.files, place().ez_dir(), kept.state.string_or("agent", "") == agent());
+    });
     if (!missing.ok()) job_.log.note("the session is damaged: " + missing.error().to_string());
     if (missing.ok() && !missing->empty()) words = "These files are lost:" + *missing + ". ";
-    const auto conflicts = restore_changes(kept.state);
+    const auto conflicts =
+        retry_on_full_disk<std::vector<std::string>>(job_, [&] { return restore_changes(kept.state); });
     has_restored_changes_ = conflicts.ok() && !kept.state.string_or("commit", "").empty();
     if (!conflicts.ok()) job_.log.note("its changes do not fit any more: " + conflicts.error().message());
     if (!conflicts.ok() || !kept.state.string_or("branch", "").empty())

@@ -11,6 +11,7 @@
 #include "worker/steps/dependency_remarks.h"
 #include "worker/steps/follow_up.h"
 #include "worker/steps/remarks.h"
+#include "workplace/job/disk_watch.h"
 #include "workplace/job/tree_secrets.h"
 #include "workplace/steps/workspace.h"
 
@@ -98,7 +99,7 @@ std::vector<protocol::Remark> remarks_on_work(const protocol::WorkItem& item, co
 CommitResponse commit_work(const Job& job, CommitRequest request) {
   CommitResponse response;
   Workspace& workspace = request.workspace;
-  const Status clean = keep_secrets_out(workspace, job.secrets);
+  const Status clean = retry_on_full_disk(job, [&] { return keep_secrets_out(workspace, job.secrets); });
   if (request.succeeded) response.status = clean;
   if (!request.succeeded && !clean.ok()) job.log.note(clean.error().to_string());
   const bool succeeded = request.succeeded && clean.ok();
@@ -106,8 +107,10 @@ CommitResponse commit_work(const Job& job, CommitRequest request) {
   const bool may_commit = clean.ok() || clean.error().code() == Code::SecretInWork;
   if (workspace.request().mode == WorkspaceMode::kWrite && may_commit) {
     const std::string before = workspace.start();
-    const auto commit = job.host.workspaces.commit(workspace, message_for(job, request, succeeded),
-                                                   request.over_disk && !succeeded);
+    const auto commit = retry_on_full_disk<Commit>(job, [&] {
+      return job.host.workspaces.commit(workspace, message_for(job, request, succeeded),
+                                        request.over_disk && !succeeded);
+    });
     if (!commit.ok()) {
       if (succeeded) response.status = commit.error();
       job.log.note("the work could not be committed (" + commit.error().message() + "); it stays in " +
@@ -131,7 +134,8 @@ CommitResponse commit_work(const Job& job, CommitRequest request) {
     const Git git = *workspace.git();
     remove_workspace(job, std::move(workspace), &*commit);
     if (commit->id.empty()) return response;
-    const auto continued = continue_history(git, follow_up_of(job.item), before, response.branch, *commit);
+    const auto continued = retry_on_full_disk<std::string>(
+        job, [&] { return continue_history(git, follow_up_of(job.item), before, response.branch, *commit); });
     if (continued.ok()) response.commit = *continued;
     if (!continued.ok() && succeeded) response.status = continued.error();
     return response;

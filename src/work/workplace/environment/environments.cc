@@ -18,6 +18,7 @@
 #include "workplace/environment/setup_secrets.h"
 #include "workplace/environment/setup_watch.h"
 #include "workplace/environment/shared_network.h"
+#include "workplace/job/disk_watch.h"
 #include "workplace/job/secret_forms.h"
 
 namespace ez::agents {
@@ -62,6 +63,11 @@ Status give_scratch_git(const std::string& scratch, SandboxSpec& spec) {
 std::string seconds(Steady::duration took) {
   const auto ms = std::chrono::duration_cast<milliseconds>(took).count();
   return std::to_string(ms / 1000) + "." + std::to_string(ms % 1000 / 100) + " s";
+}
+
+// It says nothing about the setup.
+bool is_interruption(const Error& error) {
+  return error.code() == Code::TaskCancelled || error.code() == Code::DiskFull;
 }
 
 // ENVIRONMENT_FAILED with the end of what it printed; TASK_CANCELLED; SANDBOX_UNAVAILABLE.
@@ -264,7 +270,7 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
     plan->image.reset();  // the environment has its own copy
     return std::optional(Prepared{std::move(*held), std::move(*plan)});
   }
-  if (!plan->guessed || held.error().code() == Code::TaskCancelled) return held.error();
+  if (!plan->guessed || is_interruption(held.error())) return held.error();
   if (need != nullptr) need->failure = held.error().message();
   log.note("what " + plan->asked_by +
            " asks for could not be installed; the work goes on without it (`none` in "
@@ -335,14 +341,14 @@ Status Environments::install(const Search& search, const std::string& folder) {
   if (ran.ok()) ran = run_scripts(search, make_spec, watch, secrets, written, place);
   SetupInputs inputs = watch.finish(log);
   if (ran.ok() && search.kept != nullptr) ran = search.kept->complete(inputs, place);
+  if (const Status room = check_disks(workspaces_, ""); !ran.ok() && !room.ok()) ran = room;
   const auto notes = [&]() -> Result<std::vector<std::string>> {
     if (ran.ok()) return workspaces_.become_ground(std::move(place), folder);
     [[maybe_unused]] const Status best_effort = workspaces_.remove(std::move(place));
     return ran.error();
   }();
   if (!notes.ok()) {
-    if (!plan.guessed || search.kept != nullptr || notes.error().code() == Code::TaskCancelled)
-      return notes.error();
+    if (!plan.guessed || search.kept != nullptr || is_interruption(notes.error())) return notes.error();
     inputs.shrink();
     const std::lock_guard lock(mutex_);
     if (failed_.size() >= kMaxFailedGuesses) failed_.pop_front();

@@ -1,10 +1,13 @@
 #include "workplace/steps/environment.h"
 
 #include "workplace/environment/environments.h"
+#include "workplace/job/disk_watch.h"
 
 namespace ez::agents {
+namespace {
 
-Status provide_environment(const Job& job, const EnvironmentRequest& request, EnvironmentResponse& response) {
+Status provide_environment_once(const Job& job, const EnvironmentRequest& request,
+                                EnvironmentResponse& response) {
   response = {};
   if (job.host.environments == nullptr) return {};
   EnvironmentNeed need;
@@ -21,6 +24,12 @@ Status provide_environment(const Job& job, const EnvironmentRequest& request, En
   response.plan = std::make_shared<const EnvironmentPlan>(std::move((*prepared)->plan));
   response.ground.emplace(std::move((*prepared)->ground));
   return {};
+}
+
+}  // namespace
+
+Status provide_environment(const Job& job, const EnvironmentRequest& request, EnvironmentResponse& response) {
+  return retry_on_full_disk(job, [&] { return provide_environment_once(job, request, response); });
 }
 
 }  // namespace ez::agents

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "workplace/job/disk_watch.h"
+
 namespace ez::agents {
 
 WorkspaceRequest workspace_of(const protocol::WorkItem& item, const std::string& commit) {
@@ -31,7 +33,14 @@ Result<Workspace> create_workspace(const Job& job, const WorkspaceRequest& reque
                                    EnvironmentResponse& environment, bool quiet) {
   WorkspaceRequest of_job = request;
   of_job.cancel = &job.cancel;
-  auto created = job.host.workspaces.create(of_job, std::exchange(environment.ground, std::nullopt));
+  const std::string ground = environment.ground ? environment.ground->key() : "";
+  const bool certain = environment.plan && environment.plan->fit == EnvironmentFit::kHolds;
+  auto created = retry_on_full_disk<Workspace>(job, [&]() -> Result<Workspace> {
+    // A try that fails lets go of its ground.
+    if (!ground.empty() && !environment.ground)
+      EZ_TRY(provide_environment(job, {of_job, certain, ground}, environment));
+    return job.host.workspaces.create(of_job, std::exchange(environment.ground, std::nullopt));
+  });
   if (created.ok() && !quiet) {
     for (const std::string& text : created->notes()) job.log.note(text);
   }
