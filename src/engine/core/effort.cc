@@ -18,6 +18,23 @@ std::string effort_key(const Run& run, const goals::Step& step) {
   return run.workflow->namespace_name + " " + step.agent + " " + std::string(kind);
 }
 
+TaskEffort effort_of(const Run& run, std::uint32_t index) {
+  const Task& task = run.tasks[index];
+  TaskEffort effort;
+  if (task.state == TaskState::kSucceeded) effort.ms = task.finished_ms - task.started_ms;
+  for (const AttemptRecord& attempt : task.get().attempts)
+    effort.ms += attempt.finished_ms - attempt.started_ms;
+  if (!run.costs) return effort;
+  CostKey first;
+  first.task = index;
+  for (auto line = run.costs->lower_bound(first); line != run.costs->end() && line->first.task == index;
+       ++line) {
+    effort.microusd += line->second.microusd;
+    if (line->first.source == CostSource::kUnsettled) effort.unconfirmed_microusd += line->second.microusd;
+  }
+  return effort;
+}
+
 void note_effort(State& state, const Run& run, std::uint32_t index) {
   const Task& task = run.tasks[index];
   const goals::Step& step = run.goal->steps[index];
@@ -27,16 +44,11 @@ void note_effort(State& state, const Run& run, std::uint32_t index) {
   const std::string key = effort_key(run, step);
   auto& efforts = state.experience.efforts;
   if (efforts.size() >= kMaxExperiences && !efforts.contains(key)) return;
-  std::int64_t microusd = 0,
-               ms = task.state == TaskState::kSucceeded ? task.finished_ms - task.started_ms : 0;
-  for (const AttemptRecord& attempt : task.get().attempts) ms += attempt.finished_ms - attempt.started_ms;
-  if (run.costs) {
-    for (const auto& [line, sum] : *run.costs) microusd += line.task == index ? sum.microusd : 0;
-  }
+  const TaskEffort effort = effort_of(run, index);
   UsualEffort& usual = efforts[key];
   const auto weight = static_cast<std::int64_t>(std::min(++usual.count, kEffortMemory));
-  usual.microusd += (microusd - usual.microusd) / weight;
-  usual.ms += (ms - usual.ms) / weight;
+  usual.microusd += (effort.microusd - usual.microusd) / weight;
+  usual.ms += (effort.ms - usual.ms) / weight;
 }
 
 }  // namespace ez::core

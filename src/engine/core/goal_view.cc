@@ -3,8 +3,11 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "base/split.h"
+#include "core/effort.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
+#include "core/task_label.h"
 #include "core/variables.h"
 #include "core/verdict_view.h"
 #include "core/view.h"
@@ -51,12 +54,6 @@ Value::List milestones_view(const goals::Goal& goal) {
 Value::List steps_view(const Run& run) {
   const goals::Goal& goal = *run.goal;
   const std::vector<bool> live = goals::live_steps(goal);
-  std::vector<std::int64_t> costs(run.tasks.size());
-  if (run.costs) {
-    for (const auto& [key, sum] : *run.costs) {
-      if (key.task < costs.size()) costs[key.task] += sum.microusd;
-    }
-  }
   Value::List out;
   for (goals::Index i = 0; i < std::min<std::size_t>(goal.steps.size(), run.tasks.size()); ++i) {
     const goals::Step& step = goal.steps[i];
@@ -67,6 +64,7 @@ Value::List steps_view(const Run& run) {
     out.push_back(Value::Map{{"id", step.id},
                              {"role", to_text(step.role)},
                              {"title", text_or_none(step.title)},
+                             {"label", task_label(run, i)},
                              {"state", to_text(task.state)},
                              {"outcome", to_text(step.outcome)},
                              {"blocked", step.outcome == goals::Outcome::kOpen && !live[i]},
@@ -83,7 +81,7 @@ Value::List steps_view(const Run& run) {
                              {"requirements", ids_at(goal.requirements, step.requirements)},
                              {"dependencies", ids_at(goal.steps, goals::needs_of(goal, step))},
                              {"replaced_by", ids_at(goal.steps, step.replaced_by)},
-                             {"cost_microusd", costs[i]},
+                             {"cost_microusd", effort_of(run, i).microusd},
                              {"duration_ms", timed ? Value(task.finished_ms - task.started_ms) : Value()}});
   }
   return out;
@@ -105,12 +103,24 @@ Value::List wishes_view(const goals::Goal& goal) {
   return out;
 }
 
-Value::List plan_history_view(const goals::Goal& goal) {
+// The reasons of a round are stored as "TASK: text; TASK: text".
+std::string with_task_labels(const Run& run, std::string_view reasons) {
+  std::vector<std::string> parts = split_between(reasons, ';');
+  for (std::string& part : parts) {
+    const std::size_t start = part.starts_with(' ') ? 1 : 0, colon = part.find(": ");
+    const std::uint32_t index = colon == part.npos ? UINT32_MAX : run.find(part.substr(start, colon - start));
+    if (index != UINT32_MAX) part.replace(start, colon - start, quoted_task_label(run, index));
+  }
+  return join_texts(parts, ";");
+}
+
+Value::List plan_history_view(const Run& run) {
   Value::List out;
-  for (const goals::Change& change : goal.changes) {
+  for (const goals::Change& change : run.goal->changes) {
     out.push_back(Value::Map{{"at", format_time(change.at_ms)},
                              {"by", text_or_none(change.by)},
                              {"why", text_or_none(change.why)},
+                             {"label", text_or_none(with_task_labels(run, change.why))},
                              {"summary", text_or_none(change.summary)},
                              {"lines", Value::List(change.lines.begin(), change.lines.end())}});
   }
@@ -125,7 +135,7 @@ std::string goal_description(const Run& run) {
   return rendered.ok() ? std::move(rendered).value() : text.source();
 }
 
-Value goal_summary(const Run& run) {
+Value goal_counts(const Run& run) {
   const goals::Goal& goal = *run.goal;
   std::size_t all = 0, holding = 0, unmet = 0;
   for (const goals::Requirement& requirement : goal.requirements) {
@@ -141,11 +151,17 @@ Value goal_summary(const Run& run) {
                     {"holding", number(holding)},
                     {"unmet", number(unmet)},
                     {"waived", number(all - holding - unmet)},
-                    {"tests", goal.finished ? project_test_evidence(run) : Value::List()},
                     {"rounds", goal.rounds},
                     {"met", goal.finished ? Value(met) : Value()},
                     {"stop", met ? Value() : text_or_none(to_text(goal.stop))},
-                    {"shortfall", goal.finished && !met ? Value(goals::shortfall_text(goal)) : Value()}};
+                    {"shortfall", Value()}};
+}
+
+Value goal_summary(const Run& run) {
+  Value summary = goal_counts(run);
+  summary.set("tests", run.goal->finished ? project_test_evidence(run) : Value::List());
+  if (!summary.bool_or("met", true)) summary.set("shortfall", goals::shortfall_text(*run.goal));
+  return summary;
 }
 
 Value::List requirements_view(const Run& run) {
@@ -186,7 +202,7 @@ Value goal_view(const Run& run) {
                     {"milestones", milestones_view(goal)},
                     {"tasks", steps_view(run)},
                     {"changes", wishes_view(goal)},
-                    {"history", plan_history_view(goal)}};
+                    {"history", plan_history_view(run)}};
 }
 
 }  // namespace ez::core

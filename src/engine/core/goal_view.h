@@ -7,7 +7,9 @@ namespace ez::core {
 
 // The workflow's text with the run's inputs.
 [[nodiscard]] std::string goal_description(const Run& run);
-// The counts that stand in the view of its run.
+// For lists of runs.
+[[nodiscard]] Value goal_counts(const Run& run);
+// For the view of its run: with the project's tests, and why it is not met.
 [[nodiscard]] Value goal_summary(const Run& run);
 [[nodiscard]] Value::List requirements_view(const Run& run);
 [[nodiscard]] Value goal_view(const Run& run);

@@ -3,6 +3,7 @@
 #include "base/value_members.h"
 #include "config/repository_source.h"
 #include "core/budget.h"
+#include "core/goal_view.h"
 #include "core/held_work.h"
 #include "core/run_title.h"
 #include "core/variables.h"
@@ -133,6 +134,7 @@ Value run_digest(const Run& run) {
   if (Value issue = issue_link(run); !issue.is_null()) digest.emplace_back("issue", std::move(issue));
   if (Value::List requests = pull_requests_of(run); !requests.empty())
     digest.emplace_back("pull_requests", std::move(requests));
+  if (run.goal) digest.emplace_back("goal", goal_counts(run));
   if (waits_for_review(run)) digest.emplace_back("waiting_for_review", true);
   if (has_work_to_review(run)) digest.emplace_back("needs_review", true);
   if (run.subscription_microusd != 0) digest.emplace_back("subscription_microusd", run.subscription_microusd);
@@ -152,6 +154,7 @@ void show_digest(const Value& digest, Value& view) {
        {"subscription_microusd", "extra_usage_microusd", "unconfirmed_microusd"}) {
     if (const Value* amount = digest.find(key)) view.set(key, *amount);
   }
+  if (const Value* goal = digest.find("goal")) view.set("goal", *goal);
   if (digest.bool_or("needs_review", false)) view.set("needs_review", true);
   view.set("pull_requests", list_at(digest, "pull_requests"));
   view.set("waiting_for_review", digest.bool_or("waiting_for_review", false));

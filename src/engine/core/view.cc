@@ -11,6 +11,7 @@
 #include "core/outage_view.h"
 #include "core/run_digest.h"
 #include "core/selection.h"
+#include "core/task_label.h"
 #include "core/variables.h"
 #include "core/verdict_view.h"
 #include "core/view_number.h"
@@ -208,10 +209,10 @@ Value run_summary(const Run& run) {
                  {"scheduled_at", time_view(run.schedule_ms)},
                  {"resumed_from", run.resumed_from.valid() ? Value(to_text(run.resumed_from)) : Value()},
                  {"parent", parent_view(run)}});
-  if (run.goal) summary.set("goal", goal_summary(run));
   if (run.outages) summary.set("outages", outages_view(run, false));
   if (Value::List open = outages_view(run, true); !open.empty()) summary.set("waiting_for", std::move(open));
   show_digest(run_digest(run), summary);
+  if (run.goal) summary.set("goal", goal_summary(run));
   return summary;
 }
 
@@ -288,6 +289,7 @@ Value task_view(const Run& run, std::uint32_t index) {
     map.emplace_back("final_check", std::move(verdict));
   if (Value outage = task_outage_view(run, index); !outage.is_null())
     map.emplace_back("waiting_for", std::move(outage));
+  if (run.goal) map.emplace_back("label", task_label(run, index));
   if (is_unused_task(run, task)) map.emplace_back("unused", true);
   if (detail.selection) map.emplace_back("selection", selection_view(*detail.selection));
   if (definition.compensates)

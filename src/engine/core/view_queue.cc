@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "core/merge_line.h"
 #include "core/ready.h"
+#include "core/task_label.h"
 #include "core/view.h"
 #include "core/view_number.h"
 #include "orchestration/candidate_size.h"
@@ -137,7 +138,8 @@ class QueueSurvey {
     for (std::size_t i = one.first; i < one.first + one.size && named < kNamedInCandidate; ++i) {
       const QueuedChange change = line_[i].change;
       if (is_readable(change))
-        names += (named++ == 0 ? "" : ", ") + (change.run == run_.id ? key(change) : full_name(change));
+        names += (named++ == 0 ? "" : ", ") +
+                 (change.run == run_.id ? quoted_task_label(run_, change.task) : full_name(change));
     }
     if (named == 0) return changes_words(one.size) + " that you may not read";
     return named == one.size ? names : names + " and " + std::to_string(one.size - named) + " more";

@@ -13,6 +13,7 @@
 #include "core/outage_view.h"
 #include "core/ready.h"
 #include "core/selection.h"
+#include "core/task_label.h"
 #include "core/view_number.h"
 #include "core/why_agents.h"
 #include "orchestration/publishing.h"
@@ -45,6 +46,7 @@ class Why {
       summary += (summary.empty() ? "" : " ") + std::string(reason.string_or("text", ""));
     return Value(Value::Map{{"run", text(to_text(run_.id))},
                             {"task", text(run_.key_of(task_))},
+                            {"label", task_label(run_, index_)},
                             {"state", Value(to_text(task_.state))},
                             {"summary", text(std::move(summary))},
                             {"reasons", Value(std::move(reasons_))}});
@@ -55,6 +57,11 @@ class Why {
     Value::Map map{{"kind", Value(kind)}, {"text", text(std::move(words))}};
     map.insert(map.end(), more.begin(), more.end());
     reasons_.push_back(Value(std::move(map)));
+  }
+
+  [[nodiscard]] std::string label_list(std::vector<std::string> tasks) const {
+    for (std::string& task : tasks) task = quoted_task_label(run_, run_.find(task));
+    return name_list(tasks);
   }
 
   void of_run() {
@@ -119,7 +126,7 @@ class Why {
     std::vector<std::string> others;
     for (const goals::Index other : step->replaced_by) others.push_back(goal.steps[other].id);
     if (!others.empty()) {
-      add("replaced", "The plan has replaced it by " + name_list(others) + ".",
+      add("replaced", "The plan has replaced it by " + label_list(others) + ".",
           {{"tasks", Value::List(others.begin(), others.end())}});
     } else if (task_.state == TaskState::kFailed) {
       add("dropped", "The plan has dropped it.");
@@ -138,7 +145,7 @@ class Why {
     }
     if (failed.empty()) return;
     add("planner",
-        "It needs " + name_list(failed) +
+        "It needs " + label_list(failed) +
             ", which did not succeed, so it waits for the planner; `ez goal show " + to_text(run_.id) +
             "` has the plan.",
         {{"tasks", Value::List(failed.begin(), failed.end())}});
@@ -228,7 +235,8 @@ class Why {
       const Task& other = run_.tasks[dependency];
       if (is_terminal(other.state) || open.size() == kMaxNamed) continue;
       const std::string key = run_.key_of(other);
-      names += (names.empty() ? "" : ", ") + key + " (" + std::string(to_text(other.state)) + ")";
+      names += (names.empty() ? "" : ", ") + quoted_task_label(run_, dependency) + " (" +
+               std::string(to_text(other.state)) + ")";
       open.push_back(Value(Value::Map{{"task", text(key)}, {"state", Value(to_text(other.state))}}));
     }
     if (open.empty()) return;

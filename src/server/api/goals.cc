@@ -1,5 +1,6 @@
 // Goals: show one, ask for a change, edit its plan.
 #include "api/context.h"
+#include "api/handover.h"
 #include "base/fields.h"
 #include "base/json.h"
 #include "core/effort.h"
@@ -28,22 +29,49 @@ void with_goal(Context& context, const DeferredPtr& answer, RunId run, Permissio
   });
 }
 
-using Efforts = std::map<std::string, core::UsualEffort>;
+// What estimates need of the server's state.
+struct FleetFacts {
+  std::map<std::string, core::UsualEffort> efforts;
+  std::map<std::string, std::int64_t> slots;
+};
 
-Result<Value> view_with_estimates(const Services& services, const core::Run& run, const Efforts& efforts) {
+FleetFacts fleet_facts(const core::State& state) {
+  FleetFacts facts{state.experience.efforts, {}};
+  for (const auto& [id, agent] : state.agents) facts.slots[agent.type] += agent.capacity;
+  return facts;
+}
+
+std::vector<planning::StepProgress> progress_of_steps(const core::Run& run, std::int64_t now_ms) {
+  std::vector<planning::StepProgress> steps(std::min<std::size_t>(run.goal->steps.size(), run.tasks.size()));
+  for (std::uint32_t i = 0; i < steps.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    const core::TaskEffort effort = core::effort_of(run, i);
+    const bool is_under_way = task.state == core::TaskState::kRunning || core::is_in_merge_queue(task.state);
+    steps[i].spent = {effort.microusd - effort.unconfirmed_microusd,
+                      effort.ms + (is_under_way ? now_ms - task.started_ms : 0)};
+    steps[i].is_sample = task.state == core::TaskState::kSucceeded && task.started_ms != 0 && !task.seeded;
+    if (task.state == core::TaskState::kBackoff)
+      steps[i].wait_ms = std::max<std::int64_t>(task.due_ms - now_ms, 0);
+  }
+  return steps;
+}
+
+Result<Value> view_with_estimates(const Services& services, const core::Run& run, const FleetFacts& fleet) {
   EZ_ASSIGN(const orchestration::AgentTypes types,
             services.plan_types ? services.plan_types() : orchestration::builtin_agent_types());
   const models::PriceTable& prices =
       services.gateway != nullptr ? *services.gateway->config().prices : models::PriceTable::builtin();
   const auto history = [&](const goals::Step& step) -> std::optional<planning::StepEffort> {
-    const auto found = efforts.find(core::effort_key(run, step));
-    if (found == efforts.end()) return std::nullopt;
+    const auto found = fleet.efforts.find(core::effort_key(run, step));
+    if (found == fleet.efforts.end()) return std::nullopt;
     return planning::StepEffort{found->second.microusd, found->second.ms};
   };
+  const planning::GoalProgress progress{progress_of_steps(run, services.clock.now_ms()), fleet.slots,
+                                        history};
   const bool reviewed =
       orchestration::check_rules_of(run.workflow->registered->definition->tasks[0].checks).review.has_value();
   Value view = core::goal_view(run);
-  view.set("estimate", planning::estimate_goal(*run.goal, 0, history, types, prices, reviewed));
+  view.set("estimate", planning::estimate_goal(*run.goal, 0, progress, types, prices, reviewed));
   Value::List changes = view.find("changes")->as_list();
   for (std::size_t i = 0; i < changes.size(); ++i) {
     if (run.goal->wishes[i].state != goals::WishState::kProposed) continue;
@@ -51,7 +79,7 @@ Result<Value> view_with_estimates(const Services& services, const core::Run& run
     if (!goals::apply_edits(changed, run.goal->wishes[i].edits, {goals::Authority::kWish, "", ""}).ok())
       continue;
     const auto first = static_cast<goals::Index>(run.goal->steps.size());
-    changes[i].set("estimate", planning::estimate_goal(changed, first, history, types, prices, reviewed));
+    changes[i].set("estimate", planning::estimate_goal(changed, first, progress, types, prices, reviewed));
   }
   view.set("changes", std::move(changes));
   return view;
@@ -62,10 +90,20 @@ Status show_goal(Context& context, Request& request, const DeferredPtr& answer) 
   EZ_ASSIGN(const RunId run, run_of(request));
   context.services.engine.read([&context, answer, run](const core::State& state) {
     with_goal(context, answer, run, Permission::kRunRead,
-              [&context, answer, efforts = state.experience.efforts](const core::Run& found) {
-                answer->result(200, view_with_estimates(context.services, found, efforts));
+              [&context, answer, fleet = fleet_facts(state)](const core::Run& found) {
+                answer->result(200, view_with_estimates(context.services, found, fleet));
                 return Status();
               });
+  });
+  return {};
+}
+
+Status show_handover(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  EZ_ASSIGN(const RunId run, run_of(request));
+  with_run(context, answer, run, Permission::kRunRead, [&context, answer](const Cow<core::Run>& found) {
+    transfer(context, answer,
+             [&context, answer, found] { answer->result(200, handover_view(context.services, *found)); });
   });
   return {};
 }
@@ -184,6 +222,8 @@ Status edit_goal(Context& context, Request& request, const DeferredPtr& answer) 
 void add_goal_routes(Router& router, Context& context) {
   const EndpointSpec endpoints[] = {
       {Method::kGet, "/v1/runs/{run}/goal", Permission::kRunRead, "Show a goal", show_goal},
+      {Method::kGet, "/v1/runs/{run}/handover", Permission::kRunRead,
+       "Whether the work of a run has a product, and merges cleanly", show_handover},
       {Method::kPost, "/v1/runs/{run}/goal/changes", Permission::kRunControl, "Ask for a change of a goal",
        change_goal, 4 * goals::kMaxWishBytes},
       {Method::kPost, "/v1/runs/{run}/goal/edits", Permission::kRunControl, "Edit the plan of a goal",

@@ -1,6 +1,7 @@
 #include "planning/goal_estimate.h"
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 
 #include "orchestration/dag.h"
@@ -49,6 +50,51 @@ std::int64_t longest_chain_ms(const goals::Goal& goal, std::vector<std::int64_t>
   return longest;
 }
 
+// What finished steps of one role and agent took, beside what is usual for their sizes.
+struct OwnSamples {
+  StepEffort actual, usual;
+
+  void add(const StepEffort& took, const StepEffort& expected) {
+    actual = {actual.microusd + took.microusd, actual.ms + took.ms};
+    usual = {usual.microusd + expected.microusd, usual.ms + expected.ms};
+  }
+  [[nodiscard]] StepEffort scaled_to(const StepEffort& expected) const {
+    const auto share = [](std::int64_t sum, std::int64_t part, std::int64_t whole) -> std::int64_t {
+      return std::llround(static_cast<double>(sum) * static_cast<double>(part) / static_cast<double>(whole));
+    };
+    return {usual.microusd > 0 ? share(actual.microusd, expected.microusd, usual.microusd)
+                               : share(actual.microusd, expected.ms, usual.ms),
+            share(actual.ms, expected.ms, usual.ms)};
+  }
+};
+
+// A step that has outlasted its estimate still has a tenth of it to go.
+StepEffort effort_left(const StepEffort& whole, const StepEffort& spent) {
+  return {std::max(whole.microusd - spent.microusd, whole.microusd / 10),
+          std::max(whole.ms - spent.ms, whole.ms / 10)};
+}
+
+// The longer of the longest chain and the time in which the workers of a type get through its steps.
+std::int64_t time_to_go_ms(const goals::Goal& goal, std::vector<std::int64_t> durations,
+                           const GoalProgress& progress) {
+  struct Load {
+    std::int64_t work_ms = 0, wait_ms = 0;
+  };
+  std::map<std::string, Load> loads;
+  for (std::size_t i = 0; i < durations.size(); ++i) {
+    const std::string& agent = goal.steps[i].agent;
+    const std::int64_t wait_ms = i < progress.steps.size() ? progress.steps[i].wait_ms : 0;
+    Load& load = loads[agent.empty() ? "exec" : agent.substr(0, agent.find('/'))];
+    load = {load.work_ms + durations[i], std::max(load.wait_ms, wait_ms)};
+    durations[i] += wait_ms;
+  }
+  std::int64_t longest = longest_chain_ms(goal, std::move(durations));
+  for (const auto& [type, slots] : progress.slots) {
+    if (slots > 0) longest = std::max(longest, loads[type].wait_ms + loads[type].work_ms / slots);
+  }
+  return longest;
+}
+
 }  // namespace
 
 std::optional<models::Price> price_of_agent(const std::string& agent, const orchestration::AgentTypes& types,
@@ -60,30 +106,50 @@ std::optional<models::Price> price_of_agent(const std::string& agent, const orch
   return price.ok() ? std::optional(std::move(*price)) : std::nullopt;
 }
 
-Value estimate_goal(const goals::Goal& goal, goals::Index first, const EffortHistory& history,
+Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgress& progress,
                     const orchestration::AgentTypes& types, const models::PriceTable& prices, bool reviewed) {
+  const auto usual_effort = [&](const goals::Step& step) {
+    const TaskEstimate usual = estimate_step(step, price_of_agent(step.agent, types, prices), reviewed);
+    return StepEffort{usual.cost_microusd, std::max<std::int64_t>(usual.minutes, 1) * 60'000};
+  };
+  std::map<std::pair<goals::Role, std::string>, OwnSamples> samples;
+  std::int64_t wait_ms = 0;
+  for (std::size_t i = 0; i < progress.steps.size(); ++i) {
+    const goals::Step& step = goal.steps[i];
+    if (progress.steps[i].is_sample)
+      samples[{step.role, step.agent}].add(progress.steps[i].spent, usual_effort(step));
+    wait_ms = std::max(wait_ms, progress.steps[i].wait_ms);
+  }
   const std::vector<bool> live = goals::live_steps(goal);
   std::vector<std::int64_t> durations(goal.steps.size());
-  std::int64_t cost = 0, tasks = 0, known = 0;
-  for (goals::Index i = 0; i < goal.steps.size(); ++i) {
+  std::int64_t cost = 0, tasks = 0, known = 0, own = 0;
+  for (goals::Index i = first; i < goal.steps.size(); ++i) {
     const goals::Step& step = goal.steps[i];
-    if (!live[i] || i < first || step.agent.empty()) continue;
-    const std::optional<StepEffort> seen = history(step);
-    const TaskEstimate usual = estimate_step(step, price_of_agent(step.agent, types, prices), reviewed);
-    const StepEffort effort = seen.value_or(StepEffort{usual.cost_microusd, usual.minutes * 60'000});
+    const auto alike = samples.find({step.role, step.agent});
+    const bool is_own = alike != samples.end();
+    if (!live[i] || (step.agent.empty() && !is_own)) continue;
+    const StepEffort usual = usual_effort(step);
+    const std::optional<StepEffort> seen = is_own ? alike->second.scaled_to(usual) : progress.history(step);
+    const StepEffort left =
+        effort_left(seen.value_or(usual), i < progress.steps.size() ? progress.steps[i].spent : StepEffort());
+    cost += left.microusd;
+    durations[i] = left.ms;
+    if (step.agent.empty()) continue;
     ++tasks;
     if (seen) ++known;
-    cost += effort.microusd;
-    durations[i] = effort.ms;
+    if (is_own) ++own;
   }
   const auto [low, high] = cost_range(cost);
   return Value::Map{{"cost_microusd", cost},
                     {"cost_low_microusd", low},
                     {"cost_high_microusd", high},
-                    {"duration_ms", longest_chain_ms(goal, std::move(durations))},
+                    {"duration_ms", longest_chain_ms(goal, durations)},
+                    {"remaining_ms", time_to_go_ms(goal, durations, progress)},
+                    {"wait_ms", wait_ms},
                     {"tasks", tasks},
                     {"unplanned", count_unplanned(goal, live)},
-                    {"basis", 2 * known > tasks ? "history" : "usual"}};
+                    {"basis", 2 * known > tasks ? "history" : "usual"},
+                    {"from_this_goal", 2 * own > tasks}};
 }
 
 Estimate estimate_plan(const goals::Goal& goal, const std::vector<orchestration::AgentType>& types,

@@ -1,8 +1,9 @@
-// What the open work of a goal may cost and how long it may take: from what such steps took on this server,
-// or else from the usual size of tasks and the prices (estimate.h). Pure.
+// What the open work of a goal may cost and how long it may take: from its own finished steps, from what such
+// steps took on this server, or else from the usual size of tasks and the prices (estimate.h). Pure.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 
 #include "models/prices.h"
@@ -19,11 +20,22 @@ struct StepEffort {
 // The mean of earlier steps like that one; nullopt: there were none.
 using EffortHistory = std::function<std::optional<StepEffort>(const orchestration::goals::Step&)>;
 
-// {cost_microusd, cost_low_microusd, cost_high_microusd, duration_ms, tasks, unplanned, basis} of the steps
-// from `first` on that can run. `unplanned` counts the open requirements that have no task yet, which are not
-// in it. `reviewed`: the goal has the work of its agents reviewed.
+struct StepProgress {
+  StepEffort spent;
+  bool is_sample = false;    // it was done in this run, from its beginning
+  std::int64_t wait_ms = 0;  // until it may go on
+};
+
+struct GoalProgress {
+  std::vector<StepProgress> steps;            // later steps have not begun
+  std::map<std::string, std::int64_t> slots;  // of the workers, by agent type
+  EffortHistory history;
+};
+
+// The API's GoalEstimate of the steps from `first` on that can run. `reviewed`: the goal has the work of its
+// agents reviewed.
 [[nodiscard]] Value estimate_goal(const orchestration::goals::Goal& goal, orchestration::goals::Index first,
-                                  const EffortHistory& history, const orchestration::AgentTypes& types,
+                                  const GoalProgress& progress, const orchestration::AgentTypes& types,
                                   const models::PriceTable& prices, bool reviewed);
 
 struct Estimate {

@@ -11,27 +11,31 @@
 namespace ez::teamwork {
 namespace {
 
-Result<bool> has_product(const Ports& ports, const core::Run& run, const std::string& commit) {
-  const auto declares = [](const orchestration::Task& task) {
-    return task.environment && task.environment->find("product") != nullptr;
-  };
-  if (std::ranges::any_of(run.definition().tasks, declares)) return true;
+Result<bool> look_for_product(const Ports& ports, const core::Run& run, const std::string& commit) {
   EZ_ASSIGN(const std::string folder,
             config::repository_folder(ports.data, run.workflow->namespace_name, run.repository));
   EZ_ASSIGN(const auto git,
             folder == run.repository ? agents::Git::open(folder) : agents::Git::open_dir(folder));
+  return has_product(git, run, commit);
+}
+
+}  // namespace
+
+Result<bool> has_product(const agents::Git& git, const core::Run& run, const std::string& commit) {
+  const auto declares = [](const orchestration::Task& task) {
+    return task.environment && task.environment->find("product") != nullptr;
+  };
+  if (std::ranges::any_of(run.definition().tasks, declares)) return true;
   EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, commit, project::kWithProduct));
   const auto written = orchestration::parse_environment_file(tree.text(orchestration::kEnvironmentFile));
   if (written.ok() && written->product) return true;
   return project::guess_product(tree).has_value();
 }
 
-}  // namespace
-
 std::string preview_link(const Ports& ports, const core::Run& run, const std::string& commit) {
   if (!ports.has_previews) return "";
   // In doubt there is one: the preview says what is wrong.
-  if (const auto found = has_product(ports, run, commit); found.ok() && !*found) return "";
+  if (const auto found = look_for_product(ports, run, commit); found.ok() && !*found) return "";
   std::string address = ports.link_to(run) + "/preview";
   const std::vector<std::uint32_t> merges = merges_of(run);
   const auto merge =
