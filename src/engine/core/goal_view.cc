@@ -7,6 +7,7 @@
 #include "core/effort.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
+#include "core/outage_view.h"
 #include "core/task_label.h"
 #include "core/variables.h"
 #include "core/verdict_view.h"
@@ -83,8 +84,22 @@ Value::List steps_view(const Run& run) {
                              {"replaced_by", ids_at(goal.steps, step.replaced_by)},
                              {"cost_microusd", effort_of(run, i).microusd},
                              {"duration_ms", timed ? Value(task.finished_ms - task.started_ms) : Value()}});
+    if (Value outage = task_outage_view(run, i); !outage.is_null())
+      out.back().set("waiting_for", std::move(outage));
   }
   return out;
+}
+
+Value::List requirements_with_work(const Run& run) {
+  Value::List all = requirements_view(run);
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const goals::Step* step = step_of(run, i);
+    if (step == nullptr || step->role != goals::Role::kWork || run.tasks[i].attempt == 0 ||
+        is_terminal(run.tasks[i].state))
+      continue;
+    for (const goals::Index index : step->requirements) all[index].set("being_built", true);
+  }
+  return all;
 }
 
 Value::List wishes_view(const goals::Goal& goal) {
@@ -198,7 +213,7 @@ Value goal_view(const Run& run) {
                     {"description", goal_description(run)},
                     {"planner", goal.planner},
                     {"agents", Value::List(goal.agents.begin(), goal.agents.end())},
-                    {"requirements", requirements_view(run)},
+                    {"requirements", requirements_with_work(run)},
                     {"milestones", milestones_view(goal)},
                     {"tasks", steps_view(run)},
                     {"changes", wishes_view(goal)},

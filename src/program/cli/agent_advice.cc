@@ -58,9 +58,10 @@ std::string nobody_can(Api& api, const std::string& run, const std::string& task
   const auto why = api.get(task_target(run, task, "/why"));
   const Value* reasons = why.ok() ? why->find("reasons") : nullptr;
   if (reasons == nullptr || !reasons->is_list()) return {};
+  const std::string label = printable(why->string_or("label", task));
   for (const Value& reason : reasons->as_list()) {
     if (reason.string_or("kind", "") == "worker_down")
-      return task + " waits: " + printable(reason.string_or("text", "")) + "\n  `ez health` shows it.";
+      return label + " waits: " + printable(reason.string_or("text", "")) + "\n  `ez health` shows it.";
   }
   for (const Value& reason : reasons->as_list()) {
     if (reason.string_or("kind", "") != "no_agent") continue;
@@ -68,7 +69,7 @@ std::string nobody_can(Api& api, const std::string& run, const std::string& task
     for (const Value& one : view_items(reason, "capabilities")) {
       if (one.is_string()) capabilities.emplace_back(one.as_string());
     }
-    return task + " waits: " + printable(reason.string_or("text", "")) + "\n  " +
+    return label + " waits: " + printable(reason.string_or("text", "")) + "\n  " +
            printable(serving_advice(std::string(reason.string_or("type", "exec")), capabilities, types));
   }
   return {};

@@ -129,7 +129,7 @@ void Dialogue::tell(std::vector<std::string> tasks, std::string text, Effects& e
   if (tasks.empty()) effects.notes.push_back("Not sent, no agent is at work: " + printable(text));
   for (const std::string& id : tasks) {
     const TaskPicture& task = *run_.find(id);
-    std::string done = "To " + id + ": " + printable(text);
+    std::string done = "To " + short_label_of(task) + ": " + printable(text);
     if (is_at_work(task) && task.activity.is_check)
       done += "\n  Its agent has finished, and gets this only if the check sends the work back.";
     effects.replies.push_back(
@@ -140,7 +140,9 @@ void Dialogue::tell(std::vector<std::string> tasks, std::string text, Effects& e
 std::vector<std::string> Dialogue::draw(const FrameLimits& limits) const {
   const Address to = address();
   const bool has_several = listeners().size() > 1;
-  const std::string name = !has_several ? "" : to.tasks.size() == 1 ? to.tasks[0] : "all";
+  const std::string name = !has_several           ? ""
+                           : to.tasks.size() == 1 ? short_label_of(*run_.find(to.tasks[0]))
+                                                  : "all";
   std::vector<std::string> lines =
       editor_.rows(clipped(name, limits.width / 3) + "> ", limits.width, limits.color);
   if (to.is_reply)

@@ -27,7 +27,8 @@ class DialogueTest : public testing::Test {
   }
   void ask() {
     move("change", "question");
-    const PersonRequest request = question_request("r7", "change", *parse_json(R"({"number": 4,
+    const PersonRequest request =
+        question_request("r7", Value::Map{{"id", "change"}}, *parse_json(R"({"number": 4,
         "text": "Which rounding?", "choices": ["half up", "half to even"], "default": "half up"})"));
     above_ = request.text;
     dialogue_.ask(*run_.find("change"), request);

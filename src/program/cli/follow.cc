@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "base/json.h"
+#include "cli/goal_ending.h"
 #include "cli/job_ending.h"
 #include "cli/run_display.h"
 #include "cli/run_news.h"
@@ -140,11 +141,13 @@ class RunFollower {
       return;
     }
     if (event.name == "notice") return noticed(event);
+    const std::string label = missing_label(event);
     std::string task;
     {
       std::lock_guard lock(state_.mutex);
       const std::string before = state_.picture.state;
-      const TaskPicture* found = state_.picture.take_event(event);
+      TaskPicture* found = state_.picture.take_event(event);
+      if (found != nullptr && !label.empty()) found->label = label;
       if (found != nullptr) task = found->id;
       if (state_.picture.state != before && state_.picture.state == "paused") {
         if (lines()) state_.add_news("run " + state_.run + " paused");
@@ -153,6 +156,19 @@ class RunFollower {
     }
     detail_wake_.notify_all();
     if (!task.empty()) changed(task);
+  }
+
+  // Events carry only ids, and a goal gains tasks while it runs. Empty: it is known, or not needed yet.
+  std::string missing_label(const ApiEvent& event) {
+    std::unique_lock lock(state_.mutex);
+    if (!state_.picture.is_goal || event.name != "task") return "";
+    const Value data = parsed_or_null(event.data);
+    const std::string id(data.string_or("task", "")), state(data.string_or("state", ""));
+    const TaskPicture* known = state_.picture.find(id);
+    if (is_to_come(state) || state == "cancelled" || (known != nullptr && !known->label.empty())) return "";
+    lock.unlock();
+    const auto view = state_.api.get(task_target(state_.run, id));
+    return view.ok() ? label_in(*view) : "";
   }
 
   [[nodiscard]] bool lines() const { return display_.prints_lines(); }
@@ -207,7 +223,7 @@ class RunFollower {
       const TaskPicture& changed = *state_.picture.find(id);
       const bool is_told = state == "backoff" && changed.error_code == "SIGN_IN_MISSING" &&
                            std::exchange(told_sign_in_, changed.error) == changed.error;
-      const std::string line = is_told                           ? id + " waits for the sign-in"
+      const std::string line = is_told ? label_of(changed) + " waits for the sign-in"
                                : is_explained_elsewhere(changed) ? stop_line(changed)
                                                                  : change_line(state_.picture, changed);
       if (!line.empty()) state_.add_news(line);
@@ -248,7 +264,8 @@ class RunFollower {
     if (!state_.picture.chooses_agents || choice_.show == FollowChoice::Show::kNothing) return;
     const auto view = state_.api.get(task_target(state_.run, id));
     const Value* selection = view.ok() ? view->find("selection") : nullptr;
-    if (selection != nullptr) state_.tell(id + ": " + printable(selection->string_or("text", "")));
+    if (selection != nullptr)
+      state_.tell(label_in(*view) + ": " + printable(selection->string_or("text", "")));
   }
 
   // Whether the end of its log is to be shown, now and never again. With the lock.
@@ -270,7 +287,8 @@ class RunFollower {
     lock.unlock();
     const std::string text = end_of_log_text(state_.api, state_.run, id, task.attempt, told);
     lock.lock();
-    if (!text.empty()) state_.add_note(lines() ? text : id + " " + state + ", it printed:\n" + text);
+    if (!text.empty())
+      state_.add_note(lines() ? text : label_of(task) + " " + state + ", it printed:\n" + text);
   }
 
   // --- the thread that looks closer: agents, errors, messages, costs, which events leave out; tasks that
@@ -359,13 +377,13 @@ class RunFollower {
     if (choice_.show == FollowChoice::Show::kNothing) return LastWords{to_json(view) + "\n", last.state};
     std::string text;
     for (const TaskPicture& task : last.tasks) {  // those that ended before there was an event
-      if (task.state != "failed") continue;
+      if (task.state != "failed" || (last.is_goal && last.state == "succeeded")) continue;
       {
         std::lock_guard lock(state_.mutex);
         if (!wants_end(task)) continue;
       }
       const std::string end = end_of_log_text(state_.api, state_.run, task.id, task.attempt);
-      if (!end.empty()) text += task.id + " failed, it printed:\n" + end + "\n";
+      if (!end.empty()) text += label_of(task) + " failed, it printed:\n" + end + "\n";
     }
     for (const TaskPicture& task : last.tasks) {
       if (task.state != "backoff" || task.error_code != "SIGN_IN_MISSING") continue;
@@ -374,6 +392,13 @@ class RunFollower {
       text += "After you have signed in, `ez retry " + state_.run + " " + task.id + "` continues it.\n";
     }
     if (!choice_.says_end) return LastWords{std::move(text), last.state};
+    if (last.is_goal) {
+      EZ_ASSIGN(const Value goal, state_.api.get(run_target(state_.run, "/goal")));
+      EZ_ASSIGN(const Value calls, state_.api.get(run_target(state_.run, "/costs")));
+      last.take_costs(calls);
+      return LastWords{text + remarks_text(last) + replayed_line(last) + goal_ending_text(state_.api, goal),
+                       last.state};
+    }
     if (choice_.show == FollowChoice::Show::kLive && last.is_change_job()) {
       EZ_ASSIGN(const std::string ending, do_ending_text(state_.api, view, "", true));
       return LastWords{text + ending, last.state};

@@ -7,7 +7,9 @@
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/split.h"
 #include "base/utf8.h"
+#include "cli/goal_figures.h"
 #include "cli/text.h"
 #include "cli/verdict_text.h"
 #include "config/repository_source.h"
@@ -43,6 +45,7 @@ bool has_queue_text(const TaskPicture& task) {
 
 std::string_view state_word(const TaskPicture& task) {
   const std::string& state = task.state;
+  if (!task.waits_for.empty()) return "waits";
   if (has_queue_text(task)) return task.is_being_merged ? "merging" : "merge";
   if (state == "approval") return "approval?";
   if (needs_review(task)) return "needs review";
@@ -85,6 +88,11 @@ std::string elapsed(const TaskPicture& task, std::int64_t now_ms) {
   return duration_text((task.finished_ms != 0 ? task.finished_ms : now_ms) - task.started_ms);
 }
 
+// As the subject of a sentence, a title has quotes.
+std::string subject_of(const TaskPicture& task) {
+  return label_of(task) == task.id ? task.id : '"' + task.label + '"';
+}
+
 struct Line {
   std::string text;  // as it is shown
   int rank = 0;      // which lines stay when there is no room: the larger ones
@@ -116,22 +124,25 @@ class Drawing {
     for (const TaskPicture& task : run.tasks) {
       if (!task.group.empty()) instances_[task.group].push_back(&task);
       const std::size_t indent = task.group.empty() ? 0 : 2;
-      id_width_ = std::max(id_width_, count_code_points(task.id) + indent + (task.is_group ? 5 : 0));
+      id_width_ = std::max(id_width_, count_code_points(label_of(task)) + indent + (task.is_group ? 5 : 0));
     }
-    id_width_ = std::min(id_width_, std::max<std::size_t>(12, limits.width / 2));
+    id_width_ = std::min(id_width_, std::max<std::size_t>(12, limits.width * (run.is_goal ? 6 : 5) / 10));
   }
 
   std::vector<std::string> draw() {
     std::vector<std::string> out;
     out.push_back(head());
-    if (!run_.is_job()) out.push_back(bar());
+    if (!run_.is_job()) out.push_back(task_bar());
+    if (run_.requirements != 0) add_goal_figures(out);
+    add_waits(out);
     if (run_.state == "paused" && !run_.error.empty()) {
       out.push_back(below(printable(run_.error), "33;1"));
       if (run_.error_code == "BUDGET_EXCEEDED")
         out.push_back(below("ez budget " + run_.id + " --add USD   or   ez cancel " + run_.id, "1"));
     }
+    if (run_.is_goal) add_goal_tasks();
     for (const TaskPicture& task : run_.tasks) {
-      if (!task.group.empty() || task.is_unused) continue;
+      if (run_.is_goal || !task.group.empty() || task.is_unused) continue;
       if (!run_.is_job() || !is_done(task.state)) add(task, 0);
     }
     fold(out);
@@ -159,19 +170,62 @@ class Drawing {
     if (run_.cost_microusd != 0 || !run_.cost_note.empty() || run_.budget_microusd != 0)
       text += "  " + money_text(run_.cost_microusd) + run_.cost_note;
     if (run_.budget_microusd != 0) text += " of " + money_text(run_.budget_microusd);
-    if (run_.requirements != 0)
-      text += "  " + std::to_string(run_.holding) + " of " + std::to_string(run_.requirements) +
-              " requirements hold";
+    if (run_.is_goal) text += "  " + printable(run_.title);
     return colored(clipped(text, limits_.width), "1", limits_);
   }
 
-  std::string bar() const {
+  void add_goal_figures(std::vector<std::string>& out) const {
+    Counts counts;
+    counts.total = static_cast<std::size_t>(run_.requirements);
+    counts.done = static_cast<std::size_t>(run_.holding);
+    out.push_back(bar(counts, " " + std::to_string(counts.done) + " of " + std::to_string(counts.total) +
+                                  " requirements hold"));
+    const std::string to_go = to_go_text(run_.estimate, run_.waiting_for);
+    const std::string which = run_.estimate.int_or("unplanned", 0) == 0 ? "" : " for the planned tasks";
+    if (!to_go.empty()) out.push_back(fitted(" ", "to go" + which + ": " + to_go, "2"));
+  }
+
+  void add_waits(std::vector<std::string>& out) const {
+    if (is_over(run_.state)) return;
+    for (const std::string& line : run_.past_waits) out.push_back(fitted(" ", "waited " + line, "2"));
+    for (const Value& outage : run_.waiting_for) {
+      out.push_back(fitted(symbol("timer", limits_), "waits " + present_wait_text(outage, now_ms_), "33;1"));
+      const std::string why =
+          word_wrapped(wait_reason_text(outage), std::max<std::size_t>(limits_.width, 24) - 4);
+      for (const std::string& line : split_ended(why, '\n')) out.push_back(below(line, "33"));
+    }
+  }
+
+  // A goal may have thousands of tasks to come, so only the next are named.
+  void add_goal_tasks() {
+    constexpr std::size_t kNamed = 3;
+    std::vector<const TaskPicture*> coming;
+    for (const TaskPicture& task : run_.tasks) {
+      if (task.is_unused || is_done(task.state) || task.label.empty()) continue;
+      if (is_to_come(task.state)) {
+        coming.push_back(&task);
+      } else {
+        add(task, 0);
+      }
+    }
+    std::ranges::stable_partition(coming, [](const TaskPicture* task) { return task->state != "waiting"; });
+    for (std::size_t i = 0; i < std::min(coming.size(), kNamed); ++i) add(*coming[i], 0);
+    if (coming.size() > kNamed)
+      lines_.push_back({fitted(" ", "and " + std::to_string(coming.size() - kNamed) + " more to come", "2"),
+                        kRankWaiting});
+  }
+
+  std::string task_bar() const {
     const Counts counts = counts_of(run_);
     std::string words = " " + std::to_string(counts.done) + "/" + std::to_string(counts.total);
     if (counts.running > 0) words += "  " + std::to_string(counts.running) + " running";
     if (counts.queued > 0) words += "  " + std::to_string(counts.queued) + " to merge";
     if (counts.failed > 0) words += "  " + std::to_string(counts.failed) + " failed";
     if (counts.person > 0) words += "  " + std::to_string(counts.person) + " waiting for a person";
+    return bar(counts, words);
+  }
+
+  std::string bar(const Counts& counts, const std::string& words) const {
     const std::size_t used = count_code_points(words);
     if (limits_.width < used + 12) return clipped(words, limits_.width);
     const std::size_t length = std::min<std::size_t>(limits_.width - used - 1, 40);
@@ -189,7 +243,7 @@ class Drawing {
       return;
     }
     std::string text = std::string(indent, ' ') +
-                       padded(clipped(task.id, id_width_ - indent), id_width_ - indent) + "  " +
+                       padded(clipped(label_of(task), id_width_ - indent), id_width_ - indent) + "  " +
                        padded(state_word(task), 9);
     const std::string time = elapsed(task, now_ms_);
     text += "  " + padded(time, 6);
@@ -206,14 +260,14 @@ class Drawing {
     } else if (!is_done(task.state) && !task.agent.empty() && !run_.is_job()) {
       text += "  agent " + printable(task.agent);
     }
-    if (run_.is_goal && task.name != task.id) text += "  " + printable(task.name);
     const bool is_asked_here = limits_.asks_here && waits_for_person(task.state);
     if (!task.error.empty() && task.state != "succeeded" && task.error_code != "AGENT_ASKED" &&
-        !is_asked_here)
+        !is_asked_here && task.waits_for.empty())
       text += "  " + printable(task.error);
     while (!text.empty() && text.back() == ' ') text.pop_back();
-    lines_.push_back(
-        {fitted(symbol(task.state, limits_), text, task.state == "failed" ? "31" : ""), rank_of(task)});
+    lines_.push_back({fitted(symbol(task.waits_for.empty() ? task.state : "timer", limits_), text,
+                             task.state == "failed" ? "31" : ""),
+                      rank_of(task)});
     if (is_at_work(task)) add_activity(task.activity);
     if (!waits_for_person(task.state) || is_asked_here) return;
     if (!task.message.empty()) lines_.push_back({below(printable(task.message), ""), kRankPerson});
@@ -294,7 +348,7 @@ std::string colored(const std::string& text, std::string_view color, const Frame
 std::string step_text(const RunPicture& run, const TaskPicture& task, const LogStep& step,
                       const FrameLimits& limits) {
   const bool is_alone = !run.is_goal && std::ranges::count_if(run.tasks, has_agent) <= 1;
-  const std::string name = is_alone ? "" : task.id + ": ";
+  const std::string name = is_alone ? "" : short_label_of(task) + ": ";
   if (step.kind == LogStep::Kind::kWords) return word_wrapped("  " + name + step.text, limits.width);
   if (step.kind == LogStep::Kind::kProblem)
     return colored(clipped("    " + name + step.text, limits.width), "33", limits);
@@ -303,33 +357,33 @@ std::string step_text(const RunPicture& run, const TaskPicture& task, const LogS
 }
 
 std::string stop_line(const TaskPicture& task) {
-  if (task.state == "approval") return task.id + " waits for approval";
-  if (task.state == "question") return task.id + " asks";
-  if (needs_review(task)) return task.id + " needs review";
-  return task.id + " " + task.state;
+  if (task.state == "approval") return subject_of(task) + " waits for approval";
+  if (task.state == "question") return subject_of(task) + " asks";
+  if (needs_review(task)) return subject_of(task) + " needs review";
+  return subject_of(task) + " " + task.state;
 }
 
 std::string state_mark(std::string_view state, const FrameLimits& limits) { return symbol(state, limits); }
 
 std::string change_line(const RunPicture& run, const TaskPicture& task) {
   const std::string& state = task.state;
-  if (task.is_unused) return "";
+  if (task.is_unused || (run.is_goal && state == "cancelled" && task.attempt == 0)) return "";
   const std::string attempt = task.attempt > 1 ? " (attempt " + std::to_string(task.attempt) + ")" : "";
   const std::string why = task.error.empty() ? "" : ": " + printable(task.error);
   // A review succeeds whatever it finds.
   if (state == "succeeded" && run.workflow == orchestration::kReviewWorkflow) return "";
-  if (state == "running") return task.id + " running" + attempt;
+  if (state == "running") return subject_of(task) + " running" + attempt;
   if (state == "succeeded" || state == "cancelled") {
     const std::string time = elapsed(task, task.finished_ms);
-    return task.id + " " + state + (time.empty() ? "" : " after " + time);
+    return subject_of(task) + " " + state + (time.empty() ? "" : " after " + time);
   }
-  if (state == "skipped") return task.id + " skipped";
-  if (state == "failed") return task.id + " failed" + why;
+  if (state == "skipped") return subject_of(task) + " skipped";
+  if (state == "failed") return subject_of(task) + " failed" + why;
   if (state == "backoff" && task.error_code == "AGENT_LIMIT_REACHED")
-    return task.id + " waits until " + format_time(task.next_ms) + why;
-  if (state == "backoff" && task.error_code == "SIGN_IN_MISSING") return task.id + " waits" + why;
+    return subject_of(task) + " waits until " + format_time(task.next_ms) + why;
+  if (state == "backoff" && task.error_code == "SIGN_IN_MISSING") return subject_of(task) + " waits" + why;
   if (state == "backoff")
-    return task.id + " attempt " + std::to_string(task.attempt) + " failed, retries" + why;
+    return subject_of(task) + " attempt " + std::to_string(task.attempt) + " failed, retries" + why;
   if (waits_for_person(state)) {
     std::string text = stop_line(task);
     if (!task.message.empty()) text += ": " + printable(task.message);
@@ -353,7 +407,7 @@ std::string remarks_text(const RunPicture& run) {
     for (const auto& [kind, remark] : task.remarks) {
       if (task.has_verdict && verdict::covers_remark(kind)) continue;
       if ((kind == "not_given" || kind == "price_assumed") && !of_repository.insert(remark).second) continue;
-      if (++count <= kShown) out += "  note: " + task.id + ": " + printable(remark) + "\n";
+      if (++count <= kShown) out += "  note: " + short_label_of(task) + ": " + printable(remark) + "\n";
     }
   }
   if (count > kShown)

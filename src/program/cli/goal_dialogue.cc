@@ -63,9 +63,9 @@ FrameLimits goal_limits() {
 Result<bool> attend_to_goal(Session& session, Api& api, const std::string& run) {
   EZ_ASSIGN(const Value::List questions, list_all(api, "/v1/questions", kMaxOpenQuestions));
   for (const Value& question : questions) {
-    if (question.string_or("run", "") == run)
-      return ask_on_lines(session, api,
-                          question_request(run, std::string(question.string_or("task", "")), question));
+    if (question.string_or("run", "") != run) continue;
+    EZ_ASSIGN(const Value task, api.get(task_target(run, question.string_or("task", ""))));
+    return ask_on_lines(session, api, question_request(run, task, question));
   }
   EZ_ASSIGN(const Value view, api.get(run_target(run, "/goal")));
   if (const auto plan = plan_request(run, view)) return ask_on_lines(session, api, *plan);

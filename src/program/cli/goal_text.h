@@ -8,13 +8,14 @@
 
 namespace ez::cli {
 
-// `ez goal show`: requirements by milestone, money and time, open tasks, and how the plan has changed.
-[[nodiscard]] std::string goal_text(const Value& view, const FrameLimits& limits, std::int64_t now_ms);
-// What `ez goal` says last.
-[[nodiscard]] std::string goal_ending_text(const Value& view, const FrameLimits& limits);
+// What holds, why it has stopped, what it waits and waited for, cost, time, and what is to go.
+[[nodiscard]] std::string goal_status_text(const Value& view, const FrameLimits& limits, std::int64_t now_ms);
+// `ez goal show`: the status, `next_steps`, and as much of the requirements and the plan's history as fits.
+[[nodiscard]] std::string goal_text(const Value& view, const std::string& next_steps,
+                                    const FrameLimits& limits, std::int64_t now_ms);
+// The open tasks that wait for no other: first those that need a person, last those that have not begun.
+[[nodiscard]] std::vector<const Value*> tasks_under_way(const Value& view);
 // An entry of `changes` that is proposed or accepted: what it does, and what that may cost.
 [[nodiscard]] std::string proposal_text(const Value& view, const Value& change);
-// "goal   3 of 5 requirements hold", from the view of a run; empty for a run that is no goal.
-[[nodiscard]] std::string goal_line(const Value& run);
 
 }  // namespace ez::cli

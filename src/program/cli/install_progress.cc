@@ -76,7 +76,7 @@ std::vector<std::string> InstallProgress::look(Api& api, const std::string& run,
       watch.tell_at_ms = now_ms + kInstallLineMs;
     }
     for (const std::string& line : told)
-      out.push_back(attempt.task + ": " + clipped(printable(line), kInstallLineWidth));
+      out.push_back(attempt.label + ": " + clipped(printable(line), kInstallLineWidth));
   }
   watches_ = std::move(watches);
   return out;

@@ -18,6 +18,7 @@ class InstallProgress {
   struct Attempt {
     std::string task;
     std::int64_t number = 0;
+    std::string label = {};  // of the task
     auto operator<=>(const Attempt&) const = default;
   };
   // The lines to show now. `running`: all attempts that are; it asks about a few of them in one call.

@@ -24,9 +24,9 @@ std::optional<PersonReply> answer_to(const PersonRequest& request, const std::st
 
 }  // namespace
 
-PersonRequest question_request(const std::string& run, const std::string& task, const Value& question) {
-  return {PersonRequest::Kind::kQuestion, run, task, printable(task) + " asks:\n" + asked_text(question),
-          question};
+PersonRequest question_request(const std::string& run, const Value& task, const Value& question) {
+  return {PersonRequest::Kind::kQuestion, run, std::string(task.string_or("id", "")),
+          label_in(task) + " asks:\n" + asked_text(question), question};
 }
 
 std::optional<PersonRequest> plan_request(const std::string& run, const Value& goal) {
@@ -63,7 +63,7 @@ Result<PersonRequest> load_request(Api& api, const std::string& run, const std::
   if (state == "question" || state == "paused") {
     EZ_ASSIGN(const Value conversation, api.get(task_target(run, task, "/conversation")));
     const Value& question = member_at(conversation, "question");
-    if (question.is_map()) return question_request(run, task, question);
+    if (question.is_map()) return question_request(run, view, question);
     if (state == "question") return settled;
   }
   if (state == "approval" && of_goal) {

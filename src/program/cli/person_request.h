@@ -23,7 +23,7 @@ struct PersonReply {
   std::string done;  // what to say when the server has taken it
 };
 
-[[nodiscard]] PersonRequest question_request(const std::string& run, const std::string& task,
+[[nodiscard]] PersonRequest question_request(const std::string& run, const Value& task,
                                              const Value& question);
 // Of the view of a goal; nothing unless a plan waits.
 [[nodiscard]] std::optional<PersonRequest> plan_request(const std::string& run, const Value& goal);

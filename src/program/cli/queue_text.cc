@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/name_list.h"
+#include "cli/run_picture.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "verdict/verdict.h"
@@ -47,7 +48,7 @@ std::string batches_text(const Value& view) {
     if (const auto verdict = verdict::verdict_in(task);
         !verdict || verdict->outcome != verdict::Outcome::kNotChecked)
       batches[place->second].is_checked = true;
-    batches[place->second].tasks.push_back(printable(task.string_or("id", "")));
+    batches[place->second].tasks.push_back(label_in(task));
   }
   std::string out;
   for (std::size_t i = 0; i < batches.size() && i < kMaxShownBatches; ++i) {

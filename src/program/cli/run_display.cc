@@ -41,10 +41,10 @@ void RunDisplay::add_step(const TaskPicture& task, const LogStep& step) {
                       now_ms - printed.last_ms >= kPlainStepEveryMs;
   if (!is_due || printed.count == kMaxPlainSteps) return;
   printed = {printed.count + 1, now_ms};
-  state_.add_news(task.id + ": " + clipped(step.text, kPlainStepWidth));
+  state_.add_news(short_label_of(task) + ": " + clipped(step.text, kPlainStepWidth));
   if (printed.count == kFirstPlainSteps)
-    state_.add_news(task.id + ": fewer steps are shown from here; `ez logs " + state_.run + " " + task.id +
-                    "` has all");
+    state_.add_news(short_label_of(task) + ": fewer steps are shown from here; `ez logs " + state_.run + " " +
+                    task.id + "` has all");
 }
 
 int RunDisplay::wait_for(std::chrono::milliseconds time) {

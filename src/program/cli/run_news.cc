@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/value_members.h"
+#include "cli/goal_figures.h"
 #include "cli/session.h"
 
 namespace ez::cli {
@@ -13,6 +15,8 @@ constexpr std::int64_t kAskAgainMs = 30'000;
 constexpr int kAskedAtOnce = 3;
 constexpr std::int64_t kFirstForecastMs = 2'000;  // the pause doubles from one forecast to the next
 constexpr std::int64_t kForecastEveryMs = 30'000;
+constexpr std::int64_t kGoalPausePerTaskMs = 10;
+constexpr std::size_t kToldRequirementWidth = 140;
 
 }  // namespace
 
@@ -28,6 +32,46 @@ void RunNews::look(bool as_lines) {
   look_for_final_check();
   if (as_lines) look_at_merge_queue();
   look_ahead();
+  look_at_goal(as_lines);
+}
+
+// When a task has moved, and now and then for the estimate. A large goal is read less often.
+void RunNews::look_at_goal(bool as_lines) {
+  const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
+  {
+    std::lock_guard lock(state_.mutex);
+    if (!state_.picture.is_goal) return;
+    std::int64_t moves = std::ssize(state_.picture.waiting_for);
+    for (const TaskPicture& task : state_.picture.tasks) moves += task.moves;
+    const std::int64_t pause_ms =
+        kGoalPausePerTaskMs * std::ssize(state_.picture.tasks) + (moves == goal_moves_ ? kAskAgainMs : 0);
+    if (goal_moves_ >= 0 && now_ms < goal_seen_ms_ + pause_ms) return;
+    goal_moves_ = moves;
+    goal_seen_ms_ = now_ms;
+  }
+  const auto view = state_.api.get(run_target(state_.run, "/goal"));
+  if (!view.ok() || is_over(member_at(*view, "run").string_or("state", ""))) return;
+  tell_requirements(*view, as_lines);
+  std::lock_guard lock(state_.mutex);
+  state_.picture.estimate = member_at(*view, "estimate");
+}
+
+void RunNews::tell_requirements(const Value& view, bool as_lines) {
+  const bool is_first = requirement_states_.empty();
+  bool has_changed = false;
+  for (const Value& requirement : list_at(view, "requirements")) {
+    const std::string id = printable(requirement.string_or("id", ""));
+    std::string state = printable(requirement.string_or("state", ""));
+    if (std::exchange(requirement_states_[id], state) == state) continue;
+    has_changed = true;
+    if (is_first || state == "open") continue;
+    std::ranges::replace(state, '_', ' ');
+    state_.tell(id + " " + state + ": " + on_line(requirement.string_or("text", ""), kToldRequirementWidth));
+  }
+  if (!has_changed || !as_lines) return;
+  const Value& run = member_at(view, "run");
+  const std::string to_go = to_go_text(member_at(view, "estimate"), list_at(run, "waiting_for"));
+  state_.tell(holding_text(run) + "; cost " + spent_text(run) + (to_go.empty() ? "" : "; to go: " + to_go));
 }
 
 // Tasks that have been ready for a while although no agent could ever take them.
@@ -50,7 +94,7 @@ void RunNews::look_for_agents() {
   }
   for (const std::string& task : asked) {
     const std::string said = nobody_can(state_.api, state_.run, task, types_);
-    if (said.empty() || !told_agents_.insert(said.substr(task.size())).second) continue;
+    if (said.empty() || !told_agents_.insert(said.substr(said.find(" waits: "))).second) continue;
     state_.tell(said);
   }
 }
@@ -61,7 +105,7 @@ void RunNews::look_for_installs() {
     std::lock_guard lock(state_.mutex);
     for (const TaskPicture& task : state_.picture.tasks) {
       if (task.state == "running" && !task.is_group && task.attempt > 0)
-        running.push_back({task.id, task.attempt});
+        running.push_back({task.id, task.attempt, short_label_of(task)});
     }
   }
   for (const std::string& line :

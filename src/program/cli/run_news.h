@@ -1,5 +1,5 @@
 // What a follower is told although no event says it: tasks that nobody can do, installs, the final check, the
-// merge queue, and dangers to budget and deadline. One thread.
+// merge queue, a goal's requirements, and dangers to budget and deadline. One thread.
 #pragma once
 
 #include <map>
@@ -26,6 +26,8 @@ class RunNews {
   void look_for_final_check();
   void look_at_merge_queue();
   void look_ahead();
+  void look_at_goal(bool as_lines);
+  void tell_requirements(const Value& view, bool as_lines);
 
   FollowState& state_;
   std::map<std::string, std::int64_t> ask_at_ms_;  // for ready tasks: when to ask why nobody takes them
@@ -35,6 +37,9 @@ class RunNews {
   std::string told_final_tree_;
   std::int64_t forecast_at_ms_ = 0;
   std::int64_t forecast_pause_ms_;
+  std::int64_t goal_seen_ms_ = 0;
+  std::int64_t goal_moves_ = -1;  // of all tasks, when the goal was last read
+  std::map<std::string, std::string> requirement_states_;
   Dangers dangers_;
   const orchestration::AgentTypes types_;
 };

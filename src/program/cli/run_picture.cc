@@ -3,6 +3,7 @@
 #include "base/cost_text.h"
 #include "base/json.h"
 #include "base/value_members.h"
+#include "cli/goal_figures.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "orchestration/publishing.h"
@@ -40,6 +41,22 @@ std::string notice_line(std::string_view kind, const Value& run) {
            ")\n  ez budget " + id + " --add USD   or   ez cancel " + id;
   }
   return "run " + id + ": " + std::string(kind);
+}
+
+std::string label_in(const Value& task) {
+  return printable(task.string_or("label", task.string_or("id", "")));
+}
+
+const std::string& label_of(const TaskPicture& task) { return task.label.empty() ? task.id : task.label; }
+
+std::string short_label_of(const TaskPicture& task) {
+  constexpr std::size_t kWidth = 28;
+  const std::string& label = label_of(task);
+  return label == task.id ? label : clipped(label.substr(0, label.find(": ")), kWidth);
+}
+
+bool is_to_come(std::string_view state) {
+  return state == "waiting" || state == "ready" || state == "throttled";
 }
 
 bool has_agent(const TaskPicture& task) { return !task.agent_type.empty() && task.agent_type != "exec"; }
@@ -88,11 +105,14 @@ void RunPicture::take_figures(const Value& view) {
   is_goal = goal.is_map();
   requirements = goal.int_or("requirements", 0);
   holding = goal.int_or("holding", 0);
+  waiting_for = list_at(view, "waiting_for");
+  past_waits = past_wait_lines(view);
 }
 
 void RunPicture::take_run(const Value& view) {
   id = view.string_or("id", id);
   workflow = view.string_or("workflow", workflow);
+  title = view.string_or("title", "");
   state = view.string_or("state", state);
   created_ms = parse_time(view.string_or("created_at", ""));
   finished_ms = parse_time(view.string_or("finished_at", ""));
@@ -145,6 +165,8 @@ void RunPicture::take_task(const Value& view) {
   }
   task->id = key;
   task->name = view.string_or("name", key);
+  task->label = label_in(view);
+  task->waits_for = printable(member_at(view, "waiting_for").string_or("what", ""));
   move_task(*task, std::string(view.string_or("state", task->state)), view.int_or("attempt", 0));
   task->agent_type = view.string_or("agent_type", "");
   task->max_attempts = view.int_or("max_attempts", 0);

@@ -57,13 +57,22 @@ struct TaskPicture {
   std::string agent_type = {};
   Activity activity = {};
   std::int64_t moves = 0;  // changes of state that were seen; tells one wait from the next
+  std::string label =
+      {};  // what people read in place of its id; printable. Empty: only events have told of it
+  std::string waits_for = {};  // in an outage: "the model provider"
 };
+
+// Of the API's view of a task, and of its picture. The short one stands before each of its steps.
+[[nodiscard]] std::string label_in(const Value& task);
+[[nodiscard]] const std::string& label_of(const TaskPicture& task);
+[[nodiscard]] std::string short_label_of(const TaskPicture& task);
 
 [[nodiscard]] bool has_agent(const TaskPicture& task);   // that takes a prompt
 [[nodiscard]] bool is_at_work(const TaskPicture& task);  // its log may grow
 [[nodiscard]] bool is_review_code(std::string_view error_code);
 [[nodiscard]] bool needs_review(const TaskPicture& task);
-[[nodiscard]] bool is_done(std::string_view task_state);  // succeeded, failed, skipped, cancelled
+[[nodiscard]] bool is_done(std::string_view task_state);     // succeeded, failed, skipped, cancelled
+[[nodiscard]] bool is_to_come(std::string_view task_state);  // waiting, ready, throttled
 [[nodiscard]] bool waits_for_person(std::string_view task_state);
 [[nodiscard]] bool is_in_merge_queue(std::string_view task_state);
 [[nodiscard]] bool is_over(std::string_view run_state);  // succeeded, failed, cancelled
@@ -96,6 +105,10 @@ struct RunPicture {
   bool is_applied = false;  // the person's branch is known to have its work
   std::int64_t requirements = 0;
   std::int64_t holding = 0;  // of them
+  std::string title;
+  Value::List waiting_for;  // the open outages
+  std::vector<std::string> past_waits;
+  Value estimate;  // of a goal; set by whoever has read it
 
   // Of `ez do`.
   [[nodiscard]] bool is_change_job() const { return workflow == "do"; }
@@ -109,7 +122,7 @@ struct RunPicture {
   // replaced.
   void take_run(const Value& view);
   void take_task(const Value& view);
-  // Takes over the money and the requirements of a view of the run.
+  // Takes over the money, the waits and the requirements of a view of the run.
   void take_figures(const Value& view);
   // Takes over `merge_queue` of a view of the run.
   void take_merge_queue(const Value& view);

@@ -48,11 +48,16 @@ TopTable runs_table(const TopData& data, std::int64_t now_ms) {
     const std::string holding = requirements == 0 ? ""
                                                   : " (" + std::to_string(count_at(run, "goal", "holding")) +
                                                         "/" + std::to_string(requirements) + " hold)";
+    const std::string_view workflow = run.string_or("workflow", "");
+    const std::span<const Value> waits = view_items(run, "waiting_for");
+    const std::string word =
+        waits.empty() || state != "running" ? state : "waits: " + printable(waits[0].string_or("cause", ""));
     table.rows.push_back(
         {std::string(run.string_or("id", "")),
          state,
-         {std::string(run.string_or("id", "")), printable(run.string_or("workflow", "")),
-          state + holding + (is_map_at(run, "held_by") ? " (held)" : "") +
+         {std::string(run.string_or("id", "")),
+          printable(is_map_at(run, "goal") ? run.string_or("title", workflow) : workflow),
+          word + holding + (is_map_at(run, "held_by") ? " (held)" : "") +
               (run.find("silent") != nullptr ? " (silent)" : ""),
           std::to_string(total - count_at(run, "counts", "open")) + "/" + std::to_string(total),
           std::to_string(busy), std::to_string(count_at(run, "counts", "failed")),

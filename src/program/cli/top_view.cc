@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "base/utf8.h"
+#include "base/value_members.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
 #include "cli/top_rows.h"
@@ -212,10 +213,11 @@ std::vector<std::string> open_lines(const TopState& state, const TopData& data, 
     return {clipped("Looking at " + state.open_run + " …", limits.width)};
   RunPicture picture;
   picture.take_run(data.open_view);
+  picture.estimate = member_at(data.open_view, "estimate");
   FrameLimits whole = limits;
   whole.height = SIZE_MAX;
   std::vector<std::string> lines = draw_frame(picture, now_ms, whole);
-  if (state.open_tasks || data.open_workflow == nullptr) return lines;
+  if (state.open_tasks || picture.is_goal || data.open_workflow == nullptr) return lines;
   lines.resize(std::min<std::size_t>(lines.size(), 2));
   orchestration::DrawingLimits drawing;
   drawing.width = std::max<std::size_t>(limits.width, 20);

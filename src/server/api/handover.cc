@@ -3,7 +3,9 @@
 #include "api/changes.h"
 #include "base/name_list.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "config/repository_source.h"
+#include "orchestration/goal/goal.h"
 #include "teamwork/publishing/preview_link.h"
 
 namespace ez::api {
@@ -34,17 +36,65 @@ Result<Value> merge_outlook(const agents::Git& git, const core::Run& run) {
   return outlook(parts[0] == present ? "applied" : "clean");
 }
 
-}  // namespace
+std::string merge_outlook_text(const Value& merge) {
+  const std::string into(merge.string_or("into", ""));
+  const std::string_view state = merge.string_or("state", "");
+  if (state == "applied") return into + " has this work.";
+  if (state == "checked_out") return into + " is checked out; switch to your own branch to merge the work.";
+  if (state == "fast_forward") return "The merge is clean: the work has every commit of " + into + ".";
+  if (state == "clean")
+    return into + " has moved. The merge has no conflict, but no check has run on its result.";
+  if (state == "conflicts")
+    return into + " has moved, and the merge conflicts in " + name_list(texts_at(merge, "files")) + ".";
+  return "It is not known whether the work merges cleanly into your branch.";
+}
 
-Result<Value> handover_view(const Services& services, const core::Run& run) {
-  Value view = Value::Map{{"has_product", false}, {"merge", Value()}};
+Value::List handover_notes(const core::Run& run, const Value& facts) {
+  Value::List notes;
+  if (run.head.empty()) return notes;
+  const Value& merge = member_at(facts, "merge");
+  notes.emplace_back(merge_outlook_text(merge));
+  if (merge.string_or("state", "") == "applied") return notes;
+  if (facts.bool_or("branch_is_behind", false))
+    notes.emplace_back(run.branch + " lacks the latest work, which is commit " + run.head.substr(0, 12) +
+                       ".");
+  if (facts.bool_or("branch_has_more", false))
+    notes.emplace_back(
+        run.branch + " also has commits that the run has not checked; a merge of the branch takes them too.");
+  if (!run.goal) return notes;
+  for (const orchestration::goals::Source& source : run.goal->sync.sources) {
+    if (!source.problem.empty())
+      notes.emplace_back("The goal could not take " + source.name + " in: " + source.problem);
+  }
+  return notes;
+}
+
+Result<Value> handover_facts(const Services& services, const core::Run& run) {
+  Value view = Value::Map{
+      {"has_product", false}, {"branch_is_behind", false}, {"branch_has_more", false}, {"merge", Value()}};
   if (run.head.empty()) return view;
   EZ_ASSIGN(const agents::Git git, open_repository_of(services, run));
   EZ_ASSIGN(const bool has_product, teamwork::has_product(git, run, run.head));
   view.set("has_product", has_product);
   if (config::is_mirrored(run.repository)) return view;
+  EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));
+  view.set("branch_is_behind", tip.empty());
+  if (!tip.empty() && tip != run.head) {
+    EZ_ASSIGN(const bool has_head, git.is_ancestor(run.head, tip));
+    EZ_ASSIGN(const bool is_in_head, git.is_ancestor(tip, run.head));
+    view.set("branch_is_behind", !has_head);
+    view.set("branch_has_more", !is_in_head);
+  }
   EZ_ASSIGN(Value merge, merge_outlook(git, run));
   view.set("merge", std::move(merge));
+  return view;
+}
+
+}  // namespace
+
+Result<Value> handover_view(const Services& services, const core::Run& run) {
+  EZ_ASSIGN(Value view, handover_facts(services, run));
+  view.set("notes", handover_notes(run, view));
   return view;
 }
 

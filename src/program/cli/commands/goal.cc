@@ -5,10 +5,12 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/goal_dialogue.h"
+#include "cli/goal_ending.h"
 #include "cli/goal_text.h"
 #include "cli/latest_run.h"
 #include "cli/run_picture.h"
 #include "cli/saved_text.h"
+#include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "orchestration/goal/goal.h"
@@ -21,9 +23,15 @@ Result<int> show_goal(Session& session, const Arguments& given) {
   EZ_ASSIGN(const Arguments arguments, with_latest_run(session, given, "RUN", is_goal));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value view, api->get(run_target(arguments.text("RUN"), "/goal")));
-  if (!arguments.has("json") && !is_over(view.find("run")->string_or("state", "")))
-    session.say_nothing_moves();
-  return session.print_answer(arguments, view, goal_text(view, goal_limits(), system_clock().now_ms()));
+  if (arguments.has("json")) return session.print_json(view);
+  if (!is_over(view.find("run")->string_or("state", ""))) session.say_nothing_moves();
+  FrameLimits limits = goal_limits();
+  // The command and the next prompt take a row each.
+  limits.height = is_live_terminal() && !arguments.has("all")
+                      ? std::max<std::size_t>(terminal_size().rows, 2) - 2
+                      : SIZE_MAX;
+  session.out << goal_text(view, goal_next_steps(*api, view, limits), limits, system_clock().now_ms());
+  return kExitOk;
 }
 
 const Value& change_in(const Value& view, std::int64_t number) {
@@ -119,9 +127,10 @@ std::vector<Command> goal_commands() {
   const OperandSpec run{"RUN", "the goal's run, for example r12"};
   return {goal_start_command(),
           {"goal show",
-           "Show a goal: requirements, milestones, money, time, and how its plan changed",
+           "Show a goal: what holds, what is being built, what it waits for, cost and time",
            "  ez goal show r12\n  ez goal show r12 --json\n",
-           {{"--json", "", "the API's view as JSON"}},
+           {{"--all", "", "every requirement and the plan's history, also if they do not fit the terminal"},
+            {"--json", "", "the API's view as JSON"}},
            {kRunOrLatest},
            true,
            show_goal,

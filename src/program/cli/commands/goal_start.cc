@@ -7,8 +7,8 @@
 #include "cli/do_apply.h"
 #include "cli/do_job.h"
 #include "cli/goal_dialogue.h"
+#include "cli/goal_ending.h"
 #include "cli/goal_files.h"
-#include "cli/goal_text.h"
 #include "cli/local_models.h"
 #include "cli/repository.h"
 #include "cli/text.h"
@@ -70,7 +70,7 @@ Result<FoundAgent> find_goal_agents(const Arguments& given, const std::string& d
 Result<int> sum_up_goal(Session& session, const Arguments& given, Api& api, const std::string& run) {
   EZ_ASSIGN(const Value view, api.get(run_target(run, "/goal")));
   if (!given.has("json")) {
-    session.out << goal_ending_text(view, goal_limits());
+    session.out << goal_ending_text(api, view);
     const auto opened = given.has("pr") ? api.get(run_target(run, "/pull-requests")) : Result<Value>(Value());
     if (opened.ok()) {
       for (const Value& request : view_items(*opened, "requests"))

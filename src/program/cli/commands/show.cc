@@ -6,7 +6,7 @@
 #include "cli/commands/commands.h"
 #include "cli/conflict_text.h"
 #include "cli/frame.h"
-#include "cli/goal_text.h"
+#include "cli/goal_ending.h"
 #include "cli/latest_run.h"
 #include "cli/queue_text.h"
 #include "cli/repository.h"
@@ -44,10 +44,7 @@ void print_conflicts(Session& session, const Value& view) {
     if (text.empty()) continue;
     const bool open = task.string_or("state", "") == "conflict";
     const bool is_flagged = is_review_code(member_at(task, "error").string_or("code", ""));
-    session.out << (!open        ? "merge  "
-                    : is_flagged ? "needs review  "
-                                 : "conflict  ")
-                << printable(task.string_or("id", ""));
+    session.out << (!open ? "merge  " : is_flagged ? "needs review  " : "conflict  ") << label_in(task);
     if (open) session.out << ": " << printable(task.string_or("message", ""));
     session.out << "\n" << text;
   }
@@ -67,8 +64,8 @@ void print_given(Session& session, const Value& view) {
   for (const Value& task : view_items(view, "tasks")) {
     for (const Value& attempt : view_items(task, "knowledge")) {
       const std::string names = join_texts(texts_at(attempt, "given"), ", ");
-      session.out << "given  " << printable(task.string_or("id", "")) << ", attempt "
-                  << attempt.int_or("attempt", 0) << ": " << printable(names) << "\n";
+      session.out << "given  " << label_in(task) << ", attempt " << attempt.int_or("attempt", 0) << ": "
+                  << printable(names) << "\n";
     }
   }
 }
@@ -96,6 +93,11 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
   if (arguments.has("json")) return session.print_json(view);
   RunPicture picture;
   picture.take_run(view);
+  Value goal;
+  if (picture.is_goal) {
+    EZ_ASSIGN(goal, api->get(run_target(picture.id, "/goal")));
+    picture.estimate = member_at(goal, "estimate");
+  }
   FrameLimits limits;
   limits.color = wants_color();
   limits.unicode = writes_utf8();
@@ -110,7 +112,7 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
     }
   }
   if (const std::string queue = merge_queue_line(view); !queue.empty()) session.out << queue << "\n";
-  session.out << batches_text(view) << goal_line(view);
+  session.out << batches_text(view);
   print_given(session, view);
   print_family(session, view);
   print_conflicts(session, view);
@@ -144,6 +146,13 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
   }
   EZ_ASSIGN(const Value costs, api->get(run_target(arguments.text("RUN"), "/costs")));
   picture.take_costs(costs);
+  if (picture.is_goal) {
+    session.out << remarks_text(picture) + replayed_line(picture)
+                << (is_over(picture.state)
+                        ? goal_ending_text(*api, goal)
+                        : "  ez goal show " + picture.id + "   ez why " + picture.id + "\n");
+    return kExitOk;
+  }
   picture.is_applied = is_over(picture.state) && (jobs::is_applied(picture.repository, picture.head) ||
                                                   jobs::is_applied(repository_of("."), picture.head));
   if (!is_over(picture.state) && picture.verdict) session.out << verdict_text(*picture.verdict, limits);

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/stop_signals.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/full_screen.h"
 #include "cli/keys.h"
@@ -74,6 +75,9 @@ TopData look_at(Api& api, const std::string& server, const TopLook& look, const 
   data.open_run = look.open_run;
   if (!look.open_run.empty()) {
     data.open_view = top_value(api, run_target(look.open_run), failed);
+    if (data.open_view.find("goal") != nullptr)
+      data.open_view.set("estimate",
+                         member_at(top_value(api, run_target(look.open_run, "/goal"), failed), "estimate"));
     const bool same = before.open_run == look.open_run && before.open_workflow != nullptr &&
                       before.open_view.int_or("version", 0) == data.open_view.int_or("version", 0);
     data.open_workflow =
