@@ -25,6 +25,8 @@ std::string goal_commit(const Run& run) { return moment_of(run, 0).head; }
 
 Value::List requirement_evidence(const Run& run) {
   const Task* merge = last_checked_merge(run);
+  // Only the merges that follow a goal, for its pull request, have all checks in their gate.
+  if (merge != nullptr && run.goal->samples && merge->definition < run.goal->steps.size()) merge = nullptr;
   const auto with_commit = [&](Value seen) {
     if (seen.is_map() && seen.string_or("commit", "").empty()) seen.set("commit", run.start_commit);
     return seen;

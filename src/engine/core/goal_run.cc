@@ -13,6 +13,7 @@
 #include "core/migration.h"
 #include "orchestration/goal/expansion.h"
 #include "orchestration/goal/reasons.h"
+#include "orchestration/goal/verification.h"
 
 namespace ez::core {
 namespace {
@@ -54,7 +55,9 @@ goals::Ending ending_of(const Context& context, const Run& run, const Task& task
     ending.output = detail.whole_bytes != 0 ? detail.output_whole : parsed_or_null(detail.output);
     if (!detail.commit.empty()) ending.landed = checked_commit(task);  // `head` may be an earlier attempt's
     ending.strict = context.semantics >= kStrictChecksSemantics;
-    ending.clean = !ending.strict || parsed_or_null(detail.merge_evidence).bool_or("clean", true);
+    const Value merged = parsed_or_null(detail.merge_evidence);
+    ending.clean = !ending.strict || merged.bool_or("clean", true);
+    if (const Value* sampled = merged.find("requirements")) ending.sampled = *sampled;
     return ending;
   }
   const bool cancelled = task.state == TaskState::kCancelled;
@@ -224,7 +227,8 @@ void close_goal(Run& run) {
   if (!run.goal || run.goal->finished) return;
   const auto goal = std::make_shared<goals::Goal>(*run.goal);
   goals::stop_goal(*goal,
-                   run.error.code == "TASK_TIMEOUT" ? goals::Stop::kDeadline : goals::Stop::kInterrupted);
+                   run.error.code == "TASK_TIMEOUT" ? goals::Stop::kDeadline : goals::Stop::kInterrupted,
+                   run.head.empty() ? "" : goals::older_verdicts_text(*goal, run.head));
   for (goals::Step& step : goal->steps) {
     if (step.outcome == goals::Outcome::kOpen) step.outcome = goals::Outcome::kDropped;
   }

@@ -168,8 +168,12 @@ std::vector<verdict::CheckFacts> Verdicts::checks_of(std::uint32_t index) const 
     std::vector<std::string> ids;
     bool all_hold = run_.goal->finished && goals::is_met(*run_.goal) && !step->requirements.empty();
     for (const goals::Index requirement : step->requirements) {
-      ids.push_back(run_.goal->requirements[requirement].id);
-      all_hold = all_hold && run_.goal->requirements[requirement].state == goals::Standing::kHolds;
+      const goals::Requirement& one = run_.goal->requirements[requirement];
+      ids.push_back(one.id);
+      // A goal that is cancelled may have verdicts on earlier commits.
+      const bool is_current =
+          !run_.goal->samples || run_.goal->published || one.verdict.string_or("commit", "") == commit_;
+      all_hold = all_hold && one.state == goals::Standing::kHolds && is_current;
     }
     if (ids.empty() && !verdict::is_check(step->verify)) return {};
     if (ids.empty()) return {check_facts(step->verify, last_run_of(task))};

@@ -7,7 +7,7 @@
 #include "core/final_check.h"
 #include "core/merge_line.h"
 #include "core/variables.h"
-#include "engine/goal_items.h"
+#include "engine/goal_gate.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
 #include "prompts/prompts.h"
@@ -22,11 +22,6 @@ Result<std::string> script_of(const core::Run& run, const core::Task* task, cons
   auto script = core::render(run, task, text, Template::Quoting::kShell);
   if (!script.ok()) return script.error().in(key);
   return script;
-}
-
-// A part of a script that runs several checks. A subshell that fails does not end every shell by itself.
-std::string check_step(const std::string& script) {
-  return script.empty() ? "" : "(\n" + script + "\n)\ntest $? = 0\n";
 }
 
 // The lines that turn the item's variables into those of `owner`.
@@ -79,6 +74,10 @@ std::string scenario_checks(const core::Run& run, std::span<const std::uint32_t>
 }
 
 }  // namespace
+
+std::string check_step(const std::string& script) {
+  return script.empty() ? "" : "(\n" + script + "\n)\ntest $? = 0\n";
+}
 
 Result<std::string> gate_script(const core::Run& run, std::span<const std::uint32_t> ahead) {
   EZ_ASSIGN(const std::string own, script_of(run, nullptr, *run.definition().gate, "gate"));

@@ -25,4 +25,7 @@ void add_agent_work(Value& all, const core::Run& run, const core::Task& task);
 // landed.
 [[nodiscard]] Result<std::string> gate_script(const core::Run& run, std::span<const std::uint32_t> ahead);
 
+// A part of a script that runs several checks. A subshell that fails does not end every shell by itself.
+[[nodiscard]] std::string check_step(const std::string& script);
+
 }  // namespace ez::engine

@@ -4,7 +4,6 @@
 #include <set>
 
 #include "base/clock.h"
-#include "base/name_list.h"
 #include "base/untrusted.h"
 #include "core/budget.h"
 #include "core/goal_evidence.h"
@@ -13,7 +12,7 @@
 #include "engine/work_item.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
-#include "orchestration/goal/check_sequence.h"
+#include "orchestration/goal/repairs.h"
 #include "orchestration/goal/requirements_file.h"
 
 namespace ez::engine {
@@ -75,6 +74,10 @@ Value verify_request(const core::Run& run, const goals::Step& step) {
                                 {"script", goals::check_script(requirement)},
                                 {"must_fail", must_still_fail(run, index, step)},
                                 {"held", requirement.state == goals::Standing::kHolds}});
+    if (!goal.samples || (requirement.state != goals::Standing::kHolds && !requirement.awaits_repair))
+      continue;
+    checks.back().set("shares", !step.alone && requirement.passed_alone && !requirement.awaits_repair);
+    if (const auto green = goals::last_passed(requirement)) checks.back().set("last_passed", *green);
   }
   return Value::Map{{"commit", step.commit}, {"checks", std::move(checks)}};
 }
@@ -87,8 +90,10 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
     const bool seen = run.head.empty() || requirement.probe.string_or("commit", "") == run.head ||
                       !task.get().commit.empty();
     if (!seen && must_still_fail(run, index, step))
-      must_fail.push_back(
-          Value::Map{{"requirement", requirement.id}, {"script", goals::check_script(requirement)}});
+      must_fail.push_back(Value::Map{{"requirement", requirement.id},
+                                     {"script", goals::check_script(requirement)},
+                                     {"must_fail", true},
+                                     {"shares", true}});
   }
   std::set<std::string_view> files;
   for (const goals::Requirement& requirement : goal.requirements) {
@@ -97,6 +102,7 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
   return Value::Map{{"specifications", Value::List(files.begin(), files.end())},
                     {"commit", run.head},
                     {"tests", project_tests_request(run)},
+                    {"probed", step.verify.empty()},
                     {"must_fail", std::move(must_fail)}};
 }
 
@@ -126,7 +132,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   for (const goals::Index check : step->checks) item.dependencies.erase(goal.steps[check].id);  // in `verify`
   if (lease.merge) {
     // The record of a milestone is the last one if nothing changes after it.
-    item.goal = Value::Map{{"final_tree", step->role == goals::Role::kRecord}};
+    item.goal = Value::Map{{"final_tree", step->role == goals::Role::kRecord || !goal.recorded.empty()}};
     return {};
   }
   if (step->role == goals::Role::kPlan) item.goal = Value::Map{{"state", goals::to_value(goal)}};
@@ -174,38 +180,6 @@ Result<protocol::WorkItem> requirement_item(const core::Run& run) {
   item.merge.resolver.reset();
   item.merge.commit = core::goal_commit(run);
   return item;
-}
-
-std::string requirement_checks(const core::Run& run, std::span<const std::uint32_t> ahead) {
-  if (!run.goal) return "";
-  std::set<goals::Index> completed;
-  for (const std::uint32_t index : ahead) {
-    if (const goals::Step* step = core::step_of(run, index))
-      completed.insert(step->requirements.begin(), step->requirements.end());
-  }
-  std::vector<goals::NamedCheck> checks;
-  std::vector<std::string> scenarios, accepted;  // they share one start of the product and the browser
-  for (goals::Index i = 0; i < run.goal->requirements.size(); ++i) {
-    const goals::Requirement& requirement = run.goal->requirements[i];
-    // A guard that has passed on an earlier head is kept green while it waits for its verdict on this one.
-    const bool has_passed = requirement.state == goals::Standing::kOpen && requirement.awaits_verdict &&
-                            requirement.probe.bool_or("held_before", false);
-    if (requirement.state != goals::Standing::kHolds && !has_passed &&
-        !(requirement.accepted && completed.contains(i)))
-      continue;
-    if (const auto own = orchestration::scenarios_of_check(requirement.check); !own.empty()) {
-      scenarios.insert(scenarios.end(), own.begin(), own.end());
-      accepted.push_back(requirement.id);
-      continue;
-    }
-    checks.push_back({"the check of requirement " + requirement.id, ""});
-    append_shell_word(checks.back().word, requirement.check);
-  }
-  if (!scenarios.empty()) {
-    checks.push_back({"a scenario of " + name_list(accepted), ""});
-    append_shell_word(checks.back().word, orchestration::replay_command(scenarios));
-  }
-  return goals::check_sequence(checks);
 }
 
 }  // namespace ez::engine

@@ -1,8 +1,6 @@
 // What the tasks of a goal add to their work items. docs/reference/worker-api.md describes the member `goal`.
 #pragma once
 
-#include <span>
-
 #include "core/state.h"
 #include "engine/untrusted_flow.h"
 #include "protocol/work_item.h"
@@ -12,9 +10,6 @@ namespace ez::engine {
 // For the attempt of a step; nothing for any other task. Errors: those of rendering the description.
 [[nodiscard]] Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Lease& lease,
                               UntrustedFlow& flow);
-
-// The checks of the requirements that hold, and of those that the tasks `ahead` complete, as one script.
-[[nodiscard]] std::string requirement_checks(const core::Run& run, std::span<const std::uint32_t> ahead);
 
 // The `goal` of the check that guards the project's own tests at a merge; null: the run has no such check.
 [[nodiscard]] Value project_tests_request(const core::Run& run);

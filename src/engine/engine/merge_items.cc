@@ -8,6 +8,7 @@
 #include "core/merge_line.h"
 #include "core/variables.h"
 #include "engine/check_items.h"
+#include "engine/goal_gate.h"
 #include "engine/goal_items.h"
 #include "engine/work_item.h"
 #include "orchestration/resolver.h"
@@ -97,12 +98,19 @@ class CheckList {
     return {};
   }
 
-  // The worker finds their command in the merged tree.
-  Status require_project_tests(const QueuedWork& last, std::span<const QueuedWork> own) {
-    Value request = project_tests_request(*last.run);
+  // A sample of a goal's requirements, and the project's tests, whose command the worker finds in the tree.
+  Status require_goal_checks(const QueuedWork& last, std::span<const QueuedWork> own) {
+    const core::Run& run = *last.run;
+    CheckSample sample = check_sample(run, tasks_in(run, own), tasks_in(run, ahead_));
+    EZ_TRY(require_role(last, own, std::move(sample.request), std::move(sample.script)));
+    return require_role(last, own, project_tests_request(run), "# the project's own tests\n");
+  }
+
+  Status require_role(const QueuedWork& last, std::span<const QueuedWork> own, Value request,
+                      std::string script) {
     if (request.is_null()) return {};
     protocol::MergeCheck check;
-    check.script = "# the project's own tests\n";
+    check.script = std::move(script);
     check.required = check.gate = true;
     for (const QueuedWork& work : own) {
       if (work.run->id == last.run->id) check.tasks.push_back(full_name(work));
@@ -176,9 +184,10 @@ class CheckList {
                            : "");
   }
 
-  [[nodiscard]] std::vector<std::uint32_t> ahead_in(const core::Run& run) const {
+  [[nodiscard]] static std::vector<std::uint32_t> tasks_in(const core::Run& run,
+                                                           std::span<const QueuedWork> changes) {
     std::vector<std::uint32_t> tasks;
-    for (const QueuedWork& work : ahead_) {
+    for (const QueuedWork& work : changes) {
       if (work.run->id == run.id) tasks.push_back(work.index);
     }
     return tasks;
@@ -189,7 +198,7 @@ class CheckList {
     protocol::MergeCheck check;
     const bool is_gate = work.run->definition().gate && &script == &*work.run->definition().gate;
     EZ_ASSIGN(check.script, is_gate
-                                ? gate_script(*work.run, ahead_in(*work.run))
+                                ? gate_script(*work.run, tasks_in(*work.run, ahead_))
                                 : core::render(*work.run, &work.task(), script, Template::Quoting::kShell));
     if (work.run->id == holder_.run->id && work.index == holder_.index && only == nullptr) return check;
     EZ_ASSIGN(protocol::WorkItem other, item_for(work, check.script));
@@ -242,7 +251,7 @@ std::vector<QueuedWork> earlier_changes(const QueuedWork& last, std::span<const 
 
 void offer_earlier_checks(CheckList& list, const QueuedWork& last, std::span<const QueuedWork> ahead,
                           std::span<const QueuedWork> own) {
-  if (last.run->goal) return;  // its gate has what stays in force
+  if (last.run->goal) return;  // its requirements are what stays in force
   const std::vector<QueuedWork> earlier = earlier_changes(last, ahead);
   std::set<std::string> superseded;
   for (const std::span<const QueuedWork> part : {own, std::span(earlier)}) {
@@ -294,7 +303,7 @@ Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<
     last_of_runs[work.run->id] = &work;
   }
   for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_gate(*last->run, own));
-  for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_project_tests(*last, own));
+  for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_goal_checks(*last, own));
   for (const auto& [id, last] : last_of_runs) offer_earlier_checks(list, *last, ahead, own);
   return {};
 }

@@ -13,6 +13,7 @@
 #include "core/view.h"
 #include "engine/check_items.h"
 #include "engine/follow_up.h"
+#include "engine/goal_gate.h"
 #include "engine/goal_items.h"
 #include "engine/untrusted_flow.h"
 #include "orchestration/file/check_rules.h"
@@ -163,8 +164,10 @@ void set_conversation(WorkItem& item, const core::Task& task, const orchestratio
 }
 
 // So that the agent can run it. A gate that cannot be made fails the merge, not the attempt.
-void show_gate(WorkItem& item, const core::Run& run, UntrustedFlow& flow) {
-  const auto gate = gate_script(run, {});
+void show_gate(WorkItem& item, const core::Run& run, std::uint32_t task, UntrustedFlow& flow) {
+  auto gate = gate_script(run, {});
+  if (const std::string sample = check_sample(run, {&task, 1}, {}).script; gate.ok() && !sample.empty())
+    *gate = check_step(*gate) + sample;
   if (gate.ok() && *gate != std::string_view(item.verify) &&
       keep_from_shell(flow, *run.definition().gate, *gate, "gate").ok())
     item.conversation.set("gate", *gate);
@@ -285,7 +288,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   if (task.get().selection) set_selection(item, run, task);
   if (run.definition().gate && !lease.merge && !item.checks.is_null()) {
     item.checks.set("gated", true);
-    if (definition.prompt) show_gate(item, run, flow);
+    if (definition.prompt) show_gate(item, run, lease.task, flow);
   }
   if (lease.merge) return add_gate(item, run, flow);
   add_earlier_work(item, run, task);

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "checks/bisection.h"
 #include "checks/excuses.h"
 #include "checks/merged_check.h"
 #include "checks/project_steps.h"
-#include "git/mirror/bare.h"
 #include "git/workspace/run_merges.h"
 
 namespace ez::agents {
@@ -112,33 +112,13 @@ class FinalTree {
   Result<Value> find_cause(const Git& git, const std::string& head) {
     EZ_ASSIGN(const std::string green, git.start_of(item_.merge.green_at));
     if (green.empty() || green == head) return Value();
-    EZ_ASSIGN(const std::string listed,
-              git.text({"rev-list", "--first-parent", "--max-count=" + std::to_string(kMaxRunMerges), head,
-                        "^" + green, "--"}));
-    std::vector<std::string> commits = split_lines(listed);
-    commits.push_back(green);
-    std::ranges::reverse(commits);
-    // The check is red on commits[red], and green on all before `first`.
-    std::size_t first = 1;
-    std::size_t red = commits.size() - 1;
-    while (first < red) {
-      const std::size_t middle = first + (red - first) / 2;
-      EZ_ASSIGN(const bool fails, fails_on(commits[middle]));
-      if (fails) {
-        red = middle;
-      } else {
-        first = middle + 1;
-      }
-    }
-    if (red <= 1) {
-      EZ_ASSIGN(const bool never_green, fails_on(green));
-      if (never_green) return Value();
-    }
-    EZ_ASSIGN(const std::string task,
-              task_of_merge(git, commits[red], item_.run, item_.workspace.run_created_ms));
-    job_.log.note(task.empty() ? "the check is red since " + commits[red] + ", which this run did not merge"
-                               : "the merge of " + task + " broke the check: " + commits[red]);
-    return task.empty() ? Value() : Value(Value::Map{{"commit", commits[red]}, {"task", task}});
+    const auto fails = [this](const std::string& commit) { return fails_on(commit); };
+    EZ_ASSIGN(const std::string red, checks::first_failing_commit(git, green, head, fails));
+    if (red == green) return Value();
+    EZ_ASSIGN(const std::string task, task_of_merge(git, red, item_.run, item_.workspace.run_created_ms));
+    job_.log.note(task.empty() ? "the check is red since " + red + ", which this run did not merge"
+                               : "the merge of " + task + " broke the check: " + red);
+    return task.empty() ? Value() : Value(Value::Map{{"commit", red}, {"task", task}});
   }
 
   const Job& job_;

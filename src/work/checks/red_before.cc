@@ -110,6 +110,8 @@ class RedTrial {
   }
 
   Status repeat(std::string_view tree, const std::string& commit, const CheckRun& first, int times) {
+    // A goal has seen these checks fail before, and runs them again after the merge.
+    if (!first.passed() && !rules_.red_green && place_.item().goal.bool_or("probed", false)) return {};
     if (first.process.stopped || (first.process.duration > kRepeatedCheck && !rules_.red_green)) return {};
     for (int i = 1; i <= times && !flaky_ && trees_.has_time(); ++i) {
       EZ_ASSIGN(const CheckRun again, trees_.run_trial(tree, commit, first.only, i));

@@ -11,8 +11,10 @@
 #include "checks/results/test_watch.h"
 #include "checks/verdict_turn.h"
 #include "config/text.h"
+#include "orchestration/goal/check_sequence.h"
 #include "sandbox/timed_step.h"
 #include "workplace/job/disk_watch.h"
+#include "workplace/product/product_use.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -25,6 +27,22 @@ std::string names_of(const std::vector<std::string>& paths) {
   for (std::size_t i = 0; i < paths.size() && i < kMaxNamedPaths; ++i) out += (i == 0 ? "" : ", ") + paths[i];
   if (paths.size() > kMaxNamedPaths) out += " and " + std::to_string(paths.size() - kMaxNamedPaths) + " more";
   return out;
+}
+
+// Files cannot be taken from under a running product, so a check that fails after others gets a new one.
+CheckRun run_sequence(const Job& job, std::string_view script,
+                      const std::function<CheckRun(const Job&)>& visit) {
+  namespace goals = orchestration::goals;
+  protocol::WorkItem item = job.item;
+  item.env.emplace_back(product_use_of(script).address ? goals::kSequenceFrom : goals::kSequenceTidies, "1");
+  for (int from = 1;;) {
+    CheckRun run = visit(job.of(item));
+    const int failed = goals::check_to_resume_at(run.process.exit_code);
+    if (failed <= from || !run.ran.ok() || run.process.stopped) return run;
+    from = failed;
+    item.env.back().second = std::to_string(from);
+    job.log.note("check " + std::to_string(from) + " failed after others, and is repeated on a new product");
+  }
 }
 
 }  // namespace
@@ -181,14 +199,24 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
     run = *turn.known();
   } else {
     const RunInPlace plain = [&](Workplace& place) { return run_check(place, command); };
-    VisitResponse visit = visit_tree(job, std::move(tree), [&](Workplace& place) {
-      bring_build_cache(place, command.script);
-      run = turn.run(place, check ? check : plain);
-      return run.ran;
-    });
-    run.ran = visit.status;
-    run.environment = std::move(visit.environment);
-    if (visit.exit_code) run.failed_with = visit.exit_code;
+    const auto run_in_new_place = [&](const Job& visitor) {
+      CheckRun ran;
+      // A second visit gets its environment anew.
+      VisitRequest request{tree.tree, tree.certain, std::exchange(tree.environment, std::nullopt),
+                           tree.mounts, tree.quiet};
+      VisitResponse visit = visit_tree(visitor, std::move(request), [&](Workplace& place) {
+        bring_build_cache(place, command.script);
+        ran = turn.run(place, check ? check : plain);
+        return ran.ran;
+      });
+      ran.ran = visit.status;
+      ran.environment = std::move(visit.environment);
+      if (visit.exit_code) ran.failed_with = visit.exit_code;
+      return ran;
+    };
+    run = orchestration::goals::is_check_sequence(command.script)
+              ? run_sequence(job, command.script, run_in_new_place)
+              : run_in_new_place(job);
   }
   run.provisional = provisional;
   run.only = command.only;

@@ -10,6 +10,7 @@
 #include "git/workspace/git_diff.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_chains.h"
+#include "workplace/product/product_use.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -47,6 +48,14 @@ std::string words_of_check(const protocol::WorkItem& item, std::string_view scri
   std::string text(script);
   for (const auto& variable : item.env) text.append("\n").append(variable.second);
   return text;
+}
+
+// The product's address is the same for every task.
+bool may_name_task(std::string_view words) {
+  for (std::size_t at = words.find("EZ_"); at != std::string_view::npos; at = words.find("EZ_", at + 1)) {
+    if (!words.substr(at).starts_with(kProductVariable)) return true;
+  }
+  return contains(words, "/ez/");
 }
 
 // The paths in folders of --show that the text names, without those that it only redirects output to.
@@ -142,8 +151,7 @@ std::optional<VerdictKey> verdict_key(const Job& job, const CheckedTree& tree, c
   add_machine(key, job, tree, *tools_of_tree(job, tree, *top));
   const std::string task = task_digest(job, *results);
   // A script in a shown folder is not searched for these names.
-  const std::string words = words_of_check(item, script);
-  if (contains(words, "EZ_") || contains(words, "/ez/") || !outside->empty()) key.add(task);
+  if (may_name_task(words_of_check(item, script)) || !outside->empty()) key.add(task);
   return VerdictKey{key.finish(), task};
 }
 

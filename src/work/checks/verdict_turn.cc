@@ -91,7 +91,9 @@ CheckRun VerdictTurn::run(Workplace& place, const RunInPlace& check) {
   const VerdictCache& cache = *job_.host.verdicts;
   const int watch = cache.watch_reads(show_copy_of_head(place));
   CheckRun ran = check(place);
-  if (cache.was_read(watch) || !ran.ran.ok() || ran.process.stopped || job_.cancel.cancelled()) return ran;
+  found_.reset();
+  used_git_ = cache.was_read(watch) || used_git_;
+  if (used_git_ || !ran.ran.ok() || ran.process.stopped || job_.cancel.cancelled()) return ran;
   forget_stored_unless(ran);
   if (!place.absent_services().empty()) is_storable_ = false;  // they may be installed next
   CheckRun kept;

@@ -34,6 +34,7 @@ class VerdictTurn {
   const Job& job_;
   std::string key_;
   bool is_storable_ = false;
+  bool used_git_ = false;              // in any run(); a sequence may take several
   std::shared_ptr<VerdictSlot> slot_;  // null: it is not cached
   std::optional<CheckRun> known_;
   std::optional<KnownVerdict> found_;

@@ -8,6 +8,7 @@
 #include "git/workspace/repository_path.h"
 #include "sandbox/leftovers.h"
 #include "sandbox/sandbox_image.h"
+#include "sandbox/shell_script.h"
 #include "sandbox/timed_step.h"
 #include "sandbox/tool_chains.h"
 #include "workplace/agent_network.h"
@@ -22,12 +23,6 @@ namespace ez::agents {
 namespace {
 
 using std::chrono::milliseconds;
-
-std::vector<std::string> shell_for(const std::string& shell, const std::string& script_path, bool strict) {
-  if (!strict) return {shell, script_path};
-  if (shell == "/bin/bash") return {shell, "-eo", "pipefail", script_path};
-  return {shell, "-e", script_path};
-}
 
 }  // namespace
 
@@ -234,8 +229,7 @@ Result<SandboxOutcome> Workplace::run_shell(const std::string& script, milliseco
   }
   SandboxSpec spec = sandbox_spec();
   if (amend) amend(spec);
-  spec.files.emplace_back("/ez/run.sh", script + "\n");
-  spec.argv = shell_for(shell_of(spec.image), "/ez/run.sh", strict);
+  set_script(spec, script, strict);
   std::unique_ptr<ProductOnDemand> on_demand;
   if (provided.ok() && *provided) {
     EZ_ASSIGN(on_demand,

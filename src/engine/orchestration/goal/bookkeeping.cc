@@ -43,6 +43,16 @@ void record_requirements(Goal& goal) {
     add_own_step(goal, Role::kRecord, "Record the requirements");
 }
 
+bool has_final_record(const Goal& goal) {
+  return goal.stop != Stop::kRejected && !std::ranges::all_of(goal.requirements, &Requirement::is_optional);
+}
+
+void note_company(const Goal& goal, Requirement& requirement, bool shared) {
+  if (!goal.samples) return;
+  if (shared) requirement.verdict.set("shared", true);
+  requirement.passed_alone = requirement.passed_alone || !shared;
+}
+
 bool is_in_force(const Requirement& requirement) {
   return requirement.state != Standing::kWaived && requirement.state != Standing::kDropped;
 }
@@ -50,7 +60,7 @@ bool is_in_force(const Requirement& requirement) {
 void set_holds(Goal& goal, Requirement& requirement) {
   if (!std::exchange(requirement.has_held, true)) goal.idle_rounds = goal.quiet_rounds = 0;
   requirement.state = Standing::kHolds;
-  requirement.set_aside = requirement.awaits_verdict = false;
+  requirement.set_aside = requirement.awaits_verdict = requirement.awaits_repair = false;
   requirement.note.clear();
 }
 

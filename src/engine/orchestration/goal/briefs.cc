@@ -114,6 +114,11 @@ std::string check_writer_brief(const Goal& goal, Index index, const std::string&
 
 std::string worker_brief(const Goal& goal, const Step& step, const std::string& description) {
   std::string out = step.prompt;
+  if (step.repairs) {
+    out += " " + prompts::text("goal/repair", {{"commit", step.commit}});
+    for (const Index merged : step.dependencies)
+      add_section(out, "What that change was made for", goal.steps[merged].prompt, kMaxDescriptionInTask);
+  }
   std::string owned;
   for (const Index index : step.requirements) owned += in_full(goal.requirements[index]);
   add_section(out, "Requirements that hold after this task", owned, kMaxDescriptionInPlan / 2);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace ez::orchestration::goals {
@@ -14,5 +15,14 @@ struct NamedCheck {
 // Fails at the first check that does. What a check leaves running is killed before the next one begins, and
 // one that fails is repeated without the files that the earlier ones have written. Empty for no checks.
 [[nodiscard]] std::string check_sequence(const std::vector<NamedCheck>& checks);
+
+// Such a script, with or without scenarios after it. It reads the following variables.
+[[nodiscard]] bool is_check_sequence(std::string_view script);
+// Set: before each check, the files of earlier ones are removed, but for ignored folders such as a build's.
+inline constexpr std::string_view kSequenceTidies = "ez_tidy";
+// The number of the check to begin with, from 1. A later one that fails is not repeated by the script.
+inline constexpr std::string_view kSequenceFrom = "ez_from";
+// The number of that later check, from the script's exit status; 0: the status is its verdict.
+[[nodiscard]] int check_to_resume_at(int status);
 
 }  // namespace ez::orchestration::goals

@@ -19,6 +19,7 @@ Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Mo
   const Value& given = earlier.is_null() ? rules : earlier;
   Goal goal;
   goal.due = true;
+  goal.samples = moment.long_goal;
   goal.planner = agent_name(workflow.tasks[0].agent);
   goal.publishes = !workflow.publish.is_null();
   if (const Value& agents = member_at(rules, "agents"); agents.is_list()) {

@@ -8,6 +8,7 @@
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/plan_gaps.h"
 #include "orchestration/goal/reasons.h"
+#include "orchestration/goal/repairs.h"
 #include "orchestration/goal/rounds.h"
 #include "orchestration/goal/verification.h"
 
@@ -48,6 +49,7 @@ void end_check(Goal& goal, Index index, const Ending& ending, const Moment& mome
   requirement.verdict = Value::Map{{"commit", step.commit}, {"passed", passes}, {"task", step.id}};
   if (passes) {
     set_holds(goal, requirement);
+    note_company(goal, requirement, false);
   } else if (requirement.has_held && step.agent.empty()) {
     requirement.state = Standing::kBroken;
     requirement.note = "its check fails: " + shortened(ending.output.string_or("printed", ""), kMaxNoteBytes);
@@ -67,6 +69,8 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
       set_holds(goal, requirement);
       requirement.verdict = Value::Map{{"commit", ending.landed}, {"passed", true}, {"task", step.id}};
       if (!ending.clean) requirement.verdict.set("clean", false);
+      note_company(goal, requirement, step.checks.size() > 1 || !step.verify.empty());
+      if (goal.samples) requirement.outdated_steps = std::ssize(goal.steps);
     } else if (requirement.state == Standing::kHolds) {
       continue;
     } else if (ending.outcome == Outcome::kDone) {
@@ -76,6 +80,7 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
       requirement.note = "task " + step.id + " failed: " + step.note;
     }
   }
+  end_repair(goal, index);
 }
 
 void close(Goal& goal) {
@@ -83,17 +88,19 @@ void close(Goal& goal) {
   for (Step& step : goal.steps) {
     if (step.outcome == Outcome::kOpen) step.outcome = Outcome::kDropped;
   }
-  const auto counts = [](const Requirement& one) { return !one.is_optional; };
-  if (goal.stop != Stop::kRejected && std::ranges::any_of(goal.requirements, counts))
-    record_requirements(goal);
+  if (!goal.samples && has_final_record(goal)) record_requirements(goal);
+}
+
+bool check_before_planning(Goal& goal, const Moment& moment) {
+  if (!needs_planner(goal)) return begin_last_checks(goal, moment);
+  if (goal.samples) return begin_verification(goal, moment, Scope::kMilestone);
+  const bool suspects = std::ranges::count(goal.reasons, "task_failed", &Reason::kind) != 0;
+  return begin_verification(goal, moment, suspects ? Scope::kAll : Scope::kNotHolding);
 }
 
 void go_on_idle(Goal& goal, const Moment& moment) {
-  const auto is_failure = [](const Reason& reason) { return reason.kind == "task_failed"; };
-  const bool suspects = std::ranges::any_of(goal.reasons, is_failure);
-  const Scope scope = suspects || !needs_planner(goal) ? Scope::kAll : Scope::kNotHolding;
-  if (goal.stop == Stop::kNot && (begin_verification(goal, moment, scope) || plan_on(goal))) return;
-  if (!begin_verification(goal, moment, Scope::kAll)) close(goal);
+  if (goal.stop == Stop::kNot && (check_before_planning(goal, moment) || plan_on(goal))) return;
+  if (!begin_last_checks(goal, moment)) close(goal);
 }
 
 // The planner has to know which of the requirements that the goal began with hold.
@@ -178,6 +185,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
   if (ending.outcome != Outcome::kDone) step.note = shortened(ending.message, kMaxNoteBytes);
   goal.due = true;
   if (ending.out_of_money) stop_goal(goal, Stop::kBudget);
+  take_sampled(goal, index, ending);
   switch (step.role) {
     case Role::kPlan:
       return end_plan(goal, index, ending, moment);
@@ -198,8 +206,10 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
 
 void advance(Goal& goal, const Moment& moment) {
   if (!goal.closing) {
+    begin_repair(goal);
     const std::vector<bool> live = live_steps(goal);
     const bool idle = std::ranges::count(live, true) == 0;
+    if (!idle) begin_due_checks(goal, moment);
     const bool may_plan = goal.stop == Stop::kNot && goal.rounds < kMaxRounds && !is_starting(goal) &&
                           !has_open(goal, Role::kPlan) && !has_open(goal, Role::kApprove);
     const auto wish = std::ranges::find(goal.wishes, WishState::kPending, &Wish::state);

@@ -382,6 +382,7 @@ class PlanEdit {
     const bool was_accepted = std::exchange(requirement.accepted, false);
     requirement.state = Standing::kOpen;
     requirement.set_aside = requirement.awaits_verdict = false;
+    requirement.awaits_repair = requirement.passed_alone = false;
     requirement.note.clear();
     requirement.probe = requirement.verdict = {};
     if (earlier != kNone) drop(earlier, "the check is written anew");

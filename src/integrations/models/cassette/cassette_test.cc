@@ -277,6 +277,9 @@ TEST(Cassette, GoalsOfEarlierReleasesMatchByTaskAndGoal) {
   const std::string start = goal + "\n\n## Writing checks\n\nNew." + own + write + what;
   EXPECT_EQ(check, key(start + "one" + end));
   EXPECT_NE(check, key(start + "two" + end));
+
+  const std::string plan = "You plan.\n- A requirement that holds is checked ";
+  EXPECT_EQ(key(plan + "always.\n" + goal + end), key(plan + "again.\n" + goal + end));
 }
 
 class CassetteOnDisk : public ::testing::Test {

@@ -52,6 +52,9 @@ Value task_and_goal(std::string_view prompt) {
     goal = goal.substr(0, rules_at);
     break;
   }
+  // Earlier releases tell the planner otherwise when checks run.
+  if (const std::size_t at = task.find("- A requirement that holds is checked "); at != task.npos)
+    task.erase(at, task.find('\n', at) - at);
   const std::size_t from = task.find("Write the check of requirement ");
   if (const std::size_t to = task.find("\n\n## The requirement\n\n", from); to != task.npos)
     task.erase(from, to - from);

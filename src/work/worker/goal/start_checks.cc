@@ -6,6 +6,7 @@
 #include "checks/colleagues.h"
 #include "orchestration/baseline.h"
 #include "project/description.h"
+#include "worker/goal/check_group.h"
 #include "worker/goal/roles.h"
 #include "workplace/environment/described.h"
 #include "workplace/visit.h"
@@ -18,16 +19,15 @@ std::optional<protocol::TaskResult> refuse_passing_checks(const Job& job) {
   const std::string commit(job.item.goal.string_or("commit", ""));
   protocol::TaskResult result = unfinished_result(job);
   std::vector<std::string> passing;
-  for (const Value& check : asked->as_list()) {
-    const std::string id(check.string_or("requirement", ""));
-    const auto ran =
-        run_on_commit(job, commit, std::string(check.string_or("script", "false")), kRequirementCheckTime);
-    if (!ran.ok()) {
-      conclude(job, ran.error(), result);
-      return result;
-    }
-    job.log.note("the check of " + id + (ran->passed() ? " passes" : " fails") + " before this task");
-    if (ran->passed()) passing.push_back(id);
+  const auto group = run_check_group(job, commit, asked->as_list(), {kRequirementCheckTime});
+  if (!group.ok()) {
+    conclude(job, group.error(), result);
+    return result;
+  }
+  for (const GroupedCheck& check : *group) {
+    const bool passes = check.run->passed();
+    job.log.note("the check of " + check.id() + (passes ? " passes" : " fails") + " before this task");
+    if (passes) passing.push_back(check.id());
   }
   if (passing.empty()) return std::nullopt;
   conclude(job,

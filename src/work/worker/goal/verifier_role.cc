@@ -1,10 +1,36 @@
-// Runs the checks of requirements on one commit, each in a workspace of its own.
+// Runs the checks of requirements on one commit, and finds the merge that broke one.
+#include "checks/bisection.h"
+#include "worker/goal/check_group.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxVerdictText = 1'200;
+constexpr std::chrono::seconds kTimeToReport{10};
+
+// {commit, task}. Errors: GIT_FAILED, COMMAND_TIMEOUT; VERIFY_FAILED when no commit makes the difference.
+Result<Value> find_breaking_merge(const Workplace& place, const GroupedCheck& check,
+                                  const std::string& suspect) {
+  const Job& job = place.job();
+  EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
+  const std::string named(check.asked.string_or("last_passed", ""));
+  EZ_ASSIGN(const std::string green, git.start_of(named.empty() ? job.item.workspace.base : named));
+  const auto fails_on = [&](const std::string& commit) -> Result<bool> {
+    const auto time = job.time_left().value_or(kRequirementCheckTime) / 2;
+    if (time < kTimeToReport) return job.timed_out();
+    job.log.note("looking for the merge that broke " + check.id() + ": its check on " + commit.substr(0, 12));
+    const auto ran = run_on_commit(job, commit, check.script(), time);
+    if (!ran.ok()) return ran.error();
+    return !ran->passed();
+  };
+  EZ_ASSIGN(const std::string red,
+            checks::first_failing_commit(git, green, goal_commit(place), fails_on, suspect));
+  if (red == green) return Error(Code::VerifyFailed, "by itself, the check also fails where it last passed");
+  EZ_ASSIGN(const std::string task, task_of_merge(git, red, job.item.run, job.item.workspace.run_created_ms));
+  job.log.note((task.empty() ? "a commit" : "the merge of " + task) + " broke " + check.id() + ": " + red);
+  return Value(Value::Map{{"commit", red}, {"task", task}});
+}
 
 class VerifierRole final : public Runner {
  public:
@@ -14,16 +40,14 @@ class VerifierRole final : public Runner {
     if (asked == nullptr || !asked->is_list())
       return Error(Code::RequestInvalid, "goal.checks: must be a list");
     Value::Map verdicts;
-    for (const Value& check : asked->as_list()) {
-      const std::string id(check.string_or("requirement", ""));
-      const std::string script(check.string_or("script", "false"));
-      EZ_ASSIGN(checks::CheckRun ran, run_on_goal_commit(place, script, false));
-      if (!ran.passed() && check.bool_or("held", false)) {
-        place.log().note("the check of " + id + " has passed before, and is repeated");
-        EZ_ASSIGN(ran, run_on_goal_commit(place, script, false));
-      }
+    EZ_ASSIGN(const std::vector<GroupedCheck> group,
+              run_check_group(place.job(), goal_commit(place), asked->as_list(), {}));
+    std::string suspect;  // one merge often breaks many
+    for (const GroupedCheck& check : group) {
+      const std::string id = check.id();
+      const checks::CheckRun& ran = *check.run;
       if (!ran.passed()) place.log().append(ran.text);
-      const bool early = ran.passed() && check.bool_or("must_fail", false);
+      const bool early = ran.passed() && check.asked.bool_or("must_fail", false);
       place.log().note(id + (early          ? " passes its check, though no task has worked on it"
                              : ran.passed() ? " holds"
                                             : " does not hold"));
@@ -33,6 +57,16 @@ class VerifierRole final : public Runner {
                          {"output_sha256", ran.output_sha256},
                          {"printed", ran.passed() ? "" : shortened(ran.text, kMaxVerdictText)}});
       if (early) verdicts.back().second.set("early", true);
+      if (check.shared) verdicts.back().second.set("shared", true);
+      if (ran.passed() || check.asked.find("last_passed") == nullptr) continue;
+      const Result<Value> cause = find_breaking_merge(place, check, suspect);
+      if (!cause.ok()) {
+        place.log().note("the cause is not known: " + cause.error().message());
+        verdicts.back().second.set("printed", shortened(ran.text + cause.error().message(), kMaxVerdictText));
+        continue;
+      }
+      suspect = cause->string_or("commit", "");
+      verdicts.back().second.set("broken_by", *cause);
     }
     response.output = Value::Map{{"verdicts", std::move(verdicts)}};
     return {};

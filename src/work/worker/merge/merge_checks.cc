@@ -10,6 +10,7 @@
 #include "git/remote/repository_client.h"
 #include "worker/calls/server_calls.h"
 #include "worker/goal/project_tests.h"
+#include "worker/goal/sampled_checks.h"
 #include "worker/merge/settle_by_rules.h"
 #include "workplace/environment/described_item.h"
 
@@ -76,6 +77,7 @@ Result<bool> MergeChecks::add_other_side(const Git& git, const std::string& chan
   EZ_ASSIGN(const std::string listed, git.text(log));
   const bool has_gate = std::ranges::any_of(checks_, &protocol::MergeCheck::gate);
   for (const std::string& other : split_between(listed, '\n')) {
+    conflicting_.insert(other);
     bool known = has_gate || other.size() <= 1;  // a person's commit has no check of its own
     for (std::size_t i = 0; i < checks_.size(); ++i) {
       if (!is_of(checks_[i], other)) continue;
@@ -105,6 +107,22 @@ Result<protocol::WorkItem> MergeChecks::item_of(const protocol::MergeCheck& chec
   return item;
 }
 
+void MergeChecks::run_sample(std::size_t index, const Job& job, const std::string& commit,
+                             MergeVerdict& verdict) {
+  Result<SampledChecks> sample = run_sampled_checks(job, commit, before_, conflicting_);
+  if (!sample.ok()) {
+    verdict.status = sample.error();
+    return;
+  }
+  sampled_[index] = std::move(sample->evidence);
+  const checks::CheckRun& ran = ran_[index].run = std::move(sample->run);
+  verdict.took_ms += ran.process.duration.count();
+  verdict.status = ran.verdict("the gate failed on the merged tree");
+  verdict.printed = ran.text;
+  verdict.by_gate = verdict.retried = !verdict.status.ok();
+  verdict.exit_code = ran.failed_with;
+}
+
 void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVerdict& verdict) {
   const protocol::MergeCheck& check = checks_[index];
   std::optional<protocol::WorkItem> other;
@@ -116,6 +134,8 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
     }
     other = std::move(*item);
   }
+  if (other && other->goal.string_or("role", "") == "requirements")
+    return run_sample(index, job_.of(*other), commit, verdict);
   if (other && other->goal.string_or("role", "") == "tests") {
     ProjectTests tests = check_project_tests(job_.of(*other), commit, before_);
     project_tests_[index] = std::move(tests.evidence);
@@ -185,6 +205,7 @@ MergeVerdict MergeChecks::run_project_steps(const std::string& commit) {
 MergeVerdict MergeChecks::run(const std::string& commit, const std::string& before) {
   ran_.clear();
   project_tests_.clear();
+  sampled_.clear();
   before_ = before;
   MergeVerdict verdict = run_project_steps(commit);
   for (std::size_t i = 0; i < checks_.size() && verdict.status.ok(); ++i) {
@@ -221,6 +242,7 @@ Value MergeChecks::evidence(const std::string& change) const {
     }
     if (!ran.run.passed()) evidence.set("passed", false);
     ran.add_facts(evidence);
+    if (sampled_.contains(index)) evidence.set("requirements", sampled_.at(index));
     if (!ran.run.flaky.empty()) evidence.set("flaky", name_values(checks::ids_of(ran.run.flaky)));
     if (!ran.run.cached) evidence.set("cached", false);
     if (ran.run.provisional) evidence.set("provisional", true);

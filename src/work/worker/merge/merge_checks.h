@@ -52,15 +52,18 @@ class MergeChecks {
   [[nodiscard]] Result<protocol::WorkItem> item_of(const protocol::MergeCheck& check) const;
   [[nodiscard]] MergeVerdict run_project_steps(const std::string& commit);
   void run_one(std::size_t index, const std::string& commit, MergeVerdict& verdict);
+  void run_sample(std::size_t index, const Job& job, const std::string& commit, MergeVerdict& verdict);
   void run_while_cheap(const std::string& commit, const std::string& before, MergeVerdict& verdict);
 
   const AttemptRequest& attempt_;
   const Job& job_;
   std::vector<protocol::MergeCheck> checks_;
   std::set<std::size_t> other_sides_;
-  std::string before_;                                // of the last run()
-  std::map<std::size_t, checks::MergedCheck> ran_;    // by place in checks_
+  std::set<std::string> conflicting_;               // changes on the other side of any conflict of this lease
+  std::string before_;                              // of the last run()
+  std::map<std::size_t, checks::MergedCheck> ran_;  // by place in checks_
   std::map<std::size_t, Value::List> project_tests_;  // likewise
+  std::map<std::size_t, Value> sampled_;              // likewise
   Value steps_;                                       // evidence of the project's other steps
 };
 
