@@ -131,11 +131,13 @@ bool begin_verification(Goal& goal, const Moment& moment, Scope scope) {
 
 bool begin_due_checks(Goal& goal, const Moment& moment) {
   if (!goal.samples || goal.stop != Stop::kNot || has_open(goal, Role::kVerify)) return false;
-  if (has_unchecked_milestone(goal) && has_open(goal, Role::kWork))
-    return begin_verification(goal, moment, Scope::kHolding);
-  const auto lacks_cause = [](const Requirement& one) { return one.awaits_repair && one.awaits_verdict; };
-  return std::ranges::any_of(goal.requirements, lacks_cause) &&
-         begin_verification(goal, moment, Scope::kAwaiting);
+  // What has broken one requirement may have broken more, and its repair has to know them.
+  const auto lacks_cause = [](const Requirement& one) {
+    return one.awaits_repair && one.awaits_verdict && is_in_force(one);
+  };
+  const bool due = std::ranges::any_of(goal.requirements, lacks_cause) ||
+                   (has_unchecked_milestone(goal) && has_open(goal, Role::kWork));
+  return due && begin_verification(goal, moment, Scope::kHolding);
 }
 
 bool begin_last_checks(Goal& goal, const Moment& moment) {

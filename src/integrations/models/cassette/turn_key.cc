@@ -14,6 +14,7 @@ constexpr std::string_view kRewordedParts[] = {
 // In the briefs of a goal.
 constexpr std::string_view kGoalHeading = "## The goal\n\n";
 constexpr std::string_view kTaskHeading = "\n\n## Your task\n\n";
+constexpr std::string_view kEarlierCheckRule = " at every later merge";
 constexpr std::string_view kGoalRules[] = {"\n\nDo only your part of that goal", "\n\n## Writing checks\n\n"};
 
 // The depth of a canonical request is bounded.
@@ -65,8 +66,12 @@ Value task_and_goal(std::string_view prompt) {
 
 std::string turn_key(std::string_view path, const Value& body, PromptWording wording) {
   for (const std::string_view name : {"messages", "input", "contents"}) {
-    const auto task = text_before(member_at(body, name),
-                                  wording == PromptWording::kEarlier ? kEarlierHeading : kCurrentHeading);
+    auto task = text_before(member_at(body, name),
+                            wording == PromptWording::kEarlier ? kEarlierHeading : kCurrentHeading);
+    if (!task && wording == PromptWording::kEarlier) {
+      task = text_before(member_at(body, name), kCurrentHeading);
+      if (task && task->find(kEarlierCheckRule) == std::string::npos) continue;
+    }
     if (!task) continue;
     const std::int64_t turn = std::ssize(list_at(body, name));
     return request_hash(
