@@ -7,11 +7,12 @@ A page's fenced blocks say by the words behind their fence what they are:
     ```sh needs a key      typed by people only: it needs what a test has not
     ```yaml count.yaml     saved under that name before what follows is typed
 
-Blocks of any other kind are to be read.
+Blocks of any other kind are to be read. After the line `<!-- fresh folder -->`, the examples start again without files or runs.
 """
 import re
+from itertools import groupby
 from pathlib import Path
-from typing import Iterator, NamedTuple
+from typing import Iterable, Iterator, NamedTuple
 
 from harness import ROOT
 
@@ -25,6 +26,7 @@ class Block(NamedTuple):
     language: str
     words: str
     text: str
+    folder: int  # the number of fresh folders before it on its page
 
     @property
     def typed(self) -> bool:
@@ -49,14 +51,19 @@ def blocks(page: Path) -> Iterator[Block]:
     text = re.sub(r"(?ms)^````.*?^````$", lambda quoted: "\n" * quoted[0].count("\n"), text)  # a file that has fences itself
     for found in re.finditer(r"(?m)^```(\w+) ?(.*)\n((?:(?!```).*\n)*)```$", text):
         line = text.count("\n", 0, found.start()) + 1
-        yield Block(f"{page.relative_to(ROOT)}:{line}", found[1], found[2], found[3])
+        yield Block(f"{page.relative_to(ROOT)}:{line}", found[1], found[2], found[3], text.count("\n<!-- fresh folder -->\n", 0, found.start()))
 
 
-def script(page: Path) -> str:
-    """A page as the shell script of somebody who does what it says; empty when nothing of it can be typed here. `read-on` is the
+def scripts(page: Path) -> list[str]:
+    """One shell script for each folder in which the page has something typed."""
+    return [text for _, group in groupby(blocks(page), lambda block: block.folder) if (text := script(group))]
+
+
+def script(group: Iterable[Block]) -> str:
+    """Blocks as the shell script of somebody who does what they say; empty when none of them can be typed here. `read-on` is the
     time that goes by between two blocks."""
     out = []
-    for block in blocks(page):
+    for block in group:
         if block.typed and not block.needs and not block.leaves_this_machine:
             lines = f"if (\n{block.text}); then echo 'this should have failed'; exit 1; fi\n" if block.words == "fails" else block.text
             out.append(f"read-on\necho '@ {block.place}'\n{lines}")

@@ -8,7 +8,6 @@ import subprocess
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 import manual
 from harness import EZ, ROOT, Sandbox, ez, git, make_repository
@@ -61,12 +60,12 @@ class Reader:
         self.box.close()
 
 
-def read(page: Path) -> tuple[float, str]:
+def read(script: str) -> tuple[float, str]:
     """Does what a page says. How long it took, and what went wrong."""
     reader = Reader()
     try:
         begun = time.monotonic()
-        done = reader.type(manual.script(page))
+        done = reader.type(script)
         wrong = "" if done.returncode == 0 else f"status {done.returncode} after:\n{done.stdout[-3000:]}"
         return time.monotonic() - begun, wrong
     finally:
@@ -76,9 +75,9 @@ def read(page: Path) -> tuple[float, str]:
 class Manual(unittest.TestCase):
     def test_pages_do_what_they_say(self):
         only = os.environ.get("EZ_PAGE", "")
-        typed = [page for page in manual.pages() if manual.script(page) and only in str(page)]
+        typed = [(page, script) for page in manual.pages() if only in str(page) for script in manual.scripts(page)]
         with ThreadPoolExecutor(max_workers=2) as two:
-            for page, (seconds, wrong) in zip(typed, two.map(read, typed)):
+            for (page, _), (seconds, wrong) in zip(typed, two.map(read, [script for _, script in typed])):
                 print(f"{page.relative_to(ROOT)}: {seconds:.1f} s", flush=True)
                 with self.subTest(page=str(page.relative_to(ROOT))):
                     if wrong:
