@@ -34,7 +34,7 @@ tasks:
 DISPATCH = {"agent_type": "renderer", "topic": "jobs.render", "replies": "jobs.render.done",
             "cancels": "jobs.render.cancel", "capacity": 20}
 RUNS = 60
-PAGE = ROOT / "docs/messaging/dispatch.md"
+PAGE = ROOT / "docs/messaging/queues.md"
 
 
 def reply_to(task: dict, **more) -> dict:
