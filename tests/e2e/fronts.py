@@ -11,7 +11,7 @@ from pathlib import Path
 from harness import ROOT, wait_until
 
 NAME = "tools.example.test"
-MANUAL = (ROOT / "docs/operate/networks.md").read_text()
+MANUAL = (ROOT / "docs/operate/deploy.md").read_text().partition("### Behind nginx\n")[2]
 
 
 def manual_block(language: str) -> str:

@@ -1,4 +1,4 @@
-"""What months of use leave behind is packed or removed by the rules of docs/operate/retention.md, and nothing else is."""
+"""What months of use leave behind is packed or removed by the rules of docs/operate/deploy.md, and nothing else is."""
 import fcntl
 import json
 import os

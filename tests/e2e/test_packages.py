@@ -44,7 +44,7 @@ else
   test ! -e /etc/apparmor.d/ez-aigent
 fi
 """
-# What docs/operate/packages.md says of them, with systemd.
+# What docs/operate/deploy.md says of them, with systemd.
 LIFE_OF_SERVICES = """
 pid() { systemctl show --value -p MainPID ez-$1; }
 job() {

@@ -59,7 +59,7 @@ class VaultTest(SecretCase):
             raise unittest.SkipTest(str(reason)) from None
         cls.addClassCleanup(cls.remote.stop)
         call = cls.remote.call
-        call("sys/policies/acl/ez", {"policy": re.search(r"```hcl\n(.*?)```", (ROOT / "docs/security/vault.md").read_text(), re.S)[1]})
+        call("sys/policies/acl/ez", {"policy": re.search(r"```hcl\n(.*?)```", (ROOT / "docs/security/secrets.md").read_text(), re.S)[1]})
         for method in ("approle", "jwt", "kubernetes"):
             call("sys/auth/" + method, {"type": method})
         for engine in ("transit", "database"):

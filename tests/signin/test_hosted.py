@@ -1,4 +1,4 @@
-"""The recipes of docs/security/providers.md, as they are written, against the stand-ins of hosted.py."""
+"""The recipes of docs/security/sign-in.md, as they are written, against the stand-ins of hosted.py."""
 import re
 import subprocess
 import unittest
@@ -22,7 +22,7 @@ class Recipes(TeamTest):
         self.provider = kind(self.key)
         self.addCleanup(self.provider.server_close)
         self.addCleanup(self.provider.shutdown)
-        recipe = re.search(rf"(?s)## {heading}\n.*?```yaml\n(.*?)```", (ROOT / "docs/security/providers.md").read_text())[1]
+        recipe = re.search(rf"(?s)## {heading}\n.*?```yaml\n(.*?)```", (ROOT / "docs/security/sign-in.md").read_text())[1]
         recipe, issuers = re.subn(r"issuer: https://[^/\s]+", f"issuer: {self.provider.url}", recipe)
         self.assertEqual(issuers, 1)
         self.recipe = recipe.replace("TENANT_ID", TENANT).replace("PARTNER_ID", PARTNER)
