@@ -54,6 +54,11 @@ FORBIDDEN = [
 # /home/ez is the home folder inside the sandbox, the same everywhere.
 MACHINE_PATH = re.compile(r"(?<![\w.$}~/-])/(work|home|root|Users)/(?!ez\b)[\w.-]+")
 
+RELEASED_LINKS = "tests/tidy/released_links.txt"
+MANUAL_PATH = re.compile(r"(?<![\w/])docs/[a-z]+/[\w-]+\.md(?:#[\w-]+)?")
+# All that is left of a page that has moved. The index need not list it.
+POINTER = re.compile(r"Moved to \[.+\]\(.+\)\.\n")
+
 BINARY = {".png", ".ico", ".woff2", ".gz", ".zst", ".db", ".bin", ".pdf"}
 
 
@@ -312,9 +317,27 @@ def rule_links(tree: Tree) -> Iterator[Finding]:
                     yield Finding(path, number, "link", f"{full} has no heading #{anchor}")
 
 
+def released_links(tree: Tree) -> dict[str, int]:
+    """The links that released versions print, each with its line in the list."""
+    return {line: number for number, line in lines(tree.files.get(RELEASED_LINKS, "")) if line and line[0] != "#"}
+
+
+def rule_manual_paths(tree: Tree) -> Iterator[Finding]:
+    """The pages that released versions print still exist, and so do those that the sources name."""
+    named = [(RELEASED_LINKS, number, link) for link, number in released_links(tree).items()]
+    named += [(path, number, link) for path, text in tree.files.items()
+              if path.startswith("src/") and not is_test(path) and "docs/" in text
+              for number, line in lines(text) for link in MANUAL_PATH.findall(line)]
+    for path, number, link in named:
+        page, _, anchor = link.partition("#")
+        if page not in tree.files or (anchor and anchor not in anchors(tree.files[page])):
+            yield Finding(path, number, "manual-path", f"{link} leads nowhere")
+
+
 def rule_reach(tree: Tree) -> Iterator[Finding]:
     """Each page of the documents is at most two clicks from the README; a folder shows its files."""
     near, pages = {"README.md"}, {path for path in tree.files if re.fullmatch(r"docs/.*\.md", path)}
+    pages -= {link for link in released_links(tree) if POINTER.fullmatch(tree.files.get(link, ""))}
     for _ in range(2):
         for path in [path for path in near if path in tree.files]:
             for target in re.findall(r"\]\(([^)\s#:]+)", tree.files[path]):
@@ -331,7 +354,7 @@ def parents(folder: str) -> Iterator[str]:
 
 
 RULES = [rule_sizes, rule_words, rule_machine_paths, rule_errors, rule_diagram, rule_folders, rule_includes,
-         rule_headers, rule_links, rule_reach]
+         rule_headers, rule_links, rule_manual_paths, rule_reach]
 
 
 def check(root: str) -> list[Finding]:

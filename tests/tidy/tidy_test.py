@@ -117,6 +117,21 @@ class TidyTest(unittest.TestCase):
         far = {"docs/run/a.md": "[b](b.md)\n", "docs/run/b.md": "# B\n"}
         self.assertEqual(self.findings({**start, **far}), [("docs/run/b.md", "reach")])
 
+    def test_released_links_lead_to_a_page_or_a_pointer(self):
+        self.breaks(tidy.RELEASED_LINKS, "docs/run/old.md\n", "manual-path")
+        self.breaks(tidy.RELEASED_LINKS, "docs/ARCHITECTURE.md#absent\n", "manual-path")
+        old = "docs/run/old.md"
+        moved = {"README.md": "[map](docs/ARCHITECTURE.md)\n", old: "Moved to [the map](../ARCHITECTURE.md).\n",
+                 tidy.RELEASED_LINKS: f"# A comment\n{old}\ndocs/ARCHITECTURE.md#the-map\n"}
+        self.assertEqual(self.findings(moved), [])
+        self.assertEqual(self.findings({**moved, old: "Moved to [x](absent.md).\n"}), [(old, "link")])
+        self.assertEqual(self.findings({**moved, old: "# A whole page\n"}), [(old, "reach")])
+        self.assertEqual(self.findings({**moved, tidy.RELEASED_LINKS: ""}), [(old, "reach")])
+
+    def test_sources_name_pages_that_exist(self):
+        self.breaks("src/engine/log/a.cc", 'auto hint = "See docs/run/absent.md.";\n', "manual-path")
+        self.assertEqual(self.findings({"src/engine/log/a.cc": "// docs/errors/INTERNAL.md, https://x.org/docs/a/b.md\n"}), [])
+
     def test_untracked_outputs_do_not_count(self):
         self.assertEqual(self.findings({".gitignore": "/build/\n", "build/a.cc": "// TODO\n"}), [])
 
