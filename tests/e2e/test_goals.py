@@ -86,7 +86,7 @@ class GoalTest(GoalCase):
         goal = self.end("failed")
         self.assertEqual(goal["run"]["error"]["message"], "three plans in a row made no requirement hold; 1 of 2 requirements hold, not B")
         self.assertIn("- State: open\n- Why: task b-2-2-2 failed", self.merged(".ez/requirements.md"))
-        self.agents(plan_1=plans(task("again", "B")), again="echo yes > B", a="exit 1")
+        self.agents(plan_5=plans(task("again", "B")), again="echo yes > B", a="exit 1")
         self.run_id = self.server.call("POST", f"/v1/runs/{self.run_id}/retry", {})["run"]
         self.end()
         self.assertEqual((self.merged("A").strip(), self.merged("B").strip()), ("yes", "yes"))

@@ -171,6 +171,9 @@ class Goals(SdkCase):
         with self.assertRaisesRegex(EzError, "WRONG_STATE: change 2 of r1 is rejected"):
             ez.goals.approve(ez.goals.proposal(run, timeout=PATIENCE))
         self.assertEqual(ez.goals.edit(run, [{"edit": "drop_requirement", "id": "a", "reason": "No"}], preview=True)["lines"], ["- requirement a: a (No)"])
+        ez.api.cancel_run(run)
+        run = ez.goals.retry(run, cost_budget=7)["run"]
+        self.assertEqual((run, ez.goals.get(run)["run"]["budget_microusd"]), ("r2", 7_000_000))
         ez.goals.waive(run, "a", "Seen")
         goal = ez.goals.result(run, timeout=PATIENCE)
         self.assertEqual((goal["run"]["goal"]["met"], [(one["id"], one["state"]) for one in goal["requirements"]]), (True, [("a", "waived")]))

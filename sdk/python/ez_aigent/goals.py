@@ -51,6 +51,15 @@ class Goals:
             pass
         return self.get(run)
 
+    def retry(self, run: str, *, cost_budget: float | None = None, deadline: str | None = None) -> T.Started:
+        """Goes on with a stopped goal in a new run, which keeps its plan and its agents' work. The limits are those of the new run."""
+        body: T.RetryRunBody = {"idempotency_key": str(uuid.uuid4())}
+        if cost_budget is not None:
+            body["cost_budget"] = cost_budget
+        if deadline is not None:
+            body["deadline"] = deadline
+        return cast(T.Started, self._api.retry_run(run, body, repeatable=True))
+
     def change(self, run: str, text: str, *, yes: bool = False) -> T.ChangeGoalAnswer:
         """Asks the planner for a change. A goal that is over goes on in a new run, which the answer names."""
         return self._api.change_goal(run, {"text": text, "yes": yes})

@@ -30,6 +30,12 @@ export class Goals {
     return this.get(run, options);
   }
 
+  /** Goes on with a stopped goal in a new run, which keeps its plan and its agents' work. The limits are those of the new run. */
+  async retry(run: string, limits: Pick<T.RetryRunBody, "cost_budget" | "deadline"> = {}): Promise<T.Started> {
+    const body = { ...limits, idempotency_key: randomUUID() };
+    return (await this.client.api.retryRun(run, body, {}, { repeatable: true })) as T.Started;
+  }
+
   /** Asks the planner for a change. A goal that is over goes on in a new run, which the answer names. */
   change(run: string, text: string, options: { yes?: boolean } = {}): Promise<T.ChangeGoalAnswer> {
     return this.client.api.changeGoal(run, { text, ...options });

@@ -196,7 +196,10 @@ test("a goal starts once, is planned again, changed, edited and waived", slow, a
   await assert.rejects(goals.proposal(run, { change: 3 }), { code: "INVALID_ARGUMENT" });
   const { lines } = await goals.edit(run, [{ edit: "drop_requirement", id: "a", reason: "No" }], { preview: true });
   assert.deepEqual(lines, ["- requirement a: a (No)"]);
-  await goals.waive(run, "a", "Seen");
-  const goal = await goals.result(run);
+  await client.api.cancelRun(run);
+  const { run: next } = await goals.retry(run, { cost_budget: 7 });
+  await goals.waive(next, "a", "Seen");
+  const goal = await goals.result(next);
+  assert.equal(goal.run.budget_microusd, 7_000_000);
   assert.deepEqual([goal.run.goal?.met, goal.requirements.map(({ id, state }) => [id, state])], [true, [["a", "waived"]]]);
 });

@@ -12,9 +12,10 @@ namespace {
 
 // The task whose merge is the head of the run's branch, if its checks have passed.
 const Task* last_checked_merge(const Run& run) {
-  for (std::uint32_t i = 0; i < run.tasks.size() && !run.head.empty(); ++i) {
+  const std::string head = goal_commit(run);  // an earlier run may have merged it
+  for (std::uint32_t i = 0; i < run.tasks.size() && !head.empty(); ++i) {
     const Task& task = run.tasks[i];
-    if (task.get().head == run.head && merge_check_view(task).bool_or("passed", false)) return &task;
+    if (task.get().head == head && merge_check_view(task).bool_or("passed", false)) return &task;
   }
   return nullptr;
 }
@@ -56,7 +57,8 @@ Value::List project_test_evidence(const Run& run) {
   const auto suite = std::ranges::find_if(run.goal->requirements, &goals::Requirement::is_optional);
   if (suite != run.goal->requirements.end() && !suite->verdict.is_null() &&
       std::ranges::none_of(all, is_given) &&
-      (run.head.empty() || suite->verdict.string_or("commit", "") == run.head)) {
+      ((run.head.empty() && run.goal->earlier_runs.empty()) ||
+       suite->verdict.string_or("commit", "") == goal_commit(run))) {
     all.insert(all.begin(), Value::Map{{"command", suite->check},
                                        {"found", false},
                                        {"passed", suite->verdict.bool_or("passed", false)}});

@@ -13,6 +13,7 @@
 #include "core/migration.h"
 #include "orchestration/goal/expansion.h"
 #include "orchestration/goal/reasons.h"
+#include "orchestration/goal/reopening.h"
 #include "orchestration/goal/verification.h"
 
 namespace ez::core {
@@ -65,7 +66,7 @@ goals::Ending ending_of(const Context& context, const Run& run, const Task& task
   ending.outcome = cancelled && stopped ? goals::Outcome::kDropped : goals::Outcome::kFailed;
   ending.code = cancelled ? "TASK_CANCELLED" : detail.error.code;
   ending.message = !cancelled ? detail.error.message
-                   : stopped  ? "the goal has stopped"
+                   : stopped  ? std::string(goals::kStoppedNote)
                               : "cancelled by " + detail.decided_by + " " + detail.comment;
   ending.findings = detail.conflict.empty() ? detail.findings : detail.conflict;
   ending.out_of_money = ending.code == "BUDGET_EXCEEDED" && may_spend_all(run, task);

@@ -4,6 +4,7 @@
 
 #include "core/final_check.h"
 #include "core/ready.h"
+#include "core/take_over.h"
 #include "orchestration/candidate_size.h"
 #include "orchestration/job_workflow.h"
 
@@ -11,8 +12,6 @@ namespace ez::core {
 namespace {
 
 using Place = pb::QueuePlace;
-
-constexpr std::string_view kKeptSession = "ez-session.jsonl";  // docs/formats/session.md
 
 void make_merge_ready(Context& context, Run& run, std::uint32_t index, std::int64_t since_ms) {
   run.tasks.write(index).ready_ms = since_ms;

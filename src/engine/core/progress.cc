@@ -15,6 +15,7 @@
 #include "core/ready.h"
 #include "core/schedule.h"
 #include "core/selection.h"
+#include "core/take_over.h"
 #include "core/variables.h"
 #include "core/waits.h"
 #include "orchestration/retry.h"
@@ -353,6 +354,7 @@ void move(Context& context, Run& run, std::uint32_t index, TaskEvent event) {
 void enqueue(Context& context, Run& run, std::uint32_t index) {
   const orchestration::Task& definition = run.definition_of(run.tasks[index]);
   if (definition.wait) return begin_wait(context, run, index);
+  if (run.goal && take_up_earlier_work(context, run, index)) return;
   if (definition.concurrency && run.tasks[index].get().concurrency_key.empty()) {
     auto key = render(run, &run.tasks[index], definition.concurrency->key, Template::Quoting::kPlain);
     if (!key.ok()) {
@@ -559,6 +561,7 @@ void settle(Context& context, Run& run) {
   }
   if (!is_terminal(run.state)) return;
   close_goal(run);
+  expect_late_sessions(context, run);
   forfeit_allowances(context, run);  // nobody will account for it any more
   run.finished_ms = context.now_ms;
   if (run.error.code == "TASK_TIMEOUT") run.error.message += outage_at_end_text(run);

@@ -143,6 +143,71 @@ Result<std::shared_ptr<const TaskDetail>> decode_detail(const pb::Task& in) {
   return std::shared_ptr<const TaskDetail>(std::move(detail));
 }
 
+void encode_mail(const Mail& mail, pb::Run& out) {
+  for (const Signal& signal : mail.kept) {
+    pb::KeptSignal* slot = out.add_kept_signals();
+    slot->set_name(signal.name);
+    slot->set_payload(signal.payload);
+    slot->set_id(signal.id);
+    slot->set_principal(signal.principal);
+    slot->set_at_ms(signal.at_ms);
+  }
+  for (const SeenSignal& signal : mail.seen) {
+    pb::SeenSignal* slot = out.add_seen_signals();
+    slot->set_id(signal.id);
+    slot->set_hash(signal.hash);
+  }
+}
+
+Cow<Mail> decode_mail(const pb::Run& in) {
+  if (in.kept_signals().empty() && in.seen_signals().empty()) return {};
+  Mail mail;
+  for (const pb::KeptSignal& signal : in.kept_signals()) {
+    mail.kept.push_back({signal.name(), signal.payload(), signal.id(), signal.principal(), signal.at_ms()});
+  }
+  for (const pb::SeenSignal& signal : in.seen_signals()) mail.seen.push_back({signal.id(), signal.hash()});
+  return Cow<Mail>(std::move(mail));
+}
+
+void encode_final_check(const FinalCheck& check, pb::FinalCheckRecord& out) {
+  out.set_commit(check.commit);
+  for (const std::vector<std::string>& keys : check.pending)
+    out.add_pending()->mutable_tasks()->Add(keys.begin(), keys.end());
+  out.set_tries(check.tries);
+  out.set_repairing(check.repairing);
+  out.set_merged_commit(check.merged_commit);
+}
+
+Status decode_final_check(const pb::FinalCheckRecord& in, Run& run) {
+  FinalCheck check{in.commit(), {}, in.tries(), in.repairing(), in.merged_commit()};
+  bool known = check.repairing.empty() || (in.pending_size() > 0 && run.find(check.repairing) != UINT32_MAX);
+  for (const auto& pending : in.pending()) {
+    check.pending.emplace_back(pending.tasks().begin(), pending.tasks().end());
+    known = known && pending.tasks_size() > 0;
+    for (const std::string& key : pending.tasks()) known = known && run.find(key) != UINT32_MAX;
+  }
+  if (!known)
+    return Error(Code::SnapshotDamaged, "the final check of " + to_text(run.id) + " names no tasks");
+  run.final_check = std::make_shared<const FinalCheck>(std::move(check));
+  return {};
+}
+
+void decode_costs(const pb::Run& in, Run& run) {
+  CostTable costs;
+  std::int64_t known = 0;
+  for (const pb::CostRow& row : in.costs()) {
+    known += row.microusd();
+    costs.insert(decode_cost(row));
+  }
+  // Of a version that kept only the sum, which agents had claimed.
+  CostKey key;
+  key.source = CostSource::kAgent;
+  if (run.cost_microusd > known) costs[key].microusd += run.cost_microusd - known;
+  if (!costs.empty()) run.costs = Cow<CostTable>(std::move(costs));
+}
+
+}  // namespace
+
 void encode_task(const Task& task, pb::Task& out) {
   out.set_definition(task.definition);
   out.set_instance(task.instance == kNoInstance ? 0 : task.instance + 1);
@@ -212,71 +277,6 @@ Result<Task> decode_task(const pb::Task& in, const orchestration::Workflow& defi
   }
   return task;
 }
-
-void encode_mail(const Mail& mail, pb::Run& out) {
-  for (const Signal& signal : mail.kept) {
-    pb::KeptSignal* slot = out.add_kept_signals();
-    slot->set_name(signal.name);
-    slot->set_payload(signal.payload);
-    slot->set_id(signal.id);
-    slot->set_principal(signal.principal);
-    slot->set_at_ms(signal.at_ms);
-  }
-  for (const SeenSignal& signal : mail.seen) {
-    pb::SeenSignal* slot = out.add_seen_signals();
-    slot->set_id(signal.id);
-    slot->set_hash(signal.hash);
-  }
-}
-
-Cow<Mail> decode_mail(const pb::Run& in) {
-  if (in.kept_signals().empty() && in.seen_signals().empty()) return {};
-  Mail mail;
-  for (const pb::KeptSignal& signal : in.kept_signals()) {
-    mail.kept.push_back({signal.name(), signal.payload(), signal.id(), signal.principal(), signal.at_ms()});
-  }
-  for (const pb::SeenSignal& signal : in.seen_signals()) mail.seen.push_back({signal.id(), signal.hash()});
-  return Cow<Mail>(std::move(mail));
-}
-
-void encode_final_check(const FinalCheck& check, pb::FinalCheckRecord& out) {
-  out.set_commit(check.commit);
-  for (const std::vector<std::string>& keys : check.pending)
-    out.add_pending()->mutable_tasks()->Add(keys.begin(), keys.end());
-  out.set_tries(check.tries);
-  out.set_repairing(check.repairing);
-  out.set_merged_commit(check.merged_commit);
-}
-
-Status decode_final_check(const pb::FinalCheckRecord& in, Run& run) {
-  FinalCheck check{in.commit(), {}, in.tries(), in.repairing(), in.merged_commit()};
-  bool known = check.repairing.empty() || (in.pending_size() > 0 && run.find(check.repairing) != UINT32_MAX);
-  for (const auto& pending : in.pending()) {
-    check.pending.emplace_back(pending.tasks().begin(), pending.tasks().end());
-    known = known && pending.tasks_size() > 0;
-    for (const std::string& key : pending.tasks()) known = known && run.find(key) != UINT32_MAX;
-  }
-  if (!known)
-    return Error(Code::SnapshotDamaged, "the final check of " + to_text(run.id) + " names no tasks");
-  run.final_check = std::make_shared<const FinalCheck>(std::move(check));
-  return {};
-}
-
-void decode_costs(const pb::Run& in, Run& run) {
-  CostTable costs;
-  std::int64_t known = 0;
-  for (const pb::CostRow& row : in.costs()) {
-    known += row.microusd();
-    costs.insert(decode_cost(row));
-  }
-  // Of a version that kept only the sum, which agents had claimed.
-  CostKey key;
-  key.source = CostSource::kAgent;
-  if (run.cost_microusd > known) costs[key].microusd += run.cost_microusd - known;
-  if (!costs.empty()) run.costs = Cow<CostTable>(std::move(costs));
-}
-
-}  // namespace
 
 void encode_cost(const CostKey& key, const CostSum& sum, pb::CostRow& out) {
   out.set_task(key.task + 1);  // kNoTask becomes 0

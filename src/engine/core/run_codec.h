@@ -10,6 +10,9 @@ namespace ez::core {
 void encode_run(const Run& run, pb::Run& out);
 [[nodiscard]] Result<Run> decode_run(const pb::Run& in, const State& state);
 
+void encode_task(const Task& task, pb::Task& out);
+[[nodiscard]] Result<Task> decode_task(const pb::Task& in, const orchestration::Workflow& definition);
+
 void encode_cost(const CostKey& key, const CostSum& sum, pb::CostRow& out);
 [[nodiscard]] std::pair<CostKey, CostSum> decode_cost(const pb::CostRow& in);
 

@@ -3,6 +3,7 @@
 #include "core/merges.h"
 #include "core/progress.h"
 #include "core/ready.h"
+#include "core/take_over.h"
 #include "core/waits.h"
 
 namespace ez::core {
@@ -62,8 +63,8 @@ void resume_run(Context& context, Run& run) {
 void begin_run(Context& context, Run& run) {
   const auto& tasks = run.definition().tasks;
   for (std::uint32_t i = 0; i < tasks.size(); ++i) {
-    if (tasks[i].dependencies.empty() && run.tasks[i].state == TaskState::kWaiting)
-      context.activate.push_back(i);
+    const bool is_free = takes_over(run) ? run.tasks[i].missing == 0 : tasks[i].dependencies.empty();
+    if (is_free && run.tasks[i].state == TaskState::kWaiting) context.activate.push_back(i);
   }
   if (run.state == RunState::kRunning) return;
   run.state = RunState::kRunning;

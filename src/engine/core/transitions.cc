@@ -18,8 +18,9 @@ constexpr Row kTable[] = {
     {S::kWaiting, E::kThrottle, S::kThrottled},
     {S::kWaiting, E::kEnqueue, S::kReady},
     {S::kWaiting, E::kExpand, S::kExpanded},
-    {S::kWaiting, E::kSucceed, S::kSucceeded},  // seeded from an earlier run
-    {S::kWaiting, E::kFail, S::kFailed},        // its condition or list cannot be evaluated
+    {S::kWaiting, E::kQueueMerge, S::kMergeQueued},  // take_over.h
+    {S::kWaiting, E::kSucceed, S::kSucceeded},       // seeded from an earlier run
+    {S::kWaiting, E::kFail, S::kFailed},             // its condition or list cannot be evaluated
     {S::kWaiting, E::kPause, S::kPaused},
     {S::kWaiting, E::kCancel, S::kCancelled},
 

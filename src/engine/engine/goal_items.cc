@@ -58,7 +58,8 @@ bool must_still_fail(const core::Run& run, goals::Index index, const goals::Step
   for (goals::Index i = 0; i < std::min<std::size_t>(goal.steps.size(), run.tasks.size()); ++i) {
     const goals::Step& step = goal.steps[i];
     if (&step != &asking && std::ranges::count(step.checks, requirement.check_step) != 0 &&
-        run.tasks[i].attempt > 0 && run.tasks[i].get().error.code != "CHECK_REFUSED")
+        (run.tasks[i].attempt > 0 || step.outcome == goals::Outcome::kDone) &&
+        run.tasks[i].get().error.code != "CHECK_REFUSED")
       return false;
   }
   return true;
@@ -84,11 +85,12 @@ Value verify_request(const core::Run& run, const goals::Step& step) {
 
 Value work_request(const core::Run& run, const goals::Step& step, const core::Task& task) {
   const goals::Goal& goal = *run.goal;
+  const std::string head = goal.earlier_runs.empty() ? run.head : core::goal_commit(run);
   Value::List must_fail;
   for (const goals::Index index : step.requirements) {
     const goals::Requirement& requirement = goal.requirements[index];
-    const bool seen = run.head.empty() || requirement.probe.string_or("commit", "") == run.head ||
-                      !task.get().commit.empty();
+    const bool seen =
+        head.empty() || requirement.probe.string_or("commit", "") == head || !task.get().commit.empty();
     if (!seen && must_still_fail(run, index, step))
       must_fail.push_back(Value::Map{{"requirement", requirement.id},
                                      {"script", goals::check_script(requirement)},
@@ -100,7 +102,7 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
     if (!requirement.source.is_null()) files.insert(requirement.source.string_or("file", ""));
   }
   return Value::Map{{"specifications", Value::List(files.begin(), files.end())},
-                    {"commit", run.head},
+                    {"commit", head},
                     {"tests", project_tests_request(run)},
                     {"probed", step.verify.empty()},
                     {"must_fail", std::move(must_fail)}};
@@ -145,6 +147,10 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   EZ_ASSIGN(const std::string description,
             flow.render_prompt(*run.workflow->registered->definition->tasks[0].prompt));
   item.goal.set("description", description);
+  Value::List earlier_runs;
+  for (const goals::EarlierRun& earlier : goal.earlier_runs)
+    earlier_runs.push_back(Value::Map{{"run", earlier.id}, {"traceparent", earlier.traceparent}});
+  if (!earlier_runs.empty()) item.conversation.set("earlier_runs", std::move(earlier_runs));
   item.prompt = goals::brief_of(goal, lease.task, description,
                                 step->role == goals::Role::kPlan ? means_text(run, lease.task) : "");
   return {};

@@ -7,6 +7,7 @@
 
 #include "core/apply.h"
 #include "core/snapshot.h"
+#include "core/take_over.h"
 #include "engine/run_blobs.h"
 #include "engine/schedule_planner.h"
 #include "engine/work_result.h"
@@ -287,6 +288,8 @@ void Kernel::carry_out(const core::pb::Command& command, const log::Record& reco
   note(command);
   for (const auto& run : effects_.finished) {
     ++counters_.runs_finished;
+    if (core::takes_over(*run))
+      listener_.blobs_referenced(to_text(run->id), blobs_of(*run));  // late sessions
     listener_.finished(run, record.index);
   }
   if (!effects_.events.empty()) {
@@ -333,6 +336,8 @@ void Kernel::note(const core::pb::Command& command) {
       return;
     default:
       ++counters_.results_stale;
+      if (std::string late = core::late_session_of(state_, reply.run, Fence{result.fence()}); !late.empty())
+        listener_.blobs_referenced(to_text(reply.run), {std::move(late)});
       return;
   }
   if (result.artifacts_size() == 0 && result.output_blob().empty()) return;

@@ -8,6 +8,9 @@
 #include "core/follow_up_seed.h"
 #include "core/goal_run.h"
 #include "core/merge_line.h"
+#include "core/take_over.h"
+#include "core/trace_ids.h"
+#include "orchestration/goal/reopening.h"
 
 namespace ez::engine {
 
@@ -36,6 +39,7 @@ struct Kept {
   std::uint64_t up_to = UINT64_MAX;  // log index
   std::vector<bool> again;           // by definition; empty: none
   std::set<std::string> keys;        // single instances that are done again
+  orchestration::goals::Wish wish;   // that a goal gets besides; without a text: none
 };
 
 // A follow-up that is done again begins with the same work, session and message.
@@ -49,6 +53,45 @@ void repeat_follow_ups(core::pb::StartRun& command, const core::Run& run) {
     seed.set_output(earlier->output);
     add_seed_artifacts(seed, earlier->artifacts);
   }
+}
+
+core::goals::Goal reopened_goal(const core::Run& run, bool has_new_wish) {
+  constexpr std::size_t kMaxEarlierRuns = 20;
+  std::vector<core::goals::Index> starved;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (run.tasks[i].get().error.code == "BUDGET_EXCEEDED") starved.push_back(i);
+  }
+  core::goals::Goal goal = core::goals::reopened(*run.goal, starved, has_new_wish);
+  // The numbers that an imported run has kept are those of other runs here.
+  if (!run.resumed_from.valid()) goal.earlier_runs.clear();
+  if (goal.earlier_runs.size() >= kMaxEarlierRuns) goal.earlier_runs.erase(goal.earlier_runs.begin());
+  goal.earlier_runs.push_back({to_text(run.id), traceparent_text(core::run_context(run))});
+  goal.earlier_microusd += run.cost_microusd;
+  // No commit means the start of the run, which is another one from now on.
+  for (core::goals::Requirement& requirement : goal.requirements) {
+    if (requirement.base.empty()) requirement.base = run.start_commit;
+    for (Value* seen : {&requirement.probe, &requirement.verdict}) {
+      if (seen->is_map() && seen->string_or("commit", "").empty()) seen->set("commit", run.start_commit);
+    }
+  }
+  for (core::goals::Step& step : goal.steps) {
+    if (step.role == core::goals::Role::kCheck && step.commit.empty()) step.commit = run.start_commit;
+  }
+  return goal;
+}
+
+// All of a goal that has stopped, if a command has room for that; otherwise its requirements.
+void add_earlier_goal(core::pb::StartRun& command, const core::Run& run, const core::goals::Wish& wish) {
+  constexpr std::size_t kMaxGoalBytes = JsonLimits().max_bytes / 8 * 7;  // edits may be added
+  constexpr std::size_t kMaxTakeOverBytes = 32 * 1024 * 1024;
+  if (core::is_terminal(run.state) && core::goals::is_worth_reopening(*run.goal)) {
+    const core::goals::Goal goal = reopened_goal(run, !wish.text.empty());
+    command.set_goal(to_json(core::goals::whole_continuation(goal, wish)));
+    core::add_task_records(command, run, goal);
+    if (command.goal().size() <= kMaxGoalBytes && command.ByteSizeLong() <= kMaxTakeOverBytes) return;
+    command.clear_seeds();
+  }
+  command.set_goal(to_json(core::goals::continuation(*run.goal, wish)));
 }
 
 core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
@@ -68,7 +111,7 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
   }
   if (run.goal) {
     const std::string head = core::moment_of(run, 0).head;
-    command.set_goal(to_json(orchestration::goals::continuation(*run.goal, {})));
+    add_earlier_goal(command, run, keep.wish);
     command.set_resume_base(head.empty() ? run.base : head);
     command.set_start_commit(head);
     return command;
@@ -138,6 +181,12 @@ Result<core::pb::StartRun> resume_command(const core::Run& run, const std::strin
 }
 
 core::pb::StartRun continue_command(const core::Run& run) { return new_run(run, Kept{}); }
+
+core::pb::StartRun continue_command(const core::Run& run, const orchestration::goals::Wish& wish) {
+  Kept keep;
+  keep.wish = wish;
+  return new_run(run, keep);
+}
 
 Result<core::pb::StartRun> restart_command(const core::Run& run, const std::vector<std::string>& tasks,
                                            bool redo) {

@@ -7,6 +7,7 @@
 #include "base/result.h"
 #include "core/command.pb.h"
 #include "core/state.h"
+#include "orchestration/goal/goal.h"
 
 namespace ez::engine {
 
@@ -30,5 +31,8 @@ void add_seed_artifacts(core::pb::SeedTask& seed, const std::vector<core::Artifa
 // The StartRun command for a run that takes over whatever is complete of `run`, live or not: what an import
 // of a live run does.
 [[nodiscard]] core::pb::StartRun continue_command(const core::Run& run);
+// The same for a goal, which gets one more wish.
+[[nodiscard]] core::pb::StartRun continue_command(const core::Run& run,
+                                                  const orchestration::goals::Wish& wish);
 
 }  // namespace ez::engine

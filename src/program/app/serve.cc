@@ -17,6 +17,7 @@
 #include "app/agent_command.h"
 #include "app/ask_state.h"
 #include "app/idle_watch.h"
+#include "app/revived_runs.h"
 #include "app/served_types.h"
 #include "app/shell_workers.h"
 #include "backup/command.h"
@@ -280,6 +281,7 @@ class Running final : public serving::Role {
     retain_runs_ = options.retain_runs;
     forges_.team().start(url_, [this](std::string_view url) { return previews_->settings().serves(url); });
     if (options.agents != 0) EZ_TRY(start_agent(options));
+    if (!leadership_) EZ_TRY(name_revived_runs(options));
     if (leadership_) {
       leadership_->start(*engine_, *stores_.blobs);
     } else {
@@ -420,6 +422,14 @@ class Running final : public serving::Role {
       notice_ =
           shells_->start(options, *engine_, models_->gateway(), std::bind_front(named_agent_command, url_));
     agent_ = std::make_unique<healing::ChildAgent>(agent_command(options, url_));
+    return {};
+  }
+
+  Status name_revived_runs(const config::ServeOptions& options) {
+    EZ_ASSIGN(const std::string text, ask_state<std::string>(*engine_, &revived_runs_text));
+    notice_ += text;
+    if (options.report_fd < 0 && ::isatty(STDERR_FILENO) == 1)
+      (void)!::write(STDERR_FILENO, text.data(), text.size());
     return {};
   }
 

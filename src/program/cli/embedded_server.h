@@ -48,4 +48,8 @@ void end_own_server(const StartedServer& server, Api* api, const EndOfServer& en
 // Asks the process to stop and waits until it is gone. SERVER_BUSY when it is not gone in time.
 [[nodiscard]] Status stop_server(std::int64_t pid);
 
+// A server holds the directory's lock for a while before and after it can be found. Waits until the lock is
+// free or a server is found. DATA_DIR_LOCKED when neither happens in time.
+[[nodiscard]] Status await_data_directory(const std::string& data);
+
 }  // namespace ez::cli

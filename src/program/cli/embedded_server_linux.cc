@@ -18,6 +18,7 @@
 #include "base/own_program.h"
 #include "cli/background_child.h"
 #include "cli/server_file.h"
+#include "log/disk_posix.h"
 
 namespace ez::cli {
 namespace {
@@ -28,6 +29,7 @@ constexpr milliseconds kStartWait{60'000};  // a long log is replayed first
 constexpr milliseconds kLookAgain{50};
 constexpr milliseconds kStartAgain{2'000};
 constexpr milliseconds kStopWait{60'000};
+constexpr milliseconds kLockWait{15'000};
 constexpr std::size_t kMaxReport = 64 * 1024;
 
 // The line that the server writes to its report descriptor; empty when it died before.
@@ -154,6 +156,18 @@ void end_own_server(const StartedServer& server, Api* api, const EndOfServer& en
     return end.say("The server goes on at " + server.url + "; `ez down --data " + end.data + "` stops it.");
   const Status stopped = stop_server(server.pid);
   if (!stopped.ok()) end.say("ez: " + stopped.error().to_string());
+}
+
+Status await_data_directory(const std::string& data) {
+  const auto until = std::chrono::steady_clock::now() + kLockWait;
+  while (true) {
+    if (const auto found = find_server(data); found.ok() && *found) return {};
+    auto lock = log::posix_disk().lock_existing(data + "/log/LOCK");
+    if (lock.ok()) lock = log::posix_disk().lock_existing(data + "/queue/LOCK");
+    if (lock.ok() || lock.error().code() != Code::DataDirLocked) return {};
+    if (std::chrono::steady_clock::now() >= until) return lock.error();
+    std::this_thread::sleep_for(kLookAgain);
+  }
 }
 
 Status stop_server(std::int64_t pid) {

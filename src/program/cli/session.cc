@@ -165,6 +165,7 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments,
   if (when_idle != WhenIdle::kRead) {
     EZ_ASSIGN(started_, start_server(data, agent_types, shown));
     err << started_.notice;
+    reads_data_ = false;
     EZ_ASSIGN(found, endpoint(arguments));
     return connect(*found, {agent_types, shown});
   }

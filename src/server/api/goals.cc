@@ -109,14 +109,21 @@ Status show_handover(Context& context, Request& request, const DeferredPtr& answ
 }
 
 // A goal that is over goes on in a new run.
-Result<core::pb::Command> continuing(const Deferred& answer, const core::Run& run, const Value& earlier) {
+struct Continuing {
+  core::pb::Command command;
+  Value earlier;     // its `goal`
+  goals::Goal goal;  // as the new run will have it
+};
+
+Result<Continuing> continuing(const Deferred& answer, const core::Run& run, const goals::Wish& wish) {
   EZ_TRY(answer.permit(Permission::kRunStart, run.workflow->namespace_name,
                        security::Object{run.definition().name, answer.principal()}));
-  core::pb::Command command;
-  *command.mutable_start_run() = engine::continue_command(run);
-  command.mutable_start_run()->set_goal(to_json(earlier));
-  command.mutable_start_run()->set_principal(answer.principal());
-  return command;
+  Continuing next;
+  core::pb::StartRun& start = *next.command.mutable_start_run() = engine::continue_command(run, wish);
+  start.set_principal(answer.principal());
+  EZ_ASSIGN(next.earlier, parse_json(start.goal()));
+  EZ_ASSIGN(next.goal, goals::start_goal(*run.workflow->registered->definition, next.earlier, {}));
+  return next;
 }
 
 Status propose_wish(Context& context, const DeferredPtr& answer, const core::Run& run,
@@ -124,9 +131,9 @@ Status propose_wish(Context& context, const DeferredPtr& answer, const core::Run
   core::pb::Command command;
   std::size_t number = 0;
   if (core::is_terminal(run.state)) {
-    const Value earlier = goals::continuation(*run.goal, wish);
-    number = earlier.find("wishes")->as_list().size() + (earlier.bool_or("complete", false) ? 0 : 1);
-    EZ_ASSIGN(command, continuing(*answer, run, earlier));
+    EZ_ASSIGN(Continuing next, continuing(*answer, run, wish));
+    number = next.goal.wishes.size();
+    command = std::move(next.command);
   } else {
     core::pb::ChangeGoal& change = *command.mutable_change_goal();
     change.set_run(run.id.value);
@@ -176,12 +183,13 @@ Status propose_edits(Context& context, const DeferredPtr& answer, const core::Ru
   core::pb::Command command;
   goals::Goal tried = *run.goal;
   if (core::is_terminal(run.state)) {
-    Value earlier = goals::continuation(*run.goal, {});
-    EZ_ASSIGN(tried, goals::start_goal(*run.workflow->registered->definition, earlier, {}));
-    earlier.set("edits", given.edits);
-    earlier.set("reason", given.reason);
-    earlier.set("by", answer->principal());
-    EZ_ASSIGN(command, continuing(*answer, run, earlier));
+    EZ_ASSIGN(Continuing next, continuing(*answer, run, {}));
+    tried = std::move(next.goal);
+    next.earlier.set("edits", given.edits);
+    next.earlier.set("reason", given.reason);
+    next.earlier.set("by", answer->principal());
+    command = std::move(next.command);
+    command.mutable_start_run()->set_goal(to_json(next.earlier));
   } else {
     core::pb::ChangeGoal& change = *command.mutable_change_goal();
     change.set_run(run.id.value);

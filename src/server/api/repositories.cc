@@ -16,6 +16,7 @@
 #include "git/remote/served_repository.h"
 #include "git/workspace/linked_content.h"
 #include "git/workspace/spool.h"
+#include "orchestration/goal/goal.h"
 #include "orchestration/review_job.h"
 #include "security/confinement.h"
 #include "security/lease_keys.h"
@@ -49,9 +50,12 @@ agents::RunRepository repository_of_run(const core::Run& run) {
 }
 
 // An attempt that is cancelled may still leave its work on its branch; a merge may not go on.
-Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fence) {
+// `ended`: the lease's run, where that is no longer live.
+Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fence, const core::Run* ended) {
   const auto found = state.leases.find(fence);
-  const core::Run* run = found == state.leases.end() ? nullptr : state.find_run(found->second.run);
+  const core::Run* run = found == state.leases.end() ? nullptr
+                         : ended != nullptr          ? ended
+                                                     : state.find_run(found->second.run);
   if (run == nullptr || (found->second.merge && found->second.cancelled))
     return Error(Code::LeaseStale, "the lease of this key has ended");
   const core::Lease& lease = found->second;
@@ -86,8 +90,25 @@ Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fe
   } else {
     const engine::EarlierWork earlier = engine::earlier_work_of(*run, task);
     out.work.queued_commits = {earlier.commit, earlier.conflicting};
+    for (std::size_t i = 0; run->goal && i < run->goal->earlier_runs.size(); ++i)
+      out.work.earlier_runs.push_back(run->goal->earlier_runs[i].id);
   }
   return out;
+}
+
+// An attempt of a goal that has ended leaves its work for the next run (core/take_over.h).
+void read_repository_lease(engine::Engine& engine, Fence fence,
+                           const std::function<void(Result<RepositoryLease>)>& done) {
+  const auto with_ended = [&engine, fence, done](const Result<Cow<core::Run>>& run) {
+    if (!run.ok()) return done(run.error());
+    engine.read([=](const core::State& later) { done(find_repository_lease(later, fence, &**run)); });
+  };
+  engine.read([&engine, fence, done, with_ended](const core::State& state) {
+    const auto lease = state.leases.find(fence);
+    if (lease != state.leases.end() && state.late_sessions.contains({lease->second.run, lease->second.task}))
+      return engine.find_run(lease->second.run, with_ended);
+    done(find_repository_lease(state, fence, nullptr));
+  });
 }
 
 // `step` answers, unless it fails.
@@ -110,13 +131,14 @@ Status with_repository_lease(Context& context, const Request& request, const Def
   const auto key =
       keys ? keys->read(request.headers.find(protocol::kLeaseKeyHeader).value_or("")) : std::nullopt;
   if (!key) return Error(Code::LeaseStale, "the header Ez-Lease-Key does not have the key of a lease");
-  context.services.engine.read([&context, answer, pool, step, fence = key->fence](const core::State& state) {
-    const auto lease = find_repository_lease(state, fence);
-    if (!lease.ok()) return answer->problem(lease.error());
-    const bool may_fetch = config::is_mirrored(lease->run.repository) ? !lease->began : lease->renews_branch;
-    post_repository_step(context, may_fetch ? &RepositoryServices::fetches : pool, answer,
-                         [step, lease] { return step(*lease); });
-  });
+  read_repository_lease(
+      context.services.engine, key->fence, [=, &context](const Result<RepositoryLease>& lease) {
+        if (!lease.ok()) return answer->problem(lease.error());
+        const bool may_fetch =
+            config::is_mirrored(lease->run.repository) ? !lease->began : lease->renews_branch;
+        post_repository_step(context, may_fetch ? &RepositoryServices::fetches : pool, answer,
+                             [step, lease] { return step(*lease); });
+      });
   return {};
 }
 
@@ -217,9 +239,7 @@ Status upload_pack(Context& context, Request& request, const DeferredPtr& answer
 }
 
 Status confirm_repository_lease(engine::Engine& engine, Fence fence) {
-  const auto ask = [&engine, fence](auto done) {
-    engine.read([fence, done](const core::State& state) { done(find_repository_lease(state, fence)); });
-  };
+  const auto ask = [&engine, fence](auto done) { read_repository_lease(engine, fence, done); };
   EZ_TRY(future_of<RepositoryLease>(ask).get());
   return {};
 }

@@ -236,15 +236,17 @@ Status control_run(Context& context, Request& request, const DeferredPtr& answer
   Fields fields(body);
   const std::string comment = fields.text("comment", kMaxCommentBytes);
   EZ_TRY(fields.done());
-  with_run(context, answer, run, Permission::kRunControl,
-           [&context, answer, run, comment](const Cow<core::Run>& found) {
-             if (!core::is_terminal(found->state))
-               return propose_control(context, answer, run, action, comment);
-             if (action == ControlRun::CANCEL && found->state == core::RunState::kCancelled) {
-               return answer_summary(context, answer, run);  // a repeated cancel
-             }
-             answer->problem(Error(Code::WrongState, over_text(run, found->state)));
-           });
+  with_run(
+      context, answer, run, Permission::kRunControl,
+      [&context, answer, run, comment](const Cow<core::Run>& found) {
+        if (!core::is_terminal(found->state)) return propose_control(context, answer, run, action, comment);
+        if (action == ControlRun::CANCEL && found->state == core::RunState::kCancelled) {
+          return answer_summary(context, answer, run);  // a repeated cancel
+        }
+        const bool can_go_on = action == ControlRun::RESUME && found->state != core::RunState::kSucceeded;
+        answer->problem(Error(Code::WrongState, over_text(run, found->state),
+                              can_go_on ? "`ez retry " + to_text(run) + "` goes on with its work." : ""));
+      });
   return {};
 }
 
@@ -266,6 +268,16 @@ Result<core::pb::StartRun> retry_start(const Context& context, const Deferred& c
   return follow_up_command(context.services, run, retry.tasks, retry.redo, {retry.comment, {}, {}});
 }
 
+Status permit_limits(const Deferred& caller, const core::Run& run, const core::pb::StartRun& asked) {
+  if (asked.has_terms() && !core::is_terminal(run.state)) {
+    return Error(Code::WrongState, to_text(run.id) + " is still live, and keeps its budget and deadline",
+                 "Raise them with `ez budget " + to_text(run.id) + " --add USD --extend TIME`.");
+  }
+  if (!raises_budget(asked, run.definition())) return {};
+  return caller.permit(Permission::kBudgetRaise, run.workflow->namespace_name,
+                       security::Object{object_of(run).workflow, caller.principal()});
+}
+
 // Of a live run: its paused tasks try again. Of a finished one: a new run that keeps what was done.
 Status retry_run(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const RunId run, run_of(request));
@@ -277,25 +289,25 @@ Status retry_run(Context& context, Request& request, const DeferredPtr& answer) 
   const std::string mode = read_restart_mode(fields);
   if (!tasks.empty() && !checkpoint.empty()) fields.fail("tasks", "does not go with checkpoint");
   if (tasks.empty() && !mode.empty()) fields.fail("mode", "has a meaning only together with tasks");
-  core::pb::StartRun keyed;
-  read_idempotency_key(request, fields, keyed);
+  core::pb::StartRun asked;
+  read_idempotency_key(request, fields, asked);
+  read_run_limits(fields, asked);
   EZ_TRY(fields.done());
-  const std::string key = keyed.idempotency_key();
-  with_run(
-      context, answer, run, Permission::kRunControl,
-      [&context, answer, run, comment, checkpoint, tasks, mode, key](const Cow<core::Run>& found) {
-        if (!core::is_terminal(found->state) && checkpoint.empty() && tasks.empty()) {
-          return propose_control(context, answer, run, ControlRun::RETRY, comment);
-        }
-        transfer(context, answer, [=, &context] {
-          auto start = retry_start(context, *answer, *found, {checkpoint, tasks, mode != "keep", comment});
-          if (!start.ok()) return answer->problem(start.error());
-          start->set_idempotency_key(key);
-          start->set_principal(answer->principal());
-          start->set_client(answer->caller().client);
-          propose_start(context, in_callers_shell(answer, answer_start(answer)), std::move(start).value());
-        });
-      });
+  const RunRetry retry{checkpoint, tasks, mode != "keep", comment};
+  with_run(context, answer, run, Permission::kRunControl, [=, &context](const Cow<core::Run>& found) {
+    if (const Status may = permit_limits(*answer, *found, asked); !may.ok())
+      return answer->problem(may.error());
+    if (!core::is_terminal(found->state) && retry.checkpoint.empty() && retry.tasks.empty())
+      return propose_control(context, answer, run, ControlRun::RETRY, retry.comment);
+    transfer(context, answer, [=, &context] {
+      auto start = retry_start(context, *answer, *found, retry);
+      if (!start.ok()) return answer->problem(start.error());
+      start->MergeFrom(asked);
+      start->set_principal(answer->principal());
+      start->set_client(answer->caller().client);
+      propose_start(context, in_callers_shell(answer, answer_start(answer)), std::move(start).value());
+    });
+  });
   return {};
 }
 

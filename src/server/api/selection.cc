@@ -145,6 +145,10 @@ void read_run_terms(Fields& fields, core::pb::StartRun& start) {
       fields.fail("agent", "must be a type that takes prompts, or type/model");
     start.mutable_terms()->set_agent(agent);
   }
+  read_run_limits(fields, start);
+}
+
+void read_run_limits(Fields& fields, core::pb::StartRun& start) {
   if (const Value given = fields.any("cost_budget"); !given.is_null()) {
     const double usd = given.is_int()      ? static_cast<double>(given.as_int())
                        : given.is_double() ? given.as_double()

@@ -10,6 +10,8 @@ void add_selection_routes(Router& router, Context& context);
 
 // `optimizer`, `agent`, `cost_budget` and `deadline`.
 void read_run_terms(Fields& fields, core::pb::StartRun& start);
+// Only `cost_budget` and `deadline`.
+void read_run_limits(Fields& fields, core::pb::StartRun& start);
 // Whether they allow more than the workflow does.
 [[nodiscard]] bool raises_budget(const core::pb::StartRun& start, const orchestration::Workflow& workflow);
 

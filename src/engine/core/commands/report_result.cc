@@ -3,6 +3,7 @@
 #include "core/budget.h"
 #include "core/commands/command.h"
 #include "core/limit_stop.h"
+#include "core/take_over.h"
 
 namespace ez::core {
 
@@ -32,6 +33,7 @@ void apply_report_result(Context& context, const pb::ReportResult& command) {
                                                                  : agent->second.failed);
   }
   if (lease.cancelled) {
+    keep_late_session(state, lease, command);
     state.remove_lease(fence);
     context.effects.ended.push_back(fence);
     reply.result = Reply::Result::kStale;

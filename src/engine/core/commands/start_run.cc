@@ -9,6 +9,7 @@
 #include "core/run_plan.h"
 #include "core/spending.h"
 #include "core/start.h"
+#include "core/take_over.h"
 #include "core/variables.h"
 #include "orchestration/file/parse.h"
 
@@ -195,7 +196,7 @@ void launch_run(Context& context, Run draft, std::int64_t deadline_ms) {
   intern_goal_classes(state, draft);
   if (draft.goal) plan_run(state, draft, terms_of(draft));
   const auto& tasks = draft.definition().tasks;
-  for (std::uint32_t i = 0; i < tasks.size(); ++i) {
+  for (std::uint32_t i = draft.tasks.size(); i < tasks.size(); ++i) {
     Task task;
     task.definition = i;
     task.missing = static_cast<std::uint32_t>(tasks[i].dependencies.size());
@@ -242,7 +243,12 @@ Status apply_start_run(Context& context, const pb::StartRun& command) {
   }
   Run draft;
   EZ_TRY(prepare(context, command, draft));
-  take_seeds(context, command, draft);
+  if (takes_over(draft)) {
+    EZ_TRY(refuse_second_successor(state, draft.resumed_from));
+    EZ_TRY(take_over_tasks(context, command, draft));
+  } else {
+    take_seeds(context, command, draft);
+  }
   const RunId id = draft.id;
   if (!key.empty()) {
     state.idempotency[key] = {id, context.now_ms, request_hash(command)};

@@ -1,9 +1,8 @@
-#include <algorithm>
-
 #include "base/value_members.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/course.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/reopening.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -12,14 +11,14 @@ std::string agent_name(const AgentNeed& need) {
   return need.model.empty() ? need.type : need.type + "/" + need.model;
 }
 
-}  // namespace
+Value wish_value(const Wish& wish) {
+  return Value::Map{{"text", wish.text}, {"by", wish.by}, {"agreed", wish.agreed}};
+}
 
-Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Moment& moment) {
+Result<Goal> goal_of_plan(const Workflow& workflow, const Value& earlier, const Moment& moment) {
   const Value& rules = workflow.goal;
   const Value& given = earlier.is_null() ? rules : earlier;
   Goal goal;
-  goal.due = true;
-  goal.samples = moment.long_goal;
   goal.planner = agent_name(workflow.tasks[0].agent);
   goal.publishes = !workflow.publish.is_null();
   if (const Value& agents = member_at(rules, "agents"); agents.is_list()) {
@@ -34,42 +33,50 @@ Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Mo
   const bool complete = given.bool_or("complete", false) && !lines.empty();
   if (!lines.empty())
     add_change(goal, {moment.now_ms, "", "the goal was started with these", "", std::move(lines)});
+  if (complete) return goal;
+  Wish& description = goal.wishes.emplace_back();
+  description.first = true;
+  description.agreed = !rules.bool_or("approve", false);
+  return goal;
+}
+
+}  // namespace
+
+Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Moment& moment) {
+  const Value* whole = moment.long_goal ? earlier.find("goal") : nullptr;
+  EZ_ASSIGN(Goal goal, whole != nullptr ? goal_of(*whole) : goal_of_plan(workflow, earlier, moment));
+  goal.due = true;
+  goal.samples = moment.long_goal;
   if (const Value* edits = earlier.find("edits")) {
     EZ_TRY(edit_by_hand(goal, *edits, std::string(earlier.string_or("by", "")),
                         std::string(earlier.string_or("reason", "")), moment));
   }
-  Wish wish;
-  wish.first = true;
-  wish.agreed = !rules.bool_or("approve", false);
-  if (!complete) goal.wishes.push_back(wish);
-  const Value& wishes = member_at(earlier, "wishes");
-  for (std::size_t i = 0; wishes.is_list() && i < wishes.as_list().size(); ++i) {
-    wish.text = wishes.as_list()[i].string_or("text", "");
-    wish.by = wishes.as_list()[i].string_or("by", "");
-    wish.agreed = wishes.as_list()[i].bool_or("agreed", false);
-    goal.wishes.push_back(wish);
+  for (const Value& given : list_at(earlier, "wishes")) {
+    Wish& wish = goal.wishes.emplace_back();
+    wish.first = true;
+    wish.text = given.string_or("text", "");
+    wish.by = given.string_or("by", "");
+    wish.agreed = given.bool_or("agreed", false);
   }
   return goal;
 }
 
 Value continuation(const Goal& goal, const Wish& wish) {
-  const auto is_unplanned_description = [](const Wish& one) {
-    return one.text.empty() && one.state != WishState::kAccepted;
-  };
   Value::List wishes;
-  const auto carry = [&wishes](const Wish& one) {
-    if (!one.text.empty())
-      wishes.push_back(Value::Map{{"text", one.text}, {"by", one.by}, {"agreed", one.agreed}});
-  };
+  bool complete = true;
   for (const Wish& one : goal.wishes) {
-    const bool retried = one.first && one.state == WishState::kFailed && wish.text.empty();
-    const bool open = one.state == WishState::kPending || one.state == WishState::kProposed;
-    if ((open || retried) && wishes.size() + 2 < kMaxWishes) carry(one);
+    if (!is_left_to_plan(one, !wish.text.empty())) continue;
+    complete = complete && !one.text.empty();
+    if (!one.text.empty() && wishes.size() + 2 < kMaxWishes) wishes.push_back(wish_value(one));
   }
-  carry(wish);
-  return Value::Map{{"plan", requirement_edits(goal)},
-                    {"complete", std::ranges::none_of(goal.wishes, is_unplanned_description)},
-                    {"wishes", std::move(wishes)}};
+  if (!wish.text.empty()) wishes.push_back(wish_value(wish));
+  return Value::Map{{"plan", requirement_edits(goal)}, {"complete", complete}, {"wishes", std::move(wishes)}};
+}
+
+Value whole_continuation(const Goal& reopened, const Wish& wish) {
+  Value earlier = Value::Map{{"goal", to_value(reopened)}};
+  if (!wish.text.empty()) earlier.set("wishes", Value::List{wish_value(wish)});
+  return earlier;
 }
 
 }  // namespace ez::orchestration::goals

@@ -21,7 +21,7 @@ struct Moment {
 // unplanned, and one more wish unless that has no text.
 [[nodiscard]] Value continuation(const Goal& goal, const Wish& wish);
 // The same with all its steps, as the member `goal` (reopening.h).
-[[nodiscard]] Value whole_continuation(Goal reopened, const Wish& wish);
+[[nodiscard]] Value whole_continuation(const Goal& reopened, const Wish& wish);
 
 // Errors: WRONG_STATE when the goal is ending; PLAN_INVALID, after which `goal` is to be thrown away.
 [[nodiscard]] Status add_wish(Goal& goal, Wish wish);

@@ -55,14 +55,6 @@ void propose(Goal& goal, Wish& wish, const Value& edits, std::vector<std::string
   goal.steps[wish.step].prompt = shortened(message, kMaxMessageBytes);
 }
 
-// The reasons of its round are still to be answered.
-void end_round_without_plan(Goal& goal) {
-  for (const Reason& reason : std::exchange(goal.round, {})) {
-    if (reason.kind != "wish" && reason.kind != "milestone")
-      add_reason(goal, reason.kind, reason.task, reason.text);
-  }
-}
-
 void reopen_wish(Goal& goal, Wish& wish, const std::string& note) {
   wish.state = WishState::kPending;
   wish.step = kNone;
@@ -101,16 +93,27 @@ Result<TriedPlan> try_plan(const Goal& goal, Index planner, const Value& edits, 
   return tried;
 }
 
+void end_round_without_plan(Goal& goal) {
+  for (const Reason& reason : std::exchange(goal.round, {})) {
+    if (reason.kind != "wish" && reason.kind != "milestone")
+      add_reason(goal, reason.kind, reason.task, reason.text);
+  }
+}
+
 void begin_round(Goal& goal, Wish* wish) {
-  ++goal.rounds;
-  ++goal.quiet_rounds;
-  goal.round = std::exchange(goal.reasons, {});
   const bool first = wish != nullptr && wish->first;
   const Index index = add_own_step(goal, Role::kPlan,
                                    first             ? "Plan"
                                    : wish != nullptr ? "Plan the change"
                                                      : "Plan again");
   goal.steps[index].agent = goal.planner;
+  open_round(goal, index, wish);
+}
+
+void open_round(Goal& goal, Index index, Wish* wish) {
+  ++goal.rounds;
+  ++goal.quiet_rounds;
+  goal.round = std::exchange(goal.reasons, {});
   if (wish == nullptr) return;
   wish->step = index;
   goal.steps[index].questions = std::max<std::int64_t>(kMaxQuestions - wish->asked, 0);
@@ -121,7 +124,9 @@ void begin_round(Goal& goal, Wish* wish) {
 
 void end_plan(Goal& goal, Index index, const Ending& ending, const Moment& moment) {
   if (Wish* wish = wish_at(goal, index)) wish->asked += ending.questions;
-  if (ending.outcome != Outcome::kDone || goal.stop != Stop::kNot) return fail_round(goal, index, ending);
+  // A plan that comes after the stop is paid for, and the next run carries it out.
+  const bool is_late = goal.stop != Stop::kNot && !moment.long_goal;
+  if (ending.outcome != Outcome::kDone || is_late) return fail_round(goal, index, ending);
   const Value& edits = member_at(ending.output, "edits");
   auto tried = try_plan(goal, index, edits, moment);
   if (!tried.ok()) return fail_round(goal, index, ending);  // judge_output() lets none such through
@@ -141,7 +146,8 @@ void end_approval(Goal& goal, Index index, const Ending& ending, const Moment& m
     take_plan(goal, index, std::move(*tried), std::string(wish->summary), moment);
     goal.changes.back().by = ending.by;
   } else if (ending.outcome == Outcome::kDropped) {
-    reopen_wish(goal, *wish, std::string(wish->note));  // the goal has stopped, and nobody has said no
+    // The goal has stopped, and nobody has said no. The next run asks about the same plan.
+    if (!moment.long_goal) reopen_wish(goal, *wish, std::string(wish->note));
   } else if (ending.code == "REJECTED" && !ending.comment.empty()) {
     reopen_wish(goal, *wish,
                 "The person did not take your last plan, and says: " + ending.comment +

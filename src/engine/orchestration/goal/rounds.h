@@ -12,6 +12,10 @@ struct TriedPlan {
 
 Result<TriedPlan> try_plan(const Goal& goal, Index planner, const Value& edits, const Moment& moment);
 void begin_round(Goal& goal, Wish* wish);
+// The same for a step that exists.
+void open_round(Goal& goal, Index index, Wish* wish);
+// The reasons of the round are still to be answered.
+void end_round_without_plan(Goal& goal);
 void end_plan(Goal& goal, Index index, const Ending& ending, const Moment& moment);
 void end_approval(Goal& goal, Index index, const Ending& ending, const Moment& moment);
 bool needs_planner(const Goal& goal);

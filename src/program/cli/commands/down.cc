@@ -7,6 +7,8 @@ namespace {
 
 Result<int> run_down(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
+  if (const Status settled = await_data_directory(data); !settled.ok())
+    session.err << settled.error().message() << ".\n";
   EZ_ASSIGN(const auto found, find_server(data));
   if (!found) {
     session.out << "No server runs on " << data << ".\n";

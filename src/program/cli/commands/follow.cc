@@ -7,16 +7,19 @@
 namespace ez::cli {
 namespace {
 
+// A run that is not over needs a server.
+Result<std::unique_ptr<Api>> connect_to_follow(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(auto api, session.connect(arguments));
+  if (!session.reads_data()) return api;
+  EZ_ASSIGN(const Value view, api->get(run_target(arguments.text("RUN"), "?tasks=false")));
+  if (is_over(view.string_or("state", ""))) return api;
+  api.reset();
+  session.when_idle = WhenIdle::kStart;
+  return session.connect(arguments);
+}
+
 Result<int> run_follow(Session& session, const Arguments& arguments) {
-  EZ_ASSIGN(const auto api, session.connect(arguments));
-  if (session.reads_data()) {
-    EZ_ASSIGN(const Value view, api->get(run_target(arguments.text("RUN"), "?tasks=false")));
-    if (!is_over(view.string_or("state", ""))) {
-      return Error(Code::ServerUnreachable,
-                   "run " + arguments.text("RUN") + " is not over, and no server runs",
-                   "`ez up` goes on with it; `ez show " + arguments.text("RUN") + "` shows how it was left.");
-    }
-  }
+  EZ_ASSIGN(const auto api, connect_to_follow(session, arguments));
   EZ_ASSIGN(const Followed end, follow_run(session, *api, arguments.text("RUN"), follow_choice(arguments)));
   if (end.interrupted) return kExitInterrupted;
   return end.state == "succeeded" ? kExitOk : kExitNegative;

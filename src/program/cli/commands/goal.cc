@@ -7,6 +7,7 @@
 #include "cli/goal_dialogue.h"
 #include "cli/goal_ending.h"
 #include "cli/goal_text.h"
+#include "cli/going_on.h"
 #include "cli/latest_run.h"
 #include "cli/run_picture.h"
 #include "cli/saved_text.h"
@@ -80,13 +81,13 @@ Result<int> change_goal(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const GivenText wish, read_given(arguments.text("TEXT"), orchestration::goals::kMaxWishBytes));
   const bool yes = arguments.has("yes"), json = arguments.has("json");
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_ASSIGN(const Value asked, api->post(run_target(arguments.text("RUN"), "/goal/changes"),
-                                         Value::Map{{"text", wish.text}, {"yes", yes}}));
+  EZ_ASSIGN(const std::string newest, newest_run_of_goal(session, *api, arguments.text("RUN")));
+  EZ_ASSIGN(const Value asked,
+            api->post(run_target(newest, "/goal/changes"), Value::Map{{"text", wish.text}, {"yes", yes}}));
   const std::string run(asked.string_or("run", ""));
   const std::int64_t number = asked.int_or("change", 0);
   if (!json) {
-    if (run != arguments.text("RUN"))
-      session.out << arguments.text("RUN") << " is over; " << run << " goes on from its branch.\n";
+    if (run != newest) session.out << newest << " is over; " << run << " goes on from its branch.\n";
     session.out << "The planner works out the change …" << std::endl;
   }
   while (true) {
@@ -112,13 +113,14 @@ Result<int> waive_requirement(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const Value edit = Value::Map{
       {"edit", "waive_requirement"}, {"id", arguments.text("ID")}, {"reason", arguments.text("REASON")}};
-  EZ_ASSIGN(const Value answer, api->post(run_target(arguments.text("RUN"), "/goal/edits"),
+  EZ_ASSIGN(const std::string newest, newest_run_of_goal(session, *api, arguments.text("RUN")));
+  EZ_ASSIGN(const Value answer, api->post(run_target(newest, "/goal/edits"),
                                           Value::Map{{"edits", Value::List{edit}}, {"reason", "a waiver"}}));
   const std::string run(answer.string_or("run", ""));
-  return session.print_answer(
-      arguments, answer,
-      printable(arguments.text("ID")) + " is waived" +
-          (run == arguments.text("RUN") ? "" : "; " + run + " goes on from that run's branch") + ".\n");
+  return session.print_answer(arguments, answer,
+                              printable(arguments.text("ID")) + " is waived" +
+                                  (run == newest ? "" : "; " + run + " goes on from that run's branch") +
+                                  ".\n");
 }
 
 }  // namespace

@@ -9,8 +9,11 @@
 #include "cli/goal_dialogue.h"
 #include "cli/goal_ending.h"
 #include "cli/goal_files.h"
+#include "cli/going_on.h"
 #include "cli/local_models.h"
 #include "cli/repository.h"
+#include "cli/run_picture.h"
+#include "cli/same_goal.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "config/usual_budget.h"
@@ -80,11 +83,57 @@ Result<int> sum_up_goal(Session& session, const Arguments& given, Api& api, cons
   return view.find("run")->string_or("state", "") == "succeeded" ? kExitOk : kExitNegative;
 }
 
+Result<int> follow_goal(Session& session, const Arguments& given, MadeRun made, const std::string& top) {
+  EZ_ASSIGN(const auto server, session.connect_if_running(given));
+  made.sum_up = [&](Api& api, const std::string& run) { return sum_up_goal(session, given, api, run); };
+  if (!given.has("yes"))
+    made.attend = [&](Api& api, const std::string& run) { return attend_to_goal(session, api, run); };
+  return run_job(session, given, made, top, server && !server->has_own_shell());
+}
+
+// The same command gives a live goal no second budget.
+Result<std::string> continue_same_goal(Session& session, const Arguments& given, Api& api,
+                                       const std::string& id) {
+  EZ_ASSIGN(const Value run, api.get(run_target(id, "?tasks=false")));
+  if (run.string_or("state", "") == "succeeded") return id;
+  const bool takes_limits = is_over(run.string_or("state", "")) || !given.has("TEXT");
+  EZ_ASSIGN(const Value answer, go_on_with(session, api, takes_limits ? given : given.only({"json"}), run));
+  return std::string(answer.string_or("run", ""));
+}
+
+// The goal that goes on in place of a new one. `wanted`: null when there is nothing to start.
+Result<std::optional<MadeRun>> unfinished_goal(Session& session, const Arguments& given,
+                                               const GoalPlace& place,
+                                               const orchestration::Workflow* wanted) {
+  std::optional<MadeRun> made;
+  if (place.is_new || given.has("anew")) return made;
+  EZ_ASSIGN(auto same, find_same_goal(session, given, place.top, given.has("TEXT") ? wanted : nullptr));
+  if (!same) return made;
+  const std::string id = same->run;
+  if (!same->is_live && wanted != nullptr && !has_same_setup(*same, *wanted)) {
+    session.err << "note: " << id
+                << " has stopped unfinished. Its options or files were others, so this is a "
+                << "new goal; `ez retry " << id << "` would keep its work.\n";
+    return made;
+  }
+  if (given.has("TEXT")) {
+    session.err << id << " is the same goal, and " << (same->is_live ? "keeps its options" : "is unfinished")
+                << "; --anew would start another.\n";
+  }
+  made = std::move(same->made);
+  made->start = [&session, &given, id](Api& api) { return continue_same_goal(session, given, api, id); };
+  return made;
+}
+
 Result<int> start_goal(Session& session, const Arguments& given) {
   if (given.has("json") && !given.has("yes"))
     return Error(Code::InvalidArgument, "--json cannot ask for your yes to the plan", "Say --yes as well.");
   GoalPlace place;
   EZ_ASSIGN(jobs::Request request, read_goal_request(given, place));
+  if (!given.has("TEXT") && place.files.empty()) {
+    EZ_ASSIGN(auto latest, unfinished_goal(session, given, place, nullptr));
+    if (latest) return follow_goal(session, given, std::move(*latest), place.top);
+  }
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
   const jobs::Goal& goal = std::get<jobs::Goal>(request.work);
@@ -94,6 +143,12 @@ Result<int> start_goal(Session& session, const Arguments& given) {
   if (request.pull_request) EZ_TRY(prepare_pull_request(place.top, server ? "" : data));
   EZ_ASSIGN(const FoundAgent planner, find_goal_agents(given, data, server.get(), request));
   EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, repository));
+  EZ_ASSIGN(std::string source, job_source(given, job));
+  MadeRun made = made_run_of("ez goal", std::move(source));
+  if (made.file.parsed.ok()) {
+    EZ_ASSIGN(auto same, unfinished_goal(session, given, place, &*made.file.parsed.workflow));
+    if (same) return follow_goal(session, given, std::move(*same), place.top);
+  }
   if (place.is_new) EZ_TRY(make_first_commit(place.top));
 
   const auto say = [&](std::string_view title, const std::string& text) {
@@ -106,12 +161,7 @@ Result<int> start_goal(Session& session, const Arguments& given) {
   say("budget", money_text(request.budget_microusd) + (goal.deadline.empty() ? "" : ", " + goal.deadline));
   for (const std::string& note : job.notes) session.err << "note: " << printable(note) << "\n";
 
-  EZ_ASSIGN(std::string source, job_source(given, job));
-  MadeRun made = made_run_of("ez goal", std::move(source));
-  made.sum_up = [&](Api& api, const std::string& run) { return sum_up_goal(session, given, api, run); };
-  if (!goal.yes)
-    made.attend = [&](Api& api, const std::string& run) { return attend_to_goal(session, api, run); };
-  return run_job(session, given, made, place.top, server && !server->has_own_shell());
+  return follow_goal(session, given, std::move(made), place.top);
 }
 
 }  // namespace
@@ -122,7 +172,7 @@ Command goal_start_command() {
           "  ez goal 'A todo list as a web service, in Node.js without packages' --budget 10\n"
           "  ez goal @SPEC.md --deadline 8h --yes\n"
           "  ez goal @specs/001-search/tasks.md --types claude,gpt --pr\n"
-          "  ez goal                  # goes on with .ez/requirements.md\n",
+          "  ez goal                  # goes on with the unfinished goal, or with .ez/requirements.md\n",
           {{"--budget", "USD", "the most that it may cost (20)"},
            {"--deadline", "TIME", "the longest that it may take, such as 24h"},
            {"--agent", "TYPE", "the agent type, or TYPE/MODEL, that plans (the first that is found)"},
@@ -133,6 +183,7 @@ Command goal_start_command() {
             "hosts that agents reach besides the package registries; `none`: not even those", true},
            {"--verify", "COMMAND", "the project's tests, in place of those that are found"},
            {"-y,--yes", "", "take the defaults of the planner's questions, and its plan"},
+           {"--anew", "", "start it although the same goal is unfinished here"},
            {"--pr", "", "push the branch and open a pull request"},
            {"--with-changes", "", "work on what is not committed too"},
            {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",

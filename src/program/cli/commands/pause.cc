@@ -43,7 +43,16 @@ Result<int> set(Session& session, const Arguments& arguments, const char* verb) 
 }
 
 Result<int> pause(Session& session, const Arguments& arguments) { return set(session, arguments, "pause"); }
-Result<int> resume(Session& session, const Arguments& arguments) { return set(session, arguments, "resume"); }
+// A run whose server had stopped goes on as soon as one runs, and need not be paused.
+Result<int> resume(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const Value other, target(arguments));
+  if (!other.is_null() || Session::endpoint(arguments).ok()) return set(session, arguments, "resume");
+  const std::string id = arguments.text("RUN");
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(const Value run, api->get(run_target(id, "?tasks=false")));
+  if (run.string_or("state", "") != "running") return set(session, arguments, "resume");
+  return session.print_answer(arguments, run, id + " goes on. `ez follow " + id + "` follows it.\n");
+}
 
 std::vector<OptionSpec> options() {
   return {{"--workflow", "W", "a workflow, all its versions; with --namespace, the one there"},

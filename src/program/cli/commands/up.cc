@@ -22,6 +22,7 @@ std::string absolute(const std::string& path) {
 
 // A server that a command left running for its runs makes room, unless it has work in hand.
 Status make_room(Session& session, const std::string& data) {
+  EZ_TRY(await_data_directory(data));
   const auto found = find_server(data);
   if (!found.ok() || !*found) return {};
   const ServerFile& server = **found;

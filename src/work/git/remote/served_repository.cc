@@ -63,6 +63,13 @@ Result<protocol::RepositoryState> ServedRepository::state(bool with_tags) const 
   std::vector<std::string> patterns{"refs/ez/runs/" + origin.run};
   if (work_.merge_commit.empty()) {
     patterns.push_back(found.task_refs() + "*");
+    for (const std::string& earlier : work_.earlier_runs) {
+      // The forms of attempt_branch_name().
+      for (const char* form : {"/", ".tasks/", "-*.tasks/"}) {
+        for (const char* folder : {"refs/heads/ez/", "refs/heads/ez-"})
+          patterns.push_back(folder + earlier + form + work_.task + ".*");
+      }
+    }
   } else {
     EZ_ASSIGN(found.merge_commit, git_.commit_of(work_.merge_commit));
     if (found.merge_commit.empty())

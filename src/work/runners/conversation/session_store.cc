@@ -13,6 +13,7 @@
 #include "base/json.h"
 #include "base/output_file.h"
 #include "base/sha256.h"
+#include "base/value_members.h"
 #include "git/workspace/git.h"
 #include "runners/conversation/session_files.h"
 #include "runners/llm/transcript.h"
@@ -26,8 +27,13 @@ constexpr std::int64_t kMaxLivesOfLease = 20;  // work that kills its worker mus
 constexpr std::size_t kTraceIdEnd = 35;        // in a traceparent
 
 // Runs of one number on different servers differ in their trace.
+std::string session_prefix(std::string_view run, std::string_view traceparent, const std::string& task) {
+  const std::string trace(traceparent.substr(0, kTraceIdEnd));
+  return std::string(run) + "-" + sha256_hex(trace + task).substr(0, 16) + "-";
+}
+
 std::string session_prefix(const protocol::WorkItem& item) {
-  return item.run + "-" + sha256_hex(item.traceparent.substr(0, kTraceIdEnd) + item.task).substr(0, 16) + "-";
+  return session_prefix(item.run, item.traceparent, item.task);
 }
 
 Value read_session_record(const std::string& path) {
@@ -178,8 +184,16 @@ std::optional<KeptSession> SessionStore::find(const protocol::WorkItem& item, bo
   if (own.empty()) return std::nullopt;
   std::optional<KeptSession> newest = read_kept_session(own);
   const std::lock_guard salvaged(salvage_mutex_);
-  for (const Held& each : lock_unused(session_prefix(item))) {
-    auto kept = of_lost_leases ? read_kept_session(each.folder) : std::nullopt;
+  std::vector<Held> unused = lock_unused(session_prefix(item));
+  const std::size_t unwanted = of_lost_leases ? 0 : unused.size();
+  for (const Value& earlier : list_at(item.conversation, "earlier_runs")) {
+    const std::string prefix =
+        session_prefix(earlier.string_or("run", ""), earlier.string_or("traceparent", ""), item.task);
+    for (Held& each : lock_unused(prefix)) unused.push_back(std::move(each));
+  }
+  for (std::size_t i = 0; i < unused.size(); ++i) {
+    const Held& each = unused[i];
+    auto kept = i >= unwanted ? read_kept_session(each.folder) : std::nullopt;
     if (kept && (!newest || kept->state.int_or("attempt", 0) > newest->state.int_or("attempt", 0))) {
       newest = std::move(kept);
       if (!save(item.fence, newest->state, &newest->files).ok()) continue;

@@ -40,7 +40,8 @@ class SessionStore {
   // The transcript in the workspace with that root, from now on; nothing for a lease that was not opened.
   [[nodiscard]] Status make_durable(Fence fence, const std::string& workspace, Transcript& transcript);
 
-  // Of this lease; with `of_lost_leases` otherwise that of an earlier one of its task.
+  // Of this lease; with `of_lost_leases` otherwise that of an earlier one of its task; in any case that of
+  // a run which its goal has taken over.
   [[nodiscard]] std::optional<KeptSession> find(const protocol::WorkItem& item, bool of_lost_leases);
   // With `root` in the state the files are those of that workspace; with `branch` the work is what stands
   // there.

@@ -67,7 +67,8 @@ class SessionRunner final : public Runner {
 
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     request_.emplace(request);
-    const std::optional<KeptSession> kept = find_kept();
+    std::optional<KeptSession> kept = find_kept();
+    if (kept && came_too_late(kept->state)) kept->state.set("end", "interrupted");
     const Value* accepted = item_.conversation.find("last_work");  // and not merged
     const std::string words = kept && goes_on(kept->state) ? restore(*kept)
                               : kept                       ? changes_of(kept->state)
@@ -102,14 +103,19 @@ class SessionRunner final : public Runner {
     EZ_TRY(inner_.work(*request_, response));
     has_worked_ = true;
     keep_summary(place(), member_at(state_, "summary"), response);
+    state_.set("done", true);
+    if (!item_.goal.is_null()) save_in_workspace(nullptr);
     return {};
   }
 
   Result<bool> fix(const RunnerRequest&, RunnerResponse& response, const Error& failure,
                    const std::string& text) override {
     note_summary(response);
+    state_.set("done", false);
     save_in_workspace(nullptr);
-    return inner_.fix(*request_, response, failure, text);
+    Result<bool> fixed = inner_.fix(*request_, response, failure, text);
+    state_.set("done", fixed.ok());
+    return fixed;
   }
 
   void finish(const RunnerRequest& request, RunnerResponse& response) override {
@@ -229,6 +235,19 @@ class SessionRunner final : public Runner {
     return std::move(*there);
   }
 
+  // The work was finished when its run had just ended, so the server does not know it.
+  [[nodiscard]] bool came_too_late(const Value& state) const {
+    return state.string_or("end", "") == "accepted" && item_.conversation.find("earlier_runs") != nullptr &&
+           member_at(item_.conversation, "last_work").string_or("commit", "") !=
+               state.string_or("commit", "");
+  }
+
+  [[nodiscard]] bool needs_only_its_check(const Value& state) const {
+    return !item_.goal.is_null() && state.bool_or("done", false) &&
+           state.string_or("end", "") == "interrupted" && state.string_or("agent", "") == agent() &&
+           state.string_or("boot", boot_of_machine()) == boot_of_machine();
+  }
+
   [[nodiscard]] bool has_landed(const Value& state) const {
     const Workspace& workspace = place().workspace();
     const std::string commit(state.string_or("commit", ""));
@@ -317,6 +336,7 @@ class SessionRunner final : public Runner {
                                    {{"files", name_list(*conflicts)},
                                     {"commit", kept.state.string_or("commit", "").substr(0, 12)}});
     }
+    if (needs_only_its_check(kept.state)) return words;  // any other word would cost a call
     if (kept.state.string_or("base", "") != workspace.start())
       words += "Work of other tasks was merged meanwhile. ";
     // The transcript is synced and the workspace is not, so it may tell of changes that are gone.
