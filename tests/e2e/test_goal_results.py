@@ -21,17 +21,17 @@ class CommandsTest(GoalCase):
         return next(part for part in proof.split("\n\n") if part.startswith(f"requirement {name}:"))
 
     def test_a_goal_that_replaced_a_task_is_explained_drawn_and_proved(self):
-        self.agents(plan_1=self.until("plan") + plans(task("a2", "A", replaces="a")), check_a=writes_check("grep -qx yes A"),
+        self.agents(plan_1=self.until("plan") + plans(task("a2", "A", replaces="a", title="Second try")), check_a=writes_check("grep -qx yes A"),
                     a="exit 1", a2="echo yes > A")
         self.start(complete=True, plan=[requirement("A"), checked("B"), requirement("LOOK"), task("a", "A"), does("b", "B", dependencies=["a"]),
                                         {"edit": "set_aside", "id": "LOOK", "reason": "A matter of taste."}])
         self.wait_for("plan-1", "running")
         self.ez("goal", "waive", self.run_id, "LOOK", "I looked.")
-        self.assertIn("It needs a, which did not succeed, so it waits for the planner", self.ez("why", self.run_id, "b"))
+        self.assertIn('It needs "Build A: The file A says yes", which did not succeed, so it waits for the planner', self.ez("why", self.run_id, "b"))
         self.assertIn("running (0/3 hold)", self.ez("top", "--once"))
         self.release("plan")
         run = self.end()["run"]
-        self.assertIn("The plan has replaced it by a2.", self.ez("why", self.run_id, "a"))
+        self.assertIn('The plan has replaced it by "Second try".', self.ez("why", self.run_id, "a"))
         self.assertRegex(self.ez("graph", self.run_id), r"(?s)● a +replaced +← check-a.*● b +succeeded +← check-b, a2")
         path = [one["task"] for one in json.loads(self.ez("trace", self.run_id, "--json"))["critical_path"]]
         self.assertEqual([name for name in path if name in ("plan-1", "a2", "b", "record-1")], ["plan-1", "a2", "b", "record-1"])

@@ -1,5 +1,6 @@
 // Goals: show one, ask for a change, edit its plan.
 #include "api/context.h"
+#include "api/goal_progress.h"
 #include "api/handover.h"
 #include "base/fields.h"
 #include "base/json.h"
@@ -39,21 +40,6 @@ FleetFacts fleet_facts(const core::State& state) {
   FleetFacts facts{state.experience.efforts, {}};
   for (const auto& [id, agent] : state.agents) facts.slots[agent.type] += agent.capacity;
   return facts;
-}
-
-std::vector<planning::StepProgress> progress_of_steps(const core::Run& run, std::int64_t now_ms) {
-  std::vector<planning::StepProgress> steps(std::min<std::size_t>(run.goal->steps.size(), run.tasks.size()));
-  for (std::uint32_t i = 0; i < steps.size(); ++i) {
-    const core::Task& task = run.tasks[i];
-    const core::TaskEffort effort = core::effort_of(run, i);
-    const bool is_under_way = task.state == core::TaskState::kRunning || core::is_in_merge_queue(task.state);
-    steps[i].spent = {effort.microusd - effort.unconfirmed_microusd,
-                      effort.ms + (is_under_way ? now_ms - task.started_ms : 0)};
-    steps[i].is_sample = task.state == core::TaskState::kSucceeded && task.started_ms != 0 && !task.seeded;
-    if (task.state == core::TaskState::kBackoff)
-      steps[i].wait_ms = std::max<std::int64_t>(task.due_ms - now_ms, 0);
-  }
-  return steps;
 }
 
 Result<Value> view_with_estimates(const Services& services, const core::Run& run, const FleetFacts& fleet) {

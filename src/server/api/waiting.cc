@@ -1,6 +1,7 @@
 // What waits for the caller: the approvals, conflicts, failures and questions on which they may act.
 #include "api/actions.h"
 #include "core/conversation.h"
+#include "core/task_label.h"
 #include "core/view.h"
 
 namespace ez::api {
@@ -73,6 +74,7 @@ struct WaitingPage {
       }
       item.set("run", to_text(run.id));
       item.set("task", run.key_of(run.tasks[task]));
+      if (run.goal) item.set("label", core::task_label(run, task));
       item.set("workflow", run.definition().name);
       item.set("namespace", name_space);
       item.set("started_by", run.principal);
