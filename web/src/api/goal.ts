@@ -7,7 +7,9 @@ export interface Estimate {
   cost_microusd: number;
   cost_low_microusd: number;
   cost_high_microusd: number;
-  duration_ms: number;
+  remaining_ms: number; // with the waits
+  wait_ms: number;
+  from_this_goal: boolean;
   tasks: number;
   unplanned: number; // open requirements without a task
   basis: "history" | "usual";
@@ -21,6 +23,7 @@ export interface Requirement {
   note: string | null;
   optional: boolean;
   set_aside: boolean;
+  being_built?: boolean;
   check: string | null;
   check_rewrites: number;
   seen_to_fail: { task: string; written_by: string | null; commit: string; held_before: boolean } | null;
@@ -37,8 +40,9 @@ export interface Milestone {
 }
 export interface GoalTask {
   id: string;
-  role: "plan" | "approve" | "check" | "work" | "verify" | "record";
+  role: "plan" | "approve" | "check" | "work" | "verify" | "record" | "sync";
   title: string | null;
+  label: string;
   state: TaskState;
   outcome: "open" | "done" | "failed" | "dropped";
   blocked: boolean;
@@ -79,6 +83,13 @@ export interface Goal {
   milestones: Milestone[];
   tasks: GoalTask[];
   changes: GoalChange[];
-  history: { at: string; by: string | null; why: string | null; summary: string | null; lines: string[] }[];
+  history: { at: string; by: string | null; label: string | null; summary: string | null; lines: string[] }[];
   estimate: Estimate;
+  earlier_cost_microusd?: number;
+}
+export interface Handover {
+  has_product: boolean;
+  branch_is_behind: boolean;
+  merge: { state: "fast_forward" | "clean" | "conflicts" | "applied" | "checked_out" } | null;
+  notes: string[];
 }

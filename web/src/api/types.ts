@@ -40,6 +40,21 @@ export interface PullRequest {
   state: "open" | "merged" | "closed";
 }
 
+// Trouble outside the work, for which a run waits or has waited.
+export interface Outage {
+  cause: string;
+  what: string; // completes "waits for"
+  message: string;
+  since: string;
+  ended_at: string | null;
+  waited_ms: number;
+  until: string | null; // the next try
+  reset_known: boolean;
+  after_deadline: boolean;
+  needs_person: boolean;
+  text: string;
+}
+
 // In lists, entries of finished runs leave out what only the full record has.
 export interface Run {
   id: string;
@@ -60,6 +75,7 @@ export interface Run {
   duration_ms?: number | null;
   deadline_at?: string | null;
   cost_microusd?: number;
+  unconfirmed_microusd?: number; // a part of the cost
   subscription_microusd?: number;
   budget_microusd?: number | null;
   reserved_microusd?: number;
@@ -75,7 +91,9 @@ export interface Run {
   resumed_from?: string | null;
   concurrency_key?: string | null;
   held_by?: Pause | null;
-  goal?: { requirements: number; holding: number; unmet: number; rounds: number; shortfall: string | null };
+  waiting_for?: Outage[];
+  outages?: Outage[];
+  goal?: { requirements: number; holding: number; unmet: number; rounds: number; stop: string | null; shortfall: string | null };
 }
 export interface Resolution {
   agent_type: string;
@@ -84,7 +102,9 @@ export interface Resolution {
 export interface Task {
   id: string;
   name: string;
+  label?: string; // in a goal
   state: TaskState;
+  waiting_for?: Outage;
   attempt: number;
   max_attempts?: number;
   dependencies: string[];
@@ -344,7 +364,7 @@ export interface AgentQuestion {
   default: string | null;
   due_at: string | null;
 }
-export type Awaited = (Approval | (AgentQuestion & { kind: "question" })) & { run_summary: Run; actions: string[] };
+export type Awaited = (Approval | (AgentQuestion & { kind: "question" })) & { label?: string; run_summary: Run; actions: string[] };
 export interface Trigger {
   name: string;
   topic: string;

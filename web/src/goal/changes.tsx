@@ -40,7 +40,7 @@ function Proposal({ run, change, task }: { run: FullRun; change: GoalChange; tas
         <p class="of"><b>{kind}</b>{change.text !== null && <span class="kind">for “{line(change.text, 200)}”</span>}</p>
         <Markdown text={change.summary ?? ""} />
         <Lines lines={change.lines} />
-        {change.estimate && change.estimate.tasks > 0 && <p class="soft under">Estimate for {estimateText(change.estimate)}{left}</p>}
+        {change.estimate && change.estimate.tasks > 0 && <p class="soft under">Estimate for {estimateText(change.estimate, run)}{left}</p>}
         <details onToggle={(event) => setWhole(event.currentTarget.open)}>
           <summary>Full texts, checks and scripts</summary>
           {whole && <pre tabIndex={0}>{plain((change.edits ?? []).map(wholeText).join("\n\n"))}</pre>}

@@ -2,18 +2,21 @@
 import { path } from "../api/client";
 import type { Goal, Milestone } from "../api/goal";
 import type { FullRun } from "../api/types";
-import { count, line, money, plain } from "../lib/text";
-import { duration } from "../lib/time";
+import { count, line, money, plain, words } from "../lib/text";
 import { isOver } from "../run/actions";
+import { nameOf } from "../run/labels";
+import { WaitedFor } from "../run/waits";
 import { Button, Figure, Lasted, Section, Time } from "../ui/basics";
-import { Marked, State, type Tone } from "../ui/state";
+import { Marked, State, stateOf, type Tone } from "../ui/state";
 import { Table } from "../ui/table";
 import type { Editor } from "./editor";
 import { addMilestone } from "./forms";
-import { estimateText } from "./parts";
+import { estimateText, timeToGo } from "./parts";
+import { standings } from "./requirements";
 
 const SHORT = 300; // characters of a description that is shown whole
 const MOST_NAMED = 4;
+const UNREMARKABLE = ["holds", "open", "dropped", "not_counted"];
 const TONES: Record<Milestone["state"], Tone> = { reached: "good", planned: "idle", sketched: "idle" };
 
 function Description({ text }: { text: string }) {
@@ -21,42 +24,54 @@ function Description({ text }: { text: string }) {
   return <details class="asked"><summary>{line(text.slice(0, SHORT), 140)}</summary><pre tabIndex={0}>{plain(text)}</pre></details>;
 }
 
-// What the agents and ez are at.
-function Now({ run, goal }: { run: FullRun; goal: Goal }) {
-  const active = goal.tasks.filter((task) => task.outcome === "open" && task.state !== "waiting" && task.role !== "approve");
-  if (active.length === 0) return null;
-  const named = active.toSorted((a, b) => Number(b.state === "running") - Number(a.state === "running")).slice(0, MOST_NAMED);
+// What the agents and ez are at; what has not begun comes last.
+function Now({ run }: { run: FullRun }) {
+  const active = run.tasks.filter((task) => task.finished_at === null && !["waiting", "approval", "skipped", "cancelled"].includes(task.state));
+  if (active.length === 0 || isOver(run.state)) return null;
+  const named = active.toSorted((a, b) => Number(b.attempt > 0) - Number(a.attempt > 0)).slice(0, MOST_NAMED);
   return (
-    <p class="facts">
-      <span>Now:</span>
-      {named.map((task) => <span key={task.id} class="with-copy"><State state={task.state} ofTask bare /><a href={path`/runs/${run.id}/tasks/${task.id}`}>{line(task.title ?? task.id, 50)}</a></span>)}
-      {active.length > named.length && <a href={path`/runs/${run.id}/tasks`}>and {active.length - named.length} more</a>}
-    </p>
+    <ul class="now" aria-label="Now">
+      {named.map((task) => <li key={task.id}><State state={stateOf(task)} ofTask /><a href={path`/runs/${run.id}/tasks/${task.id}`}>{line(nameOf(task), 100)}</a></li>)}
+      {active.length > named.length && <li><span /><a class="soft" href={path`/runs/${run.id}/tasks`}>and {active.length - named.length} more</a></li>}
+    </ul>
   );
 }
 
+function requirementsNote(goal: Goal): string {
+  const counts = standings(goal).filter(([word, many]) => many > 0 && !UNREMARKABLE.includes(word));
+  return counts.map(([word, many]) => `${many} ${words(word)}`).join(", ") || count(goal.run.goal?.rounds ?? 0, "planning round");
+}
+
+function spentNote(run: FullRun, goal: Goal): string {
+  return [
+    run.subscription_microusd && `+ ${money(run.subscription_microusd)} list price`, run.budget_microusd ? `of ${money(run.budget_microusd)}` : "no budget",
+    run.unconfirmed_microusd && `${money(run.unconfirmed_microusd)} unconfirmed`, goal.earlier_cost_microusd && `after ${money(goal.earlier_cost_microusd)} in earlier runs`,
+  ].filter(Boolean).join(", ");
+}
+
 export function Overview({ run, goal }: { run: FullRun; goal: Goal }) {
-  const { requirements = 0, holding = 0, unmet = 0, rounds = 0 } = goal.run.goal ?? {};
+  const { requirements = 0, holding = 0, unmet = 0 } = goal.run.goal ?? {};
   const over = isOver(run.state);
   const open = over || goal.estimate.tasks === 0 ? undefined : goal.estimate;
   const left = run.budget_microusd ? run.budget_microusd - (run.cost_microusd ?? 0) - (run.subscription_microusd ?? 0) : Infinity;
   const tight = open !== undefined && open.cost_microusd > left;
-  const waived = requirements - holding - unmet;
+  const late = open !== undefined && Date.now() + open.remaining_ms > Date.parse(run.deadline_at ?? "");
   return (
     <>
       <Description text={goal.description} />
       <div class="figures">
         <Figure name="Requirements that hold" value={requirements === 0 ? "–" : `${holding} of ${requirements}`} href="#requirements" tone={over && unmet > 0 ? "bad" : undefined}
-                note={`${waived > 0 ? `${waived} waived, ` : ""}${count(rounds, "planning round")}`} />
+                note={requirementsNote(goal)} />
         <Figure name="Spent" value={money(run.cost_microusd ?? 0)} href={path`/runs/${run.id}/costs`}
-                note={(run.subscription_microusd ? `+ ${money(run.subscription_microusd)} list price, ` : "") + (run.budget_microusd ? `of ${money(run.budget_microusd)}` : "no budget")} />
+                note={spentNote(run, goal)} />
         <Figure name="Time" value={<Lasted from={run.created_at} to={run.finished_at} />} href={path`/runs/${run.id}/tasks`}
                 note={over ? <>ended <Time at={run.finished_at} /></> : run.deadline_at ? <>deadline <Time at={run.deadline_at} /></> : "no deadline"} />
-        <Figure name="Estimated to come" value={open?.cost_microusd ? money(open.cost_microusd) : "–"} href={path`/runs/${run.id}/plan`} tone={tight ? "ask" : undefined}
-                note={open ? `about ${duration(open.duration_ms)}` : over ? "" : "no task is planned"} />
+        <Figure name="Estimated to come" value={open?.cost_microusd ? money(open.cost_microusd) : "–"} href={path`/runs/${run.id}/plan`} tone={tight || late ? "ask" : undefined}
+                note={open ? timeToGo(open, run) : over ? "" : "no task is planned"} />
       </div>
-      {open && <p class="soft under">Estimate for the open work, {estimateText(open)}{tight && <b class="ask"> Only {money(Math.max(0, left))} of the budget is left.</b>}</p>}
-      <Now run={run} goal={goal} />
+      {open && <p class="soft under">Estimate for the open work, {estimateText(open, run)}{tight && <b class="ask"> Only {money(Math.max(0, left))} of the budget is left.</b>}{late && <b class="ask"> That ends after the deadline.</b>}</p>}
+      <WaitedFor run={run} />
+      <Now run={run} />
     </>
   );
 }

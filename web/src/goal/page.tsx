@@ -5,6 +5,8 @@ import type { Goal } from "../api/goal";
 import type { FullRun } from "../api/types";
 import { useLive } from "../lib/live";
 import type { Waits } from "../pages/waiting";
+import { isOver } from "../run/actions";
+import { PastWaits } from "../run/waits";
 import { Trouble } from "../ui/basics";
 import { AskForChange, Decisions } from "./changes";
 import { useEditor } from "./editor";
@@ -12,6 +14,7 @@ import { History } from "./history";
 import { Milestones, Overview } from "./overview";
 import { Plan } from "./plan";
 import { Requirements } from "./requirements";
+import { Result } from "./result";
 
 export function GoalPage({ run, view, selected, waiting }: { run: FullRun; view: "goal" | "plan"; selected: string; waiting: Waits }) {
   const { data: goal, problem, again } = useLive(`goal ${run.id}`, (signal) => get<Goal>(path`/v1/runs/${run.id}/goal`, {}, signal));
@@ -25,8 +28,10 @@ export function GoalPage({ run, view, selected, waiting }: { run: FullRun; view:
       <Decisions run={run} goal={goal} waiting={waiting} />
       {view === "goal" ? (
         <>
+          {isOver(run.state) && run.head && (run.goal?.holding ?? 0) > 0 && <Result run={run} />}
           <Milestones goal={goal} editor={editor} />
           <Requirements goal={goal} tasks={run.tasks} selected={selected} editor={editor} />
+          <PastWaits run={run} />
           <AskForChange run={run} goal={goal} />
         </>
       ) : (

@@ -2,11 +2,13 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { path } from "../api/client";
-import type { Estimate } from "../api/goal";
+import type { Estimate, Goal } from "../api/goal";
+import type { Run } from "../api/types";
 import { go, withQuery } from "../lib/router";
 import { count, money, plain } from "../lib/text";
 import { duration } from "../lib/time";
 import { perform, type Action } from "../run/actions";
+import { labelOf } from "../run/labels";
 import { Button, Fact } from "../ui/basics";
 import { Icon } from "../ui/icons";
 import { useOffer } from "../ui/offers";
@@ -18,11 +20,17 @@ const TONES: Record<string, string> = { "+": "good", "-": "bad", "~": "ask" };
 // The address of a requirement (view "goal") or of a task of the plan, with the present filters.
 export const within = (run: string, view: "goal" | "plan", id = ""): string => path`/runs/${run}/${view}` + (id === "" ? "" : path`/${id}`) + location.search;
 
-export function estimateText(estimate: Estimate): string {
-  const basis = estimate.basis === "history" ? "by this server's history" : "by usual figures, as this server has no history of such tasks";
+export function timeToGo(estimate: Estimate, { waiting_for = [] }: Run): string {
+  if (waiting_for.some((wait) => !wait.reset_known)) return `about ${duration(estimate.remaining_ms - estimate.wait_ms)} after the wait`;
+  return `about ${duration(estimate.remaining_ms)}${waiting_for.length > 0 ? ", the wait included" : ""}`;
+}
+
+export function estimateText(estimate: Estimate, run: Run): string {
+  const basis = estimate.from_this_goal ? "by this goal's finished tasks"
+    : estimate.basis === "history" ? "by this server's history" : "by usual figures, as this server has no history of such tasks";
   const rest = estimate.unplanned === 0 ? "" : ` It leaves out ${count(estimate.unplanned, "requirement")} without a task.`;
   const cost = estimate.cost_high_microusd === 0 ? "no known cost" : `${money(estimate.cost_low_microusd)} to ${money(estimate.cost_high_microusd)}`;
-  return `${count(estimate.tasks, "task")}: ${cost} and about ${duration(estimate.duration_ms)}, ${basis}.${rest}`;
+  return `${count(estimate.tasks, "task")}: ${cost} and ${timeToGo(estimate, run)}, ${basis}.${rest}`;
 }
 
 // The beginning of a long list, and the button that shows more. The item at `needed` is always shown.
@@ -49,8 +57,8 @@ export function Lines({ lines }: { lines: string[] }) {
   );
 }
 
-export function Links({ run, view, ids }: { run: string; view: "goal" | "plan" | "tasks"; ids: string[] }) {
-  return <span class="links">{ids.map((id) => <a key={id} href={path`/runs/${run}/${view}/${id}`}>{plain(id)}</a>)}</span>;
+export function Links({ goal, view, ids }: { goal: Goal; view: "goal" | "plan" | "tasks"; ids: string[] }) {
+  return <span class="links">{ids.map((id) => <a key={id} href={path`/runs/${goal.run.id}/${view}/${id}`}>{plain(view === "goal" ? id : labelOf(goal.tasks, id))}</a>)}</span>;
 }
 
 export function Text({ name, text, code = false }: { name: string; text: string | null; code?: boolean }) {

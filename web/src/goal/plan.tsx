@@ -31,12 +31,12 @@ function Selected({ goal, task, editor }: { goal: Goal; task: GoalTask; editor: 
     ...(task.outcome === "dropped" ? [] : [editor.action("Add a task after it", "plus", () => addTask(goal, { dependencies: [task.id], milestone: task.milestone }))]),
     ...(changeable ? [editor.action("Drop", "cross", () => dropTask(task), "danger")] : []),
   ];
-  const links = (name: string, view: "goal" | "plan", ids: string[]) => ids.length > 0 && <Fact name={name}><Links run={run} view={view} ids={ids} /></Fact>;
+  const links = (name: string, view: "goal" | "plan", ids: string[]) => ids.length > 0 && <Fact name={name}><Links goal={goal} view={view} ids={ids} /></Fact>;
   const terms = [
     task.agent, task.size, task.review && "reviewed", task.candidates > 1 && `${task.candidates} candidates`,
     task.budget_microusd && `at most ${money(task.budget_microusd)} an attempt`,
   ];
-  const head = <><Standing task={task} /><h3>{line(task.title ?? task.id, 120)}</h3>{task.title && <code class="id">{plain(task.id)}</code>}</>;
+  const head = <><Standing task={task} /><h3>{line(task.label, 120)}</h3><code class="id">{plain(task.id)}</code></>;
   return (
     <Panel name={`Task ${task.id}`} head={head} actions={actions} close={within(run, "plan")}>
       <Text name="Why" text={task.blocked ? "It waits for a task or a check that has failed." : task.note} />
@@ -58,7 +58,7 @@ export function Plan({ run, goal, selected, editor }: { run: FullRun; goal: Goal
   const [outcome, milestone, text] = [query.get("outcome") ?? "", query.get("milestone") ?? "", query.get("text") ?? ""];
   const work = goal.tasks.filter((task) => task.role === "work");
   const found = work.filter((task) => (outcome === "" ? task.outcome !== "dropped" : task.outcome === outcome)
-    && (milestone === "" || task.milestone === milestone) && hasWords(text, task.id, task.title, ...task.requirements));
+    && (milestone === "" || task.milestone === milestone) && hasWords(text, task.id, task.label, ...task.requirements));
   const chosen = work.find((task) => task.id === selected);
   const [shown, more] = useFirst(found, FIRST, found.findIndex((task) => task === chosen));
   const ids = new Set(found.map((task) => task.id));
@@ -85,7 +85,7 @@ export function Plan({ run, goal, selected, editor }: { run: FullRun; goal: Goal
             <tr key={task.id} class={task === chosen ? "selected" : undefined}>
               <td class="whole">
                 <a class="row-link" href={link(task.id)} aria-current={task === chosen ? "true" : undefined}>
-                  <span class="id">{plain(task.id)}</span> {line(task.title ?? (task.prompt ?? task.run ?? "").slice(0, 200), 100)}
+                  {line(task.label, 100)} <span class="id">{plain(task.id)}</span>
                 </a>
                 {task.note && <p class="soft">{line(task.note, 160)}</p>}
               </td>

@@ -16,18 +16,25 @@ import { Choice, hasWords, Links, Panel, Text, useFirst, within } from "./parts"
 
 const FIRST = 50;
 const FEW = 10; // need no filter
-const TONES: Record<Requirement["state"], Tone> = { open: "idle", holds: "good", broken: "bad", cannot_be_checked: "ask", waived: "hold", dropped: "idle" };
+// In the order of a long list: what needs attention comes first.
+const TONES: Record<string, Tone> = {
+  broken: "bad", cannot_be_checked: "ask", set_aside: "ask", being_built: "run", open: "idle", holds: "good", waived: "hold", not_counted: "idle", dropped: "idle",
+};
+const ORDER = Object.keys(TONES);
 
-function Standing({ one }: { one: Requirement }) {
-  if (one.optional && (one.state === "open" || one.state === "cannot_be_checked")) return <Marked tone="idle" word="not counted" />; // until it has held
-  return one.set_aside && one.state === "open" ? <Marked tone="ask" word="set aside" /> : <Marked tone={TONES[one.state]} word={words(one.state)} />;
+function standingOf(one: Requirement): string {
+  if (one.optional && (one.state === "open" || one.state === "cannot_be_checked")) return "not_counted"; // until it has held
+  return one.state !== "open" ? one.state : one.set_aside ? "set_aside" : one.being_built ? "being_built" : "open";
 }
 
-function Evidence({ run, one }: { run: string; one: Requirement }) {
+// How many requirements have each standing.
+export const standings = (goal: Goal): [string, number][] => ORDER.map((name) => [name, goal.requirements.filter((one) => standingOf(one) === name).length]);
+
+function Evidence({ goal, one }: { goal: Goal; one: Requirement }) {
   const { seen_to_fail: first, verdict } = one;
   if (!first && !verdict) return null;
   const where = ({ commit, task }: { commit: string; task: string }) => (
-    <>{commit !== "" && <> on <code>{plain(commit.slice(0, 10))}</code></>}, in <Links run={run} view="tasks" ids={[task]} /></>
+    <>{commit !== "" && <> on <code>{plain(commit.slice(0, 10))}</code></>}, in <Links goal={goal} view="tasks" ids={[task]} /></>
   );
   return (
     <Fact name="Evidence">
@@ -53,9 +60,9 @@ function Selected({ goal, tasks, one, editor }: { goal: Goal; tasks: Task[]; one
       <Text name="Why" text={one.note} />
       <Text name="How to tell" text={one.how} />
       {one.check === null ? <Fact name="Check"><span class="soft">No check has been accepted.</span></Fact> : <Text name="Check" text={one.check} code />}
-      <Evidence run={run} one={one} />
+      <Evidence goal={goal} one={one} />
       {scenarios.length > 0 && <Fact name="Scenarios"><Acceptance scenarios={scenarios} run={run} /></Fact>}
-      {one.tasks.length > 0 && <Fact name="Tasks"><Links run={run} view="plan" ids={one.tasks} /></Fact>}
+      {one.tasks.length > 0 && <Fact name="Tasks"><Links goal={goal} view="plan" ids={one.tasks} /></Fact>}
       {one.source && <Fact name="Source"><code>{plain(one.source.file)}:{one.source.line}</code></Fact>}
     </Panel>
   );
@@ -64,10 +71,11 @@ function Selected({ goal, tasks, one, editor }: { goal: Goal; tasks: Task[]; one
 export function Requirements({ goal, tasks, selected, editor }: { goal: Goal; tasks: Task[]; selected: string; editor: Editor }) {
   const { query } = usePlace();
   const [state, text] = [query.get("state") ?? "", query.get("text") ?? ""];
-  const found = goal.requirements.filter((one) => one.id === selected || ((state === "" || one.state === state) && hasWords(text, one.id, one.text, one.milestone)));
+  const found = goal.requirements.filter((one) => one.id === selected || ((state === "" || standingOf(one) === state) && hasWords(text, one.id, one.text, one.milestone)));
+  if (found.length > FIRST) found.sort((a, b) => ORDER.indexOf(standingOf(a)) - ORDER.indexOf(standingOf(b)));
   const at = found.findIndex((one) => one.id === selected);
   const [shown, more] = useFirst(found, FIRST, at);
-  const states = Object.keys(TONES).map((name): [string, string] => [name, `${words(name)} (${goal.requirements.filter((one) => one.state === name).length})`]);
+  const states = standings(goal).map(([name, many]): [string, string] => [name, `${words(name)} (${many})`]);
   return (
     <Section title="Requirements" aside={editor.allowed && <Button kind="bare" icon="plus" onClick={() => editor.open(addRequirement(goal))}>Add a requirement</Button>}>
       <div id="requirements" tabIndex={-1}>
@@ -89,7 +97,7 @@ export function Requirements({ goal, tasks, selected, editor }: { goal: Goal; ta
                     </a>
                     {one.note && <p class="soft">{line(one.note, 160)}</p>}
                   </td>
-                  <td><Standing one={one} /></td>
+                  <td><Marked tone={TONES[standingOf(one)] ?? "idle"} word={words(standingOf(one))} /></td>
                   <td class="id wide">{plain(one.milestone ?? "")}</td>
                 </tr>
                 {one.id === selected && <tr class="opened"><td colSpan={3}><Selected goal={goal} tasks={tasks} one={one} editor={editor} /></td></tr>}

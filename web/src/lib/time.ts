@@ -31,6 +31,9 @@ export function exact(time: string): string {
   return new Date(time).toLocaleString("en", { dateStyle: "medium", timeStyle: "long" });
 }
 
+// The server's sentences, with their times in the reader's zone.
+export const withLocalTimes = (text: string): string => text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (at) => (Number.isNaN(Date.parse(at)) ? at : exact(at)));
+
 export function startOfToday(): string {
   const now = new Date();
   return new Date(now.getFullYear(), now.getMonth(), now.getDate()).toISOString().replace(/\.\d+Z$/, "Z");

@@ -15,13 +15,15 @@ import { RunReview } from "../review/review";
 import { VerdictHeadline } from "../review/verdict";
 import { Graph } from "../run/graph";
 import { failedItsCheck, FailedTests } from "../run/headline";
+import { labelOf } from "../run/labels";
 import { MergeQueue } from "../run/merge-queue";
 import { PreviewButton, PreviewEntrance } from "../run/preview";
 import { ForgeLinks, Standing, titleOf, withoutUnused } from "../run/standing";
 import { TaskView } from "../run/task";
 import { TaskList } from "../run/tasks";
 import { useRun } from "../run/use-run";
-import { Button, Command, Copy, Empty, Fact, Lasted, Spent, Tabs, Time, Trouble } from "../ui/basics";
+import { PastWaits, PresentWaits } from "../run/waits";
+import { Button, Command, Copy, Empty, Fact, Lasted, Spent, Tabs, Time, Trouble, Unconfirmed } from "../ui/basics";
 import { CostTable } from "../ui/costs";
 import { Icon } from "../ui/icons";
 import { useOffer } from "../ui/offers";
@@ -30,7 +32,7 @@ import type { Waits } from "./waiting";
 
 function RunCosts({ run }: { run: FullRun }) {
   const costs = useLive(`costs ${run.id} ${run.cost_microusd ?? 0} ${run.subscription_microusd ?? 0}`, (signal) => get<Costs>(path`/v1/runs/${run.id}/costs`, {}, signal));
-  return <><Trouble problem={costs.problem} />{costs.data && <CostTable costs={costs.data} by="task" />}</>;
+  return <><Trouble problem={costs.problem} />{costs.data && <CostTable costs={costs.data} by="task" tasks={run.tasks} />}</>;
 }
 
 function RunFiles({ run }: { run: FullRun }) {
@@ -41,7 +43,7 @@ function RunFiles({ run }: { run: FullRun }) {
       <Trouble problem={files.problem} />
       {files.data?.items.length === 0 && <Empty>No task left a file.</Empty>}
       {tasks.map((task) => (
-        <section key={task} class="of-files"><h2><a href={path`/runs/${run.id}/tasks/${task}`}>{plain(task)}</a></h2><Artifacts items={files.data?.items.filter((item) => item.task === task) ?? []} /></section>
+        <section key={task} class="of-files"><h2><a href={path`/runs/${run.id}/tasks/${task}`}>{plain(labelOf(run.tasks, task))}</a></h2><Artifacts items={files.data?.items.filter((item) => item.task === task) ?? []} /></section>
       ))}
       {files.data?.next_cursor && <p class="soft">The first 500 are shown; <code>{inNamespace(`ez artifacts ${run.id}`)}</code> lists all.</p>}
     </>
@@ -93,12 +95,14 @@ function Head({ run, brief, reviewing }: { run: FullRun; brief: boolean; reviewi
         <span>started <Time at={run.created_at} />{run.started_by && ` by ${person(run.started_by)}`}</span>
         <span>{isOver(run.state) ? "took" : "for"} <Lasted from={run.created_at} to={run.finished_at} /></span>
         <Spent cost={run.cost_microusd} included={run.subscription_microusd} budget={run.budget_microusd} />
+        <Unconfirmed amount={run.unconfirmed_microusd} />
         {run.branch && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
         <Labels run={run} />
       </p>
       {!brief && run.verdict && run.verdict.outcome !== "pending" && <p><a href={path`/runs/${run.id}/changes`}><VerdictHeadline verdict={run.verdict} /></a></p>}
       {red && <FailedTests run={run.id} task={red} />}
       {run.error && <p class="wrong"><code>{plain(run.error.code)}</code> {plain(run.error.message)}</p>}
+      <PresentWaits run={run} />
       {run.held_by && <p class="held">The {run.held_by.kind.replace("_", " ")} {plain(run.held_by.name)} was paused by {plain(run.held_by.by)}{run.held_by.comment && `: ${plain(run.held_by.comment)}`}.</p>}
     </header>
   );
@@ -134,6 +138,7 @@ export function RunPage({ id, view: wanted, task, waiting }: { id: string; view:
           <Graph run={used} selected={task} />
           <MergeQueue run={run} />
           <TaskList run={used} selected={task} />
+          <PastWaits run={run} />
         </>
       )}
     </>

@@ -37,7 +37,7 @@ function Origin({ item, kind }: { item: Awaited; kind: string }) {
   return (
     <>
       <span class="kind">{kind}</span>
-      <a href={addressOf(run, path`/tasks/${item.task}`)}>{titleOf(run)} / {plain(item.task)}</a>
+      <a href={addressOf(run, path`/tasks/${item.task}`)}>{titleOf(run)} / {plain(item.label ?? item.task)}</a>
       <span class="id">{item.run}</span>
       {run.started_by && <span class="kind">by {person(run.started_by)}</span>}
       {run.namespace !== currentNamespace() && <span class="label">{plain(run.namespace)}</span>}

@@ -9,7 +9,7 @@ const LABELS: Record<Step["result"] | WorkFinding["severity"], string> = { passe
 const MOST_CHARACTERS = 1200;
 
 // Commands stand between backticks.
-function Words({ text }: { text: string }) {
+export function Words({ text }: { text: string }) {
   return <>{line(text, MOST_CHARACTERS).split(/`([^`]+)`/).map((part, at) => (at % 2 === 1 ? <code key={at}>{part}</code> : part))}</>;
 }
 

@@ -1,11 +1,12 @@
 // What can be done with a run or a task, as data: buttons, the palette and keys show the same.
 import type { RunRight } from "../account/rights";
-import { currentNamespace, get, path, post } from "../api/client";
+import { currentNamespace, get, path, post, Problem } from "../api/client";
 import type { Agent, Page, Run, Task } from "../api/types";
 import { literal, option } from "../lib/command";
 import { dollars } from "../lib/dollars";
 import { go } from "../lib/router";
 import { shell } from "../lib/text";
+import { duration } from "../lib/time";
 import { conflictKind } from "../review/conflict-kind";
 import type { IconName } from "../ui/icons";
 import { ask, type Question } from "../ui/dialog";
@@ -36,6 +37,41 @@ function runAction(run: string, verb: string, said: string) {
   };
 }
 
+function continueGoal(run: Run): Action {
+  return {
+    name: "Continue", needs: "retry", icon: "again", kind: "main",
+    question: {
+      title: `Continue the goal of ${run.id}?`, confirm: "Continue",
+      text: "A new run goes on with the plan and the work so far. Budget and time count from now.",
+      fields: [{ label: "Budget in dollars", hint: "as much again" }, { label: "Time, such as 8h", hint: run.deadline_at ? "as long again" : "no deadline" }],
+      command: (_comment, _chosen, [budget = "", time = ""] = []) => `ez retry ${run.id}${option("--budget", budget.replace(/^\$/, ""))}${option("--deadline", time)}`,
+      act: (_comment, _chosen, _left, [budget, time] = []) => takeUp(run.id, { ...(budget && { cost_budget: dollars(budget) }), ...(time && { deadline: time }) }),
+    },
+  };
+}
+
+async function takeUp(run: string, terms: object = {}): Promise<string> {
+  const started = await post<{ run: string }>(path`/v1/runs/${run}/retry`, terms);
+  go(path`/runs/${started.run}`);
+  return `${started.run} goes on where ${run} ended`;
+}
+
+function addTime(run: string): Action {
+  return {
+    name: "Add time", needs: "budget", icon: "plus", kind: "plain",
+    question: {
+      title: `Move the deadline of ${run}`, confirm: "Move it", fields: [{ label: "Hours to add", hint: "2" }],
+      command: (_comment, _chosen, [hours] = []) => `ez budget ${run} --extend ${Math.round(Number(hours) * 60) || 120}m`,
+      act: async (_comment, _chosen, _left, [hours] = []) => {
+        const ms = Math.round(Number(hours || "2") * 60) * 60_000;
+        if (!Number.isSafeInteger(ms) || ms <= 0) throw new Problem(0, "", "Give a number of hours, for example 1.5.", "");
+        await post(path`/v1/runs/${run}/budget`, { extend_ms: ms });
+        return `${run} has ${duration(ms)} more`;
+      },
+    },
+  };
+}
+
 export function runActions(run: Run): Action[] {
   const cancel: Action = {
     name: "Cancel", needs: "cancel", icon: "stop", kind: "danger",
@@ -55,7 +91,7 @@ export function runActions(run: Run): Action[] {
       },
     },
   };
-  const more = run.budget_microusd ? [money] : [];
+  const more = [...(run.budget_microusd ? [money] : []), ...(run.deadline_at ? [addTime(run.id)] : [])];
   if (run.state === "paused") {
     return [...more, {
       name: "Resume", needs: "resume", icon: "start", kind: "main",
@@ -79,17 +115,13 @@ export function runActions(run: Run): Action[] {
     go: path`/start/${run.workflow}` + `?from=${run.id}`,
   };
   if (run.state === "succeeded") return [again];
+  if (run.goal) return [again, continueGoal(run)];
   return [again, {
     name: "Retry", needs: "retry", icon: "again", kind: "main",
     question: {
       title: `Take ${run.id} up again?`, confirm: "Start it",
-      text: run.goal ? "A new run starts from this one's branch and works on the requirements that do not hold." : "A new run keeps every task that was completed and does the others.",
-      command: () => `ez retry ${run.id}`,
-      act: async () => {
-        const started = await post<{ run: string }>(path`/v1/runs/${run.id}/retry`);
-        go(path`/runs/${started.run}`);
-        return `${started.run} goes on where ${run.id} ended`;
-      },
+      text: "A new run keeps every task that was completed and does the others.",
+      command: () => `ez retry ${run.id}`, act: () => takeUp(run.id),
     },
   }];
 }

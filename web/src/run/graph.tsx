@@ -7,6 +7,7 @@ import { go } from "../lib/router";
 import { line } from "../lib/text";
 import { duration } from "../lib/time";
 import { stateOf, toneOf, wordOf, type Tone } from "../ui/state";
+import { nameOf } from "./labels";
 import { criticalPath, HEIGHT, layOut, layOutInRows, WIDTH, type Edge, type Node } from "./layout";
 
 const MARGIN = 20;
@@ -204,7 +205,7 @@ export function Graph({ run, selected, link = (id) => path`/runs/${run.id}/tasks
                 <a href={link(task.id)} class={`node ${tone(task.id)}`} aria-current={selected === task.id ? "true" : undefined}>
                   <rect width={WIDTH} height={HEIGHT} rx="8" />
                   <circle cx="16" cy={HEIGHT / 2} r="4.5" />
-                  <text x="30" y="18.5">{line(task.name, CHARACTERS)}</text>
+                  <text x="30" y="18.5">{line(nameOf(task), CHARACTERS)}</text>
                   <text x="30" y="33.5" class="note">{line(text, 24)}</text>
                 </a>
               </g>

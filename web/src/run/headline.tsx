@@ -3,7 +3,7 @@ import { get, path } from "../api/client";
 import type { FullRun, Json, Task, Why } from "../api/types";
 import { useLive } from "../lib/live";
 import { line, plain } from "../lib/text";
-import { exact } from "../lib/time";
+import { withLocalTimes } from "../lib/time";
 import { Markdown } from "../ui/markdown";
 import { isOver } from "./actions";
 import { LogSource } from "./log-source";
@@ -21,7 +21,7 @@ export function splitOutput(output: Json): [string, Json] {
   return typeof summary === "string" ? [summary, Object.keys(rest).length > 0 ? rest : null] : ["", output];
 }
 
-const sentences = (reasons: Why["reasons"]): string => plain(reasons.map((reason) => reason.text).join(" ")).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (at) => (Number.isNaN(Date.parse(at)) ? at : exact(at)));
+const sentences = (reasons: Why["reasons"]): string => withLocalTimes(plain(reasons.map((reason) => reason.text).join(" ")));
 
 export const failedItsCheck = (task: Task): boolean => task.error?.code === "VERIFY_FAILED" && ["paused", "failed", "backoff"].includes(task.state);
 

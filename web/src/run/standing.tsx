@@ -5,6 +5,7 @@ import { line } from "../lib/text";
 import { Icon } from "../ui/icons";
 import { Outside } from "../ui/markdown";
 import { Mark, Marked, State, type Shape, type Tone } from "../ui/state";
+import { toneOfWait } from "./waits";
 
 interface Look {
   tone: Tone;
@@ -37,6 +38,8 @@ export function lookAtForge(run: Run): Look | undefined {
 
 export function Standing({ run, bare = false }: { run: Run; bare?: boolean }) {
   const look = lookAtForge(run);
+  const wait = run.state === "running" ? run.waiting_for?.[0] : undefined;
+  if (wait) return <Marked tone={toneOfWait(wait)} word="waits" bare={bare} />;
   return look ? <Marked {...look} bare={bare} /> : <State state={run.needs_review && run.state === "running" ? "needs_review" : run.state} bare={bare} />;
 }
 

@@ -17,6 +17,7 @@ import { perform, takesPrompts, taskActions } from "./actions";
 import { Artifacts } from "./artifacts";
 import { checkOut } from "./branches";
 import { Headline, splitOutput } from "./headline";
+import { nameOf } from "./labels";
 import { LiveConversation } from "./live-conversation";
 import { Log } from "./log";
 import { BatchFact } from "./merge-queue";
@@ -92,8 +93,8 @@ export function TaskView({ run, task }: { run: FullRun; task: Task }) {
     <section ref={section} class="task" aria-label={`Task ${task.id}`}>
       <header class="of-task">
         <State state={stateOf(task)} ofTask bare />
-        <h2>{line(task.name, 120)}</h2>
-        {task.name !== task.id && <code class="id">{plain(task.id)}</code>}
+        <h2>{line(nameOf(task), 120)}</h2>
+        {nameOf(task) !== task.id && <code class="id">{plain(task.id)}</code>}
         <span class="grow" />
         <div class="buttons">
           {(task.commit || task.error?.code === "VERIFY_FAILED") && <PreviewButton run={run.id} task={task.id} />}

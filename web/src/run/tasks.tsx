@@ -8,6 +8,7 @@ import { duration } from "../lib/time";
 import { Button } from "../ui/basics";
 import { State, stateOf, toneOf } from "../ui/state";
 import { isOver } from "./actions";
+import { nameOf } from "./labels";
 
 const STEP = 200;
 
@@ -25,7 +26,7 @@ function Row({ run, task, selected, all, now }: { run: string; task: Task; selec
       <td><div class="main-cell">
         <State state={stateOf(task)} ofTask bare />
         <a class={task.group === null ? "row-link" : "row-link inner"} href={path`/runs/${run}/tasks/${task.id}`} aria-current={selected ? "true" : undefined}>
-          {task.group === null ? line(task.name, 70) : `${plain(task.id)} ${line(JSON.stringify(task.item), 50)}`}
+          {task.group === null ? line(nameOf(task), 70) : `${plain(task.id)} ${line(JSON.stringify(task.item), 50)}`}
         </a>
         {task.attempt > 1 && <span class="badge">{task.attempt} attempts</span>}
         {task.error && <span class="why-line">{line(task.error.message, 120)}</span>}

@@ -116,6 +116,11 @@ export function ListPrice({ amount }: { amount: number | undefined }) {
   return amount ? <span class="soft number" title="Included in a subscription, not billed"> + {money(amount)} list price</span> : null;
 }
 
+// The part of a cost that is an upper bound.
+export function Unconfirmed({ amount }: { amount: number | undefined }) {
+  return amount ? <span class="soft unconfirmed" title="The most that calls without an answer can have cost">{money(amount)} of it unconfirmed</span> : null;
+}
+
 export function Spent({ cost, budget, included }: { cost: number | undefined; budget?: number | null | undefined; included?: number | undefined }) {
   if (cost === undefined) return <span class="faint">–</span>;
   if (!budget) return <span class={cost === 0 ? "number faint" : "number"}>{money(cost)}<ListPrice amount={included} /></span>;

@@ -1,12 +1,13 @@
 // What model calls cost, line by line.
 import type { Costs } from "../api/types";
 import { line, money, tokens } from "../lib/text";
+import { labelOf, type Labelled } from "../run/labels";
 import { Empty, ListPrice } from "./basics";
 
-const SOURCES = { gateway: "", agent: "as the agent says", unsettled: "set aside and lost sight of", child: "a run of another workflow",
+const SOURCES = { gateway: "", agent: "as the agent says", unsettled: "unconfirmed: the most that lost calls can have cost", child: "a run of another workflow",
                   subscription: "on a subscription", extra_usage: "extra usage, billed on top of the plan" };
 
-export function CostTable({ costs, by }: { costs: Costs; by: "task" | "namespace" }) {
+export function CostTable({ costs, by, tasks = [] }: { costs: Costs; by: "task" | "namespace"; tasks?: Labelled }) {
   const lines = [...costs.items].sort((a, b) => b.cost_microusd - a.cost_microusd);
   if (lines.length === 0) return <Empty>No model was called and no agent claimed a cost.</Empty>;
   return (
@@ -18,7 +19,7 @@ export function CostTable({ costs, by }: { costs: Costs; by: "task" | "namespace
         <tbody>
           {lines.map((item, index) => (
             <tr key={index}>
-              <td>{line((by === "task" ? item.task : item.namespace) ?? "–", 60)}</td>
+              <td>{line((by === "task" ? item.task && labelOf(tasks, item.task) : item.namespace) ?? "–", 60)}</td>
               <td>{line(item.model || item.provider || "–", 60)}{SOURCES[item.source] !== "" && <span class="soft"> {SOURCES[item.source]}</span>}{item.replayed && <span class="soft"> replayed</span>}</td>
               <td class="soft wide">{line(item.key || "–", 40)}</td>
               <td class="right number wide">{item.calls}{item.failed_calls > 0 && <span class="bad-text"> {item.failed_calls} failed</span>}</td>

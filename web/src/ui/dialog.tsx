@@ -23,9 +23,10 @@ export interface Question {
   required?: boolean; // the text may not be empty
   given?: string; // what the field holds at first
   choice?: { label: string; required?: boolean; options: (signal: AbortSignal) => Promise<string[]> }; // the first is chosen at first
-  command?: (comment: string, chosen: string) => string; // the same in a terminal
+  fields?: { label: string; hint: string }[]; // of one line, which may stay empty
+  command?: (comment: string, chosen: string, fields?: string[]) => string; // the same in a terminal
   steps?: Step[]; // what only a terminal can do
-  act: (comment: string, chosen: string, left: AbortSignal) => Promise<string>; // gives what to say afterwards
+  act: (comment: string, chosen: string, left: AbortSignal, fields?: string[]) => Promise<string>; // gives what to say afterwards
 }
 
 let show: ((question: Question) => void) | undefined;
@@ -41,6 +42,8 @@ export function say(text: string, bad = false): void {
 function Asked({ question, close }: { question: Question; close: () => void }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [comment, setComment] = useState(question.given ?? "");
+  const [typed, setTyped] = useState<Record<string, string>>({});
+  const fields = question.fields?.map(({ label }) => typed[label]?.trim() ?? "") ?? [];
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem>();
   const [left] = useState(() => new AbortController());
@@ -56,7 +59,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
     if (busy || missing) return;
     setBusy(true);
     try {
-      const said = await question.act(comment.trim(), chosen, left.signal);
+      const said = await question.act(comment.trim(), chosen, left.signal, fields);
       close();
       say(said);
       refresh();
@@ -81,6 +84,12 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
             />
           </label>
         )}
+        {question.fields?.map(({ label, hint }) => (
+          <label key={label}>
+            {label}
+            <input maxLength={100} placeholder={hint} value={typed[label] ?? ""} onInput={(event) => setTyped({ ...typed, [label]: event.currentTarget.value })} />
+          </label>
+        ))}
         {options.length > 1 && (
           <label>
             {question.choice?.label}
@@ -91,7 +100,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
         )}
         <Trouble problem={unlisted} />
         {problem && <p class="wrong" role="alert">{plain(problem.message)} {plain(problem.hint)}</p>}
-        {question.command && <Command text={question.command(comment.trim(), chosen)} namespace={question.namespace} />}
+        {question.command && <Command text={question.command(comment.trim(), chosen, fields)} namespace={question.namespace} />}
         {question.steps && <ol class="steps">{question.steps.map((step) => <li key={step.command}>{step.text}<Command text={step.command} /></li>)}</ol>}
         <footer>
           <button type="button" class="plain" onClick={close}>Leave it</button>

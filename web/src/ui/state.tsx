@@ -4,7 +4,7 @@ import { conflictKind } from "../review/conflict-kind";
 
 export type Tone = "run" | "good" | "bad" | "ask" | "hold" | "idle";
 
-const STATES: Record<RunState | TaskState | "needs_review", { tone: Tone; word: string }> = {
+const STATES: Record<RunState | TaskState | "needs_review" | "outage", { tone: Tone; word: string }> = {
   running: { tone: "run", word: "running" },
   queued: { tone: "idle", word: "queued" },
   paused: { tone: "hold", word: "paused" },
@@ -21,6 +21,7 @@ const STATES: Record<RunState | TaskState | "needs_review", { tone: Tone; word: 
   backoff: { tone: "hold", word: "tries again" },
   conflict: { tone: "ask", word: "conflict" },
   needs_review: { tone: "ask", word: "needs review" },
+  outage: { tone: "hold", word: "waits" },
   expanded: { tone: "run", word: "running" },
   skipped: { tone: "idle", word: "skipped" },
   timer: { tone: "hold", word: "waits for a time" },
@@ -29,7 +30,7 @@ const STATES: Record<RunState | TaskState | "needs_review", { tone: Tone; word: 
   child: { tone: "run", word: "runs a workflow" },
 };
 
-export const stateOf = (task: Task): string => (task.state === "conflict" && conflictKind(task.error) !== "conflict" ? "needs_review" : task.state);
+export const stateOf = (task: Task): string => (task.waiting_for ? "outage" : task.state === "conflict" && conflictKind(task.error) !== "conflict" ? "needs_review" : task.state);
 
 // A paused task has used up its attempts and asks; a paused run was paused by somebody.
 export function toneOf(state: string, ofTask = false): Tone {
