@@ -178,7 +178,7 @@ void GoalWorld::do_task(Job& job) {
     implement(job);
   } else if (role == goals::Role::kVerify) {
     verify(job);
-  } else {
+  } else if (role == goals::Role::kRecord) {
     job.result.set_commit(product_.add({}));
     job.result.set_branch(job.result.commit());
   }

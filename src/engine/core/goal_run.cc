@@ -9,6 +9,7 @@
 #include "core/conversation.h"
 #include "core/effort.h"
 #include "core/final_check.h"
+#include "core/goal_sync.h"
 #include "core/merge_line.h"
 #include "core/migration.h"
 #include "orchestration/goal/expansion.h"
@@ -61,6 +62,7 @@ goals::Ending ending_of(const Context& context, const Run& run, const Task& task
     if (const Value* sampled = merged.find("requirements")) ending.sampled = *sampled;
     return ending;
   }
+  if (is_sync(run, task.definition)) ending.output = parsed_or_null(detail.output);
   const bool cancelled = task.state == TaskState::kCancelled;
   const bool stopped = run.goal->stop != goals::Stop::kNot;
   ending.outcome = cancelled && stopped ? goals::Outcome::kDropped : goals::Outcome::kFailed;
@@ -127,8 +129,9 @@ std::vector<std::uint32_t> ended_steps(const Run& run) {
 
 }  // namespace
 
-Status open_goal(const Context& context, Run& run, const Value& earlier, const Value&) {
+Status open_goal(const Context& context, Run& run, const Value& earlier, const Value& sources) {
   EZ_ASSIGN(goals::Goal goal, goals::start_goal(run.definition(), earlier, moment_of(run, context)));
+  follow_sources(context, run, goal, sources);
   run.goal = std::make_shared<const goals::Goal>(std::move(goal));
   EZ_ASSIGN(run.workflow, expanded_version(run));
   return {};

@@ -7,6 +7,7 @@
 #include "core/effort.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
+#include "core/goal_sync.h"
 #include "core/outage_view.h"
 #include "core/task_label.h"
 #include "core/variables.h"
@@ -211,6 +212,7 @@ Value goal_view(const Run& run) {
   return Value::Map{{"run", run_summary(run)},
                     {"verdict", goal.finished ? Verdicts(run).of_run() : Value()},
                     {"description", goal_description(run)},
+                    {"base", goal_base_view(run)},
                     {"planner", goal.planner},
                     {"agents", Value::List(goal.agents.begin(), goal.agents.end())},
                     {"requirements", requirements_with_work(run)},

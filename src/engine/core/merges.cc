@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/final_check.h"
+#include "core/goal_sync.h"
 #include "core/ready.h"
 #include "core/take_over.h"
 #include "orchestration/candidate_size.h"
@@ -24,7 +25,8 @@ void make_merge_ready(Context& context, Run& run, std::uint32_t index, std::int6
 void give_place(Context& context, Run& run, std::uint32_t index) {
   const Task& task = run.tasks[index];
   // What a branch holds, and what a repair has to pass, only a plain merge knows.
-  const bool alone = task.get().commit.empty() || run.definition_of(task).merges || is_repairing(run, task);
+  const bool alone = task.get().commit.empty() || run.definition_of(task).merges || is_repairing(run, task) ||
+                     is_sync(run, index);
   // No two changes of a run are queued at the same time, so that the time keeps their order (merge_order).
   std::int64_t queued_ms = context.now_ms;
   if (const auto own = std::find(run.merge_queue.rbegin(), run.merge_queue.rend(), index);

@@ -6,6 +6,7 @@
 #include "base/name_list.h"
 #include "base/random.h"
 #include "core/goal_run.h"
+#include "core/goal_sync.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/check_sequence.h"
 
@@ -30,13 +31,15 @@ RequirementSet completed_by(const core::Run& run, std::span<const std::uint32_t>
 }
 
 RequirementSet kept_green(const core::Run& run, std::span<const std::uint32_t> ahead) {
+  // No other change is checked while a sync step is at the front.
+  if (!run.merge_queue.empty() && core::is_forced_sync(run, run.merge_queue.front())) return {};
   const RequirementSet completed = completed_by(run, ahead);
   RequirementSet green;
   for (goals::Index i = 0; i < run.goal->requirements.size(); ++i) {
     const goals::Requirement& one = run.goal->requirements[i];
     // A guard that has passed on an earlier head is kept green while it waits for its verdict on this one.
-    const bool has_passed =
-        one.state == goals::Standing::kOpen && one.awaits_verdict && one.probe.bool_or("held_before", false);
+    const bool has_passed = one.state == goals::Standing::kOpen && one.awaits_verdict &&
+                            one.verdict.is_null() && one.probe.bool_or("held_before", false);
     if (one.state == goals::Standing::kHolds || has_passed || (one.accepted && completed.contains(i)))
       green.insert(i);
   }

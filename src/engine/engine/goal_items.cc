@@ -4,16 +4,20 @@
 #include <set>
 
 #include "base/clock.h"
+#include "base/json.h"
 #include "base/untrusted.h"
 #include "core/budget.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
+#include "core/goal_sync.h"
 #include "core/goal_view.h"
 #include "engine/work_item.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/repairs.h"
 #include "orchestration/goal/requirements_file.h"
+#include "orchestration/goal/sync.h"
+#include "prompts/prompts.h"
 
 namespace ez::engine {
 namespace {
@@ -124,6 +128,14 @@ Value record_request(const core::Run& run) {
                     {"scripts", std::move(scripts)}};
 }
 
+void add_sync_merge(protocol::WorkItem& item, const core::Run& run, std::uint32_t index) {
+  item.goal.set("of_people", true);
+  item.goal.set("forced", core::is_forced_sync(run, index));
+  const std::string branch(parsed_or_null(run.tasks[index].get().output).string_or("name", ""));
+  item.run_command = {};
+  item.prompt = prompts::text("goal/sync", {{"branch", branch}});  // for the resolver
+}
+
 }  // namespace
 
 Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Lease& lease,
@@ -132,9 +144,13 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (step == nullptr) return {};
   const goals::Goal& goal = *run.goal;
   for (const goals::Index check : step->checks) item.dependencies.erase(goal.steps[check].id);  // in `verify`
+  for (const goals::Index needed : step->dependencies) {
+    if (core::is_sync(run, needed)) item.dependencies.erase(goal.steps[needed].id);
+  }
   if (lease.merge) {
     // The record of a milestone is the last one if nothing changes after it.
     item.goal = Value::Map{{"final_tree", step->role == goals::Role::kRecord || !goal.recorded.empty()}};
+    if (step->role == goals::Role::kSync) add_sync_merge(item, run, lease.task);
     return {};
   }
   if (step->role == goals::Role::kPlan) item.goal = Value::Map{{"state", goals::to_value(goal)}};
@@ -142,6 +158,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (step->role == goals::Role::kVerify) item.goal = verify_request(run, *step);
   if (step->role == goals::Role::kRecord) item.goal = record_request(run);
   if (step->role == goals::Role::kWork) item.goal = work_request(run, *step, run.tasks[lease.task]);
+  if (step->role == goals::Role::kSync) item.goal = Value::Map{{"sources", goals::sync_request(goal)}};
   item.goal.set("role", to_text(step->role));
   if (step->agent.empty()) return {};
   EZ_ASSIGN(const std::string description,

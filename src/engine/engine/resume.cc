@@ -11,6 +11,7 @@
 #include "core/take_over.h"
 #include "core/trace_ids.h"
 #include "orchestration/goal/reopening.h"
+#include "orchestration/goal/sync.h"
 
 namespace ez::engine {
 
@@ -114,6 +115,8 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
     add_earlier_goal(command, run, keep.wish);
     command.set_resume_base(head.empty() ? run.base : head);
     command.set_start_commit(head);
+    command.set_goal_sources(to_json(orchestration::goals::continued_sources(
+        *run.goal, run.head.empty() ? "" : run.branch, run.created_ms)));
     return command;
   }
   std::string base = run.base;

@@ -106,6 +106,7 @@ void set_workspace(WorkItem& item, const core::Run& run, const core::Lease& leas
   item.workspace.branch = attempt_branch(item.run, lease);
   item.workspace.run_head = run.head;
   item.workspace.run_created_ms = run.created_ms;
+  item.workspace.of_goal = run.goal != nullptr;
 }
 
 void set_repositories(WorkItem& item, const orchestration::Workflow& workflow,

@@ -10,6 +10,7 @@
 #include "api/repositories.h"
 #include "api/task_control.h"
 #include "config/repository_source.h"
+#include "core/goal_sync.h"
 #include "git/workspace/run_merges.h"
 
 namespace ez::api {
@@ -135,7 +136,9 @@ Result<CommitRange> range_of_run(const Git& git, const core::Run& run) {
   EZ_ASSIGN(const agents::RunMerges found,
             agents::find_run_merges(git, to_text(run.id), merged, run.created_ms / 1000));
   if (found.merges.empty()) return CommitRange{};
-  return CommitRange{found.merges.back().before, found.merges.front().commit, true};
+  // What a goal has merged from its base is not its work.
+  const std::string base = core::merged_base_of(run);
+  return CommitRange{base.empty() ? found.merges.back().before : base, found.merges.front().commit, true};
 }
 
 Value changed_file_view(const agents::FileChange& file) {

@@ -5,6 +5,7 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "config/repository_source.h"
+#include "git/workspace/goal_branch.h"
 #include "orchestration/goal/goal.h"
 #include "teamwork/publishing/preview_link.h"
 
@@ -77,6 +78,7 @@ Result<Value> handover_facts(const Services& services, const core::Run& run) {
   EZ_ASSIGN(const bool has_product, teamwork::has_product(git, run, run.head));
   view.set("has_product", has_product);
   if (config::is_mirrored(run.repository)) return view;
+  if (run.goal && core::is_terminal(run.state)) EZ_TRY(agents::finish_landing(git, run.branch));
   EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));
   view.set("branch_is_behind", tip.empty());
   if (!tip.empty() && tip != run.head) {

@@ -5,15 +5,18 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "api/goal_commits.h"
 #include "base/fields.h"
 #include "base/future.h"
 #include "base/sha256.h"
+#include "core/goal_sync.h"
 #include "core/merge_line.h"
 #include "engine/follow_up.h"
 #include "git/mirror/bare.h"
 #include "git/mirror/bundle.h"
 #include "git/mirror/own_folders.h"
 #include "git/remote/served_repository.h"
+#include "git/workspace/goal_branch.h"
 #include "git/workspace/linked_content.h"
 #include "git/workspace/spool.h"
 #include "orchestration/goal/goal.h"
@@ -38,6 +41,7 @@ struct RepositoryLease {
   agents::LeasedWork work;
   bool began = false;          // its first commit is known
   bool renews_branch = false;  // its branch has a name, and no work of this run yet
+  RunId syncing = {};          // its run, if it is the attempt of a goal's sync step
 };
 using LeaseStep = std::function<Status(const RepositoryLease&)>;
 using RepositoryPool = Background RepositoryServices::*;
@@ -46,7 +50,7 @@ agents::RunRepository repository_of_run(const core::Run& run) {
   return {run.workflow->namespace_name,
           run.repository,
           {to_text(run.id), run.branch, run.head, run.start_commit.empty() ? run.base : run.start_commit,
-           run.created_ms}};
+           run.created_ms, run.goal != nullptr}};
 }
 
 // An attempt that is cancelled may still leave its work on its branch; a merge may not go on.
@@ -70,6 +74,7 @@ Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fe
   out.work.branch = "ez/" + to_text(run->id) + "/" + lease.task_key + "." + std::to_string(lease.attempt);
   out.work.writes = mode == orchestration::WorkspaceMode::kWrite;
   out.work.task = lease.task_key;
+  if (!lease.merge && core::is_sync(*run, lease.task)) out.syncing = run->id;
   if (task.rechecks) {
     out.work.writes = false;
     out.work.merge_commit = run->final_check->commit;
@@ -244,14 +249,19 @@ Status confirm_repository_lease(engine::Engine& engine, Fence fence) {
   return {};
 }
 
-// Blocks until the log has the landing.
-agents::RecordMerge merge_recorder(engine::Engine& engine, Fence fence) {
-  return [&engine, fence](const std::string& branch, const std::string& head) -> Status {
+// Blocks until the log has the landing. `git` is null where the server does not have the repository.
+agents::RecordMerge merge_recorder(engine::Engine& engine, const RepositoryLease& lease,
+                                   const agents::Git* git) {
+  return [&engine, &lease, git](const std::string& branch, const std::string& head) -> Status {
     core::pb::Command command;
     core::pb::LandMerge& landing = *command.mutable_land_merge();
-    landing.set_fence(fence.value);
+    landing.set_fence(lease.fence.value);
     landing.set_branch(branch);
     landing.set_head(head);
+    if (git != nullptr && lease.run.origin.of_goal && !head.empty()) {
+      EZ_ASSIGN(const bool has_commits, agents::has_other_commits(*git, branch, head));
+      landing.set_branch_has_commits(has_commits);
+    }
     const auto ask = [&](auto done) { engine.propose(std::move(command), std::move(done)); };
     const Result<core::Reply> reply = future_of<core::Reply>(ask).get();
     if (!reply.ok()) return reply.error();
@@ -273,17 +283,18 @@ Status land_merge(Context& context, Request& request, const DeferredPtr& answer)
   if (!agents::is_object_id(head) && !(record_only && head.empty()))
     return Error(Code::RequestInvalid, "head: must be a commit");
   const auto step = [=, &context](const RepositoryLease& lease) -> Status {
-    const agents::RecordMerge record = merge_recorder(context.services.engine, lease.fence);
+    engine::Engine& engine = context.services.engine;
     EZ_ASSIGN(const protocol::RepositoryState there, locate_leased(context, lease));
     std::string_view result = "not_here";
     if (!there.place.empty()) {
       if (record_only)
         return Error(Code::PermissionDenied, "the server moves the branches of this repository");
       EZ_ASSIGN(const auto served, open_leased(context, lease));
-      EZ_ASSIGN(const bool moved, served.land_merge(branch, before, head, record));
+      EZ_ASSIGN(const bool moved,
+                served.land_merge(branch, before, head, merge_recorder(engine, lease, &served.git())));
       result = moved ? "moved" : "outdated";
     } else if (record_only) {
-      EZ_TRY(record(branch, head));
+      EZ_TRY(merge_recorder(engine, lease, nullptr)(branch, head));
       result = "recorded";
     }
     answer->json(200, Value(Value::Map{{"result", result}}));
@@ -299,8 +310,9 @@ Status receive_pack(Context& context, Request& request, const DeferredPtr& answe
     EZ_ASSIGN(const auto served, open_leased(context, lease));
     EZ_TRY(record_transfer(context, answer, lease, "repository.push"));
     const auto still_leased = [&] { return confirm_repository_lease(context.services.engine, lease.fence); };
-    EZ_ASSIGN(std::string report, served.receive_pack(body->get(), still_leased,
-                                                      merge_recorder(context.services.engine, lease.fence)));
+    EZ_ASSIGN(std::string report,
+              served.receive_pack(body->get(), still_leased,
+                                  merge_recorder(context.services.engine, lease, &served.git())));
     answer->responder().bytes(200, "application/x-git-receive-pack-result", std::move(report));
     return {};
   };
@@ -348,6 +360,26 @@ Status show_repository_parts(Context& context, Request& request, const DeferredP
     return {};
   };
   return with_repository_lease(context, request, answer, &RepositoryServices::looks, step);
+}
+
+Result<Value> incoming_for_lease(Context& context, RepositoryLease lease) {
+  if (!lease.syncing.valid()) return Error(Code::PermissionDenied, "this is not the lease of a sync step");
+  EZ_ASSIGN(const protocol::RepositoryState there, locate_leased(context, lease));
+  if (there.place.empty()) return Value(Value::Map{{"not_here", true}});
+  EZ_ASSIGN(const auto served, open_leased(context, lease));
+  if (!there.base.empty()) lease.run.origin.base = there.base;
+  const auto ask = [&](auto found) { context.services.engine.find_run(lease.syncing, std::move(found)); };
+  EZ_ASSIGN(const Cow<core::Run> run, future_of<Cow<core::Run>>(ask).get());
+  return incoming_commits(context.services, *run, lease.run, served.git(), lease.work.branch);
+}
+
+Status find_incoming_commits(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  const auto step = [&context, answer](const RepositoryLease& lease) -> Status {
+    answer->result(200, incoming_for_lease(context, lease));
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::fetches, step);
 }
 
 Status download_bundle(Context& context, Request& request, const DeferredPtr& answer) {
@@ -489,6 +521,8 @@ void add_repository_routes(Router& router, Context& context) {
        put_large_file, kMaxPushedBytes, BodyMode::kFile},
       {Method::kPost, "/v1/work/repository/merge", Permission::kAgentWork,
        "Move the run's branch to a merge that has passed its check", land_merge},
+      {Method::kPost, "/v1/work/repository/incoming", Permission::kAgentWork,
+       "Find the commits of people that a goal lacks", find_incoming_commits},
       {Method::kPost, "/v1/work/repository/parts", Permission::kAgentWork,
        "Bring a merge into each repository of its run", show_repository_parts},
       {Method::kGet, "/v1/runs/{run}/bundle", Permission::kRunRead,

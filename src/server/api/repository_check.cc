@@ -82,6 +82,10 @@ Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion
   auto start = agents::check_start_point(question);
   if (!start.ok()) return start.error().in("repository");
   point.commit = std::move(*start);
+  if (!draft.definition().goal.is_null()) {
+    EZ_ASSIGN(const agents::Git git, agents::Git::open(repository));
+    EZ_ASSIGN(point.base, agents::base_name(git, question.base));
+  }
   if (!with_changes) return point;
   EZ_ASSIGN(std::string changed, agents::commit_changes(repository, point.commit, question.branch));
   point.with_changes = changed != point.commit;

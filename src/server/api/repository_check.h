@@ -17,7 +17,8 @@ namespace ez::api {
 struct StartPoint {
   std::string commit;         // with which the run begins; empty: it has no repository
   bool with_changes = false;  // it holds what was in no commit
-  // In place of both: what Mirrors::prepare() has to fetch first.
+  std::string base;           // of a goal: the name that it follows; empty: none
+  // In place of these: what Mirrors::prepare() has to fetch first.
   std::optional<agents::RunRepository> to_fetch;
 };
 

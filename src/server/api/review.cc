@@ -7,8 +7,10 @@
 #include "base/fields.h"
 #include "base/value_members.h"
 #include "config/repository_source.h"
+#include "core/goal_sync.h"
 #include "core/view.h"
 #include "git/workspace/git_run_branch.h"
+#include "git/workspace/goal_branch.h"
 #include "http/gate.h"
 #include "identity/records.h"
 #include "jobs/apply.h"
@@ -107,7 +109,8 @@ Result<Value> apply_for_caller(const Services& services, const Deferred& caller,
   applying.allows_unchecked = true;
   // Their branch must have the base, or it would get commits that the review did not show.
   EZ_ASSIGN(const CommitRange range, range_of_run(git, run));
-  applying.commit = run.start_commit.empty() ? range.from : run.start_commit;
+  applying.commit =
+      run.start_commit.empty() || !core::merged_base_of(run).empty() ? range.from : run.start_commit;
   const Status applied = jobs::apply_run(applying, core::run_view(run), [&](const std::string&) -> Status {
     return Error(Code::WrongState, branch + " has new commits, with which the work has to be checked first");
   });
@@ -122,6 +125,7 @@ Result<Value> discard_run_branch(const Services& services, const core::Run& run,
   if (!has_disposable_branch(run))
     return Error(Code::WrongState, id + " has no branch of its own in a local repository");
   EZ_TRY(security::confine_repository(run.repository, services.repository_roots));
+  EZ_TRY(agents::finish_landing(git, run.branch));
   EZ_ASSIGN(const agents::FileLock lock, git.lock_branches(kDiscardLockWait));
   EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));
   if (!tip.empty()) {

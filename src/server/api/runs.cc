@@ -162,6 +162,8 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
           if (!point.ok()) return started(point.error());
           if (point->to_fetch) return fetch_and_start(context, started, shared, *point->to_fetch);
           shared->set_start_commit(point->commit);
+          if (!workflow->definition->goal.is_null())
+            shared->set_goal_sources(to_json(Value(Value::Map{{"base", point->base}})));
           // A run that takes this one up begins with the same changes.
           if (point->with_changes) shared->set_resume_base(point->commit);
           propose_start(context, started, std::move(*shared));

@@ -10,6 +10,7 @@
 #include "base/name_list.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "git/workspace/goal_branch.h"
 #include "jobs/hook_files.h"
 #include "sandbox/process.h"
 
@@ -121,9 +122,21 @@ Result<std::string> squashed_message(const std::string& repository, const std::s
   return message;
 }
 
-Status apply_branch(const Applying& applying, const std::string& branch, const CommitCheck& check) {
+std::string merge_advice(std::string_view ref) {
+  constexpr std::string_view kBranches = "refs/heads/";
+  if (ref.starts_with(kBranches)) ref.remove_prefix(kBranches.size());
+  return "`git merge " + std::string(ref) + "` takes it over.";
+}
+
+// A goal leaves its branch behind while that is checked out.
+std::string ref_of_work(const std::string& repository, const std::string& branch) {
+  const std::string ref = "refs/heads/" + branch, ahead = agents::ahead_ref(branch);
+  return is_ancestor_in(repository, ref, ahead) ? ahead : ref;
+}
+
+Status apply_branch(const Applying& applying, const std::string& branch, const std::string& ref,
+                    const CommitCheck& check) {
   const std::string& repository = applying.repository;
-  const std::string ref = "refs/heads/" + branch;
   std::string message;  // of the commit that is still to be made
   const auto merge = [&]() -> Status {
     EZ_ASSIGN(const std::string checked, checked_merge_tree(applying, ref, check));
@@ -146,7 +159,7 @@ Status apply_branch(const Applying& applying, const std::string& branch, const C
   };
   if (const Status merged = merge(); !merged.ok())
     return Error(merged.error().code(), merged.error().message(),
-                 "Nothing was applied; `git merge " + branch + "` takes it over.");
+                 "Nothing was applied; " + merge_advice(ref));
   if (message.empty()) return {};
   const auto made =
       own_git(repository, {"commit", "--quiet", applying.signoff ? "--signoff" : "--no-signoff", "--file=-"},
@@ -199,7 +212,8 @@ Status apply_run(Applying applying, const Value& run, const CommitCheck& check) 
   EZ_TRY(refuse_unfinished(run));
   const std::string id(run.string_or("id", "")), branch(run.string_or("branch", "")),
       head(run.string_or("head", ""));
-  const auto tip = own_git_line(applying.repository, {"rev-parse", "--verify", "refs/heads/" + branch});
+  const std::string ref = ref_of_work(applying.repository, branch);
+  const auto tip = own_git_line(applying.repository, {"rev-parse", "--verify", ref});
   if (!tip.ok() || *tip != head) {
     if (is_applied(applying.repository, head)) return {};
     return Error(Code::RepositoryInvalid,
@@ -211,12 +225,11 @@ Status apply_run(Applying applying, const Value& run, const CommitCheck& check) 
   if (std::ranges::any_of(list_at(run, "tasks"), has_setup_failures)) {
     return Error(Code::VerifyFailed,
                  "some tests failed before their assertions, so they did not check the change",
-                 "Nothing was applied. Run those tests on the branch yourself; `git merge " + branch +
-                     "` takes it over.");
+                 "Nothing was applied. Run those tests on the branch yourself; " + merge_advice(ref));
   }
   if (!applying.allows_unchecked && member_at(run, "verdict").string_or("outcome", "") == "not_checked") {
     return Error(Code::VerifyFailed, "there are no tests, and no other step has checked the change",
-                 "Nothing was applied; `git merge " + branch + "` takes it over.");
+                 "Nothing was applied; " + merge_advice(ref));
   }
   if (applying.ref.empty()) {
     if (is_applied(applying.repository, head)) return {};
@@ -224,7 +237,7 @@ Status apply_run(Applying applying, const Value& run, const CommitCheck& check) 
     EZ_TRY(prepare_applying(applying));
     if (!base.empty()) applying.commit = base;
   }
-  return apply_branch(applying, branch, check);
+  return apply_branch(applying, branch, ref, check);
 }
 
 }  // namespace ez::jobs

@@ -7,6 +7,7 @@
 #include "worker/calls/server_calls.h"
 #include "worker/goal/goal_runner.h"
 #include "worker/goal/start_checks.h"
+#include "worker/goal/sync_step.h"
 #include "worker/merge/candidate.h"
 #include "worker/merge/merge.h"
 #include "worker/preview/preview.h"
@@ -46,7 +47,8 @@ protocol::TaskResult merge_with_room(const AttemptRequest& attempt) {
 protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem& item, LogPort& log,
                               const Cancellation& cancel) {
   Result<std::unique_ptr<Runner>> runner = std::unique_ptr<Runner>();
-  if (item.kind == protocol::WorkKind::kExecute) runner = ports.agents.make(item);
+  const bool syncs = item.goal.string_or("role", "") == "sync";
+  if (item.kind == protocol::WorkKind::kExecute && !syncs) runner = ports.agents.make(item);
   if (runner.ok() && *runner != nullptr) runner = in_goal_role(item, std::move(*runner));
   if (!runner.ok()) {
     protocol::TaskResult result = failure_of(item, protocol::Outcome::kFailed, runner.error());
@@ -65,6 +67,7 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
   return run_job(request, [&](const Job& job) {
     if (item.workflow == orchestration::kPreviewWorkflow && ports.link != nullptr)
       return run_preview(job, *ports.link);
+    if (syncs) return run_sync_step({job, ports.agents, server, nullptr});
     if (auto refused = refuse_without_check(job)) return std::move(*refused);
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
     if (*runner != nullptr && orchestration::is_of_review(item))

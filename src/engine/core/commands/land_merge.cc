@@ -1,4 +1,5 @@
 #include "core/commands/command.h"
+#include "core/goal_sync.h"
 #include "core/merges.h"
 
 namespace ez::core {
@@ -19,6 +20,8 @@ Status apply_land_merge(Context& context, const pb::LandMerge& command) {
     detail.landing_head = command.head();
     detail.landing_branch = command.head().empty() ? "" : command.branch();
   }
+  if (!command.head().empty())
+    note_goal_landing(context, run, found->second.task, command.branch_has_commits());
   touch_merge_queue(context, run);
   return {};
 }

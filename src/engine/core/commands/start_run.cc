@@ -138,7 +138,10 @@ Status prepare(Context& context, const pb::StartRun& command, Run& run) {
   run.start_commit = command.start_commit();
   if (!command.goal().empty() && !run.definition().goal.is_null()) {
     EZ_ASSIGN(const Value earlier, parse_json(command.goal()));
-    EZ_TRY(open_goal(context, run, earlier));
+    EZ_TRY(open_goal(context, run, earlier, parsed_or_null(command.goal_sources())));
+  } else if (context.semantics >= kLongGoalSemantics && !command.goal_sources().empty() &&
+             !run.definition().goal.is_null()) {
+    EZ_TRY(open_goal(context, run, {}, parsed_or_null(command.goal_sources())));
   }
   return admit(context.state, run);
 }

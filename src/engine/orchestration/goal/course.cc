@@ -10,6 +10,7 @@
 #include "orchestration/goal/reasons.h"
 #include "orchestration/goal/repairs.h"
 #include "orchestration/goal/rounds.h"
+#include "orchestration/goal/sync.h"
 #include "orchestration/goal/verification.h"
 
 namespace ez::orchestration::goals {
@@ -99,6 +100,7 @@ bool check_before_planning(Goal& goal, const Moment& moment) {
 }
 
 void go_on_idle(Goal& goal, const Moment& moment) {
+  if (begin_sync(goal, moment, true)) return;
   if (goal.stop == Stop::kNot && (check_before_planning(goal, moment) || plan_on(goal))) return;
   if (!begin_last_checks(goal, moment)) close(goal);
 }
@@ -198,7 +200,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
     case Role::kVerify:
       return end_verification(goal, index, ending, moment);
     case Role::kSync:
-      return;
+      return end_sync(goal, index, ending, moment);
     case Role::kRecord:
       return end_record(goal, index, ending);
   }
@@ -209,9 +211,11 @@ void advance(Goal& goal, const Moment& moment) {
     begin_repair(goal);
     const std::vector<bool> live = live_steps(goal);
     const bool idle = std::ranges::count(live, true) == 0;
+    if (!idle) begin_sync(goal, moment, false);
     if (!idle) begin_due_checks(goal, moment);
     const bool may_plan = goal.stop == Stop::kNot && goal.rounds < kMaxRounds && !is_starting(goal) &&
-                          !has_open(goal, Role::kPlan) && !has_open(goal, Role::kApprove);
+                          !has_open(goal, Role::kPlan) && !has_open(goal, Role::kApprove) &&
+                          !has_open(goal, Role::kSync);
     const auto wish = std::ranges::find(goal.wishes, WishState::kPending, &Wish::state);
     if (may_plan && wish != goal.wishes.end()) {
       begin_round(goal, &*wish);

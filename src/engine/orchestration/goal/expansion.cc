@@ -34,8 +34,9 @@ class Expansion {
       task.approval = Approval{"", literal(step.prompt)};
       return task;
     }
-    task.workspace =
-        step.role == Role::kWork || step.role == Role::kRecord ? WorkspaceMode::kWrite : WorkspaceMode::kRead;
+    task.workspace = step.role == Role::kWork || step.role == Role::kRecord || step.role == Role::kSync
+                         ? WorkspaceMode::kWrite
+                         : WorkspaceMode::kRead;
     task.env = model_.env;
     task.secrets = model_.secrets;
     task.sandbox = model_.sandbox;
@@ -55,6 +56,7 @@ class Expansion {
       add_agent(task, index);
     }
     if (step.role == Role::kWork) add_checks(task, step);
+    if (step.role == Role::kSync) task.resolver = sync_resolver();
     return task;
   }
 
@@ -81,6 +83,16 @@ class Expansion {
     need.type = agent.substr(0, slash);
     need.model = slash == std::string::npos ? "" : agent.substr(slash + 1);
     return need;
+  }
+
+  [[nodiscard]] std::shared_ptr<const Resolver> sync_resolver() const {
+    const std::string worker = other_agent(goal_, kAutoType);
+    const std::string& agent = worker == kAutoType ? goal_.planner : worker;
+    if (model_.resolver || agent == kAutoType) return model_.resolver;
+    const auto resolver = std::make_shared<Resolver>();
+    resolver->agent = need_of(agent);
+    resolver->agent.capabilities.clear();
+    return resolver;
   }
 
   void add_agent(Task& task, Index index) const {

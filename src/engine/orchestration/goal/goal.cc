@@ -6,6 +6,7 @@
 #include "base/name_list.h"
 #include "expression/expression.h"
 #include "orchestration/file/scenarios.h"
+#include "orchestration/goal/sync.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -85,7 +86,8 @@ bool is_met(const Goal& goal) {
   };
   return std::ranges::any_of(goal.requirements, counts) &&
          std::ranges::none_of(goal.requirements, is_unmet) &&
-         std::ranges::none_of(goal.wishes, is_unplanned) && first_sketch(goal) == kNone;
+         std::ranges::none_of(goal.wishes, is_unplanned) && first_sketch(goal) == kNone &&
+         unmerged_branch(goal) == nullptr;
 }
 
 std::vector<Index> needs_of(const Goal& goal, const Step& step) {
@@ -134,6 +136,9 @@ std::string shortfall_text(const Goal& goal) {
   }
   std::string text(goal.stop == Stop::kNot ? "no requirement is left" : stop_sentence(goal.stop));
   if (!goal.stop_note.empty()) text += " (" + goal.stop_note + ")";
+  if (const Source* branch = unmerged_branch(goal))
+    text = (goal.stop == Stop::kNot ? "" : text + "; ") + "the new commits on " + branch->name +
+           " could not be merged";
   if (const Index sketch = first_sketch(goal); sketch != kNone)
     text += "; milestone " + goal.milestones[sketch].id + " was never planned";
   if (std::ranges::any_of(goal.wishes, [](const Wish& wish) { return !wish.first && is_unplanned(wish); }))

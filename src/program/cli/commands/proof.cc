@@ -136,6 +136,7 @@ void print_proven_change(std::ostream& out, const Value& change) {
                  money_text(change.int_or("cost_microusd", 0)));
   line("models", proof_names(change, "models"));
   line("for", plan.string_or("role", "") == "record" ? "the file of requirements"
+              : plan.string_or("role", "") == "sync" ? "new commits of people"
                                                      : proof_names(plan, "requirements"));
   const std::string_view verify = change.string_or("verify", "");
   line("check", !plan.is_null() ? plan.string_or("verify", "") : verdict::is_check(verify) ? verify : "none");

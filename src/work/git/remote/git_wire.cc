@@ -95,6 +95,10 @@ Result<std::vector<RefUpdate>> read_push_commands(std::string_view bytes, std::s
   return updates;
 }
 
+std::string push_report(const std::string& ref) {
+  return packet_line("unpack ok") + packet_line("ok " + ref) + kFlushPacket;
+}
+
 Status read_push_report(std::string_view bytes) {
   bool taken = false;
   while (const auto packet = take_packet(bytes)) {

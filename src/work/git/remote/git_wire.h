@@ -40,6 +40,8 @@ struct RefUpdate {
 // From the first bytes of a push. REQUEST_INVALID, also for a deletion. `length`: gets where the pack begins.
 [[nodiscard]] Result<std::vector<RefUpdate>> read_push_commands(std::string_view bytes,
                                                                 std::size_t* length = nullptr);
+// The report of a push whose one reference was taken.
+[[nodiscard]] std::string push_report(const std::string& ref);
 // GIT_FAILED with git's reason, unless every reference was taken.
 [[nodiscard]] Status read_push_report(std::string_view bytes);
 

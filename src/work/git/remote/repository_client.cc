@@ -61,6 +61,11 @@ Status RepositoryClient::show_parts() const {
   return {};
 }
 
+Result<Value> RepositoryClient::incoming() const {
+  EZ_ASSIGN(const auto answer, insist(request_for(http::Method::kPost, "/incoming")));
+  return parse_json(answer.body);
+}
+
 Result<bool> RepositoryClient::land_merge(const Git& git, const Landing& landing) const {
   const auto ask = [&](const std::string& head, bool record_only) -> Result<Value> {
     auto call = request_for(http::Method::kPost, "/merge");

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "base/unique_fd.h"
+#include "base/value.h"
 #include "git/remote/git_wire.h"
 #include "git/workspace/landing.h"
 #include "http/client.h"
@@ -26,6 +27,8 @@ class RepositoryClient {
   [[nodiscard]] Result<protocol::RepositoryState> locate() const;
   [[nodiscard]] Result<protocol::RepositoryState> state(bool with_tags) const;
   [[nodiscard]] Status show_parts() const;
+  // As find_incoming() of incoming.h, or with `not_here` where the server does not have the repository.
+  [[nodiscard]] Result<Value> incoming() const;
   // For a merge in the repository itself, as land() of landing.h. The server moves the branch; where it does
   // not have the repository, this process does after the server has recorded it. LEASE_STALE.
   [[nodiscard]] Result<bool> land_merge(const Git& git, const Landing& landing) const;

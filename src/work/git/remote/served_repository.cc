@@ -10,6 +10,7 @@
 #include "base/split.h"
 #include "git/mirror/bare.h"
 #include "git/workspace/git_locks.h"
+#include "git/workspace/goal_branch.h"
 #include "git/workspace/linked_content.h"
 #include "sandbox/files.h"
 
@@ -26,6 +27,16 @@ GitCall service_call(const Git& git, const std::string& service, std::vector<std
   call.arguments.insert(call.arguments.end(), {service, "--stateless-rpc", git.common_dir()});
   call.timeout = kLongestTransfer;
   return call;
+}
+
+Status unpack_push(const Git& git, int request_fd, std::size_t pack_at) {
+  GitCall call;
+  call.arguments = {"unpack-objects", "-q", "--strict"};
+  call.input_fd = request_fd;
+  ::lseek(request_fd, static_cast<off_t>(pack_at), SEEK_SET);
+  EZ_TRY(git.text(call));
+  ::lseek(request_fd, 0, SEEK_SET);
+  return {};
 }
 
 }  // namespace
@@ -55,6 +66,7 @@ Result<protocol::RepositoryState> ServedRepository::state(bool with_tags) const 
   protocol::RepositoryState found;
   EZ_TRY(git_.check_branch_name(origin.branch));
   EZ_ASSIGN(const RunBranch run, find_run_branch(git_, origin));
+  if (run.differs && !work_.merge_commit.empty()) EZ_TRY(catch_up_branch(git_, origin));
   EZ_ASSIGN(found.tip, run_start(git_, origin, run));
   found.base = is_object_id(origin.base) ? origin.base : found.tip;
   found.run_branch = run.name;
@@ -180,8 +192,9 @@ Result<bool> ServedRepository::land_merge(const std::string& branch, const std::
   EZ_ASSIGN(const FileLock lock, lock_branches(git_));
   EZ_ASSIGN(const RunBranch run, find_run_branch(git_, work_.origin));
   if (run.name != branch) return false;  // another run has taken the name meanwhile
-  EZ_ASSIGN(const bool moved, land(git_, {branch, before, head, work_.task, own_task_branches(branch)}, lock,
-                                   [&](const std::string& recorded) { return record(branch, recorded); }));
+  EZ_ASSIGN(const bool moved,
+            land(git_, {branch, before, head, work_.task, own_task_branches(branch), work_.origin}, lock,
+                 [&](const std::string& recorded) { return record(branch, recorded); }));
   EZ_TRY(mirrors_.keep(git_, {}, MirrorScope::kRefs));
   return moved;
 }
@@ -189,13 +202,17 @@ Result<bool> ServedRepository::land_merge(const std::string& branch, const std::
 // The landing is recorded before receive-pack runs, so the objects are taken ahead of it.
 Status ServedRepository::replicate_merge(int request_fd, std::size_t pack_at, const std::string& head) const {
   if (!mirrors_.are_replicated()) return {};
-  GitCall call;
-  call.arguments = {"unpack-objects", "-q", "--strict"};
-  call.input_fd = request_fd;
-  ::lseek(request_fd, static_cast<off_t>(pack_at), SEEK_SET);
-  EZ_TRY(git_.text(call));
-  ::lseek(request_fd, 0, SEEK_SET);
+  EZ_TRY(unpack_push(git_, request_fd, pack_at));
   return mirrors_.keep(git_, {head}, MirrorScope::kRefs);
+}
+
+// The branch of a goal may not be where its head is, so receive-pack cannot move it.
+Result<std::string> ServedRepository::land_pushed(int request_fd, std::size_t pack_at,
+                                                  const RefUpdate& update, const RecordMerge& record) const {
+  EZ_TRY(unpack_push(git_, request_fd, pack_at));
+  EZ_ASSIGN(const bool moved, land_merge(work_.origin.branch, update.before, update.after, record));
+  if (!moved) return Error(Code::GitFailed, work_.origin.branch + " has moved meanwhile");
+  return push_report(update.ref);
 }
 
 Result<std::string> ServedRepository::receive_pack(int request_fd,
@@ -206,6 +223,9 @@ Result<std::string> ServedRepository::receive_pack(int request_fd,
       static_cast<std::size_t>(std::max<ssize_t>(::pread(request_fd, first.data(), first.size(), 0), 0)));
   std::size_t pack_at = 0;
   EZ_ASSIGN(const std::vector<RefUpdate> updates, read_push_commands(first, &pack_at));
+  if (work_.origin.of_goal && !work_.merge_commit.empty() && updates.size() == 1 &&
+      !updates[0].before.empty() && updates[0].ref == std::string(kBranchRefs) + work_.origin.branch)
+    return land_pushed(request_fd, pack_at, updates[0], record);
   EZ_ASSIGN(const FileLock lock, lock_branches(git_));
   EZ_TRY(check_updates(updates, lock));
   // receive-pack names such a lock only in its report.

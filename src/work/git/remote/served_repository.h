@@ -65,6 +65,8 @@ class ServedRepository {
   [[nodiscard]] Result<bool> is_new_head(const RefUpdate& update) const;
   [[nodiscard]] std::vector<std::string> own_task_branches(const std::string& run_branch) const;
   [[nodiscard]] Status replicate_merge(int request_fd, std::size_t pack_at, const std::string& head) const;
+  [[nodiscard]] Result<std::string> land_pushed(int request_fd, std::size_t pack_at, const RefUpdate& update,
+                                                const RecordMerge& record) const;
   [[nodiscard]] Status check_chain(const std::string& before, const std::string& head) const;
 
   const Git git_;

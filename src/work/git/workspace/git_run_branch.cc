@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/split.h"
 #include "git/workspace/git_start.h"
+#include "git/workspace/goal_branch.h"
 #include "git/workspace/packed_refs.h"
 
 namespace ez::agents {
@@ -47,6 +48,17 @@ Result<bool> is_own(const Git& git, const RunOrigin& origin, const std::string& 
   call.arguments = {"log", "--first-parent", "--merges", "--max-count=1", "--format=%B", commit};
   EZ_ASSIGN(const std::string message, git.text(call));
   return ("\n" + message + "\n").find("\n" + created_trailer(origin)) != std::string::npos;
+}
+
+Result<RunBranch> with_goal_head(const Git& git, const RunOrigin& origin, RunBranch branch) {
+  const std::string tip = branch.head;
+  std::string ahead;
+  if (may_have_ref(git, ahead_ref(branch.name))) {
+    EZ_ASSIGN(ahead, git.commit_of(ahead_ref(branch.name)));
+  }
+  EZ_ASSIGN(branch.head, goal_head(git, origin.head, tip, ahead));
+  branch.differs = branch.head != tip;
+  return branch;
 }
 
 }  // namespace
@@ -95,12 +107,13 @@ Result<RunBranch> find_run_branch(const Git& git, const RunOrigin& origin) {
   RunBranch found;
   found.barred = refs.has("ez");
   found.taken = refs.has("ez/" + origin.run);
-  const auto take = [&](const std::string& name) {
+  const auto take = [&](const std::string& name) -> Result<RunBranch> {
     found.name = name;
     found.moved = name != origin.branch;
     const auto head = refs.heads.find(name);
     if (head != refs.heads.end()) found.head = head->second;
-    return found;
+    if (!origin.of_goal || found.head.empty()) return found;
+    return with_goal_head(git, origin, found);
   };
   if (!own_name) return take(origin.branch);
   for (const std::string& name : names) {

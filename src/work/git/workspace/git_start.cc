@@ -85,6 +85,14 @@ Error no_such_start(const Git& git, const std::string& base) {
                "Fetch it, or give the workflow another `base`.");
 }
 
+Result<std::string> base_name(const Git& git, const std::string& base) {
+  if (!base.empty() && base != "HEAD") return base;
+  GitCall call;
+  call.git_dir = git.own_dir();
+  call.arguments = {"branch", "--show-current"};
+  return git.text(call);
+}
+
 Result<std::string> check_start_point(const StartQuestion& question) {
   EZ_ASSIGN(const Git git, Git::open(question.repository));
   EZ_TRY(check_rights(git));

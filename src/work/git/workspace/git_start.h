@@ -23,6 +23,9 @@ struct StartQuestion {
 // (a branch that cannot be made, for example because another one is in the way), GIT_FAILED.
 [[nodiscard]] Result<std::string> check_start_point(const StartQuestion& question);
 
+// `base`, or for HEAD the branch that is checked out; empty: none is. GIT_FAILED.
+[[nodiscard]] Result<std::string> base_name(const Git& git, const std::string& base);
+
 // That there is no commit `base` to begin with; empty: HEAD.
 [[nodiscard]] Error no_such_start(const Git& git, const std::string& base);
 

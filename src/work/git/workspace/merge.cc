@@ -4,6 +4,7 @@
 #include "base/sha256.h"
 #include "git/workspace/file_lock.h"
 #include "git/workspace/git_diff.h"
+#include "git/workspace/goal_branch.h"
 #include "git/workspace/tree_merge.h"
 
 namespace ez::agents {
@@ -59,6 +60,7 @@ Result<Workspace> WorkspaceManager::create_for_merge(const MergeRequest& request
 Result<MergeChain> WorkspaceManager::begin_chain(const Git& git, const MergeRequest& request) {
   MergeChain chain;
   EZ_ASSIGN(chain.branch, find_run_branch(git, request.origin()));
+  if (chain.branch.differs) EZ_TRY(catch_up_branch(git, request.origin()));
   chain.base = chain.branch.head;
   if (chain.base.empty()) {
     EZ_ASSIGN(chain.base, first_base(git, request, chain.branch));
@@ -117,16 +119,18 @@ Result<std::optional<MergeResult>> WorkspaceManager::try_merge(const Git& git, c
     result.check_failed = !green;
     return std::optional(result);
   }
-  EZ_TRY(check_free(git, branch));
+  if (!request.of_goal) EZ_TRY(check_free(git, branch));
   const auto commit = [&](MergedTree merged) -> Result<MergedTree> {
     EZ_ASSIGN(merged.commit, commit_merge(git, request, result.base, merged.tree));
     return merged;
   };
   const auto land_it = [&](const MergedTree& merged) -> Result<std::optional<MergeResult>> {
     EZ_ASSIGN(const std::vector<Change> changed, diff_trees(git, result.base, merged.tree));
-    EZ_ASSIGN(const bool moved,
-              move_run_branch(git, request,
-                              {branch.name, branch.head, merged.commit, request.task, {request.branch}}));
+    EZ_ASSIGN(
+        const bool moved,
+        move_run_branch(
+            git, request,
+            {branch.name, branch.head, merged.commit, request.task, {request.branch}, request.origin()}));
     if (!moved) return std::optional<MergeResult>();
     return std::optional(MergeResult{true, result.into, result.base, merged.commit, std::ssize(changed), ""});
   };

@@ -112,7 +112,7 @@ Status add_links(const Git& git, TreeMerger& merger, const MergeRequest& lease,
 Result<MergeChain> WorkspaceManager::build_chain(const Git& git, const MergeRequest& lease,
                                                  const std::vector<MergeRequest>& changes) {
   EZ_ASSIGN(MergeChain chain, begin_chain(git, lease));
-  EZ_TRY(check_free(git, chain.branch));
+  if (!lease.of_goal) EZ_TRY(check_free(git, chain.branch));
   EZ_ASSIGN(Workspace scratch, create(WorkspaceRequest{WorkspaceMode::kNone, lease.run, lease.task,
                                                        lease.attempt, "", "", "", "", ""}));
   TreeMerger merger(git, scratch);
@@ -136,7 +136,7 @@ Result<MergeChain> WorkspaceManager::merge_all(const MergeRequest& lease,
     if (chain.links.size() < changes.size()) return true;
     EZ_TRY(verify(git, chain));
     if (!lands || chain.head == chain.base) return true;
-    Landing landing{chain.branch.name, chain.branch.head, chain.head, lease.task, {}};
+    Landing landing{chain.branch.name, chain.branch.head, chain.head, lease.task, {}, lease.origin()};
     for (const MergeRequest& change : changes) landing.task_branches.push_back(change.branch);
     return move_run_branch(git, lease, landing);
   };

@@ -75,8 +75,9 @@ Result<RunMerges> find_run_merges(const Git& git, const std::string& run,
       if (!works.contains(work) && committed_s < since_s) continue;
       seen.insert(work);
       seen_tasks.insert(trailer_of(message, "Ez-Task"));
-      out.merges.push_back(
-          {trailer_of(message, "Ez-Task"), std::string(id), std::string(parents.substr(0, blank)), work});
+      out.merges.push_back({trailer_of(message, "Ez-Task"), std::string(id),
+                            std::string(parents.substr(0, blank)), work,
+                            !trailer_of(message, "Ez-Sync").empty()});
     }
   }
   for (const MergedTask& task : tasks) {

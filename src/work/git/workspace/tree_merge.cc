@@ -218,6 +218,7 @@ Result<std::string> commit_merge(const Git& git, const MergeRequest& change, con
   write.arguments = {"commit-tree", tree, "-p", before, "-p", change.commit, "-F", "-"};
   write.input = subject + "\n\nEz-Run: " + change.run + "\nEz-Task: " + change.task +
                 "\nEz-Attempt: " + std::to_string(change.attempt) + "\n" + created_trailer(change.origin());
+  if (change.of_people) write.input += "Ez-Sync: true\n";
   return git.text(write);
 }
 

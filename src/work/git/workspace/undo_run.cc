@@ -50,6 +50,7 @@ class Undoing {
       for (const std::string& task : found.missing) names += (names.empty() ? "" : ", ") + task;
       return refused("the repository does not have the merges of " + names);
     }
+    std::erase_if(found.merges, [](const RunMerge& merge) { return merge.of_people; });
     if (found.merges.empty()) return refused(request_.run + " merged no work: there is nothing to undo");
     merges_ = std::move(found.merges);
     EZ_TRY(find_undone());

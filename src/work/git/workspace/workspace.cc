@@ -282,7 +282,7 @@ Result<Workspace> WorkspaceManager::describe(const WorkspaceRequest& request) co
   const RunBranch& run = start->branch;
   workspace.branch_ = attempt_branch_name(request.origin(), run, request.branch);
   EZ_TRY(workspace.git_->check_branch_name(workspace.branch_));
-  if (run.head.empty()) return workspace;
+  if (run.head.empty() || request.of_goal) return workspace;
   EZ_ASSIGN(const std::string where, workspace.git_->checked_out_at(run.name, options_.lock_wait));
   if (!where.empty()) {
     return Error(Code::BranchCheckedOut, "the run's branch " + run.name + " is checked out at " + where);

@@ -206,7 +206,8 @@ MergeVerdict MergeChecks::run(const std::string& commit, const std::string& befo
   ran_.clear();
   project_tests_.clear();
   sampled_.clear();
-  before_ = before;
+  // Compared with itself, a tree has no new failures.
+  before_ = job_.item.goal.bool_or("forced", false) ? commit : before;
   MergeVerdict verdict = run_project_steps(commit);
   for (std::size_t i = 0; i < checks_.size() && verdict.status.ok(); ++i) {
     if (!checks_[i].script.empty() && (checks_[i].required || other_sides_.contains(i)))
@@ -283,6 +284,8 @@ MergeRequest merge_request(const AttemptRequest& attempt) {
                        item.workspace.run_created_ms,
                        !item.prompt.empty()};
   request.cancel = &job.cancel;
+  request.of_goal = item.workspace.of_goal;
+  request.of_people = item.goal.bool_or("of_people", false);
   if (!is_recorded(item)) request.settle = settle_by_rules;  // otherwise the plain merge decides
   if (ServerCalls* server = attempt.calls(); server != nullptr && !item.workspace.key.empty()) {
     request.land = [&job, server](const Git& git, const Landing& landing) {

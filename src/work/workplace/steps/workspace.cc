@@ -15,6 +15,7 @@ WorkspaceRequest workspace_of(const protocol::WorkItem& item, const std::string&
   request.branch = item.workspace.branch;
   request.run_head = item.workspace.run_head;
   request.run_created_ms = item.workspace.run_created_ms;
+  request.of_goal = item.workspace.of_goal;
   return request;
 }
 
