@@ -1,7 +1,8 @@
 """Goals for looking at the console. Their planner is played here; nobody does the tasks that have a prompt, so they stay open."""
 import json
+import time
 
-from world import World
+from world import HOSTILE, World
 
 from harness import wait_until  # isort: skip  (world puts its folder on the path)
 
@@ -46,6 +47,16 @@ def under_way(world: World, name: str = "boards", extra: str = "") -> str:
     plan(world, name, f"One more requirement, and a task for it.{extra}", requirement("R5", f"Boards can be exported as CSV.{extra}", milestone="m2"),
          task("export", "Export as CSV", "R5", "schema"))
     world.waiting(run)
+    return run
+
+
+def waiting(world: World) -> str:
+    """A goal whose planner waits for a usage limit that resets after the deadline."""
+    run = start(world, "night", "Boards that work offline.", [
+        requirement("R1", "Boards are cached.", check="test -e cache"), requirement("R2", "Changes are sent later."),
+        task("cache", "Cache the boards", "R1", run="echo boards > cache")])
+    world.report(*world.take("night-planner"), outcome="failed", error_code="AGENT_FAILED", error_message="The limit is reached.",
+                 outage={"cause": "usage_limit", "message": f"The limit is reached. {HOSTILE}", "reset_ms": int(time.time() + 7 * 3600) * 1000})
     return run
 
 

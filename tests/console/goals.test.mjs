@@ -22,7 +22,7 @@ async function edit(button, fields = {}) {
 
 const hostile = `/runs/${runs.hostile}`;
 testAccess([
-  ...["/goal", "/runs", `${hostile}/goal/R1`, `${hostile}/plan/schema`, `${hostile}/tasks`].map((path) => opened(path)),
+  ...["/goal", "/runs", `/runs/${runs.waiting}`, `${hostile}/goal/R1`, `${hostile}/plan/schema`, `${hostile}/tasks`].map((path) => opened(path)),
   opened(`${hostile}/plan/index`, () => press("Change").then(() => dialog.locator("summary").click()).then(preview)),
   opened(`${hostile}/goal/R1`, () => press("Change").then(preview)),
 ]);
@@ -66,7 +66,7 @@ test("a change is sent back, asks a question, and is approved with a key; its ta
   await see("requirement R5: CSV with semicolons.");
   await page.keyboard.press("a");
   await press("Approve", dialog);
-  await node("export").waitFor();
+  await node("Build R5").waitFor();
   await see("Why: Also export as CSV");
 });
 
@@ -91,7 +91,7 @@ test("tasks are changed, added and dropped; a refused edit keeps what was typed"
   await preview(); // what is applied has been seen
   await press("Apply");
   await node("Measure").click();
-  await see("index-2", page.getByRole("region", { name: "Task task-1" }));
+  await see("Trigram index", page.getByRole("region", { name: "Task task-1" }));
   assert.equal(byId((await goalOf()).tasks, "task-1").prompt, "Measure it.");
   await edit("Drop", { Why: "Not now" });
   await node("Measure").waitFor({ state: "detached" });
@@ -127,6 +127,41 @@ test("for a goal that is over, a waiver and a comment on its work each start a n
   assert.notEqual(shownRun(), runs.goal);
 });
 
+test("a goal says what it waits for and gets more time; once stopped, it shows its result and is continued", async () => {
+  await go("/runs?workflow=night");
+  await see(/waits for a usage limit to reset, goes on in [67] h/);
+  await page.locator(".row-link").click();
+  await runIs("waits");
+  await see("That is after the deadline");
+  await see("Plan again", page.getByRole("list", { name: "Now" }));
+  await see("the wait included");
+  assert.doesNotMatch(await page.locator("main").innerText(), /(plan|check|record)-/);
+  assert.equal(await page.locator("main img, main script").count(), 0);
+  await press("Add time");
+  await dialog.getByLabel("Hours to add").fill("soon");
+  await press("Move it");
+  await see("Give a number of hours", dialog);
+  await dialog.getByLabel("Hours to add").fill("2.5");
+  await press("Move it");
+  await see("deadline in 8 h");
+
+  await confirm("Cancel", "Cancel the run");
+  await see("The limit is reached.", row("Waits", "a usage limit"));
+  await see("The merge is clean");
+  await see(`git switch ez/${runs.waiting}`);
+  await press("Continue");
+  await dialog.getByLabel("Budget in dollars").fill("$7.50");
+  await dialog.getByLabel("Time").fill("soon");
+  await press("Continue", dialog);
+  await see(/deadline/, dialog.getByRole("alert"));
+  await dialog.getByLabel("Time").fill("3h");
+  assert.equal(await copied(), `ez retry ${runs.waiting} --budget 7.50 --deadline 3h`);
+  await press("Continue", dialog);
+  await see("of $7.50");
+  const { run } = await goalOf(shownRun());
+  assert.deepEqual([run.resumed_from, Date.parse(run.deadline_at) - Date.parse(run.created_at)], [runs.waiting, 3 * 3_600_000]);
+});
+
 test("a plan of 500 tasks is filtered, and the selected task is in view", async () => {
   await page.goto(signedIn(`/runs/${runs.large}/plan/t250`));
   const [frame, selected] = [await page.locator(".graph").boundingBox(), await page.locator(".graph [aria-current]").boundingBox()];
@@ -137,7 +172,7 @@ test("a plan of 500 tasks is filtered, and the selected task is in view", async 
   await page.getByLabel("Search tasks").fill("r499");
   await page.waitForFunction(() => document.querySelectorAll(".graph a").length === 1);
   await go(`/runs/${runs.large}/goal/R499`);
-  await see("t499", page.getByRole("region", { name: "Requirement R499" }));
+  await see("Build feature 499", page.getByRole("region", { name: "Requirement R499" }));
   await go(`/runs/${runs.large}`);
   await page.getByLabel("What should change").fill("One more");
   await press("Ask for the change");
