@@ -146,9 +146,9 @@ void record_sleep(Context& context, const pb::NoteSleep& sleep) {
   }
 }
 
-Cow<Run> with_full_disk(Cow<Run> run, std::int64_t since_ms) {
+Cow<Run> with_full_disk(const Cow<Run>& run, std::int64_t since_ms) {
   if (since_ms == 0 || run->state != RunState::kRunning) return run;
-  Run& copy = run.write();
+  Run copy = *run;
   const int found = present_outage(copy, "disk", since_ms);
   pb::OutageHistory& history = edit_outages(copy);
   OutageEntry& entry = found < 0 ? add_outage(history, since_ms) : *history.mutable_entries(found);
@@ -165,7 +165,7 @@ Cow<Run> with_full_disk(Cow<Run> run, std::int64_t since_ms) {
     entry.add_waiters()->set_task(copy.key_of(task));
     if (entry.tasks_size() < kMaxOutageTasks) entry.add_tasks(copy.key_of(task));
   }
-  return run;
+  return Cow<Run>(std::move(copy));
 }
 
 }  // namespace ez::core

@@ -33,6 +33,6 @@ void give_up_goal(Context& context, Run& run, const pb::Outage& outage, const st
 void record_sleep(Context& context, const pb::NoteSleep& sleep);
 // A copy for views and notices in which every task at work waits for the disk, since a full log cannot say
 // so. The run itself if `since_ms` is 0.
-[[nodiscard]] Cow<Run> with_full_disk(Cow<Run> run, std::int64_t since_ms);
+[[nodiscard]] Cow<Run> with_full_disk(const Cow<Run>& run, std::int64_t since_ms);
 
 }  // namespace ez::core

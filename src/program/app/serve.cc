@@ -17,6 +17,7 @@
 #include "app/agent_command.h"
 #include "app/ask_state.h"
 #include "app/idle_watch.h"
+#include "app/outage_watch.h"
 #include "app/revived_runs.h"
 #include "app/served_types.h"
 #include "app/shell_workers.h"
@@ -340,6 +341,14 @@ class Running final : public serving::Role {
     if (auto failed = engine_->failure()) return failed;
     return stores_.queue->failure();
   }
+  void look_for_outages() {
+    if (!outages_) {
+      auto types = server_agent_types(data_);
+      outages_.emplace(*engine_, models_->gateway(), forges_.team(), shells_.get(),
+                       types.ok() ? std::move(*types) : orchestration::builtin_agent_types());
+    }
+    outages_->look();
+  }
   // Whether it is a background server that nobody needs any more.
   bool is_abandoned() {
     if (!idle_) return false;
@@ -451,6 +460,7 @@ class Running final : public serving::Role {
   std::string data_, url_, notice_;
   std::unique_ptr<ShellWorkers> shells_;  // these two: of a background server only
   std::unique_ptr<IdleWatch> idle_;
+  std::optional<OutageWatch> outages_;
   std::unique_ptr<serving::ServerTls> tls_;
   datadir::Stores stores_;
   std::optional<storage::ReviewComments> comments_;
@@ -551,6 +561,7 @@ Status serve_until_stopped(const config::ServeOptions& options, StopSignals& sig
       EZ_LOG(kInfo, "up", "stopping", {"signal", signal});
       break;
     }
+    running.look_for_outages();
     if (std::chrono::steady_clock::now() < next) continue;
     const bool more = running.keep_house();
     next = std::chrono::steady_clock::now() + (more ? serving::kFirstHousekeeping : serving::kHousekeeping);

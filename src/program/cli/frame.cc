@@ -381,7 +381,8 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   if (state == "failed") return subject_of(task) + " failed" + why;
   if (state == "backoff" && task.error_code == "AGENT_LIMIT_REACHED")
     return subject_of(task) + " waits until " + format_time(task.next_ms) + why;
-  if (state == "backoff" && task.error_code == "SIGN_IN_MISSING") return subject_of(task) + " waits" + why;
+  if (state == "backoff" && (task.error_code == "SIGN_IN_MISSING" || !task.waits_for.empty()))
+    return subject_of(task) + " waits" + why;
   if (state == "backoff")
     return subject_of(task) + " attempt " + std::to_string(task.attempt) + " failed, retries" + why;
   if (waits_for_person(state)) {

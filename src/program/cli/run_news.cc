@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::int64_t kReadyPatienceMs = 2'500;  // an agent that is about to come, comes
 constexpr std::int64_t kAskAgainMs = 30'000;
+constexpr std::int64_t kOutagesEveryMs = 3'000;
 constexpr int kAskedAtOnce = 3;
 constexpr std::int64_t kFirstForecastMs = 2'000;  // the pause doubles from one forecast to the next
 constexpr std::int64_t kForecastEveryMs = 30'000;
@@ -27,6 +28,7 @@ RunNews::RunNews(FollowState& state, Dangers told)
       types_(orchestration::builtin_agent_types()) {}
 
 void RunNews::look(bool as_lines) {
+  look_for_outages();
   look_for_agents();
   look_for_installs();
   look_for_final_check();
@@ -72,6 +74,25 @@ void RunNews::tell_requirements(const Value& view, bool as_lines) {
   const Value& run = member_at(view, "run");
   const std::string to_go = to_go_text(member_at(view, "estimate"), list_at(run, "waiting_for"));
   state_.tell(holding_text(run) + "; cost " + spent_text(run) + (to_go.empty() ? "" : "; to go: " + to_go));
+}
+
+// Asked for, because a server with a full log sends no event. Each is told once, however often it is tried.
+void RunNews::look_for_outages() {
+  const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
+  if (now_ms < outages_at_ms_) return;
+  outages_at_ms_ = now_ms + kOutagesEveryMs;
+  const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
+  if (!view.ok() || is_over(view->string_or("state", ""))) return;
+  std::set<std::string> open;
+  for (const Value& outage : list_at(*view, "waiting_for")) {
+    const std::string start = outage.bool_or("after_deadline", false) ? "warning: " : "";
+    const std::string key = start + std::string(outage.string_or("cause", ""));
+    if (!told_outages_.contains(key))
+      state_.tell(start + state_.run + ": " + printable(outage.string_or("text", "")));
+    open.insert(key);
+  }
+  if (open.empty() && !told_outages_.empty()) state_.tell(state_.run + " goes on");
+  told_outages_ = std::move(open);
 }
 
 // Tasks that have been ready for a while although no agent could ever take them.

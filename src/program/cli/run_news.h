@@ -1,5 +1,5 @@
-// What a follower is told although no event says it: tasks that nobody can do, installs, the final check, the
-// merge queue, a goal's requirements, and dangers to budget and deadline. One thread.
+// What a follower is told although no event says it: tasks that nobody can do, outages, installs, the final
+// check, the merge queue, a goal's requirements, and dangers to budget and deadline. One thread.
 #pragma once
 
 #include <map>
@@ -22,6 +22,7 @@ class RunNews {
 
  private:
   void look_for_agents();
+  void look_for_outages();
   void look_for_installs();
   void look_for_final_check();
   void look_at_merge_queue();
@@ -32,9 +33,11 @@ class RunNews {
   FollowState& state_;
   std::map<std::string, std::int64_t> ask_at_ms_;  // for ready tasks: when to ask why nobody takes them
   std::set<std::string> told_agents_;
+  std::set<std::string> told_outages_;  // that are not over
   InstallProgress installs_;
   QueueNews queue_news_;
   std::string told_final_tree_;
+  std::int64_t outages_at_ms_ = 0;
   std::int64_t forecast_at_ms_ = 0;
   std::int64_t forecast_pause_ms_;
   std::int64_t goal_seen_ms_ = 0;

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "api/outages.h"
 #include "base/json.h"
 #include "identity/records.h"
 
@@ -174,8 +175,8 @@ void transfer(Context& context, const DeferredPtr& answer, std::function<void()>
 void with_run(Context& context, const DeferredPtr& answer, RunId run, security::Permission permission,
               std::function<void(const Cow<core::Run>&)> found) {
   context.services.engine.find_run(run, [=, &context](const Result<Cow<core::Run>>& result) {
-    render(context, answer, [answer, run, permission, found, result] {
-      if (answer->admit_run(run, result, permission)) found(*result);
+    render(context, answer, [&context, answer, run, permission, found, result] {
+      if (answer->admit_run(run, result, permission)) found(with_unlogged_outage(context, *result));
     });
   });
 }

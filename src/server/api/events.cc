@@ -4,7 +4,7 @@
 //   tasks     further tasks of the snapshot; the last piece of a snapshot carries its id
 //   task      {task, state, attempt, at}
 //   run       {state, at}
-//   notice    {kind, at}: cost_warning, deadline_warning or budget_exceeded
+//   notice    {kind, at}: a core::RunNotice, such as cost_warning or outage
 //   end       {state}: the run is over and the stream closes
 #include <deque>
 

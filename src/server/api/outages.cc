@@ -1,6 +1,7 @@
 // A worker asks why an agent's calls have failed, and reports that it waits (docs/workflows/waiting.md).
-#include "api/context.h"
+#include "api/outages.h"
 #include "base/json.h"
+#include "core/outage.h"
 #include "engine/work_result.h"
 #include "models/gateway/gateway.h"
 #include "models/gateway/outage_of.h"
@@ -43,6 +44,10 @@ Status show_outage(Context& context, Request& request, const DeferredPtr& answer
 }
 
 }  // namespace
+
+Cow<core::Run> with_unlogged_outage(const Context& context, const Cow<core::Run>& run) {
+  return core::with_full_disk(run, context.services.engine.counters().kernel.disk_full_since_ms);
+}
 
 void add_outage_routes(Router& router, Context& context) {
   const EndpointSpec endpoints[] = {

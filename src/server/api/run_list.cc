@@ -4,6 +4,7 @@
 #include <map>
 
 #include "api/live_agents.h"
+#include "api/outages.h"
 #include "api/pauses.h"
 #include "base/clock.h"
 #include "base/json.h"
@@ -89,7 +90,7 @@ void finish(Context& context, const DeferredPtr& answer, const RunListRequest& r
             const std::vector<Cow<core::Run>>& live, const core::PauseBoard& board) {
   Page page;
   for (const Cow<core::Run>& run : live) {
-    Value view = core::run_summary(*run);
+    Value view = core::run_summary(*with_unlogged_outage(context, run));
     context.live_agents->add_silent(view, *run);
     add_held_by(view, board, *run);
     page.emplace(std::pair(run->created_ms, run->id), std::move(view));

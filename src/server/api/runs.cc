@@ -2,6 +2,7 @@
 #include "api/context.h"
 #include "api/follow_up_start.h"
 #include "api/merge_queue.h"
+#include "api/outages.h"
 #include "api/pauses.h"
 #include "api/repositories.h"
 #include "api/repository_check.h"
@@ -196,13 +197,15 @@ Status show_run(Context& context, Request& request, const DeferredPtr& answer) {
   with_pauses(context, [&context, answer, run, with_tasks](const core::PauseBoard& board) {
     with_run(context, answer, run, Permission::kRunRead,
              [&context, answer, with_tasks, board](const Cow<core::Run>& found) {
-               with_merge_queue(context, answer, found, [=](const Cow<core::Run>& seen, Value queue) {
-                 Value view = with_tasks ? core::run_view(*seen) : core::run_summary(*seen);
-                 if (!with_tasks) view.set("inputs", seen->inputs);
-                 add_held_by(view, board, *seen);
-                 view.set("merge_queue", std::move(queue));
-                 answer->json(200, view);
-               });
+               with_merge_queue(context, answer, found,
+                                [=, &context](const Cow<core::Run>& logged, Value queue) {
+                                  const Cow<core::Run> seen = with_unlogged_outage(context, logged);
+                                  Value view = with_tasks ? core::run_view(*seen) : core::run_summary(*seen);
+                                  if (!with_tasks) view.set("inputs", seen->inputs);
+                                  add_held_by(view, board, *seen);
+                                  view.set("merge_queue", std::move(queue));
+                                  answer->json(200, view);
+                                });
              });
   });
   return {};

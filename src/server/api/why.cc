@@ -6,6 +6,7 @@
 #include "api/context.h"
 #include "api/live_agents.h"
 #include "api/merge_queue.h"
+#include "api/outages.h"
 #include "api/task_control.h"
 #include "engine/selection/pull_authors.h"
 #include "engine/selection/reports.h"
@@ -51,7 +52,9 @@ Status why(Context& context, Request& request, const DeferredPtr& answer) {
         context.services.engine.read([&context, answer, found, run, task](const core::State& state) {
           // The run as it is now, which may be further than when it was found.
           const core::Run* live = state.find_run(run);
-          const core::Run& seen = live == nullptr ? *found : *live;
+          const Cow<core::Run> now =
+              live == nullptr ? found : with_unlogged_outage(context, Cow<core::Run>(*live));
+          const core::Run& seen = *now;
           const Result<std::uint32_t> index = task_index(seen, task);
           if (!index.ok()) return answer->problem(index.error());
           Value view = core::why_view(state, seen, *index, engine::has_options(state, seen, *index),

@@ -87,8 +87,8 @@ void Teamwork::look_at(const core::Run& run) {
   const bool publishes = (has(kSignal) || has(kPaused)) && !run.definition().publish.is_null();
   if (publishes || (has(kConflict) && !run.definition().publish.is_null()))
     publisher_.look_at(run.id, !live_);
-  if (publishes || run.budget_paused || has(kApproval) || has(kConflict) || has(kPaused) || has(kQuestion) ||
-      !orchestration::ticket_key(run.get_labels()).empty())
+  if (publishes || run.outages || run.budget_paused || has(kApproval) || has(kConflict) || has(kPaused) ||
+      has(kQuestion) || !orchestration::ticket_key(run.get_labels()).empty())
     notifier_.look_at(run);
 }
 

@@ -22,6 +22,8 @@ class Teamwork final : private engine::ChangeListener {
   void on_derived_run(std::function<void(RunId, RunId)> told) { ports_.on_derived_run = std::move(told); }
   void start(const std::string& own_url, const std::function<bool(std::string_view url)>& has_previews);
   void stop();
+  // On the engine's loop, for what has changed without an event.
+  void notify(const core::Run& run) { notifier_.look_at(run); }
 
   [[nodiscard]] const PublicAddress& address() const { return address_; }
   [[nodiscard]] const Ports& ports() const { return ports_; }

@@ -192,7 +192,7 @@ class Egress::Impl {
     if (!server.valid()) return unreachable(client, *request, host + " does not answer");
     if (by_proxy ? !open_by_proxy(client, server.get(), *request) : !open(client, server.get(), *request))
       return;
-    if (on_connect_) on_connect_(request->authority(), true);
+    if (on_connect_) on_connect_(request->host, request->port, true);
     relay(client, server.get(), stop_.descriptor(), limits_.idle,
           request->tunnel ? RelayWay::kNoLimit : request->body_bytes);
   }
@@ -243,7 +243,7 @@ class Egress::Impl {
   }
 
   void unreachable(int client, const ProxyRequest& request, const std::string& why) {
-    if (on_connect_) on_connect_(request.authority(), false);
+    if (on_connect_) on_connect_(request.host, request.port, false);
     tell(request, "not reached: " + why);
     answer(client, "502 " + why, why);
   }

@@ -44,8 +44,8 @@ struct EgressRules {
   EgressSite site;
   // Why "host:port" is refused, where adding it to `setting` is not the advice; may be empty.
   std::function<std::string(const std::string& authority)> refusal = {};
-  // Whether an allowed "host:port" was reached; from any thread. May be empty.
-  std::function<void(const std::string& authority, bool reached)> on_connect = {};
+  // Whether an allowed host was reached; from any thread. May be empty.
+  std::function<void(const std::string& host, std::uint16_t port, bool reached)> on_connect = {};
 };
 
 struct EgressLimits {

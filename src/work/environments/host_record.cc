@@ -4,10 +4,10 @@
 
 namespace ez::environments {
 
-void HostRecord::note(const std::string& authority, bool reached) {
+void HostRecord::note(const std::string& name, bool reached) {
   const std::lock_guard lock(mutex_);
-  if (hosts_.size() >= kMaxHosts && !hosts_.contains(authority)) return;
-  Host& host = hosts_[authority];
+  if (hosts_.size() >= kMaxHosts && !hosts_.contains(name)) return;
+  Host& host = hosts_[name];
   host = {reached, reached || host.has_answered};
 }
 
@@ -18,8 +18,8 @@ std::map<std::string, HostRecord::Host> HostRecord::hosts() const {
 
 std::string HostRecord::lost(const HostRecord& history) const {
   auto known = history.hosts();
-  for (const auto& [authority, host] : hosts()) {
-    if (!host.answers && known[authority].has_answered) return authority;
+  for (const auto& [name, host] : hosts()) {
+    if (!host.answers && known[name].has_answered) return name;
   }
   return "";
 }

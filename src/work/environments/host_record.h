@@ -10,7 +10,7 @@ namespace ez::environments {
 
 class HostRecord {
  public:
-  void note(const std::string& authority, bool reached);
+  void note(const std::string& name, bool reached);
   // A host whose last connection has failed, and that `history` has seen answer; empty: none.
   [[nodiscard]] std::string lost(const HostRecord& history) const;
   // One of the hosts, if none of them has ever answered; otherwise empty.

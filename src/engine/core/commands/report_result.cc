@@ -49,7 +49,9 @@ void apply_report_result(Context& context, const pb::ReportResult& command) {
   end_lease(context, run, lease.task, false);
   reply.result = Reply::Result::kAccepted;
   if (!lease.merge && contract_of(run.tasks[lease.task]) != nullptr) {
-    end_attempt(context, run, lease, settle_contract(context, run, lease, command));
+    pb::ReportResult settled = settle_contract(context, run, lease, command);
+    settled.clear_outage();  // a bidder answers for whatever goes wrong
+    end_attempt(context, run, lease, settled);
   } else if (settle_reserve(context, run, lease, command.cost_microusd()) > 0) {
     pb::ReportResult refused = command;
     refused.set_outcome(pb::ReportResult::FAILED);

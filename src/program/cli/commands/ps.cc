@@ -26,6 +26,7 @@ std::string state_of_listed(const Value& view) {
     return std::ranges::count(requests, wanted, [](const Value& one) { return one.string_or("state", ""); });
   };
   if (is_held(view)) return state + " (held)";
+  if (view.find("waiting_for") != nullptr) return state + " (waits)";
   if (state == "running" && view.bool_or("needs_review", false)) return "needs review";
   if (view.bool_or("waiting_for_review", false)) return state + " (in review)";
   if (state == "cancelled" && count("closed") > 0) return state + " (closed unmerged)";
@@ -90,7 +91,7 @@ void say_who_cannot(Session& session, Api& api, const Value::List& runs) {
   std::size_t looked = 0;
   for (const Value& view : runs) {
     const Value* counts = view.find("counts");
-    if (counts == nullptr || counts->int_or("ready", 0) == 0) continue;
+    if (counts == nullptr || counts->int_or("ready", 0) == 0 || view.find("waiting_for") != nullptr) continue;
     if (++looked > kLookedAt) return;
     const std::string said = nobody_can_in(api, view, orchestration::builtin_agent_types());
     if (!said.empty()) session.out << view.string_or("id", "") << ": " << said << "\n";
@@ -138,6 +139,10 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
   add_run_column(rows, runs, "PR", pull_requests_of_listed);
   add_run_column(rows, runs, "TITLE", title_of_listed);
   session.out << table_text(rows);
+  for (const Value& view : runs) {
+    for (const Value& outage : list_at(view, "waiting_for"))
+      session.out << view.string_or("id", "") << ": " << printable(outage.string_or("text", "")) << "\n";
+  }
   const bool live = std::any_of(runs.begin(), runs.end(),
                                 [](const Value& view) { return !is_over(view.string_or("state", "")); });
   if (live) session.say_nothing_moves();

@@ -1,9 +1,11 @@
 #include "teamwork/notices/notice.h"
 
+#include "base/rfc3339.h"
 #include "base/sha256.h"
 #include "base/untrusted.h"
 #include "core/budget.h"
 #include "core/command.pb.h"
+#include "core/outage_view.h"
 #include "core/view.h"
 #include "git/workspace/changes.h"
 #include "orchestration/issue_labels.h"
@@ -87,6 +89,10 @@ std::vector<Notice> notices_of(const core::Run& run) {
   if (last_record(run).find("requests") != nullptr) add("published", verdict(), nullptr, 0);
   if (run.budget_paused && !core::is_terminal(run.state))
     add("budget", run.error.message, nullptr, run.budget_microusd);
+  for (const Value& outage : core::outages_view(run, true)) {
+    if (outage.bool_or("needs_person", false) || outage.bool_or("after_deadline", false))
+      add("outage", text_at(outage, "text"), nullptr, parse_rfc3339(text_at(outage, "since")).value_or(0));
+  }
   if (run.state == core::RunState::kFailed) add("failed", run.error.message, nullptr, 0);
   if (const std::string reason = stop_reason(run); !reason.empty()) add("stopped", reason, nullptr, 0);
   if (leaves_issue_unanswered(run))

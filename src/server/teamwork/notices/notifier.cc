@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/outage.h"
 #include "orchestration/issue_labels.h"
 #include "orchestration/preview.h"
 #include "orchestration/publishing.h"
@@ -88,7 +89,8 @@ Status Notifier::send(const Line& line, const core::Run& run, const Notice& noti
 
 Status Notifier::tell(Line& line, RunId id) {
   const ChannelSettings& channel = *line.settings;
-  EZ_ASSIGN(const Cow<core::Run> run, ports_.find_run(id));
+  EZ_ASSIGN(const Cow<core::Run> logged, ports_.find_run(id));
+  const Cow<core::Run> run = core::with_full_disk(logged, ports_.engine.counters().kernel.disk_full_since_ms);
   if (!concerns(channel, *run)) return {};
   std::size_t count = 0;
   for (const Notice& notice : &channel == &tickets_ ? ticket_steps(*run) : notices_of(*run)) {
@@ -96,25 +98,27 @@ Status Notifier::tell(Line& line, RunId id) {
       continue;
     if (++count > kMaxNoticesAtOnce) break;
     const std::string key = channel.name + " " + notice.key;
-    EZ_ASSIGN(const bool known, was_told(key));
-    if (known) continue;
+    // The record of what was told may be on the disk that is full.
+    const Result<bool> known = was_told(key);
+    if (!known.ok() && notice.kind != "outage") return known.error();
+    if (known.ok() && *known) continue;
     if (const Status sent = send(line, *run, notice); !sent.ok()) {
       if (sent.error().retry()) return sent;
       EZ_LOG(kError, "notices", "a notice is refused", {"channel", channel.name}, {"run", to_text(id)},
              {"problem", sent.error().message()});
-      const std::lock_guard lock(mutex_);
-      if (refused_.size() >= kMaxUntoldRuns) refused_.clear();
-      refused_.insert(key);
+    } else if (known.ok() && note_told(key).ok()) {
       continue;
     }
-    EZ_TRY(note_told(key));
+    const std::lock_guard lock(mutex_);
+    if (unrecorded_.size() >= kMaxUntoldRuns) unrecorded_.clear();
+    unrecorded_.insert(key);
   }
   return {};
 }
 
 Result<bool> Notifier::was_told(const std::string& key) {
   const std::lock_guard lock(mutex_);
-  if (refused_.contains(key)) return true;
+  if (unrecorded_.contains(key)) return true;
   if (!told_) {
     EZ_ASSIGN(auto opened, storage::Database::open(ports_.data + "/notices.db",
                                                    storage::Database::Mode::kReadWrite, Code::IoFailed));

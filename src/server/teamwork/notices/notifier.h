@@ -46,7 +46,7 @@ class Notifier {
   ChannelSettings tickets_;  // of the line that moves tickets, which has no Channel
   std::mutex mutex_;
   std::unique_ptr<storage::Database> told_;  // made by the first notice
-  std::set<std::string> refused_;            // tried again by the next start, when the settings may be others
+  std::set<std::string> unrecorded_;         // tried again by the next start, when the settings may be others
   std::list<Line> lines_;
 };
 

@@ -15,8 +15,8 @@ struct ChannelSettings {
   Credential url;
   Credential password;
   http::MailRoute mail;  // without those two
-  std::vector<std::string> on{"approval", "conflict",  "failure", "question",
-                              "budget",   "published", "failed",  "stopped"};
+  std::vector<std::string> on{"approval",  "conflict", "failure", "question", "budget",
+                              "published", "failed",   "stopped", "outage"};
   std::vector<std::string> namespaces{"*"};  // patterns, as are the next two
   std::vector<std::string> workflows{"*"};
   std::vector<std::string> owners{"*"};

@@ -39,6 +39,12 @@ budget: |
   ${{ changes }}
 
   Cost so far: ${{ cost }}. Decide: ${{ link }}
+outage: |
+  ${{ run }} of ${{ workflow }} cannot go on without you
+
+  ${{ message }}
+
+  Cost so far: ${{ cost }}. ${{ link }}
 published: |
   ${{ run }} of ${{ workflow }} is ready for review
 

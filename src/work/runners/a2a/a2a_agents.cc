@@ -8,6 +8,7 @@
 #include "base/json_schema.h"
 #include "base/name_list.h"
 #include "base/value_members.h"
+#include "runners/work/agent_wait.h"
 #include "runners/work/exec_runner.h"
 #include "sandbox/files.h"
 
@@ -36,9 +37,7 @@ class A2aRunner final : public Runner {
                    {"ending", ending_prompt()},
                    {"payment_microusd", item.budget_microusd ? Value(*item.budget_microusd) : Value()}});
     const Value data(Value::Map{{"order", order}});
-    EZ_ASSIGN(
-        const A2aReply reply,
-        remote_.ask(item.prompt, data, place.job().time_left().value_or(kA2aLongestWork), place.cancel()));
+    EZ_ASSIGN(const A2aReply reply, ask(request, response, data));
     Value::List patches;
     Value::List answer;
     for (const Value& part : reply.parts)
@@ -61,6 +60,20 @@ class A2aRunner final : public Runner {
   }
 
  private:
+  Result<A2aReply> ask(const RunnerRequest& request, RunnerResponse& response, const Value& data) const {
+    const Job& job = request.place.job();
+    AgentWait wait(request, response);
+    while (true) {
+      Outage outage;
+      const A2aClient::Start start{outage, [&wait] { wait.over(); }};
+      auto reply =
+          remote_.ask(job.item.prompt, data, job.time_left().value_or(kA2aLongestWork), job.cancel, &start);
+      if (reply.ok()) return reply;
+      if (const auto left = job.time_left(); (left && left->count() <= 0) || !wait.pause(outage))
+        return reply;
+    }
+  }
+
   // In the sandbox: it is a stranger's.
   static Status apply(Workplace& place, const std::string& patch, RunnerResponse& response) {
     const std::string path = place.ez_dir() + "/work.diff";

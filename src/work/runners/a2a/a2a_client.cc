@@ -1,7 +1,9 @@
 #include "runners/a2a/a2a_client.h"
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/random.h"
+#include "base/read_integer.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
 
@@ -19,10 +21,27 @@ std::string a2a_state(const Value& task) {
   return std::string(member_at(task, "status").string_or("state", "no state"));
 }
 
+Outage a2a_outage(const std::string& url, const Result<http::WebAnswer>& answer) {
+  if (!answer.ok()) {
+    const bool was_sent = answer.error().code() == Code::OutcomeUnknown;
+    if (!was_sent && answer.error().code() != Code::ServerUnreachable) return {};
+    return {OutageCause::kNetwork, answer.error().message(), 0, "", was_sent};
+  }
+  // Servers of JSON-RPC also give this status when the agent itself has failed.
+  if (answer->status == 500 && member_at(parsed_or_null(answer->body), "error").is_map()) return {};
+  Outage outage{answer->status == 401 ? OutageCause::kKey : outage_of_status(answer->status),
+                url + " answers with status " + std::to_string(answer->status)};
+  if (const auto header = http::find_header(answer->headers, "retry-after")) {
+    if (std::uint32_t seconds = 0; read_integer(*header, seconds))
+      outage.reset_ms = system_clock().now_ms() + std::int64_t{seconds} * 1'000;
+  }
+  return outage;
+}
+
 }  // namespace
 
 Result<Value> A2aClient::fetch(const std::string& url, const Value& body, std::chrono::milliseconds timeout,
-                               const Cancellation* cancel) const {
+                               const Cancellation* cancel, Outage* outage) const {
   http::WebRequest request;
   request.method = body.is_null() ? "GET" : "POST";
   request.url = url;
@@ -31,15 +50,18 @@ Result<Value> A2aClient::fetch(const std::string& url, const Value& body, std::c
   if (!body.is_null()) request.body = to_json(body);
   request.timeout = request.idle_timeout = timeout;
   request.cancel = cancel;
-  EZ_ASSIGN(const http::WebAnswer answer, web_.send(request));
+  auto sent = web_.send(request);
+  if (outage != nullptr) *outage = a2a_outage(url_, sent);
+  EZ_ASSIGN(const http::WebAnswer answer, std::move(sent));
   auto parsed = parse_json(answer.body);
   if (parsed.ok() && (answer.status == 200 || member_at(*parsed, "error").is_map())) return parsed;
   return Error(Code::ServerUnreachable,
                url + " gives no answer of A2A, and the status " + std::to_string(answer.status));
 }
 
-Result<Value> A2aClient::find_interface(const Cancellation& cancel) const {
-  EZ_ASSIGN(const Value card, fetch(url_ + "/.well-known/agent-card.json", {}, kA2aShortCall, &cancel));
+Result<Value> A2aClient::find_interface(const Cancellation& cancel, Outage* outage) const {
+  EZ_ASSIGN(const Value card,
+            fetch(url_ + "/.well-known/agent-card.json", {}, kA2aShortCall, &cancel, outage));
   for (const Value& one : list_at(card, "supportedInterfaces")) {
     // A card does not send tasks and the token to another server.
     if (one.string_or("protocolBinding", "") == "JSONRPC" &&
@@ -52,12 +74,14 @@ Result<Value> A2aClient::find_interface(const Cancellation& cancel) const {
 }
 
 Result<Value> A2aClient::call(const Value& interface, std::string_view method, Value params,
-                              std::chrono::milliseconds timeout, const Cancellation* cancel) const {
+                              std::chrono::milliseconds timeout, const Cancellation* cancel,
+                              Outage* outage) const {
   if (const std::string_view tenant = interface.string_or("tenant", ""); !tenant.empty())
     params.set("tenant", tenant);
   const Value request(
       Value::Map{{"jsonrpc", "2.0"}, {"id", 1}, {"method", method}, {"params", std::move(params)}});
-  EZ_ASSIGN(const Value answer, fetch(std::string(interface.string_or("url", "")), request, timeout, cancel));
+  EZ_ASSIGN(const Value answer,
+            fetch(std::string(interface.string_or("url", "")), request, timeout, cancel, outage));
   if (const Value* result = answer.find("result")) return *result;
   return Error(Code::AgentFailed,
                url_ + " refuses " + std::string(method) + ": " +
@@ -65,16 +89,19 @@ Result<Value> A2aClient::call(const Value& interface, std::string_view method, V
 }
 
 Result<A2aReply> A2aClient::ask(const std::string& text, const Value& data,
-                                std::chrono::milliseconds patience, const Cancellation& cancel) const {
+                                std::chrono::milliseconds patience, const Cancellation& cancel,
+                                const Start* start) const {
+  Outage* const outage = start != nullptr ? &start->outage : nullptr;
   const auto until = std::chrono::steady_clock::now() + patience;
-  EZ_ASSIGN(const Value interface, find_interface(cancel));
+  EZ_ASSIGN(const Value interface, find_interface(cancel, outage));
   const Value message(
       Value::Map{{"messageId", "ez-" + std::to_string(system_random().next())},
                  {"role", "ROLE_USER"},
                  {"parts", Value::List{Value::Map{{"text", text}}, Value::Map{{"data", data}}}}});
   const Value params(
       Value::Map{{"message", message}, {"configuration", Value::Map{{"returnImmediately", true}}}});
-  EZ_ASSIGN(const Value sent, call(interface, "SendMessage", params, patience, &cancel));
+  EZ_ASSIGN(const Value sent, call(interface, "SendMessage", params, patience, &cancel, outage));
+  if (start != nullptr) start->on_accepted();
   if (const Value* reply = sent.find("message")) return A2aReply{list_at(*reply, "parts"), {}};
   Value task = member_at(sent, "task");
   const Value id(Value::Map{{"id", task.string_or("id", "")}});

@@ -1,6 +1,7 @@
 // A client of one agent that speaks A2A 1.0 over JSON-RPC: a message in, the parts of its answer out.
 #pragma once
 
+#include "base/outage.h"
 #include "base/value.h"
 #include "http/web.h"
 #include "runners/llm/ending.h"
@@ -19,18 +20,25 @@ class A2aClient {
   A2aClient(http::Web& web, std::string url, std::string token)
       : web_(web), url_(std::move(url)), token_(std::move(token)) {}
 
+  struct Start {
+    Outage& outage;  // set if one has kept the task from beginning
+    std::function<void()> on_accepted;
+  };
   // Follows the task that the message begins to its end, and cancels it when giving up. Errors: AGENT_FAILED,
   // COMMAND_TIMEOUT, TASK_CANCELLED, those of http::Web.
   [[nodiscard]] Result<A2aReply> ask(const std::string& text, const Value& data,
-                                     std::chrono::milliseconds patience, const Cancellation& cancel) const;
+                                     std::chrono::milliseconds patience, const Cancellation& cancel,
+                                     const Start* start = nullptr) const;
 
  private:
   [[nodiscard]] Result<Value> fetch(const std::string& url, const Value& body,
-                                    std::chrono::milliseconds timeout, const Cancellation* cancel) const;
+                                    std::chrono::milliseconds timeout, const Cancellation* cancel,
+                                    Outage* outage = nullptr) const;
   // The interface of its card that is spoken here.
-  [[nodiscard]] Result<Value> find_interface(const Cancellation& cancel) const;
+  [[nodiscard]] Result<Value> find_interface(const Cancellation& cancel, Outage* outage = nullptr) const;
   [[nodiscard]] Result<Value> call(const Value& interface, std::string_view method, Value params,
-                                   std::chrono::milliseconds timeout, const Cancellation* cancel) const;
+                                   std::chrono::milliseconds timeout, const Cancellation* cancel,
+                                   Outage* outage = nullptr) const;
 
   http::Web& web_;
   const std::string url_;

@@ -27,6 +27,7 @@
 #include "runners/llm/replay.h"
 #include "runners/llm/transcript.h"
 #include "runners/mcp/mcp_tools.h"
+#include "runners/work/agent_wait.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/job/tree_secrets.h"
 
@@ -69,6 +70,7 @@ class LlmRunner final : public Runner {
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     Workplace& place = request.place;
     response_ = &response;
+    wait_.emplace(request, response);
     Status done = begin(request);
     if (done.ok()) done = drive_to_end(place);
     if (done.ok()) done = demand_outcome(place);
@@ -81,6 +83,7 @@ class LlmRunner final : public Runner {
     Workplace& place = request.place;
     if (checks_left_ == 0) return false;
     --checks_left_;
+    wait_->note_feedback(failure);
     log_->note("the check's result goes back to the model: " + failure.message());
     transcript_->add(is_about_gaps(failure) ? "gaps" : "check_failed",
                      Value::Map{{"attempt", static_cast<std::int64_t>(place.item().attempt)},
@@ -96,13 +99,14 @@ class LlmRunner final : public Runner {
       return done.error();
     }
     if (code == Code::TaskCancelled || code == Code::CommandTimeout || code == Code::DiskLimit ||
-        talk_->has_asked())
+        talk_->has_asked() || response_->outage)
       return done.error();
     log_->note("the model could not mend it: " + done.error().to_string());
     return false;  // the check's own failure stays the reason
   }
 
   void finish(const RunnerRequest&, RunnerResponse&) override {
+    wait_.reset();
     if (mcp_) mcp_->close();
     if (transcript_ == nullptr || !transcript_->written()) return;
     Value line{Value::Map{}};
@@ -302,6 +306,7 @@ class LlmRunner final : public Runner {
     const std::int64_t outages = talk_->inbox().server().outages;
     talk_->inbox().set_silence(
         loop_->stale_turns() < kStaleWarning ? "" : "makes the same calls with the same results");
+    const auto began = std::chrono::steady_clock::now();
     milliseconds pause = kBrokenPause;
     for (int broken = 0;; ++broken) {
       reply = client_->ask(
@@ -316,6 +321,7 @@ class LlmRunner final : public Runner {
       if (::poll(&cancelled, 1, static_cast<int>(pause.count())) > 0) break;
       pause *= 2;
     }
+    if (!reply.ok() && waits_out(place, reply.error(), began)) return;
     if (!reply.ok()) {
       const Code code = reply.error().code();
       transcript_->add("refused",
@@ -329,9 +335,25 @@ class LlmRunner final : public Runner {
       }
       return;
     }
+    wait_->over();
+    outage_ = {};
     response_->remark_on_price(reply->price_note);
     transcript_->add("reply", reply_line(*reply));
     loop_->replied(std::move(*reply));
+  }
+
+  // Whether the request is made again, after a wait. The type's other models are tried before that.
+  bool waits_out(const Workplace& place, const Error& error, std::chrono::steady_clock::time_point began) {
+    const Code code = error.code();
+    if (!is_model_away(code) && code != Code::ModelKeyRefused && code != Code::ModelStreamBroken)
+      return false;
+    Outage found = gateway_outage(ports_.web, place.job(), loop_->model(), began);
+    if (found && (!outage_ || outage_.cause == OutageCause::kKey)) outage_ = std::move(found);
+    if (is_model_away(code) && loop_->has_next_model()) return false;
+    if (!wait_->pause(std::exchange(outage_, {}))) return false;
+    transcript_->add("waited", Value::Map{{"message", error.message()}});
+    loop_->return_to_first_model();
+    return true;
   }
 
   ToolAnswer run_call(const ToolCall& call) {
@@ -376,6 +398,8 @@ class LlmRunner final : public Runner {
   const RunnerPorts ports_;
   const orchestration::AgentType& type_;
   RunnerResponse* response_ = nullptr;  // from work() on
+  std::optional<AgentWait> wait_;
+  Outage outage_;  // of an earlier model, for the same request
   std::unique_ptr<Conversation> own_talk_;
   Conversation* talk_ = nullptr;
   Transcript* transcript_ = nullptr;

@@ -459,9 +459,7 @@ void Loop::take_summary(const ModelReply& reply) {
 void Loop::refused(const Error& error) {
   EZ_CHECK(next_ == Next::kAsk, "a refusal that was not asked for");
   const Code code = error.code();
-  const bool gone =
-      code == Code::ModelUnavailable || code == Code::ModelUnknown || code == Code::ModelRateLimited;
-  if (gone && model_ + 1 < settings_.models.size()) {
+  if (is_model_away(code) && has_next_model()) {
     ++model_;
     known_messages_ = 0;
     notes_.push_back(error.message() + "; going on with " + model());

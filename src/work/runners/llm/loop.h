@@ -44,6 +44,11 @@ struct LoopSettings {
   std::optional<JsonSchema> output_schema;  // of what `finish` must give as its output
 };
 
+// Another model may answer the same request.
+[[nodiscard]] inline bool is_model_away(Code code) {
+  return code == Code::ModelUnavailable || code == Code::ModelUnknown || code == Code::ModelRateLimited;
+}
+
 class Loop {
  public:
   enum class Next { kAsk, kTools, kDone };
@@ -55,6 +60,8 @@ class Loop {
   void replied(ModelReply reply);
   // No reply for this request. The next model, a smaller conversation, or the end.
   void refused(const Error& error);
+  [[nodiscard]] bool has_next_model() const { return model_ + 1 < settings_.models.size(); }
+  void return_to_first_model() { model_ = 0; }
   [[nodiscard]] const std::vector<ToolCall>& calls() const { return calls_; }
   void answered(const std::vector<ToolAnswer>& answers);  // one for each of calls()
   void stop(const Error& error);

@@ -52,6 +52,8 @@ bool replay_line(ReplayedLoop& replayed, std::string_view type, const Value& lin
   } else if (type == "shown") {
     if (loop.next() == Loop::Next::kTools) return false;
     loop.show(pictures_of_line(line));
+  } else if (type == "waited") {
+    loop.return_to_first_model();
   } else if (type == "follow_up") {
     replayed.attempt = 0;  // so that the loop is renewed
   } else if (type == "renewed") {

@@ -1,6 +1,7 @@
 #include "runners/programs/agent_proxy.h"
 
 #include "base/ascii.h"
+#include "config/network_list.h"
 #include "environments/place.h"
 #include "http/proxy.h"
 #include "runners/programs/gateway_door.h"
@@ -13,7 +14,8 @@ namespace ez::agents {
 
 Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place,
                                                                 const orchestration::AgentType& type,
-                                                                pid_t inside) {
+                                                                pid_t inside,
+                                                                environments::HostRecord& vendor) {
   environments::EgressRules rules;
   rules.allow = place.item().sandbox.hosts;
   rules.refusal = [](const std::string& authority) {
@@ -40,6 +42,11 @@ Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place
     if (rules.site.proxy.empty() || (!has_own_proxy && http::proxy_for("https://" + example).url.empty()))
       rules.site.internal.push_back(rules.allow.back());
   }
+  EZ_ASSIGN(const auto of_vendor,
+            config::NetworkList::parse({rules.allow.end() - std::ssize(type.cli.hosts), rules.allow.end()}));
+  rules.on_connect = [of_vendor, &vendor](const std::string& host, std::uint16_t port, bool reached) {
+    if (of_vendor.allows(host, port)) vendor.note(host, reached);
+  };
   EZ_ASSIGN(const ProcessNetwork network, ProcessNetwork::of(inside));
   EZ_ASSIGN(UniqueFd listener, environments::listen_in(network.door(), kProxyDoorPort));
   return environments::Egress::serve(std::move(listener), rules,

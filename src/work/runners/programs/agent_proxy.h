@@ -10,14 +10,16 @@
 #include <vector>
 
 #include "environments/egress.h"
+#include "environments/host_record.h"
 #include "orchestration/agent_types/agent_types.h"
 #include "workplace/workplace.h"
 
 namespace ez::agents {
 
-// At kProxyDoorPort in the network of that process. SANDBOX_UNAVAILABLE, INVALID_ARGUMENT.
+// At kProxyDoorPort in the network of that process. `vendor` learns whether the type's hosts answer, and
+// outlives the proxy. SANDBOX_UNAVAILABLE, INVALID_ARGUMENT.
 [[nodiscard]] Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(
-    Workplace& place, const orchestration::AgentType& type, pid_t inside);
+    Workplace& place, const orchestration::AgentType& type, pid_t inside, environments::HostRecord& vendor);
 
 // Variables that name the task's proxy name this one instead: the agent may read any of them. Loopback,
 // where ez's tools are, is exempt.

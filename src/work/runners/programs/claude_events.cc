@@ -27,6 +27,7 @@ class ClaudeEvents final : public JsonCliEvents {
   void event(std::string_view type, const Value& event) override {
     if (type == "assistant") {
       report_.ended = false;
+      last_error_ = event.string_or("error", "");
       blocks(event, true);
     } else if (type == "user") {
       blocks(event, false);
@@ -90,11 +91,18 @@ class ClaudeEvents final : public JsonCliEvents {
     return text;
   }
 
+  [[nodiscard]] OutageCause outage_of(const Value& result) const {
+    if (last_error_ == "billing_error") return OutageCause::kCredit;
+    if (last_error_ == "rate_limit" || last_error_ == "server_error") return OutageCause::kProvider;
+    return outage_of_status(result.int_or("api_error_status", 0));
+  }
+
   void result(const Value& event) {
     report_.ended = true;
     const std::string_view subtype = event.string_or("subtype", "");
     report_.failed = event.bool_or("is_error", false) || subtype != "success";
     report_.reason = report_.failed ? std::string(subtype) : "";
+    report_.outage = report_.failed ? outage_of(event) : OutageCause::kNone;
     say(event.string_or("result", ""));
     if (report_.failed && report_.text.empty()) {
       const Value* errors = list_of(&event, "errors");
@@ -126,6 +134,8 @@ class ClaudeEvents final : public JsonCliEvents {
     usage.cost_microusd = microusd_of(&event, "total_cost_usd");
     report_.usage = usage;
   }
+
+  std::string last_error_;  // the class of a failed call, which the last assistant message names
 };
 
 }  // namespace

@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/outage.h"
 #include "base/value.h"
 #include "runners/llm/attempt_log.h"
 #include "runners/llm/transcript.h"
@@ -43,12 +44,13 @@ struct CliUsage {
 };
 
 struct CliReport {
-  bool ended = false;                 // it said that its work is over
-  bool failed = false;                // and that it did not succeed; why is in `text`
-  std::string reason;                 // the form's own word for that, such as error_max_turns
-  std::string text;                   // its last words
-  std::int64_t limited_until_ms = 0;  // its account has reached a limit, as an event says; 0: none does
-  std::string question;               // that it put to a person, by a tool made for that
+  bool ended = false;                       // it said that its work is over
+  bool failed = false;                      // and that it did not succeed; why is in `text`
+  std::string reason;                       // the form's own word for that, such as error_max_turns
+  std::string text;                         // its last words
+  std::int64_t limited_until_ms = 0;        // its account has reached a limit, as an event says; 0: none does
+  OutageCause outage = OutageCause::kNone;  // that has failed it, as an event says
+  std::string question;                     // that it put to a person, by a tool made for that
   std::optional<CliUsage> usage;
   std::int64_t calls = 0;    // of tools
   std::int64_t results = 0;  // of those calls

@@ -24,6 +24,7 @@
 #include "runners/programs/agent_proxy.h"
 #include "runners/programs/attempt_sign_in.h"
 #include "runners/programs/cli_events.h"
+#include "runners/programs/cli_outages.h"
 #include "runners/programs/cli_session.h"
 #include "runners/programs/cli_verdict.h"
 #include "runners/programs/gateway_door.h"
@@ -79,6 +80,7 @@ class CliRunner final : public Runner {
         place.item().budget_microusd && usage_ && usage_->cost_microusd.value_or(0) > 0)
       return false;
     --checks_left_;
+    outages_->note_feedback(failure);
     log_->note("the check's result goes to the agent, which is started again: " + failure.message());
     const std::string found = feedback_words(failure, text);
     transcript_->add(is_about_gaps(failure) ? "gaps" : "check_failed",
@@ -91,7 +93,7 @@ class CliRunner final : public Runner {
     const Code code = done.error().code();
     if (code == Code::TaskCancelled || code == Code::CommandTimeout || code == Code::DiskLimit ||
         code == Code::BudgetExceeded || code == Code::AgentLimitReached || code == Code::SignInMissing ||
-        talk_->has_asked() || (code == Code::AgentBlocked && !is_about_gaps(failure)))
+        talk_->has_asked() || response_->outage || (code == Code::AgentBlocked && !is_about_gaps(failure)))
       return done.error();
     log_->note("the agent could not mend it: " + done.error().to_string());
     return false;  // the check's own failure stays the reason
@@ -99,6 +101,7 @@ class CliRunner final : public Runner {
 
   void finish(const RunnerRequest& request, RunnerResponse&) override {
     Workplace& place = request.place;
+    outages_.reset();
     bridge_.reset();
     if (log_ == nullptr || !transcript_->written()) return;
     Value line(Value::Map{{"starts", starts_}});
@@ -141,7 +144,13 @@ class CliRunner final : public Runner {
     }
     EZ_ASSIGN(program_, locate_cli_program(type_, place.job().host.sandbox, place.sandbox_spec()));
     EZ_TRY(bring_personal_setup(place, ports_.web, type_));
-    if (asks_models && mentions(type_.cli, "{model}")) EZ_TRY(check_model(place));
+    outages_.emplace(request, *response_, asks_models ? &ports_.web : nullptr, type_.cli,
+                     filled("{model}", item, ""));
+    while (asks_models && mentions(type_.cli, "{model}")) {
+      Status served = check_model(place);
+      if (served.ok()) break;
+      if (!outages_->wait_for_key()) return served;
+    }
     sign_in_.emplace(place, type_, *response_);
     has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
     EZ_TRY(check_home(place.workspace()));
@@ -309,9 +318,15 @@ class CliRunner final : public Runner {
   // When it ends with a question that no person gets, it is told to decide by itself.
   Status start_and_answer(Workplace& place, const std::string& more) {
     const auto life = [&](const std::string& words) -> Status {
+      outages_->begin_life();
       Status lived = start(place, session_->resumes() ? words : prompt(place, words));
-      EZ_ASSIGN(const bool renewed, sign_in_->end_life(lived, session_->has_progressed()));
-      if (renewed) session_->note_renewal();
+      const Result<bool> renewed = sign_in_->end_life(lived, session_->has_progressed());
+      if (!renewed.ok()) lived = renewed.error();
+      if (renewed.ok() && *renewed) {
+        session_->note_renewal();
+      } else if (outages_->end_life(lived)) {
+        session_->note_wait();
+      }
       if (lived.ok()) transcript_->add("done", Value::Map{{"text", said_}});
       return lived;
     };
@@ -349,7 +364,7 @@ class CliRunner final : public Runner {
     spec.prepared = [&](int inside) -> Status {
       for (const auto& door : ways_out) EZ_TRY(door->open(inside));
       if (!has_proxy_) return {};
-      EZ_ASSIGN(proxy, serve_agent_proxy(place, type_, inside));
+      EZ_ASSIGN(proxy, serve_agent_proxy(place, type_, inside, outages_->vendor_hosts()));
       return {};
     };
     Value::List words;
@@ -394,6 +409,7 @@ class CliRunner final : public Runner {
     spec.watch = [&]() -> Status {
       EZ_TRY(sign_in_->follow());
       EZ_TRY(meter.watch(events->report()));
+      outages_->watch(events->report());
       const auto quiet = acp ? acp->quiet() : CliClock::now() - last;
       if (events->report().ended && quiet > milliseconds(type_.cli.linger_ms)) {
         lingered = true;
@@ -431,6 +447,7 @@ class CliRunner final : public Runner {
     const auto used = report.usage ? session_->usage_of_life(*report.usage) : report.usage;
     if (used) (usage_ ? *usage_ : usage_.emplace()).add(*used);
     meter.close(used);
+    outages_->watch(report);
     said_ = report.text;
     if (bridge_ && session_->has_progressed()) bridge_->report_unconnected(place);
     transcript_->add("exit",
@@ -536,6 +553,7 @@ class CliRunner final : public Runner {
   std::unique_ptr<AttemptLog> log_;
   std::optional<CliUsage> usage_;  // of all its lives
   std::optional<AttemptSignIn> sign_in_;
+  std::optional<CliOutages> outages_;
   bool has_proxy_ = false;
   std::unique_ptr<McpBridge> bridge_;
   std::string otel_text_;

@@ -119,7 +119,7 @@ bool CliSession::starts_again(const Error& error, const Inbox::Server& server) {
     return true;
   };
   const Code code = error.code();
-  if (life_.stop == Stop::kAtTurn) return true;
+  if (life_.stop == Stop::kAtTurn || life_.stop == Stop::kWaited) return true;
   if (life_.stop == Stop::kRenewed) return again("its sign-in was renewed");
   const bool had_prompt = !cli_.acp || life_.acp_id.has_value();
   if (life_.stop == Stop::kStuck || (code == Code::AgentSilent && had_prompt)) {

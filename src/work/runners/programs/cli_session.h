@@ -35,11 +35,13 @@ class CliSession {
   void note_renewal() {
     if (life_.stop == Stop::kNone) life_.stop = Stop::kRenewed;
   }
+  // This life has failed for an outage, which was waited for.
+  void note_wait() { life_.stop = Stop::kWaited; }
   // What this life used, of a program that counts its whole session.
   [[nodiscard]] CliUsage usage_of_life(CliUsage counted);
 
  private:
-  enum class Stop { kNone, kAtTurn, kStuck, kRenewed };
+  enum class Stop { kNone, kAtTurn, kStuck, kRenewed, kWaited };
   struct LifeState {
     Stop stop = Stop::kNone;
     bool progressed = false;

@@ -178,13 +178,18 @@ class Attempt {
   }
 
   void findings() {
+    if (work_ && work_->response.outage) {
+      result_.outage = work_->response.outage;
+      result_.outage.message = job_.secrets.masked(result_.outage.message);
+    }
     if (work_ && work_->response.put_off_until_ms > 0) {
       result_.not_before_ms = work_->response.put_off_until_ms;
       // A worker at rest would not notice that its person has signed in.
       result_.agent_rests = result_.error_code != "SIGN_IN_MISSING";
     }
     const std::string_view printed = check_ ? check_->findings() : std::string_view();
-    result_.findings = findings_of({job_.item.attempt, result_, result_.not_before_ms > 0, printed});
+    result_.findings =
+        findings_of({job_.item.attempt, result_, result_.not_before_ms > 0 || result_.outage, printed});
   }
 
   // They leave room for the remarks of the merge.

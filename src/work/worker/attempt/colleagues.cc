@@ -70,8 +70,10 @@ protocol::TaskResult ask_colleague(const AttemptRequest& attempt, const std::str
   for (const std::string& each : types) {
     item = asked;
     give_to(item, each);
-    result = run_colleague(attempt, item, commit);
-    if (!is_not_available(status_of(result))) break;
+    AttemptRequest next = attempt;
+    next.job.may_wait = attempt.job.may_wait && &each == &types.back();
+    result = run_colleague(next, item, commit);
+    if (!result.outage && !is_not_available(status_of(result))) break;
   }
   result.agent_rests = result.agent_rests && item.agent_type == asked.agent_type;
   return result;

@@ -65,7 +65,7 @@ class ReviewerShare {
     const auto now = usage(cancel);
     if (!now || !start_) return {};
     // Some programs take no limit of turns, and some make calls beside their turns.
-    if (now->calls - start_->calls > 2 * kReviewerTurns)
+    if ((now->calls - now->failed_calls) - (start_->calls - start_->failed_calls) > 2 * kReviewerTurns)
       return Error(Code::AgentTurnLimit, "it made too many calls of its model");
     if (!item_.budget_microusd || item_.prompt.empty()) return {};
     const std::int64_t of_author = cost_of(*start_) - spent_earlier_;

@@ -34,6 +34,7 @@ constexpr std::size_t kMaxAcceptedSessionBytes = 8 * 1024 * 1024;
 // What an end says of going on: nothing was wrong with the work; it can be mended; or it is better begun
 // anew.
 std::string_view session_end_of(const protocol::TaskResult& result, std::string_view error_before) {
+  if (result.outage) return "interrupted";
   if (result.error_code == "AGENT_FAILED" && error_before == "AGENT_FAILED") return "spoiled";
   const auto among = [&](std::initializer_list<std::string_view> codes) {
     return std::find(codes.begin(), codes.end(), result.error_code) != codes.end();

@@ -137,6 +137,7 @@ class VotedAttempt {
     if (first.outcome == protocol::Outcome::kFailed &&
         std::all_of(voters_.begin(), voters_.end(), ends_alike)) {
       result_.not_before_ms = first.not_before_ms;
+      result_.outage = first.outage;
       result_.findings = first.findings;
       return checks::status_of(first).error().in("all voters");
     }

@@ -84,10 +84,12 @@ std::vector<Voter> hear_voters(const AttemptRequest& attempt, const orchestratio
                                const protocol::WorkItem& item, const std::string& commit) {
   std::vector<Voter> voters(quorum.agents.size());
   std::vector<VotingBooth> booths(voters.size());
+  AttemptRequest voting = attempt;
+  voting.job.may_wait = false;  // a quorum is there to do without some of its voters
   std::vector<std::thread> threads;
   for (std::size_t i = 0; i < voters.size(); ++i) {
     voters[i].item = item_of_voter(item, quorum.agents[i], std::to_string(i + 1));
-    threads.push_back(step_thread("voter", [&, i] { booths[i].run(attempt, voters[i], commit); }));
+    threads.push_back(step_thread("voter", [&, i] { booths[i].run(voting, voters[i], commit); }));
   }
   // One who stalls must leave time for the count.
   const auto half_of_rest = [&] { return attempt.job.time_left().value_or(2 * kUnlimitedVoteTime) / 2; };

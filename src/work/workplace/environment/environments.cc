@@ -127,6 +127,7 @@ struct Environments::Search {
   const EnvironmentNeed& need;
   LogSpool& log;
   const Cancellation& cancel;
+  environments::HostRecord& hosts;     // that its setup has asked for
   std::string refused = "";            // the key of the first variant that did not serve
   FitVerdict why = {};                 // likewise
   const KeptPackages* kept = nullptr;  // null: the setup runs in full
@@ -247,8 +248,13 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
     return std::optional<Prepared>();
   }
   const EnvironmentNeed usual;
-  Search search{item, git, commit, *plan, need == nullptr ? usual : *need, log, cancel};
+  environments::HostRecord hosts;
+  Search search{item, git, commit, *plan, need == nullptr ? usual : *need, log, cancel, hosts};
   auto held = find_or_make(search);
+  if (need != nullptr) {
+    need->lost_host = held.ok() ? "" : hosts.lost(hosts_);
+    if (!need->lost_host.empty()) return held.error();
+  }
   const bool broken = !held.ok() && held.error().code() == Code::EnvironmentFailed && !search.refused.empty();
   if (need != nullptr) need->tree_breaks_setup = broken;
   const bool may_fix =
@@ -348,7 +354,9 @@ Status Environments::install(const Search& search, const std::string& folder) {
     return ran.error();
   }();
   if (!notes.ok()) {
-    if (!plan.guessed || search.kept != nullptr || is_interruption(notes.error())) return notes.error();
+    if (!plan.guessed || search.kept != nullptr || is_interruption(notes.error()) ||
+        !search.hosts.lost(hosts_).empty())
+      return notes.error();
     inputs.shrink();
     const std::lock_guard lock(mutex_);
     if (failed_.size() >= kMaxFailedGuesses) failed_.pop_front();
@@ -373,7 +381,11 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
   const Cancellation& cancel = search.cancel;
   std::optional<SharedNetwork> network;
   if (!plan.wish.network.empty() || !plan.wish.services.empty()) {
-    EZ_ASSIGN(network, SharedNetwork::open({}, {plan.wish.network, "environment.network", {}}, log));
+    environments::EgressRules rules{plan.wish.network, "environment.network", {}};
+    rules.on_connect = [this, &search](const std::string& host, std::uint16_t port, bool reached) {
+      for (auto* record : {&search.hosts, &hosts_}) record->note(host + ":" + std::to_string(port), reached);
+    };
+    EZ_ASSIGN(network, SharedNetwork::open({}, std::move(rules), log));
   }
   AbsentServices absent;
   const auto in_place = [&] {

@@ -2,6 +2,7 @@
 
 #include "workplace/environment/environments.h"
 #include "workplace/job/disk_watch.h"
+#include "workplace/job/outage_wait.h"
 
 namespace ez::agents {
 namespace {
@@ -14,7 +15,15 @@ Status provide_environment_once(const Job& job, const EnvironmentRequest& reques
   need.certain = request.certain;
   need.preferred = request.preferred;
   need.secrets = job.secrets.source();
-  auto prepared = job.host.environments->of(job.item, request.tree, job.log, job.cancel, &need);
+  const auto prepare = [&] {
+    return job.host.environments->of(job.item, request.tree, job.log, job.cancel, &need);
+  };
+  auto prepared = prepare();
+  for (OutageWait wait(job); !need.lost_host.empty(); prepared = prepare()) {
+    if (!wait.pause(
+            {OutageCause::kNetwork, "the setup has no connection to " + std::exchange(need.lost_host, "")}))
+      break;
+  }
   response.failure = std::move(need.failure);
   response.tree_breaks_setup = need.tree_breaks_setup;
   if (!prepared.ok() && need.tree_breaks_setup && job.item.kind == protocol::WorkKind::kMerge)
