@@ -34,13 +34,14 @@ RunId BareCore::start_run(const std::string& workflow) {
 }
 
 AgentId BareCore::add_agent(const std::string& name, const std::string& type, std::uint32_t capacity,
-                            bool merges) {
+                            bool merges, bool metered) {
   core::pb::Command command;
   core::pb::RegisterAgent& agent = *command.mutable_register_agent();
   agent.set_name(name);
   agent.set_type(type);
   agent.set_capacity(capacity);
   agent.set_merges(merges);
+  agent.set_metered(metered);
   return send(std::move(command)).agent;
 }
 
@@ -72,12 +73,17 @@ core::Reply::Result BareCore::report(const core::Lease& lease, core::pb::ReportR
   return send(std::move(command)).result;
 }
 
+std::int64_t BareCore::draw(const core::Lease& lease, std::int64_t need, std::int64_t want) {
+  core::pb::Command command;
+  command.mutable_draw_allowance()->set_fence(lease.fence.value);
+  command.mutable_draw_allowance()->set_need_microusd(need);
+  command.mutable_draw_allowance()->set_want_microusd(want);
+  command.mutable_draw_allowance()->set_fresh(true);
+  return send(std::move(command)).microusd;
+}
+
 bool BareCore::call_model(const core::Lease& lease, std::int64_t need, std::int64_t cost) {
-  core::pb::Command draw;
-  draw.mutable_draw_allowance()->set_fence(lease.fence.value);
-  draw.mutable_draw_allowance()->set_need_microusd(need);
-  draw.mutable_draw_allowance()->set_want_microusd(4 * need);
-  const std::int64_t drawn = send(std::move(draw)).microusd;
+  const std::int64_t drawn = draw(lease, need, 4 * need);
   if (drawn == 0) return false;
   core::pb::Command meter;
   core::pb::MeterUsage::Row& row = *meter.mutable_meter_usage()->add_rows();
@@ -95,6 +101,15 @@ void BareCore::pass(std::int64_t ms) {
   core::pb::Command command;
   command.mutable_tick()->set_limit(1'000);
   send(std::move(command));
+}
+
+void BareCore::sleep(std::int64_t ms, bool disk_full) {
+  now_ms_ += ms;
+  core::pb::Command command;
+  command.mutable_note_sleep()->set_slept_ms(ms);
+  command.mutable_note_sleep()->set_disk_full(disk_full);
+  send(std::move(command));
+  pass(0);
 }
 
 void BareCore::begin_snapshot() { snapshot_ = core::freeze(state_); }

@@ -182,7 +182,7 @@ void GoalWorld::plan(Job& job) {
   Planner planner(*this, *state, job.lease.task);
   planner.plan_well();
   Value::List& edits = planner.edits;
-  if (is_wrong()) {
+  if (is_wrong(job)) {
     const std::uint64_t luck = random_.below(trouble_ ? 5 : 3);
     if (luck == 0) {
       ++tally_["plans that forget"];

@@ -14,12 +14,16 @@ void GoalWorld::observe(bool by_person) {
   const goals::Goal& goal = *now.goal;
   if (now.budget_microusd != 0 && std::max(now.cost_microusd, metered_microusd_) > now.budget_microusd)
     expect(false, "the goal is over its budget");
+  if (seen_ == now.goal && seen_tip_ == product_.tip) return;
+  seen_tip_ = product_.tip;
   for (const goals::Requirement& requirement : goal.requirements) {
-    if (requirement.state == goals::Standing::kHolds &&
-        !product_.passes(requirement.text + requirement.check, product_.tip))
-      expect(false, requirement.id + " is shown to hold, and is red on the branch");
+    if (requirement.state != goals::Standing::kHolds) continue;
+    // Every merge runs the project's tests, but only a share of the other checks.
+    const std::string commit(requirement.is_optional ? product_.tip
+                                                     : requirement.verdict.string_or("commit", ""));
+    if (commit.empty() || !product_.passes(requirement.text + requirement.check, commit))
+      expect(false, requirement.id + " is shown to hold, and is red on " + commit);
   }
-  if (seen_ == now.goal) return;
   for (const goals::Step& step : goal.steps) {
     if (step.outcome == goals::Outcome::kDone) {
       finished_.insert(step.id);
@@ -49,12 +53,29 @@ void GoalWorld::check_requirements(const goals::Goal& before, const goals::Goal&
 
 void GoalWorld::check_lease(const Job& job) {
   if (job.lease.merge) return;
+  if (const auto session = handed_in_.extract(job.lease.task_key)) {
+    ++tally_["sessions that go on"];
+    expect(job.item->conversation.string_or("session", "") == session.mapped(),
+           job.lease.task_key + " has lost its session");
+  }
   const bool plans = job.step().role == goals::Role::kPlan;
   expect(!finished_.contains(job.lease.task_key),
          job.lease.task_key + (plans ? " is paid again for a plan that was taken" : " is done again"));
   for (const goals::Index check : job.step().checks)
     expect(finished_.contains(job.goal->steps[check].id),
            job.lease.task_key + " begins before its check is written");
+}
+
+std::string GoalWorld::failure_text(int steps) const {
+  std::string text = "step " + std::to_string(steps) + ": " +
+                     (broken_.empty() ? "the goal does not end" : broken_) + "\n" + to_text(run_) +
+                     ", stop: " + std::string(to_text(run().goal->stop)) + ", " + run().error.message;
+  for (std::uint32_t i = 0; i < run().tasks.size(); ++i) {
+    const core::Task& task = run().tasks[i];
+    text += "\n  " + run().key_of(task) + " " + std::string(to_text(task.state)) + " " + task.get().commit +
+            " " + task.get().error.code;
+  }
+  return text + "\n";
 }
 
 bool GoalWorld::is_met() const {
@@ -77,7 +98,14 @@ void GoalWorld::check_end() {
   core::pb::Run record;
   core::encode_run(run(), record);
   expect(core::decode_run(record, core_.state()).ok(), "the record of the run cannot be read");
+  for (const goals::Requirement& requirement : goal.requirements) {
+    if (run().error.code == "GOAL_NOT_MET" && requirement.state == goals::Standing::kHolds)
+      expect(product_.passes(requirement.text + requirement.check, product_.tip),
+             "ended while " + requirement.id + " is shown to hold, and is red");
+  }
   if (!succeeded) return;
+  for (const std::string& commit : commits_to_keep_)
+    expect(product_.contains(product_.tip, commit), "succeeded without " + commit + " of a person");
   for (const goals::Requirement& requirement : goal.requirements) {
     if (requirement.state == goals::Standing::kWaived || requirement.state == goals::Standing::kDropped)
       continue;

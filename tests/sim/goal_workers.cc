@@ -6,22 +6,12 @@
 #include "engine/merge_items.h"
 #include "engine/work_item.h"
 #include "goal_world.h"
+#include "protocol/session.h"
 
 namespace ez::sim {
 namespace {
 
 constexpr int kCallsPerAttempt = 4;
-
-void fail_attempt(core::pb::ReportResult& result, const std::string& code, bool final = false) {
-  result.set_outcome(core::pb::ReportResult::FAILED);
-  result.set_error_code(code);
-  result.set_error_message(code);
-  result.set_final(final);
-}
-
-std::string evidence_of(const std::string& commit) {
-  return to_json(Value(Value::Map{{"commit", commit}, {"tree", commit}}));
-}
 
 // What a task is asked for is in the texts of its requirements, or in its own check.
 Features features_of(const goals::Goal& goal, const goals::Step& step) {
@@ -49,8 +39,14 @@ Status fill_item(protocol::WorkItem& item, const core::State& state, const core:
 
 }  // namespace
 
-void GoalWorld::hand_out() {
-  const Worker& worker = workers_[random_.below(workers_.size())];
+void GoalWorld::fail_attempt(Report& result, const std::string& code, bool final) {
+  result.set_outcome(Report::FAILED);
+  result.set_error_code(code);
+  result.set_error_message(code);
+  result.set_final(final);
+}
+
+void GoalWorld::hand_out(const Worker& worker) {
   const std::vector<core::pb::Assign::Item> items = core_.ready_tasks();
   if (items.empty()) return;
   for (const core::Lease& lease : core_.assign(worker.id, items)) {
@@ -66,32 +62,58 @@ void GoalWorld::hand_out() {
 }
 
 // The same whether the attempt is right or wrong.
-std::int64_t GoalWorld::price_of(const Job& job) const {
+std::int64_t GoalWorld::price_of_call(const Job& job) const {
   if (job.step().role != goals::Role::kWork)
-    return job.step().role == goals::Role::kPlan ? kPlanMicrousd : kCheckMicrousd;
+    return (job.step().role == goals::Role::kPlan ? kPlanMicrousd : kCheckMicrousd) / kCallsPerAttempt;
   std::int64_t price = 0;
   for (Features rest = features_of(*job.goal, job.step()); rest != 0; rest &= rest - 1)
     price += prices_[std::countr_zero(rest)];
-  return std::max(price, kCheckMicrousd);
+  return std::max(price, kCheckMicrousd) / kCallsPerAttempt;
 }
 
-// One call of a model. False: the attempt has paid for all of its calls.
-bool GoalWorld::pay(Job& job) {
-  if (job.step().agent.empty() || job.calls == kCallsPerAttempt) return false;
-  const std::int64_t cost = price_of(job) / kCallsPerAttempt;
+bool GoalWorld::is_wrong(const Job& job) {
+  if (kind_ != Kind::kDay) return random_.below(100) >= right_percent_;
+  Features& left = mistakes_[job.step().role];
+  const Features made = left & features_of(*job.goal, job.step());
+  left &= ~made;
+  return made != 0;
+}
+
+bool GoalWorld::has_calls_left(const Job& job) const {
+  return job.stage == Job::Stage::kWork && job.calls < kCallsPerAttempt &&
+         (job.lease.merge ? needs_resolver(job) : !job.step().agent.empty());
+}
+
+bool GoalWorld::is_stopped(const Job& job) const {
+  const auto lease = core_.state().leases.find(job.lease.fence);
+  return lease == core_.state().leases.end() || lease->second.cancelled;
+}
+
+// The attempt ends early, and hands in its session.
+void GoalWorld::interrupt(Job& job) {
+  job.stage = Job::Stage::kReport;
+  if (job.lease.merge || job.calls == 0 || !job.result.artifacts().empty()) return;
+  sessions_[job.lease.task_key] = job.calls;
+  job.result.set_keep_artifacts(true);
+  core::pb::Artifact& session = *job.result.add_artifacts();
+  session.set_name(std::string(protocol::kSessionArtifact));
+  session.set_sha256(std::to_string(job.lease.fence.value));
+}
+
+// One call of a model.
+void GoalWorld::pay(Job& job) {
+  const std::int64_t cost = price_of_call(job);
   if (!metered_) {
     job.result.set_cost_microusd(job.result.cost_microusd() + cost);
   } else if (core_.call_model(job.lease, 2 * cost, cost)) {
     metered_microusd_ += cost;
   } else {
     ++tally_["refused calls"];
-    if (job.lease.run == run_) sessions_[job.lease.task_key] = job.calls;
     fail_attempt(job.result, "BUDGET_EXCEEDED", true);
-    job.stage = Job::Stage::kReport;
+    interrupt(job);
   }
   ++job.calls;
   observe();
-  return true;
 }
 
 // As worker/goal/check_role.cc.
@@ -100,7 +122,7 @@ void GoalWorld::write_check(Job& job) {
   std::string script(asked.string_or("script", ""));
   const bool given = !script.empty();
   if (!given) script = job.goal->requirements[job.step().requirements[0]].text;
-  if (!given && is_wrong()) {
+  if (!given && is_wrong(job)) {
     if (troubled(8)) return job.result.set_output(R"({"cannot_be_checked": "It is a matter of taste."})");
     ++tally_["empty checks"];
     script = troubled(5) ? "never<0>" : "true";
@@ -116,8 +138,10 @@ void GoalWorld::write_check(Job& job) {
 
 void GoalWorld::implement(Job& job) {
   const Features before = product_.works(job.base);
-  ModelProduct::Patch patch{features_of(*job.goal, job.step()), 0, troubled(12), job.base};
-  if (!job.step().agent.empty() && is_wrong()) {
+  ModelProduct::Patch patch{features_of(*job.goal, job.step()), 0, troubled(12), job.base,
+                            job.lease.task_key};
+  if (job.step().repairs) ++tally_["repairs"];
+  if (!job.step().agent.empty() && is_wrong(job)) {
     const std::uint64_t luck = random_.below(3);
     if (luck == 0)
       patch.breaks = one_of(before & ~patch.makes & ~(has_suite_ ? 0 : feature_bit(kSuiteFeature)), random_);
@@ -154,8 +178,14 @@ void GoalWorld::verify(Job& job) {
   const std::string commit(job.item->goal.string_or("commit", ""));
   Value::Map verdicts;
   for (const Value& check : job.item->goal.find("checks")->as_list()) {
-    verdicts.emplace_back(check.string_or("requirement", ""),
-                          Value::Map{{"passed", product_.passes(check.string_or("script", ""), commit)}});
+    const std::string_view script = check.string_or("script", "");
+    const bool passed = product_.passes(script, commit);
+    Value verdict = Value::Map{{"passed", passed}};
+    if (!passed && check.find("last_passed") != nullptr) {
+      const auto [since, task] = product_.culprit(script, commit);
+      verdict.set("broken_by", Value::Map{{"commit", since}, {"task", task}});
+    }
+    verdicts.emplace_back(check.string_or("requirement", ""), std::move(verdict));
   }
   job.result.set_output(to_json(Value(Value::Map{{"verdicts", std::move(verdicts)}})));
 }
@@ -178,82 +208,32 @@ void GoalWorld::do_task(Job& job) {
     implement(job);
   } else if (role == goals::Role::kVerify) {
     verify(job);
-  } else if (role == goals::Role::kRecord) {
+  } else if (role == goals::Role::kSync) {
+    find_new_commits(job);
+  } else {
     job.result.set_commit(product_.add({}));
     job.result.set_branch(job.result.commit());
   }
 }
 
-// As worker/merge/candidate.cc and merge.cc, with the checks that the work item requires.
-void GoalWorld::merge(Job& job) {
-  const auto& order = job.item->merge;
-  Report& result = job.result = {};
-  result.set_outcome(Report::SUCCEEDED);
-  job.stage = Job::Stage::kReport;
-  std::string head = job.base = product_.tip;
-  std::vector<protocol::QueuedChange> changes = order.changes;
-  if (changes.empty()) changes.emplace_back().commit = order.commit;
-  for (const protocol::QueuedChange& change : changes) {
-    const bool conflicts = product_.conflicts(head, change.commit);
-    if (conflicts) result.clear_changes();
-    head = product_.merge(head, change.commit);
-    if (!order.changes.empty() && (conflicts || !change.ahead)) {
-      Report::Change& said = *result.add_changes();
-      said.set_run(job.lease.run.value);
-      said.set_task(change.task);
-      said.set_head(head);
-      if (!change.verdict.is_null()) said.set_evidence(to_json(change.verdict));
-    }
-    if (!conflicts) continue;
-    result.set_outcome(Report::CONFLICT);
-    result.set_error_code("MERGE_CONFLICT");
-    return result.set_findings(order.hand_back ? "It conflicts." : "");
-  }
-  if (!order.changes.empty()) ++tally_[order.trial ? "trials" : "batches"];
-  if (changes.back().verdict.string_or("tree", "") != head) {
-    std::string scripts;
-    for (const protocol::MergeCheck& check : order.checks) scripts += check.required ? check.script : "";
-    if (job.old || order.checks.empty()) scripts = order.verify;
-    result.set_check_ms(600'000);
-    result.set_evidence(evidence_of(head));
-    for (Report::Change& said : *result.mutable_changes()) said.set_evidence(evidence_of(head));
-    if (!product_.passes(scripts, head)) {
-      ++tally_["red merges"];
-      result.set_findings("A check fails.");
-      return fail_attempt(result, "VERIFY_FAILED", head == job.base);
-    }
-  }
-  if (order.trial) return;
-  result.set_head(head);
-  if (head != job.base) job.stage = Job::Stage::kLand;
-}
-
-void GoalWorld::land(Job& job) {
-  job.stage = product_.tip == job.base ? Job::Stage::kReport : Job::Stage::kWork;
-  if (job.stage == Job::Stage::kWork) return;
-  core::pb::Command command;
-  command.mutable_land_merge()->set_fence(job.lease.fence.value);
-  command.mutable_land_merge()->set_head(job.result.head());
-  if (core_.send(std::move(command)).error) return fail_attempt(job.result, "LEASE_STALE");
-  product_.tip = job.result.head();
-  observe();
-}
-
 void GoalWorld::work(std::size_t index) {
   Job& job = jobs_[index];
   // The worker is told to stop, and mostly hears it.
-  const auto lease = core_.state().leases.find(job.lease.fence);
-  if ((lease == core_.state().leases.end() || lease->second.cancelled) && !troubled(2)) {
+  if (is_stopped(job) && !troubled(2)) {
     job.result.set_outcome(Report::CANCELLED);
-    job.stage = Job::Stage::kReport;
+    interrupt(job);
   }
+  if (has_calls_left(job)) return pay(job);
   if (job.stage == Job::Stage::kLand) return land(job);
   if (job.stage == Job::Stage::kWork && job.lease.merge) return merge(job);
   if (job.stage == Job::Stage::kWork) {
-    if (pay(job)) return;
     do_task(job);
     job.stage = Job::Stage::kReport;
   }
+  // A new run waits only a minute for the sessions of the one before.
+  const bool in_time = job.lease.run == run_ || core_.now_ms() < run().created_ms + 60'000;
+  if (kind_ == Kind::kDay && in_time && !job.result.artifacts().empty())
+    handed_in_[job.lease.task_key] = job.result.artifacts(0).sha256();
   core_.report(job.lease, job.result);
   observe();
   if (!troubled(10))

@@ -3,6 +3,7 @@
 #include "base/json.h"
 #include "core/goal_run.h"
 #include "core/invariants.h"
+#include "engine/resume.h"
 
 namespace ez::sim {
 namespace {
@@ -24,11 +25,18 @@ GoalWorld::GoalWorld(std::uint64_t seed, Kind kind, Tally& tally, int attempts)
   }
   for (Worker& worker : workers_) enrol(worker);
   core_.add_workflow(workflow_text(attempts));
-  start_run("");
+  core::pb::StartRun start;
+  start.set_namespace_("default");
+  start.set_workflow("product");
+  start.set_inputs("{}");
+  start.set_start_commit(product_.tip);
+  start.set_goal_sources(to_json(Value(Value::Map{{"base", ModelProduct::kBase}})));
+  start_run(std::move(start));
 }
 
 void GoalWorld::describe_product() {
-  wanted_ = next_feature_ = static_cast<int>(trouble_ ? 1 + random_.below(8) : 3 + random_.below(18));
+  wanted_ = next_feature_ =
+      static_cast<int>(trouble_ ? 1 + random_.below(8) : 3 + random_.below(kind_ == Kind::kDay ? 10 : 18));
   milestones_ = 1 + static_cast<int>(random_.below(std::min(3, wanted_)));
   sketches_ = random_.chance(1, 3);
   has_suite_ = random_.chance(1, 2);
@@ -37,17 +45,24 @@ void GoalWorld::describe_product() {
   Features works = troubled(8) ? 0 : feature_bit(kSuiteFeature);
   for (int i = 0; i < wanted_; ++i) works |= troubled(6) ? feature_bit(i) : 0;
   product_.begin_with(works);
+  if (kind_ != Kind::kDay) return;
+  lacks_money_ = random_.chance(1, 5);
+  for (const goals::Role role : {goals::Role::kCheck, goals::Role::kWork}) {
+    for (int i = 0; i < wanted_; ++i) mistakes_[role] |= random_.chance(1, 3) ? feature_bit(i) : 0;
+  }
 }
 
 std::string GoalWorld::workflow_text(int attempts) {
   std::int64_t ideal = milestones_ * kPlanMicrousd + wanted_ * kCheckMicrousd;
   for (int i = 0; i < wanted_; ++i) ideal += prices_[i];
-  const std::int64_t percent = trouble_ ? static_cast<std::int64_t>(10 + random_.below(800)) : 300;
+  std::int64_t percent = trouble_ ? static_cast<std::int64_t>(10 + random_.below(800)) : 300;
+  if (kind_ == Kind::kDay) percent = lacks_money_ ? 80 : 800;
   const std::int64_t cents = ideal * percent / 1'000'000;
   Value budget = Value::Map{{"cost_usd", static_cast<double>(cents) / 100},
                             {"when_exceeded", troubled(3) ? "pause" : "fail"}};
   if (troubled(6)) budget = Value::Map{};
   if (troubled(6)) budget.set("deadline", "30m");
+  if (kind_ == Kind::kDay) budget.set("deadline", "24h");
   Value goal = Value::Map{{"agents", Value::List{"one", "two"}}, {"approve", troubled(3)}};
   if (has_suite_) goal.set("suite", feature_check(kSuiteFeature));
   if (troubled(4)) {
@@ -64,27 +79,34 @@ std::string GoalWorld::workflow_text(int attempts) {
   return to_json(workflow);
 }
 
-void GoalWorld::start_run(const std::string& earlier) {
+void GoalWorld::continue_run() {
+  core::pb::StartRun start = engine::continue_command(run());
+  // With only its requirements, the goal names its tasks anew.
+  if (start.seeds().empty()) {
+    expect(run().goal->stop == goals::Stop::kNot || goals::is_met(*run().goal) || kind_ != Kind::kDay,
+           "a goal that was stopped goes on without its plan");
+    finished_.clear();
+    sessions_.clear();
+    handed_in_.clear();
+  }
+  start_run(std::move(start));
+}
+
+void GoalWorld::start_run(core::pb::StartRun start) {
   core::pb::Command command;
-  core::pb::StartRun& start = *command.mutable_start_run();
-  start.set_namespace_("default");
-  start.set_workflow("product");
-  start.set_inputs("{}");
-  start.set_goal(earlier);
-  start.set_start_commit(product_.tip);
+  *command.mutable_start_run() = std::move(start);
   const core::Reply reply = core_.send(std::move(command));
   EZ_CHECK(!reply.error, reply.error->to_string().c_str());
   run_ = reply.run;
   seen_ = nullptr;
-  finished_.clear();
-  sessions_.clear();
   metered_microusd_ = 0;
   observe();
 }
 
 // Under the same name again, it has lost all that it had. Its old process may still be at work.
 void GoalWorld::enrol(Worker& worker) {
-  worker.id = core_.add_agent(worker.name, worker.type, worker.capacity, !worker.old);
+  worker.id =
+      core_.add_agent(worker.name, worker.type, worker.capacity, !worker.old, metered_ && !worker.old);
 }
 
 core::Reply GoalWorld::send(core::pb::Command command) {
@@ -213,7 +235,7 @@ void GoalWorld::help() {
 void GoalWorld::step() {
   const std::uint64_t luck = random_.below(100);
   if (luck < 30) {
-    hand_out();
+    hand_out(workers_[random_.below(workers_.size())]);
   } else if (luck < 90) {
     if (!jobs_.empty()) work(random_.below(jobs_.size()));
   } else if (luck < 95) {
@@ -237,14 +259,14 @@ std::string GoalWorld::play() {
     check_end();
     if (std::exchange(goes_on, false)) {
       ++tally_["goals that go on in a new run"];
-      start_run(to_json(goals::continuation(*run().goal, {})));
+      continue_run();
       continue;
     }
     if (troubled(1) || random_.chance(1, 8))
       expect(core_.equals_its_replay(), "the state differs after a replay of the whole log");
     if (broken_.empty()) return "";
   }
-  return "step " + std::to_string(step_) + ": " + (broken_.empty() ? "the goal does not end" : broken_);
+  return failure_text(step_);
 }
 
 }  // namespace ez::sim

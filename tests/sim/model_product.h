@@ -33,10 +33,13 @@ class ModelProduct {
     Features breaks = 0;
     bool conflicts = false;  // with any commit but its base
     std::string base = {};
+    std::string task = {};    // empty: a person made it
+    std::string parent = {};  // a patch that comes with it
   };
   static constexpr std::string_view kStart = "start";
+  static constexpr std::string_view kBase = "main";
 
-  void begin_with(Features works) { commits_[std::string(kStart)] = {works, {}}; }
+  void begin_with(Features works) { commits_[std::string(kStart)] = {works, {}, {}}; }
   std::string add(Patch patch) {
     const std::string name = "patch-" + std::to_string(patches_.size());
     patches_.emplace(name, std::move(patch));
@@ -58,18 +61,31 @@ class ModelProduct {
     const auto [name, first] =
         merges_.try_emplace({commit, patch}, "commit-" + std::to_string(merges_.size()));
     if (!first) return name->second;
-    Commit& merged = commits_[name->second] = commits_.at(commit);
+    const std::string& parent = patches_.at(patch).parent;
+    Commit& merged = commits_[name->second] = commits_.at(parent.empty() ? commit : merge(commit, parent));
+    merged.before = commit;
     merged.works = (merged.works & ~patches_.at(patch).breaks) | patches_.at(patch).makes;
     merged.patches.push_back(patch);
     return name->second;
   }
+  // The merge since which the script fails, and its task; empty: it has never passed.
+  [[nodiscard]] std::pair<std::string, std::string> culprit(std::string_view script,
+                                                            std::string commit) const {
+    for (; commit != kStart; commit = commits_.at(commit).before) {
+      const Commit& merged = commits_.at(commit);
+      if (passes(script, merged.before)) return {commit, patches_.at(merged.patches.back()).task};
+    }
+    return {};
+  }
 
-  std::string tip = std::string(kStart);  // of the goal's branch
+  std::map<std::string, std::string> people;  // their newest patch, by branch
+  std::string tip = std::string(kStart);      // of the goal's branch
 
  private:
   struct Commit {
     Features works = 0;
     std::vector<std::string> patches;
+    std::string before;
   };
   std::map<std::string, Patch> patches_;
   std::map<std::string, Commit> commits_;

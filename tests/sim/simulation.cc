@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "goal_day.h"
 #include "goal_world.h"
 #include "queue_world.h"
 #include "shared_budget.h"
@@ -87,7 +88,7 @@ TEST(Simulation, GoalsAreMetByAgentsThatAreRightHalfOfTheTime) {
   const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
   const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 100);
   GoalWorld::Tally tally;
-  const auto attempts = static_cast<int>(from_environment("EZ_SIM_ATTEMPTS", 5));  // as `ez goal` has it
+  const auto attempts = static_cast<int>(from_environment("EZ_SIM_ATTEMPTS", kAttemptsOfGoalCommand));
   std::uint64_t met = 0;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
     begin_seed(seed);
@@ -103,6 +104,44 @@ TEST(Simulation, GoalsAreMetByAgentsThatAreRightHalfOfTheTime) {
   if (count >= 100) {
     EXPECT_GE(met * 100, count * (count >= 1'000 ? 95 : 90));
   }
+}
+
+TEST(GoalDays, AGoalThatIsMetWithoutFaultsIsMetWithThem) {
+  const std::uint64_t first = from_environment("EZ_SIM_FIRST", 1);
+  const std::uint64_t count = from_environment("EZ_SIM_SEEDS", 60);
+  GoalWorld::Tally calm, tally;
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    begin_seed(seed);
+    for (const bool has_faults : {false, true}) {
+      const std::string found = GoalDay(seed, has_faults, has_faults ? tally : calm).play();
+      EXPECT_TRUE(found.empty()) << (has_faults ? "with" : "without") << " faults, " << found << repeat_text;
+    }
+  }
+  print_tally(tally);
+  if (count < 60) return;
+  for (const char* what : {"waits: provider",
+                           "waits: network",
+                           "waits: credit",
+                           "waits: usage_limit",
+                           "waits: key",
+                           "waits: disk",
+                           "attempts that are put off",
+                           "sessions that go on",
+                           "sleeps",
+                           "full disks of the server",
+                           "crashes",
+                           "lost calls",
+                           "lost leases",
+                           "continued after: budget",
+                           "continued after: deadline",
+                           "continued after: interrupted",
+                           "commits on the base",
+                           "commits on the branch",
+                           "commits that break a requirement",
+                           "conflicts with people",
+                           "forced merges",
+                           "repairs"})
+    EXPECT_GT(tally[what], count / 50) << what;
 }
 
 TEST(Simulation, WhatFitsTheBudgetOneByOneFitsItSideBySide) {
