@@ -138,6 +138,8 @@ class ModelsTest(unittest.TestCase):
         run = self.server.start_run("roomy")
         item = self.take()
         key = item["model_gateway"]["key"]
+        self.upstream.hangs = threading.Event()  # so that a call is in flight for certain
+        self.addCleanup(self.upstream.hangs.set)
         for _ in range(3):
             with ThreadPoolExecutor(8) as pool:
                 calls = [pool.submit(self.call, key) for _ in range(24)]

@@ -140,7 +140,6 @@ void Call::next() {
   if (soonest_ms > 0 && waited_ms_ + soonest_ms <= providers_->config.max_wait.count())
     return wait(soonest_ms);
   ProviderError error = last_error_ ? *last_error_ : make_error(ErrorKind::kRateLimit, why);
-  soonest_ms = sooner(soonest_ms, silent_ms);
   if (soonest_ms > 0) error.retry_after_ms = soonest_ms;
   fail(std::move(error));
 }
@@ -278,6 +277,7 @@ void Call::conclude(std::string_view outcome) {
 
 void Call::note_outage(const ProviderError* error) {
   if (plan_.endpoint == Endpoint::kCountTokens || !request_.account->info.fence.valid()) return;
+  if (!probed_address_.empty()) return;
   Outage outage = error == nullptr ? Outage() : outage_of(*error, now_ms());
   if (outage) {
     if (core_.redactor != nullptr) outage.message = core_.redactor->redact(outage.message);

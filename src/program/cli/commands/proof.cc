@@ -2,6 +2,7 @@
 // repeated.
 #include "protocol/proof.h"
 
+#include "base/cost_text.h"
 #include "base/ids.h"
 #include "base/input_file.h"
 #include "base/json.h"
@@ -239,7 +240,7 @@ Result<std::string> verify_pictures(Session& session, const Arguments& arguments
 void print_proof(std::ostream& out, const Value& predicate, const security::Key& key) {
   const auto text = [&](std::string_view name) { return printable(predicate.string_or(name, "")); };
   out << text("run") << " of " << text("workflow") << " " << text("state") << " for "
-      << money_text(predicate.int_or("cost_microusd", 0)) << ": " << text("branch") << " at " << text("head")
+      << cost_in_words(predicate) << ": " << text("branch") << " at " << text("head")
       << "\nThe signature is good: key " << security::dsse_key_id(key).substr(0, 16) << "\n";
   if (const auto verdict = verdict::verdict_in(predicate)) {
     FrameLimits limits;
