@@ -129,7 +129,7 @@ class LostCallsTest(unittest.TestCase):
 
     def test_a_call_that_waits_for_a_rate_limit_is_not_in_flight(self):
         def records():
-            return self.server.call("GET", "/v1/status")["log"]["applied_index"]
+            return self.server.call("GET", "/v1/status")["log"]["last_index"]
         before = records()
         self.pool.submit(self.call, "limited")
         self.await_seen("limited", 1)

@@ -86,6 +86,8 @@ void Ledger::admit(const AccountPtr& account, Account::Waiter waiter) {
     refused = stale(info);
   } else if (info.limit_microusd >= 0 && microusd > info.limit_microusd) {
     refused = Error(Code::BudgetExceeded, "the call may cost more than all that " + holder_of(info) + " may");
+  } else if (waiter.spare && !account->waiters_.empty()) {
+    refused = Error(Code::BudgetExceeded, "other calls of this task wait for money");
   } else if (account->waiters_.size() >= kMaxWaiters) {
     refused = Error(Code::Overloaded, "too many calls of this task wait for money");
   }
