@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/outage.h"
+#include "engine/engine.h"
 #include "orchestration/issue_labels.h"
 #include "orchestration/preview.h"
 #include "orchestration/publishing.h"
