@@ -16,7 +16,7 @@ from upstream import anthropic_answer, anthropic_events  # noqa: E402
 BYTES_PER_TOKEN = 4
 THINKING_TOKENS = 300  # of each answer
 CACHE_S = 300
-RETRY_AFTER_S = 5
+RETRY_AFTER_S = 2
 USAGE = ("input_tokens", "cache_creation_input_tokens", "cache_read_input_tokens", "output_tokens")
 FIRST_MODEL = "claude-opus-5-5"
 DOLLARS_PER_MILLION = {FIRST_MODEL: (4, 5, 0.2, 20), "claude-sonnet-5-5": (2, 2.5, 0.1, 10)}
@@ -44,7 +44,7 @@ class BillingProvider:
     def __init__(self, model: Model) -> None:
         self.model = model
         self.ledger: list[Entry] = []
-        self.heard: dict[str, list[dict]] = {}  # the last messages of each conversation
+        self.unanswered: list[Entry] = []  # those of them whose connection was cut
         self.refused: Counter[str] = Counter()  # by outage
         self.outage = ""  # one of REFUSALS, or OFFLINE
         self.hold_from = sys.maxsize  # answers wait once the ledger has so many entries
@@ -56,7 +56,9 @@ class BillingProvider:
 
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self) -> None:  # the names that http.server asks for
-                if provider.outage != OFFLINE:
+                if provider.outage == OFFLINE:
+                    provider.refused[OFFLINE] += 1
+                else:
                     self.send_error(401)
 
             def do_POST(self) -> None:
@@ -126,14 +128,16 @@ class BillingProvider:
             output = min(THINKING_TOKENS + len(json.dumps(calls)) // BYTES_PER_TOKEN, request["max_tokens"])
             entry = Entry(conversation, request["model"], (*self.read_prompt(request), output))
             self.ledger.append(entry)
-            self.heard[conversation] = request["messages"]
             cuts = self.cuts
             if len(self.ledger) >= self.hold_from:
                 self.held.append(released)
             else:
                 released.set()
         released.wait()
-        return self.answer(request, calls, dict(zip(USAGE, entry.tokens, strict=True))) if cuts == self.cuts else None
+        if cuts != self.cuts:
+            self.unanswered.append(entry)
+            return None
+        return self.answer(request, calls, dict(zip(USAGE, entry.tokens, strict=True)))
 
     @staticmethod
     def answer(request: dict, calls: list, usage: dict[str, int]) -> tuple[int, str, str]:

@@ -103,9 +103,12 @@ class Day:
         return self.server.call("GET", "/v1/runs/r1/goal")
 
     def outage(self, kind: str, cause: str) -> None:
+        """It lasts until the goal says that it waits; in the first round only until a call is refused."""
         self.provider.outage = kind
         self.provider.release(cut=kind == OFFLINE)
-        self.until_it_waits_for(cause)
+        self.until(lambda: self.provider.release() or self.provider.refused[kind] > 0, "a refused call")
+        if self.round > 0:
+            self.until_it_waits_for(cause)
         self.provider.outage = ""
 
     def rate_limit(self) -> None:
@@ -217,7 +220,8 @@ class LongGoal(unittest.TestCase):
             cost, unconfirmed = run["cost_microusd"] / 1e6, run.get("unconfirmed_microusd", 0) / 1e6
             print(f"{len(faults)} faults: calls {dict(Counter(entry.model for entry in ledger))}, refused {dict(day.provider.refused)}\n"
                   f"  tokens (input, cache write, cache read, output): {[sum(counts) for counts in zip(*(entry.tokens for entry in ledger), strict=True)]}\n"
-                  f"  paid ${paid(ledger):.4f}; ez has ${cost - unconfirmed:.4f} known and ${unconfirmed:.4f} unconfirmed", flush=True)
+                  f"  paid ${paid(ledger):.4f}, of which ${paid(day.provider.unanswered):.4f} for {len(day.provider.unanswered)} calls that a fault cut off\n"
+                  f"  ez has ${cost - unconfirmed:.4f} known and ${unconfirmed:.4f} unconfirmed", flush=True)
             self.assertEqual((run["state"], day.holding()), ("succeeded", REQUIREMENTS), run.get("error"))
             with self.subTest("the ledger lies between the known and the whole cost"):
                 rounding = len(ledger) * 4e-6

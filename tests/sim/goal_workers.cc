@@ -17,7 +17,7 @@ constexpr int kCallsPerAttempt = 4;
 Features features_of(const goals::Goal& goal, const goals::Step& step) {
   Features asked = features_named(step.verify, "has<");
   for (const goals::Index index : step.requirements)
-    asked |= features_named(goal.requirements[index].text, "has<");
+    asked |= features_named(goal.requirements[index].text + goal.requirements[index].check, "has<");
   return asked;
 }
 
