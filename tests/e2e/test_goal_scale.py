@@ -1,9 +1,11 @@
 """A merge runs a sample of a goal's checks, and a late failure is bisected and repaired. Each run writes a line into a pipe."""
+import base64
 import json
 import os
 import unittest
 
 from goal_case import GoalCase, checked, plans, requirement, task
+from prompt_snapshots import assert_paragraph
 from repository_case import commit
 
 MANY = [f"R{number}" for number in range(7)]
@@ -60,18 +62,20 @@ class Scale(GoalCase):
         self.ez("cancel", self.run_id)
         run, sample = self.end("cancelled")["run"], self.runs()
         self.assertEqual(len(sample), 5)
-        for view in (self.goal(), self.server.call("GET", f"/v1/runs/{self.run_id}/proof")["goal"]):
+        proof = json.loads(base64.b64decode(self.server.call("GET", f"/v1/runs/{self.run_id}/proof")["payload"]))
+        for view in (self.goal(), proof["predicate"]["goal"]):
             self.assertEqual({one["id"] for one in view["requirements"] if one["verdict"]["commit"] == run["head"]}, {*sample, "B"})
         self.assertIn("2 requirements were last checked before the latest merge", run["goal"]["shortfall"])
 
     def test_a_break_outside_the_sample_holds_no_other_task_back_and_is_repaired(self):
-        self.agents(a=MAKES_MANY, b=BREAKS_UNSAMPLED, c="echo yes > C", repair_1=self.until("repair") + "grep -q 'Do b' $PROMPT; " + MAKES_MANY)
+        self.agents(a=MAKES_MANY, b=BREAKS_UNSAMPLED, c="echo yes > C", repair_1=self.until("repair") + "grep -q 'Do b' $PROMPT; cp $PROMPT told; " + MAKES_MANY)
         self.start(complete=True, plan=[*map(checked, [*MANY, "B", "C"]), task("a", *MANY), task("b", "B", dependencies=["a"]), task("c", "C", dependencies=["b"])])
         self.wait_for("repair-1", "running")
         self.assertEqual([one["verdict"]["broken_by"]["task"] for one in self.goal()["requirements"] if one["state"] == "broken"], ["b", "b"])
         self.assertIn("fails without this change too", self.ez("logs", self.run_id, "c"))
         self.release("repair")
         self.assert_met_without_planner()
+        assert_paragraph(self, "goal/repair", self.merged("told"))
 
     def test_a_break_that_only_the_final_tree_shows_is_repaired_without_taking_work_back(self):
         self.agents(a=MAKES_MANY, b=BREAKS_UNSAMPLED, repair_1=MAKES_MANY + ' B; [ "$EZ_ATTEMPT" != 1 ] || rm B')

@@ -63,6 +63,7 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
     add_reason(goal, "task_failed", step.id,
                ending.message + (ending.findings.empty() ? "" : "\n" + ending.findings));
   }
+  end_repair(goal, index);
   for (std::size_t i = 0; i < step.requirements.size(); ++i) {
     Requirement& requirement = goal.requirements[step.requirements[i]];
     if (!is_in_force(requirement) || requirement.check_step != step.checks[i]) continue;
@@ -81,7 +82,6 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
       requirement.note = "task " + step.id + " failed: " + step.note;
     }
   }
-  end_repair(goal, index);
 }
 
 void close(Goal& goal) {

@@ -12,7 +12,7 @@ namespace ez::orchestration::goals {
 std::string take_cause(Requirement& requirement, const Value& cause);
 // Adds the next repair, if one is due. They run one at a time, since one fix often serves many requirements.
 void begin_repair(Goal& goal);
-// After a task has ended.
+// When a task has ended, before its requirements take the result.
 void end_repair(Goal& goal, Index index);
 
 }  // namespace ez::orchestration::goals

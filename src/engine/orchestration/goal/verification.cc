@@ -130,7 +130,9 @@ bool begin_verification(Goal& goal, const Moment& moment, Scope scope) {
 }
 
 bool begin_due_checks(Goal& goal, const Moment& moment) {
-  if (!goal.samples || goal.stop != Stop::kNot || has_open(goal, Role::kVerify)) return false;
+  if (!goal.samples || goal.stop != Stop::kNot || has_open(goal, Role::kVerify) ||
+      has_open(goal, Role::kSync))
+    return false;
   // What has broken one requirement may have broken more, and its repair has to know them.
   const auto lacks_cause = [](const Requirement& one) {
     return one.awaits_repair && one.awaits_verdict && is_in_force(one);
