@@ -78,14 +78,14 @@ class BesideTest(SyncCase):
         self.release("b")
         self.wait_for("sync-1", "succeeded")
         self.assertTrue(has(self.repository, self.branch, first))
-        second = commit(self.repository, {"second": "2\n"})
+        second = commit(self.repository, {".ez/acceptance/theirs.json": "{}\n"})
         git(self.repository, "switch", "-qc", "unrelated")
         commit(self.repository, {"unrelated": "3\n"})
         self.assertEqual(self.met_with(second)["base"], {"name": "main", "commit": second, "problem": None})
         changes = self.server.call("GET", f"/v1/runs/{self.run_id}/changes")
         self.assertEqual([one["path"] for one in changes["files"]], [".ez/requirements.md", "A", "B", "C"])
         self.assertIn("3 passed, 0 failed", self.ez("proof", self.run_id, "--rerun"))
-        self.ez("undo", self.run_id)
+        self.ez("rollback", self.run_id)
         self.assertEqual(git(self.repository, "diff", "main", self.branch), "")
 
     def test_an_agent_resolves_a_conflict_with_the_base(self):
@@ -120,6 +120,7 @@ class BesideTest(SyncCase):
 class UnresolvedTest(SyncCase):
     def test_a_base_that_cannot_be_merged_is_named(self):
         self.halfway()
+        self.agents(sync_1="true", sync_2="true")
         commit(self.repository, {"A": "mine\n"})
         self.assertIn("could not resolve the conflict", self.met_with()["base"]["problem"])
         self.assertIn("main has moved", self.ez("goal", "show", self.run_id))
@@ -135,6 +136,16 @@ class UnresolvedTest(SyncCase):
         commit(self.repository, {"B": "mine\nyes\n"})
         self.retry()
         self.met_with(mine)
+
+    def test_a_goal_is_not_met_while_the_base_breaks_its_tests(self):
+        commit(self.repository, {"KEPT": "yes\n"})
+        self.agents(a=self.until("a") + "echo yes > A")
+        self.start(suite="grep -qx yes KEPT", complete=True, plan=[checked("A"), task("a", "A")])
+        wait_until(lambda: self.states()["suite"] == "holds", "the tests", 120)
+        moved = commit(self.repository, {"KEPT": "no\n"})
+        self.release("a")
+        self.assertTrue(has(self.repository, self.end("failed")["run"]["head"], moved))
+        self.assertEqual(self.states(), {"suite": "broken", "A": "holds"})
 
     def test_a_tag_as_the_base_is_not_followed(self):
         git(self.repository, "tag", "v1")
@@ -164,6 +175,16 @@ class ElsewhereTest(RepositoryCase):
         head = self.finish(run)["head"]
         self.ez("fetch", run, cwd=self.app)
         self.assertTrue(has(self.app, head, moved))
+
+    def test_a_folder_of_a_repository(self):
+        commit(self.app, {"web/page": "1\n"})
+        run = self.begin(f"{self.url}#main:web")
+        moved = commit(self.app, {"web/page": "2\n", "outside": "1\n"})
+        self.far("one")
+        self.finish(run)
+        self.ez("fetch", run, cwd=self.app)
+        self.assertTrue(has(self.app, f"ez/{run}", moved))
+        self.assertEqual(self.changed(self.app, f"ez/{run}"), ["web/.ez/requirements.md", "web/A"])
 
     def test_a_named_branch_that_is_checked_out(self):
         run = self.begin(self.app, branch="feature")

@@ -79,7 +79,9 @@ Value verify_request(const core::Run& run, const goals::Step& step) {
                                 {"script", goals::check_script(requirement)},
                                 {"must_fail", must_still_fail(run, index, step)},
                                 {"held", requirement.state == goals::Standing::kHolds}});
-    if (!goal.samples || (requirement.state != goals::Standing::kHolds && !requirement.awaits_repair))
+    const bool after_forced_sync = requirement.awaits_verdict && requirement.verdict.bool_or("passed", false);
+    if (!goal.samples ||
+        (requirement.state != goals::Standing::kHolds && !requirement.awaits_repair && !after_forced_sync))
       continue;
     checks.back().set("shares", !step.alone && requirement.passed_alone && !requirement.awaits_repair);
     if (const auto green = goals::last_passed(requirement)) checks.back().set("last_passed", *green);
@@ -112,6 +114,18 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
                     {"must_fail", std::move(must_fail)}};
 }
 
+// The newest commits of people that the run has merged.
+Value::List synced_commits(const core::Run& run) {
+  constexpr std::size_t kMaxSyncedCommits = 32;
+  Value::List commits;
+  for (std::uint32_t i = run.tasks.size(); i-- > 0 && commits.size() < kMaxSyncedCommits;) {
+    const core::Task& task = run.tasks[i];
+    if (core::is_sync(run, i) && task.state == core::TaskState::kSucceeded && !task.get().commit.empty())
+      commits.emplace_back(task.get().commit);
+  }
+  return commits;
+}
+
 Value record_request(const core::Run& run) {
   Value::List boxes, scripts;
   for (const goals::Requirement& requirement : run.goal->requirements) {
@@ -125,6 +139,7 @@ Value record_request(const core::Run& run) {
   const std::string description = shortened_in_frames(core::goal_description(run), kMaxRecordedDescription);
   return Value::Map{{"text", goals::requirements_text(*run.goal, description)},
                     {"boxes", std::move(boxes)},
+                    {"synced", synced_commits(run)},
                     {"scripts", std::move(scripts)}};
 }
 

@@ -56,7 +56,10 @@ class Expansion {
       add_agent(task, index);
     }
     if (step.role == Role::kWork) add_checks(task, step);
-    if (step.role == Role::kSync) task.resolver = sync_resolver();
+    if (step.role == Role::kSync) {
+      task.verify = literal("true");  // an agent needs one; the merge adds the requirements
+      task.resolver = sync_resolver();
+    }
     return task;
   }
 

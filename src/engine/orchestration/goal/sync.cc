@@ -45,7 +45,8 @@ std::int64_t count_reached_milestones(const Goal& goal) {
 
 std::int64_t sync_progress(const Goal& goal) {
   return 1 + std::ranges::count_if(goal.steps, [](const Step& step) {
-           return (step.role == Role::kWork || step.role == Role::kPlan) && step.outcome != Outcome::kOpen;
+           return (step.role == Role::kWork && step.outcome != Outcome::kOpen) ||
+                  (step.role == Role::kPlan && step.outcome == Outcome::kDone);
          });
 }
 

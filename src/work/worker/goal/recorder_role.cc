@@ -40,14 +40,20 @@ Status remove_outdated_scripts(const Workplace& place, const Value::List& in_for
   }
   if (paths.empty()) return {};
   EZ_ASSIGN(const std::string start, workspace.git()->start_of(place.item().workspace.base));
-  EZ_ASSIGN(const std::string at_start,
-            workspace.git()->text({"ls-tree", "-r", "--name-only", start, folder}));
+  std::vector<std::string> commits = texts_at(place.item().goal, "synced");
+  commits.push_back(start);
+  std::string of_people;
+  for (const std::string& commit : commits) {
+    EZ_ASSIGN(const std::string listed,
+              workspace.git()->text({"ls-tree", "-r", "--name-only", commit, folder}));
+    of_people += listed + "\n";
+  }
   std::string named;
   if (const auto file = open_beneath(workspace.tree(), std::string(goals::kRequirementsPath)); file.ok()) {
     EZ_ASSIGN(named, read_all(file->get(), kMaxRequirementsBytes));
   }
   for (const std::string& path : paths) {
-    if (at_start.find(path) == std::string::npos || named.find(path) != std::string::npos)
+    if (of_people.find(path) == std::string::npos || named.find(path) != std::string::npos)
       ::unlink((std::filesystem::path(workspace.tree()) / path).c_str());
   }
   return {};
