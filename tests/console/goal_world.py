@@ -55,8 +55,9 @@ def waiting(world: World) -> str:
     run = start(world, "night", "Boards that work offline.", [
         requirement("R1", "Boards are cached.", check="test -e cache"), requirement("R2", "Changes are sent later."),
         task("cache", "Cache the boards", "R1", run="echo boards > cache")])
-    world.report(*world.take("night-planner"), outcome="failed", error_code="AGENT_FAILED", error_message="The limit is reached.",
-                 outage={"cause": "usage_limit", "message": f"The limit is reached. {HOSTILE}", "reset_ms": int(time.time() + 7 * 3600) * 1000})
+    reset = time.strftime("%FT%T.000Z", time.gmtime(time.time() + 7 * 3600))
+    world.report(*world.take("night-planner"), outcome="failed", error={"code": "AGENT_FAILED", "message": "The limit is reached."},
+                 outage={"cause": "usage_limit", "message": f"The limit is reached. {HOSTILE}", "reset_at": reset})
     return run
 
 

@@ -51,8 +51,8 @@ class GoalViewsTest(GoalCase):
         live.wait_for("to go: about")
         first = self.write_check(agent)
         self.wait_for(f"t-{first.lower()}", "succeeded")
-        self.write_check(agent, outcome="failed", error_code="AGENT_FAILED", error_message="Slow down.",
-                         outage={"cause": "provider", "message": "Slow down.", "reset_ms": int(time.time() * 1000) + 2 * HOUR_MS})
+        self.write_check(agent, outcome="failed", error={"code": "AGENT_FAILED", "message": "Slow down."},
+                         outage={"cause": "provider", "message": "Slow down.", "reset_at": time.strftime("%FT%T.000Z", time.gmtime(time.time() + 7200))})
         estimate = self.goal()["estimate"]
         self.assertEqual((estimate["from_this_goal"], estimate["cost_microusd"]), (True, 199 * 50_000))
         self.assertGreater(estimate["remaining_ms"], estimate["duration_ms"] + 1.5 * HOUR_MS)
