@@ -64,6 +64,7 @@ test("a change is sent back, asks a question, and is approved with a key; its ta
   await confirm("no", "Answer");
   await plans("Semicolons.", { edit: "add_requirement", id: "R5", text: "CSV with semicolons." }, { edit: "add_task", id: "export", prompt: "Export.", requirements: ["R5"] });
   await see("requirement R5: CSV with semicolons.");
+  await page.getByRole("button", { name: "Approve", exact: true }).waitFor();
   await page.keyboard.press("a");
   await press("Approve", dialog);
   await node("Build R5").waitFor();
@@ -121,10 +122,13 @@ test("for a goal that is over, a waiver and a comment on its work each start a n
   await edit("Waive", { Why: "Later" });
   await runIs("running");
   await see("waived", row("Requirements", "R3"));
-  await go(`/runs/${runs.goal}/tasks/schema`);
+  const second = shownRun();
+  await confirm("Cancel", "Cancel the run");
+  await runIs("cancelled");
+  await go(`/runs/${second}/tasks/schema`);
   await confirm("Send back", "Ask for the change");
   await see("About the work of task schema", page.getByRole("table", { name: "Changes that were asked for" }));
-  assert.notEqual(shownRun(), runs.goal);
+  assert.notEqual(shownRun(), second);
 });
 
 test("a goal says what it waits for and gets more time; once stopped, it shows its result and is continued", async () => {

@@ -78,7 +78,7 @@ class GoalViewsTest(GoalCase):
 
         self.ez("cancel", run)
         self.assertEqual(live.wait(), 1)
-        self.assertRegex(live.screen, rf"(?s)The goal is not met.*It waited \S+ for the model provider.*ez retry {run} .*git switch ez/{run}")
+        self.assertRegex(live.screen, rf"(?s)The goal is not met.*cancelled by.*It waited \S+ for the model provider.*To go: 199 agent tasks, about\s+\$9.95.*ez retry {run} .*git switch ez/{run}")
 
     def test_the_ending_says_how_to_open_the_product_and_whether_the_merge_is_clean(self):
         self.agents(plan_1=self.until("plan") + plans(requirement("A"), task("t-a", "A", title="Say yes")), check_a=writes_check("grep -qx yes A"),

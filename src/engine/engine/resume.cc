@@ -56,31 +56,6 @@ void repeat_follow_ups(core::pb::StartRun& command, const core::Run& run) {
   }
 }
 
-core::goals::Goal reopened_goal(const core::Run& run, bool has_new_wish) {
-  constexpr std::size_t kMaxEarlierRuns = 20;
-  std::vector<core::goals::Index> starved;
-  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
-    if (run.tasks[i].get().error.code == "BUDGET_EXCEEDED") starved.push_back(i);
-  }
-  core::goals::Goal goal = core::goals::reopened(*run.goal, starved, has_new_wish);
-  // The numbers that an imported run has kept are those of other runs here.
-  if (!run.resumed_from.valid()) goal.earlier_runs.clear();
-  if (goal.earlier_runs.size() >= kMaxEarlierRuns) goal.earlier_runs.erase(goal.earlier_runs.begin());
-  goal.earlier_runs.push_back({to_text(run.id), traceparent_text(core::run_context(run))});
-  goal.earlier_microusd += run.cost_microusd;
-  // No commit means the start of the run, which is another one from now on.
-  for (core::goals::Requirement& requirement : goal.requirements) {
-    if (requirement.base.empty()) requirement.base = run.start_commit;
-    for (Value* seen : {&requirement.probe, &requirement.verdict}) {
-      if (seen->is_map() && seen->string_or("commit", "").empty()) seen->set("commit", run.start_commit);
-    }
-  }
-  for (core::goals::Step& step : goal.steps) {
-    if (step.role == core::goals::Role::kCheck && step.commit.empty()) step.commit = run.start_commit;
-  }
-  return goal;
-}
-
 // All of a goal that has stopped, if a command has room for that; otherwise its requirements.
 void add_earlier_goal(core::pb::StartRun& command, const core::Run& run, const core::goals::Wish& wish) {
   constexpr std::size_t kMaxGoalBytes = JsonLimits().max_bytes / 8 * 7;  // edits may be added
@@ -156,6 +131,31 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
 }
 
 }  // namespace
+
+core::goals::Goal reopened_goal(const core::Run& run, bool has_new_wish) {
+  constexpr std::size_t kMaxEarlierRuns = 20;
+  std::vector<core::goals::Index> starved;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (run.tasks[i].get().error.code == "BUDGET_EXCEEDED") starved.push_back(i);
+  }
+  core::goals::Goal goal = core::goals::reopened(*run.goal, starved, has_new_wish);
+  // The numbers that an imported run has kept are those of other runs here.
+  if (!run.resumed_from.valid()) goal.earlier_runs.clear();
+  if (goal.earlier_runs.size() >= kMaxEarlierRuns) goal.earlier_runs.erase(goal.earlier_runs.begin());
+  goal.earlier_runs.push_back({to_text(run.id), traceparent_text(core::run_context(run))});
+  goal.earlier_microusd += run.cost_microusd;
+  // No commit means the start of the run, which is another one from now on.
+  for (core::goals::Requirement& requirement : goal.requirements) {
+    if (requirement.base.empty()) requirement.base = run.start_commit;
+    for (Value* seen : {&requirement.probe, &requirement.verdict}) {
+      if (seen->is_map() && seen->string_or("commit", "").empty()) seen->set("commit", run.start_commit);
+    }
+  }
+  for (core::goals::Step& step : goal.steps) {
+    if (step.role == core::goals::Role::kCheck && step.commit.empty()) step.commit = run.start_commit;
+  }
+  return goal;
+}
 
 Result<core::pb::StartRun> resume_command(const core::Run& run, const std::string& checkpoint) {
   if (!core::is_terminal(run.state)) {

@@ -34,5 +34,7 @@ void add_seed_artifacts(core::pb::SeedTask& seed, const std::vector<core::Artifa
 // The same for a goal, which gets one more wish.
 [[nodiscard]] core::pb::StartRun continue_command(const core::Run& run,
                                                   const orchestration::goals::Wish& wish);
+// The goal of a stopped run as the next run begins with it.
+[[nodiscard]] orchestration::goals::Goal reopened_goal(const core::Run& run, bool has_new_wish);
 
 }  // namespace ez::engine

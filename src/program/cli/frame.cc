@@ -181,8 +181,10 @@ class Drawing {
     out.push_back(bar(counts, " " + std::to_string(counts.done) + " of " + std::to_string(counts.total) +
                                   " requirements hold"));
     const std::string to_go = to_go_text(run_.estimate, run_.waiting_for);
-    const std::string which = run_.estimate.int_or("unplanned", 0) == 0 ? "" : " for the planned tasks";
-    if (!to_go.empty()) out.push_back(fitted(" ", "to go" + which + ": " + to_go, "2"));
+    const std::string which = run_.estimate.int_or("unplanned", 0) + run_.estimate.int_or("sketched", 0) == 0
+                                  ? ""
+                                  : "; more is to be planned";
+    if (!to_go.empty()) out.push_back(fitted(" ", "to go: " + to_go + which, "2"));
   }
 
   void add_waits(std::vector<std::string>& out) const {
@@ -268,7 +270,7 @@ class Drawing {
     lines_.push_back({fitted(symbol(task.waits_for.empty() ? task.state : "timer", limits_), text,
                              task.state == "failed" ? "31" : ""),
                       rank_of(task)});
-    if (is_at_work(task)) add_activity(task.activity);
+    if (is_at_work(task) && task.waits_for.empty()) add_activity(task.activity);
     if (!waits_for_person(task.state) || is_asked_here) return;
     if (!task.message.empty()) lines_.push_back({below(printable(task.message), ""), kRankPerson});
     lines_.push_back({below(command_for(run_, task), "1"), kRankPerson});

@@ -83,6 +83,9 @@ std::string goal_next_steps(Api& api, const Value& view, const FrameLimits& limi
     merge = handover.ok() ? join_texts(texts_at(*handover, "notes"), "\n")
                           : "It is not known whether the work merges cleanly: " + handover.error().message();
   }
+  const std::string earlier = printable(run.string_or("resumed_from", ""));
+  if (is_over(run.string_or("state", "")) && run.string_or("head", "").empty() && !earlier.empty())
+    steps.push_back({"ez goal show " + earlier, "has the work; this run has merged nothing"});
   if (steps.empty()) return "";
   return "\n" +
          indented_lines(table_text(steps) + word_wrapped(merge, std::max<std::size_t>(limits.width, 30) - 2),
@@ -105,7 +108,10 @@ std::string goal_ending_text(Api& api, const Value& view) {
         member_at(run, "goal").string_or("shortfall", member_at(run, "error").string_or("message", ""));
     outcome += "The goal is not met: " + printable(why) + "; " + facts;
   }
+  if (const std::string cause = interruption_text(run); !cause.empty()) outcome += "  Cause: " + cause + "\n";
   for (const std::string& line : past_wait_lines(run)) outcome += "  It waited " + line + "\n";
+  if (const Value& rest = member_at(view, "retry_estimate"); rest.int_or("tasks", 0) > 0)
+    outcome += "  To go: " + estimate_text(rest, {}) + ".\n";
   if (auto verdict = verdict::verdict_in(view); verdict && state == "succeeded") {
     for (auto& finding : verdict->findings) {
       const Value::List& tasks = list_at(view, "tasks");

@@ -37,6 +37,11 @@ std::string spent_text(const Value& run) {
   return cost_in_words(run) + (budget == 0 ? "" : " of " + money_text(budget));
 }
 
+std::string interruption_text(const Value& run) {
+  if (member_at(run, "goal").string_or("stop", "") != "interrupted") return "";
+  return printable(member_at(run, "error").string_or("message", ""));
+}
+
 std::string earlier_cost_text(const Value& view) {
   const std::int64_t cost = view.int_or("earlier_cost_microusd", 0);
   return cost == 0 ? "" : ", after " + money_text(cost) + " in earlier runs";
@@ -67,6 +72,9 @@ std::string estimate_text(const Value& estimate, const Value::List& waiting_for)
                                                            : "a guess from usual sizes)";
   }
   if (unplanned > 0) text += "; not in it: " + counted(unplanned, "requirement") + " without a task yet";
+  if (const std::int64_t sketched = estimate.int_or("sketched", 0); sketched > 0)
+    text +=
+        (unplanned > 0 ? ", and " : "; not in it: ") + counted(sketched, "milestone") + " without a plan yet";
   return text;
 }
 

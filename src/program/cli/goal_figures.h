@@ -14,6 +14,8 @@ namespace ez::cli {
 // Of the view of a run: "3 of 5 requirements hold", "$1.20 of $20.00".
 [[nodiscard]] std::string holding_text(const Value& run);
 [[nodiscard]] std::string spent_text(const Value& run);
+// What has ended the goal from outside, which its shortfall does not say. May be empty.
+[[nodiscard]] std::string interruption_text(const Value& run);
 // Of the view of a goal: ", after $20.00 in earlier runs". May be empty.
 [[nodiscard]] std::string earlier_cost_text(const Value& view);
 

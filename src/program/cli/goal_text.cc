@@ -147,6 +147,7 @@ std::string goal_status_text(const Value& view, const FrameLimits& limits, std::
                       shortfall.empty() ? member_at(run, "error").string_or("message", "")
                                         : shortfall.substr(0, shortfall.rfind("; ")),
                       limits);
+  out += status_row("", interruption_text(run), limits);
   for (const Value& outage : list_at(run, "waiting_for"))
     out += status_row("waits", present_wait_text(outage, now_ms), limits) +
            status_row("", wait_reason_text(outage), limits);
@@ -158,10 +159,10 @@ std::string goal_status_text(const Value& view, const FrameLimits& limits, std::
     time += "; the deadline is in " + duration_text(std::max<std::int64_t>(deadline_ms - now_ms, 0));
   out += status_row("cost", spent_text(run) + earlier_cost_text(view), limits) +
          status_row("time", time, limits);
-  const Value& estimate = member_at(view, "estimate");
+  const Value& estimate = member_at(view, is_over(state) ? "retry_estimate" : "estimate");
   if (estimate.int_or("tasks", 0) == 0) return out;
   out += status_row("to go", estimate_text(estimate, list_at(run, "waiting_for")), limits);
-  const std::int64_t budget = run.int_or("budget_microusd", 0);
+  const std::int64_t budget = is_over(state) ? 0 : run.int_or("budget_microusd", 0);
   if (budget != 0 && run.int_or("cost_microusd", 0) + run.int_or("subscription_microusd", 0) +
                              estimate.int_or("cost_microusd", 0) >
                          budget)
@@ -181,8 +182,13 @@ std::string goal_text(const Value& view, const std::string& next_steps, const Fr
   };
   FrameLimits rest = limits;
   rest.height = std::max(rows_left(head), kLeastRequirementRows);
-  const std::string state = head + requirements_text(view, rest), whole = state + history_text(view, limits);
-  return (rows_left(whole) > 0 ? whole : state) + waiting_changes_text(view);
+  std::string out = head + requirements_text(view, rest);
+  if (const std::string history = history_text(view, limits); rows_left(out + history) > 0) {
+    out += history;
+  } else if (!history.empty() && rows_left(out) > 0) {
+    out += "With --all, it also shows how the plan changed.\n";
+  }
+  return out + waiting_changes_text(view);
 }
 
 }  // namespace ez::cli

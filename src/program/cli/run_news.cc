@@ -59,8 +59,8 @@ void RunNews::look_at_goal(bool as_lines) {
 }
 
 void RunNews::tell_requirements(const Value& view, bool as_lines) {
-  const bool is_first = requirement_states_.empty();
-  bool has_changed = false;
+  const bool is_first = !std::exchange(has_seen_goal_, true);
+  bool has_changed = is_first;
   for (const Value& requirement : list_at(view, "requirements")) {
     const std::string id = printable(requirement.string_or("id", ""));
     std::string state = printable(requirement.string_or("state", ""));
@@ -74,6 +74,8 @@ void RunNews::tell_requirements(const Value& view, bool as_lines) {
   const Value& run = member_at(view, "run");
   const std::string to_go = to_go_text(member_at(view, "estimate"), list_at(run, "waiting_for"));
   state_.tell(holding_text(run) + "; cost " + spent_text(run) + (to_go.empty() ? "" : "; to go: " + to_go));
+  if (!is_first) return;
+  for (const std::string& line : past_wait_lines(run)) state_.tell("waited " + line);
 }
 
 // Asked for, because a server with a full log sends no event. Each is told once, however often it is tried.

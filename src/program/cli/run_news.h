@@ -40,6 +40,7 @@ class RunNews {
   std::int64_t outages_at_ms_ = 0;
   std::int64_t forecast_at_ms_ = 0;
   std::int64_t forecast_pause_ms_;
+  bool has_seen_goal_ = false;
   std::int64_t goal_seen_ms_ = 0;
   std::int64_t goal_moves_ = -1;  // of all tasks, when the goal was last read
   std::map<std::string, std::string> requirement_states_;

@@ -11,6 +11,7 @@
 #include "models/gateway/gateway.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/reopening.h"
 #include "planning/goal_estimate.h"
 
 namespace ez::api {
@@ -58,6 +59,9 @@ Result<Value> view_with_estimates(const Services& services, const core::Run& run
       orchestration::check_rules_of(run.workflow->registered->definition->tasks[0].checks).review.has_value();
   Value view = core::goal_view(run);
   view.set("estimate", planning::estimate_goal(*run.goal, 0, progress, types, prices, reviewed));
+  if (core::is_terminal(run.state) && goals::is_worth_reopening(*run.goal))
+    view.set("retry_estimate", planning::estimate_goal(engine::reopened_goal(run, false), 0, progress, types,
+                                                       prices, reviewed));
   Value::List changes = view.find("changes")->as_list();
   for (std::size_t i = 0; i < changes.size(); ++i) {
     if (run.goal->wishes[i].state != goals::WishState::kProposed) continue;

@@ -7,7 +7,7 @@ namespace ez::api {
 
 struct Services;
 
-// The API's Handover. Reads the repository as it is now, and changes no reference.
+// The API's Handover. Reads the repository as it is now. The branch of an ended goal catches up if it can.
 [[nodiscard]] Result<Value> handover_view(const Services& services, const core::Run& run);
 
 }  // namespace ez::api

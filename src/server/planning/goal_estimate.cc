@@ -122,7 +122,8 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
   }
   const std::vector<bool> live = goals::live_steps(goal);
   std::vector<std::int64_t> durations(goal.steps.size());
-  std::int64_t cost = 0, tasks = 0, known = 0, own = 0;
+  std::int64_t cost = 0, tasks = 0, usual_ms = 0, known_ms = 0, own_ms = 0, sketched = 0;
+  for (goals::Index i = 0; i < goal.milestones.size(); ++i) sketched += goals::is_sketch(goal, i) ? 1 : 0;
   for (goals::Index i = first; i < goal.steps.size(); ++i) {
     const goals::Step& step = goal.steps[i];
     const auto alike = samples.find({step.role, step.agent});
@@ -136,8 +137,9 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
     durations[i] = left.ms;
     if (step.agent.empty()) continue;
     ++tasks;
-    if (seen) ++known;
-    if (is_own) ++own;
+    usual_ms += usual.ms;
+    if (seen) known_ms += usual.ms;
+    if (is_own) own_ms += usual.ms;
   }
   const auto [low, high] = cost_range(cost);
   return Value::Map{{"cost_microusd", cost},
@@ -148,8 +150,9 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
                     {"wait_ms", wait_ms},
                     {"tasks", tasks},
                     {"unplanned", count_unplanned(goal, live)},
-                    {"basis", 2 * known > tasks ? "history" : "usual"},
-                    {"from_this_goal", 2 * own > tasks}};
+                    {"sketched", sketched},
+                    {"basis", 2 * known_ms > usual_ms ? "history" : "usual"},
+                    {"from_this_goal", 2 * own_ms > usual_ms}};
 }
 
 Estimate estimate_plan(const goals::Goal& goal, const std::vector<orchestration::AgentType>& types,

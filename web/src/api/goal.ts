@@ -12,6 +12,7 @@ export interface Estimate {
   from_this_goal: boolean;
   tasks: number;
   unplanned: number; // open requirements without a task
+  sketched: number; // milestones without a plan
   basis: "history" | "usual";
 }
 export interface Requirement {
@@ -85,6 +86,7 @@ export interface Goal {
   changes: GoalChange[];
   history: { at: string; by: string | null; label: string | null; summary: string | null; lines: string[] }[];
   estimate: Estimate;
+  retry_estimate?: Estimate;
   earlier_cost_microusd?: number;
 }
 export interface Handover {

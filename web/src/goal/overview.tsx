@@ -52,10 +52,11 @@ function spentNote(run: FullRun, goal: Goal): string {
 export function Overview({ run, goal }: { run: FullRun; goal: Goal }) {
   const { requirements = 0, holding = 0, unmet = 0 } = goal.run.goal ?? {};
   const over = isOver(run.state);
-  const open = over || goal.estimate.tasks === 0 ? undefined : goal.estimate;
+  const estimate = over ? goal.retry_estimate : goal.estimate;
+  const open = estimate?.tasks ? estimate : undefined;
   const left = run.budget_microusd ? run.budget_microusd - (run.cost_microusd ?? 0) - (run.subscription_microusd ?? 0) : Infinity;
-  const tight = open !== undefined && open.cost_microusd > left;
-  const late = open !== undefined && Date.now() + open.remaining_ms > Date.parse(run.deadline_at ?? "");
+  const tight = !over && open !== undefined && open.cost_microusd > left;
+  const late = !over && open !== undefined && Date.now() + open.remaining_ms > Date.parse(run.deadline_at ?? "");
   return (
     <>
       <Description text={goal.description} />

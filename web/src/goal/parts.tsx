@@ -28,7 +28,10 @@ export function timeToGo(estimate: Estimate, { waiting_for = [] }: Run): string 
 export function estimateText(estimate: Estimate, run: Run): string {
   const basis = estimate.from_this_goal ? "by this goal's finished tasks"
     : estimate.basis === "history" ? "by this server's history" : "by usual figures, as this server has no history of such tasks";
-  const rest = estimate.unplanned === 0 ? "" : ` It leaves out ${count(estimate.unplanned, "requirement")} without a task.`;
+  const missing = [
+    estimate.unplanned && `${count(estimate.unplanned, "requirement")} without a task`, estimate.sketched && `${count(estimate.sketched, "milestone")} without a plan`,
+  ].filter(Boolean);
+  const rest = missing.length === 0 ? "" : ` It leaves out ${missing.join(" and ")}.`;
   const cost = estimate.cost_high_microusd === 0 ? "no known cost" : `${money(estimate.cost_low_microusd)} to ${money(estimate.cost_high_microusd)}`;
   return `${count(estimate.tasks, "task")}: ${cost} and ${timeToGo(estimate, run)}, ${basis}.${rest}`;
 }

@@ -4,7 +4,7 @@ import type { Page, Run } from "../api/types";
 import { count, line, person } from "../lib/text";
 import { isOver } from "../run/actions";
 import { addressOf, ForgeLinks, lookAtForge, Standing, titleOf } from "../run/standing";
-import { toneOfWait } from "../run/waits";
+import { WaitLines } from "../run/waits";
 import { Lasted, Spent, Time, Unconfirmed } from "../ui/basics";
 import { toneOf, type Tone } from "../ui/state";
 
@@ -52,12 +52,9 @@ export function RunRows({ runs, label }: { runs: Run[]; label: string }) {
                 </a>
                 {run.namespace !== currentNamespace() && <span class="label">{line(run.namespace, 40)}</span>}
                 {run.goal && <span class="badge">{run.goal.requirements === 0 ? "goal" : `${run.goal.holding} of ${run.goal.requirements} hold`}</span>}
-                {run.waiting_for?.map((wait) => (
-                  <span key={wait.cause} class={toneOfWait(wait) === "ask" ? "badge ask" : "badge"}>waits for {line(wait.what, 40)}{wait.reset_known && <>, goes on <Time at={wait.until} /></>}</span>
-                ))}
                 {run.waiting_for_person ? <span class="badge ask">{run.needs_review ? "needs review" : count(run.waiting_for_person, "decision")}</span> : null}
                 {run.error && !lookAtForge(run) ? <span class="why-line">{line(run.error.message || run.error.code, 110)}</span> : <Labels run={run} />}
-              </div><ForgeLinks run={run} /></td>
+              </div><WaitLines run={run} /><ForgeLinks run={run} /></td>
               <td class="soft number wide">{line(person(run.started_by ?? ""), 24)}</td>
               <td class="wide"><Progress run={run} /></td>
               <td class="right"><Spent cost={run.cost_microusd} included={run.subscription_microusd} budget={run.budget_microusd} /><Unconfirmed amount={run.unconfirmed_microusd} /></td>

@@ -43,7 +43,7 @@ function continueGoal(run: Run): Action {
     question: {
       title: `Continue the goal of ${run.id}?`, confirm: "Continue",
       text: "A new run goes on with the plan and the work so far. Budget and time count from now.",
-      fields: [{ label: "Budget in dollars", hint: "as much again" }, { label: "Time, such as 8h", hint: run.deadline_at ? "as long again" : "no deadline" }],
+      fields: [{ label: "Budget in dollars", hint: "as much again" }, { label: "Time, such as 8h", hint: "as before" }],
       command: (_comment, _chosen, [budget = "", time = ""] = []) => `ez retry ${run.id}${option("--budget", budget.replace(/^\$/, ""))}${option("--deadline", time)}`,
       act: (_comment, _chosen, _left, [budget, time] = []) => takeUp(run.id, { ...(budget && { cost_budget: dollars(budget) }), ...(time && { deadline: time }) }),
     },

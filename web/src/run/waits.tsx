@@ -20,6 +20,17 @@ export function PresentWaits({ run }: { run: Run }) {
   );
 }
 
+// The same in short, for a list of runs.
+export function WaitLines({ run }: { run: Run }) {
+  return (
+    <>
+      {run.waiting_for?.map((wait) => (
+        <p key={wait.cause} class="soft wait-line">waits for {line(wait.what, 40)}{wait.reset_known && <>, goes on <Time at={wait.until} /></>}</p>
+      ))}
+    </>
+  );
+}
+
 export function PastWaits({ run }: { run: Run }) {
   const waits = pastWaits(run).reverse();
   if (waits.length === 0) return null;

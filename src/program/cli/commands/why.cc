@@ -26,9 +26,11 @@ std::string why_text(const Value& view) {
                     label = printable(view.string_or("label", task));
   std::string out =
       (label == task ? std::string(view.string_or("run", "")) + "/" + task : '"' + label + '"') +
-      (state == "conflict"   ? " needs review"
-       : state == "question" ? " has a question"
-                             : " is " + state) +
+      (state == "conflict"                                            ? " needs review"
+       : state == "question"                                          ? " has a question"
+       : label != task && (state == "succeeded" || state == "failed") ? " has " + state
+       : state == "backoff" && label != task                          ? " waits"
+                                                                      : " is " + state) +
       ".\n";
   for (const Value& reason : view_items(view, "reasons"))
     out += "- " + printable(reason.string_or("text", "")) + "\n";
