@@ -27,7 +27,7 @@ class FullDiskTest(unittest.TestCase):
         mount = f"mount -t tmpfs -o size={ROOMY} none {self.disk} && echo && exec cat"
         holder = self.enterContext(subprocess.Popen(["unshare", "-Urm", "sh", "-c", mount], stdin=subprocess.PIPE, stdout=subprocess.PIPE))
         self.assertEqual(holder.stdout.readline(), b"\n")
-        self.enter = ["nsenter", "-t", str(holder.pid), "-Um", "--preserve-credentials"]
+        self.enter = ["nsenter", "-t", str(holder.pid), "-U", "-m", "--preserve-credentials"]
         self.mounted = Path(f"/proc/{holder.pid}/root{self.disk}")
         (self.disk / "data").symlink_to(self.mounted / "data")
         self.inside("cp", "-r", make_repository(self.box.root / "shop"), self.disk)

@@ -7,11 +7,11 @@ import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from harness import PATIENCE, Sandbox, Server, ez, wait_until
-from llm_provider import MODELS, PRICES, SECRET, messages_stream
+from harness import PATIENCE, Sandbox, Server, ez, make_repository, wait_until
+from llm_provider import MODELS, PRICES, SECRET, Provider, messages_stream
 
-WORKFLOW = "{name: paid, budget: {cost_usd: 20}, tasks: [{id: a, agent: {type: claude}, prompt: x}]}"
-ANSWER = 300  # micro-dollars
+WORKFLOW = "{name: paid, budget: {cost_usd: 20}, tasks: [{id: a, agent: {type: claude}, prompt: x, timeout: {heartbeat: 5m}}]}"
+ANSWER = 200  # micro-dollars
 LOST = 500_000  # the output limit of a call; its input is less than SLACK
 SLACK = 20_000
 
@@ -46,7 +46,7 @@ class Unreliable(BaseHTTPRequestHandler):
         if kind in ("limited", "cut refusal"):
             self.answer(429, "{}", missing=kind == "cut refusal")
         else:
-            self.answer(200, messages_stream(0, "finish", {}))
+            self.answer(200, messages_stream(0, "finish", {}).replace('"output_tokens": 20', '"output_tokens": 10'))
 
     def log_message(self, *_):
         pass
@@ -67,7 +67,7 @@ class LostCallsTest(unittest.TestCase):
         (self.box.root / "prices.json").write_text(json.dumps(PRICES))
         self.server = Server(self.box.data, wrapper=["env", "EZ_TEST_KEY=" + SECRET], extra=["--models", str(models)]).start()
         self.addCleanup(self.server.stop)
-        self.server.register(WORKFLOW.replace("prompt: x", "prompt: x, timeout: {heartbeat: 5m}"))
+        self.server.register(WORKFLOW)
         self.server.start_run("paid")
         self.take(metered=True)
 
@@ -118,7 +118,7 @@ class LostCallsTest(unittest.TestCase):
         self.assert_cost(answers=1, lost=2)
         ez("cancel", "r1", data=self.box.data)
         self.server.wait_for_run("r1")
-        for command in (["ps", "--all"], ["show", "r1"], ["cost", "r1"], ["proof", "r1"]):
+        for command in (["ps", "--all"], ["show", "r1"], ["cost", "r1"]):
             self.assertRegex(ez(*command, data=self.box.data).stdout, r"\(\$1\.0\d* (of it )?unconfirmed\)", command)
 
     def test_a_crash_between_calls_costs_nothing(self):
@@ -170,6 +170,21 @@ class LostCallsTest(unittest.TestCase):
     def test_a_refusal_that_is_cut_off_costs_nothing(self):
         self.assertFalse(self.call("cut refusal"))
         self.assert_cost(answers=0, lost=0)
+
+
+class ProofTest(unittest.TestCase):
+    def test_the_proof_has_the_unconfirmed_part(self):
+        box = Sandbox()
+        self.addCleanup(box.close)
+        script = [("run_command", {"command": "touch made"})] * 2 + [("finish", {"summary": "Done."})]
+        provider = Provider(script, lambda turn, *call: messages_stream(turn, *call) if turn else "")
+        self.addCleanup(provider.close)
+        server = Server(box.data, 1, ["env", "EZ_TEST_KEY=" + SECRET], ["--models", provider.configure(box.root)]).start()
+        self.addCleanup(server.stop)
+        file, repository = box.root / "w.yaml", make_repository(box.root / "shop")
+        file.write_text(WORKFLOW.replace("claude}", "claude, model: scripted-1}, workspace: write"))
+        self.assertIn("of it unconfirmed", ez("run", str(file), data=box.data, cwd=repository).stdout)
+        self.assertIn("of it unconfirmed", ez("proof", "r1", data=box.data, cwd=repository).stdout)
 
 
 if __name__ == "__main__":
