@@ -5,7 +5,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from harness import EZ, Sandbox, Server, make_repository, wait_until
+from harness import EZ, Problem, Sandbox, Server, make_repository, wait_until
 from llm_provider import SECRET, Provider, messages_stream
 
 ROOMY = "2g"
@@ -58,10 +58,9 @@ class FullDiskTest(unittest.TestCase):
         self.server = Server(self.disk / "data", agents=1, wrapper=[*self.enter, "env", "EZ_TEST_KEY=" + SECRET],
                              extra=["--models", self.provider.configure(self.box.root)]).start()
         self.addCleanup(self.server.stop)
-        file = self.box.root / "w.yaml"
-        file.write_text(json.dumps({"name": "w", "budget": {"cost_usd": 20}, "tasks": [
+        self.server.register(json.dumps({"name": "w", "repository": str(self.disk / "shop"), "budget": {"cost_usd": 20}, "tasks": [
             {"id": "a", "workspace": "write", "retry": {"max_attempts": 1}, **task}]}))
-        self.inside(EZ, "run", file, "--data", self.disk / "data", "--repo", self.disk / "shop", "--detach")
+        self.server.start_run("w")
         freed = 0
         while (event := wait_until(lambda: self.next_event(freed), "the run")) != "over":
             if event == "waits":
@@ -99,6 +98,22 @@ class FullDiskTest(unittest.TestCase):
     def test_a_command_that_fails_for_the_disk_uses_no_attempt(self):
         self.play({"run": f"if [ $EZ_ATTEMPT = 1 ]; then {NEEDS_ROOM}; fi; echo yes > made"}, [])
         self.assertEqual(self.fillings, 1)
+
+    def test_the_server_outlives_a_run_that_its_history_has_no_room_for(self):
+        for name in ("log", "audit"):  # as if the disk had filled just after their writes
+            self.inside("mkdir", "-pm", "700", self.disk / "data", self.disk / "data" / name)
+            self.inside("mount", "-t", "tmpfs", "-o", f"size={ROOMY},mode=700", "none", self.disk / "data" / name)
+        server = Server(self.disk / "data", wrapper=self.enter).start()
+        self.addCleanup(server.stop)
+        server.register("{name: w, tasks: [{id: a, run: 'true'}]}")
+        server.start_run("w")
+        self.fill()
+        server.call("POST", "/v1/runs/r1/cancel", {})
+        self.assertRaisesRegex(Problem, "DISK_FULL", server.call, "GET", "/v1/report")
+        self.resize(ROOMY)
+        server.call("GET", "/v1/report")
+        self.assertEqual(server.run("r1")["state"], "cancelled")
+        self.assertEqual(server.stop(), 0)
 
 
 if __name__ == "__main__":

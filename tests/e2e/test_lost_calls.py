@@ -182,8 +182,8 @@ class ProofTest(unittest.TestCase):
         server = Server(box.data, 1, ["env", "EZ_TEST_KEY=" + SECRET], ["--models", provider.configure(box.root)]).start()
         self.addCleanup(server.stop)
         file, repository = box.root / "w.yaml", make_repository(box.root / "shop")
-        file.write_text(WORKFLOW.replace("claude}", "claude, model: scripted-1}, workspace: write"))
-        self.assertIn("of it unconfirmed", ez("run", str(file), data=box.data, cwd=repository).stdout)
+        file.write_text(WORKFLOW.replace("claude}", "claude, model: scripted-1}, workspace: write").replace("paid", f"paid, repository: {repository}"))
+        self.assertIn("of it unconfirmed", ez("run", str(file), "--follow", data=box.data, cwd=repository).stdout)
         self.assertIn("of it unconfirmed", ez("proof", "r1", data=box.data, cwd=repository).stdout)
 
 

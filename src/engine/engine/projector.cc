@@ -14,6 +14,7 @@ constexpr std::size_t kBatch = 2'000;
 // The more runs share a transaction, the fewer pages are written again for each, and the less often does
 // its sync come between those of the log. Meanwhile find() and recent() know what is not written yet.
 constexpr std::chrono::milliseconds kGather{250};
+constexpr std::chrono::milliseconds kHistoryRoomPoll{1'000};
 
 }  // namespace
 
@@ -144,7 +145,9 @@ Result<std::size_t> Projector::pump() {
     const Status status = write(items, position);
     {
       std::lock_guard lock(mutex_);
-      if (!status.ok()) {
+      if (!status.ok() && status.error().code() == Code::DiskFull) {
+        queue_.insert(queue_.begin(), items.begin(), items.end());
+      } else if (!status.ok()) {
         failure_ = status.error();
       } else {
         for (const Item& item : items) {
@@ -168,7 +171,9 @@ void Projector::run() {
       gathered_.wait_for(lock, kGather, [&] { return stopping_ || failure_ || queue_.size() >= kBatch; });
       if (failure_ || (stopping_ && queue_.empty())) return;
     }
-    if (!pump().ok()) return;
+    if (pump().ok()) continue;
+    std::unique_lock lock(mutex_);
+    if (changed_.wait_for(lock, kHistoryRoomPoll, [&] { return stopping_ || failure_; })) return;
   }
 }
 

@@ -6,7 +6,7 @@
 //
 // Flow control. When kMaxQueued runs wait, full() is true and the engine refuses new runs with OVERLOADED
 // until it catches up. Failures: kept in failure(); the engine then stops, because what was finished could
-// otherwise be lost from sight.
+// otherwise be lost from sight. DISK_FULL is no such failure: the batch stays queued until there is room.
 #pragma once
 
 #include <condition_variable>

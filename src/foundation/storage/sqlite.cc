@@ -1,7 +1,9 @@
 #include "storage/sqlite.h"
 
 #include <sqlite3.h>
+
 #include <sys/stat.h>
+#include <cerrno>
 
 #include <utility>
 
@@ -224,7 +226,11 @@ Error Database::error(int result, std::string_view doing) const {
   const int primary = result & 0xff;
   std::string text = path_ + ": " + std::string(doing) + ": ";
   text += handle_ != nullptr ? sqlite3_errmsg(handle_) : sqlite3_errstr(result);
-  if (primary == SQLITE_FULL) return Error(Code::DiskFull, std::move(text));
+  // SQLITE_FULL covers neither a quota nor the files beside the database.
+  const bool of_system = handle_ != nullptr && (primary == SQLITE_IOERR || primary == SQLITE_CANTOPEN);
+  const int reason = of_system ? sqlite3_system_errno(handle_) : 0;
+  if (primary == SQLITE_FULL || reason == ENOSPC || reason == EDQUOT)
+    return Error(Code::DiskFull, std::move(text));
   return Error(failure_, std::move(text));
 }
 

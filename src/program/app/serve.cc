@@ -365,7 +365,8 @@ class Running final : public serving::Role {
     if (!removing) return true;
     learn_rules();
     repositories_->keep_house(*engine_);
-    const bool more = housekeeping_->step();
+    // A blob whose reference waits for room on the disk must not be collected.
+    const bool more = engine_->projector().pump().ok() && housekeeping_->step();
     return upkeep_->step() || more;
   }
 

@@ -21,7 +21,8 @@ constexpr std::chrono::seconds kPartingCall{3};  // for the work of an item that
 bool is_passing_failure(const Error& error) {
   constexpr Code kPassing[] = {Code::ServerUnreachable, Code::OutcomeUnknown, Code::Overloaded,
                                Code::ServerBusy,        Code::RateLimited,    Code::ShuttingDown,
-                               Code::NotLeader,         Code::RequestTimeout, Code::ClusterUnreachable};
+                               Code::NotLeader,         Code::RequestTimeout, Code::ClusterUnreachable,
+                               Code::LogDiskFull};
   return std::find(std::begin(kPassing), std::end(kPassing), error.code()) != std::end(kPassing);
 }
 

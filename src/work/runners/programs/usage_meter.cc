@@ -8,6 +8,7 @@
 #include "base/random.h"
 #include "http/problem.h"
 #include "runners/programs/cli_runner.h"
+#include "workplace/job/disk_watch.h"
 
 namespace ez::agents {
 namespace {
@@ -107,7 +108,8 @@ Status UsageMeter::send_next() {
   request.timeout = request.idle_timeout = kReportTimeout;
   EZ_ASSIGN(const http::WebAnswer answer, ports_.web.send(request));
   if (answer.status >= 500)
-    return Error(Code::Overloaded, "the server answered " + std::to_string(answer.status));
+    return Error(answer.status == 507 ? Code::LogDiskFull : Code::Overloaded,
+                 "the server answered " + std::to_string(answer.status));
   if (answer.status != 200) {
     const Error error = http::error_of_answer(answer.status, http::kProblemType, answer.body);
     // An older server, or a cluster with older members, counts nothing.
@@ -123,7 +125,9 @@ Status UsageMeter::send_next() {
 Status UsageMeter::send_all(std::chrono::seconds patience) {
   const Moment end = std::chrono::steady_clock::now() + patience;
   while (!unsent_.empty()) {
-    const Status sent = send_next();
+    const Status sent = patience.count() == 0
+                            ? send_next()
+                            : retry_on_full_disk(place_.job(), [this] { return send_next(); });
     if (sent.ok()) {
       unsent_.pop_front();
       continue;

@@ -86,7 +86,8 @@ Status retry_on_full_disk(const Job& job, const std::function<Status()>& step) {
     if (!may_be_of_disk(status)) return status;
     const Status room = period.look();
     if (!room.ok()) status = room;
-    if (status.error().code() != Code::DiskFull || fillings == kMaxDiskFillings) return status;
+    const Code code = status.error().code();
+    if ((code != Code::DiskFull && code != Code::LogDiskFull) || fillings == kMaxDiskFillings) return status;
     if (!pause_while_full(job, wait, status))
       return job.cancel.cancelled() ? Status(Error(Code::TaskCancelled, "cancelled while the disk was full"))
                                     : status;
