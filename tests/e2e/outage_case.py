@@ -60,16 +60,17 @@ class OutageCase(ModelGoalCase):
         return wait_until(found, f"{name} to wait for {cause}", LONG)
 
     def play_outages_of_every_role(self) -> None:
-        steps = [("goal", ("plan", 1), OVERLOADED, "provider"), ("check-a", ("check-A", 1), BROKEN, "provider"),
+        steps = [("plan-1", ("plan", 1), OVERLOADED, "provider"), ("check-a", ("check-A", 1), BROKEN, "provider"),
                  ("a", ("a", 1), DROPPED, "network"), ("a", ("review", 0), Trouble(429, "rate_limit_error", 1), "provider")]
         self.model.troubles = {turn: trouble for _, turn, trouble, _ in steps}
-        self.play({"plan": [calls(requirement("A")), calls(task("a", "A"))], "check-A": [[shell(writes_check("grep -qx yes A"))]],
-                   "a": [TWO_TURNS[0], [shell("mv part A; echo 'print(1)' > a.py")]]}, task={"review": {"probes": True}})
+        self.play({"plan": [calls(requirement("A")), calls(task("a", "A"))], "check-A": [[shell(writes_check("python3 a.py | grep -qx yes"))]],
+                   "a": [TWO_TURNS[0], [shell("sed 's/.*/print(\"&\")/' part > a.py && rm part")]]},
+                  task={"review": {"probes": True, "agents": [self.agent]}})
         for name, turn, _, cause in steps:
             self.waiting(name, cause)
             del self.model.troubles[turn]
         run = self.end()["run"]
         self.assertEqual([self.model.turns(name) for name in ("plan", "check-A", "a", "again")], [[0, 1, 2], [0, 1], [0, 1, 2], []])
         self.assertEqual({one["attempt"] for one in self.tasks().values()}, {1})
-        self.assertEqual([(one["cause"], one["tasks"]) for one in run["outages"]], [("provider", ["goal", "check-a", "a"]), ("network", ["a"])])
+        self.assertEqual([(one["cause"], one["tasks"]) for one in run["outages"]], [("provider", ["plan-1", "check-a", "a"]), ("network", ["a"])])
         self.assertNotIn("waiting_for", run)

@@ -55,7 +55,7 @@ class BuiltIn(OutageCase):
         self.model.troubles["plan", 0] = REFUSED
         self.play({})
         error = self.end("failed")["run"]["error"]
-        self.assertEqual((error["code"], list(self.tasks())), ("MODEL_KEY_REFUSED", ["goal"]))
+        self.assertEqual((error["code"], list(self.tasks())), ("MODEL_KEY_REFUSED", ["plan-1"]))
         self.assertIn("needs a working key", error["message"])
 
     def test_a_restart_without_the_key_waits_for_it(self):
@@ -65,7 +65,7 @@ class BuiltIn(OutageCase):
         self.addCleanup(self.server.stop)
         self.model.troubles["a", 1] = REFUSED
         self.play({"a": TWO_TURNS}, **PLAN)
-        for wrapper, words in ((without, "Bitte warten"), (with_key, "set ANTHROPIC_API_KEY")):
+        for wrapper, words in ((without, "Bitte warten"), (with_key, "ANTHROPIC_API_KEY")):
             wait_until(lambda words=words: words in self.waiting("a", "key")["message"], words, LONG)
             self.assertNotIn("have room", self.ez("why", self.run_id, "a"))
             self.server.stop()

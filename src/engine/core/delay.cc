@@ -33,7 +33,11 @@ bool may_wait_for_outage(const Run& run, const pb::ReportResult& result, std::in
 
 bool put_off(Context& context, Run& run, std::uint32_t index, const Lease& lease,
              const pb::ReportResult& command, const TaskError& error) {
-  const bool is_outage = context.semantics >= kLongGoalSemantics && command.has_outage();
+  const orchestration::Task& definition = run.definition_of(run.tasks[index]);
+  // Such a command may have had its effect before the disk was full.
+  const bool begins_once = !run.goal && definition.agent.type == "exec" &&
+                           definition.retry.ends_when_lost() && error.code == "DISK_FULL";
+  const bool is_outage = context.semantics >= kLongGoalSemantics && command.has_outage() && !begins_once;
   if (command.not_before_ms() <= 0 && !is_outage) return false;
   const pb::Outage& outage = command.outage();
   State& state = context.state;
@@ -51,7 +55,6 @@ bool put_off(Context& context, Run& run, std::uint32_t index, const Lease& lease
     return run.goal != nullptr;
   }
 
-  const orchestration::Task& definition = run.definition_of(run.tasks[index]);
   Task& task = run.tasks.write(index);
   if (!is_outage || task.delays < kMaxLosses) ++task.delays;
   if (rests) {

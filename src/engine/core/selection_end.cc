@@ -4,6 +4,7 @@
 #include "core/blame.h"
 #include "core/command.pb.h"
 #include "core/delay.h"
+#include "core/outage.h"
 #include "core/ready.h"
 #include "core/selection.h"
 #include "orchestration/selection/blame.h"
@@ -49,6 +50,9 @@ class SelectedEnd {
     move(context_, run_, lease_.task,
          stage == pb::Selection::BASELINE ? TaskEvent::kRestart : TaskEvent::kBackOff);
     enqueue(context_, run_, lease_.task);
+    if (context_.semantics >= kLongGoalSemantics && result_.has_outage() &&
+        blame_for(error_.code) == Blame::kPassing && run_.tasks[lease_.task].state == TaskState::kReady)
+      begin_outage_wait(context_, run_, lease_.task, result_.outage(), 0);  // until some agent takes it
     return true;
   }
 

@@ -94,6 +94,11 @@ void fire(Context& context, Run& run, std::uint32_t index) {
           {"TASK_TIMEOUT", closed ? close_text : "start_to_close of " + std::to_string(limit) + " ms passed"},
           closed);
     case TaskState::kSucceeded:
+      if (const auto lease = context.state.leases.find(task.fence);
+          lease != context.state.leases.end() && lease->second.excused_ms > 0) {
+        return context.state.set_timer(run.id, index, run.tasks.write(index).due_ms,
+                                       context.now_ms + std::exchange(lease->second.excused_ms, 0));
+      }
       return time_out_final_check(context, run, index);
     default:
       EZ_CHECK(false, "a timer fired for a task that has none");
