@@ -7,9 +7,10 @@ import signal
 import subprocess
 import unittest
 
+from far_worker import FarWorker, need_namespaces
 from goal_case import checked, requirement, task, writes_check
 from goal_models import SECRET, ModelGoalCase, calls, question, shell
-from harness import EZ, Problem, Server, ez, wait_until
+from harness import EZ, Problem, Sandbox, Server, ez, wait_until
 
 ONE_TASK = [checked("A"), task("a", "A")]
 # The last turn works only with the file of the first.
@@ -26,7 +27,8 @@ class RetryTest(ModelGoalCase):
 
     def test_more_budget_continues_the_task_and_keeps_what_is_done(self):
         self.model.output_tokens = {"b": 1000}
-        self.play({"plan": [calls(*ONE_TASK, checked("B"), task("b", "B", dependencies=["a"]), checked("C"), task("c", "C", dependencies=["b"]))],
+        self.play({"plan": [calls(*map(checked, "ABC"), task("a", "A", prompt=None, run="echo yes > A"), task("b", "B", dependencies=["a"]),
+                                  task("c", "C", prompt=None, run="cp B C", dependencies=["b"]))],
                    "b": [IN_TWO_STEPS[0], *([shell(f"touch {n}")] for n in range(12)), [shell("cp part B")]]},
                   top={"budget": {"cost_usd": 0.1, "when_exceeded": "fail"}})
         self.assertEqual(self.end("failed")["run"]["goal"]["stop"], "budget")
@@ -40,6 +42,7 @@ class RetryTest(ModelGoalCase):
         self.run_id = "r3"
         self.assertEqual(self.end()["run"]["budget_microusd"], 2_000_000)
         self.assertEqual(self.states(), dict.fromkeys("ABC", "holds"))
+        self.assertEqual(self.goal()["earlier_cost_microusd"], self.server.run("r1")["cost_microusd"])
         self.assertCountEqual(self.model.paid, set(self.model.paid))
         self.assertIn("r3 succeeded", self.ez("retry", "r1", status=1))
 
@@ -100,13 +103,34 @@ class RetryTest(ModelGoalCase):
         self.assertEqual((self.merged("A").strip(), self.model.turns("a"), self.tasks()["a"]["attempt"]), ("yes", [0, 1], attempt))
 
 
+class OtherMachineTest(ModelGoalCase):
+    def start_worker(self):
+        machine = Sandbox()
+        self.addCleanup(machine.close)
+        types = shutil.copy(self.box.data / "agents.yaml", machine.root)
+        self.worker = FarWorker(self.server, machine.root / "far", f'set -- "$@" --type exec,builtin --agents-file {types}')
+        self.addCleanup(self.worker.close)
+
+    def test_another_machine_gets_the_session_and_the_files(self):
+        need_namespaces()
+        self.hold("a", 1)
+        self.play({"a": IN_TWO_STEPS}, complete=True, plan=ONE_TASK)
+        self.wait_for_turn("a", 1)
+        self.ez("cancel", "r1")
+        wait_until(lambda: self.server.call("GET", "/v1/status")["tasks"]["leased"] == 0, "the worker's report")
+        self.worker.kill()
+        self.start_worker()
+        self.ez("retry", "r1", "--follow")
+        self.assertEqual(self.model.turns("a"), [0, 1, 1, 2])
+
+
 class LaptopTest(ModelGoalCase):
     GOAL = ("goal", "Files say yes", "--agent", "builtin", "--yes", "--no-review")
 
     def setUp(self):
         super().setUp()
         (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {self.agent: {"models": ["scripted-1"], **self.type_keys()}}}))
-        shutil.copy(self.model.configure(self.box.root, self.dialect), self.box.data / "models.yaml")
+        self.model.configure(self.box.data, self.dialect)
         self.addCleanup(ez, "down", data=self.box.data)
 
     def type_in(self, *arguments):

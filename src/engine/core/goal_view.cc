@@ -214,6 +214,7 @@ Value goal_view(const Run& run) {
                     {"description", goal_description(run)},
                     {"base", goal_base_view(run)},
                     {"planner", goal.planner},
+                    {"earlier_cost_microusd", goal.earlier_microusd},
                     {"agents", Value::List(goal.agents.begin(), goal.agents.end())},
                     {"requirements", requirements_with_work(run)},
                     {"milestones", milestones_view(goal)},
