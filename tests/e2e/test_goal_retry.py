@@ -44,6 +44,10 @@ class RetryTest(ModelGoalCase):
         self.assertEqual(self.states(), dict.fromkeys("ABC", "holds"))
         self.assertEqual(self.goal()["earlier_cost_microusd"], self.server.run("r1")["cost_microusd"])
         self.assertCountEqual(self.model.paid, set(self.model.paid))
+        changed = self.server.call("GET", "/v1/runs/r3/changes")["files"]
+        self.assertLessEqual(set("ABC"), {one["path"] for one in changed})
+        self.assertIn("exec in an earlier run", self.ez("proof", "r3"))
+        self.ez("proof", "r3", "--rerun")
         self.assertIn("r3 succeeded", self.ez("retry", "r1", status=1))
 
     def test_a_cancel_costs_only_the_call_in_flight_whoever_is_at_work(self):
@@ -147,7 +151,7 @@ class LaptopTest(ModelGoalCase):
         return client.communicate()[0]
 
     def test_after_a_crash_each_command_goes_on_with_the_one_goal(self):
-        commands = [self.GOAL, self.GOAL, ("goal",), ("follow",), ("resume", "r1"), ("retry", "r1")]
+        commands = [self.GOAL, ("goal",), ("follow",), ("resume", "r1"), ("retry", "r1")]
         self.model.scripts = {"plan": [calls(*ONE_TASK)], "a": [IN_TWO_STEPS[0], *([shell(f"touch {n}")] for n in range(len(commands))), IN_TWO_STEPS[1]]}
         for turn, command in enumerate(commands, 1):
             self.hold("a", turn)
@@ -156,10 +160,32 @@ class LaptopTest(ModelGoalCase):
             if command[0] in ("resume", "retry"):
                 self.assertEqual(client.wait(), 0)
             self.assertEqual("r1 was interrupted, and runs again: Files say yes" in self.crash(client), turn > 1, command)
-        self.type_in("cancel", "r1").communicate()
+        self.assertEqual((self.model.turns("plan"), self.model.turns("a").count(0)), ([0, 1], 1))
+
+    def test_the_same_goal_typed_again_is_not_built_twice(self):
+        self.model.scripts = {"plan": [calls(*ONE_TASK)], "a": IN_TWO_STEPS}
+        self.hold("a", 1)
+        client = self.type_in(*self.GOAL)
+        self.wait_for_turn("a", 1)
+        self.crash(client)
+        self.hold("a", 2)
+        client = self.type_in(*self.GOAL)
+        self.wait_for_turn("a", 2)
+        self.assertIn("has more left than --budget", self.ez("retry", "r1", "--budget", "1", status=1))
+        self.assertIn("r1 goes on, and may spend $30", self.type_in("retry", "r1", "--budget", "30").communicate()[0])
+        self.ez("cancel", "r1")
+        self.assertIn("r1 is the same goal", client.communicate()[0])
         said = self.type_in(*self.GOAL, "--budget", "3").communicate(timeout=300)[0]
         self.assertRegex(said, r"(?s)r2 takes up r1.*\$3.*The goal is met")
         self.assertEqual((self.model.turns("plan"), self.model.turns("a").count(0)), ([0, 1], 1))
+
+    def test_other_options_or_anew_start_another_goal(self):
+        self.model.scripts = {"plan": [calls(*ONE_TASK)]}
+        unapproved = [word for word in self.GOAL if word != "--yes"]
+        self.type_in(*unapproved).communicate()
+        self.assertIn("run r2", self.type_in(*unapproved, "--anew").communicate()[0])
+        self.type_in("cancel", "r2").communicate()
+        self.assertRegex(self.type_in(*unapproved, "--network", "none").communicate()[0], "(?s)`ez retry r2` would keep its work.*run r3")
 
     def test_down_waits_for_a_server_that_is_already_stopping(self):
         Server(self.box.data).start().stop()

@@ -37,7 +37,7 @@ void note_goal_landing(const Context& context, Run& run, std::uint32_t index, bo
 std::string merged_base_of(const Run& run) {
   for (std::uint32_t i = run.goal ? run.tasks.size() : 0; i-- > 0;) {
     const Task& task = run.tasks[i];
-    if (is_sync(run, i) && !task.seeded && !task.get().head.empty() &&
+    if (is_sync(run, i) && !task.get().head.empty() &&
         parsed_or_null(task.get().output).string_or("kind", "") == "base")
       return task.get().commit;
   }

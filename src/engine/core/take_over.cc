@@ -28,7 +28,10 @@ Task lasting_part(const Task& task, const goals::Step& step) {
   detail.handed_back = false;
   if (step.outcome == goals::Outcome::kOpen) {
     kept.attempt = task.attempt;  // sessions and messages are ordered by it
-  } else if (step.role != goals::Role::kWork && step.role != goals::Role::kCheck) {
+    return kept;
+  }
+  kept.done_index = task.done_index;  // and merges by this
+  if (step.role == goals::Role::kPlan || step.role == goals::Role::kVerify) {
     detail.output.clear();  // the goal has read it
     detail.output_blob.clear();
     detail.artifacts.clear();
@@ -43,7 +46,7 @@ void end_as_before(const Context& context, Task& task, goals::Outcome outcome) {
   task.seeded = true;
   task.attempt = 0;
   task.finished_ms = context.now_ms;
-  task.done_index = context.index.value;
+  if (task.done_index == 0) task.done_index = context.index.value;
 }
 
 // The question does not count, so that it can be asked again.

@@ -10,7 +10,10 @@
 #include "api/repositories.h"
 #include "api/task_control.h"
 #include "config/repository_source.h"
+#include "core/goal_evidence.h"
 #include "core/goal_sync.h"
+#include "core/merge_line.h"
+#include "core/take_over.h"
 #include "git/workspace/run_merges.h"
 
 namespace ez::api {
@@ -40,6 +43,21 @@ Result<std::string> unmerged_work(const Git& git, const core::Run& run, const co
   const std::string& commit = task.get().commit;
   if (commit.empty() || attempt != task.attempt) return std::string();
   return git.commit_of(commit);
+}
+
+// Its verdict covers the merges of the runs that it has taken over, so its changes do too.
+Result<CommitRange> range_of_whole_goal(const Git& git, const core::Run& run) {
+  const core::Task* first = nullptr;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const core::Task& task = run.tasks[i];
+    if (!task.get().head.empty() && (first == nullptr || core::merge_order(task) < core::merge_order(*first)))
+      first = &task;
+  }
+  if (first == nullptr) return CommitRange{};
+  const std::string base = core::merged_base_of(run);
+  EZ_ASSIGN(const std::string from, git.commit_of(base.empty() ? first->get().head + "^1" : base));
+  EZ_ASSIGN(const std::string to, git.commit_of(core::goal_commit(run)));
+  return from.empty() || to.empty() ? CommitRange{} : CommitRange{from, to, true};
 }
 
 Value text_or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
@@ -125,6 +143,7 @@ Result<CommitRange> range_of_task(const Git& git, const core::Run& run, const co
 }
 
 Result<CommitRange> range_of_run(const Git& git, const core::Run& run) {
+  if (core::takes_over(run)) return range_of_whole_goal(git, run);
   std::vector<agents::MergedTask> merged;
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const core::Task& task = run.tasks[i];

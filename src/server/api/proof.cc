@@ -95,6 +95,7 @@ Result<Value> proven_change(const core::Run& run, std::uint32_t index, const Tas
                           {"resolver", detail.resolution ? Value(detail.resolution->agent_type) : Value()},
                           {"models", Value::List(spent.models.begin(), spent.models.end())},
                           {"cost_microusd", spent.microusd},
+                          {"taken_over", run.tasks[index].seeded},
                           {"decided_by", or_null(detail.decided_by)},
                           {"repeat", std::move(repeat)}});
 }

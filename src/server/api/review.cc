@@ -8,6 +8,7 @@
 #include "base/value_members.h"
 #include "config/repository_source.h"
 #include "core/goal_sync.h"
+#include "core/take_over.h"
 #include "core/view.h"
 #include "git/workspace/git_run_branch.h"
 #include "git/workspace/goal_branch.h"
@@ -109,8 +110,9 @@ Result<Value> apply_for_caller(const Services& services, const Deferred& caller,
   applying.allows_unchecked = true;
   // Their branch must have the base, or it would get commits that the review did not show.
   EZ_ASSIGN(const CommitRange range, range_of_run(git, run));
-  applying.commit =
-      run.start_commit.empty() || !core::merged_base_of(run).empty() ? range.from : run.start_commit;
+  applying.commit = run.start_commit.empty() || core::takes_over(run) || !core::merged_base_of(run).empty()
+                        ? range.from
+                        : run.start_commit;
   const Status applied = jobs::apply_run(applying, core::run_view(run), [&](const std::string&) -> Status {
     return Error(Code::WrongState, branch + " has new commits, with which the work has to be checked first");
   });

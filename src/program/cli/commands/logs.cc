@@ -111,6 +111,11 @@ Result<int> run_logs(Session& session, const Arguments& arguments) {
     EZ_ASSIGN(const Value task, api->get(task_target(log.run, log.task)));
     log.attempt = task.int_or("attempt", 0);
     if (const Value* check = task.find("merge_check")) batch_log = check->string_or("log", "");
+    if (log.attempt <= 0 && task.bool_or("seeded", false)) {
+      return Error(Code::AttemptNotFound,
+                   "task " + log.task + " was done in an earlier run, which has its log",
+                   "`ez why " + log.run + " " + log.task + "` names that run.");
+    }
     if (log.attempt <= 0) {
       return Error(Code::AttemptNotFound,
                    "task " + log.task + " of run " + log.run + " has not been tried yet: it is " +

@@ -133,8 +133,10 @@ void print_proven_change(std::ostream& out, const Value& change) {
   const Value& evidence = member_at(change, "evidence");
   out << "\n" << printable(change.string_or("task", "")) << "\n";
   line("merged as", change.string_or("merge", "").substr(0, 12));
-  line("by", std::string(evidence.string_or("author", change.string_or("agent_type", ""))) + " for " +
-                 money_text(change.int_or("cost_microusd", 0)));
+  line("by",
+       std::string(evidence.string_or("author", change.string_or("agent_type", ""))) +
+           (change.bool_or("taken_over", false) ? " in an earlier run"
+                                                : " for " + money_text(change.int_or("cost_microusd", 0))));
   line("models", proof_names(change, "models"));
   line("for", plan.string_or("role", "") == "record" ? "the file of requirements"
               : plan.string_or("role", "") == "sync" ? "new commits of people"

@@ -66,7 +66,8 @@ Result<agents::UndoRequest> undo_request(Session& session, const Value& view, co
   for (const Value& task : list_at(view, "tasks")) {
     const std::string head(task.string_or("merged_head", ""));
     const std::string commit(task.string_or("commit", ""));
-    if (!head.empty()) request.tasks.push_back({std::string(task.string_or("id", "")), commit, head});
+    if (!head.empty() && !task.bool_or("seeded", false))
+      request.tasks.push_back({std::string(task.string_or("id", "")), commit, head});
   }
   if (request.repository.empty() || request.tasks.empty())
     return Error(Code::RollbackRefused, request.run + " merged no work: there is nothing to undo",

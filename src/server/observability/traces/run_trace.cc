@@ -48,7 +48,7 @@ void join_queue_phases(std::vector<TaskPhase>& phases) {
 
 // With what a task that has landed was checked.
 void describe_landing(Span& span, const core::Task& task) {
-  if (task.get().head.empty()) return;
+  if (task.get().head.empty() || task.seeded) return;
   const Value check = core::merge_check_view(task);
   for (const std::string key : {"batch", "log", "commit", "cached", "settled"}) {
     const Value* said = check.find(key);
