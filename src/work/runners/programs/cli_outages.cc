@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "runners/programs/usage_check.h"
+
 namespace ez::agents {
 namespace {
 
@@ -18,7 +20,8 @@ bool CliOutages::wait_for_key() {
 }
 
 void CliOutages::begin_life() {
-  began_ = looked_ = Clock::now();
+  began_ = looked_ = looked_for_retries_ = Clock::now();
+  stopped_for_ = {};
   hosts_.emplace();
   reported_ = OutageCause::kNone;
 }
@@ -32,15 +35,33 @@ void CliOutages::watch(const CliReport& report) {
   if (!gateway_outage(*gateway_, place_.job(), model_, {})) wait_.over();
 }
 
+Outage CliOutages::outage_of_own_model() const {
+  const Outage outage = gateway_outage(*gateway_, place_.job(), model_, began_);
+  return model_.ends_with(outage.model) ? outage : Outage();
+}
+
+Status CliOutages::stop_retries(const CliReport& report, bool resumes) {
+  const bool has_not_begun = report.calls == 0 && cli_.events != "text";
+  if (gateway_ == nullptr || !place_.job().may_wait || report.ended || report.calls > report.results ||
+      (!resumes && !has_not_begun) || Clock::now() - looked_for_retries_ < 2 * kOutageLookPause)
+    return {};
+  if (outage_of_own_model()) {
+    // A call that is under way may get through, and is paid for.
+    const auto usage = ask_usage(*gateway_, place_.item(), place_.cancel());
+    if (usage.ok() && usage->under_way == 0) stopped_for_ = outage_of_own_model();
+  }
+  looked_for_retries_ = Clock::now();
+  return stopped_for_ ? Status(outage_error(stopped_for_)) : Status();
+}
+
 Outage CliOutages::outage_of_calls(const Status& lived) const {
+  if (stopped_for_) return stopped_for_;
   // A program without a result event may give up with status 0.
   const bool is_suspect = lived.ok() ? cli_.acp || cli_.events == "text"
                                      : std::ranges::count(kEndsWithoutModel, lived.error().code()) > 0;
   if (!is_suspect) return {};
-  if (gateway_ != nullptr) {
-    const Outage outage = gateway_outage(*gateway_, place_.job(), model_, began_);
-    return !lived.ok() || model_.ends_with(outage.model) ? outage : Outage();
-  }
+  if (gateway_ != nullptr)
+    return lived.ok() ? outage_of_own_model() : gateway_outage(*gateway_, place_.job(), model_, began_);
   if (lived.ok() || lived.error().code() == Code::AgentLimitReached) return {};
   std::string host = hosts_->lost(*hosts_);
   if (host.empty()) host = hosts_->all_unreached();

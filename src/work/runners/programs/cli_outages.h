@@ -28,11 +28,15 @@ class CliOutages {
   [[nodiscard]] environments::HostRecord& vendor_hosts() { return *hosts_; }  // of this life
   // While the program runs, and when it has ended.
   void watch(const CliReport& report);
+  // Some programs repeat a failed call for minutes, unseen and on the attempt's time. An error stops such a
+  // program, if it loses nothing by that.
+  [[nodiscard]] Status stop_retries(const CliReport& report, bool resumes);
   // True: it has waited, and the program is started again. After an outage `lived` is an error that names it.
   [[nodiscard]] bool end_life(Status& lived);
 
  private:
   using Clock = std::chrono::steady_clock;
+  [[nodiscard]] Outage outage_of_own_model() const;
   [[nodiscard]] Outage outage_of_calls(const Status& lived) const;
   [[nodiscard]] bool wait_for_account(const Error& error);
 
@@ -44,7 +48,8 @@ class CliOutages {
   const std::string model_;
   std::optional<environments::HostRecord> hosts_;
   OutageCause reported_ = OutageCause::kNone;  // by the events of this life
-  Clock::time_point began_, looked_;
+  Clock::time_point began_, looked_, looked_for_retries_;
+  Outage stopped_for_;
 };
 
 }  // namespace ez::agents

@@ -410,6 +410,7 @@ class CliRunner final : public Runner {
       EZ_TRY(sign_in_->follow());
       EZ_TRY(meter.watch(events->report()));
       outages_->watch(events->report());
+      EZ_TRY(outages_->stop_retries(events->report(), session_->resumes()));
       const auto quiet = acp ? acp->quiet() : CliClock::now() - last;
       if (events->report().ended && quiet > milliseconds(type_.cli.linger_ms)) {
         lingered = true;
