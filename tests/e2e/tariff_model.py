@@ -72,6 +72,8 @@ class TariffModel:
             return self.plan(prompt)
         if found := re.search(r"Write the check of requirement R(\d+)", prompt):
             return f"check of R{found[1]}", [LOOK, command(f"printf %s {shlex.quote(check(int(found[1])))} > /ez/out/check.sh"), FINISH]
+        if "without conflict markers, but the check fails" in prompt:
+            return "red merge", [LOOK, [("finish", {"summary": "The two sides want different prices.", "outcome": "blocked"})]]
         if "Two pieces of work on this repository do not fit together" in prompt:
             return "conflict", [LOOK, command("cp -r /ez/merge/ours/. ."), FINISH]
         numbers = sorted({int(number) for number in re.findall(r"tariffs/zone(\d+)\.sh", prompt)})

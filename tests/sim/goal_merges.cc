@@ -123,6 +123,8 @@ void GoalWorld::land(Job& job) {
   if (core_.send(std::move(command)).error) return fail_attempt(job.result, "LEASE_STALE");
   product_.tip = job.result.head();
   observe();
+  if (cancels_records && job.step().role == goals::Role::kRecord)
+    control_task(job.lease.task_key, core::pb::ControlTask::CANCEL, "");
 }
 
 }  // namespace ez::sim

@@ -33,6 +33,8 @@ class GoalWorld {
   // The run has succeeded, and all that the description asks for works.
   [[nodiscard]] bool is_met() const;
 
+  bool cancels_records = false;  // a person cancels each record of the requirements while it lands
+
  private:
   friend class GoalDay;
   using Report = core::pb::ReportResult;

@@ -78,10 +78,15 @@ TEST(Simulation, AGoalEndsHonestlyWhateverItsAgentsDo) {
     EXPECT_GT(tally[what], count / 100) << what;
 }
 
-// This seed cancels the last record of the requirements while it lands.
 TEST(Simulation, AGoalChecksTheHeadThatACancelledRecordHasLeft) {
   GoalWorld::Tally tally;
-  EXPECT_EQ(GoalWorld(1197, GoalWorld::Kind::kTroubled, tally).play(), "");
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    GoalWorld world(seed, GoalWorld::Kind::kHalfRight, tally, kAttemptsOfGoalCommand);
+    world.cancels_records = true;
+    EXPECT_EQ(world.play(), "") << seed;
+  }
+  EXPECT_GT(tally["decisions of people"], 4U);
+  EXPECT_GT(tally["succeeded"], 0U);
 }
 
 TEST(Simulation, GoalsAreMetByAgentsThatAreRightHalfOfTheTime) {
