@@ -4,6 +4,7 @@
 
 #include "base/field_rules.h"
 #include "base/outage.h"
+#include "core/command.pb.h"
 #include "core/compensation.h"
 #include "core/delay.h"
 #include "core/outage_view.h"

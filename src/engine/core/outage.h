@@ -3,10 +3,14 @@
 // (delay.h). Tasks that wait for the same cause share one entry.
 #pragma once
 
-#include "core/command.pb.h"
 #include "core/progress.h"
 
 namespace ez::core {
+
+namespace pb {
+class NoteSleep;
+class Outage;
+}  // namespace pb
 
 inline constexpr int kMaxOutages = 50;                        // in the history of a run
 inline constexpr std::int64_t kMaxOutageMs = 24 * 3'600'000;  // in a run without a deadline
