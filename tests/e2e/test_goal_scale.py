@@ -62,7 +62,7 @@ class Scale(GoalCase):
         self.ez("cancel", self.run_id)
         run, sample = self.end("cancelled")["run"], self.runs()
         self.assertEqual(len(sample), 5)
-        proof = json.loads(base64.b64decode(self.server.call("GET", f"/v1/runs/{self.run_id}/proof")["payload"]))
+        proof = json.loads(base64.b64decode(self.server.call("GET", f"/v1/runs/{self.run_id}/proof")["envelope"]["payload"]))
         for view in (self.goal(), proof["predicate"]["goal"]):
             self.assertEqual({one["id"] for one in view["requirements"] if one["verdict"]["commit"] == run["head"]}, {*sample, "B"})
         self.assertIn("2 requirements were last checked before the latest merge", run["goal"]["shortfall"])
@@ -91,6 +91,25 @@ class Scale(GoalCase):
         self.wait_for("repair-1-2", "succeeded")
         self.release("c")
         self.end()
+
+    def test_a_merge_after_a_conflict_runs_all_checks_of_the_other_side(self):
+        commit(self.repository, {"app.py": "import os\n"})
+        self.agents(a=self.until("a") + "echo 'import re' >> app.py; " + MAKES_MANY, b=self.until("b") + "echo 'import sys' >> app.py; echo yes > B")
+        self.start(complete=True, plan=[checked("B"), *map(self.counted, MANY), task("b", "B"), task("a", *MANY)])
+        self.wait_for("b", "running")
+        self.release("a")
+        self.wait_for("a", "succeeded")
+        self.runs()
+        self.release("b")
+        self.end()
+        self.assertEqual(sorted(self.runs()), sorted(MANY * 2))  # at that merge, and on the final tree
+
+    def test_checks_run_side_by_side(self):
+        os.mkfifo(meeting := self.scripts / "meeting")
+        self.agents(a="touch A")
+        at_the_end = "test -e A; test ! -e .ez/requirements.md || timeout 60 "
+        self.start(complete=True, plan=[requirement("A", check=f"{at_the_end} tee {meeting}"), requirement("B", check=f"{at_the_end} cat {meeting}"), task("a", "A", "B")])
+        self.assert_met_without_planner()
 
     def test_own_checks_are_not_run_again_at_the_merge(self):
         self.agents(a="echo yes | tee A B")
