@@ -195,6 +195,9 @@ class ElsewhereTest(RepositoryCase):
         head = self.finish(run)["head"]
         self.assertTrue(has(self.app, head, moved) and has(self.app, head, mine))
         self.assertEqual((tip(self.app, "HEAD"), git(self.app, "status", "--porcelain")), (mine, ""))
+        git(self.app, "switch", "-q", "main")
+        self.ez("clean", cwd=self.app)
+        self.assertEqual(tip(self.app, "feature"), head)
 
 
 class PullRequestTest(ForgeCase):

@@ -67,7 +67,7 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
   return run_job(request, [&](const Job& job) {
     if (item.workflow == orchestration::kPreviewWorkflow && ports.link != nullptr)
       return run_preview(job, *ports.link);
-    if (syncs) return run_sync_step({job, ports.agents, server, nullptr});
+    if (syncs) return run_sync_step(job, AttemptRequest{job, ports.agents, server, nullptr}.calls());
     if (auto refused = refuse_without_check(job)) return std::move(*refused);
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
     if (*runner != nullptr && orchestration::is_of_review(item))

@@ -13,6 +13,7 @@
 #include "base/split.h"
 #include "git/workspace/file_lock.h"
 #include "git/workspace/git_run_branch.h"
+#include "git/workspace/goal_branch.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -137,6 +138,7 @@ bool is_given_up(const CleanRequest& request, const std::string& branch, std::in
 Result<std::vector<CleanBranch>> clean_branches(const CleanRequest& request) {
   EZ_ASSIGN(const Git git, Git::open(request.repository));
   if (!request.dry_run) EZ_TRY(drop_stale_records(git, request.record_age_s));
+  if (!request.dry_run) EZ_TRY(finish_landings(git));
   EZ_ASSIGN(const std::vector<Ref> refs, all_branches(git));
   constexpr std::string_view kHeads = "heads/";
   std::string others;  // of people

@@ -1,5 +1,6 @@
 #include "git/workspace/goal_branch.h"
 
+#include "base/split.h"
 #include "git/workspace/packed_refs.h"
 
 namespace ez::agents {
@@ -63,6 +64,13 @@ Status catch_up_branch(const Git& git, const RunOrigin& origin) {
 Status finish_landing(const Git& git, const std::string& branch) {
   if (!may_have_ref(git, ahead_ref(branch))) return {};
   return catch_up_branch(git, {run_of_branch(branch), branch, "", "", 0, true});
+}
+
+Status finish_landings(const Git& git) {
+  EZ_ASSIGN(const std::string listed,
+            git.text({"for-each-ref", "--format=%(refname:lstrip=3)", ahead_ref("")}));
+  for (const std::string& branch : split_ended(listed, '\n')) EZ_TRY(finish_landing(git, branch));
+  return {};
 }
 
 Result<bool> has_other_commits(const Git& git, const std::string& branch, const std::string& head) {

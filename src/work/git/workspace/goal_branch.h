@@ -22,6 +22,8 @@ namespace ez::agents {
 [[nodiscard]] Status catch_up_branch(const Git& git, const RunOrigin& origin);
 // For a goal that is over: only if it had to leave the branch behind, so that a person's reset stays.
 [[nodiscard]] Status finish_landing(const Git& git, const std::string& branch);
+// The same for all branches.
+[[nodiscard]] Status finish_landings(const Git& git);
 
 // Whether the branch has commits that `head` lacks.
 [[nodiscard]] Result<bool> has_other_commits(const Git& git, const std::string& branch,

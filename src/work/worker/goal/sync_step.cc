@@ -9,10 +9,10 @@
 namespace ez::agents {
 namespace {
 
-Result<Value> incoming_of(const AttemptRequest& attempt) {
-  const protocol::WorkItem& item = attempt.job.item;
-  if (ServerCalls* server = attempt.calls(); server != nullptr && !item.workspace.key.empty()) {
-    auto found = RepositoryClient(server->client(), item.workspace.key, attempt.job.cancel).incoming();
+Result<Value> incoming_of(const Job& job, ServerCalls* server) {
+  const protocol::WorkItem& item = job.item;
+  if (server != nullptr && !item.workspace.key.empty()) {
+    auto found = RepositoryClient(server->client(), item.workspace.key, job.cancel).incoming();
     if (!found.ok() || !found->bool_or("not_here", false)) return found;
   }
   EZ_ASSIGN(const Git git, Git::open(item.workspace.repository));
@@ -22,10 +22,9 @@ Result<Value> incoming_of(const AttemptRequest& attempt) {
 
 }  // namespace
 
-protocol::TaskResult run_sync_step(const AttemptRequest& attempt) {
-  const Job& job = attempt.job;
+protocol::TaskResult run_sync_step(const Job& job, ServerCalls* server) {
   protocol::TaskResult result = unfinished_result(job);
-  Result<Value> found = incoming_of(attempt);
+  Result<Value> found = incoming_of(job, server);
   conclude(job, found.ok() ? Status() : Status(found.error()), result);
   if (!found.ok()) return result;
   result.base = found->string_or("head", "");
