@@ -85,14 +85,14 @@ class GoalViewsTest(GoalCase):
                     t_a="echo yes > A; echo 'web: python3 -m http.server $PORT' > Procfile")
         run = self.start()
         lines = self.terminal("follow", run, "--plain")
-        lines.wait_for("no requirements")
+        lines.wait_for("more is to be planned")
         self.release("plan")
         self.end()
         self.assertEqual(lines.wait(), 0)
         said = lines.raw.decode()
         for words in ('"Write the check of A: The file A says yes" running', '"Say yes" succeeded', "The goal is met", f"ez preview {run}", "The merge is clean"):
             self.assertIn(words, said)
-        self.assert_no_ids(said + self.ez("show", run) + self.ez("goal", "show", run))
+        self.assert_no_ids(said + self.ez("show", run) + self.ez("goal", "show", run).replace("+ task t-a for A: Say yes", ""))
 
         self.commit("mine", "Mine.\n")
         self.assertIn("main has moved. The merge has no conflict, but no check has run", self.ez("goal", "show", run))

@@ -181,10 +181,7 @@ class Drawing {
     out.push_back(bar(counts, " " + std::to_string(counts.done) + " of " + std::to_string(counts.total) +
                                   " requirements hold"));
     const std::string to_go = to_go_text(run_.estimate, run_.waiting_for);
-    const std::string which = run_.estimate.int_or("unplanned", 0) + run_.estimate.int_or("sketched", 0) == 0
-                                  ? ""
-                                  : "; more is to be planned";
-    if (!to_go.empty()) out.push_back(fitted(" ", "to go: " + to_go + which, "2"));
+    if (!to_go.empty()) out.push_back(fitted(" ", "to go: " + to_go, "2"));
   }
 
   void add_waits(std::vector<std::string>& out) const {

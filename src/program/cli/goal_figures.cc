@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "base/cost_text.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "cli/text.h"
 
@@ -15,6 +16,25 @@ constexpr std::size_t kMaxWaitReasonWidth = 600;
 
 std::string counted(std::int64_t count, const std::string& noun) {
   return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+std::string amounts_to_go_text(const Value& estimate, const Value::List& waiting_for) {
+  const std::int64_t cost = estimate.int_or("cost_microusd", 0), wait_ms = estimate.int_or("wait_ms", 0);
+  const std::int64_t ms = estimate.int_or("remaining_ms", estimate.int_or("duration_ms", 0));
+  const std::string about = "about " + (cost > 0 ? money_text(cost) + " and " : "");
+  const auto has_end = [](const Value& outage) { return outage.bool_or("reset_known", false); };
+  if (!std::ranges::all_of(waiting_for, has_end))
+    return about + duration_text(ms - wait_ms) + " after the wait";
+  return about + duration_text(ms) + (waiting_for.empty() ? "" : ", the wait included");
+}
+
+std::string not_estimated_text(const Value& estimate) {
+  const std::int64_t unplanned = estimate.int_or("unplanned", 0), sketched = estimate.int_or("sketched", 0);
+  std::vector<std::string> parts;
+  if (unplanned > 0) parts.push_back(counted(unplanned, "requirement") + " without a task yet");
+  if (sketched > 0) parts.push_back(counted(sketched, "milestone") + " without a plan yet");
+  if (estimate.bool_or("planning", false)) parts.emplace_back("what is being planned");
+  return join_texts(parts, ", ");
 }
 
 }  // namespace
@@ -49,20 +69,15 @@ std::string earlier_cost_text(const Value& view) {
 
 std::string to_go_text(const Value& estimate, const Value::List& waiting_for) {
   if (estimate.int_or("tasks", 0) == 0) return "";
-  const std::int64_t cost = estimate.int_or("cost_microusd", 0), wait_ms = estimate.int_or("wait_ms", 0);
-  const std::int64_t ms = estimate.int_or("remaining_ms", estimate.int_or("duration_ms", 0));
-  const std::string about = "about " + (cost > 0 ? money_text(cost) + " and " : "");
-  const auto has_end = [](const Value& outage) { return outage.bool_or("reset_known", false); };
-  if (!std::ranges::all_of(waiting_for, has_end))
-    return about + duration_text(ms - wait_ms) + " after the wait";
-  return about + duration_text(ms) + (waiting_for.empty() ? "" : ", the wait included");
+  return amounts_to_go_text(estimate, waiting_for) +
+         (not_estimated_text(estimate).empty() ? "" : "; more is to be planned");
 }
 
 std::string estimate_text(const Value& estimate, const Value::List& waiting_for) {
-  const std::int64_t tasks = estimate.int_or("tasks", 0), unplanned = estimate.int_or("unplanned", 0);
+  const std::int64_t tasks = estimate.int_or("tasks", 0);
   std::string text = counted(tasks, "agent task");
   if (tasks > 0) {
-    text += ", " + to_go_text(estimate, waiting_for) + " (";
+    text += ", " + amounts_to_go_text(estimate, waiting_for) + " (";
     if (estimate.int_or("cost_microusd", 0) > 0) {
       text += money_text(estimate.int_or("cost_low_microusd", 0)) + " to " +
               money_text(estimate.int_or("cost_high_microusd", 0)) + ", ";
@@ -71,11 +86,8 @@ std::string estimate_text(const Value& estimate, const Value::List& waiting_for)
             : estimate.string_or("basis", "") == "history" ? "from this server's history)"
                                                            : "a guess from usual sizes)";
   }
-  if (unplanned > 0) text += "; not in it: " + counted(unplanned, "requirement") + " without a task yet";
-  if (const std::int64_t sketched = estimate.int_or("sketched", 0); sketched > 0)
-    text +=
-        (unplanned > 0 ? ", and " : "; not in it: ") + counted(sketched, "milestone") + " without a plan yet";
-  return text;
+  const std::string missing = not_estimated_text(estimate);
+  return missing.empty() ? text : text + "; not in it: " + missing;
 }
 
 std::string present_wait_text(const Value& outage, std::int64_t now_ms) {

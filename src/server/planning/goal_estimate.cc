@@ -141,6 +141,9 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
     if (seen) known_ms += usual.ms;
     if (is_own) own_ms += usual.ms;
   }
+  const auto plans = [](const goals::Step& step) {
+    return step.role == goals::Role::kPlan && step.outcome == goals::Outcome::kOpen;
+  };
   const auto [low, high] = cost_range(cost);
   return Value::Map{{"cost_microusd", cost},
                     {"cost_low_microusd", low},
@@ -151,6 +154,7 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
                     {"tasks", tasks},
                     {"unplanned", count_unplanned(goal, live)},
                     {"sketched", sketched},
+                    {"planning", std::ranges::any_of(goal.steps, plans)},
                     {"basis", 2 * known_ms > usual_ms ? "history" : "usual"},
                     {"from_this_goal", 2 * own_ms > usual_ms}};
 }

@@ -13,6 +13,7 @@ export interface Estimate {
   tasks: number;
   unplanned: number; // open requirements without a task
   sketched: number; // milestones without a plan
+  planning: boolean;
   basis: "history" | "usual";
 }
 export interface Requirement {

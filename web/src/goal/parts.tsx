@@ -30,6 +30,7 @@ export function estimateText(estimate: Estimate, run: Run): string {
     : estimate.basis === "history" ? "by this server's history" : "by usual figures, as this server has no history of such tasks";
   const missing = [
     estimate.unplanned && `${count(estimate.unplanned, "requirement")} without a task`, estimate.sketched && `${count(estimate.sketched, "milestone")} without a plan`,
+    estimate.planning && "what is being planned",
   ].filter(Boolean);
   const rest = missing.length === 0 ? "" : ` It leaves out ${missing.join(" and ")}.`;
   const cost = estimate.cost_high_microusd === 0 ? "no known cost" : `${money(estimate.cost_low_microusd)} to ${money(estimate.cost_high_microusd)}`;
