@@ -11,7 +11,9 @@ from llm_provider import SECRET, Provider, messages_stream
 ROOMY = "2g"
 # The first time in each workspace, it asks for a full disk and fails for it, without saying why.
 NEEDS_ROOM = """if mkdir /tmp/once 2> /dev/null; then
-  touch /tmp/fill-the-disk; while echo x 2> /dev/null > /tmp/once/$((++n)); do sleep 0.05; done; exit 1
+  touch /tmp/still-writing /tmp/fill-the-disk
+  for try in {1..10}; do while sleep 0.05 && echo x 2> /dev/null > /tmp/once/$((++n)); do :; done; done
+  rm /tmp/still-writing; exit 1
 fi"""
 FINISH = ("finish", {"summary": "Done.", "outcome": "done"})
 
@@ -47,7 +49,7 @@ class FullDiskTest(unittest.TestCase):
         self.assertRaises(OSError, (self.mounted / "ballast").write_bytes, bytes(64 << 20))
         self.fillings += 1
 
-    def play(self, task, script, full_at=()):
+    def play(self, task, script, full_at=(), **workflow):
         """Runs one task with one attempt. The disk fills before these turns are answered, and when a command asks."""
         def stream(turn, *call):
             if turn in full_at:
@@ -56,10 +58,10 @@ class FullDiskTest(unittest.TestCase):
         self.provider = Provider(script, stream)
         self.addCleanup(self.provider.close)
         self.server = Server(self.disk / "data", agents=1, wrapper=[*self.enter, "env", "EZ_TEST_KEY=" + SECRET],
-                             extra=["--models", self.provider.configure(self.box.root)]).start()
+                             extra=["--models", self.provider.configure(self.box.root), "--agent-types", "exec,claude"]).start()
         self.addCleanup(self.server.stop)
         self.server.register(json.dumps({"name": "w", "repository": str(self.disk / "shop"), "budget": {"cost_usd": 20}, "tasks": [
-            {"id": "a", "workspace": "write", "retry": {"max_attempts": 1}, **task}]}))
+            {"id": "a", "workspace": "write", "retry": {"max_attempts": 1}, **task}], **workflow}))
         self.server.start_run("w")
         freed = 0
         while (event := wait_until(lambda: self.next_event(freed), "the run")) != "over":
@@ -82,8 +84,12 @@ class FullDiskTest(unittest.TestCase):
         if run["finished_at"]:
             return "over"
         if self.fillings > freed:
-            return "waits" if [one["cause"] for one in run.get("waiting_for", [])] == ["disk"] else None
-        return next((folder + "/fill-the-disk" for folder, _, files in os.walk(self.mounted) if "fill-the-disk" in files), None)
+            waits = [one["cause"] for one in run.get("waiting_for", [])] == ["disk"]
+            return "waits" if waits and not self.find("still-writing") else None
+        return self.find("fill-the-disk")
+
+    def find(self, name):
+        return next((f"{folder}/{name}" for folder, _, files in os.walk(self.mounted) if name in files), None)
 
     def test_an_agent_goes_on_with_its_files_and_pays_once(self):
         script = [("run_command", {"command": "echo yes >> made"}), FINISH]
@@ -91,7 +97,7 @@ class FullDiskTest(unittest.TestCase):
         self.assertEqual((task["attempt"], self.fillings), (1, 2))
 
     def test_a_check_that_fails_for_the_disk_is_no_verdict(self):
-        task = self.play({"run": "echo yes > made", "verify": "test -e made\n" + NEEDS_ROOM}, [])
+        task = self.play({"run": "echo yes > made", "verify": "test -e made\n" + NEEDS_ROOM}, [], gate=NEEDS_ROOM.replace("once", "gate"))
         self.assertEqual(task["attempt"], 1)
         self.assertGreaterEqual(self.fillings, 2, "in the attempt and in its merge")
 

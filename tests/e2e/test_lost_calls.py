@@ -179,7 +179,8 @@ class ProofTest(unittest.TestCase):
         script = [("run_command", {"command": "touch made"})] * 2 + [("finish", {"summary": "Done."})]
         provider = Provider(script, lambda turn, *call: messages_stream(turn, *call) if turn else "")
         self.addCleanup(provider.close)
-        server = Server(box.data, 1, ["env", "EZ_TEST_KEY=" + SECRET], ["--models", provider.configure(box.root)]).start()
+        server = Server(box.data, 1, ["env", "EZ_TEST_KEY=" + SECRET],
+                        ["--models", provider.configure(box.root), "--agent-types", "exec,claude"]).start()
         self.addCleanup(server.stop)
         file, repository = box.root / "w.yaml", make_repository(box.root / "shop")
         file.write_text(WORKFLOW.replace("claude}", "claude, model: scripted-1}, workspace: write").replace("paid", f"paid, repository: {repository}"))
