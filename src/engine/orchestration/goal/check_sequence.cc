@@ -18,7 +18,9 @@ ez_git() { git -c core.quotePath=false "$@"; }
 if [ -f .git ] && read -r _ ez_dir < .git && [ -f "$ez_dir/commondir" ]; then
   echo 'ref: refs/heads/none' > "$ez_own/HEAD"
   echo "$ez_dir/../.." > "$ez_own/commondir"
-  ez_git() { GIT_INDEX_FILE=$ez_dir/index git --git-dir="$ez_own" --work-tree=. -c core.quotePath=false "$@"; }
+  ez_git() {
+    GIT_INDEX_FILE=$ez_dir/index git --git-dir="$ez_own" --work-tree=. -c core.quotePath=false "$@"
+  }
 fi
 ez_files() {
   ez_git ls-files --modified --others --directory || return
