@@ -102,8 +102,8 @@ class FullDiskTest(unittest.TestCase):
         self.assertGreaterEqual(self.fillings, 2, "in the attempt and in its merge")
 
     def test_a_command_that_fails_for_the_disk_uses_no_attempt(self):
-        self.play({"run": f"if [ $EZ_ATTEMPT = 1 ]; then {NEEDS_ROOM}; fi; echo yes > made"}, [])
-        self.assertEqual(self.fillings, 1)
+        self.play({"run": f"if [ $EZ_ATTEMPT -le 2 ]; then {NEEDS_ROOM}; fi; echo yes > made", "retry": {"max_attempts": 2}}, [])
+        self.assertEqual(self.fillings, 2)
 
     def test_the_server_outlives_a_run_that_its_history_has_no_room_for(self):
         for name in ("log", "audit"):  # as if the disk had filled just after their writes
