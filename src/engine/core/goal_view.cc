@@ -103,6 +103,18 @@ Value::List requirements_with_work(const Run& run) {
   return all;
 }
 
+// A goal that has stopped keeps that reason when a cancel or the deadline cuts its last checks off.
+bool lacks_last_checks(const Run& run) {
+  const goals::Goal& goal = *run.goal;
+  if (!goal.samples || goal.stop == goals::Stop::kNot || goal.published || run.state == RunState::kSucceeded)
+    return false;
+  return std::ranges::any_of(goal.requirements, [head = goal_commit(run)](const goals::Requirement& one) {
+    return one.state == goals::Standing::kHolds &&
+           (one.verdict.string_or("commit", "") != head || one.verdict.bool_or("shared", false) ||
+            !one.verdict.bool_or("clean", true));
+  });
+}
+
 Value::List wishes_view(const goals::Goal& goal) {
   Value::List out;
   for (const goals::Wish& wish : goal.wishes) {
@@ -161,8 +173,8 @@ Value goal_counts(const Run& run) {
     if (is_unmet) ++unmet;
     if (requirement.state == goals::Standing::kHolds) ++holding;
   }
-  const bool met = goal.finished && goals::is_met(goal) && goal.stop != goals::Stop::kDeadline &&
-                   goal.stop != goals::Stop::kInterrupted;
+  const bool met = goal.finished && goals::is_met(goal) && !lacks_last_checks(run) &&
+                   goal.stop != goals::Stop::kDeadline && goal.stop != goals::Stop::kInterrupted;
   return Value::Map{{"requirements", number(all)},
                     {"holding", number(holding)},
                     {"unmet", number(unmet)},

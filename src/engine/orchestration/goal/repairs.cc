@@ -107,6 +107,7 @@ void begin_repair(Goal& goal) {
 void end_repair(Goal& goal, Index index) {
   const Step& step = goal.steps[index];
   if (!step.repairs) return;
+  if (goal.stop != Stop::kNot && step.outcome != Outcome::kDone) return;  // the next run goes on with it
   for (Requirement& requirement : goal.requirements) {
     if (!requirement.awaits_repair || !is_in_force(requirement)) continue;
     if (step.outcome == Outcome::kDone) {

@@ -47,7 +47,9 @@ bool needs_verdict(const Goal& goal, const Requirement& requirement, const std::
   if (requirement.awaits_repair && requirement.awaits_verdict) return true;
   const Value& verdict = requirement.verdict;
   const bool may_share = scope != Scope::kAll && requirement.passed_alone;
-  if (!verdict.string_or("task", "").empty() && verdict.string_or("commit", "") == head &&
+  // By a forced merge, which may not have moved the head after all.
+  const bool withdrawn = goal.samples && requirement.awaits_verdict && verdict.bool_or("passed", false);
+  if (!withdrawn && !verdict.string_or("task", "").empty() && verdict.string_or("commit", "") == head &&
       verdict.bool_or("clean", true) && (may_share || !verdict.bool_or("shared", false)))
     return false;
   const bool holds = requirement.state == Standing::kHolds;
