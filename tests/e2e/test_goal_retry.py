@@ -33,7 +33,7 @@ class RetryTest(ModelGoalCase):
                   top={"budget": {"cost_usd": 0.1, "when_exceeded": "fail"}})
         self.assertEqual(self.end("failed")["run"]["goal"]["stop"], "budget")
         self.assertIn(("b", 1), self.model.paid)
-        self.assertIn("`ez retry r1 --budget 2.00`", self.ez("budget", "r1", "--add", "2", status=1))
+        self.assertIn("`ez retry r1 --budget 2.00`", self.ez("budget", "r1", "--add", "2", status=3))
         for wrong in (["--budget", "0"], ["--deadline", "soon"], ["b", "--budget", "2"]):
             self.ez("retry", "r1", *wrong, status=2)
         self.retry("--budget", "0.000001")
@@ -48,7 +48,7 @@ class RetryTest(ModelGoalCase):
         self.assertLessEqual(set("ABC"), {one["path"] for one in changed})
         self.assertIn("exec in an earlier run", self.ez("proof", "r3"))
         self.ez("proof", "r3", "--rerun")
-        self.assertIn("r3 succeeded", self.ez("retry", "r1", status=1))
+        self.assertIn("r3 succeeded", self.ez("retry", "r1", status=3))
 
     def test_a_cancel_costs_only_the_call_in_flight_whoever_is_at_work(self):
         for name in ("plan", "check-A", "a"):
@@ -171,7 +171,7 @@ class LaptopTest(ModelGoalCase):
         self.hold("a", 2)
         client = self.type_in(*self.GOAL)
         self.wait_for_turn("a", 2)
-        self.assertIn("has more left than --budget", self.ez("retry", "r1", "--budget", "1", status=1))
+        self.assertIn("has more left than --budget", self.ez("retry", "r1", "--budget", "1", status=3))
         self.assertIn("r1 goes on, and may spend $30", self.type_in("retry", "r1", "--budget", "30").communicate()[0])
         self.ez("cancel", "r1")
         self.assertIn("r1 is the same goal", client.communicate()[0])
