@@ -607,6 +607,10 @@ class Api:
         """Edit the plan of a goal."""
         return cast("T.EditGoalAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/goal/edits", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def get_handover(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.GetHandoverAnswer:
+        """Whether the work of a run has a product, and merges cleanly."""
+        return cast("T.GetHandoverAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/handover", query={"namespace": namespace}, repeatable=repeatable))
+
     def migrate_run(self, run: str, body: T.MigrateRunBody, *, namespace: str | None = None, repeatable: bool = False) -> T.MigrateRunAnswer:
         """Move a live run to another version of its workflow."""
         return cast("T.MigrateRunAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/migrate", body, query={"namespace": namespace}, repeatable=repeatable))
@@ -943,6 +947,10 @@ class Api:
         """Add a worker's own lines to the server's log."""
         return cast("T.AddWorkerLogAnswer", self._transport.call("POST", "/v1/work/log", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def report_outage(self, body: T.OutageReport, *, namespace: str | None = None, repeatable: bool = False) -> T.ReportOutageAnswer:
+        """Wait for trouble outside the work."""
+        return cast("T.ReportOutageAnswer", self._transport.call("POST", "/v1/work/outage", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def claim_preview(self, *, namespace: str | None = None, repeatable: bool = False) -> None:
         """Claim the preview of a lease."""
         return cast("None", self._transport.call("POST", "/v1/work/preview", query={"namespace": namespace}, repeatable=repeatable))
@@ -958,6 +966,10 @@ class Api:
     def upload_pack(self, body: bytes, *, modules: int | None = None, namespace: str | None = None, repeatable: bool = False) -> bytes:
         """Fetch by git's protocol."""
         return cast("bytes", self._transport.call("POST", "/v1/work/repository/git-upload-pack", body, query={"modules": modules, "namespace": namespace}, raw=True, repeatable=repeatable))
+
+    def find_incoming_commits(self, *, namespace: str | None = None, repeatable: bool = False) -> T.FindIncomingCommitsAnswer:
+        """Find the commits of people that a goal lacks."""
+        return cast("T.FindIncomingCommitsAnswer", self._transport.call("POST", "/v1/work/repository/incoming", query={"namespace": namespace}, repeatable=repeatable))
 
     def get_large_file(self, sha256: str, *, namespace: str | None = None, repeatable: bool = False) -> bytes:
         """Get a large file."""

@@ -824,6 +824,19 @@ File = TypedDict("File", {
     "path": "str",
     "sha256": "str",
 })
+FindIncomingCommitsAnswer = TypedDict("FindIncomingCommitsAnswer", {
+    "base": NotRequired["str"],
+    "base_problem": NotRequired["str"],
+    "branch": NotRequired["str"],
+    "commit": NotRequired["str"],
+    "contained": NotRequired["list[dict[str, Any]]"],
+    "head": NotRequired["str"],
+    "kind": NotRequired["Literal['branch', 'earlier', 'base']"],
+    "more": NotRequired["bool"],
+    "name": NotRequired["str"],
+    "not_here": NotRequired["bool"],
+    "offered": NotRequired["str"],
+})
 FinishAtProviderBody = TypedDict("FinishAtProviderBody", {
     "code": "str",
     "iss": NotRequired["str"],
@@ -965,6 +978,7 @@ GetCostsAnswer_Items_Item = TypedDict("GetCostsAnswer_Items_Item", {
     "replayed": NotRequired["bool"],
     "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child', 'subscription', 'extra_usage']"],
     "subscription_microusd": NotRequired["int"],
+    "unconfirmed_microusd": NotRequired["int"],
 })
 GetCostsAnswer = TypedDict("GetCostsAnswer", {
     "cache_read_tokens": NotRequired["int"],
@@ -976,6 +990,7 @@ GetCostsAnswer = TypedDict("GetCostsAnswer", {
     "items": NotRequired["list[GetCostsAnswer_Items_Item]"],
     "output_tokens": NotRequired["int"],
     "subscription_microusd": NotRequired["int"],
+    "unconfirmed_microusd": NotRequired["int"],
 })
 GetEncryptionAnswer_Keys_Item = TypedDict("GetEncryptionAnswer_Keys_Item", {
     "created_at": "str",
@@ -989,6 +1004,18 @@ GetFleetHealthAnswer = TypedDict("GetFleetHealthAnswer", {
     "events": "list[HealthFinding]",
     "findings": "list[HealthFinding]",
     "needs_person": "bool",
+})
+GetHandoverAnswer_Merge_1 = TypedDict("GetHandoverAnswer_Merge_1", {
+    "files": "list[str]",
+    "into": "str",
+    "state": "Literal['fast_forward', 'clean', 'conflicts', 'applied', 'checked_out']",
+})
+GetHandoverAnswer = TypedDict("GetHandoverAnswer", {
+    "branch_has_more": "bool",
+    "branch_is_behind": "bool",
+    "has_product": "bool",
+    "merge": "GetHandoverAnswer_Merge_1 | None",
+    "notes": "list[str]",
 })
 GetHealthAnswer = TypedDict("GetHealthAnswer", {
     "status": "str",
@@ -1033,6 +1060,7 @@ GetRunCostsAnswer_Items_Item = TypedDict("GetRunCostsAnswer_Items_Item", {
     "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child', 'subscription', 'extra_usage']"],
     "subscription_microusd": NotRequired["int"],
     "task": NotRequired["str | None"],
+    "unconfirmed_microusd": NotRequired["int"],
 })
 GetRunCostsAnswer = TypedDict("GetRunCostsAnswer", {
     "budget_microusd": NotRequired["int | None"],
@@ -1049,6 +1077,7 @@ GetRunCostsAnswer = TypedDict("GetRunCostsAnswer", {
     "run": NotRequired["str"],
     "state": NotRequired["str"],
     "subscription_microusd": NotRequired["int"],
+    "unconfirmed_microusd": NotRequired["int"],
     "unsettled_microusd": NotRequired["int"],
 })
 GetRunForecastAnswer_RestsOn_Item = TypedDict("GetRunForecastAnswer_RestsOn_Item", {
@@ -1173,9 +1202,15 @@ GiveMcpTrustBody = TypedDict("GiveMcpTrustBody", {
     "content": "str",
     "repository": "str",
 })
+Goal_Base_1 = TypedDict("Goal_Base_1", {
+    "commit": NotRequired["str | None"],
+    "name": NotRequired["str"],
+    "problem": NotRequired["str | None"],
+})
 Goal_History_Item = TypedDict("Goal_History_Item", {
     "at": "str",
     "by": "str | None",
+    "label": NotRequired["str | None"],
     "lines": "list[str]",
     "summary": "str | None",
     "why": "str | None",
@@ -1189,13 +1224,16 @@ Goal_Milestones_Item = TypedDict("Goal_Milestones_Item", {
 })
 Goal = TypedDict("Goal", {
     "agents": "list[str]",
+    "base": NotRequired["Goal_Base_1 | None"],
     "changes": "list[GoalChange]",
     "description": "str",
+    "earlier_cost_microusd": NotRequired["int"],
     "estimate": "GoalEstimate",
     "history": "list[Goal_History_Item]",
     "milestones": "list[Goal_Milestones_Item]",
     "planner": "str",
     "requirements": "list[Requirement]",
+    "retry_estimate": NotRequired["GoalEstimate"],
     "run": "Run",
     "tasks": "list[GoalTask]",
     "verdict": NotRequired["Verdict | None"],
@@ -1218,8 +1256,13 @@ GoalEstimate = TypedDict("GoalEstimate", {
     "cost_low_microusd": "int",
     "cost_microusd": "int",
     "duration_ms": "int",
+    "from_this_goal": NotRequired["bool"],
+    "planning": NotRequired["bool"],
+    "remaining_ms": NotRequired["int"],
+    "sketched": NotRequired["int"],
     "tasks": "int",
     "unplanned": "int",
+    "wait_ms": NotRequired["int"],
 })
 GoalSummary_Tests_Item = TypedDict("GoalSummary_Tests_Item", {
     "changed_failures": NotRequired["int"],
@@ -1251,6 +1294,7 @@ GoalTask = TypedDict("GoalTask", {
     "dependencies": "list[str]",
     "duration_ms": "int | None",
     "id": "str",
+    "label": NotRequired["str"],
     "milestone": "str | None",
     "note": "str | None",
     "outcome": "Literal['open', 'done', 'failed', 'dropped']",
@@ -1258,12 +1302,13 @@ GoalTask = TypedDict("GoalTask", {
     "replaced_by": "list[str]",
     "requirements": "list[str]",
     "review": "bool",
-    "role": "Literal['plan', 'approve', 'check', 'work', 'verify', 'record']",
+    "role": "Literal['plan', 'approve', 'check', 'work', 'verify', 'record', 'sync']",
     "run": "str | None",
     "size": "str | None",
     "state": "str",
     "title": "str | None",
     "verify": "str | None",
+    "waiting_for": NotRequired["Outage"],
 })
 HealthFinding = TypedDict("HealthFinding", {
     "kind": "str",
@@ -1691,6 +1736,33 @@ OpenPullRequestsBody = TypedDict("OpenPullRequestsBody", {
     "title": NotRequired["str"],
     "upstream": NotRequired["bool"],
 })
+Outage = TypedDict("Outage", {
+    "after_deadline": "bool",
+    "cause": "str",
+    "ended_at": "str | None",
+    "message": "str",
+    "needs_person": "bool",
+    "reset_known": "bool",
+    "since": "str",
+    "tasks": "list[str]",
+    "text": "str",
+    "until": "str | None",
+    "waited_ms": "int",
+    "what": "str",
+})
+OutageFacts = TypedDict("OutageFacts", {
+    "cause": "Literal['provider', 'network', 'credit', 'usage_limit', 'key', 'disk']",
+    "costly": NotRequired["bool"],
+    "message": NotRequired["str"],
+    "model": NotRequired["str"],
+    "reset_at": NotRequired["str"],
+})
+OutageReport = TypedDict("OutageReport", {
+    "can_leave": NotRequired["bool"],
+    "fence": "int",
+    "outage": NotRequired["OutageFacts"],
+    "waited_ms": NotRequired["int"],
+})
 Overlap = TypedDict("Overlap", {
     "files": NotRequired["list[str]"],
     "other_run": NotRequired["str"],
@@ -1978,6 +2050,7 @@ RegisterAgentBody = TypedDict("RegisterAgentBody", {
     "capacity": NotRequired["int"],
     "leases": NotRequired["list[int]"],
     "merges": NotRequired["bool"],
+    "metered": NotRequired["bool"],
     "models": NotRequired["list[str]"],
     "name": "str",
     "own_account": NotRequired["bool"],
@@ -2060,6 +2133,9 @@ ReportAuditAnswer = TypedDict("ReportAuditAnswer", {
     "who_could": "list[dict[str, Any]]",
     "who_did": "list[dict[str, Any]]",
 })
+ReportOutageAnswer = TypedDict("ReportOutageAnswer", {
+    "pause_ms": "int",
+})
 ReportPoolsAnswer_Advice_Item_1 = TypedDict("ReportPoolsAnswer_Advice_Item_1", {
     "members": "dict[str, Literal['idle', 'busy', 'silent', 'broken', 'dead']]",
     "memory_mb": "int",
@@ -2106,6 +2182,7 @@ RepositoryState = TypedDict("RepositoryState", {
     "tip": NotRequired["str"],
 })
 Requirement = TypedDict("Requirement", {
+    "being_built": NotRequired["bool"],
     "check": "str | None",
     "check_rewrites": "int",
     "how": "str | None",
@@ -2190,6 +2267,7 @@ Result = TypedDict("Result", {
     "knowledge": NotRequired["dict[str, Any]"],
     "merged": NotRequired["bool"],
     "not_before": NotRequired["str"],
+    "outage": NotRequired["OutageFacts"],
     "outcome": "Literal['succeeded', 'failed', 'cancelled', 'conflict']",
     "output": NotRequired["Any"],
     "output_blob": NotRequired["str"],
@@ -2223,6 +2301,8 @@ RetryRunAnswer: TypeAlias = "Run | Started"
 RetryRunBody = TypedDict("RetryRunBody", {
     "checkpoint": NotRequired["str"],
     "comment": NotRequired["str"],
+    "cost_budget": NotRequired["float"],
+    "deadline": NotRequired["str"],
     "idempotency_key": NotRequired["str"],
     "mode": NotRequired["Literal['keep', 'redo']"],
     "tasks": NotRequired["list[str]"],
@@ -2393,6 +2473,7 @@ Run = TypedDict("Run", {
     "migrations": NotRequired["list[Run_Migrations_Item]"],
     "namespace": "str",
     "needs_review": NotRequired["bool"],
+    "outages": NotRequired["list[Outage]"],
     "parent": NotRequired["Run_Parent_1 | None"],
     "priority": NotRequired["Priority"],
     "progress": NotRequired["Run_Progress"],
@@ -2408,7 +2489,9 @@ Run = TypedDict("Run", {
     "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
     "subscription_microusd": NotRequired["int"],
     "title": NotRequired["str | None"],
+    "unconfirmed_microusd": NotRequired["int"],
     "version": "int",
+    "waiting_for": NotRequired["list[Outage]"],
     "waiting_for_person": NotRequired["int"],
     "waiting_for_review": NotRequired["bool"],
     "warnings": NotRequired["list[Literal['cost', 'deadline']]"],
@@ -2505,6 +2588,7 @@ RunFull = TypedDict("RunFull", {
     "migrations": NotRequired["list[RunFull_Migrations_Item]"],
     "namespace": "str",
     "needs_review": NotRequired["bool"],
+    "outages": NotRequired["list[Outage]"],
     "parent": NotRequired["RunFull_Parent_1 | None"],
     "priority": NotRequired["Priority"],
     "progress": NotRequired["RunFull_Progress"],
@@ -2520,7 +2604,9 @@ RunFull = TypedDict("RunFull", {
     "state": "Literal['running', 'paused', 'queued', 'succeeded', 'failed', 'cancelled']",
     "subscription_microusd": NotRequired["int"],
     "title": NotRequired["str | None"],
+    "unconfirmed_microusd": NotRequired["int"],
     "version": "int",
+    "waiting_for": NotRequired["list[Outage]"],
     "waiting_for_person": NotRequired["int"],
     "waiting_for_review": NotRequired["bool"],
     "warnings": NotRequired["list[Literal['cost', 'deadline']]"],
@@ -3050,6 +3136,7 @@ Task = TypedDict("Task", {
     "instances": NotRequired["int | None"],
     "item": NotRequired["Any"],
     "knowledge": NotRequired["list[Task_Knowledge_Item]"],
+    "label": NotRequired["str"],
     "max_attempts": NotRequired["int"],
     "merge_check": NotRequired["dict[str, Any]"],
     "merged_head": NotRequired["str | None"],
@@ -3069,6 +3156,7 @@ Task = TypedDict("Task", {
     "state": "Literal['waiting', 'approval', 'throttled', 'ready', 'running', 'merge_queued', 'merge_ready', 'merging', 'backoff', 'question', 'conflict', 'paused', 'expanded', 'succeeded', 'failed', 'skipped', 'cancelled', 'timer', 'signal', 'child']",
     "unused": NotRequired["bool"],
     "verdict": NotRequired["Verdict"],
+    "waiting_for": NotRequired["Outage"],
 })
 TellTaskAnswer = TypedDict("TellTaskAnswer", {
     "number": "int",
@@ -3241,6 +3329,7 @@ Voter = TypedDict("Voter", {
 WaitingTask = TypedDict("WaitingTask", {
     "actions": "list[Literal['approve', 'reject', 'answer', 'retry']]",
     "kind": "Literal['approval', 'conflict', 'failure', 'question']",
+    "label": NotRequired["str"],
     "namespace": "str",
     "run": "str",
     "run_summary": "Run",
@@ -3259,6 +3348,7 @@ Why_Reasons_Item = TypedDict("Why_Reasons_Item", {
     "text": "str",
 })
 Why = TypedDict("Why", {
+    "label": NotRequired["str"],
     "reasons": "list[Why_Reasons_Item]",
     "run": "str",
     "state": "str",

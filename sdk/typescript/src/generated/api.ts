@@ -750,6 +750,11 @@ export class Api {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/goal/edits`, { body, query, ...options });
   }
 
+  /** Whether the work of a run has a product, and merges cleanly. */
+  getHandover(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetHandoverAnswer> {
+    return this.transport.call("GET", `/v1/runs/${segment(run)}/handover`, { query, ...options });
+  }
+
   /** Move a live run to another version of its workflow. */
   migrateRun(run: string, body: T.MigrateRunBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.MigrateRunAnswer> {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/migrate`, { body, query, ...options });
@@ -1170,6 +1175,11 @@ export class Api {
     return this.transport.call("POST", `/v1/work/log`, { body, query, ...options });
   }
 
+  /** Wait for trouble outside the work. */
+  reportOutage(body: T.OutageReport, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ReportOutageAnswer> {
+    return this.transport.call("POST", `/v1/work/outage`, { body, query, ...options });
+  }
+
   /** Claim the preview of a lease. */
   claimPreview(query: { namespace?: string; } = {}, options?: CallOptions): Promise<null> {
     return this.transport.call("POST", `/v1/work/preview`, { query, ...options });
@@ -1188,6 +1198,11 @@ export class Api {
   /** Fetch by git's protocol. */
   uploadPack(body: Uint8Array, query: { modules?: number; namespace?: string; } = {}, options?: CallOptions): Promise<Uint8Array> {
     return this.transport.call("POST", `/v1/work/repository/git-upload-pack`, { body, query, raw: true, ...options });
+  }
+
+  /** Find the commits of people that a goal lacks. */
+  findIncomingCommits(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.FindIncomingCommitsAnswer> {
+    return this.transport.call("POST", `/v1/work/repository/incoming`, { query, ...options });
   }
 
   /** Get a large file. */

@@ -1033,6 +1033,27 @@ export type File = {
   sha256: string;
 };
 
+export type FindIncomingCommitsAnswer = {
+  /** The name of the base; empty if it is no branch. */
+  base?: string;
+  /** Why the base could not be read. */
+  base_problem?: string;
+  branch?: string;
+  commit?: string;
+  /** Kind and name of the branches without new commits. */
+  contained?: Array<Record<string, unknown>>;
+  /** The goal's commit, with which the branches were compared. */
+  head?: string;
+  kind?: "branch" | "earlier" | "base";
+  /** Another branch has new commits too. */
+  more?: boolean;
+  name?: string;
+  /** Only the workers have the repository. */
+  not_here?: boolean;
+  /** In a mirror: the commit to merge in its place, which is on `branch`. */
+  offered?: string;
+};
+
 export type FinishAtProviderBody = {
   code: string;
   iss?: string;
@@ -1223,10 +1244,14 @@ export type GetCostsAnswer = {
     source?: "gateway" | "agent" | "unsettled" | "child" | "subscription" | "extra_usage";
     /** The list price of what subscriptions included; no part of the cost. */
     subscription_microusd?: number;
+    /** The part of the cost that is an upper bound: calls and agents that were lost. */
+    unconfirmed_microusd?: number;
   }>;
   output_tokens?: number;
   /** The list price of what subscriptions included; no part of the cost. */
   subscription_microusd?: number;
+  /** The part of the cost that is an upper bound: calls and agents that were lost. */
+  unconfirmed_microusd?: number;
 };
 
 export type GetEncryptionAnswer = {
@@ -1241,6 +1266,25 @@ export type GetFleetHealthAnswer = {
   events: Array<HealthFinding>;
   findings: Array<HealthFinding>;
   needs_person: boolean;
+};
+
+export type GetHandoverAnswer = {
+  /** The run's branch has commits that its head lacks. */
+  branch_has_more: boolean;
+  /** The run's branch lacks its head. */
+  branch_is_behind: boolean;
+  /** A preview has something to start. */
+  has_product: boolean;
+  /** Of the head, into the branch that is checked out in the repository. Null without work or such a branch, and for a remote repository. */
+  merge: {
+    /** The first 20 that conflict. */
+    files: Array<string>;
+    into: string;
+    /** clean: without conflicts, but `into` has commits that no check has seen. checked_out: `into` is the run's branch. */
+    state: "fast_forward" | "clean" | "conflicts" | "applied" | "checked_out";
+  } | null;
+  /** About the merge and the branch, for people. */
+  notes: Array<string>;
 };
 
 export type GetHealthAnswer = {
@@ -1303,6 +1347,8 @@ export type GetRunCostsAnswer = {
     /** The list price of what subscriptions included; no part of the cost. */
     subscription_microusd?: number;
     task?: string | null;
+    /** The part of the cost that is an upper bound: calls and agents that were lost. */
+    unconfirmed_microusd?: number;
   }>;
   output_tokens?: number;
   reserved_microusd?: number;
@@ -1310,6 +1356,8 @@ export type GetRunCostsAnswer = {
   state?: string;
   /** The list price of what subscriptions included; no part of the cost. */
   subscription_microusd?: number;
+  /** The part of the cost that is an upper bound: calls and agents that were lost. */
+  unconfirmed_microusd?: number;
   unsettled_microusd?: number;
 };
 
@@ -1442,14 +1490,24 @@ export type GiveMcpTrustBody = {
 
 export type Goal = {
   agents: Array<string>;
+  /** The branch whose new commits the goal merges, its commit that was merged last, and why it could not be merged or read. */
+  base?: {
+    commit?: string | null;
+    name?: string;
+    problem?: string | null;
+  } | null;
   /** What people asked for. */
   changes: Array<GoalChange>;
   description: string;
+  /** What the stopped runs have cost that this one goes on with. */
+  earlier_cost_microusd?: number;
   estimate: GoalEstimate;
   /** How the plan changed, oldest first. */
   history: Array<{
     at: string;
     by: string | null;
+    /** `why`, with the labels of tasks in place of their ids. */
+    label?: string | null;
     lines: Array<string>;
     summary: string | null;
     why: string | null;
@@ -1463,6 +1521,8 @@ export type Goal = {
   }>;
   planner: string;
   requirements: Array<Requirement>;
+  /** Of a goal that has stopped: the work that a retry takes up. */
+  retry_estimate?: GoalEstimate;
   run: Run;
   tasks: Array<GoalTask>;
   /** Null until the goal has finished. */
@@ -1493,9 +1553,19 @@ export type GoalEstimate = {
   cost_microusd: number;
   /** With enough agents. */
   duration_ms: number;
+  /** Most of it follows from the goal's own finished tasks. */
+  from_this_goal?: boolean;
+  /** A plan is being made, whose tasks are not in it. */
+  planning?: boolean;
+  /** With the present workers, and with the waits. */
+  remaining_ms?: number;
+  /** Milestones without a plan, which are not in it. */
+  sketched?: number;
   tasks: number;
   /** Open requirements without a task, which are not in it. */
   unplanned: number;
+  /** Until the last task that waits is tried again. */
+  wait_ms?: number;
 };
 
 export type GoalSummary = {
@@ -1505,7 +1575,7 @@ export type GoalSummary = {
   requirements: number;
   /** Of planning. */
   rounds: number;
-  /** Of a goal that is not met, for people. */
+  /** Of a goal that is not met, for people. Lists of runs may have null. */
   shortfall: string | null;
   /** Why no more work was planned: budget, deadline, no_progress, rounds, set_aside, unplanned, rejected or interrupted. */
   stop: string | null;
@@ -1535,6 +1605,8 @@ export type GoalTask = {
   dependencies: Array<string>;
   duration_ms: number | null;
   id: string;
+  /** What people read in place of its id. */
+  label?: string;
   milestone: string | null;
   note: string | null;
   outcome: "open" | "done" | "failed" | "dropped";
@@ -1542,13 +1614,14 @@ export type GoalTask = {
   replaced_by: Array<string>;
   requirements: Array<string>;
   review: boolean;
-  role: "plan" | "approve" | "check" | "work" | "verify" | "record";
+  role: "plan" | "approve" | "check" | "work" | "verify" | "record" | "sync";
   run: string | null;
   size: string | null;
   /** That of the run's task. */
   state: string;
   title: string | null;
   verify: string | null;
+  waiting_for?: Outage;
 };
 
 export type HealthFinding = {
@@ -2120,6 +2193,45 @@ export type OpenPullRequestsBody = {
   upstream?: boolean;
 };
 
+export type Outage = {
+  after_deadline: boolean;
+  /** provider, network, credit, usage_limit, key, disk or sleep. */
+  cause: string;
+  ended_at: string | null;
+  message: string;
+  needs_person: boolean;
+  /** The provider has named that time. */
+  reset_known: boolean;
+  since: string;
+  /** The first 20 that have waited. */
+  tasks: Array<string>;
+  text: string;
+  /** The next try. */
+  until: string | null;
+  /** Until its end, or its last try. */
+  waited_ms: number;
+  /** Completes "waits for". */
+  what: string;
+};
+
+export type OutageFacts = {
+  cause: "provider" | "network" | "credit" | "usage_limit" | "key" | "disk";
+  /** The failed call was counted as spent. */
+  costly?: boolean;
+  message?: string;
+  model?: string;
+  reset_at?: string;
+};
+
+export type OutageReport = {
+  /** Another attempt would go on with its session and files. */
+  can_leave?: boolean;
+  fence: number;
+  outage?: OutageFacts;
+  /** In a row. */
+  waited_ms?: number;
+};
+
 export type Overlap = {
   files?: Array<string>;
   other_run?: string;
@@ -2503,6 +2615,8 @@ export type RegisterAgentBody = {
   leases?: Array<number>;
   /** It takes merges whatever its type, and candidates of the merge queue. */
   merges?: boolean;
+  /** It spends only through the gateway or a reported subscription, so a lost lease is not charged its reservation. */
+  metered?: boolean;
   /** That the server may choose from. */
   models?: Array<string>;
   name: string;
@@ -2612,6 +2726,11 @@ export type ReportAuditAnswer = {
   who_did: Array<Record<string, unknown>>;
 };
 
+export type ReportOutageAnswer = {
+  /** 0: end the attempt, with `outage` in its result. */
+  pause_ms: number;
+};
+
 export type ReportPoolsAnswer = {
   advice: Array<{
     members: Record<string, "idle" | "busy" | "silent" | "broken" | "dead">;
@@ -2674,6 +2793,8 @@ export type RepositoryState = {
 };
 
 export type Requirement = {
+  /** One of its tasks has begun and is not over. */
+  being_built?: boolean;
   /** The script, once it was seen to fail. */
   check: string | null;
   check_rewrites: number;
@@ -2779,6 +2900,7 @@ export type Result = {
   merged?: boolean;
   /** Of a failure: the attempt could not be made before this time. It uses up none of retry.max_attempts; the task waits. */
   not_before?: string;
+  outage?: OutageFacts;
   outcome: "succeeded" | "failed" | "cancelled" | "conflict";
   /** JSON, at most 16 KiB as compact text. */
   output?: unknown;
@@ -2836,6 +2958,10 @@ export type RetryRunBody = {
   /** Id of a completed task with `checkpoint: true`. */
   checkpoint?: string;
   comment?: string;
+  /** Of a finished run: the dollars that the new run may cost; by default as many as before. More than the workflow's needs budget.raise. */
+  cost_budget?: number;
+  /** Likewise: how long the new run may take, such as 8h. */
+  deadline?: string;
   idempotency_key?: string;
   /** With tasks: whether what follows them keeps its results or is done again. */
   mode?: "keep" | "redo";
@@ -3041,6 +3167,8 @@ export type Run = {
   namespace: string;
   /** Work of it is flagged, and waits for a person. Absent otherwise. */
   needs_review?: boolean;
+  /** The newest 50, oldest first. */
+  outages?: Array<Outage>;
   /** The run and its task that started this one. */
   parent?: {
     run?: string;
@@ -3089,7 +3217,11 @@ export type Run = {
   subscription_microusd?: number;
   /** One line of plain text. */
   title?: string | null;
+  /** The part of the cost that is an upper bound: calls and agents that were lost. */
+  unconfirmed_microusd?: number;
   version: number;
+  /** Absent when there is none. */
+  waiting_for?: Array<Outage>;
   waiting_for_person?: number;
   /** It waits for review or CI on the forge. */
   waiting_for_review?: boolean;
@@ -3771,6 +3903,8 @@ export type Task = {
     attempt: number;
     given: Array<string>;
   }>;
+  /** In a goal: what people read in place of its id. */
+  label?: string;
   max_attempts?: number;
   /** What its check said when it landed: passed, commit, tree, batch, log, cached, settled. */
   merge_check?: Record<string, unknown>;
@@ -3846,6 +3980,7 @@ export type Task = {
   unused?: boolean;
   /** Of a task that can change a repository, when it or its run is fetched. */
   verdict?: Verdict;
+  waiting_for?: Outage;
 };
 
 export type TellTaskAnswer = {
@@ -4068,6 +4203,8 @@ export type Voter = {
 export type WaitingTask = {
   actions: Array<"approve" | "reject" | "answer" | "retry">;
   kind: "approval" | "conflict" | "failure" | "question";
+  /** In a goal: what people read in place of the task's id. */
+  label?: string;
   namespace: string;
   run: string;
   run_summary: Run;
@@ -4085,6 +4222,8 @@ export type WaiveRequirementEdit = {
 };
 
 export type Why = {
+  /** What people read in place of the task's id. */
+  label?: string;
   reasons: Array<{
     kind: string;
     text: string;
