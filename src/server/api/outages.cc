@@ -1,5 +1,6 @@
 // A worker asks why an agent's calls have failed, and reports that it waits (docs/workflows/waiting.md).
 #include "api/outages.h"
+#include "api/own_worker.h"
 #include "base/json.h"
 #include "core/outage.h"
 #include "engine/work_result.h"
@@ -18,8 +19,10 @@ Status report_outage(Context& context, Request& request, const DeferredPtr& answ
   body.set_waited_ms(report.waited_ms);
   body.set_can_leave(report.can_leave);
   if (report.outage) *body.mutable_outage() = engine::logged_outage(report.outage);
-  propose(context, answer, command, [answer](const core::Reply& reply) {
-    answer->json(200, Value(Value::Map{{"pause_ms", reply.pause_ms}}));
+  as_own_worker(context, answer, {.leases = {report.fence}}, [&context, answer, command] {
+    propose(context, answer, command, [answer](const core::Reply& reply) {
+      answer->json(200, Value(Value::Map{{"pause_ms", reply.pause_ms}}));
+    });
   });
   return {};
 }
