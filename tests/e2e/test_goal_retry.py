@@ -106,6 +106,16 @@ class RetryTest(ModelGoalCase):
         self.end()
         self.assertEqual((self.merged("A").strip(), self.model.turns("a"), self.tasks()["a"]["attempt"]), ("yes", [0, 1], attempt))
 
+    def test_a_run_that_has_nothing_left_to_build_has_a_branch_of_its_own(self):
+        self.play({}, complete=True, plan=[checked("A"), task("a", "A", prompt=None, run="echo yes > A")],
+                  top={"gate": "test -e .ez/requirements.md || exit 0\n" + self.until("gate")})
+        self.wait_for("record-1", "merging")
+        self.cancel_and_retry()
+        self.release("gate")
+        self.end()
+        self.assertIn("Continued from run r1.", self.merged(".ez/requirements.md"))
+        self.assertEqual(self.merged("A").strip(), "yes")
+
 
 class OtherMachineTest(ModelGoalCase):
     def start_worker(self):

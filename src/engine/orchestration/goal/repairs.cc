@@ -75,7 +75,9 @@ void begin_repair(Goal& goal) {
       has_open(goal, Role::kVerify))
     return;
   Step repair = next_repair(goal);
-  if (goal.steps.size() >= kMaxPlanSteps) {
+  // A repair that an edit has dropped counts too.
+  const auto is_used_up = [&](Index index) { return goal.requirements[index].repairs >= kMaxRepairs; };
+  if (goal.steps.size() >= kMaxPlanSteps || std::ranges::any_of(repair.requirements, is_used_up)) {
     for (const Index index : std::exchange(repair.requirements, {}))
       leave_to_planner(goal, goal.requirements[index]);
   }

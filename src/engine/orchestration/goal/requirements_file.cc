@@ -317,8 +317,11 @@ std::string requirements_text(const Goal& goal, std::string_view description) {
   for (Index i = 0; i < goal.milestones.size(); ++i) {
     if (kept.contains(i) || !dropped.contains(i)) milestones += milestone_line(goal.milestones[i]);
   }
-  std::string out = "# Requirements\n\n" + std::string(kAboutFile) + "\n\n" + quotation(description) +
-                    milestones + (milestones.empty() ? "" : "\n") + sections;
+  // This also gives a branch to a run that had only the last checks left to do.
+  const std::string origin =
+      goal.earlier_runs.empty() ? "" : "\nContinued from run " + goal.earlier_runs.back().id + ".";
+  std::string out = "# Requirements\n\n" + std::string(kAboutFile) + origin + "\n\n" +
+                    quotation(description) + milestones + (milestones.empty() ? "" : "\n") + sections;
   out.pop_back();
   return out;
 }
