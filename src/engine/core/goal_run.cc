@@ -47,6 +47,13 @@ void fill_classes(State& state, WorkflowVersion& version) {
     version.classes.push_back(state.class_of(task.agent.type, task.agent.capabilities));
 }
 
+// While other tasks hold a part of the budget, a later try may still be paid for.
+bool resolver_lacks_budget(const Run& run, const TaskDetail& detail) {
+  const bool has_tried = detail.resolution && !detail.resolution->tries.empty();
+  const TaskError& last = has_tried ? detail.resolution->tries.back() : detail.error;
+  return last.code == "BUDGET_EXCEEDED" && run.budget_microusd != 0 && run.reserved_microusd == 0;
+}
+
 goals::Ending ending_of(const Context& context, const Run& run, const Task& task) {
   const TaskDetail& detail = task.get();
   goals::Ending ending;
@@ -71,7 +78,9 @@ goals::Ending ending_of(const Context& context, const Run& run, const Task& task
                    : stopped  ? std::string(goals::kStoppedNote)
                               : "cancelled by " + detail.decided_by + " " + detail.comment;
   ending.findings = detail.conflict.empty() ? detail.findings : detail.conflict;
-  ending.out_of_money = ending.code == "BUDGET_EXCEEDED" && may_spend_all(run, task);
+  ending.out_of_money = is_sync(run, task.definition)
+                            ? resolver_lacks_budget(run, detail)
+                            : ending.code == "BUDGET_EXCEEDED" && may_spend_all(run, task);
   return ending;
 }
 

@@ -188,8 +188,10 @@ void end_sync(Goal& goal, Index index, const Ending& ending, const Moment& momen
 const Source* base_of(const Goal& goal) { return source_named(goal, Value::Map{{"kind", "base"}}); }
 
 const Source* unmerged_branch(const Goal& goal) {
-  const auto found = std::ranges::find_if(
-      goal.sync.sources, [](const Source& one) { return one.kind != "base" && one.failures > 0; });
+  // With more budget the base may yet be merged, and only a goal that is not met can be retried.
+  const auto found = std::ranges::find_if(goal.sync.sources, [&](const Source& one) {
+    return (one.kind != "base" || goal.stop == Stop::kBudget) && one.failures > 0;
+  });
   return found == goal.sync.sources.end() ? nullptr : &*found;
 }
 
