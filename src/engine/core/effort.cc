@@ -30,7 +30,7 @@ TaskEffort effort_of(const Run& run, std::uint32_t index) {
   for (auto line = run.costs->lower_bound(first); line != run.costs->end() && line->first.task == index;
        ++line) {
     effort.microusd += line->second.microusd;
-    if (line->first.source == CostSource::kUnsettled) effort.unconfirmed_microusd += line->second.microusd;
+    effort.unconfirmed_microusd += unconfirmed_part(line->first, line->second);
   }
   return effort;
 }

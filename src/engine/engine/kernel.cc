@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
-#include "base/json.h"
 #include "core/apply.h"
 #include "core/snapshot.h"
 #include "core/take_over.h"
+#include "engine/older_goal.h"
 #include "engine/run_blobs.h"
 #include "engine/schedule_planner.h"
 #include "engine/work_result.h"
@@ -128,6 +128,8 @@ void Kernel::propose(core::pb::Command command, Done done) {
     ++counters_.refused;
     return done(Error(Code::Overloaded, std::to_string(kMaxPending) + " commands wait for the log already"));
   }
+  if (options_.semantics < core::kLongGoalSemantics && command.has_start_run())
+    reduce_take_over(*command.mutable_start_run());
   if (options_.semantics < kGoalSemantics && registers_goal(command)) {
     return done(Error(Code::WrongState, "goals need all members of the cluster to have this version",
                       "`ez cluster status` shows their versions."));
@@ -146,13 +148,6 @@ void Kernel::propose(core::pb::Command command, Done done) {
   }
   if (options_.semantics < core::kLongGoalSemantics && command.has_report_outage())
     return done(Error(Code::WrongState, "waiting needs all members of the cluster to have this version"));
-  // Older semantics would start that run without its requirements.
-  if (options_.semantics < core::kLongGoalSemantics && command.has_start_run() &&
-      parsed_or_null(command.start_run().goal()).find("goal") != nullptr) {
-    return done(Error(Code::WrongState,
-                      "going on with a stopped goal needs all members of the cluster to have this version",
-                      "`ez cluster status` shows their versions."));
-  }
   if (command.has_report_result() && !command.report_result().output_whole().empty())
     fit_whole_output(state_, *command.mutable_report_result());
   stamp(command, read_clock());

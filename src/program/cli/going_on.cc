@@ -13,6 +13,10 @@
 namespace ez::cli {
 namespace {
 
+std::int64_t budget_used_by(const Value& run) {
+  return run.int_or("cost_microusd", 0) + run.int_or("subscription_microusd", 0);
+}
+
 constexpr std::size_t kMaxRunsSearchedForSuccessor = 200;
 
 RunId id_of_summary(const Value& run) { return parse_run_id(run.string_or("id", "")).value_or(RunId()); }
@@ -26,7 +30,7 @@ Result<Value> raise_to_limits(const Arguments& arguments, const Value& run) {
   };
   Value raise;
   if (arguments.has("budget")) {
-    const std::int64_t left = run.int_or("budget_microusd", INT64_MAX) - run.int_or("cost_microusd", 0);
+    const std::int64_t left = run.int_or("budget_microusd", INT64_MAX) - budget_used_by(run);
     const std::int64_t more = config::parse_microusd(arguments.text("budget")).value_or(0) - left;
     if (more < 0) return refuse("--budget");
     if (more > 0) raise.set("add_microusd", more);
@@ -55,7 +59,7 @@ Result<Value> go_on_live(Api& api, const Arguments& arguments, Value run) {
 std::string means_left_text(const Value& run) {
   const std::int64_t budget = run.int_or("budget_microusd", 0);
   if (budget == 0) return "";
-  return ", and may spend " + money_text(std::max<std::int64_t>(budget - run.int_or("cost_microusd", 0), 0));
+  return ", and may spend " + money_text(std::max<std::int64_t>(budget - budget_used_by(run), 0));
 }
 
 }  // namespace
