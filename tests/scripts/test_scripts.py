@@ -39,7 +39,7 @@ class InARepository(unittest.TestCase):
 
 
 class NewCode(InARepository):
-    def test_moves_and_includes_are_not_new_but_every_other_change_is(self) -> None:
+    def test_moves_includes_and_comments_are_not_new_but_every_other_change_is(self) -> None:
         def source(module: str, body: str) -> str:
             return f'#include "{module}/a.h"\n\nnamespace ez::{module} {{\n{body}\n}}  // namespace ez::{module}\n'
 
@@ -48,7 +48,7 @@ class NewCode(InARepository):
         self.commit()
         shutil.rmtree(self.root / "old")
         self.write("new/moved.cc", source("new", "int moved();"))
-        self.write("old/stays.cc", "#include <map>\n\n" + source("old", "int stays();"))
+        self.write("old/stays.cc", "// A comment.\n#include <map>\n\n" + source("old", "int stays();"))
         self.write("new/edited.cc", source("new", "long edited();"))
         self.write("new/fresh.h", source("new", "int fresh();"))
         done = self.call(sys.executable, str(ROOT / "scripts/new-code"), "HEAD", "new/moved.cc", "old/stays.cc", "new/edited.cc", "new/fresh.h")
