@@ -79,7 +79,23 @@ class RetryTest(ModelGoalCase):
         self.start_worker()
         self.retry()
         self.end()
-        self.assertEqual([self.model.turns(name) for name in ("plan", "check-A", "a")], [[0, 1, 2, 2, 3], [0, 1, 1], [0, 1, 1, 2]])
+        self.assertEqual([self.model.turns(name) for name in ("plan", "check-A", "a")], [[0, 1, 2, 2, 3], [0, 1, 1], [0, 1, 1, 2]],
+                         [self.ez("logs", *cut_off) for cut_off in (("r2", "plan-1"), ("r4", "check-A"), ("r5", "a"))])
+
+    def test_a_session_goes_on_whether_the_cancel_or_the_end_of_its_call_arrives_first(self):
+        turns = range(1, 6)
+        for turn in turns:
+            self.hold("a", turn)
+        self.play({"a": [IN_TWO_STEPS[0], *([shell(f"touch {n}")] for n in turns), IN_TWO_STEPS[1]]}, complete=True, plan=ONE_TASK)
+        for turn in turns:
+            self.wait_for_turn("a", turn)
+            self.worker.send_signal(signal.SIGSTOP)
+            try:
+                self.cancel_and_retry()
+            finally:
+                self.worker.send_signal(signal.SIGCONT)
+        self.end()
+        self.assertEqual(self.model.turns("a").count(0), 1, [self.ez("logs", f"r{turn}", "a") for turn in turns])
 
     def test_a_session_that_only_a_dead_worker_has_goes_on_after_a_waiver(self):
         self.hold("a", 1)
