@@ -8,6 +8,7 @@ from forge_case import ForgeCase
 from github_stand_in import GitHub
 from goal_case import GoalCase, checked, task
 from harness import git, wait_until
+from prompt_snapshots import assert_paragraph
 from repository_case import RepositoryCase, commit
 from test_goal_results import does
 
@@ -90,9 +91,10 @@ class BesideTest(SyncCase):
 
     def test_an_agent_resolves_a_conflict_with_the_base(self):
         self.halfway()
-        self.agents(sync_1="grep -q 'people have made on main' $PROMPT; printf 'yes\\nmine\\n' > A")
+        self.agents(sync_1="{ printf 'yes\\nmine\\n'; grep 'people have made on main' $PROMPT; } > A")
         self.met_with(commit(self.repository, {"A": "mine\n"}))
-        self.assertEqual(self.merged("A").split(), ["yes", "mine"])
+        self.assertEqual(self.merged("A").split()[:2], ["yes", "mine"])
+        assert_paragraph(self, "goal/sync", self.merged("A"))
 
     def test_what_a_commit_on_the_branch_breaks_is_repaired_and_fails_no_task(self):
         self.halfway(then_c=True)

@@ -42,7 +42,8 @@ std::string_view session_end_of(const protocol::TaskResult& result, std::string_
   // After a cancel, the gateway may refuse the attempt's key before the worker has heard of it.
   if (!result.question.text.empty() ||
       among({"", "TASK_CANCELLED", "AGENT_LIMIT_REACHED", "SIGN_IN_MISSING", "BUDGET_EXCEEDED",
-             "MODEL_UNAVAILABLE", "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN", "DISK_FULL", "LEASE_STALE", "MODEL_KEY_REFUSED"}))
+             "MODEL_UNAVAILABLE", "MODEL_RATE_LIMITED", "MODEL_STREAM_BROKEN", "DISK_FULL", "LEASE_STALE",
+             "MODEL_KEY_REFUSED"}))
     return "interrupted";
   return among({"VERIFY_FAILED", "OUTPUT_INVALID", "COMMAND_TIMEOUT", "AGENT_TURN_LIMIT", "AGENT_ASKED",
                 "AGENT_FAILED", "AGENT_BLOCKED", "PLAN_INVALID"})
