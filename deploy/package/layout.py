@@ -56,7 +56,7 @@ def install_files(ez: Path, prefix: Path, system: TargetSystem) -> None:
 
 
 def bundle_libraries(prefix: Path, system: TargetSystem) -> None:
-    """Makes an installation independent of the system's libraries: docs/adr/0150-bundles-carry-their-loader.md."""
+    """Makes an installation independent of the system's libraries: ADR 150."""
     listed = output_of(*system.ldd, prefix / "bin/ez")
     files = dict(re.findall(r"(?m)^\s*([^/\s]+) => (/.+) \(", listed))
     files["ez"] = re.search(r"(?m)^\s*(?:/\S+ => )?(/.+) \(", listed)[1]  # the loader; processes are named after it

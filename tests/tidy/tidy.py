@@ -20,7 +20,7 @@ CODE = (".cc", ".h")
 HEAVY = re.compile(
     r"boost/(beast|asio|json)|google/protobuf|\.pb\.h|yaml-cpp|sqlite3\.h|spdlog|fmt/|re2/|librdkafka|openssl/|curl/")
 # Header -> why it may include a heavy header all the same.
-COMMANDS = "the commands of the log are the words of this interface (docs/adr/0002-commands-are-protobuf.md)"
+COMMANDS = "the commands of the log are the words of this interface (ADR 2)"
 HEAVY_ALLOWED: dict[str, str] = {
     "src/foundation/security/crypto/openssl.h": "only the sources that call OpenSSL include it",
     "src/foundation/base/re2_text.h": "only the sources that call RE2 include it",
