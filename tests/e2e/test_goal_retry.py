@@ -205,6 +205,21 @@ class LaptopTest(ModelGoalCase):
         self.assertRegex(said, r"(?s)r2 takes up r1.*\$3.*The goal is met")
         self.assertEqual((self.model.turns("plan"), self.model.turns("a").count(0)), ([0, 1], 1))
 
+    def test_a_goal_of_ez_up_goes_on_with_the_models_that_the_server_was_given(self):
+        models = (self.box.data / "models.yaml").rename(self.box.root / "elsewhere.yaml")
+        server = Server(self.box.data, 2, ["env", f"EZ_TEST_KEY={SECRET}"], ["--models", str(models)]).start()
+        self.model.scripts = {"plan": [calls(*ONE_TASK)], "a": IN_TWO_STEPS}
+        self.hold("a", 1)
+        client = self.type_in(*self.GOAL)
+        self.wait_for_turn("a", 1)
+        client.kill()
+        server.stop()
+        self.assertIn("The goal is met", self.type_in("retry", "r1", "--follow").communicate(timeout=120)[0])
+        self.ez("down")
+        models.unlink()
+        (self.box.root / "one.yaml").write_text("name: one\ntasks: [{id: a, run: 'true'}]\n")
+        self.ez("run", str(self.box.root / "one.yaml"), "--follow")
+
     def test_other_options_or_anew_start_another_goal(self):
         self.model.scripts = {"plan": [calls(*ONE_TASK)]}
         unapproved = [word for word in self.GOAL if word != "--yes"]

@@ -17,6 +17,7 @@
 #include "app/agent_command.h"
 #include "app/ask_state.h"
 #include "app/idle_watch.h"
+#include "app/kept_settings.h"
 #include "app/outage_watch.h"
 #include "app/revived_runs.h"
 #include "app/served_types.h"
@@ -337,6 +338,7 @@ class Running final : public serving::Role {
   }
 
   [[nodiscard]] const std::string& url() const { return url_; }
+  [[nodiscard]] bool has_live_runs() const { return engine_->counters().live_runs != 0; }
   [[nodiscard]] std::optional<Error> failure() const override {
     if (auto failed = engine_->failure()) return failed;
     return stores_.queue->failure();
@@ -438,8 +440,7 @@ class Running final : public serving::Role {
   Status name_revived_runs(const config::ServeOptions& options) {
     EZ_ASSIGN(const std::string text, ask_state<std::string>(*engine_, &revived_runs_text));
     notice_ += text;
-    if (options.report_fd < 0 && ::isatty(STDERR_FILENO) == 1)
-      (void)!::write(STDERR_FILENO, text.data(), text.size());
+    if (options.report_fd < 0 && ::isatty(STDERR_FILENO) == 1) (void)std::fputs(text.c_str(), stderr);
     return {};
   }
 
@@ -552,6 +553,7 @@ Status serve_until_stopped(const config::ServeOptions& options, StopSignals& sig
     report(options.report_fd, "failed " + http::problem_json(started.error(), ""));
     return started;
   }
+  keep_settings(options);
   say_ready(options, running.url());
   auto next = std::chrono::steady_clock::now() + serving::kFirstHousekeeping;
   while (true) {
@@ -567,6 +569,7 @@ Status serve_until_stopped(const config::ServeOptions& options, StopSignals& sig
     const bool more = running.keep_house();
     next = std::chrono::steady_clock::now() + (more ? serving::kFirstHousekeeping : serving::kHousekeeping);
   }
+  if (!running.has_live_runs()) forget_settings(options.data);
   running.stop();
   if (auto failure = running.failure()) return *failure;
   return {};
@@ -583,7 +586,7 @@ Status serve(const config::ServeOptions& options) {
   }
   const auto logger = std::move(opened).value();
   telemetry::set_process_logger(logger.get());
-  Status status = serve_until_stopped(options, signals);
+  Status status = serve_until_stopped(with_kept_settings(options), signals);
   if (status.ok()) {
     EZ_LOG(kInfo, "up", "stopped");
   } else {
