@@ -38,16 +38,17 @@ void add_ways_to_the_work(const Value& view, const Value& handover, NextSteps& s
     steps.push_back({(is_behind ? "git switch -d " : "git switch ") + branch, "lets you try what is built"});
   steps.push_back({"ez review " + id, "shows the findings and the changes"});
   steps.push_back({"ez proof " + id, "shows how each requirement was checked"});
-  if (merge == "applied") return;
+  if (merge == "applied" || (merge == "checked_out" && run.string_or("state", "") != "succeeded")) return;
   if (merge == "conflicts")
     return steps.push_back({"git merge " + branch, "leaves the conflicts for you to resolve"});
   if (run.string_or("state", "") != "succeeded")
     return steps.push_back({"git merge " + branch, "takes the part that is merged so far"});
   const auto verdict = verdict::verdict_in(view);
   const bool is_unchecked = verdict && verdict->outcome == verdict::Outcome::kNotChecked;
-  steps.push_back(
-      {"ez apply " + id + (is_unchecked ? " --unchecked" : ""),
-       merge == "clean" ? "checks both together, then merges" : "merges " + branch + " into your branch"});
+  steps.push_back({"ez apply " + id + (is_unchecked ? " --unchecked" : ""),
+                   merge == "clean"         ? "checks both together, then merges"
+                   : merge == "checked_out" ? "merges the work, once you are on your own branch"
+                                            : "merges " + branch + " into your branch"});
 }
 
 void add_ways_to_go_on(const Value& run, NextSteps& steps) {

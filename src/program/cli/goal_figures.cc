@@ -64,7 +64,7 @@ std::string interruption_text(const Value& run) {
 
 std::string earlier_cost_text(const Value& view) {
   const std::int64_t cost = view.int_or("earlier_cost_microusd", 0);
-  return cost == 0 ? "" : ", after " + money_text(cost) + " in earlier runs";
+  return cost == 0 ? "" : ", after up to " + money_text(cost) + " in earlier runs";
 }
 
 std::string to_go_text(const Value& estimate, const Value::List& waiting_for) {

@@ -19,6 +19,15 @@ constexpr std::int64_t kForecastEveryMs = 30'000;
 constexpr std::int64_t kGoalPausePerTaskMs = 10;
 constexpr std::size_t kToldRequirementWidth = 140;
 
+// The task's own line tells of that.
+bool is_missing_sign_in(Api& api, const std::string& run, const Value& outage) {
+  if (outage.string_or("cause", "") != "key") return false;
+  const auto tasks = api.get(run_target(run, "/tasks?state=backoff&limit=500"));
+  return tasks.ok() && std::ranges::any_of(list_at(*tasks, "items"), [](const Value& task) {
+           return member_at(task, "error").string_or("code", "") == "SIGN_IN_MISSING";
+         });
+}
+
 }  // namespace
 
 RunNews::RunNews(FollowState& state, Dangers told)
@@ -89,7 +98,7 @@ void RunNews::look_for_outages() {
   for (const Value& outage : list_at(*view, "waiting_for")) {
     const std::string start = outage.bool_or("after_deadline", false) ? "warning: " : "";
     const std::string key = start + std::string(outage.string_or("cause", ""));
-    if (!told_outages_.contains(key))
+    if (!told_outages_.contains(key) && !is_missing_sign_in(state_.api, state_.run, outage))
       state_.tell(start + state_.run + ": " + printable(outage.string_or("text", "")));
     open.insert(key);
   }
