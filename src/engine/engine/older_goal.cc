@@ -2,6 +2,7 @@
 
 #include "base/json.h"
 #include "base/value_members.h"
+#include "core/command.pb.h"
 #include "orchestration/goal/course.h"
 
 namespace ez::engine {

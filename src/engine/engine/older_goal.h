@@ -1,7 +1,9 @@
 // Going on with a goal in a cluster whose members do not all know semantics 11.
 #pragma once
 
-#include "core/command.pb.h"
+namespace ez::core::pb {
+class StartRun;
+}
 
 namespace ez::engine {
 

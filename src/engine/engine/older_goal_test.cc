@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/json.h"
+#include "core/command.pb.h"
 #include "orchestration/goal/course.h"
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/reopening.h"

@@ -6,6 +6,7 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "core/auction.h"
+#include "core/goal_run.h"
 #include "core/step_back.h"
 #include "core/variables.h"
 #include "core/voters.h"
@@ -167,6 +168,15 @@ Status list_intents(Context& context, Request& request, const DeferredPtr& answe
           if (index == UINT32_MAX) continue;
           const orchestration::Task& definition = run.definition_of(run.tasks[index]);
           if (!definition.needs_agent()) continue;
+          if (const auto* step = core::step_of(run, index);
+              step != nullptr && step->role != core::goals::Role::kWork) {
+            const bool is_sync = step->role == core::goals::Role::kSync;
+            items.emplace_back(Value::Map{
+                {"task", key},
+                {"text", is_sync ? "Merge commits that people have made. Their changes are deliberate."
+                                 : step->title}});
+            continue;
+          }
           const Template& asked = definition.prompt ? *definition.prompt : *definition.run;
           const auto text = engine::UntrustedFlow(run, run.tasks[index], ancestors).render_prompt(asked);
           items.emplace_back(Value::Map{
