@@ -79,8 +79,7 @@ class RetryTest(ModelGoalCase):
         self.start_worker()
         self.retry()
         self.end()
-        self.assertEqual([self.model.turns(name) for name in ("plan", "check-A", "a")], [[0, 1, 2, 2, 3], [0, 1, 1], [0, 1, 1, 2]],
-                         [self.ez("logs", *cut_off) for cut_off in (("r2", "plan-1"), ("r4", "check-A"), ("r5", "a"))])
+        self.assertEqual([self.model.turns(name) for name in ("plan", "check-A", "a")], [[0, 1, 2, 2, 3], [0, 1, 1], [0, 1, 1, 2]])
 
     def test_a_session_goes_on_whether_the_cancel_or_the_end_of_its_call_arrives_first(self):
         turns = range(1, 6)
@@ -206,7 +205,7 @@ class LaptopTest(ModelGoalCase):
         self.assertEqual((self.model.turns("plan"), self.model.turns("a").count(0)), ([0, 1], 1))
 
     def test_a_goal_of_ez_up_goes_on_with_the_models_that_the_server_was_given(self):
-        models = (self.box.data / "models.yaml").rename(self.box.root / "elsewhere.yaml")
+        models = (self.box.data / "models.yaml").rename(self.box.data / "other.yaml")
         server = Server(self.box.data, 2, ["env", f"EZ_TEST_KEY={SECRET}"], ["--models", str(models)]).start()
         self.model.scripts = {"plan": [calls(*ONE_TASK)], "a": IN_TWO_STEPS}
         self.hold("a", 1)
