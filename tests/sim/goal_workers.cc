@@ -231,7 +231,8 @@ void GoalWorld::work(std::size_t index) {
     job.stage = Job::Stage::kReport;
   }
   // A new run waits only a minute for the sessions of the one before.
-  const bool in_time = job.lease.run == run_ || core_.now_ms() < run().created_ms + 60'000;
+  const bool in_time = job.lease.run == run_ ||
+                       (job.lease.run == run().resumed_from && core_.now_ms() < run().created_ms + 60'000);
   if (kind_ == Kind::kDay && in_time && !job.result.artifacts().empty())
     handed_in_[job.lease.task_key] = job.result.artifacts(0).sha256();
   core_.report(job.lease, job.result);
