@@ -93,7 +93,8 @@ TEST_F(BudgetShares, MoreThanTheRunHasIsAFailureAndIsNotCounted) {
 }
 
 TEST_F(BudgetShares, AGoalThatPausesWaitsForMoreMoney) {
-  start("repository: /srv/repo\nbase: main\ngoal: {}\ntasks: [{id: goal, agent: {type: claude}, prompt: x}]\n");
+  start(
+      "repository: /srv/repo\nbase: main\ngoal: {}\ntasks: [{id: goal, agent: {type: claude}, prompt: x}]\n");
   report(assign("plan-1"), 0, "BUDGET_EXCEEDED");
   report(assign("plan-1"), 0, "BUDGET_EXCEEDED");
   EXPECT_TRUE(now().budget_paused);
