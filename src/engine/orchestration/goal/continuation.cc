@@ -19,6 +19,7 @@ Result<Goal> goal_of_plan(const Workflow& workflow, const Value& earlier, const 
   const Value& rules = workflow.goal;
   const Value& given = earlier.is_null() ? rules : earlier;
   Goal goal;
+  goal.products = moment.products;
   goal.planner = agent_name(workflow.tasks[0].agent);
   goal.publishes = !workflow.publish.is_null();
   if (const Value& agents = member_at(rules, "agents"); agents.is_list()) {
@@ -46,6 +47,7 @@ Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Mo
   const Value* whole = moment.long_goal ? earlier.find("goal") : nullptr;
   EZ_ASSIGN(Goal goal, whole != nullptr ? goal_of(*whole) : goal_of_plan(workflow, earlier, moment));
   goal.due = true;
+  goal.products = moment.products;
   goal.samples = moment.long_goal;
   if (const Value* edits = earlier.find("edits")) {
     EZ_TRY(edit_by_hand(goal, *edits, std::string(earlier.string_or("by", "")),

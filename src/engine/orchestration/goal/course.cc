@@ -203,6 +203,12 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
       return end_sync(goal, index, ending, moment);
     case Role::kRecord:
       return end_record(goal, index, ending);
+    case Role::kTests:
+      return;
+    case Role::kDispute:
+      return;
+    case Role::kExplore:
+      return;
   }
 }
 

@@ -12,6 +12,7 @@ struct Moment {
   std::int64_t now_ms = 0;
   bool merging = false;   // changes are on their way to the branch
   bool long_goal = true;  // false in a log before semantics 11
+  bool products = true;   // false in a log before semantics 12
 };
 
 // `earlier`: continuation() or whole_continuation() of the goal that this one goes on with; null: none. It

@@ -183,7 +183,8 @@ std::string_view to_text(Standing standing) {
 }
 
 std::string_view to_text(Role role) {
-  constexpr std::string_view kNames[] = {"plan", "approve", "check", "work", "verify", "record", "sync"};
+  constexpr std::string_view kNames[] = {"plan",   "approve", "check", "work",    "verify",
+                                         "record", "sync",    "tests", "dispute", "explore"};
   return kNames[static_cast<int>(role)];
 }
 

@@ -28,6 +28,7 @@ inline constexpr std::int64_t kMaxRounds = 100;
 inline constexpr std::int64_t kMaxStalledRounds = 3;
 inline constexpr std::int64_t kMaxQuestions = 5;  // about one wish
 inline constexpr std::string_view kRequirementsPath = ".ez/requirements.md";
+inline constexpr std::string_view kDesignPath = "DESIGN.md";
 inline constexpr std::string_view kFindingRemark = "finding";
 inline constexpr std::string_view kSuiteId = "suite";
 
@@ -36,7 +37,18 @@ inline constexpr Index kNone = UINT32_MAX;
 
 // The numbers of these are stored.
 enum class Standing : std::uint8_t { kOpen, kHolds, kBroken, kUncheckable, kWaived, kDropped };
-enum class Role : std::uint8_t { kPlan, kApprove, kCheck, kWork, kVerify, kRecord, kSync };
+enum class Role : std::uint8_t {
+  kPlan,
+  kApprove,
+  kCheck,
+  kWork,
+  kVerify,
+  kRecord,
+  kSync,
+  kTests,
+  kDispute,
+  kExplore
+};
 enum class Outcome : std::uint8_t { kOpen, kDone, kFailed, kDropped };
 enum class WishState : std::uint8_t { kPending, kProposed, kAccepted, kRejected, kFailed };
 // Why no more work is planned.
@@ -60,6 +72,7 @@ struct Requirement {
   Standing state = Standing::kOpen;
   std::string note;          // why it has that state
   std::string check;         // a script
+  std::string test;          // the file of the project's tests that `check` runs; empty: none
   bool accepted = false;     // the check was seen to fail
   bool guard = false;        // it may hold before any work
   bool gradual = false;      // it may come to hold through the tasks before its own
@@ -169,11 +182,21 @@ struct Sync {
   bool due = false;             // a source is known to have new commits
 };
 
+// What all agents of a product agree on. Once it is merged, the file at kDesignPath counts.
+struct Design {
+  std::string stack;       // one line; empty: the goal has no design
+  std::string text;        // Markdown
+  bool accounts = false;   // people sign in
+  Index skeleton = kNone;  // the task for which all other work waits
+};
+
 struct Goal {
   std::vector<std::string> agents;  // that its tasks may have; never empty
   std::string planner;
   bool publishes = false;
   bool samples = false;  // a merge runs a share of the checks; false in a goal from before semantics 11
+  bool products = true;  // it knows designs, test files and disputes; false before semantics 12
+  Design design;
   std::string recorded;  // a digest of the states for which the final record was last begun
   std::vector<Milestone> milestones;
   std::vector<Requirement> requirements;

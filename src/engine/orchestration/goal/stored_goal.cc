@@ -18,6 +18,7 @@ void members(auto& io, Is<Requirement> auto& it) {
   io("state", it.state);
   io("note", it.note);
   io("check", it.check);
+  io("test", it.test);
   io("accepted", it.accepted);
   io("guard", it.guard);
   io("gradual", it.gradual);
@@ -123,11 +124,20 @@ void members(auto& io, Is<Sync> auto& it) {
   io("due", it.due);
 }
 
+void members(auto& io, Is<Design> auto& it) {
+  io("stack", it.stack);
+  io("text", it.text);
+  io("accounts", it.accounts);
+  io("skeleton", it.skeleton);
+}
+
 void members(auto& io, Is<Goal> auto& it) {
   io("agents", it.agents);
   io("planner", it.planner);
   io("publishes", it.publishes);
   io("samples", it.samples);
+  io("products", it.products);
+  if (it.products) io("design", it.design);
   io("recorded", it.recorded);
   io("milestones", it.milestones);
   io("requirements", it.requirements);
@@ -152,7 +162,7 @@ void members(auto& io, Is<Goal> auto& it) {
 }
 
 constexpr Standing last_of(Standing) { return Standing::kDropped; }
-constexpr Role last_of(Role) { return Role::kSync; }
+constexpr Role last_of(Role) { return Role::kExplore; }
 constexpr Outcome last_of(Outcome) { return Outcome::kDropped; }
 constexpr WishState last_of(WishState) { return WishState::kFailed; }
 constexpr Stop last_of(Stop) { return Stop::kInterrupted; }
@@ -238,7 +248,7 @@ bool has_sound_indexes(const Goal& goal) {
   const auto sound_requirement = [&](const Requirement& requirement) {
     return in(requirement.milestone, goal.milestones) && in(requirement.check_step, goal.steps);
   };
-  return !goal.agents.empty() && in(goal.sync.first, goal.steps) &&
+  return !goal.agents.empty() && in(goal.sync.first, goal.steps) && in(goal.design.skeleton, goal.steps) &&
          std::ranges::all_of(goal.steps, sound_step) &&
          std::ranges::all_of(goal.requirements, sound_requirement) &&
          std::ranges::all_of(goal.wishes, [&](const Wish& wish) { return in(wish.step, goal.steps); });
@@ -250,6 +260,7 @@ Value to_value(const Goal& goal) { return stored(goal); }
 
 Result<Goal> goal_of(const Value& value) {
   Goal goal;
+  goal.products = false;  // what is false is not stored
   if (load(value, goal) && has_sound_indexes(goal)) return goal;
   return Error(Code::SnapshotDamaged, "the record of a goal is damaged, or of a newer version");
 }
