@@ -1,0 +1,91 @@
+#include "orchestration/goal/plan_steps.h"
+
+#include <algorithm>
+
+#include "orchestration/file/scenarios.h"
+
+namespace ez::orchestration::goals {
+
+void add_check_step(Goal& goal, Index index, std::string_view implementer, const std::string& head) {
+  Requirement& requirement = goal.requirements[index];
+  Step step;
+  step.role = Role::kCheck;
+  step.id = "check-";
+  for (const char c : requirement.id)
+    step.id += c == '.' ? '-' : c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  step.title = (requirement.check.empty() ? "Write the check of " : "Try the check of ") + requirement.id;
+  if (requirement.check.empty()) step.agent = other_agent(goal, implementer);
+  // Tasks are made from the step, which does not change when the requirement does.
+  if (!scenarios_of_check(requirement.check).empty()) step.run = requirement.check;
+  step.requirements = {index};
+  step.milestone = requirement.milestone;
+  step.commit = requirement.guard ? head : requirement.base;
+  requirement.check_step = goal.add_step(std::move(step));
+}
+
+// A task that may have begun with the earlier check is replaced; one that waits for its check waits on.
+void renew_check(Goal& goal, Index index, const std::string& head) {
+  Requirement& requirement = goal.requirements[index];
+  const Index earlier = requirement.check_step;
+  const bool was_accepted = std::exchange(requirement.accepted, false);
+  requirement.state = Standing::kOpen;
+  requirement.set_aside = requirement.awaits_verdict = false;
+  requirement.awaits_repair = requirement.passed_alone = false;
+  requirement.note.clear();
+  requirement.probe = requirement.verdict = {};
+  if (earlier != kNone) drop_step(goal, earlier, "the check is written anew");
+  const std::vector<Index> owners = open_owners(goal, index);
+  add_check_step(goal, index, owners.empty() ? "" : std::string(goal.steps[owners[0]].agent), head);
+  for (const Index owner : owners) {
+    if (was_accepted) {
+      add_work(goal, goal.steps[owner], owner, head);
+    } else {
+      std::ranges::replace(goal.steps[owner].checks, earlier, goal.requirements[index].check_step);
+    }
+  }
+}
+
+bool lost_its_check(const Goal& goal, const Requirement& requirement) {
+  return !requirement.accepted && requirement.check_step != kNone &&
+         goal.steps[requirement.check_step].outcome != Outcome::kOpen;
+}
+
+Index add_work(Goal& goal, Step step, Index replaced, const std::string& head) {
+  step.outcome = Outcome::kOpen;
+  step.note.clear();
+  step.replaced_by.clear();
+  step.checks.clear();
+  for (const Index index : step.requirements) {
+    if (goal.requirements[index].check_step == kNone) add_check_step(goal, index, step.agent, head);
+    Requirement& requirement = goal.requirements[index];
+    requirement.set_aside = false;
+    if (requirement.state == Standing::kUncheckable) requirement.state = Standing::kOpen;
+    step.checks.push_back(requirement.check_step);
+  }
+  const Index added = goal.add_step(std::move(step));
+  if (replaced != kNone && goal.steps[replaced].outcome != Outcome::kDone) {
+    drop_step(goal, replaced, "replaced by " + goal.steps[added].id);
+    goal.steps[replaced].replaced_by.push_back(added);
+  }
+  return added;
+}
+
+std::vector<Index> open_owners(const Goal& goal, Index requirement) {
+  std::vector<Index> owners;
+  for (Index i = 0; i < goal.steps.size(); ++i) {
+    const Step& step = goal.steps[i];
+    if (step.role == Role::kWork && step.outcome == Outcome::kOpen &&
+        std::ranges::count(step.requirements, requirement) != 0)
+      owners.push_back(i);
+  }
+  return owners;
+}
+
+void drop_step(Goal& goal, Index index, const std::string& why) {
+  Step& step = goal.steps[index];
+  if (step.outcome == Outcome::kDone || step.outcome == Outcome::kDropped) return;
+  step.outcome = Outcome::kDropped;
+  if (step.note.empty()) step.note = why;
+}
+
+}  // namespace ez::orchestration::goals
