@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/json_schema.h"
 #include "base/name_list.h"
+#include "orchestration/goal/design.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
 

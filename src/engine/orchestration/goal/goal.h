@@ -114,6 +114,8 @@ struct Step {
   std::vector<Index> replaced_by;
   std::vector<Index> requirements;
   std::vector<Index> checks;  // of work: the step that has the check of each of its requirements
+  std::string design;         // what it adds to the file at kDesignPath
+  bool skeleton = false;
   bool review = false;
   bool repairs = false;  // of work: it repairs what the merge of its dependency broke
   bool alone = false;    // of a verification: no checks share a product
@@ -184,10 +186,13 @@ struct Sync {
 
 // What all agents of a product agree on. Once it is merged, the file at kDesignPath counts.
 struct Design {
-  std::string stack;       // one line; empty: the goal has no design
-  std::string text;        // Markdown
-  bool accounts = false;   // people sign in
-  Index skeleton = kNone;  // the task for which all other work waits
+  std::string stack;        // one line; empty: the goal has no design
+  std::string text;         // Markdown, as it was last given
+  std::string unassigned;   // text for the file that no step has taken yet (design.h)
+  std::string environment;  // the first text of .ez/environment.yaml
+  bool is_server = false;   // that text has `product`
+  bool accounts = false;    // people sign in
+  Index skeleton = kNone;   // the task for which all other work waits
 };
 
 struct Goal {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "orchestration/file/scenarios.h"
+#include "orchestration/goal/design.h"
 
 namespace ez::orchestration::goals {
 

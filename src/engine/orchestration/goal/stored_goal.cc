@@ -60,6 +60,8 @@ void members(auto& io, Is<Step> auto& it) {
   io("replaced_by", it.replaced_by);
   io("requirements", it.requirements);
   io("checks", it.checks);
+  io("design", it.design);
+  io("skeleton", it.skeleton);
   io("review", it.review);
   io("repairs", it.repairs);
   io("alone", it.alone);
@@ -127,6 +129,9 @@ void members(auto& io, Is<Sync> auto& it) {
 void members(auto& io, Is<Design> auto& it) {
   io("stack", it.stack);
   io("text", it.text);
+  io("unassigned", it.unassigned);
+  io("environment", it.environment);
+  io("is_server", it.is_server);
   io("accounts", it.accounts);
   io("skeleton", it.skeleton);
 }

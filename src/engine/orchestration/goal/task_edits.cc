@@ -5,6 +5,7 @@
 #include "base/name_list.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/bookkeeping.h"
+#include "orchestration/goal/design.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
 #include "orchestration/publishing.h"
