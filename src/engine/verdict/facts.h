@@ -43,6 +43,7 @@ struct GoalFacts {
   std::int64_t holding = 0;
   bool met = false;
   std::vector<CheckFacts> checks = {};  // the project's tests
+  std::string unexplored = "";          // why the product lacks its exploration
 };
 
 struct RunFacts {

@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "base/value.h"
+#include "orchestration/goal/explored.h"
 
 namespace ez::orchestration::goals {
 
@@ -209,6 +210,7 @@ struct Goal {
   std::vector<Wish> wishes;
   std::vector<Change> changes;
   Sync sync;
+  Explored explored;
   std::vector<EarlierRun> earlier_runs;  // the newest last
   std::int64_t earlier_microusd = 0;     // what all earlier runs have cost
   std::vector<Reason> reasons;           // for the next round

@@ -116,6 +116,46 @@ void members(auto& io, Is<Source> auto& it) {
   io("problem", it.problem);
 }
 
+void members(auto& io, Is<Exploration> auto& it) {
+  io("task", it.task);
+  io("milestones", it.milestones);
+  io("work", it.work);
+  io("result", it.result);
+  io("note", it.note);
+  io("journeys", it.journeys);
+}
+
+void members(auto& io, Is<FailedJourney> auto& it) {
+  io("requirement", it.requirement);
+  io("task", it.task);
+  io("name", it.name);
+  io("quote", it.quote);
+  io("expected", it.expected);
+  io("observed", it.observed);
+  io("helpers", it.helpers);
+  io("script", it.script);
+  io("place", it.place);
+  io("state", it.state);
+  io("fixes", it.fixes);
+}
+
+void members(auto& io, Is<Gap> auto& it) {
+  io("id", it.id);
+  io("task", it.task);
+  io("quote", it.quote);
+  io("missing", it.missing);
+  io("answer", it.answer);
+  io("requirement", it.requirement);
+}
+
+void members(auto& io, Is<Explored> auto& it) {
+  io("rounds", it.rounds);
+  io("failures", it.failures);
+  io("gaps", it.gaps);
+  io("unwanted", it.unwanted);
+  io("final_rounds", it.final_rounds);
+}
+
 void members(auto& io, Is<Sync> auto& it) {
   io("sources", it.sources);
   io("first", it.first);
@@ -150,6 +190,7 @@ void members(auto& io, Is<Goal> auto& it) {
   io("wishes", it.wishes);
   io("changes", it.changes);
   io("sync", it.sync);
+  if (it.products) io("explored", it.explored);
   io("earlier_runs", it.earlier_runs);
   io("earlier_microusd", it.earlier_microusd);
   io("reasons", it.reasons);
