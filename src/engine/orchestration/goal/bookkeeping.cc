@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "orchestration/goal/design.h"
+
 namespace ez::orchestration::goals {
 namespace {
 
@@ -40,7 +42,7 @@ bool has_open(const Goal& goal, Role role) {
 
 void record_requirements(Goal& goal) {
   if (!goal.requirements.empty() && !has_open(goal, Role::kRecord))
-    add_own_step(goal, Role::kRecord, "Record the requirements");
+    assign_design(goal, add_own_step(goal, Role::kRecord, "Record the requirements"));
 }
 
 bool has_final_record(const Goal& goal) {

@@ -10,29 +10,10 @@
 namespace ez::orchestration::goals {
 namespace {
 
-constexpr std::size_t kMaxDescriptionInPlan = 40 * 1024;
-constexpr std::size_t kMaxDescriptionInTask = 16 * 1024;
+constexpr std::size_t kMaxDescriptionInBrief = 48 * 1024;
+constexpr std::size_t kMaxPromptInBrief = 16 * 1024;
 constexpr std::size_t kMaxListInBrief = 14 * 1024;
 constexpr std::size_t kMaxLineInBrief = 300;
-
-void add_section(std::string& out, std::string_view title, std::string text, std::size_t max_bytes) {
-  std::ranges::replace(text, '\r', ' ');
-  if (!text.empty())
-    out.append("\n\n## ").append(title).append("\n\n") += shortened_in_frames(text, max_bytes);
-}
-
-void add_description(std::string& out, const std::string& description, std::size_t max_bytes) {
-  add_section(out, "The goal", description, max_bytes);
-  if (description.size() > max_bytes) out += "\n\n`cat /ez/goal.md` shows the whole text.";
-  if (holds_untrusted(description)) {
-    out += "\n\n" + prompts::text("goal/untrusted");
-  }
-}
-
-std::string in_full(const Requirement& requirement) {
-  return requirement.id + ": " + requirement.text + "\n" +
-         (requirement.how.empty() ? "" : "How to tell: " + requirement.how + "\n");
-}
 
 std::string requirement_lines(const Goal& goal) {
   std::string unmet, met;
@@ -73,9 +54,9 @@ std::string planner_brief(const Goal& goal, Index index, const std::string& desc
     out += "\n" +
            prompts::text("goal/planner-questions", {{"count", std::to_string(goal.steps[index].questions)}});
   }
-  add_description(out, description, kMaxDescriptionInPlan);
+  add_description(out, description);
   if (const Wish* wish = goal.wish_of(index)) {
-    add_section(out, "What the person now asks for", wish->text, kMaxDescriptionInTask);
+    add_section(out, "What the person now asks for", wish->text, kMaxDescriptionInBrief);
     add_section(out, "Your last try", wish->note, kMaxListInBrief / 2);
   }
   std::string reasons, milestones;
@@ -102,13 +83,13 @@ std::string check_writer_brief(const Goal& goal, Index index, const std::string&
                                                         {"check_file", kCheckFile},
                                                         {"at_start", at_start},
                                                         {"reason_file", kUncheckableFile}});
-  add_section(out, "The requirement", in_full(requirement), kMaxDescriptionInPlan);
-  add_section(out, "What was wrong with an earlier check", step.prompt, kMaxDescriptionInTask);
+  add_section(out, "The requirement", requirement_in_full(requirement), kMaxDescriptionInBrief);
+  add_section(out, "What was wrong with an earlier check", step.prompt, kMaxPromptInBrief);
   const auto owner = std::ranges::find_if(goal.steps, [&](const Step& other) {
     return other.outcome == Outcome::kOpen && std::ranges::count(other.checks, index) != 0;
   });
   if (owner != goal.steps.end())
-    add_section(out, "What the other agent is asked", owner->prompt, kMaxDescriptionInTask);
+    add_section(out, "What the other agent is asked", owner->prompt, kMaxPromptInBrief);
   return out + shared_brief(Role::kCheck, description);
 }
 
@@ -117,19 +98,38 @@ std::string worker_brief(const Goal& goal, const Step& step, const std::string& 
   if (step.repairs) {
     out += " " + prompts::text("goal/repair", {{"commit", step.commit}});
     for (const Index merged : step.dependencies)
-      add_section(out, "What that change was made for", goal.steps[merged].prompt, kMaxDescriptionInTask);
+      add_section(out, "What that change was made for", goal.steps[merged].prompt, kMaxPromptInBrief);
   }
   std::string owned;
-  for (const Index index : step.requirements) owned += in_full(goal.requirements[index]);
-  add_section(out, "Requirements that hold after this task", owned, kMaxDescriptionInPlan / 2);
+  for (const Index index : step.requirements) owned += requirement_in_full(goal.requirements[index]);
+  add_section(out, "Requirements that hold after this task", owned, kMaxDescriptionInBrief / 2);
   return out + shared_brief(Role::kWork, description);
 }
 
 }  // namespace
 
+void add_section(std::string& out, std::string_view title, std::string text, std::size_t max_bytes) {
+  std::ranges::replace(text, '\r', ' ');
+  if (!text.empty())
+    out.append("\n\n## ").append(title).append("\n\n") += shortened_in_frames(text, max_bytes);
+}
+
+void add_description(std::string& out, const std::string& description) {
+  add_section(out, "The goal", description, kMaxDescriptionInBrief);
+  if (description.size() > kMaxDescriptionInBrief) out += "\n\n`cat /ez/goal.md` shows the whole text.";
+  if (holds_untrusted(description)) {
+    out += "\n\n" + prompts::text("goal/untrusted");
+  }
+}
+
+std::string requirement_in_full(const Requirement& requirement) {
+  return requirement.id + ": " + requirement.text + "\n" +
+         (requirement.how.empty() ? "" : "How to tell: " + requirement.how + "\n");
+}
+
 std::string shared_brief(Role role, const std::string& description) {
   std::string out;
-  add_description(out, description, kMaxDescriptionInTask);
+  add_description(out, description);
   if (role == Role::kCheck) return out + "\n\n## Writing checks\n\n" + prompts::text("goal/check-rules");
   return out + "\n\n" +
          prompts::text("goal/worker",

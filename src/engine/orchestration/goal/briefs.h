@@ -15,4 +15,9 @@ inline constexpr std::string_view kFindingsFile = "findings.txt";              /
 // The part of it that all check writers, or all implementers, of a goal have in common.
 [[nodiscard]] std::string shared_brief(Role role, const std::string& description);
 
+// Parts of a brief. A section without text is left out.
+void add_section(std::string& out, std::string_view title, std::string text, std::size_t max_bytes);
+void add_description(std::string& out, const std::string& description);
+[[nodiscard]] std::string requirement_in_full(const Requirement& requirement);
+
 }  // namespace ez::orchestration::goals

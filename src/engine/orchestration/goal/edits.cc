@@ -23,6 +23,7 @@ struct EditKind {
 };
 
 constexpr EditKind kEditKinds[] = {
+    {"set_design", Authority::kPlanner, set_design},
     {"add_milestone", Authority::kPlanner, add_milestone},
     {"add_requirement", Authority::kPlanner, add_requirement},
     {"add_task", Authority::kPlanner, add_task},
@@ -144,6 +145,7 @@ void add_suite(Goal& goal, const std::string& script, const std::string& head) {
 
 Value::List requirement_edits(const Goal& goal) {
   Value::List edits;
+  if (!goal.design.stack.empty()) edits.push_back(design_edit(goal));
   for (Index i = 0; i < goal.milestones.size(); ++i) {
     // One that is planned and has no requirement left would look like one that is still to be planned.
     const auto stays = [i](const Requirement& one) {

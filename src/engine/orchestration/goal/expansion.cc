@@ -9,6 +9,7 @@
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/check_sequence.h"
+#include "orchestration/goal/design.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -131,7 +132,7 @@ class Expansion {
     }
     CheckRules rules = check_rules_of(model_.checks);
     rules.scenarios = scenarios_of(goal_, step.checks);
-    const std::string scripts = check_sequence(checks);
+    const std::string scripts = std::string(step.skeleton ? kSkeletonCheck : "") + check_sequence(checks);
     const auto verify =
         Template::parse(rules.scenarios.empty() ? scripts : with_replay(scripts, rules.scenarios));
     task.verify = verify.ok() ? *verify : literal("false");

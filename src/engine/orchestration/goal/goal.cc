@@ -102,6 +102,10 @@ std::vector<Index> needs_of(const Goal& goal, const Step& step) {
     if (needed.outcome != Outcome::kDropped) needs.push_back(index);
     open.insert(open.end(), needed.replaced_by.rbegin(), needed.replaced_by.rend());
   }
+  const Index skeleton = goal.design.skeleton;
+  if (skeleton != kNone && goal.steps[skeleton].outcome != Outcome::kDropped && !seen.contains(skeleton) &&
+      !step.skeleton && (step.role == Role::kWork || step.role == Role::kTests))
+    needs.push_back(skeleton);
   return needs;
 }
 

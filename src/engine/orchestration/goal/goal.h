@@ -243,7 +243,7 @@ struct Goal {
 [[nodiscard]] Index first_sketch(const Goal& goal);
 // There is a requirement, none is unmet, and no wish or milestone is left unplanned.
 [[nodiscard]] bool is_met(const Goal& goal);
-// What the step waits for: its checks, and its dependencies or what has replaced them.
+// What the step waits for: its checks, the skeleton, and its dependencies or what has replaced them.
 [[nodiscard]] std::vector<Index> needs_of(const Goal& goal, const Step& step);
 // Another agent than the one that does the work, where the goal has one.
 [[nodiscard]] std::string other_agent(const Goal& goal, std::string_view implementer);

@@ -68,6 +68,7 @@ Index add_work(Goal& goal, Step step, Index replaced, const std::string& head) {
     drop_step(goal, replaced, "replaced by " + goal.steps[added].id);
     goal.steps[replaced].replaced_by.push_back(added);
   }
+  assign_design(goal, added);
   return added;
 }
 

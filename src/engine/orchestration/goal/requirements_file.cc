@@ -39,6 +39,11 @@ std::string milestone_line(const Milestone& milestone) {
   return "- Milestone: " + milestone.id + ", " + on_one_line(milestone.title) + "\n";
 }
 
+std::string design_lines(const Design& design) {
+  if (design.stack.empty()) return "";
+  return "- Stack: " + design.stack + "\n- Accounts: " + (design.accounts ? "yes" : "no") + "\n\n";
+}
+
 std::string state_words(Standing standing) {
   std::string state(to_text(standing));
   std::ranges::replace(state, '_', ' ');
@@ -188,6 +193,13 @@ class RequirementsReader {
       section_.after_gap = true;
     } else if (const auto milestone = field_value(line.body, "milestone")) {
       return read_milestone(line.number, *milestone);
+    } else if (const auto stack = field_value(line.body, "stack"); stack && section_.line == 0) {
+      return take(line.number, Value::Map{{"edit", "set_design"}, {"stack", *stack}});
+    } else if (const auto accounts = field_value(line.body, "accounts");
+               accounts && section_.line == 0 && !goal_.design.stack.empty()) {
+      goal_.design.accounts = lower(*accounts) == "yes";
+      if (!goal_.design.accounts && lower(*accounts) != "no")
+        return wrong(line.number, "Accounts is yes or no");
     } else if (const auto state = field_value(line.body, "state")) {
       return read_state(line.number, *state);
     } else if (const auto why = field_value(line.body, "why")) {
@@ -321,7 +333,8 @@ std::string requirements_text(const Goal& goal, std::string_view description) {
   const std::string origin =
       goal.earlier_runs.empty() ? "" : "\nContinued from run " + goal.earlier_runs.back().id + ".";
   std::string out = "# Requirements\n\n" + std::string(kAboutFile) + origin + "\n\n" +
-                    quotation(description) + milestones + (milestones.empty() ? "" : "\n") + sections;
+                    quotation(description) + design_lines(goal.design) + milestones +
+                    (milestones.empty() ? "" : "\n") + sections;
   out.pop_back();
   return out;
 }

@@ -39,7 +39,8 @@ Result<Step> read_task(const PlanEdit& edit) {
     EZ_ASSIGN(const Index index, edit.task_named(name.as_string()));
     step.dependencies.push_back(index);
   }
-  if (step.requirements.empty() && step.verify.empty())
+  EZ_TRY(read_skeleton(edit, step));
+  if (step.requirements.empty() && step.verify.empty() && !step.skeleton)
     return refused_edit("task " + edit.id +
                         " needs `requirements` or `verify`: nothing would check its work");
   return step;
@@ -112,7 +113,7 @@ Result<std::string> retry_task(const PlanEdit& edit) {
     if (!edit.text("hint").empty()) copy.prompt += "\n\n" + edit.text("hint");
   }
   std::erase_if(copy.requirements, [&](Index one) { return !is_in_force(edit.goal.requirements[one]); });
-  if (copy.requirements.empty() && copy.verify.empty())
+  if (copy.requirements.empty() && copy.verify.empty() && !copy.skeleton)
     return refused_edit("the requirements of task " + edit.id + " are waived or dropped; drop it");
   EZ_TRY(can_have_checks(edit.goal, copy));
   return "~ task " + edit.id + " is tried again as " +
@@ -122,6 +123,8 @@ Result<std::string> retry_task(const PlanEdit& edit) {
 Result<std::string> drop_task(const PlanEdit& edit) {
   EZ_ASSIGN(const Index index, edit.task_named(edit.id));
   if (edit.goal.steps[index].outcome == Outcome::kDone) return "= task " + edit.id + " is done and stays";
+  if (index == edit.goal.design.skeleton && edit.editor.authority == Authority::kPlanner)
+    return refused_edit("only a person drops the skeleton; retry or replace it");
   drop_step(edit.goal, index, edit.text("reason"));
   return "- task " + edit.id + ": " + excerpt(edit.text("reason"));
 }
