@@ -32,7 +32,7 @@ Ecosystem tools_of_any_language() {
   out.runs_no_tests = R"(\s--?(?:list|bench|fuzz)\b|test[^;&\n]*\|\| *(?:true|:))";
   out.build_failures = R"(\bSyntaxError\b|[Ss]yntax error|\w:\d+(?::\d+)?: (?:fatal )?error: )";
   out.assertion_types = "Assert";
-  out.programs = "mailpit just";
+  out.programs = "mailpit localstripe just";
   out.proxies = "mise snap";
   return out;
 }

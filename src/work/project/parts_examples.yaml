@@ -239,3 +239,10 @@ static files of Django:
     shop/tests.py: "    def test_a"
   expect: |
     python test: python3 manage.py collectstatic --no-input && python3 manage.py test
+browser tests on the system's Chromium:
+  files:
+    package.json: '{"scripts": {"test": "playwright test"}}'
+    playwright.config.js: "module.exports = {use: {launchOptions: {executablePath: process.env.CHROMIUM_PATH}}}"
+  ci: [npm ci, npx playwright install chromium, pipx run localstripe==1.15.10 &, npm test]
+  expect: |
+    javascript test: npm test

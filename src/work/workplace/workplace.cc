@@ -24,6 +24,16 @@ namespace {
 
 using std::chrono::milliseconds;
 
+// For the project's own browser tests. At the front, so that the project's value holds.
+void name_chromium(SandboxSpec& spec) {
+  for (const char* name : {"chromium-headless-shell", "chromium", "chromium-browser"}) {
+    std::string path = find_program_in(spec.image, name, kSystemPath);
+    if (path.empty()) continue;
+    spec.environment.emplace(spec.environment.begin(), "CHROMIUM_PATH", std::move(path));
+    return;
+  }
+}
+
 }  // namespace
 
 PlaceOptions options_for(const EnvironmentResponse& environment) {
@@ -170,6 +180,7 @@ SandboxSpec Workplace::sandbox_spec() const {
                                                    {"EZ_DEPENDENCIES", "/ez/dependencies"},
                                                    {"EZ_FILES", "/ez/files"}});
   workspace_.show_in(spec);
+  name_chromium(spec);
   show_inputs(job_, {workspace_, ez_dir()}, spec);
   spec.mounts.insert(spec.mounts.end(), options_.mounts.begin(), options_.mounts.end());
   show_repository_path(workspace_, sandbox.read_only(), spec);

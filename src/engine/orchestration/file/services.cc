@@ -14,7 +14,8 @@ constexpr ServiceKind kServiceKinds[] = {
     {"postgres", 5432, "postgres", "PG[A-Z]*|POSTGRES[A-Z]*|DB|DATABASES?|DATASOURCE|SQL"},
     {"mysql", 3306, "root", "MYSQL|MARIADB|DB|DATABASES?|DATASOURCE|SQL"},
     {"redis", 6379, "", "REDIS|VALKEY"},
-    {"mail", 1025, "", "(SMTP|E?MAIL|MAILER)_(HOST|SERVER|URL|DSN)"}};
+    {"mail", 1025, "", "(SMTP|E?MAIL|MAILER)_(HOST|SERVER|URL|DSN)"},
+    {"stripe", 8420, "", "STRIPE"}};
 
 void check_service_fields(const Service& service, ez::Fields& fields) {
   constexpr std::string_view kWord = "can have only letters, digits, `_`, `-` and `.`";
@@ -22,7 +23,7 @@ void check_service_fields(const Service& service, ez::Fields& fields) {
   if (!std::ranges::all_of(service.databases, is_service_word)) fields.fail("databases", kWord);
   if (!std::ranges::all_of(service.hosts, is_service_word)) fields.fail("hosts", kWord);
   if (!service.kind.empty() && service_kind(service.kind) == nullptr)
-    fields.fail("kind", "must be postgres, mysql, redis or mail");
+    fields.fail("kind", "must be postgres, mysql, redis, mail or stripe");
   const ServiceKind* kind = kind_of_service(service);
   if (kind != nullptr && kind->administrator.empty() && !service.databases.empty())
     fields.fail("databases", "is only for postgres and mysql");
@@ -53,7 +54,7 @@ Result<Service> parse_one_service(const std::string& name, const Value& value) {
   if (out.run.empty() && kind_of_service(out) == nullptr) {
     return Error(
         Code::RequestInvalid,
-        where + " needs a `run` or a `kind`: only postgres, mysql, redis and mail are known by name",
+        where + " needs a `run` or a `kind`: only postgres, mysql, redis, mail and stripe are known by name",
         "Write `kind: postgres`, or `run: ./server --port 9200` and `ready: curl -f localhost:9200`.");
   }
   return out;

@@ -264,7 +264,7 @@ void BunLines::read(std::string_view line) {
 void add_runners(Ecosystem& out) {
   out.hook = {.variable = "NODE_OPTIONS",
               .value = "--require=/ez/hooks/node.cjs",
-              .wanted_by = R"(jest|vitest|mocha|react-scripts|\s--test\b)",
+              .wanted_by = R"(jest|vitest|mocha|playwright|react-scripts|\s--test\b)",
               .prevented_by = "NODE_OPTIONS|node-options|-permission"};
   out.result_lines = {make_lines<TapLines>, make_lines<NodeSpecLines>, make_lines<BunLines>};
   out.shared_state =

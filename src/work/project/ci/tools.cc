@@ -1,4 +1,6 @@
 #include "project/ci/tools.h"
+#include <algorithm>
+#include <array>
 #include <map>
 #include <mutex>
 #include <set>
@@ -115,6 +117,15 @@ KnownTool identify_tool(ToolLine& line) {
     }
   }
   return {ToolRole::kUnknown, any_ecosystem()};
+}
+
+bool uses_system_browser(const KnownTool& tool, const ToolLine& line, const languages::FileTree& top,
+                         const std::string& folder) {
+  if (tool.role != ToolRole::kNeedsBrowser) return false;
+  const std::string stem = folder + line.tool.substr(0, line.tool.find(' ')) + ".config.";
+  return std::ranges::any_of(std::array{"js", "ts", "mjs", "cjs", "mts"}, [&](const char* ending) {
+    return top.says(stem + ending, R"(\bCHROMIUM_PATH\b)");
+  });
 }
 
 std::string tool_identity(const languages::FileTree& top, const std::string& folder,

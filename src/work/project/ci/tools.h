@@ -23,6 +23,9 @@ struct KnownTool {
 [[nodiscard]] ToolLine split_tool_line(std::string line);
 // Also applies the ecosystem's changes to a check.
 [[nodiscard]] KnownTool identify_tool(ToolLine& line);
+// Browser tests whose settings take the Chromium that a sandbox names, and so can run there.
+[[nodiscard]] bool uses_system_browser(const KnownTool& tool, const ToolLine& line,
+                                       const languages::FileTree& top, const std::string& folder);
 [[nodiscard]] bool has_unknown_value(std::string_view text);
 // Equal for commands that check the same: the tool with its files and filters, without other options.
 [[nodiscard]] std::string tool_identity(const languages::FileTree& top, const std::string& folder,

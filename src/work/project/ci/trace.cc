@@ -266,7 +266,7 @@ void CommandTracer::read_line(const std::string& text, const std::string& input,
   }
   if (!expansion) {
     const KnownTool tool = identify_tool(line);
-    call.role = tool.role;
+    call.role = uses_system_browser(tool, line, tree_, inner.folder) ? ToolRole::kTest : tool.role;
     call.ecosystem = tool.ecosystem;
     if (call.role == ToolRole::kUnknown) expansion = script_file(line, inner);
   }

@@ -168,6 +168,8 @@ Result<Equipment> equip_agent(Workplace& place) {
   out.is_prepared = place.workspace().ground() != nullptr;
   if (!is_recorded) out.layout = layout_in(place.workspace());
   if (place.agent_network() != nullptr) out.hosts = place.agent_network()->hosts();
+  if (!is_recorded && place.plan() != nullptr && place.absent_services().empty())
+    out.services = usage_of_services(place.plan()->wish.services);
   out.checks = checks_for_agent(place);
   bool has_product = involves_product(place, out.checks);
   if (const Status offered = has_product ? place.offer_product() : Status(); !offered.ok()) {

@@ -141,6 +141,7 @@ std::string workspace_text(const protocol::WorkItem& item, const Equipment& equi
                                 : prompts::text("task/network-list", {{"hosts", hosts}}));
   if (!equipment.hosts.empty()) out += " " + prompts::text("task/packages");
   if (!equipment.layout.empty()) out += "\n\n" + equipment.layout;
+  if (!equipment.services.empty()) out += "\n\n" + equipment.services;
   if (equipment.has_browser) out += "\n\n" + prompts::text("task/browser");
   return out;
 }

@@ -31,6 +31,7 @@ struct Equipment {
   bool is_prepared = false;        // the workspace stands on a prepared environment
   bool has_browser = false;
   std::vector<std::string> hosts;  // that it reaches, where its checks reach fewer
+  std::string services = "";       // how they are used
 };
 
 // What stands before this in a task's prompt is the same for other tasks, so providers can cache it.

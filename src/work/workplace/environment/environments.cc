@@ -379,13 +379,25 @@ Status Environments::run_scripts(const Search& search, const std::function<Sandb
   const EnvironmentPlan& plan = search.plan;
   LogSpool& log = search.log;
   const Cancellation& cancel = search.cancel;
-  std::optional<SharedNetwork> network;
-  if (!plan.wish.network.empty() || !plan.wish.services.empty()) {
-    environments::EgressRules rules{plan.wish.network, "environment.network", {}};
+  const auto network_to = [&](const std::vector<std::string>& hosts) {
+    environments::EgressRules rules{hosts, "environment.network", {}};
     rules.on_connect = [this, &search](const std::string& host, std::uint16_t port, bool reached) {
       for (auto* record : {&search.hosts, &hosts_}) record->note(host + ":" + std::to_string(port), reached);
     };
-    EZ_ASSIGN(network, SharedNetwork::open({}, std::move(rules), log));
+    return SharedNetwork::open({}, std::move(rules), log);
+  };
+  for (const orchestration::Service& service : plan.wish.services) {
+    const std::string script = install_script_of(service);
+    if (script.empty()) continue;
+    EZ_ASSIGN(const SharedNetwork registry, network_to({"pypi"}));  // which the project's setup may lack
+    SandboxSpec spec = make_spec();
+    spec.directory = "/tmp";  // Python would load modules of the project
+    registry.join(spec);
+    EZ_TRY(run_setup(sandbox_, std::move(spec), script, log, cancel));
+  }
+  std::optional<SharedNetwork> network;
+  if (!plan.wish.network.empty() || !plan.wish.services.empty()) {
+    EZ_ASSIGN(network, network_to(plan.wish.network));
   }
   AbsentServices absent;
   const auto in_place = [&] {

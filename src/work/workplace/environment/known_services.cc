@@ -6,6 +6,7 @@
 #include "base/split.h"
 #include "languages/text.h"
 #include "orchestration/file/services.h"
+#include "prompts/prompts.h"
 
 namespace ez::workplace {
 std::string_view known_services_script();
@@ -91,23 +92,45 @@ std::string other_stores_pattern(const AbsentServices& absent) {
   return "^[^=]*=[\"']?(jdbc:)?(" + stores + ")";
 }
 
-}  // namespace
-
-orchestration::Service with_scripts(orchestration::Service service) {
-  const orchestration::ServiceKind* kind = kind_of_service(service);
-  if (kind == nullptr) return service;
-  const std::string name(kind->name);
+// Calls ACTION_KIND of known_services.sh.
+std::string known_service_call(const orchestration::Service& service, const std::string& action) {
+  const std::string name(kind_of_service(service)->name);
   const std::string sql = name == "postgres" ? postgres_accounts(service)
                           : name == "mysql"  ? mysql_accounts(service)
                                              : "";
-  const std::string port = std::to_string(port_of_service(service));
-  const std::string script = "data=$HOME/" + service.name + " port=" + port +
-                             " socket=" + socket_of(service) +
-                             " password=" + pasteable_word(service.password) + " sql=" + pasteable_word(sql) +
-                             "\n" + std::string(workplace::known_services_script());
-  service.run = script + "run_" + name;
-  if (service.ready.empty()) service.ready = script + "ready_" + name + " > /dev/null 2>&1";
+  return "data=$HOME/" + service.name + " port=" + std::to_string(port_of_service(service)) +
+         " socket=" + socket_of(service) + " password=" + pasteable_word(service.password) +
+         " sql=" + pasteable_word(sql) + "\n" + std::string(workplace::known_services_script()) + action +
+         "_" + name;
+}
+
+bool has_service_kind(const orchestration::Service& service, std::string_view name) {
+  return kind_of_service(service) == orchestration::service_kind(name);
+}
+
+}  // namespace
+
+orchestration::Service with_scripts(orchestration::Service service) {
+  if (kind_of_service(service) == nullptr) return service;
+  if (service.ready.empty()) service.ready = known_service_call(service, "ready") + " > /dev/null 2>&1";
+  service.run = known_service_call(service, "run");
   return service;
+}
+
+std::string install_script_of(const orchestration::Service& service) {
+  if (!has_service_kind(service, "stripe")) return "";
+  return "(" + known_service_call(service, "install") + (service.is_optional ? ") || true" : ")");
+}
+
+std::string usage_of_services(const std::vector<orchestration::Service>& services) {
+  std::vector<std::string> texts;
+  for (const orchestration::Service& service : services) {
+    const std::string port = std::to_string(port_of_service(service));
+    if (has_service_kind(service, "mail")) texts.push_back(prompts::text("services/mail", {{"port", port}}));
+    if (has_service_kind(service, "stripe"))
+      texts.push_back(prompts::text("services/stripe", {{"port", port}}));
+  }
+  return join_texts(texts, "\n\n");
 }
 
 void show_services(const orchestration::Environment& wish, const AbsentServices& absent, SandboxSpec& spec) {

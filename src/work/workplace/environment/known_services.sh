@@ -89,3 +89,18 @@ run_mail() {
 ready_mail() {
   grep -q "$(printf ':%04X 00000000:0000 0A' "$port")" /proc/net/tcp && mailpit readyz --listen 127.0.0.1:8025
 }
+
+install_stripe() {
+  if command -v localstripe > /dev/null || [ -x "$data/bin/localstripe" ]; then return; fi
+  need python3 python3-venv python3
+  python3 -m venv "$data" && "$data/bin/pip" install -q --no-cache-dir --disable-pip-version-check localstripe==1.15.10
+}
+
+run_stripe() {
+  PATH=$PATH:$data/bin
+  exec localstripe --port "$port" --from-scratch
+}
+
+ready_stripe() {
+  grep -q "$(printf ':%04X 0*:0000 0A' "$port")" /proc/net/tcp6
+}

@@ -1,4 +1,4 @@
-// Reports the tests of Jest, Vitest and Mocha to ez without a change to their options or output, and lets these and
+// Reports the tests of Jest, Vitest, Mocha and Playwright to ez without a change to their options or output, and lets these and
 // node:test go on after excused failures. Only the outermost runner is hooked. Any version of Node.js may read this.
 'use strict';
 const fs = require('fs');
@@ -154,6 +154,41 @@ function hookMocha(folder, { only, excused }) {
   };
 }
 
+function playwrightRecord(test) {
+  const [, project, , ...titles] = test.titlePath();
+  let file = test.parent;
+  while (file.parent.parent.parent) file = file.parent;
+  const { errors = [], steps = [] } = test.results[test.results.length - 1] || {};
+  const message = errors.map((error) => String(error.message || error.value).replace(/\x1b\[[\d;]*m/g, '').split('\nCall log:')[0]).join('\n');
+  const failedStep = steps.find((step) => step.error) || {};
+  const kind = failedStep.category === 'hook' ? 'setup' : /\bexpect[.(]|^AssertionError/.test(message) ? 'assertion' : 'error';
+  const outcome = test.outcome() === 'unexpected' ? 'failed' : test.outcome() === 'skipped' || test.expectedStatus !== 'passed' ? 'skipped' : 'passed';
+  return [outcome, path.relative('/workspace', file.location.file), (project ? [project] : []).concat(titles).join(' > '), message, kind];
+}
+
+// Playwright loads this file as one more reporter.
+function hookPlaywright({ excused }) {
+  process.env.PW_TEST_REPORTER = __filename;
+  module.exports = class {
+    constructor() {
+      delete process.env.PW_TEST_REPORTER;
+      this.broken = [];
+    }
+    printsToStdio() { return false; }
+    onBegin(config, suite) { Object.assign(this, { config, suite }); }
+    onError() { this.broken = [['broken']]; }
+    onEnd({ status }) {
+      safely(() => {
+        const tests = this.suite ? this.suite.allTests() : [];
+        const allRan = tests.every((test) => test.outcome() !== 'skipped' || test.expectedStatus === 'skipped');
+        const isExcused = report(this.broken.concat(tests.map(playwrightRecord)), excused);
+        if (isExcused && allRan && status === 'failed' && !this.config.failOnFlakyTests) status = 'passed';
+      });
+      return { status };
+    }
+  };
+}
+
 // By the outermost group or test. Before version 22, a pattern also leaves out the subtests of a test that it matches, so
 // it is given only to files that have none of the names.
 function narrowNodeTest(only) {
@@ -191,5 +226,7 @@ safely(() => {
   if (/\/(jest(-cli)?\/bin\/jest|react-scripts\/scripts\/test)\.js$/.test(program)) hookJest(leaveEnvironment());
   const mocha = /^(.*\/mocha)\/(bin\/_?mocha|lib\/cli\/cli)(\.c?js)?$/.exec(program);
   if (mocha && !process.argv.some((word) => /(^|=)tap$/.test(word))) hookMocha(mocha[1], readAsked());
+  const isPlaywright = /\/(@playwright\/test|playwright)\/cli\.js$/.test(program) && process.argv[2] === 'test';
+  if (isPlaywright && !process.env.PW_TEST_REPORTER && !process.argv.includes('--list')) hookPlaywright(leaveEnvironment());
   if (program.endsWith('/vitest/vitest.mjs') && !process.argv.includes('bench')) hookVitest(path.dirname(program), leaveEnvironment());
 });
