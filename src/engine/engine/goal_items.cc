@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/clock.h"
+#include "base/display_text.h"
 #include "base/json.h"
 #include "base/untrusted.h"
 #include "core/budget.h"
@@ -11,6 +12,7 @@
 #include "core/goal_run.h"
 #include "core/goal_sync.h"
 #include "core/goal_view.h"
+#include "core/task_label.h"
 #include "engine/work_item.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
@@ -143,6 +145,20 @@ Value record_request(const core::Run& run) {
                     {"scripts", std::move(scripts)}};
 }
 
+// For the one commit as which the step lands.
+Value planned_message(const core::Run& run, std::uint32_t index) {
+  constexpr std::size_t kMaxNamedRequirements = 50, kMaxRequirementWidth = 300;
+  const goals::Step& step = run.goal->steps[index];
+  std::string listed = step.requirements.empty() ? "" : "Requirements:";
+  for (std::size_t i = 0; i < std::min(step.requirements.size(), kMaxNamedRequirements); ++i) {
+    const goals::Requirement& one = run.goal->requirements[step.requirements[i]];
+    listed += "\n- " + one.id + ": " + clipped(printable(one.text), kMaxRequirementWidth);
+  }
+  if (step.requirements.size() > kMaxNamedRequirements)
+    listed += "\n- and " + std::to_string(step.requirements.size() - kMaxNamedRequirements) + " more";
+  return Value::Map{{"title", step.title}, {"label", core::task_label(run, index)}, {"requirements", listed}};
+}
+
 void add_sync_merge(protocol::WorkItem& item, const core::Run& run, std::uint32_t index) {
   item.goal.set("of_people", true);
   item.goal.set("forced", core::is_forced_sync(run, index));
@@ -175,6 +191,8 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (step->role == goals::Role::kWork) item.goal = work_request(run, *step, run.tasks[lease.task]);
   if (step->role == goals::Role::kSync) item.goal = Value::Map{{"sources", goals::sync_request(goal)}};
   item.goal.set("role", to_text(step->role));
+  if (goal.products && item.workspace.mode == "write")
+    item.goal.set("message", planned_message(run, lease.task));
   if (step->agent.empty()) return {};
   EZ_ASSIGN(const std::string description,
             flow.render_prompt(*run.workflow->registered->definition->tasks[0].prompt));

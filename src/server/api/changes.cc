@@ -15,6 +15,7 @@
 #include "core/merge_line.h"
 #include "core/take_over.h"
 #include "git/workspace/run_merges.h"
+#include "git/workspace/squash.h"
 
 namespace ez::api {
 namespace {
@@ -124,11 +125,11 @@ Result<CommitRange> range_of_task(const Git& git, const core::Run& run, const co
   if (!detail.head.empty() && attempt == task.attempt) {
     EZ_ASSIGN(const std::string merge, git.commit_of(detail.head));
     EZ_ASSIGN(const std::string before, git.commit_of(detail.head + "^1"));
-    EZ_ASSIGN(const std::string work, git.commit_of(detail.head + "^2"));
     if (merge.empty()) {
       return Error(Code::RepositoryInvalid,
                    "the repository does not have the merge " + detail.head.substr(0, 64));
     }
+    EZ_ASSIGN(const std::string work, agents::landed_work(git, merge));
     // Another merge stands there when the task had changed nothing.
     if (!work.empty() && (detail.commit.empty() || work == detail.commit))
       return CommitRange{before, merge, true};

@@ -100,8 +100,8 @@ std::vector<AttemptFacts> ended_attempts(const core::Run& run, const core::Task&
 
 void add_solution(const core::Run& run, std::uint32_t index, TaskFacts& facts) {
   const core::Task& task = run.tasks[index];
-  // Of work that a person approved on its branch, the merge alone is known.
-  facts.commit = task.get().commit.empty() ? task.get().head : task.get().commit;
+  // Of work that a person approved on its branch, the merge alone is known. A goal squashes its work.
+  facts.commit = task.get().commit.empty() || run.goal ? task.get().head : task.get().commit;
   facts.check_protected = parsed_or_null(task.get().evidence).bool_or("protected", false);
   if (run.costs) {
     core::CostKey first;

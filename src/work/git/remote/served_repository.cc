@@ -12,6 +12,7 @@
 #include "git/workspace/git_locks.h"
 #include "git/workspace/goal_branch.h"
 #include "git/workspace/linked_content.h"
+#include "git/workspace/squash.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -166,10 +167,11 @@ std::vector<std::string> ServedRepository::own_task_branches(const std::string& 
 // From `head` back to `before` there is at most one merge commit for each change of the lease.
 Status ServedRepository::check_chain(const std::string& before, const std::string& head) const {
   const std::string most = "--max-count=" + std::to_string(work_.merge_branches.size());
-  EZ_ASSIGN(const std::string listed,
-            git_.text({"rev-list", "--first-parent", "--parents", most, head, "--"}));
+  EZ_ASSIGN(
+      const std::string listed,
+      git_.text({"log", "--first-parent", "--format=%H " + std::string(kSidesFormat), most, head, "--"}));
   for (const std::string& line : split_lines(listed)) {
-    const std::vector<std::string> ids = split_between(line, ' ');  // the commit, and its parents
+    const std::vector<std::string> ids = split_ended(line, ' ');  // the commit, and its sides
     if (ids.size() != 3) break;
     if (before.empty() || ids[1] == before) return {};
   }
@@ -253,6 +255,8 @@ Result<std::string> ServedRepository::receive_pack(int request_fd,
   if (outcome.exit_code != 0 || outcome.out.find("unpack ok") == std::string::npos)
     return Error(Code::GitFailed, "the server's git does not take the work: " + outcome.err.substr(0, 600));
   if (!read_push_report(outcome.out).ok()) return std::move(outcome.out);
+  if (lands && work_.origin.of_goal)
+    drop_squashed_branches(git_, own_task_branches(branch), updates.front().after, lock);
   if (lands) drop_merged_branches(git_, own_task_branches(branch), updates.front().after, lock);
   EZ_TRY(mirrors_.keep(git_, {updates.front().after}, MirrorScope::kRefs));
   return std::move(outcome.out);

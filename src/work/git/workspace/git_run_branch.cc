@@ -45,7 +45,10 @@ Result<Refs> read_refs(const Git& git, const std::vector<std::string>& names) {
 // Whether the last merge on that branch is one of this run.
 Result<bool> is_own(const Git& git, const RunOrigin& origin, const std::string& commit) {
   GitCall call;
-  call.arguments = {"log", "--first-parent", "--merges", "--max-count=1", "--format=%B", commit};
+  // A goal's work lands without merge commits.
+  call.arguments = {
+      "log",           "--first-parent", origin.of_goal ? "--grep=^Ez-Run-Created: " : "--merges",
+      "--max-count=1", "--format=%B",    commit};
   EZ_ASSIGN(const std::string message, git.text(call));
   return ("\n" + message + "\n").find("\n" + created_trailer(origin)) != std::string::npos;
 }

@@ -14,8 +14,8 @@ Result<SourceTip> earlier_tip(const Git& git, const Value& source, const std::st
   EZ_ASSIGN(SourceTip tip, source_tip(git, name, commit, head));
   if (!tip.is_new) return tip;
   EZ_ASSIGN(const std::string merge,
-            git.text({"log", "--first-parent", "--merges", "--max-count=1", "--format=%B",
-                      "--grep=^Ez-Run: " + earlier.run + "$", commit, "^" + head, "--"}));
+            git.text({"log", "--first-parent", "--all-match", "--grep=^Ez-Run-Created: ", "--max-count=1",
+                      "--format=%B", "--grep=^Ez-Run: " + earlier.run + "$", commit, "^" + head, "--"}));
   tip.is_new = merge.empty() || (merge + "\n").find(created_trailer(earlier)) != std::string::npos;
   return tip;
 }

@@ -4,6 +4,7 @@
 
 #include "base/split.h"
 #include "git/workspace/goal_branch.h"
+#include "git/workspace/squash.h"
 
 namespace ez::agents {
 namespace {
@@ -65,6 +66,7 @@ Result<bool> land(const Git& git, const Landing& landing, const FileLock& lock, 
   auto moved = move_head(git, landing, lock);
   if (moved.ok() && *moved) {
     drop_merged_branches(git, landing.task_branches, landing.head, lock);
+    if (landing.origin.of_goal) drop_squashed_branches(git, landing.task_branches, landing.head, lock);
   } else if (record) {
     [[maybe_unused]] const Status taken_back = record("");
   }

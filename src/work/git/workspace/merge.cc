@@ -5,6 +5,7 @@
 #include "git/workspace/file_lock.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/goal_branch.h"
+#include "git/workspace/squash.h"
 #include "git/workspace/tree_merge.h"
 
 namespace ez::agents {
@@ -111,8 +112,10 @@ Result<std::optional<MergeResult>> WorkspaceManager::try_merge(const Git& git, c
     if (!red.ok() && red.error().code() != Code::VerifyFailed) return red.error();
     return red.ok();
   };
-  EZ_ASSIGN(const bool already,
-            branch.head.empty() ? Result<bool>(false) : git.is_ancestor(request.commit, result.base));
+  EZ_ASSIGN(const bool already, branch.head.empty() ? Result<bool>(false)
+                                : request.of_goal && !request.of_people
+                                    ? has_landed_in(git, request.commit, result.base)
+                                    : git.is_ancestor(request.commit, result.base));
   if (already) {
     // Its verdict died with the worker that merged, or a person merged it unchecked.
     EZ_ASSIGN(const bool green, passes({result.base, result.head, "", false}));

@@ -5,6 +5,7 @@
 
 #include "base/split.h"
 #include "git/workspace/git_diff.h"
+#include "git/workspace/squash.h"
 #include "git/workspace/tree_merge.h"
 
 namespace ez::agents {
@@ -44,13 +45,14 @@ Result<std::map<std::string, MergedTree>> find_landed(const Git& git, const std:
   for (const MergeRequest& change : changes) {
     if (!open.contains(change.commit)) landed[change.commit] = {head, head, "", false};
   }
-  if (landed.empty()) return landed;
+  if (landed.empty() && std::ranges::none_of(changes, &MergeRequest::of_goal)) return landed;
   EZ_ASSIGN(const std::string merges,
-            git.text({"log", "--first-parent", "--format=%H %T %P",
+            git.text({"log", "--first-parent", "--format=%H %T " + std::string(kSidesFormat),
                       "--max-count=" + std::to_string(kMaxSearchedMerges), head, "--"}));
   for (const std::string& line : split_between(merges, '\n')) {
-    const std::vector<std::string> ids = split_between(line, ' ');
-    if (ids.size() == 4 && landed.contains(ids[3])) landed[ids[3]] = {ids[2], ids[0], ids[1], false};
+    const std::vector<std::string> ids = split_ended(line, ' ');
+    if (ids.size() == 4 && std::ranges::count(changes, ids[3], &MergeRequest::commit) > 0)
+      landed[ids[3]] = {ids[2], ids[0], ids[1], false};
   }
   return landed;
 }

@@ -3,9 +3,11 @@
 #include <set>
 #include <string_view>
 
+#include "base/ascii.h"
 #include "base/clock.h"
 #include "base/read_integer.h"
 #include "base/split.h"
+#include "git/workspace/squash.h"
 
 namespace ez::agents {
 namespace {
@@ -53,11 +55,11 @@ Result<RunMerges> find_run_merges(const Git& git, const std::string& run,
   if (!present.empty()) {
     GitCall list;
     list.arguments = {"log",
-                      "--merges",
+                      "--grep=^Ez-Run: " + run + "$",
                       "--topo-order",
                       "-z",
                       "--max-count=" + std::to_string(kMaxRunMerges),
-                      "--format=%H%x00%P%x00%ct%x00%B",
+                      "--format=%H%x00" + std::string(kSidesFormat) + "%x00%ct%x00%B",
                       "--stdin"};
     for (const std::string& name : present) list.input += name + "\n";
     list.max_output_bytes = kMaxMergeListBytes;
@@ -65,7 +67,7 @@ Result<RunMerges> find_run_merges(const Git& git, const std::string& run,
     std::string_view rest = text;
     while (!rest.empty()) {
       const std::string_view id = take_until(rest, '\0');
-      const std::string_view parents = take_until(rest, '\0');
+      const std::string_view parents = strip(take_until(rest, '\0'));
       const std::string_view time = take_until(rest, '\0');
       const std::string_view message = take_until(rest, '\0');
       const std::size_t blank = parents.find(' ');

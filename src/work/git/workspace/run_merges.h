@@ -31,7 +31,7 @@ struct RunMerge {
   std::string task;
   std::string commit;      // the merge
   std::string before;      // its first parent: the branch before it
-  std::string work;        // its second parent
+  std::string work;        // its second parent, or what it squashes (squash.h)
   bool of_people = false;  // a goal has merged commits that are not its work
 };
 

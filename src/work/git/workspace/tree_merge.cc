@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "git/workspace/git_diff.h"
+#include "git/workspace/squash.h"
 #include "protocol/work_item.h"
 #include "sandbox/files.h"
 
@@ -212,12 +213,21 @@ Status TreeMerger::forget_attributes() {
 
 Result<std::string> commit_merge(const Git& git, const MergeRequest& change, const std::string& before,
                                  const std::string& tree) {
-  std::string subject = merge_subject(git, change);
-  std::replace(subject.begin(), subject.end(), '\n', ' ');
+  std::string message;
+  if (change.of_goal && !change.of_people) {
+    EZ_ASSIGN(message, squash_message(git, change.commit));
+  }
+  const bool squashes = !message.empty();
   GitCall write;
-  write.arguments = {"commit-tree", tree, "-p", before, "-p", change.commit, "-F", "-"};
-  write.input = subject + "\n\nEz-Run: " + change.run + "\nEz-Task: " + change.task +
+  write.arguments = {"commit-tree", tree, "-F", "-", "-p", before};
+  if (!squashes) {
+    message = merge_subject(git, change);
+    std::ranges::replace(message, '\n', ' ');
+    write.arguments.insert(write.arguments.end(), {"-p", change.commit});
+  }
+  write.input = message + "\n\nEz-Run: " + change.run + "\nEz-Task: " + change.task +
                 "\nEz-Attempt: " + std::to_string(change.attempt) + "\n" + created_trailer(change.origin());
+  if (squashes) write.input += "Ez-Work: " + change.commit + "\n";
   if (change.of_people) write.input += "Ez-Sync: true\n";
   return git.text(write);
 }

@@ -26,7 +26,7 @@ class TreeMerger {
   std::optional<GitCall> view_;
 };
 
-// The merge commit of that change with that tree.
+// The merge commit of that change with that tree, or what stands for it (squash.h).
 [[nodiscard]] Result<std::string> commit_merge(const Git& git, const MergeRequest& change,
                                                const std::string& before, const std::string& tree);
 

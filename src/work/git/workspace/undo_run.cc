@@ -190,17 +190,19 @@ class Undoing {
                       "--no-merges",
                       "--full-history",
                       "--reverse",
-                      "--max-count=" + std::to_string(kMaxNamedCommits),
+                      "--max-count=" + std::to_string(kMaxNamedCommits + place),
                       "--format=%H%x00%P%x00%s",
+                      "--ignore-missing",  // a squashed commit has no second parent
                       "--stdin",
                       "--"};
     for (const std::string& file : files) list.arguments.push_back(":(top,literal)" + file);
     list.input = result_.before + "\n^" + merge.commit + "\n";
-    for (const RunMerge& own : merges_) list.input += "^" + own.work + "\n";
+    for (const RunMerge& own : merges_) list.input += "^" + own.commit + "^2\n";
     EZ_ASSIGN(const std::string text, git_.text(list));
     const std::vector<std::string> parts = split_ended(text, '\0');
     std::vector<std::string> out;
-    for (std::size_t i = 0; i + 2 < parts.size(); i += 3) {
+    for (std::size_t i = 0; i + 2 < parts.size() && out.size() < kMaxNamedCommits; i += 3) {
+      if (std::ranges::count(merges_, parts[i], &RunMerge::commit) > 0) continue;
       EZ_ASSIGN(const bool clean_after, is_clean(parts[i], place + 1));
       EZ_ASSIGN(const bool follows, git_.is_ancestor(merge.commit, parts[i]));
       if (clean_after && follows) continue;

@@ -5,6 +5,7 @@
 
 #include "base/shortened.h"
 #include "base/split.h"
+#include "git/workspace/squash.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -139,7 +140,7 @@ std::string diff_of_work(const Workspace& workspace, const Value& work) {
   const std::string base = object_in(work, "base");
   const std::string commit = object_in(work, "commit");
   if (base.empty() || commit.empty() || workspace.git() == nullptr) return "";
-  if (const auto merged = workspace.git()->is_ancestor(commit, workspace.start()); merged.ok() && *merged)
+  if (const auto merged = has_landed_in(*workspace.git(), commit, workspace.start()); merged.ok() && *merged)
     return "";
   GitCall call;
   call.arguments = {"diff-tree", "--stat", "--patch", "--no-ext-diff", "--no-textconv", base, commit};

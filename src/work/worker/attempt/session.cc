@@ -8,6 +8,7 @@
 #include "base/name_list.h"
 #include "base/sha256.h"
 #include "base/value_members.h"
+#include "git/workspace/squash.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/job_workflow.h"
@@ -255,7 +256,7 @@ class SessionRunner final : public Runner {
     const Workspace& workspace = place().workspace();
     const std::string commit(state.string_or("commit", ""));
     if (!is_object_id(commit) || workspace.git() == nullptr) return false;
-    const auto landed = workspace.git()->is_ancestor(commit, workspace.start());
+    const auto landed = has_landed_in(*workspace.git(), commit, workspace.start());
     return landed.ok() && *landed;
   }
 

@@ -31,6 +31,7 @@ class Candidate {
       requests.push_back({change.run, change.task, change.attempt, lease.repository, lease.into,
                           change.commit, change.branch, change.message, "", "", change.run_created_ms,
                           change.by_agent});
+      requests.back().of_goal = lease.of_goal;
     }
     const auto chain = job_.host.workspaces.merge_all(
         lease, requests, [this](const Git& git, const MergeChain& built) { return verify(git, built); },

@@ -4,6 +4,7 @@
 #include "checks/reading/test_reader.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/merge_problem.h"
+#include "git/workspace/squash.h"
 #include "worker/merge/rules/verify_merge.h"
 
 namespace ez::agents {
@@ -63,8 +64,13 @@ Result<std::string> damage_in_file(const Git& git, const std::string& commit,
 
 }  // namespace
 
-Result<std::optional<DamagedMerge>> find_damaged_merge(const Git& git, std::span<const MergedTree> merges,
+Result<std::optional<DamagedMerge>> find_damaged_merge(const Git& git, std::span<const MergedTree> landings,
                                                        const Job& job) {
+  std::vector<MergedTree> merges(landings.begin(), landings.end());
+  for (MergedTree& merge : merges) {
+    if (!merge.is_new || !job.item.workspace.of_goal) continue;
+    EZ_ASSIGN(merge.commit, as_merge_commit(git, merge.commit));
+  }
   EZ_ASSIGN(JointFiles files, files_of_both_sides(git, merges));
   for (std::size_t i = 0; i < merges.size(); ++i) {
     for (std::span<const checks::FileVersions> left = files[merges[i].commit]; !left.empty();) {

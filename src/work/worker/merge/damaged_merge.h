@@ -19,7 +19,7 @@ struct DamagedMerge {
 // The first of them. It takes one git process unless both sides of a merge changed the same file. Files of
 // more than 4 MiB are not read. The job's log names those that do not parse. GIT_FAILED.
 [[nodiscard]] Result<std::optional<DamagedMerge>> find_damaged_merge(const Git& git,
-                                                                     std::span<const MergedTree> merges,
+                                                                     std::span<const MergedTree> landings,
                                                                      const Job& job);
 
 }  // namespace ez::agents

@@ -4,6 +4,7 @@
 
 #include "base/shortened.h"
 #include "checks/examination.h"
+#include "git/workspace/squash.h"
 #include "prompts/prompts.h"
 #include "worker/merge/conflict_brief.h"
 #include "worker/merge/damaged_merge.h"
@@ -127,7 +128,8 @@ class Merge {
     Status checked = verdict_.status;
     result_.exit_code = verdict_.exit_code;
     if (checked.ok() && merged.by_resolver) {
-      checked = checks::merge_keeps_tests(item_, git, merged.commit);
+      EZ_ASSIGN(const std::string both, as_merge_commit(git, merged.commit));
+      checked = checks::merge_keeps_tests(item_, git, both);
       if (!checked.ok()) lost_tests_ = checked.error().message();
     }
     if (merged.settled && !checked.ok()) {

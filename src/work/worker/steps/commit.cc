@@ -4,8 +4,10 @@
 
 #include <filesystem>
 
+#include "base/value_members.h"
 #include "git/mirror/bare.h"
 #include "git/workspace/secret_mark.h"
+#include "git/workspace/squash.h"
 #include "sandbox/files.h"
 #include "worker/steps/commit_message.h"
 #include "worker/steps/dependency_remarks.h"
@@ -45,14 +47,17 @@ void note_largest(const Workspace& workspace, LogSpool& log) {
 
 std::string message_for(const Job& job, const CommitRequest& request, bool succeeded) {
   const protocol::WorkItem& item = job.item;
-  if (succeeded && !item.prompt.empty()) {
+  const Value& planned = member_at(item.goal, "message");
+  if (succeeded && (!item.prompt.empty() || !planned.is_null())) {
     const auto subjects =
         request.workspace.git()->text({"log", "--no-merges", "--max-count=30", "--format=%<(100,trunc)%s",
                                        request.workspace.start(), "--"});
-    std::string message =
-        commit_message({job.secrets.masked(item.prompt), job.secrets.masked(request.summary),
-                        subjects.ok() ? split_lines(*subjects) : std::vector<std::string>()});
-    if (!message.empty()) return message;
+    std::string message = commit_message({job.secrets.masked(planned.string_or("label", item.prompt)),
+                                          job.secrets.masked(request.summary),
+                                          subjects.ok() ? split_lines(*subjects) : std::vector<std::string>(),
+                                          job.secrets.masked(planned.string_or("title", "")),
+                                          job.secrets.masked(planned.string_or("requirements", ""))});
+    if (!message.empty()) return planned.is_null() ? message : message + std::string(kSquashMark);
   }
   return item.task + (succeeded ? ": work of " : ": unfinished work of ") + item.run;
 }

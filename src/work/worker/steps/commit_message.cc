@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "base/ascii.h"
 #include "base/closing_keywords.h"
@@ -80,7 +81,10 @@ std::string commit_message(const WorkDescription& work) {
   const std::string summary = without_closing_keywords(as_plain_text(std::string(work.summary)));
   std::string_view body = strip(summary);
   std::string subject = without_closing_keywords(plain_line(body));
-  if (can_be_subject(subject)) {
+  if (!work.title.empty()) {
+    const std::string first = std::exchange(subject, without_closing_keywords(plain_line(work.title)));
+    if (first == subject) body = strip(body.substr(std::min(body.find('\n'), body.size())));
+  } else if (can_be_subject(subject)) {
     body = strip(body.substr(std::min(body.find('\n'), body.size())));
   } else if (!asked.empty()) {
     subject = asked;
@@ -89,8 +93,9 @@ std::string commit_message(const WorkDescription& work) {
   const auto conventional = static_cast<std::size_t>(std::ranges::count_if(work.history, is_conventional));
   if (2 * conventional > work.history.size() && !is_conventional(subject))
     subject = as_conventional(subject, asked);
-  return as_plain_text(cut_at_a_word(subject) +
-                       (body.empty() ? "" : "\n\n" + std::string(utf8_prefix(body, kMaxBody))));
+  return as_plain_text(
+      cut_at_a_word(subject) + (body.empty() ? "" : "\n\n" + std::string(utf8_prefix(body, kMaxBody))) +
+      (work.ending.empty() ? "" : "\n\n" + without_closing_keywords(std::string(work.ending))));
 }
 
 }  // namespace ez::agents

@@ -11,6 +11,8 @@ struct WorkDescription {
   std::string_view prompt;
   std::string_view summary;          // the agent's last words; may be empty
   std::vector<std::string> history;  // recent subjects of the repository, which show its convention
+  std::string_view title = {};       // the subject, in place of the summary's first line
+  std::string_view ending = {};      // the last paragraph
 };
 
 // A subject of at most 72 characters from the summary's first line, or else from the prompt; a Conventional
