@@ -5,6 +5,7 @@
 
 #include "base/name_list.h"
 #include "base/random.h"
+#include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_sync.h"
 #include "orchestration/file/scenarios.h"
@@ -63,17 +64,21 @@ std::string sequence_of(const goals::Goal& goal, const RequirementSet& indexes) 
     checks.push_back({"a scenario of " + name_list(accepted), ""});
     append_shell_word(checks.back().word, orchestration::replay_command(scenarios));
   }
-  return goals::check_sequence(checks);
+  return goals::check_sequence(goals::distinct_checks(checks));
 }
 
 // A task draws in the same order at each attempt, so that it cannot escape a check by trying again.
-void draw_sample(const goals::Goal& goal, goals::Index task, const RequirementSet& pool,
-                 RequirementSet& drawn) {
+// Test files are left to the project's tests, which every merge runs.
+void draw_sample(const core::Run& run, goals::Index task, const RequirementSet& pool, RequirementSet& drawn) {
+  const goals::Goal& goal = *run.goal;
+  const bool runs_tests =
+      !core::project_test_evidence(run).empty() ||
+      std::ranges::any_of(pool, [&](goals::Index index) { return goal.requirements[index].is_optional; });
   const goals::Step& step = goal.steps[task];
   const std::uint64_t seed = step.requirements.empty() ? task : step.requirements[0];
   std::vector<std::pair<std::uint64_t, goals::Index>> order;
   for (const goals::Index index : pool) {
-    if (!goal.requirements[index].is_optional)
+    if (!goal.requirements[index].is_optional && (!runs_tests || goal.requirements[index].test.empty()))
       order.emplace_back(SeededRandom(seed << 32U | index).next(), index);
   }
   std::ranges::sort(order);
@@ -121,9 +126,12 @@ CheckSample check_sample(const core::Run& run, std::span<const std::uint32_t> ow
       own, [&](std::uint32_t task) { return goal.steps[task].role == goals::Role::kRecord; });
   for (const std::uint32_t task : own) {
     if (goal.steps[task].role != goals::Role::kWork) drawn = pool;
-    draw_sample(goal, task, pool, drawn);
+    draw_sample(run, task, pool, drawn);
   }
   if (drawn.empty()) return {};
+  const bool is_sample = std::ranges::all_of(own, [&](std::uint32_t task) {
+    return goal.steps[task].role == goals::Role::kWork && !goal.steps[task].repairs;
+  });
   const auto unseen = unseen_work(run, own, ahead);
   Value::List checks;
   for (const goals::Index index : pool) {
@@ -133,6 +141,8 @@ CheckSample check_sample(const core::Run& run, std::span<const std::uint32_t> ow
                                 {"number", std::int64_t{requirement.check_step}},
                                 {"script", goals::check_script(requirement)},
                                 {"held", true},
+                                {"heavy", !requirement.test.empty()},
+                                {"spare", is_sample},
                                 {"shares", !records}});
     if (!drawn.contains(index)) checks.back().set("only_with", unseen.at(index));
   }

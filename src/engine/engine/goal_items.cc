@@ -16,6 +16,7 @@
 #include "engine/work_item.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
+#include "orchestration/goal/check_sequence.h"
 #include "orchestration/goal/repairs.h"
 #include "orchestration/goal/requirements_file.h"
 #include "orchestration/goal/sync.h"
@@ -80,6 +81,7 @@ Value verify_request(const core::Run& run, const goals::Step& step) {
     checks.push_back(Value::Map{{"requirement", requirement.id},
                                 {"script", goals::check_script(requirement)},
                                 {"must_fail", must_still_fail(run, index, step)},
+                                {"heavy", !requirement.test.empty()},
                                 {"held", requirement.state == goals::Standing::kHolds}});
     const bool after_forced_sync = requirement.awaits_verdict && requirement.verdict.bool_or("passed", false);
     if (!goal.samples ||
@@ -178,6 +180,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   for (const goals::Index needed : step->dependencies) {
     if (core::is_sync(run, needed)) item.dependencies.erase(goal.steps[needed].id);
   }
+  if (!item.verify.empty()) item.verify = goals::without_repeated_checks(item.verify);
   if (lease.merge) {
     // The record of a milestone is the last one if nothing changes after it.
     item.goal = Value::Map{{"final_tree", step->role == goals::Role::kRecord || !goal.recorded.empty()}};
@@ -191,7 +194,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (step->role == goals::Role::kWork) item.goal = work_request(run, *step, run.tasks[lease.task]);
   if (step->role == goals::Role::kSync) item.goal = Value::Map{{"sources", goals::sync_request(goal)}};
   item.goal.set("role", to_text(step->role));
-  if (goal.products && item.workspace.mode == "write")
+  if (goal.products && (step->role == goals::Role::kWork || step->role == goals::Role::kRecord))
     item.goal.set("message", planned_message(run, lease.task));
   if (step->agent.empty()) return {};
   EZ_ASSIGN(const std::string description,

@@ -11,6 +11,7 @@
 #include "engine/goal_gate.h"
 #include "engine/goal_items.h"
 #include "engine/work_item.h"
+#include "orchestration/goal/check_sequence.h"
 #include "orchestration/resolver.h"
 
 namespace ez::engine {
@@ -200,6 +201,7 @@ class CheckList {
     EZ_ASSIGN(check.script, is_gate
                                 ? gate_script(*work.run, tasks_in(*work.run, ahead_))
                                 : core::render(*work.run, &work.task(), script, Template::Quoting::kShell));
+    if (work.run->goal) check.script = orchestration::goals::without_repeated_checks(check.script);
     if (work.run->id == holder_.run->id && work.index == holder_.index && only == nullptr) return check;
     EZ_ASSIGN(protocol::WorkItem other, item_for(work, check.script));
     if (only != nullptr) other.env = *only;

@@ -15,7 +15,8 @@
 namespace ez::agents::checks {
 namespace {
 
-constexpr int kHunkBudgetFactor = 3;  // times the check's own time
+constexpr int kHunkBudgetFactor = 3;                 // times the check's own time
+constexpr std::chrono::seconds kGoalHunkBudget{10};  // a goal has many tasks, with many hunks each
 constexpr int kStrongBudgetFactor = 50;
 constexpr std::chrono::minutes kLeastStrongBudget{5};
 // Of making and removing the check's workspace; the setup of an environment is not the check's own time.
@@ -51,6 +52,8 @@ class GapFinder {
         budget_(strong ? std::max<std::chrono::milliseconds>(kStrongBudgetFactor * check_time_,
                                                              kLeastStrongBudget)
                        : kHunkBudgetFactor * check_time_) {
+    if (!strong && !place.item().goal.is_null())
+      budget_ = std::min<std::chrono::milliseconds>(budget_, kGoalHunkBudget);
     if (const auto left = place.job().time_left()) budget_ = std::clamp(*left / 2, {}, budget_);
   }
 

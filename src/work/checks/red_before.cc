@@ -112,6 +112,7 @@ class RedTrial {
   Status repeat(std::string_view tree, const std::string& commit, const CheckRun& first, int times) {
     // A goal has seen these checks fail before, and runs them again after the merge.
     if (!first.passed() && !rules_.red_green && place_.item().goal.bool_or("probed", false)) return {};
+    if (first.is_slow() && !rules_.red_green && !place_.item().goal.is_null()) return {};
     if (first.process.stopped || (first.process.duration > kRepeatedCheck && !rules_.red_green)) return {};
     for (int i = 1; i <= times && !flaky_ && trees_.has_time(); ++i) {
       EZ_ASSIGN(const CheckRun again, trees_.run_trial(tree, commit, first.only, i));
@@ -151,7 +152,11 @@ class RedTrial {
     const auto has_tests = [&](const WorkFile& file) {
       return file.role == FileRole::kTest || (tests_.added_in_source && !file.later_tests_blob.empty());
     };
-    if (const std::vector<std::string> test_files = changes_.paths(has_tests); !test_files.empty()) {
+    // The checks of requirements are not the author's tests, and their failure before the work is known.
+    const bool is_known =
+        !rules_.red_green && out_.work.is_slow() && place_.item().goal.bool_or("probed", false);
+    if (const std::vector<std::string> test_files = changes_.paths(has_tests);
+        !test_files.empty() && !is_known) {
       EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
       const Result<CheckRun> ran = run_new_tests(trees_, commit);
       // A dependency may need sources of the work to be installed.

@@ -8,6 +8,7 @@
 #include "checks/workspace_state.h"
 #include "environments/key.h"
 #include "git/workspace/git_diff.h"
+#include "orchestration/goal/check_sequence.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_chains.h"
 #include "workplace/product/product_use.h"
@@ -137,7 +138,8 @@ std::optional<VerdictKey> verdict_key(const Job& job, const CheckedTree& tree, c
 
   KeyDigest key;
   const std::string_view script = command.script.substr(0, command.script.find_last_not_of('\n') + 1);
-  key.add(item.namespace_name, item.workspace.repository, *top, script, *outside, command.repetition);
+  key.add(item.namespace_name, item.workspace.repository, *top,
+          orchestration::goals::without_check_label(script), *outside, command.repetition);
   for (const TestResult& test : command.only) key.add("only", test.id());
   for (const TestResult& test : command.excused) key.add("excused", test.id());
   const protocol::SandboxLimits& limits = item.sandbox;

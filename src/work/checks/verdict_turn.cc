@@ -15,7 +15,9 @@ std::string attempt_of_run(const protocol::WorkItem& item) {
 
 bool verdict_serves(const KnownVerdict& known, const protocol::WorkItem& item, const CheckCommand& command) {
   if (command.reuse == Reuse::kNever || (command.needs_clean && !known.run.clean)) return false;
-  if (command.timeout.count() > 0 && known.run.process.duration > command.timeout) return false;
+  // A pass that took longer would be stopped now. A failure stays one.
+  if (known.run.passed() && command.timeout.count() > 0 && known.run.process.duration > command.timeout)
+    return false;
   if (command.reuse == Reuse::kPassed) return known.run.passed();
   return known.attempt == attempt_of_run(item) || (known.run.passed() && item.attempt == 1);
 }

@@ -1,5 +1,9 @@
 #include "orchestration/goal/check_sequence.h"
 
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/split.h"
 #include "expression/expression.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/goal.h"
@@ -72,6 +76,15 @@ ez_check() {
 constexpr int kResumeStatusBase = 10;
 constexpr int kMaxResumedCheck = 100;
 
+// As append_shell_word() writes it.
+std::string take_quoted_word(std::string_view& text) {
+  std::size_t end = text.find('\'', 1);
+  while (end != text.npos && text.substr(end).starts_with("'\\''")) end = text.find('\'', end + 4);
+  std::string word(text.substr(0, end == text.npos ? end : end + 1));
+  text.remove_prefix(word.size());
+  return word;
+}
+
 }  // namespace
 
 std::string check_sequence(const std::vector<NamedCheck>& checks) {
@@ -83,6 +96,53 @@ std::string check_sequence(const std::vector<NamedCheck>& checks) {
   script.append("\n") += kSequenceFunctions;
   for (const NamedCheck& check : checks) script += "ez_check \"" + check.label + "\" " + check.word + "\n";
   return script;
+}
+
+std::vector<NamedCheck> checks_in_sequence(std::string_view script) {
+  constexpr std::string_view kEval = "; eval ";
+  if (!script.starts_with("# ")) return {};
+  std::vector<NamedCheck> checks;
+  if (const std::size_t at = script.find(kSequenceFunctions); at != script.npos) {
+    for (std::string_view rest = script.substr(at + kSequenceFunctions.size()); !rest.empty();) {
+      (void)take_until(rest, '"');
+      const std::string label(take_until(rest, '"'));
+      (void)take_until(rest, ' ');
+      checks.push_back({label, take_quoted_word(rest)});
+      (void)take_until(rest, '\n');
+    }
+  } else if (const std::size_t eval = script.find(kEval); eval != script.npos) {
+    std::string_view rest = script.substr(eval + kEval.size());
+    checks.push_back({std::string(script.substr(2, script.find('\n') - 2)), take_quoted_word(rest)});
+  }
+  return strip(check_sequence(checks)) == strip(script) ? checks : std::vector<NamedCheck>();
+}
+
+std::vector<NamedCheck> distinct_checks(const std::vector<NamedCheck>& checks) {
+  std::vector<NamedCheck> distinct;
+  for (const NamedCheck& check : checks) {
+    const auto same = std::ranges::find(distinct, check.word, &NamedCheck::word);
+    if (same == distinct.end()) {
+      distinct.push_back(check);
+      continue;
+    }
+    const std::string lead = check.label.substr(0, check.label.rfind(' ') + 1);
+    same->label += ", " + check.label.substr(same->label.find(lead) == std::string::npos ? 0 : lead.size());
+  }
+  return distinct;
+}
+
+std::string without_repeated_checks(std::string script) {
+  const std::string own = without_replay(script);
+  const std::vector<NamedCheck> all = checks_in_sequence(own), distinct = distinct_checks(all);
+  const std::size_t at = script.find(own);
+  if (distinct.size() < all.size() && at != std::string::npos)
+    script.replace(at, own.size(), check_sequence(distinct));
+  return script;
+}
+
+std::string without_check_label(std::string_view script) {
+  const std::vector<NamedCheck> checks = checks_in_sequence(script);
+  return checks.size() == 1 ? check_script("the check", checks[0].word) : std::string(script);
 }
 
 bool is_check_sequence(std::string_view script) {

@@ -16,6 +16,15 @@ struct NamedCheck {
 // one that fails is repeated without the files that the earlier ones have written. Empty for no checks.
 [[nodiscard]] std::string check_sequence(const std::vector<NamedCheck>& checks);
 
+// The checks from which check_sequence() has made that script; none for any other script.
+[[nodiscard]] std::vector<NamedCheck> checks_in_sequence(std::string_view script);
+// Equal checks become one, whose label names them all.
+[[nodiscard]] std::vector<NamedCheck> distinct_checks(const std::vector<NamedCheck>& checks);
+// The same for a sequence, with or without scenarios after it. Any other script is returned as it is.
+[[nodiscard]] std::string without_repeated_checks(std::string script);
+// Equal for two scripts that differ at most in the label of their only check.
+[[nodiscard]] std::string without_check_label(std::string_view script);
+
 // Such a script, with or without scenarios after it. It reads the following variables.
 [[nodiscard]] bool is_check_sequence(std::string_view script);
 // Set: before each check, the files of earlier ones are removed, but for ignored folders such as a build's.

@@ -1,6 +1,7 @@
 #include "orchestration/goal/verification.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "base/sha256.h"
@@ -116,9 +117,12 @@ bool begin_verification(Goal& goal, const Moment& moment, Scope scope) {
   if (scope == Scope::kHolding || scope == Scope::kMilestone) {
     for (const Index index : unchecked_milestones(goal)) goal.milestones[index].checked = true;
   }
-  std::vector<Index> due;
+  std::vector<std::vector<Index>> due;  // those with one check stay together
+  std::map<std::string_view, std::size_t> places;
   for (Index i = 0; i < goal.requirements.size(); ++i) {
-    if (needs_verdict(goal, goal.requirements[i], moment.head, scope)) due.push_back(i);
+    if (!needs_verdict(goal, goal.requirements[i], moment.head, scope)) continue;
+    const auto [place, is_new] = places.emplace(goal.requirements[i].check, due.size());
+    (is_new || !goal.products ? due.emplace_back() : due[place->second]).push_back(i);
   }
   const std::size_t parts =
       std::min(kMaxVerifiers, (due.size() + kChecksPerVerifier - 1) / kChecksPerVerifier);
@@ -126,7 +130,8 @@ bool begin_verification(Goal& goal, const Moment& moment, Scope scope) {
     Step& step = goal.steps[add_own_step(goal, Role::kVerify, "Check the requirements")];
     step.commit = moment.head;
     step.alone = goal.samples && scope == Scope::kAll;
-    for (std::size_t i = part; i < due.size(); i += parts) step.requirements.push_back(due[i]);
+    for (std::size_t i = part; i < due.size(); i += parts)
+      step.requirements.insert(step.requirements.end(), due[i].begin(), due[i].end());
   }
   return parts > 0;
 }

@@ -229,6 +229,8 @@ Status WorkJudge::go_back_to(const Passed& passed, const Error& why) {
 Status WorkJudge::close_gaps(const Mend& mend) {
   const Workspace& workspace = place_.workspace();
   const auto left = place_.job().time_left();
+  // Only checks of requirements have run, to which the author can add no test.
+  if (place_.item().goal.bool_or("probed", false)) return {};
   // Which gaps are found depends on time, which a recording cannot repeat. Submodules cannot be put back.
   if (gaps_.summary.empty() || place_.item().prompt.empty() || (left && *left < kLeastTimeForTests) ||
       place_.item().conversation.bool_or("recorded", false) || !workspace.modules().empty())

@@ -1,12 +1,14 @@
 #include "worker/goal/check_group.h"
 
 #include <algorithm>
+#include <map>
 #include <thread>
 
 #include "base/sha256.h"
 #include "checks/build_cache.h"
 #include "checks/colleagues.h"
 #include "checks/hunks/idle_slots.h"
+#include "orchestration/goal/check_sequence.h"
 #include "sandbox/shell_script.h"
 #include "worker/goal/roles.h"
 #include "workplace/product/product_use.h"
@@ -15,7 +17,10 @@
 namespace ez::agents {
 namespace {
 
+namespace goals = orchestration::goals;
+
 constexpr std::int64_t kMaxCheckLanes = 8;
+constexpr std::chrono::seconds kTimeForSpareChecks{45};
 constexpr int kSharesOfTimeInCompany = 8;  // a check that hangs there leaves time for its run alone
 
 using CheckPointers = std::vector<GroupedCheck*>;
@@ -70,14 +75,19 @@ class CheckGroup {
     // Checks with a network or secrets may meet outside of their sandboxes.
     const bool sealed = !item.sandbox.network && item.sandbox.hosts.empty() && item.secrets.empty();
     checks::IdleSlots* const slots = sealed ? job_.host.slots : nullptr;
-    const auto lanes =
-        std::min<std::int64_t>({kMaxCheckLanes, std::ssize(all), slots != nullptr ? slots->count() + 1 : 1});
+    const bool heavy =
+        std::ranges::any_of(all, [](const GroupedCheck* one) { return one->asked.bool_or("heavy", false); });
+    const std::int64_t by_cores =
+        heavy ? std::max(2U, std::thread::hardware_concurrency() / 2) : kMaxCheckLanes;
+    const auto lanes = std::min<std::int64_t>(
+        {kMaxCheckLanes, by_cores, std::ssize(all), slots != nullptr ? slots->count() + 1 : 1});
     std::atomic<std::size_t> next = 0;
     const auto run_lane = [&](bool borrowed) {
       while (has_time() && (!borrowed || slots->count() >= 0)) {
         const std::size_t index = next++;
         if (index >= all.size()) break;
-        run_one(*all[index]);
+        if (!all[index]->asked.bool_or("spare", false) || std::chrono::steady_clock::now() < spare_until_)
+          run_one(*all[index]);
       }
     };
     std::vector<std::jthread> others;
@@ -92,9 +102,12 @@ class CheckGroup {
   }
 
   void run_alone(GroupedCheck& check) const {
-    Result<checks::CheckRun> ran = job_.cancel.cancelled()
-                                       ? Error(Code::TaskCancelled, "cancelled during the checks")
-                                       : run_on_commit(job_, commit_, check.script(), limits_.timeout);
+    Result<checks::CheckRun> ran =
+        job_.cancel.cancelled()
+            ? Error(Code::TaskCancelled, "cancelled during the checks")
+            : run_on_commit(
+                  job_, commit_, check.script(), limits_.timeout,
+                  check.asked.bool_or("must_fail", false) ? checks::Reuse::kAny : checks::Reuse::kPassed);
     if (ran.ok()) {
       check.run = std::move(*ran);
     } else {
@@ -162,8 +175,21 @@ class CheckGroup {
   const Job& job_;
   const std::string& commit_;
   const GroupLimits limits_;
+  const std::chrono::steady_clock::time_point spare_until_ =
+      std::chrono::steady_clock::now() + kTimeForSpareChecks;
   std::vector<GroupedCheck> checks_;
 };
+
+// Makes one run serve both, on the stricter terms.
+void join_equal_check(Value& first, const Value& other) {
+  std::vector<goals::NamedCheck> both = goals::checks_in_sequence(first.string_or("script", ""));
+  std::ranges::copy(goals::checks_in_sequence(other.string_or("script", "")), std::back_inserter(both));
+  if (!both.empty()) first.set("script", goals::check_sequence(goals::distinct_checks(both)));
+  if (first.bool_or("must_fail", false) != other.bool_or("must_fail", false)) first.set("shares", false);
+  for (const char* name : {"shares", "must_fail", "spare"})
+    first.set(name, first.bool_or(name, false) && other.bool_or(name, false));
+  if (other.bool_or("held", false)) first.set("held", true);
+}
 
 }  // namespace
 
@@ -175,7 +201,28 @@ Result<std::vector<GroupedCheck>> run_check_group(const Job& job, const std::str
   item.merge.verify = {};
   item.merge.checks.clear();
   const Job slim = job.of(item);
-  return CheckGroup(slim, commit, asked, limits).run();
+  Value::List distinct;
+  std::map<std::string, std::size_t> by_script;
+  std::vector<std::size_t> places;
+  std::vector<GroupedCheck> all;
+  for (const Value& one : asked) {
+    GroupedCheck& check = all.emplace_back(GroupedCheck{one});
+    const auto [known, is_new] =
+        by_script.emplace(goals::without_check_label(check.script()), distinct.size());
+    places.push_back(known->second);
+    check.repeats = !is_new;
+    if (is_new) {
+      distinct.push_back(one);
+    } else {
+      join_equal_check(distinct[known->second], one);
+    }
+  }
+  EZ_ASSIGN(const std::vector<GroupedCheck> ran, CheckGroup(slim, commit, distinct, limits).run());
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    all[i].run = ran[places[i]].run;
+    all[i].shared = ran[places[i]].shared;
+  }
+  return all;
 }
 
 }  // namespace ez::agents

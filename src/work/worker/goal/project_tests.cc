@@ -169,7 +169,8 @@ class ProjectTestGuard {
     if (!now.tests || now.tests->partial || !now.passed()) return {};
     entry.set("tests", checks::test_counts(*now.tests));
     const std::string& earlier = is_final_ ? start_ : before_;
-    EZ_ASSIGN(const checks::CheckRun then, run_once(earlier, command, now.excused));
+    EZ_ASSIGN(const checks::CheckRun then,
+              run_once(earlier, command, now.excused, is_all_green(now) && job_.item.attempt > 1));
     if (!then.tests) return {};
     const auto lost_despite = [&](const checks::TestChanges& read) {
       checks::LostTests lost = checks::lost_tests(*then.tests, *now.tests, read);
@@ -226,13 +227,18 @@ class ProjectTestGuard {
       if (failed.size() <= run.excused.size() || failed.size() > checks::kMaxExcusedTests ||
           run.tests->broken)
         break;
+      if (commit == commit_ && run.is_slow()) {
+        EZ_ASSIGN(const checks::CheckRun then, run_once(before_, command, {}));
+        if (is_all_green(then)) break;  // the merge is refused in any case
+      }
       EZ_ASSIGN(run, run_once(commit, command, failed));
     }
     return run;
   }
 
+  // `only_lists`: it decides nothing, so a pass in any attempt serves.
   Result<checks::CheckRun> run_once(const std::string& commit, const std::string& script,
-                                    const checks::TestList& excused) const {
+                                    const checks::TestList& excused, bool only_lists = false) const {
     protocol::WorkItem item = job_.item;
     item.goal = {};
     item.verify = item.merge.verify = script;
@@ -240,7 +246,7 @@ class ProjectTestGuard {
     if (!checks::agent_time_ms(item))
       command.timeout = std::chrono::milliseconds(item.start_to_close_ms / kSharesOfMergeTime);
     command.logged = false;
-    command.reuse = commit == commit_ ? checks::Reuse::kPassed : checks::Reuse::kAny;
+    command.reuse = commit == commit_ || only_lists ? checks::Reuse::kPassed : checks::Reuse::kAny;
     command.excused = excused;
     checks::CheckRun run = checks::check_tree(job_.of(item), {view_of(item, commit)}, command);
     if (job_.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled during the project's tests");

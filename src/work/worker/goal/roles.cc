@@ -78,13 +78,14 @@ std::string goal_commit(const Workplace& place) {
 }
 
 Result<checks::CheckRun> run_on_commit(const Job& job, const std::string& commit, const std::string& script,
-                                       std::chrono::milliseconds timeout) {
+                                       std::chrono::milliseconds timeout, checks::Reuse reuse) {
   protocol::WorkItem item = job.item;
   item.goal = {};
   item.run_command.clear();
   item.verify = script;
   checks::CheckOptions options;
   options.timeout = timeout;
+  options.reuse = reuse;
   return checks::run_clean_check(job.of(item), commit, options);
 }
 

@@ -50,7 +50,8 @@ class AgentRole : public Runner {
 // Runs a script on a commit, in a workspace of its own. `timeout` 0: what is left of the job.
 [[nodiscard]] Result<checks::CheckRun> run_on_commit(const Job& job, const std::string& commit,
                                                      const std::string& script,
-                                                     std::chrono::milliseconds timeout);
+                                                     std::chrono::milliseconds timeout,
+                                                     checks::Reuse reuse = checks::Reuse::kNever);
 // Likewise on goal_commit().
 [[nodiscard]] Result<checks::CheckRun> run_on_goal_commit(const Workplace& place, const std::string& script,
                                                           bool limited);

@@ -16,6 +16,7 @@ Result<SampledChecks> run_sampled_checks(const Job& job, const std::string& comm
     const std::string other(check.string_or("only_with", ""));
     if (!other.empty() && !conflicting.contains(job.item.run + "/" + other)) continue;
     asked.push_back(check);
+    if (!conflicting.empty()) asked.back().set("spare", false);
     ids.emplace_back(check.string_or("requirement", ""));
   }
   job.log.note("verify on the merged tree: the checks of " + name_list(ids));
@@ -29,12 +30,15 @@ Result<SampledChecks> run_sampled_checks(const Job& job, const std::string& comm
   out.run.process.exit_code = 0;
   Value::List passed, shared, failed;
   for (const GroupedCheck& check : group) {
-    if (!check.run) continue;
+    if (!check.run) {
+      job.log.note("the check of " + check.id() + " is left for later, since the others took long");
+      continue;
+    }
     (!check.run->passed() ? failed
      : check.shared       ? shared
                           : passed)
         .push_back(member_at(check.asked, "number"));
-    if (check.run->passed()) continue;
+    if (check.run->passed() || check.repeats) continue;
     job.log.append(check.run->text);
     EZ_ASSIGN(const checks::CheckRun without, run_on_commit(job, before, check.script(), milliseconds(0)));
     if (without.passed()) {

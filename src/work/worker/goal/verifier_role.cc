@@ -1,5 +1,6 @@
 // Runs the checks of requirements on one commit, and finds the merge that broke one.
 #include "checks/bisection.h"
+#include "orchestration/goal/check_sequence.h"
 #include "worker/goal/check_group.h"
 #include "worker/goal/roles.h"
 
@@ -42,11 +43,12 @@ class VerifierRole final : public Runner {
     Value::Map verdicts;
     EZ_ASSIGN(const std::vector<GroupedCheck> group,
               run_check_group(place.job(), goal_commit(place), asked->as_list(), {}));
-    std::string suspect;  // one merge often breaks many
+    std::string suspect;                          // one merge often breaks many
+    std::map<std::string, Result<Value>> causes;  // by script
     for (const GroupedCheck& check : group) {
       const std::string id = check.id();
       const checks::CheckRun& ran = *check.run;
-      if (!ran.passed()) place.log().append(ran.text);
+      if (!ran.passed() && !check.repeats) place.log().append(ran.text);
       const bool early = ran.passed() && check.asked.bool_or("must_fail", false);
       place.log().note(id + (early          ? " passes its check, though no task has worked on it"
                              : ran.passed() ? " holds"
@@ -59,7 +61,9 @@ class VerifierRole final : public Runner {
       if (early) verdicts.back().second.set("early", true);
       if (check.shared) verdicts.back().second.set("shared", true);
       if (ran.passed() || check.asked.find("last_passed") == nullptr) continue;
-      const Result<Value> cause = find_breaking_merge(place, check, suspect);
+      const std::string script = orchestration::goals::without_check_label(check.script());
+      if (!causes.contains(script)) causes.emplace(script, find_breaking_merge(place, check, suspect));
+      const Result<Value>& cause = causes.at(script);
       if (!cause.ok()) {
         place.log().note("the cause is not known: " + cause.error().message());
         verdicts.back().second.set("printed", shortened(ran.text + cause.error().message(), kMaxVerdictText));
