@@ -112,8 +112,8 @@ void Dialogue::send(Effects& effects) {
   } else if (!is_asking()) {
     effects.notes.push_back("Not sent, " + request_->task + " no longer waits for it: " + printable(text));
   } else if (auto reply = reply_to(*request_, text)) {
+    is_replied_ = reply->settles;
     effects.replies.push_back(std::move(*reply));
-    is_replied_ = true;
   } else if (!text.empty()) {
     effects.notes.push_back(request_hint(*request_));
   }

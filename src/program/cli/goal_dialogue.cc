@@ -39,6 +39,11 @@ Result<bool> ask_on_lines(Session& session, Api& api, const PersonRequest& reque
     if (!reply && is_question) reply = reply_to(request, "Decide yourself.");
     if (!reply) continue;
     const auto posted = api.post(reply->target, reply->body);
+    if (!reply->settles) {
+      session.out << (posted.ok() ? reply->done : printable(posted.error().message())) << "\n";
+      if (!posted.ok() && !can_type()) return posted.error();  // the next line would approve it unseen
+      continue;
+    }
     // Somebody else may have decided meanwhile.
     if (!posted.ok() && posted.error().code() != Code::WrongState) return posted.error();
     return true;

@@ -1,12 +1,16 @@
 #include "cli/person_request.h"
 
+#include <algorithm>
+
 #include "base/ascii.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "cli/goal_text.h"
 #include "cli/question_text.h"
 #include "cli/run_picture.h"
 #include "cli/session.h"
 #include "cli/text.h"
+#include "orchestration/goal/launch.h"
 
 namespace ez::cli {
 namespace {
@@ -20,6 +24,11 @@ std::optional<PersonReply> answer_to(const PersonRequest& request, const std::st
   if (text.empty()) return std::nullopt;
   return PersonReply{task_target(request.run, request.task, "/answer"), std::move(body),
                      "Answered: " + printable(text)};
+}
+
+bool offers_strike(const PersonRequest& request) {
+  return request.kind == PersonRequest::Kind::kPlan &&
+         request.text.find(orchestration::goals::kLaunchPrefix) != std::string::npos;
 }
 
 }  // namespace
@@ -73,8 +82,20 @@ Result<PersonRequest> load_request(Api& api, const std::string& run, const std::
   return decision_request(run, view);
 }
 
+PersonReply strike_reply(const std::string& run, std::string ids) {
+  const std::string done = "Struck out: " + printable(ids);
+  std::ranges::replace(ids, ',', ' ');
+  Value::List edits;
+  for (const std::string& id : split_between(ids, ' ')) {
+    if (!id.empty()) edits.push_back(Value::Map{{"edit", orchestration::goals::kStrikeEdit}, {"id", id}});
+  }
+  return {run_target(run, "/goal/edits"), Value::Map{{"edits", std::move(edits)}, {"reason", "struck out"}},
+          done, false};
+}
+
 std::string request_hint(const PersonRequest& request) {
   using enum PersonRequest::Kind;
+  if (offers_strike(request)) return "Go ahead? [y]es, [n]o, strike launch-ITEM, or say what to change";
   if (request.kind == kPlan) return "Go ahead? [y]es, [n]o, or say what to change";
   if (request.kind == kApproval) return "Approve? [y]es or [n]o";
   if (request.kind == kReview) return "Accept it? [y]es, [n]o, or say what to change";
@@ -95,6 +116,8 @@ std::optional<PersonReply> reply_to(const PersonRequest& request, const std::str
     return request.kind == kFailure ? reply("/retry", {}, "Trying again.")
                                     : reply("/approve", {}, "Approved.");
   if (word == "n" || word == "no") return reply("/reject", {}, "Rejected.");
+  if (request.kind == kPlan && word.starts_with("strike " + std::string(orchestration::goals::kLaunchPrefix)))
+    return strike_reply(request.run, word.substr(word.find(' ') + 1));
   // One letter is a slip, and not worth an attempt.
   if (typed.size() < 2 || request.kind == kApproval) return std::nullopt;
   return reply(request.kind == kPlan ? "/reject" : "/retry", {{"comment", typed}},

@@ -20,7 +20,8 @@ struct PersonRequest {
 struct PersonReply {
   std::string target;  // of a POST
   Value body;
-  std::string done;  // what to say when the server has taken it
+  std::string done;     // what to say when the server has taken it
+  bool settles = true;  // false: the request still waits
 };
 
 [[nodiscard]] PersonRequest question_request(const std::string& run, const Value& task,
@@ -32,6 +33,9 @@ struct PersonReply {
 // WRONG_STATE when the task no longer waits.
 [[nodiscard]] Result<PersonRequest> load_request(Api& api, const std::string& run, const std::string& task,
                                                  bool of_goal);
+
+// Strikes these requirements, between commas or blanks, out of the plan that waits.
+[[nodiscard]] PersonReply strike_reply(const std::string& run, std::string ids);
 
 // One line that says what can be typed.
 [[nodiscard]] std::string request_hint(const PersonRequest& request);

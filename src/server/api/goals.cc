@@ -1,4 +1,6 @@
 // Goals: show one, ask for a change, edit its plan.
+#include <algorithm>
+
 #include "api/context.h"
 #include "api/goal_progress.h"
 #include "api/handover.h"
@@ -11,6 +13,7 @@
 #include "models/gateway/gateway.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/launch.h"
 #include "orchestration/goal/reopening.h"
 #include "planning/goal_estimate.h"
 
@@ -167,9 +170,13 @@ struct HandEdits {
 
 Status propose_edits(Context& context, const DeferredPtr& answer, const core::Run& run,
                      const HandEdits& given) {
-  // Its scripts see the goal's secrets.
-  EZ_TRY(answer->permit(Permission::kWorkflowWrite, run.workflow->namespace_name,
-                        security::Object{run.definition().name}));
+  const auto strikes = [](const Value& edit) { return edit.string_or("edit", "") == goals::kStrikeEdit; };
+  if (std::ranges::all_of(given.edits.as_list(), strikes)) {
+    EZ_TRY(answer->permit(Permission::kApprovalDecide, run.workflow->namespace_name, object_of(run)));
+  } else {  // its scripts see the goal's secrets
+    EZ_TRY(answer->permit(Permission::kWorkflowWrite, run.workflow->namespace_name,
+                          security::Object{run.definition().name}));
+  }
   core::pb::Command command;
   goals::Goal tried = *run.goal;
   if (core::is_terminal(run.state)) {

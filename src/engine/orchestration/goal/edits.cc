@@ -8,6 +8,7 @@
 #include "base/json_schema.h"
 #include "base/name_list.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/launch.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
 
@@ -26,6 +27,7 @@ constexpr EditKind kEditKinds[] = {
     {"set_design", Authority::kPlanner, set_design},
     {"add_milestone", Authority::kPlanner, add_milestone},
     {"add_requirement", Authority::kPlanner, add_requirement},
+    {"plan_launch", Authority::kPlanner, plan_launch},
     {"add_task", Authority::kPlanner, add_task},
     {"retry_task", Authority::kPlanner, retry_task},
     {"drop_task", Authority::kPlanner, drop_task},
@@ -34,6 +36,7 @@ constexpr EditKind kEditKinds[] = {
     {"change_requirement", Authority::kWish, change_requirement},
     {"drop_requirement", Authority::kWish, drop_requirement},
     {"waive_requirement", Authority::kPerson, waive_requirement},
+    {kStrikeEdit, Authority::kPerson, strike_requirement},
 };
 
 const JsonSchema& schema_of_edit(std::string_view name) {

@@ -117,7 +117,7 @@ TEST_F(PlanEdits, OnlyAPersonWeakensARequirement) {
   EXPECT_THAT(refusal(waive, Authority::kPerson), HasSubstr("requirement B is waived"));
   EXPECT_THAT(refusal("'add_task', 'id': 'c', 'prompt': 'x', 'requirements': ['A']"),
               HasSubstr("A is dropped"));
-  EXPECT_EQ(edit_schemas(Authority::kPlanner).size() + 3, edit_schemas(Authority::kPerson).size());
+  EXPECT_EQ(edit_schemas(Authority::kPlanner).size() + 4, edit_schemas(Authority::kPerson).size());
 }
 
 TEST_F(PlanEdits, WhatHasHeldKeepsItsCheckAndItsTask) {

@@ -5,6 +5,7 @@
 
 #include "base/name_list.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/launch.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -52,6 +53,7 @@ std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, I
     gaps.emplace_back("the plan has no edit for what the person asks");
   }
   if (std::string gap = design_gap(goal, edits); !gap.empty()) gaps.push_back(std::move(gap));
+  if (std::string gap = launch_gap(goal, edits, planner); !gap.empty()) gaps.push_back(std::move(gap));
   // What has happened since the planner began gets a round of its own.
   const auto has_failed = [](const Reason& reason) { return reason.kind != kFindingRemark; };
   if (std::ranges::any_of(goal.reasons, has_failed)) return gaps;

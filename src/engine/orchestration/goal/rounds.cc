@@ -6,6 +6,7 @@
 #include "base/value_members.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/launch.h"
 #include "orchestration/goal/reasons.h"
 
 namespace ez::orchestration::goals {
@@ -150,7 +151,7 @@ void end_approval(Goal& goal, Index index, const Ending& ending, const Moment& m
     if (!moment.long_goal) reopen_wish(goal, *wish, std::string(wish->note));
   } else if (ending.code == "REJECTED" && !ending.comment.empty()) {
     reopen_wish(goal, *wish,
-                "The person did not take your last plan, and says: " + ending.comment +
+                "The person did not take your last plan, and says: " + ending.comment + struck_text(*wish) +
                     "\n\nThat plan was:\n\n" + goal.steps[index].prompt);
   } else {
     give_up_wish(goal, *wish, WishState::kRejected, ending.by.empty() ? "" : "by " + ending.by);

@@ -1,4 +1,4 @@
-// ez goal show, change and waive.
+// ez goal show, change, strike and waive.
 #include <algorithm>
 
 #include "base/clock.h"
@@ -9,6 +9,7 @@
 #include "cli/goal_text.h"
 #include "cli/going_on.h"
 #include "cli/latest_run.h"
+#include "cli/person_request.h"
 #include "cli/run_picture.h"
 #include "cli/saved_text.h"
 #include "cli/terminal.h"
@@ -123,6 +124,14 @@ Result<int> waive_requirement(Session& session, const Arguments& arguments) {
                                   ".\n");
 }
 
+Result<int> strike_from_plan(Session& session, const Arguments& arguments) {
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(const std::string newest, newest_run_of_goal(session, *api, arguments.text("RUN")));
+  const PersonReply strike = strike_reply(newest, arguments.text("IDS"));
+  EZ_ASSIGN(const Value answer, api->post(strike.target, strike.body));
+  return session.print_answer(arguments, answer, strike.done + ". The plan still waits for your approval.\n");
+}
+
 }  // namespace
 
 std::vector<Command> goal_commands() {
@@ -145,6 +154,14 @@ std::vector<Command> goal_commands() {
            {run, {"TEXT", "what is to be different; @FILE reads it from a file"}},
            true,
            change_goal,
+           WhenIdle::kStart},
+          {"goal strike",
+           "Remove requirements that ez proposed from a plan that waits for approval",
+           "  ez goal strike r12 launch-container,launch-phone\n",
+           {{"--json", "", "as JSON"}},
+           {run, {"IDS", "the requirements, separated by commas"}},
+           true,
+           strike_from_plan,
            WhenIdle::kStart},
           {"goal waive",
            "Let a goal succeed without one of its requirements",
