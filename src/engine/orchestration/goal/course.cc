@@ -57,6 +57,17 @@ void end_check(Goal& goal, Index index, const Ending& ending, const Moment& mome
   }
 }
 
+bool has_several_checks(const Goal& goal, const Step& step) {
+  if (!step.verify.empty()) return true;
+  if (!goal.products) return step.checks.size() > 1;
+  for (std::size_t i = 0; i < step.checks.size(); ++i) {
+    const Requirement& one = goal.requirements[step.requirements[i]];
+    if (one.check_step != step.checks[i] || one.check != goal.requirements[step.requirements[0]].check)
+      return true;
+  }
+  return false;
+}
+
 void end_work(Goal& goal, Index index, const Ending& ending) {
   const Step& step = goal.steps[index];
   if (ending.outcome == Outcome::kFailed) {
@@ -71,7 +82,7 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
       set_holds(goal, requirement);
       requirement.verdict = Value::Map{{"commit", ending.landed}, {"passed", true}, {"task", step.id}};
       if (!ending.clean) requirement.verdict.set("clean", false);
-      note_company(goal, requirement, step.checks.size() > 1 || !step.verify.empty());
+      note_company(goal, requirement, has_several_checks(goal, step));
       if (goal.samples) requirement.outdated_steps = std::ssize(goal.steps);
     } else if (requirement.state == Standing::kHolds) {
       continue;

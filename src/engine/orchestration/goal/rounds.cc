@@ -38,7 +38,8 @@ void take_plan(Goal& goal, Index step, TriedPlan tried, const std::string& summa
     wish->lines = first_lines(change.lines);
     goal.idle_rounds = 0;
     goal.quiet_rounds = 1;
-    record_requirements(goal);
+    // A record costs a commit and a run of all checks, so a product gets only the last one.
+    if (goal.design.stack.empty() || !goal.design.unassigned.empty()) record_requirements(goal);
   }
   add_change(goal, std::move(change));
   goal.round.clear();

@@ -13,6 +13,8 @@
 #include "checks/colleagues.h"
 #include "checks/reading/check_text.h"
 #include "checks/request.h"
+#include "orchestration/goal/briefs.h"
+#include "orchestration/goal/check_sequence.h"
 #include "prompts/prompts.h"
 #include "sandbox/files.h"
 
@@ -92,6 +94,28 @@ std::string dispute_in(const Workplace& place, const ProbeFinding& finding) {
   if (!file.ok()) return "";
   const auto text = read_all(file->get(), kMaxProbeBytes);
   return text.ok() ? shortened(place.job().secrets.masked(strip(*text)), kMaxDisputeBytes) : "";
+}
+
+// What all reviews of a goal share comes first, where providers cache it.
+std::string goal_sections(const Workplace& place) {
+  namespace goals = orchestration::goals;
+  const std::string description(place.item().goal.string_or("description", ""));
+  const std::string shared = goals::shared_brief(goals::Role::kWork, description);
+  std::string own = request_of(place.item());
+  if (const std::size_t at = own.rfind(shared); at != std::string::npos) own.erase(at, shared.size());
+  const auto quoted = [&](const char* title, const std::string& text) {
+    return quoted_section(title, shortened(place.job().secrets.masked(text), 2 * kMaxRequestBytes));
+  };
+  return quoted("The goal; other tasks build what the request below leaves out", description) +
+         "\n\n## Your task\n\nReview this part of it.\n" + quoted("The request", own);
+}
+
+// Without the shell text that a goal puts around its checks.
+std::string bare_checks(const std::string& verify) {
+  std::string out;
+  for (const auto& check : orchestration::goals::checks_in_sequence(verify))
+    out += "bash -ec " + check.word + "\n";
+  return out.empty() ? verify : out;
 }
 
 }  // namespace
@@ -175,13 +199,13 @@ std::string ProbeReview::search_prompt(const ReviewParts& all, const ReviewPart&
       prompts::text("team/prober", {{"seconds", std::to_string(trials_->run_limit().count() / 1'000)}}) +
       "\n";
   if (!rules_.focus.empty()) out += "\nLook above all at: " + name_list(rules_.focus) + ".\n";
-  out += request_section();
+  out += place_.item().goal.is_null() ? request_section() : goal_sections(place_);
   out += quoted_section(
       all.parts.size() == 1 ? "The change" : "Your part of the change; others review the rest", part.diff);
   if (!all.others.empty()) out += quoted_section("Also changed", name_list(all.others));
   out += quoted_section("Some uses of the changed names", part.callers);
   return out + quoted_section("The check that ez ran",
-                              shortened(place_.job().secrets.masked(place_.item().verify), 600));
+                              shortened(place_.job().secrets.masked(bare_checks(place_.item().verify)), 600));
 }
 
 Status ProbeReview::search(const WorkChanges& changes, const Examination& examination) {
@@ -190,7 +214,8 @@ Status ProbeReview::search(const WorkChanges& changes, const Examination& examin
   if (place_.item().conversation.bool_or("recorded", false))
     return Error(Code::WrongState, "recorded runs have no reviewer");
   if (calls_++ >= rules_.rounds) return Error(Code::WrongState, "its code was changed too late");
-  EZ_ASSIGN(const ReviewParts all, review_parts(*place_.workspace().git(), paths_, changes));
+  EZ_ASSIGN(const ReviewParts all,
+            review_parts(*place_.workspace().git(), paths_, changes, !place_.item().goal.is_null()));
   record->rounds = calls_;
   record->unread = all.unread;
   if (!all.unread.empty()) record->reason = "the change is too large to be read whole";

@@ -22,6 +22,7 @@ constexpr std::size_t kMaxProbeOutput = 16 * 1024;
 constexpr std::chrono::milliseconds kLeastProbeLimit = std::chrono::minutes(1);
 constexpr std::chrono::milliseconds kMostProbeLimit = std::chrono::minutes(5);
 constexpr int kProbeLimitsInAll = 10;
+constexpr int kProbeLimitsInGoal = 4;  // for each of its tasks
 constexpr int kProbeRepetitions = 4;
 constexpr std::chrono::seconds kProbeRepetitionTime{10};  // after that, no further repetition begins
 
@@ -83,7 +84,7 @@ ProbeTrials::ProbeTrials(const Workplace& place, const ProtectedPaths& paths, st
       work_(std::move(work)),
       item_(item_without_secrets(job_)),
       run_limit_(std::clamp(2 * check_time, kLeastProbeLimit, kMostProbeLimit)),
-      time_left_(kProbeLimitsInAll * run_limit_) {
+      time_left_((place.item().goal.is_null() ? kProbeLimitsInAll : kProbeLimitsInGoal) * run_limit_) {
   item_.sandbox.network = item_.sandbox.shared_ports = false;
   item_.sandbox.hosts.clear();
   if (const auto of_checks = check_timeout(place); of_checks.count() > 0)

@@ -23,18 +23,19 @@ bool is_mere_document(std::string_view path) {
 }
 
 // A file that fits into no part goes on in the next. False: there is no room for all of it.
-bool add_to_parts(std::vector<ReviewPart>& parts, const FileChange& file, std::string_view patch) {
+bool add_to_parts(std::vector<ReviewPart>& parts, const FileChange& file, std::string_view patch,
+                  std::size_t room) {
   const std::string heading =
       "--- " + (file.old_path.empty() ? "" : file.old_path + " -> ") + file.path + "\n";
   do {
-    std::string_view piece = patch.substr(0, kMaxReviewPartBytes);
+    std::string_view piece = patch.substr(0, room);
     if (piece.size() < patch.size()) piece = piece.substr(0, piece.rfind('\n') + 1);
     if (piece.empty() && !patch.empty()) return false;
     auto part = std::ranges::find_if(
-        parts, [&](const ReviewPart& one) { return one.diff.size() + piece.size() <= kMaxReviewPartBytes; });
+        parts, [&](const ReviewPart& one) { return one.diff.size() + piece.size() <= room; });
     if (part == parts.end() && parts.size() == kMaxReviewParts) return false;
     if (part == parts.end()) part = parts.emplace(part);
-    part->diff += shortened(heading + std::string(piece), 2 * kMaxReviewPartBytes);
+    part->diff += shortened(heading + std::string(piece), 2 * room);
     if (!part->diff.ends_with('\n')) part->diff += '\n';
     part->files.push_back(file.path);
     patch.remove_prefix(piece.size());
@@ -83,7 +84,8 @@ bool affects_behaviour(const WorkFile& file) {
   return file.role != FileRole::kTest && file.role != FileRole::kGenerated;
 }
 
-Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, const WorkChanges& changes) {
+Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, const WorkChanges& changes,
+                                 bool large) {
   const auto is_read = [](const WorkFile& file) {
     if (file.role == FileRole::kSource) return !is_mere_document(file.path);
     return file.role != FileRole::kLock && file.role != FileRole::kGenerated;
@@ -103,7 +105,9 @@ Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, co
   std::ranges::stable_sort(all.files, {}, rank);
   for (const FileChange& file : all.files) {
     if (!unread.contains(file.path) || (!file.binary && !file.patch)) continue;
-    if (!add_to_parts(out.parts, file, file.binary ? "(binary)\n" : *file.patch)) continue;
+    if (!add_to_parts(out.parts, file, file.binary ? "(binary)\n" : *file.patch,
+                      kMaxReviewPartBytes * (large ? 2 : 1)))
+      continue;
     unread.erase(file.path);
     if (file.status == 'R') unread.erase(file.old_path);
   }

@@ -21,7 +21,8 @@ struct ReviewParts {
 
 // Whether a change of that file can change what the project does.
 [[nodiscard]] bool affects_behaviour(const WorkFile& file);
+// `large`: in parts of twice the size, since each costs a conversation with a goal's description and design.
 [[nodiscard]] Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths,
-                                               const WorkChanges& changes);
+                                               const WorkChanges& changes, bool large = false);
 
 }  // namespace ez::agents::checks

@@ -124,6 +124,10 @@ Status add_check_command(Workplace& place, const std::vector<AgentCheck>& checks
     EZ_TRY(write_file(place.workspace().root() + check.path, check.script + "\n"));
     if (check.is_in_other) continue;
     const ProductUse use = product_use_of(check.script);
+    // A product's whole suite is slow, and would repeat the failures of the task's own tests.
+    if (&check != checks.data() && place.item().conversation.find("design") != nullptr)
+      script += "case $failures in *\"" + checks[0].title + "\"*) echo \"Not run yet: " + check.title +
+                "\" ;; *) false ;; esac || ";
     script += "quietly ";
     if (has_product && use.address && !use.live) script += "/ez/acceptance/with-product ";
     script += shell + check.path + " < /dev/null || { status=$?; failures=\"${failures:+$failures, }" +
