@@ -9,6 +9,7 @@
 #include "core/goal_run.h"
 #include "core/goal_sync.h"
 #include "core/outage_view.h"
+#include "core/proposal_view.h"
 #include "core/task_label.h"
 #include "core/variables.h"
 #include "core/verdict_view.h"
@@ -204,6 +205,8 @@ Value::List requirements_view(const Run& run) {
     out.push_back(Value::Map{{"id", requirement.id},
                              {"text", requirement.text},
                              {"how", text_or_none(requirement.how)},
+                             {"test", text_or_none(requirement.test)},
+                             {"proposed_by", proposer_view(requirement)},
                              {"milestone", id_at(goal.milestones, requirement.milestone)},
                              {"state", to_text(requirement.state)},
                              {"note", text_or_none(requirement.note)},
@@ -226,6 +229,7 @@ Value goal_view(const Run& run) {
                     {"description", goal_description(run)},
                     {"base", goal_base_view(run)},
                     {"planner", goal.planner},
+                    {"design", design_view(goal)},
                     {"earlier_cost_microusd", goal.earlier_microusd},
                     {"agents", Value::List(goal.agents.begin(), goal.agents.end())},
                     {"requirements", requirements_with_work(run)},

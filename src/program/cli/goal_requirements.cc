@@ -54,6 +54,8 @@ class RequirementList {
   }
 
  private:
+  [[nodiscard]] bool shows_all() const { return limits_.height > UINT16_MAX; }  // no terminal is as high
+
   static std::string first_of(std::string_view lines, std::size_t most) {
     std::string out;
     while (most-- > 0 && !lines.empty()) out.append(take_until(lines, '\n')).append("\n");
@@ -79,6 +81,8 @@ class RequirementList {
       out += "  " + state_mark(requirement_look(one), limits_) + " " +
              padded(printable(one.string_or("id", "")), id_width_) + "  " +
              on_line(one.string_or("text", ""), room) + "\n";
+      if (const std::string_view test = one.string_or("test", ""); !test.empty() && shows_all())
+        out += std::string(indent, ' ') + "tested in " + printable(test) + "\n";
       const std::string why = requirement_standing(one);
       if (why != "holds" && why != "open" && why != "being built")
         out += indented_lines(word_wrapped(on_line(why, 2 * room), room), std::string(indent, ' '));

@@ -7,6 +7,7 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "cli/goal_figures.h"
+#include "cli/goal_proposal.h"
 #include "cli/goal_requirements.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
@@ -81,16 +82,6 @@ std::string history_text(const Value& view, const FrameLimits& limits) {
   return out.empty() ? "" : "\nHow the plan changed\n" + out;
 }
 
-// How the requirement that a line of a plan adds is going to be checked.
-std::string planned_check_text(const Value& change, const std::string& line) {
-  for (const Value& requirement : view_items(change, "edits")) {
-    if (!line.starts_with("+ requirement " + std::string(requirement.string_or("id", "")) + ": ")) continue;
-    const std::string_view how = requirement.string_or("how", requirement.string_or("check", ""));
-    if (!how.empty()) return "      checked by: " + on_line(how, 300) + "\n";
-  }
-  return "";
-}
-
 std::string waiting_changes_text(const Value& view) {
   const std::string run = printable(member_at(view, "run").string_or("id", ""));
   std::string out;
@@ -110,8 +101,7 @@ std::string proposal_text(const Value& view, const Value& change) {
   for (const std::string& line : split_ended(strip(change.string_or("summary", "")), '\n'))
     out += "  " + printable(line) + "\n";
   if (out.size() > 1) out += "\n";
-  for (const Value& line : view_items(change, "lines"))
-    out += "  " + printable(line.as_string()) + "\n" + planned_check_text(change, line.as_string());
+  out += planned_changes_text(change);
   const Value* own = change.find("estimate");
   out += "\n  " + std::string(own != nullptr ? "New work: " : "Open work: ") +
          estimate_text(own != nullptr ? *own : member_at(view, "estimate"),
@@ -175,6 +165,7 @@ std::string goal_status_text(const Value& view, const FrameLimits& limits, std::
 std::string goal_text(const Value& view, const std::string& next_steps, const FrameLimits& limits,
                       std::int64_t now_ms) {
   const std::string head = goal_status_text(view, limits, now_ms) + present_tasks_text(view, limits) +
+                           status_row("stack", stack_text(member_at(view, "design")), limits) +
                            status_row("branch", member_at(view, "run").string_or("branch", ""), limits) +
                            next_steps + "\n";
   const auto rows_left = [&](const std::string& text) {

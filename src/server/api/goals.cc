@@ -9,6 +9,7 @@
 #include "core/effort.h"
 #include "core/goal_run.h"
 #include "core/goal_view.h"
+#include "core/proposal_view.h"
 #include "engine/resume.h"
 #include "models/gateway/gateway.h"
 #include "orchestration/file/check_rules.h"
@@ -71,6 +72,7 @@ Result<Value> view_with_estimates(const Services& services, const core::Run& run
     goals::Goal changed = *run.goal;
     if (!goals::apply_edits(changed, run.goal->wishes[i].edits, {goals::Authority::kWish, "", ""}).ok())
       continue;
+    core::add_proposal_view(changes[i], *run.goal, changed);
     const auto first = static_cast<goals::Index>(run.goal->steps.size());
     changes[i].set("estimate", planning::estimate_goal(changed, first, progress, types, prices, reviewed));
   }

@@ -11,13 +11,20 @@ namespace {
 
 namespace goals = orchestration::goals;
 
+std::string size_of_step(const goals::Step& step) {
+  constexpr std::size_t kFewTests = 3, kManyTests = 15;
+  if (step.role == goals::Role::kWork) return step.size.empty() ? "medium" : step.size;
+  if (step.role == goals::Role::kTests && step.requirements.size() > kFewTests)
+    return step.requirements.size() > kManyTests ? "large" : "medium";
+  return step.role == goals::Role::kExplore ? "medium" : "small";
+}
+
 TaskEstimate estimate_step(const goals::Step& step, const std::optional<models::Price>& price,
                            bool reviewed) {
   TaskEstimate usual;
   usual.task = step.id;
   usual.agent = step.agent.empty() ? "exec" : step.agent.substr(0, step.agent.find('/'));
-  if (!step.agent.empty())
-    usual.size = step.role != goals::Role::kWork ? "small" : step.size.empty() ? "medium" : step.size;
+  if (!step.agent.empty()) usual.size = size_of_step(step);
   usual.reviewed = (reviewed || step.review) && step.role == goals::Role::kWork;
   usual.instances = std::max<std::int64_t>(step.candidates, 1);
   price_task(usual, step.agent.empty() ? models::Price() : price);

@@ -1,7 +1,7 @@
 // What the API answers about a goal, as far as the console reads it.
 import type { Json, Run, TaskState } from "./types";
 
-export type Edit = { edit: string; id: string } & Record<string, Json>;
+export type Edit = { edit: string; id?: string } & Record<string, Json>;
 
 export interface Estimate {
   cost_microusd: number;
@@ -16,10 +16,33 @@ export interface Estimate {
   planning: boolean;
   basis: "history" | "usual";
 }
+export interface Design {
+  stack: string;
+  text: string | null;
+  accounts: boolean;
+  environment: string | null;
+  access: { routes?: Record<string, string[]> } | null;
+}
+export interface PlannedRequirement extends Pick<Requirement, "id" | "text" | "how" | "test" | "check" | "proposed_by"> {
+  new: boolean;
+  was?: string;
+  scenarios: string[];
+}
+export interface Dispute {
+  task: string;
+  reason: string;
+  state: string;
+  quote: string | null;
+  ruling: string | null;
+  diff: string | null;
+}
 export interface Requirement {
   id: string;
   text: string;
   how: string | null;
+  test: string | null;
+  proposed_by: "ez" | null;
+  disputes?: Dispute[];
   milestone: string | null;
   state: "open" | "holds" | "broken" | "cannot_be_checked" | "waived" | "dropped";
   note: string | null;
@@ -42,7 +65,7 @@ export interface Milestone {
 }
 export interface GoalTask {
   id: string;
-  role: "plan" | "approve" | "check" | "work" | "verify" | "record" | "sync";
+  role: "plan" | "approve" | "check" | "work" | "verify" | "record" | "sync" | "tests" | "dispute" | "explore";
   title: string | null;
   label: string;
   state: TaskState;
@@ -75,12 +98,16 @@ export interface GoalChange {
   summary: string | null;
   lines: string[];
   edits: Edit[] | null;
+  design?: Design;
+  requirements?: PlannedRequirement[];
   estimate?: Estimate;
 }
 export interface Goal {
   run: Run;
   description: string;
   agents: string[];
+  design: Design | null;
+  exploration?: { notes: string[] } | null;
   requirements: Requirement[];
   milestones: Milestone[];
   tasks: GoalTask[];

@@ -14,23 +14,27 @@ import { Markdown } from "../ui/markdown";
 import { useOffer } from "../ui/offers";
 import { Mark, Marked, type Tone } from "../ui/state";
 import { Table } from "../ui/table";
+import type { Editor } from "./editor";
 import { Buttons, estimateText, Lines } from "./parts";
+import { DesignText, PlannedRequirements } from "./product";
 
 const STATES: Record<GoalChange["state"], [Tone, string]> = {
   pending: ["run", "being planned"], proposed: ["ask", "needs approval"], accepted: ["good", "accepted"], rejected: ["idle", "rejected"], failed: ["bad", "not planned"],
 };
 
-function wholeText({ edit, id, ...members }: Edit): string {
+function wholeText({ edit, id = "", ...members }: Edit): string {
   const given = Object.entries(members).filter(([, value]) => value !== null);
   const lines = given.map(([name, value]) => `  ${name}: ${(typeof value === "string" ? value : JSON.stringify(value)).replaceAll("\n", "\n    ")}`);
   return [`${words(edit)} ${id}`, ...lines].join("\n");
 }
 
-function Proposal({ run, change, task }: { run: FullRun; change: GoalChange; task: string }) {
+function Proposal({ run, change, task, editor }: { run: FullRun; change: GoalChange; task: string; editor: Editor }) {
   const may = useRunRights(run.id, task);
   const actions = planDecisions(run.id, task).filter(({ needs }) => may(needs));
   const [whole, setWhole] = useState(false);
   useOffer(`${run.id} ${task}`, actions);
+  const planned = change.requirements ?? [];
+  const rest = change.lines.filter((text) => !planned.some(({ id }) => text.startsWith(`requirement ${id}: `, 2)));
   const kind = change.text === null ? "Proposed plan" : "Proposed change";
   const left = run.budget_microusd ? ` ${money(Math.max(0, run.budget_microusd - (run.cost_microusd ?? 0) - (run.subscription_microusd ?? 0)))} of the budget is left.` : "";
   return (
@@ -39,7 +43,9 @@ function Proposal({ run, change, task }: { run: FullRun; change: GoalChange; tas
       <div class="grow">
         <p class="of"><b>{kind}</b>{change.text !== null && <span class="kind">for “{line(change.text, 200)}”</span>}</p>
         <Markdown text={change.summary ?? ""} />
-        <Lines lines={change.lines} />
+        {change.design && <DesignText design={change.design} />}
+        <PlannedRequirements run={run.id} all={planned} editor={editor} />
+        <Lines lines={rest} />
         {change.estimate && change.estimate.tasks > 0 && <p class="soft under">Estimate for {estimateText(change.estimate, run)}{left}</p>}
         <details onToggle={(event) => setWhole(event.currentTarget.open)}>
           <summary>Full texts, checks and scripts</summary>
@@ -51,7 +57,7 @@ function Proposal({ run, change, task }: { run: FullRun; change: GoalChange; tas
   );
 }
 
-export function Decisions({ run, goal, waiting }: { run: FullRun; goal: Goal; waiting: Waits }) {
+export function Decisions({ run, goal, waiting, editor }: { run: FullRun; goal: Goal; waiting: Waits; editor: Editor }) {
   const asking = goal.tasks.filter((task) => task.state === "question").map((task) => task.id);
   useEffect(waiting.again, [asking.join(), run.waiting_for_person]);
   const approvals = new Set(goal.tasks.filter((task) => task.role === "approve").map((task) => task.id));
@@ -62,7 +68,7 @@ export function Decisions({ run, goal, waiting }: { run: FullRun; goal: Goal; wa
     <Section title="Waits for a decision">
       <div class="decisions">
         {others.map((item) => <Decision key={item.task} item={item} />)}
-        {proposed?.task && <Proposal key={proposed.task} run={run} change={proposed} task={proposed.task} />}
+        {proposed?.task && <Proposal key={proposed.task} run={run} change={proposed} task={proposed.task} editor={editor} />}
       </div>
     </Section>
   );

@@ -13,6 +13,7 @@ import { useEditor } from "./editor";
 import { History } from "./history";
 import { Milestones, Overview } from "./overview";
 import { Plan } from "./plan";
+import { Product } from "./product";
 import { Requirements } from "./requirements";
 import { Result } from "./result";
 
@@ -25,12 +26,13 @@ export function GoalPage({ run, view, selected, waiting }: { run: FullRun; view:
     <div class="goal">
       <Trouble problem={problem} />
       {view === "goal" && <Overview run={run} goal={goal} />}
-      <Decisions run={run} goal={goal} waiting={waiting} />
+      <Decisions run={run} goal={goal} waiting={waiting} editor={editor} />
       {view === "goal" ? (
         <>
           {isOver(run.state) && run.head && (run.goal?.holding ?? 0) > 0 && <Result run={run} />}
           <Milestones goal={goal} editor={editor} />
           <Requirements goal={goal} tasks={run.tasks} selected={selected} editor={editor} />
+          <Product goal={goal} />
           <PastWaits run={run} />
           <AskForChange run={run} goal={goal} />
         </>

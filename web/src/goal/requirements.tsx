@@ -59,8 +59,16 @@ function Selected({ goal, tasks, one, editor }: { goal: Goal; tasks: Task[]; one
       <Text name="Text" text={one.text} />
       <Text name="Why" text={one.note} />
       <Text name="How to tell" text={one.how} />
+      {one.test && <Fact name="Test file"><code>{plain(one.test)}</code></Fact>}
       {one.check === null ? <Fact name="Check"><span class="soft">No check has been accepted.</span></Fact> : <Text name="Check" text={one.check} code />}
       <Evidence goal={goal} one={one} />
+      {one.disputes?.map(({ task, reason, state, quote, ruling, diff }) => (
+        <Fact key={task} name={`Dispute, ${state}`}>
+          <p class="prose">{plain([reason, ruling && `Ruling: ${ruling}`, quote && `By the words: ${quote}`].filter(Boolean).join("\n"))}</p>
+          {diff && <pre tabIndex={0}>{plain(diff)}</pre>}
+          <Links goal={goal} view="tasks" ids={[task]} />
+        </Fact>
+      ))}
       {scenarios.length > 0 && <Fact name="Scenarios"><Acceptance scenarios={scenarios} run={run} /></Fact>}
       {one.tasks.length > 0 && <Fact name="Tasks"><Links goal={goal} view="plan" ids={one.tasks} /></Fact>}
       {one.source && <Fact name="Source"><code>{plain(one.source.file)}:{one.source.line}</code></Fact>}

@@ -27,7 +27,8 @@ struct Subject {
 // The plan: its work and the checks that this waits for. Until there is one, the steps that lead to it.
 Result<Subject> subject_of_goal(const Value& goal, std::string_view name) {
   const auto is_planned = [](const Value& step) {
-    return step.string_or("role", "") == "work" || step.string_or("role", "") == "check";
+    const std::string_view role = step.string_or("role", "");
+    return role == "work" || role == "check" || role == "tests" || role == "dispute";
   };
   const auto all = view_items(goal, "tasks");
   Value::List steps(all.begin(), all.end());

@@ -1,0 +1,59 @@
+#include "core/proposal_view.h"
+
+#include "core/goal_run.h"
+#include "orchestration/file/scenarios.h"
+#include "orchestration/goal/launch.h"
+
+namespace ez::core {
+namespace {
+
+Value planned_text(const std::string& text) { return text.empty() ? Value() : Value(text); }
+
+Value planned_requirement(const goals::Requirement& one) {
+  const std::vector<std::string> scenarios = orchestration::scenarios_of_check(one.check);
+  return Value::Map{{"id", one.id},
+                    {"text", one.text},
+                    {"how", planned_text(one.how)},
+                    {"test", planned_text(one.test)},
+                    {"check", scenarios.empty() ? planned_text(one.check) : Value()},
+                    {"scenarios", Value::List(scenarios.begin(), scenarios.end())},
+                    {"proposed_by", proposer_view(one)}};
+}
+
+}  // namespace
+
+Value design_view(const goals::Goal& goal) {
+  const goals::Design& design = goal.design;
+  if (design.stack.empty()) return {};
+  return Value::Map{
+      {"stack", design.stack},
+      {"text", planned_text(design.text)},
+      {"accounts", design.accounts},
+      {"environment", planned_text(design.environment)},
+      {"access", Value()},
+      {"skeleton", design.skeleton == goals::kNone ? Value() : Value(goal.steps[design.skeleton].id)}};
+}
+
+Value proposer_view(const goals::Requirement& requirement) {
+  return goals::is_proposed_by_ez(requirement) ? Value("ez") : Value();
+}
+
+void add_proposal_view(Value& change, const goals::Goal& goal, const goals::Goal& planned) {
+  if (Value design = design_view(planned); design != design_view(goal))
+    change.set("design", std::move(design));
+  Value::List requirements;
+  for (std::size_t i = 0; i < planned.requirements.size(); ++i) {
+    Value one = planned_requirement(planned.requirements[i]);
+    const bool is_new = i >= goal.requirements.size();
+    if (planned.requirements[i].state == goals::Standing::kDropped ||
+        (!is_new && one == planned_requirement(goal.requirements[i])))
+      continue;
+    one.set("new", is_new);
+    if (!is_new && goal.requirements[i].text != planned.requirements[i].text)
+      one.set("was", goal.requirements[i].text);
+    requirements.push_back(std::move(one));
+  }
+  change.set("requirements", std::move(requirements));
+}
+
+}  // namespace ez::core
