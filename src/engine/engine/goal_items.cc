@@ -13,6 +13,7 @@
 #include "core/goal_sync.h"
 #include "core/goal_view.h"
 #include "core/task_label.h"
+#include "engine/goal_context.h"
 #include "engine/work_item.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
@@ -173,6 +174,7 @@ void add_sync_merge(protocol::WorkItem& item, const core::Run& run, std::uint32_
 
 Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Lease& lease,
                 UntrustedFlow& flow) {
+  show_design(item, run, lease.task);
   const goals::Step* step = core::step_of(run, lease.task);
   if (step == nullptr) return {};
   const goals::Goal& goal = *run.goal;
@@ -194,6 +196,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (step->role == goals::Role::kWork) item.goal = work_request(run, *step, run.tasks[lease.task]);
   if (step->role == goals::Role::kSync) item.goal = Value::Map{{"sources", goals::sync_request(goal)}};
   item.goal.set("role", to_text(step->role));
+  add_design_files(item, run, lease.task);
   if (goal.products && (step->role == goals::Role::kWork || step->role == goals::Role::kRecord))
     item.goal.set("message", planned_message(run, lease.task));
   if (step->agent.empty()) return {};
@@ -206,6 +209,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (!earlier_runs.empty()) item.conversation.set("earlier_runs", std::move(earlier_runs));
   item.prompt = goals::brief_of(goal, lease.task, description,
                                 step->role == goals::Role::kPlan ? means_text(run, lease.task) : "");
+  if (step->role == goals::Role::kPlan) item.prompt = std::string(item.prompt) + summaries_section(run);
   return {};
 }
 

@@ -10,6 +10,7 @@
 #include "checks/hunk_trials.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
+#include "checks/skeleton_check.h"
 #include "languages/ecosystem.h"
 
 namespace ez::agents::checks {
@@ -269,6 +270,7 @@ class GapFinder {
 
 Gaps find_gaps(const Workplace& place, const orchestration::CheckRules& rules, const WorkChanges& changes,
                const Gaps& earlier, Examination& examined) {
+  if (is_skeleton_check(place.item().verify)) return {};  // its code gets its tests with the features
   // A build or a linter is not meant to notice hunks, and a scenario is too slow to be repeated.
   const bool is_test =
       examined.work.tests || examined.evidence.bool_or("red_before", false) ||

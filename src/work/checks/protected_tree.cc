@@ -6,6 +6,7 @@
 #include "checks/narrow_trials.h"
 #include "checks/reading/check_text.h"
 #include "checks/request_words.h"
+#include "checks/skeleton_check.h"
 #include "prompts/attached.h"
 
 namespace ez::agents::checks {
@@ -186,6 +187,11 @@ class ProtectedTree {
 
 Status try_protected_tree(TreeRuns& trees, EditedTests& edited, const std::set<std::string>& retired_files,
                           Examination& out) {
+  if (is_skeleton_check(trees.place().item().verify)) {
+    // It is asked to write the settings of tests and linters, and only earlier tests could suffer from that.
+    EZ_ASSIGN(const bool had_tests, trees.changes().base_has_tests());
+    if (!had_tests) return {};
+  }
   return ProtectedTree(trees, edited, out).check(retired_files);
 }
 

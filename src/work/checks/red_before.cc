@@ -7,6 +7,7 @@
 #include "checks/baseline.h"
 #include "checks/narrow_trials.h"
 #include "checks/reading/check_text.h"
+#include "checks/skeleton_check.h"
 #include "checks/verdict_cache.h"
 #include "orchestration/review_job.h"
 
@@ -148,6 +149,7 @@ class RedTrial {
       if (rules_.red_green) lacks_red_test("it has no `verify` that could fail without the work");
       return skip("there is no check");
     }
+    if (is_skeleton_check(place_.item().verify)) return skip("a skeleton brings its own commands");
     if (!trees_.has_time()) return skip("too little of the task's time was left");
     const auto has_tests = [&](const WorkFile& file) {
       return file.role == FileRole::kTest || (tests_.added_in_source && !file.later_tests_blob.empty());

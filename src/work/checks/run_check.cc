@@ -9,6 +9,7 @@
 #include "checks/check_time.h"
 #include "checks/kept_tests.h"
 #include "checks/results/test_watch.h"
+#include "checks/skeleton_check.h"
 #include "checks/verdict_turn.h"
 #include "config/text.h"
 #include "orchestration/goal/check_sequence.h"
@@ -165,6 +166,7 @@ CheckRun run_check_once(Workplace& place, const CheckCommand& command) {
 }  // namespace
 
 CheckRun run_check(Workplace& place, const CheckCommand& command) {
+  if (is_skeleton_check(command.script)) return run_skeleton_check(place, command);
   CheckRun run;
   const Status status = retry_on_full_disk(place.job(), [&] {
     run = run_check_once(place, command);

@@ -2,19 +2,35 @@
 
 #include <algorithm>
 
+#include "base/value_members.h"
 #include "config/network_list.h"
 #include "languages/ecosystem.h"
 #include "orchestration/file/agent_network.h"
 #include "project/commit_tree.h"
+#include "project/description.h"
 #include "project/setup_guess.h"
+#include "workplace/environment/described.h"
 
 namespace ez::agents {
 namespace {
 
+// Otherwise the setup has only the registries from which it installs something now.
+Result<bool> has_written_network(const protocol::WorkItem& item, const Workspace& workspace) {
+  Value said = item.environment;
+  if (said.is_null() || learns_from_repository(item)) {
+    EZ_ASSIGN(const std::string file, project::environment_file_at(*workspace.git(), workspace.start()));
+    EZ_ASSIGN(said, project::written_description(file, item.environment));
+  }
+  return !member_at(said, "network").is_null();
+}
+
 Result<std::vector<std::string>> registries_for(const Job& job, const Workspace& workspace,
                                                 const EnvironmentPlan* plan) {
   std::vector<std::string> all = plan != nullptr ? plan->wish.network : std::vector<std::string>();
-  if (!all.empty() && !plan->guessed) return all;
+  if (!all.empty() && !plan->guessed) {
+    EZ_ASSIGN(const bool is_written, has_written_network(job.item, workspace));
+    if (is_written) return all;
+  }
   // Of the run's start: a product that began in an empty folder may get a part in another language.
   EZ_ASSIGN(const std::string start, workspace.git()->start_of(job.item.workspace.base));
   EZ_ASSIGN(

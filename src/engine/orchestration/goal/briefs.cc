@@ -100,6 +100,13 @@ std::string worker_brief(const Goal& goal, const Step& step, const std::string& 
     for (const Index merged : step.dependencies)
       add_section(out, "What that change was made for", goal.steps[merged].prompt, kMaxPromptInBrief);
   }
+  if (step.skeleton) {
+    out += "\n\n" + prompts::text("goal/skeleton");
+    add_section(out, "The design's .ez/environment.yaml, which ez has written unless there was one",
+                goal.design.environment, kMaxPromptInBrief);
+  } else if (!step.design.empty()) {
+    out += "\n\n" + prompts::text("goal/design-added");
+  }
   std::string owned;
   for (const Index index : step.requirements) owned += requirement_in_full(goal.requirements[index]);
   add_section(out, "Requirements that hold after this task", owned, kMaxDescriptionInBrief / 2);

@@ -5,11 +5,13 @@
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "checks/skeleton_check.h"
 #include "checks/steps/step_plan.h"
 #include "expression/expression.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
 #include "runners/conversation/layout.h"
+#include "runners/conversation/project_context.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "workplace/agent_network.h"
@@ -38,12 +40,18 @@ quietly() {
 }
 )sh";
 
-std::string layout_in(const Workspace& workspace) {
-  if (workspace.git() == nullptr) return "";
+void describe_repository(Workplace& place, Equipment& out) {
+  const Workspace& workspace = place.workspace();
+  if (workspace.git() == nullptr) return;
   GitCall list = workspace.git_call({"ls-files", "-z"});
   list.max_output_bytes = kMaxListedPathBytes;
   const auto listed = workspace.git()->text(list);
-  return listed.ok() ? repository_layout(split_ended<std::string_view>(*listed, '\0')) : "";
+  if (!listed.ok()) return;
+  const auto paths = split_ended<std::string_view>(*listed, '\0');
+  if (!out.design.empty()) out.layout = whole_file_list(paths);
+  if (out.layout.empty()) out.layout = repository_layout(paths);
+  out.layout += machine_context(place, paths);
+  out.design += files_context(place, out.design, paths);
 }
 
 std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
@@ -54,7 +62,7 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
         std::ranges::count(all, script, &AgentCheck::script) == 0)
       all.push_back({title, std::string("/ez/checks/") + file, std::string(script)});
   };
-  add("this task's check", "task.sh", item.verify);
+  add("this task's check", "task.sh", checks::without_skeleton_check(item.verify));
   if (item.checks.bool_or("gated", false) && item.workspace.mode == "write") {
     add(item.goal.is_null() ? "the check of every merge" : "the requirements that hold already", "merge.sh",
         item.conversation.string_or("gate", ""));
@@ -170,7 +178,8 @@ Result<Equipment> equip_agent(Workplace& place) {
   const bool is_recorded = place.item().conversation.bool_or("recorded", false);
   Equipment out;
   out.is_prepared = place.workspace().ground() != nullptr;
-  if (!is_recorded) out.layout = layout_in(place.workspace());
+  out.design = design_context(place);
+  if (!is_recorded) describe_repository(place, out);
   if (place.agent_network() != nullptr) out.hosts = place.agent_network()->hosts();
   if (!is_recorded && place.plan() != nullptr && place.absent_services().empty())
     out.services = usage_of_services(place.plan()->wish.services);

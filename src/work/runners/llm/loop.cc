@@ -67,8 +67,13 @@ void mark_shared_text(Value& first_message) {
   const std::size_t end = task.find(kOwnTaskHeading);
   if (end == std::string::npos || end <= task.find_first_not_of(" \t\r\n")) return;
   blocks.front() = text_block(task.substr(end));
-  blocks.insert(blocks.begin(), text_block(task.substr(0, end)));
-  blocks.front().set("cache_control", Value::Map{{"type", "ephemeral"}});
+  std::size_t design = task.find(kDesignHeading, task.find_first_not_of(" \t\r\n"));
+  if (design >= end) design = 0;
+  for (const std::string& text : {task.substr(design, end - design), task.substr(0, design)}) {
+    if (text.empty()) continue;
+    blocks.insert(blocks.begin(), text_block(text));
+    blocks.front().set("cache_control", Value::Map{{"type", "ephemeral"}});
+  }
   first_message.set("content", std::move(blocks));
 }
 

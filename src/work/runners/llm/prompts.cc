@@ -80,6 +80,14 @@ std::string with_shared_text_first(const protocol::WorkItem& item) {
   return out;
 }
 
+std::string with_design(std::string prompt, const std::string& design) {
+  if (design.empty()) return prompt;
+  const std::string shared = std::string(kDesignHeading) + design;
+  if (const std::size_t own = prompt.find(kOwnTaskHeading); own != std::string::npos)
+    return prompt.insert(own, shared);
+  return std::string(strip(shared)).append(kOwnTaskHeading) + prompt;
+}
+
 // ez's own run of the check before the work; null in other workflows.
 const protocol::Dependency* baseline_of_job(const protocol::WorkItem& item) {
   const auto found = item.dependencies.find(std::string(orchestration::kBaselineTask));
@@ -175,7 +183,7 @@ std::string system_prompt(const orchestration::AgentTypes& types, const orchestr
 }
 
 std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, const Equipment& equipment) {
-  std::string out = with_shared_text_first(item);
+  std::string out = with_design(with_shared_text_first(item), equipment.design);
   const DataForAgent data(item);
   if (const Value inputs = inputs_worth_telling(item); says_something(inputs))
     section(out, "Inputs", data.inputs(inputs));

@@ -26,6 +26,7 @@ struct AgentCheck {
 
 struct Equipment {
   std::string layout;
+  std::string design;              // of its goal, with the files that every task needs
   std::vector<AgentCheck> checks;  // that /ez/check runs
   std::vector<std::string> steps;  // of the project, which it runs first
   bool is_prepared = false;        // the workspace stands on a prepared environment
@@ -36,6 +37,8 @@ struct Equipment {
 
 // What stands before this in a task's prompt is the same for other tasks, so providers can cache it.
 inline constexpr std::string_view kOwnTaskHeading = "\n\n## Your task\n\n";
+// Within that text, what stands before this changes more rarely.
+inline constexpr std::string_view kDesignHeading = "\n\n## The design\n\n";
 
 // The prompt with what belongs to it: inputs, the item of a for_each, results of earlier tasks, the
 // workspace, the checks, and what is to be given back.

@@ -8,6 +8,7 @@
 #include "base/shortened.h"
 #include "base/split.h"
 #include "orchestration/goal/briefs.h"
+#include "worker/goal/design_files.h"
 #include "worker/goal/own_files.h"
 #include "worker/goal/roles.h"
 
@@ -27,10 +28,14 @@ class ImplementerRole final : public AgentRole {
  private:
   Status begin(Workplace& place) override {
     place_ = &place;
+    EZ_TRY(write_design_files(place));
     return {};
   }
 
-  Status take(Workplace& place, RunnerResponse&) override { return restore_own_files(place); }
+  Status take(Workplace& place, RunnerResponse&) override {
+    EZ_TRY(keep_design_files(place));
+    return restore_own_files(place);
+  }
 
   // Lines beyond the limit belong to the last finding.
   [[nodiscard]] std::vector<std::string> reported() const {

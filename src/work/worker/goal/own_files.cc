@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <filesystem>
+
 #include "base/value_members.h"
 #include "orchestration/goal/boxes.h"
 #include "orchestration/goal/goal.h"
@@ -13,22 +15,6 @@ namespace {
 namespace goals = orchestration::goals;
 
 constexpr std::size_t kMaxOwnFileBytes = 16 * 1024 * 1024;
-using FileText = std::optional<std::string>;
-
-Result<FileText> text_at_start(const Workspace& workspace, const std::string& path) {
-  GitCall call;
-  call.arguments = {"cat-file", "blob", workspace.start() + ":" + path};
-  call.max_output_bytes = kMaxOwnFileBytes;
-  EZ_ASSIGN(ProcessOutcome read, workspace.git()->run(call));
-  return read.succeeded() ? FileText(std::move(read.out)) : FileText();
-}
-
-Result<FileText> text_in_tree(const Workspace& workspace, const std::string& path) {
-  const auto file = open_beneath(workspace.tree(), path);
-  if (!file.ok()) return FileText();
-  EZ_ASSIGN(std::string text, read_all(file->get(), kMaxOwnFileBytes));
-  return FileText(std::move(text));
-}
 
 // Git may check a file out with other line ends.
 bool has_same_lines(std::string one, std::string other) {
@@ -65,6 +51,34 @@ Status restore_boxes(const Workplace& place, const std::string& path) {
 }
 
 }  // namespace
+
+Result<FileText> text_at_start(const Workspace& workspace, const std::string& path) {
+  GitCall call;
+  call.arguments = {"cat-file", "blob", workspace.start() + ":" + path};
+  call.max_output_bytes = kMaxOwnFileBytes;
+  EZ_ASSIGN(ProcessOutcome read, workspace.git()->run(call));
+  return read.succeeded() ? FileText(std::move(read.out)) : FileText();
+}
+
+Result<FileText> text_in_tree(const Workspace& workspace, const std::string& path) {
+  const auto file = open_beneath(workspace.tree(), path);
+  if (!file.ok()) return FileText();
+  EZ_ASSIGN(std::string text, read_all(file->get(), kMaxOwnFileBytes));
+  return FileText(std::move(text));
+}
+
+Result<bool> write_tracked(const Workspace& workspace, const std::string& path, std::string_view text) {
+  const std::string& tree = workspace.tree();
+  const std::string folder = std::filesystem::path(path).parent_path().string();
+  std::error_code failed;
+  if (passes_link(tree, path) || std::filesystem::is_directory(tree + "/" + path, failed) ||
+      (!folder.empty() && open_beneath(tree, folder).ok()))
+    return false;
+  if (!folder.empty()) EZ_TRY(make_folders(tree + "/" + folder));
+  EZ_TRY(write_file(tree + "/" + path, text));
+  EZ_TRY(workspace.git()->text(workspace.git_call({"update-index", "--add", "--", path})));
+  return true;
+}
 
 Status restore_own_files(const Workplace& place) {
   if (place.workspace().git() == nullptr) return {};

@@ -10,6 +10,8 @@
 #include "orchestration/goal/boxes.h"
 #include "orchestration/goal/goal.h"
 #include "sandbox/files.h"
+#include "worker/goal/design_files.h"
+#include "worker/goal/own_files.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {
@@ -20,12 +22,6 @@ namespace goals = orchestration::goals;
 constexpr std::size_t kMaxSpecificationBytes = 4 * 1024 * 1024;
 constexpr std::size_t kMaxRequirementsBytes = 16 * 1024 * 1024;
 constexpr std::size_t kMaxScripts = 10'000;
-
-bool is_in_the_way(const std::string& tree, const std::string& path) {
-  std::error_code failed;
-  return passes_link(tree, path) || std::filesystem::is_directory(tree + "/" + path, failed) ||
-         open_beneath(tree, path.substr(0, path.rfind('/'))).ok();
-}
 
 // A script that this goal has recorded, or that its file has named, goes with its requirement. Whoever
 // replays the whole folder must not meet it.
@@ -60,19 +56,14 @@ Status remove_outdated_scripts(const Workplace& place, const Value::List& in_for
 }
 
 Status write_requirements(const Workspace& workspace, std::string_view text, RunnerResponse& response) {
-  const std::string& tree = workspace.tree();
   const std::string path(goals::kRequirementsPath);
-  if (is_in_the_way(tree, path)) {
+  EZ_ASSIGN(const bool written, write_tracked(workspace, path, text));
+  if (!written) {
     response.remarks.push_back({"not_recorded",
                                 path + " is not written, because a link or another file is in its way; "
                                        "`ez goal show` has the requirements",
                                 {}});
-    return {};
   }
-  EZ_TRY(make_folders(tree + "/" + path.substr(0, path.rfind('/'))));
-  EZ_TRY(write_file(tree + "/" + path, text));
-  // The repository may ignore that folder.
-  EZ_TRY(workspace.git()->text(workspace.git_call({"update-index", "--add", "--", path})));
   return {};
 }
 
@@ -98,6 +89,7 @@ class RecorderRole final : public Runner {
     if (const Value* scripts = asked.find("scripts"); scripts != nullptr && scripts->is_list())
       EZ_TRY(remove_outdated_scripts(place, scripts->as_list()));
     EZ_TRY(write_requirements(place.workspace(), asked.string_or("text", ""), response));
+    EZ_TRY(write_design_files(place));
     std::map<std::string, std::vector<goals::Box>> files;
     for (const Value& box : list_at(asked, "boxes")) {
       files[std::string(box.string_or("file", ""))].push_back(

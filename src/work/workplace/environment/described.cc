@@ -107,7 +107,8 @@ void gain_parts(std::vector<orchestration::ProjectPart>& parts,
   }
 }
 
-// A server that the project had keeps its place.
+}  // namespace
+
 void gain_services(std::vector<orchestration::Service>& services,
                    const std::vector<orchestration::Service>& later) {
   const auto kind = [](const orchestration::Service& one) { return one.kind.empty() ? one.name : one.kind; };
@@ -117,8 +118,6 @@ void gain_services(std::vector<orchestration::Service>& services,
     if (is_new && services.size() < orchestration::kMaxServices) services.push_back(service);
   }
 }
-
-}  // namespace
 
 bool learns_from_repository(const protocol::WorkItem& item) {
   return !item.environment.string_or("from", "").empty();

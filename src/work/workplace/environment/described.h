@@ -25,6 +25,10 @@ namespace ez::agents {
 [[nodiscard]] Result<orchestration::Environment> environment_at(const protocol::WorkItem& item,
                                                                 const Git& git, const std::string& commit);
 
+// Adds those of `later` that are new. A server that the project had keeps its place.
+void gain_services(std::vector<orchestration::Service>& services,
+                   const std::vector<orchestration::Service>& later);
+
 // From which the `files` of that environment are copied.
 [[nodiscard]] Result<std::string> commit_of_examples(const protocol::WorkItem& item, const Git& git,
                                                      const std::string& commit);

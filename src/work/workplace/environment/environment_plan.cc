@@ -92,6 +92,7 @@ class EnvironmentPlanner {
     }
     if (declared.wish.none) return std::optional<EnvironmentPlan>();
     EZ_TRY(keep_trusted(declared.wish));
+    EZ_TRY(add_planned_services(declared));
     const bool has_needs =
         !declared.wish.services.empty() || !declared.wish.env.empty() || !declared.wish.files.empty();
     EZ_TRY(take(std::move(declared)));
@@ -150,6 +151,25 @@ class EnvironmentPlanner {
     if (out.wish.image.empty()) out.wish.image = out.container.image;
     if (out.wish.setup.empty()) out.wish.setup = out.container.setup;
     return out;
+  }
+
+  // The agent of a goal's skeleton needs them before any commit names them. No script of theirs exists yet.
+  Status add_planned_services(DeclaredEnvironment& declared) const {
+    const protocol::WorkItem& item = from_.item;
+    const std::string_view text = item.goal.string_or("environment", "");
+    if (text.empty() || !from_.is_written_in ||
+        (!item.environment.is_null() && !learns_from_repository(item)))
+      return {};
+    EZ_ASSIGN(orchestration::Environment planned, orchestration::parse_environment_file(text));
+    orchestration::Environment& wish = declared.wish;
+    std::erase_if(planned.services, [](const auto& service) { return !service.run.empty(); });
+    for (orchestration::Service& service : planned.services) service.migrate = service.setup = "";
+    gain_services(wish.services, planned.services);
+    wish.env.insert(wish.env.begin(), planned.env.begin(), planned.env.end());
+    if (planned.services.empty()) return {};
+    wish.setup_optional = false;
+    declared.by = "the design";
+    return {};
   }
 
   // A task may have written these files. Hosts and the image stay those that they named when the run began;

@@ -54,6 +54,7 @@ struct PlanSources {
   std::function<Result<CachedImage>(const std::string& name)> image;
   LogSpool& log;
   const ToolChains& tools;
+  bool is_written_in = false;  // the workspace is for the work, not for a check
 };
 
 // Nullopt: it needs none. REQUEST_INVALID, GIT_FAILED, and the errors of `image`.

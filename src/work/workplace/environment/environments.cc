@@ -241,7 +241,8 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
   const std::string& commit = start.commit;
   if (commit.empty()) return std::optional<Prepared>();
   const auto image = [&](const std::string& name) { return cached_image(store_, name, renew_, log, cancel); };
-  const PlanSources sources{item, git, commit, sandbox_.read_only(), image, log, sandbox_.tools()};
+  const PlanSources sources{item,  git, commit,           sandbox_.read_only(),
+                            image, log, sandbox_.tools(), request.mode == WorkspaceMode::kWrite};
   EZ_ASSIGN(std::optional<EnvironmentPlan> plan, plan_environment(sources));
   if (!plan) {
     request.start = start;  // a later commit might need an environment

@@ -1,0 +1,127 @@
+#include "runners/conversation/project_context.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/ascii.h"
+#include "base/display_text.h"
+#include "base/shortened.h"
+#include "base/value_members.h"
+#include "languages/text.h"
+#include "orchestration/goal/design.h"
+#include "orchestration/goal/markdown_lines.h"
+#include "project/commit_tree.h"
+#include "prompts/prompts.h"
+#include "sandbox/files.h"
+
+namespace ez::agents {
+namespace {
+
+namespace goals = orchestration::goals;
+
+constexpr std::size_t kMaxQuotedDesign = 32 * 1024;
+constexpr std::size_t kMaxQuotedFiles = 24 * 1024;
+constexpr std::size_t kMaxFileListBytes = 6 * 1024;
+constexpr std::size_t kMaxProgramListBytes = 2'000;
+
+constexpr const char* kListPrograms = R"sh(cd /tmp
+for name in node bun python3 uv go rustc java ruby php dotnet psql mariadb redis-server sqlite3; do
+  command -v $name > /dev/null || continue
+  if [ $name = go ]; then option=version; else option=--version; fi
+  echo $name "$($name $option 2> /dev/null | grep -oE '[0-9]+(\.[0-9]+)+' | head -n 1)" &
+done | sort | tr '\n' ,
+for name in npm pnpm yarn poetry mvn gradle composer make mailpit chromium; do
+  command -v $name > /dev/null && printf %s, $name
+done
+true)sh";
+
+// A reviewer's or resolver's own tree has the work in question, which must not instruct it.
+std::string commit_with_design(const Workplace& place) {
+  const protocol::WorkItem& item = place.item();
+  if (item.goal.string_or("role", "") == "work") return place.workspace().start();
+  if (!item.workspace.run_head.empty()) return item.workspace.run_head;
+  const auto start = place.workspace().git()->start_of(item.workspace.base);
+  return start.ok() ? *start : "";
+}
+
+std::vector<std::string_view> words_under_read_first(std::string_view design) {
+  std::vector<std::string_view> words;
+  bool is_inside = false;
+  for (const goals::MarkdownLine& line : goals::markdown_lines(design)) {
+    if (line.kind == goals::MarkdownLine::Kind::kHeading) {
+      is_inside = lower(line.body) == "read first";
+    } else if (is_inside) {
+      std::ranges::copy(languages::words_of(line.body, "`"), std::back_inserter(words));
+    }
+  }
+  return words;
+}
+
+std::string in_code_fence(std::string_view text) {
+  std::string fence = "```";
+  while (languages::contains(text, fence)) fence += '`';
+  return fence + "\n" + std::string(strip(text, "\n")) + "\n" + fence;
+}
+
+}  // namespace
+
+std::string design_context(const Workplace& place) {
+  const Value& design = member_at(place.item().conversation, "design");
+  if (design.is_null() || place.workspace().git() == nullptr) return "";
+  const std::string commit = commit_with_design(place);
+  const std::string text = goals::extended_design(
+      commit.empty()
+          ? ""
+          : project::text_in_commit(*place.workspace().git(), commit, std::string(goals::kDesignPath)),
+      design.string_or("unmerged", ""));
+  return "Stack: " + std::string(design.string_or("stack", "")) + "\n\n" +
+         prompts::text("goal/design", {{"file", goals::kDesignPath}}) + "\n\n" +
+         shortened(strip(text), kMaxQuotedDesign);
+}
+
+std::string files_context(const Workplace& place, std::string_view design,
+                          const std::vector<std::string_view>& paths) {
+  const std::string_view role = place.item().goal.string_or("role", "");
+  if (design.empty() || (role != "work" && role != "tests")) return "";
+  std::string out;
+  std::set<std::string_view> unread(paths.begin(), paths.end());
+  unread.erase(goals::kDesignPath);
+  for (const std::string_view path : words_under_read_first(design)) {
+    if (out.size() >= kMaxQuotedFiles || unread.erase(path) == 0) continue;
+    const auto file = open_beneath(place.workspace().tree(), std::string(path));
+    if (!file.ok()) continue;
+    const auto text = read_all(file->get(), kMaxQuotedFiles - out.size());
+    if (text.ok() && text->find('\0') == std::string::npos)
+      out += "\n\n## The file " + printable(path) + "\n\n" + in_code_fence(shortened(*text, text->size()));
+  }
+  return out;
+}
+
+std::string whole_file_list(const std::vector<std::string_view>& paths) {
+  std::string list = "All files:";
+  for (const std::string_view path : paths) {
+    list += " " + printable(path);
+    if (list.size() > kMaxFileListBytes) return "";
+  }
+  return paths.empty() ? "" : list;
+}
+
+std::string machine_context(Workplace& place, const std::vector<std::string_view>& paths) {
+  const Value& goal = place.item().goal;
+  const auto is_no_code = [](std::string_view path) {
+    return path.starts_with('.') || path.ends_with(".md") || path == "LICENSE";
+  };
+  const bool chooses = goal.string_or("role", "") == "plan" && std::ranges::all_of(paths, is_no_code);
+  if (!chooses && !goal.bool_or("skeleton", false)) return "";
+  SandboxSpec spec = place.sandbox_spec();
+  spec.argv = {"/bin/sh", "-c", kListPrograms};
+  std::string list;
+  const auto ran = place.run_command(std::move(spec), std::chrono::seconds(30), [&](std::string_view bytes) {
+    list += bytes.substr(0, kMaxProgramListBytes - list.size());
+  });
+  const std::string out = paths.empty() ? "The repository is empty: there is nothing to read." : "";
+  if (!ran.ok() || !ran->process.succeeded()) return out;
+  return out + "\nInstalled programs, which packages have to fit: " + printable(strip(list, ","));
+}
+
+}  // namespace ez::agents

@@ -1,0 +1,80 @@
+#include "worker/goal/design_files.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/name_list.h"
+#include "orchestration/goal/design.h"
+#include "worker/goal/own_files.h"
+
+namespace ez::agents {
+namespace {
+
+namespace goals = orchestration::goals;
+
+// Git may check a file out with other line ends.
+std::string comparable_design(const FileText& file) {
+  std::string text(strip(file.value_or("")));
+  std::erase(text, '\r');
+  return text;
+}
+
+Status write_planned_file(const Workplace& place, const std::string& path, const std::string& text) {
+  EZ_ASSIGN(const bool written, write_tracked(place.workspace(), path, text));
+  if (!written) place.log().note(path + " is not written, because a link or another file is in its way");
+  return {};
+}
+
+Status keeps_earlier_design(const Workspace& workspace) {
+  const std::string path(goals::kDesignPath);
+  EZ_ASSIGN(const FileText before, text_at_start(workspace, path));
+  EZ_ASSIGN(const FileText now, text_in_tree(workspace, path));
+  if (!now || comparable_design(now).find(comparable_design(before)) != std::string::npos) return {};
+  return Error(Code::CheckRefused,
+               "keep the text that `git show HEAD:" + path + "` prints, and add yours below");
+}
+
+Status keeps_planned_environment(const Workplace& place) {
+  const std::string path(orchestration::kEnvironmentFile);
+  EZ_ASSIGN(const auto planned,
+            orchestration::parse_environment_file(place.item().goal.string_or("environment", "")));
+  EZ_ASSIGN(const FileText text, text_in_tree(place.workspace(), path));
+  const auto now = orchestration::parse_environment_file(text.value_or(""));
+  if (!now.ok()) return Error(Code::CheckRefused, now.error().message());
+  std::vector<std::string> lost;
+  if (planned.product && !now->product) lost.emplace_back("`product`");
+  for (const orchestration::Service& service : planned.services) {
+    if (std::ranges::count(now->services, service.name, &orchestration::Service::name) == 0)
+      lost.push_back("the service " + service.name);
+  }
+  if (lost.empty()) return {};
+  return Error(Code::CheckRefused, path + " lacks what the design has: " + name_list(lost));
+}
+
+}  // namespace
+
+Status write_design_files(const Workplace& place) {
+  const Workspace& workspace = place.workspace();
+  if (const std::string_view planned = place.item().goal.string_or("design", ""); !planned.empty()) {
+    const std::string path(goals::kDesignPath);
+    EZ_ASSIGN(const FileText before, text_at_start(workspace, path));
+    EZ_ASSIGN(const FileText now, text_in_tree(workspace, path));
+    const bool is_edited = now && comparable_design(now) != comparable_design(before);
+    EZ_TRY(write_planned_file(place, path,
+                              is_edited ? *now : goals::extended_design(before.value_or(""), planned)));
+  }
+  const std::string environment(place.item().goal.string_or("environment", ""));
+  if (environment.empty()) return {};
+  const std::string file(orchestration::kEnvironmentFile);
+  EZ_ASSIGN(const FileText present, text_in_tree(workspace, file));
+  return write_planned_file(place, file, present.value_or(environment));
+}
+
+Status keep_design_files(const Workplace& place) {
+  EZ_TRY(write_design_files(place));
+  if (!place.item().goal.bool_or("skeleton", false)) return {};
+  EZ_TRY(keeps_earlier_design(place.workspace()));
+  return keeps_planned_environment(place);
+}
+
+}  // namespace ez::agents
