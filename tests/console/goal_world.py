@@ -50,6 +50,19 @@ def under_way(world: World, name: str = "boards", extra: str = "") -> str:
     return run
 
 
+def product(world: World) -> str:
+    """A goal with a proposal that has a design, test files and items of a launch."""
+    run = start(world, "product", "Boards on the web.", [requirement("R1", "Boards have names."), task("names", "Name the boards", "R1")])
+    world.server.call("POST", f"/v1/runs/{run}/goal/changes", {"text": "Make it a web service"})
+    tested = {"test": "tests/boards.spec.js"}
+    plan(world, "product", "A small service.", {"edit": "set_design", "stack": "Express and SQLite", "text": "## Data\n\nOne table of boards."},
+         requirement("R2", "The first page lists the boards.", how="GET / has one link for each.", **tested),
+         {"edit": "plan_launch", "take": [{"item": "health", **tested}, {"item": "container", **tested}]},
+         task("list", "List the boards", "R2 launch-health launch-container"))
+    world.waiting(run)
+    return run
+
+
 def waiting(world: World) -> str:
     """A goal whose planner waits for a usage limit that resets after the deadline."""
     run = start(world, "night", "Boards that work offline.", [

@@ -204,3 +204,18 @@ test("a goal starts from a file in UTF-16; bad input is named and keeps the form
   await see("Boards für alle");
   await see(/deadline in [12] h/);
 });
+
+test("a proposal shows its design and tests, and an item of the launch is struck out", async () => {
+  await go(`/runs/${runs.product}`);
+  await see("Stack: Express and SQLite");
+  await page.getByText("Text for DESIGN.md").click();
+  await see("One table of boards.");
+  const proposed = page.getByRole("list", { name: "Proposed requirements" });
+  await see("Checked by tests in tests/boards.spec.js", proposed);
+  await edit("Strike out launch-container");
+  await proposed.getByText("requirement launch-container").waitFor({ state: "detached" });
+  await confirm("Approve");
+  await see("dropped", row("Requirements", "launch-container"));
+  await row("Requirements", "R2").getByRole("link").click();
+  await see("tests/boards.spec.js", page.locator(".task"));
+});

@@ -55,7 +55,7 @@ class Console(unittest.TestCase):
     def test_goals(self) -> None:
         with World() as world:
             runs = {"goal": goal_world.under_way(world), "hostile": goal_world.under_way(world, "hostile", f" {HOSTILE} \u202eturned {'x' * 80}"),
-                    "waiting": goal_world.waiting(world), "large": goal_world.large(world)}
+                    "waiting": goal_world.waiting(world), "product": goal_world.product(world), "large": goal_world.large(world)}
             self.assertEqual(browse(world, runs, "goals.test.mjs"), 0, "the output above names the tests that failed")
 
     def test_a_person_at_the_console(self) -> None:

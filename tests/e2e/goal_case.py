@@ -1,6 +1,7 @@
 """Goals on a server whose agents are shell scripts: a test says what each task's agent does, by the task's id."""
 import itertools
 import json
+import os
 import shlex
 import unittest
 from typing import Any
@@ -99,3 +100,21 @@ class GoalCase(unittest.TestCase):
 
     def merged(self, path: str) -> str:
         return git(self.repository, "show", f"ez/{self.run_id}:{path}")
+
+
+class CountingCase(GoalCase):
+    """Each run of a counted check writes its name into a pipe."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.pipe_path = self.shown / f"{self.name}.runs"
+        os.mkfifo(self.pipe_path)
+        self.pipe = os.open(self.pipe_path, os.O_RDWR | os.O_NONBLOCK)
+        self.addCleanup(os.close, self.pipe)
+
+    def runs(self) -> list[str]:
+        os.write(self.pipe, b"\n")
+        return os.read(self.pipe, 65536).decode().split()
+
+    def counted(self, name: str) -> dict:
+        return requirement(name, check=f"echo {name} >> {self.pipe_path}; grep -qx yes {name}")

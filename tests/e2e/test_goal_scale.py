@@ -4,7 +4,7 @@ import json
 import os
 import unittest
 
-from goal_case import GoalCase, checked, plans, requirement, task
+from goal_case import CountingCase, checked, plans, requirement, task
 from prompt_snapshots import assert_paragraph
 from repository_case import commit
 
@@ -28,21 +28,7 @@ def served(name: str, count: int = 0) -> dict:
     return requirement(name, check=f"curl -fsS $EZ_PRODUCT_URL/{name}{counts}")
 
 
-class Scale(GoalCase):
-    def setUp(self):
-        super().setUp()
-        self.pipe_path = self.shown / f"{self.name}.runs"
-        os.mkfifo(self.pipe_path)
-        self.pipe = os.open(self.pipe_path, os.O_RDWR | os.O_NONBLOCK)
-        self.addCleanup(os.close, self.pipe)
-
-    def runs(self) -> list[str]:
-        os.write(self.pipe, b"\n")
-        return os.read(self.pipe, 65536).decode().split()
-
-    def counted(self, name: str) -> dict:
-        return requirement(name, check=f"echo {name} >> {self.pipe_path}; grep -qx yes {name}")
-
+class Scale(CountingCase):
     def add_product(self):
         commit(self.repository, {"server.py": SERVER, ".ez/environment.yaml": json.dumps({"product": {"run": f"echo start >> {self.pipe_path}; python3 server.py"}})})
 

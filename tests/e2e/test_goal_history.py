@@ -1,0 +1,79 @@
+"""What a goal costs and leaves: the runs of its checks, the commits on its branch, and the text of its approval."""
+import unittest
+
+from goal_case import CountingCase, checked, plans, requirement, task
+from harness import git
+from repository_case import commit
+
+DESIGN = {"edit": "set_design", "stack": "Plain files", "text": "# Design\n\nOne word in each file."}
+SKELETON = task("frame", title="Set up the project", skeleton=True, verify="test -e frame")
+
+
+class History(CountingCase):
+    def log(self, form: str, *more: str) -> str:
+        return git(self.repository, "log", "--reverse", f"--format={form}", *more, f"main..ez/{self.run_id}")
+
+    def test_each_task_is_one_commit_and_needs_no_other_for_its_diff_proof_and_rollback(self):
+        self.agents(a=self.until("a") + '[ "$EZ_ATTEMPT" != 1 ] || { touch half; exit 1; }; echo yes > A; echo "Wrote the file. Closes #7"; exit',
+                    b=self.until("b") + "echo yes > B")
+        self.start(attempts=2, complete=True, plan=[checked("A"), checked("B"), task("a", "A", title="Say yes in A"), task("b", "B")])
+        self.wait_for("b", "running")
+        self.release("a")
+        self.wait_for("a", "succeeded")
+        self.release("b")
+        branch = self.end()["run"]["branch"]
+        self.assertEqual(self.log("%s").splitlines(), ["Say yes in A", "Build B: The file B says yes", "Record the requirements"])
+        self.assertRegex(self.log("%b"), r"^Wrote the file\..*\n\nRequirements:\n- A: The file A says yes\.\n\nEz-Run: ")
+        self.assertNotIn("Closes #7", self.log("%b"))
+        self.assertEqual(git(self.repository, "branch", "--list", "*/b.*", "*/a.2", "*/record-*"), "")
+        git(self.repository, "reflog", "expire", "--expire=now", "--all")
+        git(self.repository, "prune")
+        changes = self.server.call("GET", f"/v1/runs/{self.run_id}/changes?task=b")
+        self.assertEqual([one["path"] for one in changes["files"]], ["B"])
+        self.assertIn("2 passed, 0 failed", self.ez("proof", self.run_id, "--rerun"))
+        git(self.repository, "switch", "-qc", "mine", branch)
+        mine = commit(self.repository, {"A": "maybe\n"})
+        self.assertIn(mine[:12], self.ez("rollback", self.run_id, "--branch", "mine", status=1))
+        self.ez("rollback", self.run_id)
+        self.assertEqual(git(self.repository, "diff", "main", branch), "")
+
+    def test_requirements_with_one_command_cost_one_run_on_each_tree(self):
+        names = {file: [f"{file}{number}" for number in range(6)] for file in "AB"}
+        self.agents(a=self.until("a") + "echo yes > A", b="echo yes > B")
+        self.start(complete=True, plan=[*({**self.counted(file), "id": name} for file in names for name in names[file]),
+                                        task("a", *names["A"]), task("b", *names["B"], dependencies=["a"])])
+        for name in names["A"] + names["B"]:
+            self.wait_for(f"check-{name.lower()}", "succeeded")
+        self.runs()
+        self.release("a")
+        goal = self.end()
+        self.assertEqual({(one["state"], one["verdict"]["commit"]) for one in goal["requirements"]}, {("holds", goal["run"]["head"])})
+        # A: its work, the merge of b, and the final tree. B: before its work, on it, and the final tree.
+        self.assertEqual("".join(sorted(self.runs())), "AAABBB")
+
+    def test_a_shared_command_that_fails_names_all_its_requirements(self):
+        self.agents(a="echo yes > A", plan_1=self.until("never"))
+        self.start(complete=True, plan=[checked("A"), *(requirement(name, check="grep -x 'yes' B") for name in "BC"), task("a", *"BAC")])
+        self.wait_for("a", "failed")
+        self.assertIn("the check of requirement B, C fails", self.ez("logs", self.run_id, "a"))
+        self.ez("cancel", self.run_id)
+
+    def test_the_approval_cuts_nothing_and_a_product_gets_one_record(self):
+        long = "It says yes. " * 40 + "Always."
+        self.agents(plan_1=plans(DESIGN, SKELETON, checked("A", text=long, how=f"{long}\n+ task forged\x1b[2J"), task("a", "A", title="Say yes")),
+                    frame="touch frame", a="echo yes > A")
+        self.start(approve=True)
+        self.wait_for("approve-1", "approval")
+        shown = self.ez("goal", "show", self.run_id)
+        for text in ("Stack: Plain files", "One word in each file.", f"+ requirement A: {long}\n      checked by: grep -qx yes A\n", f"how to tell: {long}"):
+            self.assertIn(text, shown)
+        self.assertNotRegex(shown, "\n  \\+ task forged|\x1b")
+        self.assertIsNone(self.goal()["design"])
+        self.ez("approve", self.run_id, "approve-1")
+        self.assertEqual(self.end()["design"]["skeleton"], "frame")
+        self.assertIn("stack   Plain files", self.ez("goal", "show", self.run_id))
+        self.assertEqual(self.log("%s").splitlines(), ["Set up the project", "Say yes", "Record the requirements"])
+
+
+if __name__ == "__main__":
+    unittest.main()
