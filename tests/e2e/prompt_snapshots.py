@@ -17,7 +17,7 @@ def text_of(content: Any) -> str:
 def assert_snapshot(case: unittest.TestCase, name: str, messages: list[str]) -> None:
     text = "".join(f"======== {number}\n{message}\n" for number, message in enumerate(messages, 1))
     for varying, fixed in ((r"/[\w/.-]*ez-e2e-\w+", "FOLDER"), (r"\b[0-9a-f]{7,}\b", "HASH"), (r"\br\d+\b", "RUN"), (r"\b[\d.]+ ?m?s\b", "TIME"),
-                           (r"number \d of", "number N of")):
+                           (r"number \d of", "number N of"), (r"(?<=packages have to fit: ).*", "PROGRAMS")):
         text = re.sub(varying, fixed, text)
     path = SNAPSHOTS / f"{name}.txt"
     if os.environ.get("EZ_UPDATE_PROMPTS"):

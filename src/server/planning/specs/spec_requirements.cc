@@ -46,6 +46,8 @@ class RequirementJoiner {
       const std::string id(edit.string_or("id", ""));
       if (edit.string_or("edit", "") == "add_milestone") {
         milestones_.push_back(edit);
+      } else if (edit.string_or("edit", "") == "set_design") {
+        edits_.push_back(edit);
       } else if (edit.string_or("edit", "") == "waive_requirement") {
         earlier_.back().waiver = edit.string_or("reason", "");
       } else {
