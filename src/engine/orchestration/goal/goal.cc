@@ -94,6 +94,7 @@ std::vector<Index> needs_of(const Goal& goal, const Step& step) {
   std::set<Index> seen;
   std::vector<Index> needs = step.checks;
   std::vector<Index> open(step.dependencies.rbegin(), step.dependencies.rend());
+  if (step.dispute != kNone) open.push_back(step.dispute);
   while (!open.empty()) {
     const Index index = open.back();
     open.pop_back();
@@ -200,6 +201,12 @@ std::string_view to_text(Outcome outcome) {
 std::string_view to_text(WishState state) {
   constexpr std::string_view kNames[] = {"pending", "proposed", "accepted", "rejected", "failed"};
   return kNames[static_cast<int>(state)];
+}
+
+std::string_view to_text(Ruling ruling) {
+  constexpr std::string_view kNames[] = {"open",     "proposed",  "upheld",    "corrected",
+                                         "rejected", "undecided", "superseded"};
+  return kNames[static_cast<int>(ruling)];
 }
 
 std::string_view to_text(Stop stop) {

@@ -52,6 +52,15 @@ enum class Role : std::uint8_t {
 };
 enum class Outcome : std::uint8_t { kOpen, kDone, kFailed, kDropped };
 enum class WishState : std::uint8_t { kPending, kProposed, kAccepted, kRejected, kFailed };
+enum class Ruling : std::uint8_t {
+  kOpen,
+  kProposed,
+  kUpheld,
+  kCorrected,
+  kRejected,
+  kUndecided,
+  kSuperseded
+};
 // Why no more work is planned.
 enum class Stop : std::uint8_t {
   kNot,
@@ -74,6 +83,7 @@ struct Requirement {
   std::string note;          // why it has that state
   std::string check;         // a script
   std::string test;          // the file of the project's tests that `check` runs; empty: none
+  std::string writer;        // the agent that wrote `check`; empty: a person
   bool accepted = false;     // the check was seen to fail
   bool guard = false;        // it may hold before any work
   bool gradual = false;      // it may come to hold through the tasks before its own
@@ -85,6 +95,7 @@ struct Requirement {
   bool passed_alone = false;    // its check has, with a product and files of its own
   std::int64_t repairs = 0;
   std::int64_t outdated_steps = 0;  // so many steps had been added before a merge last told of it
+  std::int64_t older_steps = 0;     // likewise, before its check was last corrected
   Index check_step = kNone;
   std::int64_t renewals = 0;  // checks after the first
   std::int64_t rewrites = 0;  // those of them that replaced an accepted one
@@ -107,10 +118,11 @@ struct Step {
   std::string title;
   std::string prompt;  // of a check: what its writer is told besides. Of an approval: its message
   std::string run;     // of a check: its text, if it is one of scenarios
-  std::string verify;
-  std::string agent;  // "type" or "type/model"; empty: no agent is asked
+  std::string verify;  // of a check: its text, once it has been corrected
+  std::string agent;   // "type" or "type/model"; empty: no agent is asked
   std::string size;
   Index milestone = kNone;
+  Index dispute = kNone;  // the step for whose decision it waits
   std::vector<Index> dependencies;
   std::vector<Index> replaced_by;
   std::vector<Index> requirements;
@@ -141,6 +153,26 @@ struct Wish {
   Value edits;         // while it is proposed
   std::string summary;
   std::vector<std::string> lines;  // what its plan changes
+};
+
+// An objection to a check (disputes.h).
+struct Dispute {
+  Index requirement = kNone;
+  Index check_step = kNone;  // that the requirement had
+  Index by = kNone;          // the task; kNone: the planner
+  Index step = kNone;        // of the arbiter, and then of the person
+  Ruling state = Ruling::kOpen;
+  std::string reason;
+  std::string work;  // the commit with the task's unfinished work
+  std::string base;  // where that began
+  std::string arbiter;
+  std::string quote;  // of the person's words
+  std::string ruling;
+  std::string person;  // who decided
+  std::string diff;
+  std::vector<std::string> paths;  // of the corrected files
+  Value correction;                // while it is proposed
+  std::int64_t decided_ms = 0;
 };
 
 // Why the planner is woken.
@@ -208,6 +240,8 @@ struct Goal {
   std::vector<Requirement> requirements;
   std::vector<Step> steps;
   std::vector<Wish> wishes;
+  std::vector<std::string> earlier_wishes;  // the texts of those that earlier runs have carried out
+  std::vector<Dispute> disputes;
   std::vector<Change> changes;
   Sync sync;
   Explored explored;
@@ -268,6 +302,7 @@ inline constexpr std::string_view kBrokenPipeText =
 [[nodiscard]] std::string_view to_text(Role role);
 [[nodiscard]] std::string_view to_text(Outcome outcome);
 [[nodiscard]] std::string_view to_text(WishState state);
+[[nodiscard]] std::string_view to_text(Ruling ruling);
 [[nodiscard]] std::string_view to_text(Stop stop);
 
 // The stored form, which the planner's worker gets too. Errors: SNAPSHOT_DAMAGED.

@@ -19,6 +19,7 @@ void members(auto& io, Is<Requirement> auto& it) {
   io("note", it.note);
   io("check", it.check);
   io("test", it.test);
+  io("writer", it.writer);
   io("accepted", it.accepted);
   io("guard", it.guard);
   io("gradual", it.gradual);
@@ -30,6 +31,7 @@ void members(auto& io, Is<Requirement> auto& it) {
   io("passed_alone", it.passed_alone);
   io("repairs", it.repairs);
   io("outdated_steps", it.outdated_steps);
+  io("older_steps", it.older_steps);
   io("check_step", it.check_step);
   io("renewals", it.renewals);
   io("rewrites", it.rewrites);
@@ -56,6 +58,7 @@ void members(auto& io, Is<Step> auto& it) {
   io("agent", it.agent);
   io("size", it.size);
   io("milestone", it.milestone);
+  io("dispute", it.dispute);
   io("dependencies", it.dependencies);
   io("replaced_by", it.replaced_by);
   io("requirements", it.requirements);
@@ -85,6 +88,25 @@ void members(auto& io, Is<Wish> auto& it) {
   io("edits", it.edits);
   io("summary", it.summary);
   io("lines", it.lines);
+}
+
+void members(auto& io, Is<Dispute> auto& it) {
+  io("requirement", it.requirement);
+  io("check_step", it.check_step);
+  io("by", it.by);
+  io("step", it.step);
+  io("state", it.state);
+  io("reason", it.reason);
+  io("work", it.work);
+  io("base", it.base);
+  io("arbiter", it.arbiter);
+  io("quote", it.quote);
+  io("ruling", it.ruling);
+  io("person", it.person);
+  io("diff", it.diff);
+  io("paths", it.paths);
+  io("correction", it.correction);
+  io("decided_ms", it.decided_ms);
 }
 
 void members(auto& io, Is<Reason> auto& it) {
@@ -188,6 +210,8 @@ void members(auto& io, Is<Goal> auto& it) {
   io("requirements", it.requirements);
   io("steps", it.steps);
   io("wishes", it.wishes);
+  io("earlier_wishes", it.earlier_wishes);
+  io("disputes", it.disputes);
   io("changes", it.changes);
   io("sync", it.sync);
   if (it.products) io("explored", it.explored);
@@ -211,6 +235,7 @@ constexpr Standing last_of(Standing) { return Standing::kDropped; }
 constexpr Role last_of(Role) { return Role::kExplore; }
 constexpr Outcome last_of(Outcome) { return Outcome::kDropped; }
 constexpr WishState last_of(WishState) { return WishState::kFailed; }
+constexpr Ruling last_of(Ruling) { return Ruling::kSuperseded; }
 constexpr Stop last_of(Stop) { return Stop::kInterrupted; }
 
 template <typename T>
@@ -288,14 +313,19 @@ bool has_sound_indexes(const Goal& goal) {
     return in(step.milestone, goal.milestones) && all_in(step.dependencies, goal.steps) &&
            all_in(step.replaced_by, goal.steps) && all_in(step.checks, goal.steps) &&
            all_in(step.requirements, goal.requirements) && step.candidates <= kMaxCandidates &&
+           in(step.dispute, goal.steps) &&
            (step.role != Role::kWork || step.checks.size() == step.requirements.size()) &&
            (step.role != Role::kCheck || step.requirements.size() == 1);
   };
   const auto sound_requirement = [&](const Requirement& requirement) {
     return in(requirement.milestone, goal.milestones) && in(requirement.check_step, goal.steps);
   };
+  const auto sound_dispute = [&](const Dispute& one) {
+    return one.requirement < goal.requirements.size() && all_in({one.step, one.check_step}, goal.steps) &&
+           in(one.by, goal.steps);
+  };
   return !goal.agents.empty() && in(goal.sync.first, goal.steps) && in(goal.design.skeleton, goal.steps) &&
-         std::ranges::all_of(goal.steps, sound_step) &&
+         std::ranges::all_of(goal.steps, sound_step) && std::ranges::all_of(goal.disputes, sound_dispute) &&
          std::ranges::all_of(goal.requirements, sound_requirement) &&
          std::ranges::all_of(goal.wishes, [&](const Wish& wish) { return in(wish.step, goal.steps); });
 }

@@ -33,7 +33,7 @@ Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
     place.log().note(taken.error().message());
     const Value earlier = summary_output(place, response);
     EZ_ASSIGN(const bool again, agent_->fix(*request_, response, taken.error(), how_to_fix(place)));
-    if (!again) return taken;
+    if (!again) return give_up(place, response, taken.error());
     keep_summary(place, earlier, response);
   }
 }

@@ -27,6 +27,8 @@ class AgentRole : public Runner {
   // PLAN_INVALID and CHECK_REFUSED are for the agent to fix.
   [[nodiscard]] virtual Status take(Workplace&, RunnerResponse&) { return {}; }
   [[nodiscard]] virtual std::string how_to_fix(const Workplace&) const { return ""; }
+  // The agent has not fixed that.
+  [[nodiscard]] virtual Status give_up(Workplace&, RunnerResponse&, const Error& refusal) { return refusal; }
 
  private:
   const std::unique_ptr<Runner> agent_;
