@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/split.h"
 #include "core/effort.h"
+#include "core/exploration_view.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_sync.h"
@@ -236,6 +237,7 @@ Value goal_view(const Run& run) {
                     {"milestones", milestones_view(goal)},
                     {"tasks", steps_view(run)},
                     {"changes", wishes_view(goal)},
+                    {"exploration", exploration_view(goal)},
                     {"history", plan_history_view(run)}};
 }
 

@@ -16,6 +16,7 @@
 #include "core/run_digest.h"
 #include "core/view_queue.h"
 #include "orchestration/file/scenarios.h"
+#include "orchestration/goal/exploration.h"
 #include "orchestration/publishing.h"
 #include "orchestration/review_job.h"
 #include "verdict/derive.h"
@@ -215,6 +216,7 @@ verdict::GoalFacts Verdicts::goal_facts() const {
   const Value summary = goal_summary(run_);
   verdict::GoalFacts facts{summary.int_or("requirements", 0), summary.int_or("holding", 0),
                            summary.bool_or("met", false)};
+  facts.unexplored = goals::unexplored_text(*run_.goal);
   Value lost;
   for (std::uint32_t i = 0; i < run_.tasks.size() && is_settled_; ++i) {
     const Value merged = merge_check_view(run_.tasks[i]);

@@ -18,6 +18,7 @@
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/check_sequence.h"
+#include "orchestration/goal/exploration_brief.h"
 #include "orchestration/goal/repairs.h"
 #include "orchestration/goal/requirements_file.h"
 #include "orchestration/goal/sync.h"
@@ -192,6 +193,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (step->role == goals::Role::kPlan) item.goal = Value::Map{{"state", goals::to_value(goal)}};
   if (step->role == goals::Role::kCheck) item.goal = check_request(goal, *step);
   if (step->role == goals::Role::kVerify) item.goal = verify_request(run, *step);
+  if (step->role == goals::Role::kExplore) item.goal = goals::explore_request(goal, *step);
   if (step->role == goals::Role::kRecord) item.goal = record_request(run);
   if (step->role == goals::Role::kWork) item.goal = work_request(run, *step, run.tasks[lease.task]);
   if (step->role == goals::Role::kSync) item.goal = Value::Map{{"sources", goals::sync_request(goal)}};
@@ -210,6 +212,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   item.prompt = goals::brief_of(goal, lease.task, description,
                                 step->role == goals::Role::kPlan ? means_text(run, lease.task) : "");
   if (step->role == goals::Role::kPlan) item.prompt = std::string(item.prompt) + summaries_section(run);
+  item.prompt = std::string(item.prompt) + goals::explorer_findings(goal, *step);
   return {};
 }
 

@@ -54,6 +54,7 @@ class Deriver {
     std::ranges::stable_sort(checks_, {}, [](const NamedStep& one) { return rank_of(one.step); });
     std::tie(out_.outcome, out_.summary) = run_.goal ? decide_goal(*run_.goal) : decide();
     add_project_steps();
+    if (run_.goal && run_.is_settled) add_unexplored(run_.goal->unexplored);
     if (std::ranges::any_of(run_.tasks, &TaskFacts::only_reviews)) decide_by_open_findings();
     for (const TaskFacts& task : run_.tasks) {
       // A goal plans other work in the place of a task that failed.
@@ -123,6 +124,12 @@ class Deriver {
     step.commit = run_.commit;
     out_.steps.push_back(std::move(step));
     for (const CheckFacts& check : goal.checks) take_check(check, "", {});
+  }
+
+  void add_unexplored(const std::string& why) {
+    if (why.empty()) return;
+    if (out_.outcome == Outcome::kChecked) out_.outcome = Outcome::kPartlyChecked;
+    out_.summary += "; " + why;
   }
 
   void take_task(const TaskFacts& task) {

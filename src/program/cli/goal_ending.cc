@@ -110,6 +110,8 @@ std::string goal_ending_text(Api& api, const Value& view) {
     outcome += "The goal is not met: " + printable(why) + "; " + facts;
   }
   if (const std::string cause = interruption_text(run); !cause.empty()) outcome += "  Cause: " + cause + "\n";
+  for (const std::string& note : texts_at(member_at(view, "exploration"), "notes"))
+    outcome += "  " + printable(note) + "\n";
   for (const std::string& line : past_wait_lines(run)) outcome += "  It waited " + line + "\n";
   if (const Value& rest = member_at(view, "retry_estimate"); rest.int_or("tasks", 0) > 0)
     outcome += "  To go: " + estimate_text(rest, {}) + ".\n";

@@ -5,6 +5,7 @@
 #include "orchestration/preview.h"
 #include "orchestration/review_job.h"
 #include "worker/calls/server_calls.h"
+#include "worker/goal/explore_step.h"
 #include "worker/goal/goal_runner.h"
 #include "worker/goal/start_checks.h"
 #include "worker/goal/sync_step.h"
@@ -48,8 +49,9 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
                               const Cancellation& cancel) {
   Result<std::unique_ptr<Runner>> runner = std::unique_ptr<Runner>();
   const bool syncs = item.goal.string_or("role", "") == "sync";
+  const bool explores = item.goal.string_or("role", "") == "explore";
   if (item.kind == protocol::WorkKind::kExecute && !syncs) runner = ports.agents.make(item);
-  if (runner.ok() && *runner != nullptr) runner = in_goal_role(item, std::move(*runner));
+  if (runner.ok() && *runner != nullptr && !explores) runner = in_goal_role(item, std::move(*runner));
   if (!runner.ok()) {
     protocol::TaskResult result = failure_of(item, protocol::Outcome::kFailed, runner.error());
     result.final = true;
@@ -68,6 +70,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     if (item.workflow == orchestration::kPreviewWorkflow && ports.link != nullptr)
       return run_preview(job, *ports.link);
     if (syncs) return run_sync_step(job, AttemptRequest{job, ports.agents, server, nullptr}.calls());
+    if (explores && *runner != nullptr)
+      return run_explore_step({job, ports.agents, server, nullptr}, std::move(*runner));
     if (auto refused = refuse_without_check(job)) return std::move(*refused);
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
     if (*runner != nullptr && orchestration::is_of_review(item))

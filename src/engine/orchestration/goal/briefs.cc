@@ -5,6 +5,7 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/untrusted.h"
+#include "orchestration/goal/exploration_brief.h"
 #include "prompts/prompts.h"
 
 namespace ez::orchestration::goals {
@@ -145,6 +146,7 @@ std::string shared_brief(Role role, const std::string& description) {
 
 std::string brief_of(const Goal& goal, Index step, const std::string& description, const std::string& means) {
   const Role role = goal.steps[step].role;
+  if (role == Role::kExplore) return explorer_brief(goal, description);
   if (role == Role::kPlan) return planner_brief(goal, step, description, means);
   return role == Role::kCheck ? check_writer_brief(goal, step, description)
                               : worker_brief(goal, goal.steps[step], description);

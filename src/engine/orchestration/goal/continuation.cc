@@ -2,6 +2,7 @@
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/course.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/exploration.h"
 #include "orchestration/goal/reopening.h"
 
 namespace ez::orchestration::goals {
@@ -31,6 +32,9 @@ Result<Goal> goal_of_plan(const Workflow& workflow, const Value& earlier, const 
   if (const std::string suite(rules.string_or("suite", "")); !suite.empty())
     add_suite(goal, suite, moment.head);
   EZ_ASSIGN(auto lines, apply_edits(goal, member_at(given, "plan"), {Authority::kPerson, "", moment.head}));
+  if (goal.products) {
+    EZ_ASSIGN(goal.explored, explored_of(member_at(earlier, "explored")));
+  }
   const bool complete = given.bool_or("complete", false) && !lines.empty();
   if (!lines.empty())
     add_change(goal, {moment.now_ms, "", "the goal was started with these", "", std::move(lines)});
@@ -72,7 +76,10 @@ Value continuation(const Goal& goal, const Wish& wish) {
     if (!one.text.empty() && wishes.size() + 2 < kMaxWishes) wishes.push_back(wish_value(one));
   }
   if (!wish.text.empty()) wishes.push_back(wish_value(wish));
-  return Value::Map{{"plan", requirement_edits(goal)}, {"complete", complete}, {"wishes", std::move(wishes)}};
+  Value earlier =
+      Value::Map{{"plan", requirement_edits(goal)}, {"complete", complete}, {"wishes", std::move(wishes)}};
+  if (goal.products) earlier.set("explored", to_value(lasting_findings(goal)));
+  return earlier;
 }
 
 Value whole_continuation(const Goal& reopened, const Wish& wish) {

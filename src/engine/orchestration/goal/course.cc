@@ -6,6 +6,7 @@
 #include "base/value_members.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/exploration.h"
 #include "orchestration/goal/plan_gaps.h"
 #include "orchestration/goal/reasons.h"
 #include "orchestration/goal/repairs.h"
@@ -104,7 +105,7 @@ void close(Goal& goal) {
 }
 
 bool check_before_planning(Goal& goal, const Moment& moment) {
-  if (!needs_planner(goal)) return begin_last_checks(goal, moment);
+  if (!needs_planner(goal)) return explore_finished_product(goal, moment) || begin_last_checks(goal, moment);
   if (goal.samples) return begin_verification(goal, moment, Scope::kMilestone);
   const bool suspects = std::ranges::count(goal.reasons, "task_failed", &Reason::kind) != 0;
   return begin_verification(goal, moment, suspects ? Scope::kAll : Scope::kNotHolding);
@@ -219,7 +220,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
     case Role::kDispute:
       return;
     case Role::kExplore:
-      return;
+      return end_exploration(goal, index, ending, moment);
   }
 }
 
@@ -245,6 +246,7 @@ void advance(Goal& goal, const Moment& moment) {
     } else if (goal.stop == Stop::kNot && !moment.merging && !has_open(goal, Role::kVerify)) {
       begin_verification(goal, moment, Scope::kAwaiting);
     }
+    explore_milestone(goal, moment);
   }
   if (goal.closing && !has_open(goal, Role::kRecord) && !has_open(goal, Role::kVerify) &&
       !verify_after_failed_record(goal, moment)) {

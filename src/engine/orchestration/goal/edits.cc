@@ -8,6 +8,7 @@
 #include "base/json_schema.h"
 #include "base/name_list.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/exploration.h"
 #include "orchestration/goal/launch.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
@@ -33,6 +34,7 @@ constexpr EditKind kEditKinds[] = {
     {"drop_task", Authority::kPlanner, drop_task},
     {"rewrite_check", Authority::kPlanner, rewrite_check},
     {"set_aside", Authority::kPlanner, set_aside},
+    {"answer_gap", Authority::kPlanner, answer_gap},
     {"change_requirement", Authority::kWish, change_requirement},
     {"drop_requirement", Authority::kWish, drop_requirement},
     {"waive_requirement", Authority::kPerson, waive_requirement},

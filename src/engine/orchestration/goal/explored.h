@@ -30,7 +30,7 @@ struct FailedJourney {
   std::string helpers;
   std::string script;
   std::string place;  // where the script fails
-  std::string state;  // "open", "fixed", "still_fails", "not_replayed" or "overruled"
+  std::string state;  // "open", "fixed", "still_fails" or "not_replayed"
   std::int64_t fixes = 0;
 };
 

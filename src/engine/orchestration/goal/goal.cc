@@ -6,6 +6,7 @@
 #include "base/name_list.h"
 #include "expression/expression.h"
 #include "orchestration/file/scenarios.h"
+#include "orchestration/goal/exploration.h"
 #include "orchestration/goal/sync.h"
 
 namespace ez::orchestration::goals {
@@ -87,7 +88,7 @@ bool is_met(const Goal& goal) {
   return std::ranges::any_of(goal.requirements, counts) &&
          std::ranges::none_of(goal.requirements, is_unmet) &&
          std::ranges::none_of(goal.wishes, is_unplanned) && first_sketch(goal) == kNone &&
-         unmerged_branch(goal) == nullptr;
+         unmerged_branch(goal) == nullptr && exploration_shortfall(goal).empty();
 }
 
 std::vector<Index> needs_of(const Goal& goal, const Step& step) {
@@ -148,6 +149,8 @@ std::string shortfall_text(const Goal& goal) {
     text += "; milestone " + goal.milestones[sketch].id + " was never planned";
   if (std::ranges::any_of(goal.wishes, [](const Wish& wish) { return !wish.first && is_unplanned(wish); }))
     text += "; a requested change was never planned";
+  if (const std::string rest = exploration_shortfall(goal); unmet.empty() && !rest.empty())
+    return goal.stop == Stop::kSetAside ? rest : text + "; " + rest;
   if (unmet.empty()) return text;
   return text + "; " + std::to_string(holding) + " of " + std::to_string(holding + unmet.size()) +
          " requirements hold, not " + name_list(unmet);

@@ -5,6 +5,7 @@
 
 #include "base/name_list.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/exploration.h"
 #include "orchestration/goal/launch.h"
 
 namespace ez::orchestration::goals {
@@ -57,6 +58,8 @@ std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, I
   // What has happened since the planner began gets a round of its own.
   const auto has_failed = [](const Reason& reason) { return reason.kind != kFindingRemark; };
   if (std::ranges::any_of(goal.reasons, has_failed)) return gaps;
+  if (const auto ids = unanswered_gaps(goal); !ids.empty())
+    gaps.push_back("there is no answer to " + name_list(ids) + "; use answer_gap");
   if (const auto ids = requirements_without_task(goal); !ids.empty()) {
     gaps.push_back("no task that can run completes " + name_list(ids) +
                    "; add or retry one, renew what it waits for, or use set_aside");

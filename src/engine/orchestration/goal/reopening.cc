@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "orchestration/goal/bookkeeping.h"
+#include "orchestration/goal/failed_journeys.h"
 #include "orchestration/goal/reasons.h"
 #include "orchestration/goal/rounds.h"
 
@@ -29,6 +30,7 @@ bool has_present_checks(const Goal& goal, const Step& step) {
 bool is_still_wanted(const Goal& goal, Index index) {
   const Step& step = goal.steps[index];
   if (step.role == Role::kWork) return has_present_checks(goal, step);
+  if (step.role == Role::kExplore) return !step.agent.empty();
   if (step.role == Role::kApprove) return goal.wish_of(index) != nullptr;
   if (step.role == Role::kPlan)
     return std::ranges::count(goal.steps.begin() + index, goal.steps.end(), Role::kPlan, &Step::role) == 1;
@@ -73,6 +75,7 @@ void keep_unplanned_wishes(Goal& goal, bool has_new_wish) {
 
 // Going on with a goal that the planner has given up asks it to try once more.
 void pursue_again(Goal& goal) {
+  pursue_journeys_again(goal);
   for (Requirement& requirement : goal.requirements) {
     if (!is_unmet(requirement)) continue;
     requirement.set_aside = false;

@@ -6,6 +6,7 @@
 #include "base/value_members.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/exploration.h"
 #include "orchestration/goal/launch.h"
 #include "orchestration/goal/reasons.h"
 
@@ -38,6 +39,7 @@ void take_plan(Goal& goal, Index step, TriedPlan tried, const std::string& summa
     wish->lines = first_lines(change.lines);
     goal.idle_rounds = 0;
     goal.quiet_rounds = 1;
+    goal.explored.final_rounds = 0;
     // A record costs a commit and a run of all checks, so a product gets only the last one.
     if (goal.design.stack.empty() || !goal.design.unassigned.empty()) record_requirements(goal);
   }
@@ -166,6 +168,7 @@ bool needs_planner(const Goal& goal) {
   const auto is_finding = [](const Reason& reason) { return reason.kind == kFindingRemark; };
   const bool all_hold = std::ranges::none_of(goal.requirements, is_unmet);
   return std::ranges::any_of(goal.requirements, is_pursued) || first_sketch(goal) != kNone ||
+         !unanswered_gaps(goal).empty() ||
          (all_hold ? std::ranges::any_of(goal.reasons, is_finding) : !goal.reasons.empty());
 }
 

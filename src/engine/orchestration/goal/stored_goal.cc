@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <type_traits>
 
+#include "orchestration/goal/exploration.h"
 #include "orchestration/goal/goal.h"
 
 namespace ez::orchestration::goals {
@@ -333,6 +334,14 @@ bool has_sound_indexes(const Goal& goal) {
 }  // namespace
 
 Value to_value(const Goal& goal) { return stored(goal); }
+
+Value to_value(const Explored& explored) { return stored(explored); }
+
+Result<Explored> explored_of(const Value& value) {
+  Explored explored;
+  if (load(value, explored)) return explored;
+  return Error(Code::SnapshotDamaged, "the findings of a goal's explorers are damaged");
+}
 
 Result<Goal> goal_of(const Value& value) {
   Goal goal;

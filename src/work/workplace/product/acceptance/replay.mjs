@@ -3,58 +3,19 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { startFailure, stopProduct, url } from './product.mjs';
-import { terminal } from './terminal.mjs';
-import { expectText, whole } from './text.mjs';
-import { playwrightModules, Untried } from './tools.mjs';
-import { launch, STEP_MS, Visitor } from './visitor.mjs';
+import { play, stepMs, within } from './play.mjs';
+import { startFailure, stopProduct } from './product.mjs';
+import { Untried } from './tools.mjs';
+import { launch, Visitor } from './visitor.mjs';
 
 const FOLDER = '.ez/acceptance';
 const LONGEST_SCRIPT_MS = 300_000;
 const LONGEST_LOOK_MS = 15_000;
 const MAX_BROWSERS = 2;
-const AsyncFunction = (async () => {}).constructor;
 const results = path.join(process.env.EZ_ARTIFACTS ?? '/tmp', 'acceptance');
-// For the tree before the work, where most scripts are expected to fail.
-const stepMs = Number(process.env.EZ_ACCEPT_STEP_MS) || STEP_MS;
 let browser;
 
-function within(ms, work) {
-  let timer;
-  const late = new Promise((_, reject) => (timer = setTimeout(() => reject(new Error(`it took more than ${ms / 1000} s`)), ms)));
-  return Promise.race([work, late]).finally(() => clearTimeout(timer));
-}
-
 const headers = (lines, name) => lines.filter((line) => line.startsWith(`// ${name}: `)).map((line) => line.slice(name.length + 5).trim());
-
-/** Runs the steps. `state` gets the number of the line that runs, and counts the assertions. */
-async function play(lines, visitor, unique, state) {
-  const assertion = (check) => (...values) => {
-    state.assertions += 1;
-    return check(...values);
-  };
-  const expect = visitor && playwrightModules()('playwright/test').expect.configure({ timeout: stepMs });
-  const names = {
-    page: visitor?.page,
-    url,
-    unique,
-    expect: visitor && assertion(expect),
-    expectText: assertion((text) => expectText(expect, visitor.page, text)),
-    whole,
-    terminal: assertion(terminal),
-    newVisitor: () => visitor.forget(),
-    answerDialog: (accept, text) => visitor.page.once('dialog', (dialog) => (accept ? dialog.accept(text) : dialog.dismiss())),
-    nextLine: async (number) => {
-      // Typing needs no wait. Anything else could overtake a request, and find a text absent that has not arrived yet.
-      if (!/\)\.fill\(/.test(lines[number - 1])) await visitor?.settle();
-      state.line = number;
-    },
-  };
-  const source = lines.map((line, index) => (line.startsWith('await ') ? `await nextLine(${index + 1}); ${line}` : line)).join('\n');
-  // In a block, so that a script may declare one of these names itself.
-  await new AsyncFunction(...Object.keys(names), `{${source}\n}`)(...Object.values(names));
-  await visitor?.settle();
-}
 
 async function replay(file) {
   const result = { script: file, scenario: path.basename(file), verdict: 'holds', faults: [], observations: [] };

@@ -27,6 +27,8 @@ function textsOf(elements) {
   return elements.map(read);
 }
 
+export class TextMissing extends Error {}
+
 /** Waits until the text is visible on the page. */
 export async function expectText(expect, page, text) {
   const found = page.getByText(text).filter({ visible: true });
@@ -34,6 +36,6 @@ export async function expectText(expect, page, text) {
   const isShown = async () => (await found.evaluateAll(textsOf).catch(() => [])).some((one) => whole(text).test(one));
   await expect.poll(isShown).toBe(true).catch(async () => {
     const [longer] = await found.allInnerTexts();
-    throw new Error(`The text is not on the page${longer ? ` as whole words and numbers, only in ${JSON.stringify(longer.slice(0, 200))}` : ''}.`);
+    throw new TextMissing(`The text is not on the page${longer ? ` as whole words and numbers, only in ${JSON.stringify(longer.slice(0, 200))}` : ''}.`);
   });
 }

@@ -29,9 +29,9 @@ export class Visitor {
   #requests = new Set();
   #changed = 0;
 
-  static async open(browser) {
+  static async open(browser, options = {}) {
     const visitor = new Visitor();
-    visitor.context = await browser.newContext({ viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce' });
+    visitor.context = await browser.newContext({ viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce', ...options });
     visitor.context.setDefaultTimeout(STEP_MS);
     visitor.context.setDefaultNavigationTimeout(3 * STEP_MS);
     visitor.#watch();

@@ -1,0 +1,107 @@
+#include "worker/goal/journeys.h"
+
+#include "base/ascii.h"
+#include "base/json.h"
+#include "base/picture.h"
+#include "base/shortened.h"
+#include "base/value_members.h"
+#include "checks/replay.h"
+#include "sandbox/files.h"
+#include "workplace/environment/known_services.h"
+#include "workplace/product/product_use.h"
+#include "workplace/visit.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::chrono::minutes kJourneysTime{8};  // agents wait ten for a tool
+constexpr std::size_t kMaxJourneyFileBytes = 4 << 20;
+constexpr std::size_t kMaxJourneyReason = 2'000;
+
+Result<SandboxSpec> spec_without_files(const Workplace& place, const std::string& folder) {
+  SandboxSpec spec = place.sandbox_spec();
+  spec.mounts.clear();
+  spec.links.clear();
+  std::erase_if(spec.files, [](const auto& file) { return !file.first.starts_with("/etc/"); });
+  for (const char* target : {"/tmp", "/home/ez", "/ez/artifacts"}) {
+    EZ_TRY(make_folders(folder + target));
+    spec.mounts.push_back({folder + target, target, true});
+  }
+  spec.measured.push_back(folder);
+  spec.directory = "/tmp";
+  EZ_TRY(write_acceptance_tools(place.ez_dir()));
+  show_acceptance_tools(place.ez_dir(), spec);
+  return spec;
+}
+
+// Empty where it is absent, a link, or too large.
+std::string left_by_journeys(const std::string& folder, const std::string& name) {
+  const auto file = open_beneath(folder + "/ez/artifacts", name);
+  auto bytes = file.ok() ? read_all(file->get(), kMaxJourneyFileBytes) : file.error();
+  return bytes.ok() ? std::move(*bytes) : "";
+}
+
+void read_journey_report(const std::string& folder, const std::string& printed, JourneyRun& run) {
+  const Value report = parsed_or_null(left_by_journeys(folder, "report.json"));
+  const Value::List& results = list_at(report, "journeys");
+  for (std::size_t i = 0; i < run.journeys.size(); ++i) {
+    const Value said = i < results.size() ? results[i] : Value::Map{{"why", "it did not run: " + printed}};
+    Journey& journey = run.journeys[i];
+    journey.result = said.string_or("result", "broken");
+    journey.why = shortened(said.string_or("why", ""), kMaxJourneyReason);
+    journey.place = said.string_or("place", "");
+    journey.shown = said.string_or("shown", "");
+  }
+  for (const std::string& name : texts_at(report, "pictures", kMaxPictures))
+    run.pictures.push_back(left_by_journeys(folder, name));
+  run.no_browser = report.string_or("no_browser", "");
+}
+
+Status run_journeys_in(Workplace& place, Patience patience, JourneyRun& run) {
+  EZ_ASSIGN(const RunningProduct* product, place.start_product());
+  if (product == nullptr) return {};
+  run.has_product = true;
+  if (place.plan() != nullptr && place.absent_services().empty())
+    run.services = usage_of_services(place.plan()->wish.services);
+  const std::string folder = place.ez_dir() + "/journeys";
+  EZ_ASSIGN(SandboxSpec spec, spec_without_files(place, folder));
+  Value::List scripts;
+  for (const Journey& one : run.journeys)
+    scripts.push_back(Value::Map{{"helpers", one.helpers}, {"script", one.script}});
+  EZ_TRY(write_file(folder + "/tmp/journeys.json", to_json(Value(std::move(scripts)))));
+  spec.argv = {"/ez/acceptance/ez-accept", "--journeys", "/tmp/journeys.json"};
+  if (patience == Patience::kTrial) spec.environment.emplace_back("EZ_ACCEPT_STEP_MS", "5000");
+  std::string printed;
+  const auto keep = [&printed](std::string_view bytes) {
+    if (printed.size() < kMaxJourneyReason) printed.append(bytes);
+  };
+  EZ_ASSIGN(const SandboxOutcome ran, place.run_command(std::move(spec), kJourneysTime, keep));
+  if (place.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during a journey");
+  if (ran.process.stopped) printed = ran.process.stopped->message();
+  read_journey_report(folder, std::string(strip(printed)), run);
+  return {};
+}
+
+}  // namespace
+
+Result<JourneyRun> run_journeys(const Job& job, std::vector<Journey> journeys, Patience patience) {
+  const protocol::WorkItem item = checks::acceptance_item(job.item);
+  VisitRequest tree{workspace_of(item, std::string(job.item.goal.string_or("commit", "")))};
+  tree.quiet = true;
+  JourneyRun run;
+  run.journeys = std::move(journeys);
+  const auto look = [&](Workplace& place) { return run_journeys_in(place, patience, run); };
+  EZ_TRY(visit_tree(job.of(item), std::move(tree), look).status);
+  return run;
+}
+
+Result<Journey> replay_journey(const Job& job, const Journey& journey) {
+  EZ_ASSIGN(JourneyRun run, run_journeys(job, {journey}, Patience::kVerdict));
+  if (!run.has_product) return no_product();
+  Journey& replayed = run.journeys[0];
+  job.log.note("replayed on a fresh product, " + replayed.result + ": " + replayed.name);
+  if (!replayed.why.empty()) job.log.append(replayed.why + "\n");
+  return std::move(replayed);
+}
+
+}  // namespace ez::agents
