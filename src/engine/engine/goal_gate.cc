@@ -8,6 +8,7 @@
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_sync.h"
+#include "engine/test_items.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/check_sequence.h"
 
@@ -141,6 +142,7 @@ CheckSample check_sample(const core::Run& run, std::span<const std::uint32_t> ow
                                 {"number", std::int64_t{requirement.check_step}},
                                 {"script", goals::check_script(requirement)},
                                 {"held", true},
+                                {"test", demanded_tests(requirement)},
                                 {"heavy", !requirement.test.empty()},
                                 {"spare", is_sample},
                                 {"shares", !records}});

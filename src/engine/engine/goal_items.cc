@@ -14,6 +14,7 @@
 #include "core/goal_view.h"
 #include "core/task_label.h"
 #include "engine/goal_context.h"
+#include "engine/test_items.h"
 #include "engine/work_item.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
@@ -22,6 +23,7 @@
 #include "orchestration/goal/repairs.h"
 #include "orchestration/goal/requirements_file.h"
 #include "orchestration/goal/sync.h"
+#include "orchestration/goal/test_writers.h"
 #include "prompts/prompts.h"
 
 namespace ez::engine {
@@ -45,11 +47,13 @@ std::string means_text(const core::Run& run, std::uint32_t task) {
 }
 
 Value check_request(const goals::Goal& goal, const goals::Step& step) {
+  if (goals::relays_test(step)) return Value::Map{{"relayed", relayed_verdict(goal, step)}};
   const goals::Requirement& requirement = goal.requirements[step.requirements[0]];
   return Value::Map{{"requirement", requirement.id},
                     {"script", step.agent.empty() ? Value(requirement.check) : Value()},
                     {"commit", step.commit},
                     {"may_hold", requirement.guard},
+                    {"test", demanded_tests(requirement)},
                     {"has_held", requirement.has_held && step.agent.empty()},
                     {"optional", requirement.is_optional}};
 }
@@ -60,6 +64,7 @@ bool must_still_fail(const core::Run& run, goals::Index index, const goals::Step
   const goals::Goal& goal = *run.goal;
   const goals::Requirement& requirement = goal.requirements[index];
   if (!requirement.accepted || requirement.guard || requirement.gradual || requirement.has_held) return false;
+  if (!requirement.test.empty() && !requirement.test_pending) return false;  // a task has passed its file
   const goals::Step& check = goal.steps[requirement.check_step];
   const auto first_plan = std::ranges::find(goal.steps, goals::Role::kPlan, &goals::Step::role);
   if (!check.run.empty() || (check.agent.empty() && goal.steps.begin() + requirement.check_step < first_plan))
@@ -83,6 +88,7 @@ Value verify_request(const core::Run& run, const goals::Step& step) {
     checks.push_back(Value::Map{{"requirement", requirement.id},
                                 {"script", goals::check_script(requirement)},
                                 {"must_fail", must_still_fail(run, index, step)},
+                                {"test", demanded_tests(requirement)},
                                 {"heavy", !requirement.test.empty()},
                                 {"held", requirement.state == goals::Standing::kHolds}});
     const bool after_forced_sync = requirement.awaits_verdict && requirement.verdict.bool_or("passed", false);
@@ -116,6 +122,7 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
   return Value::Map{{"specifications", Value::List(files.begin(), files.end())},
                     {"commit", head},
                     {"tests", project_tests_request(run)},
+                    {"test_files", test_files_request(goal, step)},
                     {"probed", step.verify.empty()},
                     {"must_fail", std::move(must_fail)}};
 }
@@ -181,17 +188,20 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   const goals::Goal& goal = *run.goal;
   for (const goals::Index check : step->checks) item.dependencies.erase(goal.steps[check].id);  // in `verify`
   for (const goals::Index needed : step->dependencies) {
-    if (core::is_sync(run, needed)) item.dependencies.erase(goal.steps[needed].id);
+    if (core::is_sync(run, needed) || goal.steps[needed].role == goals::Role::kTests)
+      item.dependencies.erase(goal.steps[needed].id);
   }
   if (!item.verify.empty()) item.verify = goals::without_repeated_checks(item.verify);
   if (lease.merge) {
     // The record of a milestone is the last one if nothing changes after it.
     item.goal = Value::Map{{"final_tree", step->role == goals::Role::kRecord || !goal.recorded.empty()}};
+    if (step->role == goals::Role::kWork) item.goal.set("test_versions", test_versions(goal));
     if (step->role == goals::Role::kSync) add_sync_merge(item, run, lease.task);
     return {};
   }
   if (step->role == goals::Role::kPlan) item.goal = Value::Map{{"state", goals::to_value(goal)}};
   if (step->role == goals::Role::kCheck) item.goal = check_request(goal, *step);
+  if (step->role == goals::Role::kTests) item.goal = test_writer_request(goal, lease.task);
   if (step->role == goals::Role::kVerify) item.goal = verify_request(run, *step);
   if (step->role == goals::Role::kExplore) item.goal = goals::explore_request(goal, *step);
   if (step->role == goals::Role::kRecord) item.goal = record_request(run);
@@ -232,6 +242,12 @@ Value project_tests_request(const core::Run& run) {
   for (const Value& ran : core::project_test_evidence(run)) {
     if (ran.bool_or("found", false)) earlier.emplace_back(ran.string_or("command", ""));
   }
+  Value::List tested;
+  for (const goals::Requirement& one : run.goal->requirements) {
+    if (!one.test.empty() && !one.test_pending) tested.emplace_back(one.id);
+  }
+  if (run.merge_queue.empty() || !core::is_sync(run, run.merge_queue.front()))
+    request.set("tested", std::move(tested));
   request.set("earlier", std::move(earlier));
   return request;
 }

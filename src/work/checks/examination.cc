@@ -5,9 +5,11 @@
 
 #include "base/ascii.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "checks/asked_changes.h"
 #include "checks/edited_tests.h"
 #include "checks/excuses.h"
+#include "checks/named_tests.h"
 #include "checks/old_failures.h"
 #include "checks/protected_tree.h"
 #include "checks/reading/check_text.h"
@@ -115,6 +117,8 @@ class Examiner {
     if (out_.work.process.stopped) return *out_.work.process.stopped;
     if (!out_.work.passed() || !options.excused.empty())
       changed_failures_ = excuse_work(trees_, options, out_.work);
+    for (const Value& own : list_at(member_at(place_.item().goal, "test_files"), "own"))
+      demand_named_tests(out_.work, own);
     if (out_.work.passed()) return {};
     out_.failure = out_.work.verdict().error();
     out_.details = out_.work.text;

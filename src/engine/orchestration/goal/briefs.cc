@@ -6,6 +6,7 @@
 #include "base/shortened.h"
 #include "base/untrusted.h"
 #include "orchestration/goal/exploration_brief.h"
+#include "orchestration/goal/test_brief.h"
 #include "prompts/prompts.h"
 
 namespace ez::orchestration::goals {
@@ -111,6 +112,7 @@ std::string worker_brief(const Goal& goal, const Step& step, const std::string& 
   std::string owned;
   for (const Index index : step.requirements) owned += requirement_in_full(goal.requirements[index]);
   add_section(out, "Requirements that hold after this task", owned, kMaxDescriptionInBrief / 2);
+  out += own_tests_brief(goal, step);
   return out + shared_brief(Role::kWork, description);
 }
 
@@ -147,6 +149,7 @@ std::string shared_brief(Role role, const std::string& description) {
 std::string brief_of(const Goal& goal, Index step, const std::string& description, const std::string& means) {
   const Role role = goal.steps[step].role;
   if (role == Role::kExplore) return explorer_brief(goal, description);
+  if (role == Role::kTests) return test_writer_brief(goal, step, description);
   if (role == Role::kPlan) return planner_brief(goal, step, description, means);
   return role == Role::kCheck ? check_writer_brief(goal, step, description)
                               : worker_brief(goal, goal.steps[step], description);

@@ -12,6 +12,8 @@
 #include "orchestration/goal/repairs.h"
 #include "orchestration/goal/rounds.h"
 #include "orchestration/goal/sync.h"
+#include "orchestration/goal/test_files.h"
+#include "orchestration/goal/test_writers.h"
 #include "orchestration/goal/verification.h"
 
 namespace ez::orchestration::goals {
@@ -42,6 +44,10 @@ void end_check(Goal& goal, Index index, const Ending& ending, const Moment& mome
                                  {"held_before", passes}};
   if (ending.strict && ending.output.bool_or("earlier_run", false))
     requirement.probe.set("earlier_run", true);
+  if (relays_test(step)) {
+    requirement.probe.set("written_by", goal.steps[step.dependencies[0]].agent);
+    return;  // the branch does not have these tests yet
+  }
   // A merge that is under way has not run this check.
   if (step.commit != moment.head || (passes && moment.merging)) {
     requirement.awaits_verdict = requirement.guard;
@@ -76,6 +82,7 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
                ending.message + (ending.findings.empty() ? "" : "\n" + ending.findings));
   }
   end_repair(goal, index);
+  if (ending.outcome == Outcome::kDone) land_test_files(goal, index);
   for (std::size_t i = 0; i < step.requirements.size(); ++i) {
     Requirement& requirement = goal.requirements[step.requirements[i]];
     if (!is_in_force(requirement) || requirement.check_step != step.checks[i]) continue;
@@ -120,7 +127,8 @@ void go_on_idle(Goal& goal, const Moment& moment) {
 // The planner has to know which of the requirements that the goal began with hold.
 bool is_starting(const Goal& goal) {
   const auto is_given = [](const Step& step) {
-    return step.role == Role::kCheck && step.agent.empty() && step.outcome == Outcome::kOpen;
+    return step.role == Role::kCheck && step.agent.empty() && !relays_test(step) &&
+           step.outcome == Outcome::kOpen;
   };
   return goal.rounds == 0 && std::ranges::any_of(goal.steps, is_given);
 }
@@ -175,7 +183,13 @@ std::optional<Refusal> judge_output(const Goal& goal, Index step, const Value& o
     const std::vector<std::string> gaps = plan_gaps(tried->goal, edits.as_list(), step);
     if (!gaps.empty()) return Refusal{Error(Code::PlanInvalid, gaps.front())};
   }
+  if (role == Role::kTests) {
+    if (const Status kept = can_keep_test_files(goal, list_at(output, "files")); !kept.ok())
+      return Refusal{kept.error(), true};
+  }
   if (role != Role::kCheck) return std::nullopt;
+  if (const std::string why(output.string_or("refused", "")); !why.empty() && relays_test(goal.steps[step]))
+    return Refusal{Error(Code::CheckRefused, why), true};
   if (const std::string why(output.string_or("cannot_be_checked", "")); !why.empty())
     return Refusal{Error(Code::CheckRefused, std::string(kUncheckable) + shortened(why, kMaxNoteBytes)),
                    true};
@@ -216,7 +230,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
     case Role::kRecord:
       return end_record(goal, index, ending);
     case Role::kTests:
-      return;
+      return end_tests(goal, index, ending);
     case Role::kDispute:
       return;
     case Role::kExplore:
@@ -226,6 +240,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
 
 void advance(Goal& goal, const Moment& moment) {
   if (!goal.closing) {
+    advance_tests(goal);
     begin_repair(goal);
     const std::vector<bool> live = live_steps(goal);
     const bool idle = std::ranges::count(live, true) == 0;
@@ -256,6 +271,7 @@ void advance(Goal& goal, const Moment& moment) {
     goal.published = goal.publishes && std::ranges::any_of(goal.steps, has_changed);
     goal.finished = true;
   }
+  if (goal.products) goal.tests.begun_steps = std::ssize(goal.steps);
   goal.due = false;
 }
 

@@ -162,11 +162,13 @@ Value::List requirement_edits(const Goal& goal) {
   }
   for (const Requirement& requirement : goal.requirements) {
     if (requirement.is_optional || requirement.state == Standing::kDropped) continue;
-    Value edit = Value::Map{
-        {"edit", "add_requirement"},    {"id", requirement.id},
-        {"text", requirement.text},     {"how", requirement.how},
-        {"source", requirement.source}, {"already_holds", requirement.accepted || requirement.guard}};
-    if (requirement.accepted) edit.set("check", requirement.check);
+    const bool has_check = requirement.accepted && !requirement.test_pending;
+    Value edit =
+        Value::Map{{"edit", "add_requirement"},    {"id", requirement.id},
+                   {"text", requirement.text},     {"how", requirement.how},
+                   {"source", requirement.source}, {"already_holds", has_check || requirement.guard}};
+    if (!requirement.test.empty()) edit.set("test", requirement.test);
+    if (has_check) edit.set("check", requirement.check);
     if (requirement.accepted &&
         (requirement.state == Standing::kHolds || requirement.state == Standing::kBroken))
       edit.set("has_held", true);

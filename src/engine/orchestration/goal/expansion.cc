@@ -10,6 +10,7 @@
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/check_sequence.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/test_writers.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -35,7 +36,8 @@ class Expansion {
       task.approval = Approval{"", literal(step.prompt)};
       return task;
     }
-    task.workspace = step.role == Role::kWork || step.role == Role::kRecord || step.role == Role::kSync
+    task.workspace = step.role == Role::kWork || step.role == Role::kTests || step.role == Role::kRecord ||
+                             step.role == Role::kSync
                          ? WorkspaceMode::kWrite
                          : WorkspaceMode::kRead;
     task.env = model_.env;
@@ -56,6 +58,7 @@ class Expansion {
     } else {
       add_agent(task, index);
     }
+    if (step.role == Role::kTests || relays_test(step)) task.dependencies = needs_of(goal_, step);
     if (step.role == Role::kWork) add_checks(task, step);
     if (step.role == Role::kSync) {
       task.verify = literal("true");  // an agent needs one; the merge adds the requirements

@@ -93,6 +93,8 @@ struct Requirement {
   bool awaits_verdict = false;  // its task is done, but no merge has run the check
   bool awaits_repair = false;   // it is broken, and the planner is not asked yet (repairs.h)
   bool passed_alone = false;    // its check has, with a product and files of its own
+  bool test_pending = false;    // its tests are not on the branch yet
+  std::int64_t test_count = 0;  // that a runner has listed for their writer
   std::int64_t repairs = 0;
   std::int64_t outdated_steps = 0;  // so many steps had been added before a merge last told of it
   std::int64_t older_steps = 0;     // likewise, before its check was last corrected
@@ -137,6 +139,7 @@ struct Step {
   std::int64_t questions = 0;
   std::string commit;  // on which checks run; empty: the start of the run
   std::string note;    // why it failed or was dropped
+  Value relayed;       // of a check: the verdict of the test writer that it waits for
 };
 
 // What a person asks for. The description of the goal is a wish without text.
@@ -228,6 +231,31 @@ struct Design {
   Index skeleton = kNone;   // the task for which all other work waits
 };
 
+// The newest version of a file that a test writer has handed in (test_files.h).
+struct TestFile {
+  std::string path;
+  std::string text;                   // while it is pending
+  std::string mode;                   // git's; empty: the file is removed
+  std::vector<std::string> versions;  // git's names of its texts, the newest last
+  bool pending = false;               // it is not known to be on the branch
+  bool has_tests = false;             // of requirements, now or earlier
+  Index writer = kNone;
+  Index lander = kNone;  // the task that ez has added for it
+};
+
+// The tests of a requirement that a writer has to take out of a file.
+struct RetiredTest {
+  std::string id;
+  std::string path;
+  Index writer = kNone;
+};
+
+struct Tests {
+  std::vector<TestFile> files;
+  std::vector<RetiredTest> retired;
+  std::int64_t begun_steps = 0;  // so many steps may have been handed to workers
+};
+
 struct Goal {
   std::vector<std::string> agents;  // that its tasks may have; never empty
   std::string planner;
@@ -235,6 +263,7 @@ struct Goal {
   bool samples = false;  // a merge runs a share of the checks; false in a goal from before semantics 11
   bool products = true;  // it knows designs, test files and disputes; false before semantics 12
   Design design;
+  Tests tests;
   std::string recorded;  // a digest of the states for which the final record was last begun
   std::vector<Milestone> milestones;
   std::vector<Requirement> requirements;

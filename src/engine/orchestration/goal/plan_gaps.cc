@@ -14,7 +14,8 @@ namespace {
 bool is_attended(const Goal& goal, const Requirement& requirement, bool owned) {
   if (!is_unmet(requirement) || requirement.set_aside || requirement.state == Standing::kUncheckable)
     return true;
-  return owned || requirement.awaits_verdict || requirement.awaits_repair ||
+  return owned || (requirement.test_pending && requirement.probe.bool_or("held_before", false)) ||
+         requirement.awaits_verdict || requirement.awaits_repair ||
          (requirement.guard && requirement.check_step != kNone &&
           goal.steps[requirement.check_step].outcome == Outcome::kOpen);
 }

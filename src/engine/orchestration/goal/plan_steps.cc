@@ -4,6 +4,7 @@
 
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/test_writers.h"
 
 namespace ez::orchestration::goals {
 
@@ -15,7 +16,12 @@ void add_check_step(Goal& goal, Index index, std::string_view implementer, const
   for (const char c : requirement.id)
     step.id += c == '.' ? '-' : c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   step.title = (requirement.check.empty() ? "Write the check of " : "Try the check of ") + requirement.id;
-  if (requirement.check.empty()) step.agent = other_agent(goal, implementer);
+  if (requirement.check.empty() && !requirement.test.empty()) {
+    step.title = "Take the tests of " + requirement.id;
+    step.dependencies = {ask_for_test(goal, index, implementer)};
+  } else if (requirement.check.empty()) {
+    step.agent = other_agent(goal, implementer);
+  }
   // Tasks are made from the step, which does not change when the requirement does.
   if (!scenarios_of_check(requirement.check).empty()) step.run = requirement.check;
   step.requirements = {index};

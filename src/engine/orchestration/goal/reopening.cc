@@ -31,6 +31,7 @@ bool is_still_wanted(const Goal& goal, Index index) {
   const Step& step = goal.steps[index];
   if (step.role == Role::kWork) return has_present_checks(goal, step);
   if (step.role == Role::kExplore) return !step.agent.empty();
+  if (step.role == Role::kTests) return true;  // advance_tests() drops one that is not needed
   if (step.role == Role::kApprove) return goal.wish_of(index) != nullptr;
   if (step.role == Role::kPlan)
     return std::ranges::count(goal.steps.begin() + index, goal.steps.end(), Role::kPlan, &Step::role) == 1;

@@ -4,10 +4,13 @@
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
+#include "orchestration/goal/test_files.h"
+#include "orchestration/goal/test_writers.h"
 
 namespace ez::orchestration::goals {
 namespace {
 
+constexpr std::size_t kMaxHowBytes = 8'000;
 constexpr std::int64_t kMaxRenewals = 6;
 constexpr std::int64_t kMaxRewrites = 2;
 constexpr std::size_t kMaxScenariosOfRequirement = 10;  // they fit into kMaxCheckBytes
@@ -28,6 +31,20 @@ Result<std::vector<std::string>> read_scenarios(const PlanEdit& edit) {
   return scenarios;
 }
 
+// `earlier` unless the edit names a file.
+Result<std::string> read_test(const PlanEdit& edit, const std::string& earlier) {
+  if (edit.given.find("test") == nullptr) return edit.text("check").empty() ? earlier : "";
+  if (!edit.goal.products) return refused_edit("a goal that an earlier version has started takes no `test`");
+  const std::string path = edit.text("test");
+  if (!can_be_test_path(path))
+    return refused_edit("`test` is a path from the top of the repository, such as tests/orders.test.js");
+  if (!edit.text("check").empty() && edit.editor.authority != Authority::kPerson)
+    return refused_edit("a requirement has either `check` or `test`");
+  const std::vector<Index> owners = open_owners(edit.goal, edit.goal.find_requirement(edit.id));
+  if (!owners.empty()) EZ_TRY(can_own_test(edit.goal, path, owners));
+  return path;
+}
+
 Status describe_requirement(const PlanEdit& edit, Requirement& requirement) {
   if (edit.text("check").size() > kMaxCheckBytes)
     return refused_edit("a check has at most " + std::to_string(kMaxCheckBytes) + " bytes");
@@ -36,7 +53,16 @@ Status describe_requirement(const PlanEdit& edit, Requirement& requirement) {
   requirement.how = edit.text("how");
   requirement.check = edit.text("check");
   EZ_ASSIGN(const std::vector<std::string> scenarios, read_scenarios(edit));
-  if (!scenarios.empty()) requirement.check = check_of_scenarios(scenarios);
+  EZ_ASSIGN(requirement.test, read_test(edit, requirement.test));
+  if (!scenarios.empty() && requirement.test.empty()) {
+    requirement.check = check_of_scenarios(scenarios);
+  } else if (!scenarios.empty()) {
+    requirement.check.clear();
+    for (const std::string& one : scenarios)
+      requirement.how += (requirement.how.empty() ? "Scenario: " : "\nScenario: ") + one;
+    if (requirement.how.size() > kMaxHowBytes)
+      return refused_edit("`how` and `accept` have at most 8,000 bytes together");
+  }
   requirement.guard = edit.given.bool_or("already_holds", requirement.is_optional);
   requirement.base = edit.editor.head;
   return {};
@@ -59,6 +85,7 @@ void settle_requirement(Goal& goal, Index index, Standing state, const std::stri
                       (std::ranges::find(step.requirements, index) - step.requirements.begin()));
     std::erase(step.requirements, index);
   }
+  retire_test(goal, index, "");
 }
 
 }  // namespace
@@ -107,6 +134,11 @@ Result<std::string> rewrite_check(const PlanEdit& edit) {
       return refused_edit("the check of " + edit.id +
                           " was written anew too often; set the requirement aside");
   }
+  EZ_ASSIGN(const std::string test, read_test(edit, requirement.test));
+  if (test != requirement.test) retire_test(edit.goal, index, edit.editor.head);
+  requirement.test = test;
+  if (!test.empty() && requirement.check_step == kNone && !edit.given.bool_or("already_holds", false))
+    return "~ the tests of " + edit.id + " will be in " + test;
   ++requirement.renewals;
   if (requirement.accepted) ++requirement.rewrites;
   const std::string earlier = std::exchange(requirement.check, "");
@@ -141,6 +173,8 @@ Result<std::string> change_requirement(const PlanEdit& edit) {
   EZ_TRY(describe_requirement(edit, changed));
   changed.has_held = false;
   changed.renewals = changed.rewrites = 0;
+  changed.test_pending = false;
+  if (changed.test != edit.goal.requirements[index].test) retire_test(edit.goal, index, edit.editor.head);
   edit.goal.requirements[index] = std::move(changed);
   renew_check(edit.goal, index, edit.editor.head);
   return "~ requirement " + edit.id + ": " + excerpt(edit.text("text")) + " (was: " + before + ")";

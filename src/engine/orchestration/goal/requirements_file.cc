@@ -69,12 +69,14 @@ std::string section_of(const Goal& goal, const Requirement& requirement) {
     out += "- Box: " + on_one_line(box.string_or("file", "")) + std::string(kBeforeBoxLine) +
            std::to_string(box.int_or("line", 1)) + ": " + on_one_line(box.string_or("text", "")) + "\n";
   }
-  if (requirement.accepted && !text.empty())
+  if (!requirement.test.empty()) out += "- Test file: " + requirement.test + "\n";
+  const bool has_check = requirement.accepted && !requirement.test_pending;
+  if (has_check && !text.empty())
     out +=
         "- Fingerprint: " + fingerprint_of(requirement.text) + " " + fingerprint_of(requirement.check) + "\n";
   out += "\n";
   if (!strip(requirement.how).empty()) out += "How to tell:\n\n" + quotation(requirement.how);
-  if (!requirement.accepted) return out;
+  if (!has_check) return out;
   std::string fence = "```";
   while (requirement.check.find(fence) != std::string::npos) fence += '`';
   return out + fence + "sh\n" + requirement.check + (requirement.check.ends_with('\n') ? "" : "\n") + fence +
@@ -206,6 +208,8 @@ class RequirementsReader {
       section_.why = *why;
     } else if (const auto fingerprint = field_value(line.body, "fingerprint")) {
       section_.fingerprint = *fingerprint;
+    } else if (const auto test = field_value(line.body, "test file")) {
+      section_.test = strip(*test, "`");
     } else if (const auto box = field_value(line.body, "box")) {
       return read_box(line.number, *box);
     } else if (const auto how = field_value(line.body, "how to tell")) {
@@ -285,6 +289,7 @@ class RequirementsReader {
                                           {"how", strip(section_.how)},
                                           {"milestone", section_.milestone},
                                           {"source", section_.box},
+                                          {"test", section_.test.empty() ? Value() : Value(section_.test)},
                                           {"check", has_check ? Value(section_.check) : Value()},
                                           {"already_holds", section_.state == Standing::kHolds}}));
     Requirement& added = goal_.requirements.back();
@@ -300,7 +305,7 @@ class RequirementsReader {
 
   struct Section {
     std::int64_t line = 0;  // 0: before the first
-    std::string id, text, how, check, why, milestone, fingerprint;
+    std::string id, text, how, check, test, why, milestone, fingerprint;
     Standing state = Standing::kOpen;
     Value box;
     bool in_how = false;

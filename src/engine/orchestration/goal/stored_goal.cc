@@ -20,6 +20,8 @@ void members(auto& io, Is<Requirement> auto& it) {
   io("note", it.note);
   io("check", it.check);
   io("test", it.test);
+  io("test_pending", it.test_pending);
+  io("test_count", it.test_count);
   io("writer", it.writer);
   io("accepted", it.accepted);
   io("guard", it.guard);
@@ -74,6 +76,7 @@ void members(auto& io, Is<Step> auto& it) {
   io("questions", it.questions);
   io("commit", it.commit);
   io("note", it.note);
+  io("relayed", it.relayed);
 }
 
 void members(auto& io, Is<Wish> auto& it) {
@@ -199,6 +202,29 @@ void members(auto& io, Is<Design> auto& it) {
   io("skeleton", it.skeleton);
 }
 
+void members(auto& io, Is<TestFile> auto& it) {
+  io("path", it.path);
+  io("text", it.text);
+  io("mode", it.mode);
+  io("versions", it.versions);
+  io("pending", it.pending);
+  io("has_tests", it.has_tests);
+  io("writer", it.writer);
+  io("lander", it.lander);
+}
+
+void members(auto& io, Is<RetiredTest> auto& it) {
+  io("id", it.id);
+  io("path", it.path);
+  io("writer", it.writer);
+}
+
+void members(auto& io, Is<Tests> auto& it) {
+  io("files", it.files);
+  io("retired", it.retired);
+  io("begun_steps", it.begun_steps);
+}
+
 void members(auto& io, Is<Goal> auto& it) {
   io("agents", it.agents);
   io("planner", it.planner);
@@ -206,6 +232,7 @@ void members(auto& io, Is<Goal> auto& it) {
   io("samples", it.samples);
   io("products", it.products);
   if (it.products) io("design", it.design);
+  if (it.products) io("tests", it.tests);
   io("recorded", it.recorded);
   io("milestones", it.milestones);
   io("requirements", it.requirements);
@@ -325,7 +352,11 @@ bool has_sound_indexes(const Goal& goal) {
     return one.requirement < goal.requirements.size() && all_in({one.step, one.check_step}, goal.steps) &&
            in(one.by, goal.steps);
   };
-  return !goal.agents.empty() && in(goal.sync.first, goal.steps) && in(goal.design.skeleton, goal.steps) &&
+  const auto sound_file = [&](const TestFile& file) {
+    return in(file.writer, goal.steps) && in(file.lander, goal.steps);
+  };
+  return !goal.agents.empty() && std::ranges::all_of(goal.tests.files, sound_file) &&
+         in(goal.sync.first, goal.steps) && in(goal.design.skeleton, goal.steps) &&
          std::ranges::all_of(goal.steps, sound_step) && std::ranges::all_of(goal.disputes, sound_dispute) &&
          std::ranges::all_of(goal.requirements, sound_requirement) &&
          std::ranges::all_of(goal.wishes, [&](const Wish& wish) { return in(wish.step, goal.steps); });

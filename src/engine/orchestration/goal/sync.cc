@@ -96,7 +96,7 @@ void start_sync(Goal& goal, const std::string& branch, const Value& sources, boo
   if (!looks_first) return;
   goal.sync.first = add_sync_step(goal, false);
   for (Step& step : goal.steps) {
-    if (step.role == Role::kWork && step.outcome == Outcome::kOpen)
+    if ((step.role == Role::kWork || step.role == Role::kTests) && step.outcome == Outcome::kOpen)
       step.dependencies.push_back(goal.sync.first);
   }
 }

@@ -8,6 +8,7 @@
 #include "orchestration/goal/design.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
+#include "orchestration/goal/test_files.h"
 #include "orchestration/publishing.h"
 
 namespace ez::orchestration::goals {
@@ -62,12 +63,13 @@ bool waits_for(const Goal& goal, const Step& step, Index other) {
   return false;
 }
 
-Status can_have_checks(const Goal& goal, const Step& step) {
+Status can_have_checks(const Goal& goal, const Step& step, Index replaced) {
   std::size_t scenarios = 0;
   for (const Index index : step.requirements) {
     const Requirement& requirement = goal.requirements[index];
     if (lost_its_check(goal, requirement))
       return refused_edit("requirement " + requirement.id + " has no usable check; use rewrite_check first");
+    EZ_TRY(can_own_test(goal, requirement.test, {replaced}));
     scenarios += scenarios_of_check(requirement.check).size();
   }
   if (scenarios <= kMaxScenarios) return {};
@@ -90,7 +92,7 @@ Result<std::string> add_task(const PlanEdit& edit) {
       return refused_edit(edit.id + " cannot replace " + edit.text("replaces") +
                           ", because it waits for that task");
   }
-  EZ_TRY(can_have_checks(edit.goal, step));
+  EZ_TRY(can_have_checks(edit.goal, step, replaced));
   std::vector<std::string> owned;
   for (const Index index : step.requirements) owned.push_back(edit.goal.requirements[index].id);
   const std::string line = "+ task " + edit.id + (owned.empty() ? "" : " for " + name_list(owned)) +
@@ -115,7 +117,7 @@ Result<std::string> retry_task(const PlanEdit& edit) {
   std::erase_if(copy.requirements, [&](Index one) { return !is_in_force(edit.goal.requirements[one]); });
   if (copy.requirements.empty() && copy.verify.empty() && !copy.skeleton)
     return refused_edit("the requirements of task " + edit.id + " are waived or dropped; drop it");
-  EZ_TRY(can_have_checks(edit.goal, copy));
+  EZ_TRY(can_have_checks(edit.goal, copy, index));
   return "~ task " + edit.id + " is tried again as " +
          edit.goal.steps[add_work(edit.goal, std::move(copy), index, edit.editor.head)].id;
 }

@@ -44,7 +44,7 @@ bool waits_for_its_task(const Goal& goal, const Requirement& requirement) {
 }
 
 bool needs_verdict(const Goal& goal, const Requirement& requirement, const std::string& head, Scope scope) {
-  if (!requirement.accepted || !is_in_force(requirement)) return false;
+  if (!requirement.accepted || requirement.test_pending || !is_in_force(requirement)) return false;
   if (requirement.awaits_repair && requirement.awaits_verdict) return true;
   const Value& verdict = requirement.verdict;
   const bool may_share = scope != Scope::kAll && requirement.passed_alone;

@@ -4,6 +4,7 @@
 
 #include "checks/baseline.h"
 #include "checks/colleagues.h"
+#include "checks/given_tests.h"
 #include "checks/judge/report.h"
 #include "checks/project_steps.h"
 #include "checks/reading/check_text.h"
@@ -55,6 +56,7 @@ WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewe
 }
 
 Status WorkJudge::begin() {
+  EZ_ASSIGN(base_, checks::lay_given_tests(place_, base_));
   if (rules_.test.empty()) return {};
   // Other tasks may have been merged since it was written.
   const auto tree = git_.text({"merge-tree", "--write-tree", base_, rules_.test});
@@ -105,6 +107,10 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   last_ = {};
   changes_.reset();
   EZ_TRY(acceptance_.take_scripts_out(base_));
+  EZ_ASSIGN(const std::vector<std::string> restored, checks::restore_given_tests(place_, base_));
+  const std::string undone = "the changes to " + name_list(restored) +
+                             " are undone: another agent writes the tests of requirements and their fixtures";
+  if (!restored.empty()) place_.log().note(undone);
   EZ_TRY(keep_secrets_out(place_.workspace(), place_.job().secrets));
   EZ_ASSIGN(const Commit work, place_.job().host.workspaces.snapshot(place_.workspace()));
   EZ_TRY(refuse_secrets_in(place_.workspace(), place_.job().secrets, work.id));
@@ -119,7 +125,7 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   EZ_TRY(examine_unless_unchanged(changes, earlier));
   if (last_.failure) {
     EZ_TRY(acceptance_.put_scripts());
-    return mend(*last_.failure, last_.details);
+    return mend(*last_.failure, (restored.empty() ? "" : "Note that " + undone + ".\n\n") + last_.details);
   }
   if (rules_.review && !work.id.empty()) {
     if (!probes_) return ask_reviewers(changes, mend);

@@ -272,7 +272,8 @@ void add_runners(Ecosystem& out) {
   out.runs_no_tests =
       R"(passWithNoTests|jest[^;&\n]*\|\| *(?:true|:)|--(?:onlyChanged|changed|lastCommit|findRelatedTests))";
   out.found_no_tests = "^[^ ]+ tests 0$|^ +0 passing";
-  out.build_failures = R"(\berror TS\d+|Cannot find module)";
+  out.build_failures =
+      R"(\berror TS\d+|Cannot find module|does not provide an export|Failed to (?:load url|resolve import))";
   out.test_is_file = kScriptFile;
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/shortened.h"
 #include "base/split.h"
+#include "git/workspace/git_diff.h"
 #include "git/workspace/squash.h"
 #include "sandbox/files.h"
 
@@ -26,14 +27,6 @@ Status drop_branch_aside(const Workspace& workspace, const std::string& commit) 
   EZ_ASSIGN(const FileLock lock, git.lock_branches(std::chrono::minutes(1)));
   EZ_TRY(
       git.move_branch(workspace.branch() + "-kept-" + commit.substr(0, 10), "", commit, "ez: goes on", lock));
-  return {};
-}
-
-Status lay_tree(const Workspace& workspace, const std::string& tree) {
-  const Git& git = *workspace.git();
-  EZ_TRY(git.run(workspace.git_call({"update-index", "-q", "--refresh"})));
-  EZ_TRY(git.text(workspace.git_call({"read-tree", "-m", "-u", workspace.start(), tree})));
-  EZ_TRY(git.text(workspace.git_call({"read-tree", "--reset", workspace.start()})));
   return {};
 }
 
@@ -87,6 +80,22 @@ Result<std::string> tree_without_conflicts(const Git& git, const std::string& tr
   call.arguments = {"write-tree"};
   call.input.clear();
   return git.text(call);
+}
+
+// Of the files that ez has put into the fresh tree, those that are staged stay.
+Status lay_tree(const Workspace& workspace, std::string tree) {
+  const Git& git = *workspace.git();
+  EZ_ASSIGN(const std::string staged, git.text(workspace.git_call({"write-tree"})));
+  EZ_ASSIGN(const std::vector<Change> given, diff_trees(git, workspace.start(), staged));
+  std::map<std::string, ConflictStages> kept;
+  for (const Change& change : given) kept[change.path][1] = {change.new_mode, change.new_blob};
+  if (!kept.empty()) {
+    EZ_ASSIGN(tree, tree_without_conflicts(git, tree, kept));
+  }
+  EZ_TRY(git.run(workspace.git_call({"update-index", "-q", "--refresh"})));
+  EZ_TRY(git.text(workspace.git_call({"read-tree", "--reset", "-u", staged, tree})));
+  EZ_TRY(git.text(workspace.git_call({"read-tree", "--reset", workspace.start()})));
+  return {};
 }
 
 }  // namespace

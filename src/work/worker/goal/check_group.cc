@@ -5,9 +5,11 @@
 #include <thread>
 
 #include "base/sha256.h"
+#include "base/value_members.h"
 #include "checks/build_cache.h"
 #include "checks/colleagues.h"
 #include "checks/hunks/idle_slots.h"
+#include "checks/named_tests.h"
 #include "orchestration/goal/check_sequence.h"
 #include "sandbox/shell_script.h"
 #include "worker/goal/roles.h"
@@ -39,7 +41,8 @@ class CheckGroup {
   Result<std::vector<GroupedCheck>> run() {
     run_on_one_product(open_checks([](const GroupedCheck& check) {
       const ProductUse use = product_use_of(check.script());
-      return check.asked.bool_or("shares", false) && (use.address || use.acceptance) && !use.live;
+      return check.asked.bool_or("shares", false) && member_at(check.asked, "test").is_null() &&
+             (use.address || use.acceptance) && !use.live;
     }));
     const CheckPointers rest = open_checks([](const GroupedCheck&) { return true; });
     const bool crowded = in_lanes(rest, [this](GroupedCheck& check) { run_alone(check); }) > 1;
@@ -221,6 +224,9 @@ Result<std::vector<GroupedCheck>> run_check_group(const Job& job, const std::str
   for (std::size_t i = 0; i < all.size(); ++i) {
     all[i].run = ran[places[i]].run;
     all[i].shared = ran[places[i]].shared;
+    if (!all[i].run || !all[i].run->passed()) continue;
+    checks::demand_named_tests(*all[i].run, member_at(all[i].asked, "test"));
+    if (!all[i].run->passed()) all[i].repeats = false;
   }
   return all;
 }

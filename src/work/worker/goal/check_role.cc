@@ -6,6 +6,8 @@
 #include "base/json.h"
 #include "base/name_list.h"
 #include "base/split.h"
+#include "base/value_members.h"
+#include "checks/named_tests.h"
 #include "expression/expression.h"
 #include "languages/shell/ignored_failure.h"
 #include "orchestration/file/scenarios.h"
@@ -151,6 +153,7 @@ Result<Value> try_requirement_check(Workplace& place, const std::string& given) 
   const std::string whole = goals::check_script("the check", word);
   EZ_ASSIGN(checks::CheckRun ran, run_on_goal_commit(place, whole, !optional));
   if (ran.process.stopped) return refused_check("does not end: " + ran.process.stopped->message());
+  checks::demand_named_tests(ran, member_at(asked, "test"));
   const bool passes = ran.passed();
   place.log().append(ran.text);
   place.log().note(std::string("the check of ") + std::string(asked.string_or("requirement", "")) +

@@ -104,6 +104,7 @@ Result<std::unique_ptr<Runner>> in_goal_role(const protocol::WorkItem& item, std
   if (role == "work") return std::unique_ptr<Runner>(std::make_unique<ImplementerRole>(std::move(agent)));
   if (role == "plan") return planner_role(std::move(agent));
   if (role == "check") return item.prompt.empty() ? given_check_role() : check_writer_role(std::move(agent));
+  if (role == "tests") return test_writer_role(std::move(agent));
   if (role == "verify") return verifier_role();
   if (role == "record") return recorder_role();
   return Error(Code::RequestInvalid, "goal.role: this worker does not know " + shortened(role, 40));

@@ -5,10 +5,12 @@
 
 #include "base/name_list.h"
 #include "base/shortened.h"
+#include "base/value_members.h"
 #include "checks/check_time.h"
 #include "checks/clean_check.h"
 #include "checks/excuses.h"
 #include "checks/merged_check.h"
+#include "checks/named_tests.h"
 #include "checks/reading/work_changes.h"
 #include "checks/results/test_comparison.h"
 #include "project/commit_tree.h"
@@ -165,7 +167,7 @@ class ProjectTestGuard {
 
   // Tests that were removed from the text have had their review. The final tree is compared with the start,
   // since the gate may have run the tests in between.
-  Status describe_tests(const std::string& command, const checks::CheckRun& now, Value& entry) const {
+  Status describe_tests(const std::string& command, const checks::CheckRun& now, Value& entry) {
     if (!now.tests || now.tests->partial || !now.passed()) return {};
     entry.set("tests", checks::test_counts(*now.tests));
     const std::string& earlier = is_final_ ? start_ : before_;
@@ -184,9 +186,22 @@ class ProjectTestGuard {
     const checks::ProtectedPaths paths = checks::protected_paths_of(job_.item);
     EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git, paths, earlier, commit_));
     std::vector<std::string> lost = lost_despite(changes.tests());
+    if (!is_final_) refuse_lost_requirements(command, lost);
     lost.resize(std::min(lost.size(), kMaxNamedTests));
     if (!lost.empty()) entry.set("lost_tests", name_values(lost));
     return {};
+  }
+
+  void refuse_lost_requirements(const std::string& command, std::vector<std::string> lost) {
+    const std::vector<std::string> ids = texts_at(job_.item.goal, "tested");
+    std::erase_if(lost, [&](const std::string& test) {
+      return std::ranges::none_of(ids,
+                                  [&](const std::string& id) { return checks::names_requirement(test, id); });
+    });
+    if (lost.empty()) return;
+    out_.run.refused = true;
+    out_.run.text = out_.run.shortfall =
+        "`" + checks::check_name(command) + "` no longer runs tests of requirements: " + name_list(lost);
   }
 
   // Tests that the change brings have no old failures.

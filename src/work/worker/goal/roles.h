@@ -37,6 +37,7 @@ class AgentRole : public Runner {
 
 [[nodiscard]] std::unique_ptr<Runner> planner_role(std::unique_ptr<Runner> agent);
 [[nodiscard]] std::unique_ptr<Runner> check_writer_role(std::unique_ptr<Runner> agent);
+[[nodiscard]] std::unique_ptr<Runner> test_writer_role(std::unique_ptr<Runner> agent);
 [[nodiscard]] std::unique_ptr<Runner> given_check_role();
 [[nodiscard]] std::unique_ptr<Runner> verifier_role();
 [[nodiscard]] std::unique_ptr<Runner> recorder_role();

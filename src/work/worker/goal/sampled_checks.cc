@@ -2,6 +2,7 @@
 
 #include "base/name_list.h"
 #include "base/value_members.h"
+#include "checks/named_tests.h"
 #include "worker/goal/check_group.h"
 #include "worker/goal/roles.h"
 
@@ -40,7 +41,8 @@ Result<SampledChecks> run_sampled_checks(const Job& job, const std::string& comm
         .push_back(member_at(check.asked, "number"));
     if (check.run->passed() || check.repeats) continue;
     job.log.append(check.run->text);
-    EZ_ASSIGN(const checks::CheckRun without, run_on_commit(job, before, check.script(), milliseconds(0)));
+    EZ_ASSIGN(checks::CheckRun without, run_on_commit(job, before, check.script(), milliseconds(0)));
+    checks::demand_named_tests(without, member_at(check.asked, "test"));
     if (without.passed()) {
       out.run = *check.run;
       out.run.text.insert(0, "$ " + check.script());

@@ -4,6 +4,7 @@
 #include "base/shortened.h"
 #include "checks/baseline.h"
 #include "checks/colleagues.h"
+#include "checks/given_tests.h"
 #include "orchestration/baseline.h"
 #include "project/description.h"
 #include "worker/goal/check_group.h"
@@ -12,14 +13,23 @@
 #include "workplace/visit.h"
 
 namespace ez::agents {
+namespace {
+
+Result<std::vector<GroupedCheck>> run_before_task(const Job& job, const Value::List& asked) {
+  EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
+  EZ_ASSIGN(const std::string commit,
+            checks::with_given_tests(git, std::string(job.item.goal.string_or("commit", "")), job.item.goal));
+  return run_check_group(job, commit, asked, {kRequirementCheckTime});
+}
+
+}  // namespace
 
 std::optional<protocol::TaskResult> refuse_passing_checks(const Job& job) {
   const Value* asked = job.item.goal.find("must_fail");
-  if (asked == nullptr || !asked->is_list()) return std::nullopt;
-  const std::string commit(job.item.goal.string_or("commit", ""));
+  if (asked == nullptr || !asked->is_list() || asked->as_list().empty()) return std::nullopt;
   protocol::TaskResult result = unfinished_result(job);
   std::vector<std::string> passing;
-  const auto group = run_check_group(job, commit, asked->as_list(), {kRequirementCheckTime});
+  const auto group = run_before_task(job, asked->as_list());
   if (!group.ok()) {
     conclude(job, group.error(), result);
     return result;

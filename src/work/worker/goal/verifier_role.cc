@@ -1,5 +1,7 @@
 // Runs the checks of requirements on one commit, and finds the merge that broke one.
+#include "base/value_members.h"
 #include "checks/bisection.h"
+#include "checks/named_tests.h"
 #include "orchestration/goal/check_sequence.h"
 #include "worker/goal/check_group.h"
 #include "worker/goal/roles.h"
@@ -21,8 +23,9 @@ Result<Value> find_breaking_merge(const Workplace& place, const GroupedCheck& ch
     const auto time = job.time_left().value_or(kRequirementCheckTime) / 2;
     if (time < kTimeToReport) return job.timed_out();
     job.log.note("looking for the merge that broke " + check.id() + ": its check on " + commit.substr(0, 12));
-    const auto ran = run_on_commit(job, commit, check.script(), time);
+    auto ran = run_on_commit(job, commit, check.script(), time);
     if (!ran.ok()) return ran.error();
+    checks::demand_named_tests(*ran, member_at(check.asked, "test"));
     return !ran->passed();
   };
   EZ_ASSIGN(const std::string red,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "base/value_members.h"
 #include "checks/examination.h"
 #include "git/workspace/squash.h"
 #include "prompts/prompts.h"
@@ -74,9 +75,12 @@ class Merge {
     EZ_ASSIGN(const bool can_tell,
               checks_.add_other_side(git, name_, problem.ours, problem.theirs, conflicting_));
     if (!can_tell) return std::optional<Settlement>();
-    auto settled = settle_with_locks(git, problem, [&](const std::string& tree, const std::string& path) {
-      return regenerate_lock_file(job_, git, problem.ours, tree, path);
-    });
+    auto settled = settle_with_locks(
+        git, problem,
+        [&](const std::string& tree, const std::string& path) {
+          return regenerate_lock_file(job_, git, problem.ours, tree, path);
+        },
+        member_at(item_.goal, "test_versions"));
     if (settled.ok() || job_.cancel.cancelled() || settled.error().code() == Code::GitFailed) return settled;
     job_.log.note("the conflict is not settled by rules: " + settled.error().message());
     return std::optional<Settlement>();

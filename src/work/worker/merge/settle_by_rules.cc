@@ -1,5 +1,8 @@
 #include "worker/merge/settle_by_rules.h"
 
+#include <algorithm>
+
+#include "base/value_members.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/merged_tests.h"
 #include "checks/reading/test_reader.h"
@@ -79,7 +82,8 @@ Result<std::optional<Settlement>> settle_by_rules(const Git& git, const MergePro
 }
 
 Result<std::optional<Settlement>> settle_with_locks(const Git& git, const MergeProblem& problem,
-                                                    const LockWriter& write_lock) {
+                                                    const LockWriter& write_lock,
+                                                    const Value& test_versions) {
   const std::optional<Settlement> unsettled;
   if (!problem.may_settle || problem.files.empty() || problem.has_merge_attribute) return unsettled;
   std::vector<checks::FileVersions> versions;
@@ -96,6 +100,14 @@ Result<std::optional<Settlement>> settle_with_locks(const Git& git, const MergeP
     const std::optional<rules::MergeTexts> sides = texts_of_sides(file, *blobs);
     if (!sides) return unsettled;
     settled.files.push_back(file.path);
+    const Value::List& written = list_at(test_versions, file.path);
+    const auto ours = std::ranges::find(written, Value(file.sides[1].blob));
+    const auto theirs = std::ranges::find(written, Value(file.sides[2].blob));
+    if (ours != written.end() && theirs != written.end()) {
+      texts.emplace_back((*sides)[ours > theirs ? 1 : 2]);
+      settled.how = "one side has a later test writer's version";
+      continue;
+    }
     if (rules::MergedFile(file.path).is_lock) {
       if (!write_lock) return unsettled;
       locks[texts.size()] = *sides;

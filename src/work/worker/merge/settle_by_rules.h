@@ -15,9 +15,11 @@ namespace ez::agents {
 // The text that the tool of the lock file at `path` makes of it in `tree`.
 using LockWriter = std::function<Result<std::string>(const std::string& tree, const std::string& path)>;
 // Likewise, also where lock files conflict. Errors: those of `write_lock`; MERGE_CONFLICT: what it wrote
-// lacks something of one side.
+// lacks something of one side. `test_versions`: by path, the blobs that a goal's test writers have made one
+// from the other.
 [[nodiscard]] Result<std::optional<Settlement>> settle_with_locks(const Git& git, const MergeProblem& problem,
-                                                                  const LockWriter& write_lock);
+                                                                  const LockWriter& write_lock,
+                                                                  const Value& test_versions = {});
 
 // Whether a change of this merge has `resolver: none`.
 [[nodiscard]] inline bool forbids_rules(const protocol::WorkItem& item) {

@@ -110,7 +110,8 @@ CommitResponse commit_work(const Job& job, CommitRequest request) {
   const bool succeeded = request.succeeded && clean.ok();
   if (request.over_disk) note_largest(workspace, job.log);
   const bool may_commit = clean.ok() || clean.error().code() == Code::SecretInWork;
-  if (workspace.request().mode == WorkspaceMode::kWrite && may_commit) {
+  const bool is_in_output = succeeded && job.item.goal.string_or("role", "") == "tests";
+  if (workspace.request().mode == WorkspaceMode::kWrite && may_commit && !is_in_output) {
     const std::string before = workspace.start();
     const auto commit = retry_on_full_disk<Commit>(job, [&] {
       return job.host.workspaces.commit(workspace, message_for(job, request, succeeded),

@@ -1,0 +1,74 @@
+#include "orchestration/goal/test_brief.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/shortened.h"
+#include "orchestration/goal/briefs.h"
+#include "orchestration/goal/test_files.h"
+#include "orchestration/goal/test_writers.h"
+#include "prompts/prompts.h"
+
+namespace ez::orchestration::goals {
+namespace {
+
+constexpr std::size_t kMaxAskedTestsText = 96 * 1024;
+constexpr std::size_t kMaxTasksForWriter = 24 * 1024;
+constexpr std::size_t kMaxShownTestsText = 24 * 1024;
+constexpr std::size_t kMaxShownFixture = 8 * 1024;
+
+// Whole files, as many as fit.
+std::string pending_texts(const Goal& goal, const Step& step) {
+  std::string out;
+  for (const TestFile* file : test_files_for(goal, step)) {
+    if (file->mode.empty() || file->lander != kNone) continue;
+    out += "==> " + file->path + " <==\n";
+    const bool fits = out.size() + file->text.size() < kMaxShownTestsText &&
+                      (file->has_tests || file->text.size() < kMaxShownFixture);
+    out += fits ? file->text + "\n" : "(not shown)\n\n";
+  }
+  return out;
+}
+
+std::string asked_test_text(const Goal& goal, const Requirement& requirement) {
+  const std::string& complaint = goal.steps[requirement.check_step].prompt;
+  return requirement_in_full(requirement) + "File: " + requirement.test +
+         (requirement.guard ? " (its tests may pass already)\n" : "\n") +
+         (complaint.empty() ? "" : "What was wrong with its earlier tests: " + complaint + "\n") + "\n";
+}
+
+}  // namespace
+
+std::string test_writer_brief(const Goal& goal, Index writer, const std::string& description) {
+  std::string out = prompts::text("goal/test-writer", {{"commands_file", kTestCommandsFile}});
+  add_description(out, description);
+  const std::vector<Index> indexes = asked_of(goal, writer);
+  std::string asked, tasks;
+  for (const Index index : indexes) asked += asked_test_text(goal, goal.requirements[index]);
+  for (const RetiredTest& one : retired_by(goal, writer))
+    asked += prompts::text("goal/test-retired", {{"requirement", one.id}, {"file", one.path}}) + "\n";
+  for (const Step& step : goal.steps) {
+    if (step.role == Role::kWork && step.outcome == Outcome::kOpen && !step.prompt.empty() &&
+        std::ranges::find_first_of(step.requirements, indexes) != step.requirements.end())
+      tasks += "- " + step.id + ": " + step.prompt + "\n";
+  }
+  add_section(out, "Your task", asked, kMaxAskedTestsText);
+  add_section(out, "What the other agents are asked", tasks, kMaxTasksForWriter);
+  add_section(out, "Files of earlier test writers in your tree", pending_texts(goal, goal.steps[writer]),
+              2 * kMaxShownTestsText);
+  return out;
+}
+
+std::string own_tests_brief(const Goal& goal, const Step& task) {
+  std::set<std::string> commands;
+  for (const Index index : task.requirements) {
+    if (!goal.requirements[index].test.empty()) commands.insert(goal.requirements[index].check);
+  }
+  if (commands.empty()) return "";
+  std::string out, text = prompts::text("goal/own-tests") + "\n\n";
+  for (const std::string& command : commands) text += "    " + command + "\n";
+  add_section(out, "Your tests", text + "\n" + pending_texts(goal, task), 2 * kMaxShownTestsText);
+  return out;
+}
+
+}  // namespace ez::orchestration::goals

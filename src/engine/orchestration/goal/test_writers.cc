@@ -1,0 +1,147 @@
+#include "orchestration/goal/test_writers.h"
+
+#include <algorithm>
+
+#include "base/shortened.h"
+#include "base/value_members.h"
+#include "orchestration/goal/bookkeeping.h"
+#include "orchestration/goal/plan_edit.h"
+#include "orchestration/goal/plan_steps.h"
+#include "orchestration/goal/reasons.h"
+#include "orchestration/goal/test_files.h"
+
+namespace ez::orchestration::goals {
+namespace {
+
+constexpr std::size_t kMaxRequirementsOfWriter = 40;
+
+bool is_open_writer(const Step& step) { return step.role == Role::kTests && step.outcome == Outcome::kOpen; }
+
+// It waits for all others, so that it finds their fixtures.
+Index writer_for(Goal& goal, Index milestone) {
+  std::vector<Index> open;
+  for (Index i = 0; i < goal.steps.size(); ++i) {
+    const Step& step = goal.steps[i];
+    if (!is_open_writer(step)) continue;
+    if (i >= goal.tests.begun_steps && step.requirements.size() < kMaxRequirementsOfWriter &&
+        (step.milestone == milestone || step.milestone == kNone || milestone == kNone))
+      return i;
+    open.push_back(i);
+  }
+  const Index index = add_own_step(goal, Role::kTests, "Write the tests");
+  goal.steps[index].agent = other_agent(goal, goal.agents.front());
+  goal.steps[index].dependencies = std::move(open);
+  return index;
+}
+
+bool may_have_tests(const Goal& goal, const Requirement& requirement) {
+  if (requirement.test.empty() || requirement.check_step == kNone) return false;
+  return !requirement.test_pending || requirement.check_step < goal.tests.begun_steps ||
+         find_test_file(goal, requirement.test) != nullptr;
+}
+
+Value verdict_of_writer(const Value& said) {
+  Value verdict = Value::Map{{"script", shortened(said.string_or("script", ""), kMaxCheckBytes)},
+                             {"passes", said.bool_or("passes", false)},
+                             {"seen_to_fail", said.bool_or("seen_to_fail", false)}};
+  for (const char* key : {"refused", "cannot_be_checked"}) {
+    if (said.find(key) != nullptr) verdict.set(key, shortened(said.string_or(key, ""), kMaxNoteBytes));
+  }
+  return verdict;
+}
+
+}  // namespace
+
+Index ask_for_test(Goal& goal, Index requirement, std::string_view implementer) {
+  Requirement& asking = goal.requirements[requirement];
+  asking.test_pending = true;
+  asking.test_count = 0;
+  std::erase_if(goal.tests.retired,
+                [&](const RetiredTest& one) { return one.id == asking.id && one.path == asking.test; });
+  const Index index = writer_for(goal, asking.milestone);
+  Step& writer = goal.steps[index];
+  if (writer.requirements.empty() && !implementer.empty()) writer.agent = other_agent(goal, implementer);
+  if (writer.milestone == kNone && asking.milestone != kNone) {
+    writer.milestone = asking.milestone;
+    writer.title += ": " + excerpt(goal.milestones[asking.milestone].title);
+  }
+  if (std::ranges::count(writer.requirements, requirement) == 0) writer.requirements.push_back(requirement);
+  return index;
+}
+
+void retire_test(Goal& goal, Index requirement, const std::string& head) {
+  Requirement& leaving = goal.requirements[requirement];
+  const bool is_written = may_have_tests(goal, leaving);
+  const std::string path = std::exchange(leaving.test, "");
+  leaving.test_pending = false;
+  leaving.test_count = 0;
+  if (!is_written) return;
+  const Index writer = writer_for(goal, kNone);
+  goal.tests.retired.push_back({leaving.id, path, writer});
+  const auto is_in_it = [&](Index index) { return goal.requirements[index].test == path; };
+  for (Index i = 0, end = static_cast<Index>(goal.steps.size()); i < end; ++i) {
+    const Step& task = goal.steps[i];
+    if (task.role != Role::kWork || task.outcome != Outcome::kOpen ||
+        std::ranges::count(task.dependencies, writer) != 0 ||
+        std::ranges::none_of(task.requirements, is_in_it))
+      continue;
+    // It may have begun with the earlier file, which it cannot pass any more.
+    const Index waiting = i < goal.tests.begun_steps ? add_work(goal, task, i, head) : i;
+    goal.steps[waiting].dependencies.push_back(writer);
+  }
+}
+
+bool relays_test(const Step& step) { return step.role == Role::kCheck && !step.dependencies.empty(); }
+
+std::vector<Index> asked_of(const Goal& goal, Index writer) {
+  std::vector<Index> asked = goal.steps[writer].requirements;
+  std::erase_if(asked, [&](Index index) {
+    const Index check = goal.requirements[index].check_step;
+    return check == kNone || !goal.requirements[index].test_pending ||
+           std::ranges::count(goal.steps[check].dependencies, writer) == 0;
+  });
+  return asked;
+}
+
+std::vector<RetiredTest> retired_by(const Goal& goal, Index writer) {
+  std::vector<RetiredTest> retired = goal.tests.retired;
+  std::erase_if(retired, [&](const RetiredTest& one) { return one.writer > writer; });
+  return retired;
+}
+
+void end_tests(Goal& goal, Index index, const Ending& ending) {
+  Step& writer = goal.steps[index];
+  if (ending.outcome == Outcome::kDropped || (goal.stop != Stop::kNot && ending.code == "BUDGET_EXCEEDED"))
+    return;  // the next run goes on with it
+  if (ending.outcome == Outcome::kFailed) {
+    writer.outcome = Outcome::kDropped;  // so that nothing waits for it; its checks find no verdict
+    for (const RetiredTest& one : retired_by(goal, index))
+      add_reason(goal, kFindingRemark, writer.id,
+                 "the outdated tests of " + one.id + " are still in " + one.path + ": " + writer.note);
+    return;
+  }
+  writer.commit = shortened(ending.output.string_or("commit", ""), 64);
+  keep_test_files(goal, index, list_at(ending.output, "files"));
+  std::erase_if(goal.tests.retired, [&](const RetiredTest& one) { return one.writer <= index; });
+  for (const Index asked : asked_of(goal, index)) {
+    Requirement& requirement = goal.requirements[asked];
+    const TestFile* file = find_test_file(goal, requirement.test);
+    const Value& said = member_at(member_at(ending.output, "verdicts"), requirement.id);
+    Step& check = goal.steps[requirement.check_step];
+    check.commit = writer.commit;
+    check.relayed = verdict_of_writer(said);
+    if (file == nullptr || file->writer != index) check.relayed.set("seen_to_fail", false);
+    requirement.test_count = said.int_or("tests", 0);
+  }
+}
+
+void advance_tests(Goal& goal) {
+  if (!goal.products) return;
+  for (Index i = 0; i < goal.steps.size(); ++i) {
+    if (is_open_writer(goal.steps[i]) && asked_of(goal, i).empty() && retired_by(goal, i).empty())
+      drop_step(goal, i, "its tests are no longer needed");
+  }
+  if (goal.stop == Stop::kNot && goal.steps.size() < kMaxPlanSteps) land_passing_tests(goal);
+}
+
+}  // namespace ez::orchestration::goals
