@@ -63,7 +63,7 @@ bool is_given_test(const Value& given, const ProtectedPaths& paths, const std::s
   const auto lists = [&](std::string_view key) {
     return std::ranges::count(list_at(given, key), Value(path)) != 0;
   };
-  return lists("tests") || (lists("fixtures") && paths.role_of(path) == FileRole::kTest);
+  return (lists("tests") || lists("fixtures")) && paths.role_of(path) == FileRole::kTest;
 }
 
 Result<std::string> texts_of_given_tests(const Git& git, const std::string& commit, const Value& given) {

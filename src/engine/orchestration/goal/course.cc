@@ -256,7 +256,7 @@ void advance(Goal& goal, const Moment& moment) {
       if (wish != goal.wishes.end()) stop_goal(goal, Stop::kRounds);
       go_on_idle(goal, moment);
     } else if (may_plan && !goal.reasons.empty() && goal.quiet_rounds < kMaxQuietRounds &&
-               !has_open(goal, Role::kVerify)) {
+               !relays_verdicts(goal) && !has_open(goal, Role::kVerify)) {
       begin_round(goal, nullptr);
     } else if (goal.stop == Stop::kNot && !moment.merging && !has_open(goal, Role::kVerify)) {
       begin_verification(goal, moment, Scope::kAwaiting);

@@ -51,6 +51,7 @@ class Expansion {
       task.retry.max_attempts = std::min(task.retry.max_attempts, Retry().max_attempts);
     task.priority =
         step.role == Role::kWork || step.role == Role::kCheck ? model_.priority : Priority::kCritical;
+    if (relays_test(step)) task.priority = Priority::kCritical;
     if (step.agent.empty()) {
       task.run = literal(step.role == Role::kWork ? step.run : kWorkerTooOld);
       task.knowledge = "off";

@@ -43,6 +43,7 @@ Goal goal_with_hostile_texts(Random& random) {
     if (random.chance(1, 2)) one.how = hostile_markdown(random);
     if (!goal.milestones.empty()) one.milestone = static_cast<Index>(random.below(goal.milestones.size()));
     one.state = static_cast<Standing>(random.below(5));
+    if (one.state != Standing::kWaived && random.chance(1, 2)) one.test = "tests/a b.spec.js";
     one.note = with_line_ends(hostile_markdown(random), " ");
     one.accepted = one.state == Standing::kHolds || random.chance(1, 2);
     if (one.accepted) one.check = "```\n" + hostile_markdown(random) + "\r\n";

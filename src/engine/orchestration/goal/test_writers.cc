@@ -93,6 +93,13 @@ void retire_test(Goal& goal, Index requirement, const std::string& head) {
 
 bool relays_test(const Step& step) { return step.role == Role::kCheck && !step.dependencies.empty(); }
 
+bool relays_verdicts(const Goal& goal) {
+  return std::ranges::any_of(goal.steps, [&](const Step& step) {
+    return step.outcome == Outcome::kOpen && relays_test(step) &&
+           goal.steps[step.dependencies[0]].outcome != Outcome::kOpen;
+  });
+}
+
 std::vector<Index> asked_of(const Goal& goal, Index writer) {
   std::vector<Index> asked = goal.steps[writer].requirements;
   std::erase_if(asked, [&](Index index) {
@@ -141,7 +148,8 @@ void advance_tests(Goal& goal) {
     if (is_open_writer(goal.steps[i]) && asked_of(goal, i).empty() && retired_by(goal, i).empty())
       drop_step(goal, i, "its tests are no longer needed");
   }
-  if (goal.stop == Stop::kNot && goal.steps.size() < kMaxPlanSteps) land_passing_tests(goal);
+  if (goal.stop == Stop::kNot && goal.steps.size() < kMaxPlanSteps && !relays_verdicts(goal))
+    land_passing_tests(goal);
 }
 
 }  // namespace ez::orchestration::goals

@@ -13,6 +13,8 @@ Index ask_for_test(Goal& goal, Index requirement, std::string_view implementer);
 void retire_test(Goal& goal, Index requirement, const std::string& head);
 
 [[nodiscard]] bool relays_test(const Step& step);
+// A writer is over, and not all of its verdicts are in. The planner gets them in one round.
+[[nodiscard]] bool relays_verdicts(const Goal& goal);
 // The requirements that still wait for that writer.
 [[nodiscard]] std::vector<Index> asked_of(const Goal& goal, Index writer);
 // With those that earlier writers have failed to remove.

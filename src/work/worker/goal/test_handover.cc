@@ -106,6 +106,8 @@ class TestSorting {
     if (test.command.empty() || test.command.find('\0') != std::string::npos)
       test.refuse("no command runs " + path);
     if (strip(text).empty()) test.refuse(path + " is missing, empty or ignored by git");
+    if (checks::ProtectedPaths({}, "", "").role_of(path) != checks::FileRole::kTest)
+      test.refuse(path + " is no test file by its name or folder, so the requirement needs another `test`");
     if (!test.asked.empty()) out_.tests.push_back(std::move(test));
   }
 

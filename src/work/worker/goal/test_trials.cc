@@ -92,6 +92,10 @@ Value verdict_on_tests(WrittenTest& file, const Value& asked, const checks::Chec
   }
   if (const checks::TestList skipped = own.with(checks::TestOutcome::kSkipped); !skipped.empty())
     return refused_test("tests are skipped: " + name_list(checks::ids_of(skipped)));
+  for (const checks::TestResult& test : own.tests) {
+    if (checks::contains(test.message, "browserType.launch"))
+      return refused_test("the browser does not start: " + test.message);
+  }
   const bool passes = own.tests.empty() ? ran.passed() : own.count(checks::TestOutcome::kFailed) == 0;
   if (passes && !asked.bool_or("may_hold", false))
     return refused_test(
@@ -107,6 +111,16 @@ bool has_passing_requirement(const WrittenTest* file) {
                              [](const auto& one) { return one.second.bool_or("passes", false); });
 }
 
+// Not all runners say which file a test is in.
+bool is_named_elsewhere(const WrittenTests& files, const Value& asked) {
+  const std::string_view id = asked.string_or("requirement", "");
+  return std::ranges::any_of(files, [&](const WrittenTest* other) {
+    return other->path != asked.string_or("path", "") &&
+           (checks::names_requirement(other->path, id) ||
+            (checks::names_requirement(other->text, id) && declares_test_of(other->path, other->text, id)));
+  });
+}
+
 class TestTrials {
  public:
   TestTrials(const Workplace& place, const checks::WorkChanges& changes, const std::string& base)
@@ -118,7 +132,7 @@ class TestTrials {
     WrittenTests passing;
     for (WrittenTest* file : files) {
       const auto is_listed = [&](const Value& asked) {
-        return !checks::tests_of_requirement(ran, asked).empty();
+        return !checks::tests_of_requirement(ran, asked).empty() && !is_named_elsewhere(files, asked);
       };
       if (files.size() > 1 && !ran.process.stopped && !std::ranges::all_of(file->asked, is_listed)) {
         EZ_TRY(try_together({file}));

@@ -158,11 +158,13 @@ function playwrightRecord(test) {
   const [, project, , ...titles] = test.titlePath();
   let file = test.parent;
   while (file.parent.parent.parent) file = file.parent;
-  const { errors = [], steps = [] } = test.results[test.results.length - 1] || {};
+  const { errors = [], steps = [], status } = test.results[test.results.length - 1] || {};
   const message = errors.map((error) => String(error.message || error.value).replace(/\x1b\[[\d;]*m/g, '').split('\nCall log:')[0]).join('\n');
   const failedStep = steps.find((step) => step.error) || {};
-  const kind = failedStep.category === 'hook' ? 'setup' : /\bexpect[.(]|^AssertionError/.test(message) ? 'assertion' : 'error';
-  const outcome = test.outcome() === 'unexpected' ? 'failed' : test.outcome() === 'skipped' || test.expectedStatus !== 'passed' ? 'skipped' : 'passed';
+  const kind = failedStep.category === 'hook' || status === 'skipped' ? 'setup' : /\bexpect[.(]|^AssertionError/.test(message) ? 'assertion' : 'error';
+  // A failed beforeAll, or a failure in a serial group, takes the later tests with it.
+  const isTakenAlong = status === 'skipped' && test.expectedStatus === 'passed';
+  const outcome = test.outcome() === 'unexpected' || isTakenAlong ? 'failed' : test.outcome() === 'skipped' || test.expectedStatus !== 'passed' ? 'skipped' : 'passed';
   return [outcome, path.relative('/workspace', file.location.file), (project ? [project] : []).concat(titles).join(' > '), message, kind];
 }
 
