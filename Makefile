@@ -46,10 +46,10 @@ lint: setup    ## The rules of the house, and linters over what changed
 bench: build   ## Benchmarks; docs/PERFORMANCE.md says how to read them
 	@scripts/build release bench/all
 	@scripts/bench
-live: build    ## Goals on public problems with your own keys, and a scorecard: make live BUDGET=50 DATA=scb-problems
+live: build    ## Goals on public problems with your own keys, and a scorecard: make live BUDGET=50 SHOP=web-bench
 	@scripts/setup scripts/packages.test
 	@python3 -B bench/live.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(DATA),--data "$(DATA)") $(if $(TINYDB),--tinydb "$(TINYDB)") \
-	  $(if $(AGENT),--agent "$(AGENT)") $(if $(PYTHON),--python "$(PYTHON)") $(if $(PROBLEMS),--problems $(PROBLEMS))
+	  $(if $(SHOP),--shop "$(SHOP)") $(if $(AGENT),--agent "$(AGENT)") $(if $(PYTHON),--python "$(PYTHON)") $(if $(PROBLEMS),--problems $(PROBLEMS))
 soak: setup    ## Long runs, several hours: sanitizers, fuzzing, kills; resumes; PARTS="kills neo4j" for some, SMALL=1 for the smallest sizes
 	@scripts/soak $(PARTS)
 mutate: setup  ## Plant bugs and see that the simulation finds each; about half an hour

@@ -19,6 +19,10 @@ class Report(NamedTuple):
     def named(self, outcome: str) -> list[str]:
         return [name for name, found in self.outcomes.items() if found == outcome]
 
+    def among(self, names: list[str]) -> "Report":
+        """Only those tests; one that has not run has failed."""
+        return Report({name: self.outcomes.get(name, "failed") for name in names}, self.lines)
+
 
 def shown_for(python: Path) -> set[Path]:
     """The folders that run_tests.py needs. Ends the program if that interpreter cannot run it."""
@@ -31,16 +35,16 @@ def test_command(python: Path, module: Path, *options: str | Path) -> str:
     return shlex.join(map(str, [python, TOOLS / "run_tests.py", module, *options]))
 
 
-def judge(server: Server, command: str, repository: Path | None = None, installs: bool = False) -> Report:
-    """`command` ends with a test_command(). With `installs`, the repository's own dependencies are installed first."""
+def judge(server: Server, command: str, repository: Path | None = None, installs: bool = False, limit_s: int = PATIENCE_S // 2) -> Report:
+    """`command` takes --report, as a test_command() does. With `installs`, the repository's own dependencies are installed first."""
     task = {"id": "tests", "run": f'{command} --report "$EZ_OUTPUT" || test -s "$EZ_OUTPUT"', "retry": {"max_attempts": 1},
-            "timeout": {"start_to_close": f"{PATIENCE_S // 2}s"}}
+            "timeout": {"start_to_close": f"{limit_s}s"}}
     workflow: dict[str, object] = {"name": "judge", "tasks": [task]}
     if repository:
         workflow |= {"repository": str(repository), "tasks": [{**task, "workspace": "read"}], **({} if installs else {"environment": "none"})}
     server.register(json.dumps(workflow))
     run = server.start_run("judge")
-    wait_until(lambda: server.run(run)["finished_at"], f"the end of {run}", PATIENCE_S, 0.2)
+    wait_until(lambda: server.run(run)["finished_at"], f"the end of {run}", 2 * limit_s, 0.2)
     view = server.call("GET", f"/v1/runs/{run}/tasks/tests")
     output = server.call("GET", f"/v1/artifacts/{view['output_sha256']}") if view["output_sha256"] else view["output"]  # a large one
     report = Report(**json.loads(output) if isinstance(output, bytes) else output) if output else Report({}, {})
