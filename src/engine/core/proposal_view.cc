@@ -30,7 +30,7 @@ Value design_view(const goals::Goal& goal) {
       {"text", planned_text(design.text)},
       {"accounts", design.accounts},
       {"environment", planned_text(design.environment)},
-      {"access", Value()},
+      {"access", design.access},
       {"skeleton", design.skeleton == goals::kNone ? Value() : Value(goal.steps[design.skeleton].id)}};
 }
 

@@ -244,7 +244,7 @@ Value project_tests_request(const core::Run& run) {
   }
   Value::List tested;
   for (const goals::Requirement& one : run.goal->requirements) {
-    if (!one.test.empty() && !one.test_pending) tested.emplace_back(one.id);
+    if (!demanded_tests(one).is_null() && !one.test_pending) tested.emplace_back(one.id);
   }
   if (run.merge_queue.empty() || !core::is_sync(run, run.merge_queue.front()))
     request.set("tested", std::move(tested));

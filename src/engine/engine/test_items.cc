@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/test_files.h"
 #include "orchestration/goal/test_writers.h"
 
@@ -26,7 +27,8 @@ Value test_files_request(const goals::Goal& goal, const goals::Step& step) {
     if (goals::is_fixture(goal, file)) fixtures.insert(file.path);
   }
   for (const goals::Index index : step.requirements) {
-    if (!goal.requirements[index].test.empty()) own.push_back(demanded_tests(goal.requirements[index]));
+    if (Value demanded = demanded_tests(goal.requirements[index]); !demanded.is_null())
+      own.push_back(std::move(demanded));
   }
   return Value::Map{{"lay", std::move(lay)},
                     {"tests", Value::List(tests.begin(), tests.end())},
@@ -36,16 +38,20 @@ Value test_files_request(const goals::Goal& goal, const goals::Step& step) {
 
 Value test_writer_request(const goals::Goal& goal, goals::Index writer) {
   Value::List asked, retired, shared;
+  Value access;
   for (const goals::Requirement& one : goal.requirements) {
     if (one.accepted && one.test_pending) shared.emplace_back(one.test);
   }
   for (const goals::Index index : goals::asked_of(goal, writer)) {
     const goals::Requirement& one = goal.requirements[index];
+    if (goals::is_access(one))
+      access = Value::Map{{"planned", goal.design.access}, {"approved", goal.design.approved_access}};
     asked.push_back(Value::Map{{"requirement", one.id}, {"path", one.test}, {"may_hold", one.guard}});
   }
   for (const goals::RetiredTest& one : goals::retired_by(goal, writer))
     retired.push_back(Value::Map{{"requirement", one.id}, {"path", one.path}});
   return Value::Map{{"asked", std::move(asked)},
+                    {"access", std::move(access)},
                     {"retired", std::move(retired)},
                     {"shared", std::move(shared)},
                     {"test_files", test_files_request(goal, goal.steps[writer])}};
@@ -57,7 +63,7 @@ Value relayed_verdict(const goals::Goal& goal, const goals::Step& check) {
 }
 
 Value demanded_tests(const goals::Requirement& requirement) {
-  if (requirement.test.empty()) return {};
+  if (requirement.test.empty() || goals::is_access(requirement)) return {};
   // Once they are on the branch, a person may remove some.
   const std::int64_t count =
       requirement.test_pending ? requirement.test_count : std::min<std::int64_t>(requirement.test_count, 1);

@@ -10,6 +10,7 @@
 #include "checks/clean_check.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/tree_edits.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/test_files.h"
 #include "sandbox/files.h"
 #include "workplace/job/tree_secrets.h"
@@ -63,6 +64,8 @@ bool is_given_test(const Value& given, const ProtectedPaths& paths, const std::s
   const auto lists = [&](std::string_view key) {
     return std::ranges::count(list_at(given, key), Value(path)) != 0;
   };
+  if (orchestration::goals::is_access_file(path))
+    return std::ranges::count(list_at(given, "tests"), Value(orchestration::goals::kAccessFixture)) != 0;
   return (lists("tests") || lists("fixtures")) && paths.role_of(path) == FileRole::kTest;
 }
 

@@ -5,6 +5,7 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/untrusted.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/exploration_brief.h"
 #include "orchestration/goal/test_brief.h"
 #include "prompts/prompts.h"
@@ -97,7 +98,7 @@ std::string check_writer_brief(const Goal& goal, Index index, const std::string&
 
 std::string worker_brief(const Goal& goal, const Step& step, const std::string& description) {
   std::string out = step.prompt;
-  if (step.repairs) {
+  if (step.repairs && !step.commit.empty()) {
     out += " " + prompts::text("goal/repair", {{"commit", step.commit}});
     for (const Index merged : step.dependencies)
       add_section(out, "What that change was made for", goal.steps[merged].prompt, kMaxPromptInBrief);
@@ -112,7 +113,7 @@ std::string worker_brief(const Goal& goal, const Step& step, const std::string& 
   std::string owned;
   for (const Index index : step.requirements) owned += requirement_in_full(goal.requirements[index]);
   add_section(out, "Requirements that hold after this task", owned, kMaxDescriptionInBrief / 2);
-  out += own_tests_brief(goal, step);
+  out += own_tests_brief(goal, step) + access_brief(goal, goal.find_step(step.id));
   return out + shared_brief(Role::kWork, description);
 }
 

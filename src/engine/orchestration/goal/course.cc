@@ -4,6 +4,7 @@
 
 #include "base/shortened.h"
 #include "base/value_members.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/exploration.h"
@@ -112,6 +113,8 @@ void close(Goal& goal) {
 }
 
 bool check_before_planning(Goal& goal, const Moment& moment) {
+  if (std::ranges::any_of(goal.requirements, is_access) && begin_verification(goal, moment, Scope::kAwaiting))
+    return true;
   if (!needs_planner(goal)) return explore_finished_product(goal, moment) || begin_last_checks(goal, moment);
   if (goal.samples) return begin_verification(goal, moment, Scope::kMilestone);
   const bool suspects = std::ranges::count(goal.reasons, "task_failed", &Reason::kind) != 0;
@@ -240,6 +243,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
 
 void advance(Goal& goal, const Moment& moment) {
   if (!goal.closing) {
+    advance_access(goal);
     advance_tests(goal);
     begin_repair(goal);
     const std::vector<bool> live = live_steps(goal);

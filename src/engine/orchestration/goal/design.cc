@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/value_members.h"
 #include "orchestration/file/environment.h"
+#include "orchestration/goal/access.h"
+#include "orchestration/goal/access_rules.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -35,7 +38,8 @@ Result<std::string> set_design(const PlanEdit& edit) {
   if (strip(design.stack).empty() ||
       (is_first && text.empty() && edit.editor.authority != Authority::kPerson))
     return refused_edit("the first design needs `stack` and `text`");
-  if (extended_design(unmerged_design(goal), text).size() > kMaxUnmergedDesign)
+  const std::string addition = extended_design(text, access_rules_text(member_at(edit.given, "access")));
+  if (extended_design(unmerged_design(goal), addition).size() > kMaxUnmergedDesign)
     return refused_edit("a design has at most 32,000 bytes that are not merged yet");
   design.accounts = edit.given.bool_or("accounts", design.accounts);
   if (goal.design.accounts && !design.accounts && edit.editor.authority == Authority::kPlanner)
@@ -47,7 +51,8 @@ Result<std::string> set_design(const PlanEdit& edit) {
     design.is_server = environment->product.has_value();
   }
   if (!text.empty()) design.text = text;
-  design.unassigned = extended_design(design.unassigned, text);
+  design.unassigned = extended_design(design.unassigned, addition);
+  EZ_TRY(set_access(edit, design));
   goal.design = std::move(design);
   if (is_first && awaits_skeleton(goal)) assign_design(goal, goal.design.skeleton);
   return (is_first ? "+ design: " : "~ design: ") + excerpt(goal.design.stack) +

@@ -33,6 +33,7 @@ std::string_view state_words(const Value& requirement) {
 }
 
 std::string probe_words(const Value& requirement, const Value& probe, std::string_view head) {
+  if (probe.bool_or("untried", false)) return "not run before the work";
   const std::string place = place_of_check(probe, head);
   if (!probe.bool_or("held_before", false)) return "failed on " + place;
   if (probe.bool_or("earlier_run", false)) return "held in an earlier run, and passed on " + place;

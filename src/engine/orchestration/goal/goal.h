@@ -222,13 +222,16 @@ struct Sync {
 
 // What all agents of a product agree on. Once it is merged, the file at kDesignPath counts.
 struct Design {
-  std::string stack;        // one line; empty: the goal has no design
-  std::string text;         // Markdown, as it was last given
-  std::string unassigned;   // text for the file that no step has taken yet (design.h)
-  std::string environment;  // the first text of .ez/environment.yaml
-  bool is_server = false;   // that text has `product`
-  bool accounts = false;    // people sign in
-  Index skeleton = kNone;   // the task for which all other work waits
+  std::string stack;            // one line; empty: the goal has no design
+  std::string text;             // Markdown, as it was last given
+  std::string unassigned;       // text for the file that no step has taken yet (design.h)
+  std::string environment;      // the first text of .ez/environment.yaml
+  bool is_server = false;       // that text has `product`
+  bool accounts = false;        // people sign in
+  Value access;                 // who may call which route (access_rules.h)
+  Value approved_access;        // those of them that are still to replace the repository's
+  bool has_new_access = false;  // no test writer has been asked about it yet
+  Index skeleton = kNone;       // the task for which all other work waits
 };
 
 // The newest version of a file that a test writer has handed in (test_files.h).

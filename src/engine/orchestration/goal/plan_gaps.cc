@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/name_list.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/design.h"
 #include "orchestration/goal/exploration.h"
 #include "orchestration/goal/launch.h"
@@ -14,7 +15,8 @@ namespace {
 bool is_attended(const Goal& goal, const Requirement& requirement, bool owned) {
   if (!is_unmet(requirement) || requirement.set_aside || requirement.state == Standing::kUncheckable)
     return true;
-  return owned || (requirement.test_pending && requirement.probe.bool_or("held_before", false)) ||
+  return owned || awaits_access_fixture(goal, requirement) ||
+         (requirement.test_pending && requirement.probe.bool_or("held_before", false)) ||
          requirement.awaits_verdict || requirement.awaits_repair ||
          (requirement.guard && requirement.check_step != kNone &&
           goal.steps[requirement.check_step].outcome == Outcome::kOpen);
@@ -55,6 +57,7 @@ std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, I
     gaps.emplace_back("the plan has no edit for what the person asks");
   }
   if (std::string gap = design_gap(goal, edits); !gap.empty()) gaps.push_back(std::move(gap));
+  if (std::string gap = access_gap(goal, edits); !gap.empty()) gaps.push_back(std::move(gap));
   if (std::string gap = launch_gap(goal, edits, planner); !gap.empty()) gaps.push_back(std::move(gap));
   // What has happened since the planner began gets a round of its own.
   const auto has_failed = [](const Reason& reason) { return reason.kind != kFindingRemark; };

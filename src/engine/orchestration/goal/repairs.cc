@@ -21,7 +21,10 @@ const Value& cause_of(const Requirement& requirement) { return member_at(require
 
 void leave_to_planner(Goal& goal, Requirement& requirement) {
   requirement.awaits_repair = false;
-  add_reason(goal, "broken", "", requirement.id + " no longer holds\n" + requirement.note);
+  add_reason(goal, "broken", "",
+             requirement.id +
+                 (requirement.has_held || !goal.products ? " no longer holds\n" : " does not hold\n") +
+                 requirement.note);
 }
 
 // Those that the same merge broke, and that no task works on.
@@ -68,6 +71,11 @@ std::string take_cause(Requirement& requirement, const Value& cause) {
       "since commit " + commit.substr(0, 12) + (task.empty() ? "" : ", the merge of " + task) + ", ";
   requirement.note.insert(0, since);
   return since;
+}
+
+void repair_without_cause(Goal& goal, Requirement& requirement) {
+  requirement.awaits_repair = requirement.repairs < kMaxRepairs;
+  if (!requirement.awaits_repair) leave_to_planner(goal, requirement);
 }
 
 void begin_repair(Goal& goal) {

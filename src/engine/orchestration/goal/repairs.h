@@ -15,4 +15,7 @@ void begin_repair(Goal& goal);
 // When a task has ended, before its requirements take the result.
 void end_repair(Goal& goal, Index index);
 
+// For a requirement that has no task of its own, and has not passed with its present check.
+void repair_without_cause(Goal& goal, Requirement& requirement);
+
 }  // namespace ez::orchestration::goals

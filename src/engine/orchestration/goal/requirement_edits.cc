@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "orchestration/file/scenarios.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
 #include "orchestration/goal/test_files.h"
@@ -36,6 +37,9 @@ Result<std::string> read_test(const PlanEdit& edit, const std::string& earlier) 
   if (edit.given.find("test") == nullptr) return edit.text("check").empty() ? earlier : "";
   if (!edit.goal.products) return refused_edit("a goal that an earlier version has started takes no `test`");
   const std::string path = edit.text("test");
+  if (earlier == kAccessFixture ? path != earlier : is_access_file(path) && edit.id != kAccessId)
+    return refused_edit("the requirement `access`, and no other, has the test " +
+                        std::string(kAccessFixture));
   if (!can_be_test_path(path))
     return refused_edit("`test` is a path from the top of the repository, such as tests/orders.test.js");
   if (!edit.text("check").empty() && edit.editor.authority != Authority::kPerson)
@@ -85,7 +89,8 @@ void settle_requirement(Goal& goal, Index index, Standing state, const std::stri
                       (std::ranges::find(step.requirements, index) - step.requirements.begin()));
     std::erase(step.requirements, index);
   }
-  retire_test(goal, index, "");
+  if (!is_access(requirement)) return retire_test(goal, index, "");
+  requirement.test_pending = false;
 }
 
 }  // namespace

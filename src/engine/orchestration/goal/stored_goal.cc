@@ -199,6 +199,9 @@ void members(auto& io, Is<Design> auto& it) {
   io("environment", it.environment);
   io("is_server", it.is_server);
   io("accounts", it.accounts);
+  io("access", it.access);
+  io("approved_access", it.approved_access);
+  io("has_new_access", it.has_new_access);
   io("skeleton", it.skeleton);
 }
 

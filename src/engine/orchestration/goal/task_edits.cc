@@ -4,6 +4,7 @@
 
 #include "base/name_list.h"
 #include "orchestration/file/scenarios.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/design.h"
 #include "orchestration/goal/plan_edit.h"
@@ -33,6 +34,7 @@ Result<Step> read_task(const PlanEdit& edit) {
   }
   for (const Value& name : edit.names("requirements")) {
     EZ_ASSIGN(const Index index, edit.requirement_named(name.as_string()));
+    if (awaits_access_fixture(edit.goal, edit.goal.requirements[index])) continue;  // it needs all tasks
     if (std::ranges::count(step.requirements, index) == 0) step.requirements.push_back(index);
     if (step.milestone == kNone) step.milestone = edit.goal.requirements[index].milestone;
   }

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/shortened.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/test_files.h"
 #include "orchestration/goal/test_writers.h"
@@ -21,7 +22,7 @@ constexpr std::size_t kMaxShownFixture = 8 * 1024;
 std::string pending_texts(const Goal& goal, const Step& step) {
   std::string out;
   for (const TestFile* file : test_files_for(goal, step)) {
-    if (file->mode.empty() || file->lander != kNone) continue;
+    if (file->mode.empty() || is_access_file(file->path) || file->lander != kNone) continue;
     out += "==> " + file->path + " <==\n";
     const bool fits = out.size() + file->text.size() < kMaxShownTestsText &&
                       (file->has_tests || file->text.size() < kMaxShownFixture);
@@ -56,7 +57,7 @@ std::string test_writer_brief(const Goal& goal, Index writer, const std::string&
   add_section(out, "What the other agents are asked", tasks, kMaxTasksForWriter);
   add_section(out, "Files of earlier test writers in your tree", pending_texts(goal, goal.steps[writer]),
               2 * kMaxShownTestsText);
-  return out;
+  return out + access_brief(goal, writer);
 }
 
 std::string own_tests_brief(const Goal& goal, const Step& task) {

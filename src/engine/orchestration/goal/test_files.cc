@@ -6,6 +6,7 @@
 #include "base/ascii.h"
 #include "base/name_list.h"
 #include "base/split.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
@@ -91,6 +92,7 @@ const TestFile* find_test_file(const Goal& goal, std::string_view path) {
 }
 
 bool is_fixture(const Goal& goal, const TestFile& file) {
+  if (file.path == kAccessFixture) return true;
   return !file.has_tests && std::ranges::count(goal.requirements, file.path, &Requirement::test) == 0;
 }
 
@@ -142,7 +144,7 @@ std::vector<const TestFile*> test_files_for(const Goal& goal, const Step& step) 
     // The version on the branch may stand in the way of any task.
     const bool is_landing =
         lander != kNone && goal.steps[lander].outcome == Outcome::kOpen && needs_no_work(goal, file);
-    if (is_fixture(goal, file)) {
+    if (is_fixture(goal, file) && !brings_file(goal, step, file)) {
       fixtures.push_back(&file);
     } else if (is_landing || brings_file(goal, step, file) ||
                (writes && std::ranges::count(goal.tests.retired, file.path, &RetiredTest::path) != 0)) {
@@ -174,19 +176,23 @@ void land_test_files(Goal& goal, Index task) {
   }
 }
 
-void land_passing_tests(Goal& goal) {
+void land_passing_tests(Goal& goal) { land_test_file(goal, ""); }
+
+void land_test_file(Goal& goal, std::string_view path) {
   Step step;
   std::vector<std::string> paths;
   std::set<Index> writers;
   for (TestFile& file : goal.tests.files) {
     const Index earlier = lander_of(goal, file);
-    if ((earlier != kNone && goal.steps[earlier].outcome != Outcome::kDropped) || !needs_no_work(goal, file))
+    if ((earlier != kNone && goal.steps[earlier].outcome != Outcome::kDropped) ||
+        (file.path != path && !needs_no_work(goal, file)))
       continue;
     file.lander = static_cast<Index>(goal.steps.size());
     paths.push_back(file.path);
     if (file.writer != kNone) writers.insert(file.writer);
     for (Index i = 0; i < goal.requirements.size(); ++i) {
-      if (waits_for_file(goal.requirements[i], file.path)) step.requirements.push_back(i);
+      if (file.path != path && waits_for_file(goal.requirements[i], file.path))
+        step.requirements.push_back(i);
     }
   }
   if (paths.empty()) return;

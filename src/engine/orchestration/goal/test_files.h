@@ -25,6 +25,8 @@ void keep_test_files(Goal& goal, Index writer, const Value::List& files);
 void land_test_files(Goal& goal, Index task);
 // Adds a task for the pending files that pass without any work.
 void land_passing_tests(Goal& goal);
+// Likewise for that pending fixture and all others, unless it has such a task.
+void land_test_file(Goal& goal, std::string_view path);
 [[nodiscard]] bool only_lands_tests(const Step& step);
 
 // PLAN_INVALID if another open task has a requirement in that file: neither could pass without the other.

@@ -7,6 +7,7 @@
 #include "base/sha256.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/reasons.h"
@@ -45,6 +46,7 @@ bool waits_for_its_task(const Goal& goal, const Requirement& requirement) {
 
 bool needs_verdict(const Goal& goal, const Requirement& requirement, const std::string& head, Scope scope) {
   if (!requirement.accepted || requirement.test_pending || !is_in_force(requirement)) return false;
+  if (awaits_routes(goal, requirement)) return false;
   if (requirement.awaits_repair && requirement.awaits_verdict) return true;
   const Value& verdict = requirement.verdict;
   const bool may_share = scope != Scope::kAll && requirement.passed_alone;
@@ -95,6 +97,8 @@ void take_failure(Goal& goal, Requirement& requirement, const Step& step, const 
                                          : "its check fails: " + shortened(printed, kMaxNoteBytes);
   if (requirement.awaits_repair) requirement.note.clear();
   if (requirement.note.empty()) requirement.note = why;
+  if (is_access(requirement) && requirement.state == Standing::kOpen && !said.is_null())
+    return repair_without_cause(goal, requirement);
   if (!requirement.has_held || (requirement.state == Standing::kBroken && !requirement.awaits_repair)) return;
   requirement.state = Standing::kBroken;
   const std::string cause = goal.samples ? take_cause(requirement, member_at(said, "broken_by")) : "";

@@ -12,8 +12,10 @@
 #include "checks/given_tests.h"
 #include "checks/named_tests.h"
 #include "checks/project_steps.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/test_brief.h"
 #include "orchestration/goal/test_files.h"
+#include "worker/goal/access_fixture.h"
 #include "worker/goal/roles.h"
 #include "workplace/job/tree_secrets.h"
 
@@ -115,6 +117,8 @@ class TestSorting {
   [[nodiscard]] std::optional<std::string> why_left_out(const checks::WorkFile& file) const {
     if (std::ranges::count(list_at(member_at(goal_, "test_files"), "tests"), Value(file.path)) != 0)
       return "it has the tests of other requirements";
+    if (goals::is_access_file(file.path))
+      return member_at(goal_, "access").is_null() ? std::optional<std::string>("") : std::nullopt;
     // They would land with the first task, whichever they need.
     const auto is_in_it = [&](const std::string& title) { return title.starts_with(file.path + "::"); };
     if (std::ranges::any_of(changes_.tests().added, is_in_it))
@@ -232,6 +236,7 @@ Result<TestHandover> take_written_tests(const Workplace& place, const std::strin
                                         const TestHandover& earlier) {
   const Workspace& workspace = place.workspace();
   EZ_ASSIGN(const Value commands, read_test_commands(place));
+  EZ_TRY(write_access_files(place, base));
   EZ_TRY(keep_secrets_out(workspace, place.job().secrets));
   EZ_ASSIGN(const Commit work, place.job().host.workspaces.snapshot(workspace));
   const checks::ProtectedPaths paths({}, "", "");

@@ -11,8 +11,10 @@
 #include "checks/reading/check_text.h"
 #include "checks/reading/tree_edits.h"
 #include "expression/expression.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/goal.h"
 #include "project/commit_tree.h"
+#include "worker/goal/access_fixture.h"
 #include "worker/goal/roles.h"
 #include "workplace/environment/described.h"
 
@@ -236,6 +238,11 @@ Status try_written_tests(const Workplace& place, const checks::WorkChanges& chan
   const TestTrials trials(place, changes, base);
   std::map<std::string, WrittenTests> by_command, by_kind;
   for (WrittenTest& file : files) {
+    if (file.verdicts.is_null() && file.path == orchestration::goals::kAccessFixture) {
+      EZ_ASSIGN(const std::string commit,
+                changes.onto(base, [&](const checks::WorkFile& one) { return one.path == file.path; }));
+      EZ_TRY(try_access_fixture(place, commit, file));
+    }
     if (file.verdicts.is_null()) by_kind[kind_of_test_file(file.path)].push_back(&file);
   }
   std::size_t probes = 0;
