@@ -7,6 +7,7 @@
 #include "base/untrusted.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/exploration_brief.h"
+#include "orchestration/goal/launch.h"
 #include "orchestration/goal/test_brief.h"
 #include "prompts/prompts.h"
 
@@ -52,7 +53,7 @@ std::string task_lines(const Goal& goal) {
 
 std::string planner_brief(const Goal& goal, Index index, const std::string& description,
                           const std::string& means) {
-  std::string out = prompts::text("goal/planner") + "\n";
+  std::string out = prompts::text("goal/planner") + launch_brief(goal, index) + "\n";
   if (goal.steps[index].questions > 0) {
     out += "\n" +
            prompts::text("goal/planner-questions", {{"count", std::to_string(goal.steps[index].questions)}});
@@ -105,6 +106,7 @@ std::string worker_brief(const Goal& goal, const Step& step, const std::string& 
   }
   if (step.skeleton) {
     out += "\n\n" + prompts::text("goal/skeleton");
+    if (goal.design.is_server) out += "\n\n" + prompts::text("goal/launch-skeleton");
     add_section(out, "The design's .ez/environment.yaml, which ez has written unless there was one",
                 goal.design.environment, kMaxPromptInBrief);
   } else if (!step.design.empty()) {

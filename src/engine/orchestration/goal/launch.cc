@@ -127,8 +127,6 @@ std::string struck_text(const Wish& wish) {
 }
 
 std::string launch_brief(const Goal& goal, Index step) {
-  if (goal.steps[step].skeleton && goal.design.is_server)
-    return "\n\n" + prompts::text("goal/launch-skeleton");
   const Wish* wish = goal.wish_of(step);
   if (!goal.products || wish == nullptr || !wish->first) return "";
   if (has_unrecorded_release(goal)) return "\n\n" + prompts::text("goal/launch-again");

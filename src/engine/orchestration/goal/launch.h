@@ -20,7 +20,7 @@ inline constexpr std::string_view kStrikeEdit = "strike_requirement";
 [[nodiscard]] std::string launch_gap(const Goal& goal, const Value::List& edits, Index planner);
 // For the planner of a plan that is sent back. Empty: nothing was struck out.
 [[nodiscard]] std::string struck_text(const Wish& wish);
-// Paragraphs for the prompt of a planner or of the skeleton's builder. Empty: none apply.
+// Paragraphs for the prompt of a planner. Empty: none apply.
 [[nodiscard]] std::string launch_brief(const Goal& goal, Index step);
 
 }  // namespace ez::orchestration::goals
