@@ -8,6 +8,7 @@
 #include "core/conversation.h"
 #include "core/delay.h"
 #include "core/final_check.h"
+#include "core/goal_disputes.h"
 #include "core/goal_run.h"
 #include "core/held_work.h"
 #include "core/merge_leases.h"
@@ -140,7 +141,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
     failed.set_findings("What was handed in was not taken: " + refused->message);
     return executed(context, run, lease, failed);
   }
-  if (take_question(context, run, lease, command)) return;
+  if (take_question(context, run, lease, command) || take_dispute(context, run, lease, command)) return;
   if (run.plan && end_selected_attempt(context, run, lease, command, error_of(command))) return;
   if (hold(context, run, index, command)) return;
   if (unvoted && command.outcome() == pb::ReportResult::SUCCEEDED) {

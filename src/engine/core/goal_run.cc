@@ -9,6 +9,7 @@
 #include "core/conversation.h"
 #include "core/effort.h"
 #include "core/final_check.h"
+#include "core/goal_disputes.h"
 #include "core/goal_sync.h"
 #include "core/merge_line.h"
 #include "core/migration.h"
@@ -107,7 +108,8 @@ void end_tasks_out_of_plan(Context& context, Run& run) {
 
 bool has_same_tasks(const goals::Goal& one, const goals::Goal& other) {
   const auto is_same = [](const goals::Step& a, const goals::Step& b) {
-    return a.checks == b.checks &&
+    return a.checks == b.checks && a.dispute == b.dispute &&
+           (a.role != goals::Role::kDispute || a.outcome == b.outcome) &&
            (a.outcome == goals::Outcome::kDropped) == (b.outcome == goals::Outcome::kDropped);
   };
   return one.published == other.published && std::ranges::equal(one.steps, other.steps, is_same);
@@ -180,7 +182,11 @@ const goals::Step* step_of(const Run& run, std::uint32_t index) {
 
 bool releases_dependents(const Run& run, std::uint32_t index) {
   const TaskState state = run.tasks[index].state;
-  return step_of(run, index) != nullptr ? state == TaskState::kSucceeded : is_terminal(state);
+  const goals::Step* step = step_of(run, index);
+  if (step == nullptr) return is_terminal(state);
+  // The goal has to read a ruling first, which may leave the decision to a person.
+  return state == TaskState::kSucceeded &&
+         (step->role != goals::Role::kDispute || step->outcome == goals::Outcome::kDone);
 }
 
 std::optional<TaskError> judge_goal_attempt(const Context& context, Run& run, std::uint32_t index,
@@ -210,8 +216,9 @@ std::optional<TaskError> judge_goal_attempt(const Context& context, Run& run, st
 
 void set_goal(Context& context, Run& run, goals::Goal goal) {
   const bool reshaped = !has_same_tasks(goal, *run.goal);
-  run.goal = std::make_shared<const goals::Goal>(std::move(goal));
+  const auto before = std::exchange(run.goal, std::make_shared<const goals::Goal>(std::move(goal)));
   end_tasks_out_of_plan(context, run);
+  if (reshaped) follow_disputes(context, run, *before);
   if (reshaped) move_to_expansion(context, run);
 }
 

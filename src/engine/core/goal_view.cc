@@ -16,6 +16,7 @@
 #include "core/verdict_view.h"
 #include "core/view.h"
 #include "core/view_number.h"
+#include "orchestration/goal/dispute_words.h"
 
 namespace ez::core {
 namespace {
@@ -215,6 +216,7 @@ Value::List requirements_view(const Run& run) {
                              {"set_aside", requirement.set_aside},
                              {"check", requirement.accepted ? Value(requirement.check) : Value()},
                              {"check_rewrites", requirement.rewrites},
+                             {"disputes", goals::disputes_view(goal, static_cast<goals::Index>(out.size()))},
                              {"seen_to_fail", requirement.probe},
                              {"verdict", requirement.verdict},
                              {"source", requirement.source},

@@ -13,6 +13,7 @@
 #include "core/goal_sync.h"
 #include "core/goal_view.h"
 #include "core/task_label.h"
+#include "engine/dispute_items.h"
 #include "engine/goal_context.h"
 #include "engine/test_items.h"
 #include "engine/work_item.h"
@@ -188,7 +189,8 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   const goals::Goal& goal = *run.goal;
   for (const goals::Index check : step->checks) item.dependencies.erase(goal.steps[check].id);  // in `verify`
   for (const goals::Index needed : step->dependencies) {
-    if (core::is_sync(run, needed) || goal.steps[needed].role == goals::Role::kTests)
+    if (core::is_sync(run, needed) || goal.steps[needed].role == goals::Role::kTests ||
+        goal.steps[needed].role == goals::Role::kDispute)
       item.dependencies.erase(goal.steps[needed].id);
   }
   if (!item.verify.empty()) item.verify = goals::without_repeated_checks(item.verify);
@@ -207,6 +209,8 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (step->role == goals::Role::kRecord) item.goal = record_request(run);
   if (step->role == goals::Role::kWork) item.goal = work_request(run, *step, run.tasks[lease.task]);
   if (step->role == goals::Role::kSync) item.goal = Value::Map{{"sources", goals::sync_request(goal)}};
+  if (step->role == goals::Role::kDispute) item.goal = arbiter_request(run, lease.task);
+  if (step->role == goals::Role::kWork) item.goal.set("disputable", disputable_checks(run, lease.task));
   item.goal.set("role", to_text(step->role));
   add_design_files(item, run, lease.task);
   if (goal.products && (step->role == goals::Role::kWork || step->role == goals::Role::kRecord))

@@ -74,6 +74,8 @@ Result<bool> attend_to_goal(Session& session, Api& api, const std::string& run) 
   }
   EZ_ASSIGN(const Value view, api.get(run_target(run, "/goal")));
   if (const auto plan = plan_request(run, view)) return ask_on_lines(session, api, *plan);
+  const std::vector<PersonRequest> disputes = dispute_requests(run, view);
+  if (!disputes.empty()) return ask_on_lines(session, api, disputes.front());
   return true;
 }
 

@@ -9,6 +9,7 @@
 #include "cli/goal_figures.h"
 #include "cli/goal_proposal.h"
 #include "cli/goal_requirements.h"
+#include "cli/person_request.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 
@@ -90,6 +91,10 @@ std::string waiting_changes_text(const Value& view) {
     const std::string both = run + " " + printable(change.string_or("task", ""));
     out += "\nThis waits for your yes:\n" + proposal_text(view, change) + "  ez approve " + both +
            "   ez reject " + both + " [--comment 'what to change']\n";
+  }
+  for (const PersonRequest& request : dispute_requests(run, view)) {
+    const std::string both = run + " " + printable(request.task);
+    out += "\n" + request.text + "  ez approve " + both + "   ez reject " + both + "\n";
   }
   return out;
 }

@@ -47,6 +47,18 @@ std::optional<PersonRequest> plan_request(const std::string& run, const Value& g
   return std::nullopt;
 }
 
+std::vector<PersonRequest> dispute_requests(const std::string& run, const Value& goal) {
+  std::vector<PersonRequest> requests;
+  for (const Value& requirement : list_at(goal, "requirements")) {
+    for (const Value& dispute : list_at(requirement, "disputes")) {
+      if (dispute.find("question") == nullptr) continue;
+      requests.push_back({PersonRequest::Kind::kApproval, run, std::string(dispute.string_or("task", "")),
+                          indented_lines(dispute.string_or("question", ""), "  ")});
+    }
+  }
+  return requests;
+}
+
 PersonRequest decision_request(const std::string& run, const Value& task) {
   using enum PersonRequest::Kind;
   const std::string id(task.string_or("id", ""));
@@ -78,6 +90,9 @@ Result<PersonRequest> load_request(Api& api, const std::string& run, const std::
   if (state == "approval" && of_goal) {
     EZ_ASSIGN(const Value goal, api.get(run_target(run, "/goal")));
     if (auto plan = plan_request(run, goal); plan && plan->task == task) return *plan;
+    for (const PersonRequest& dispute : dispute_requests(run, goal)) {
+      if (dispute.task == task) return dispute;
+    }
   }
   return decision_request(run, view);
 }

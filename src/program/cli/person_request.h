@@ -28,6 +28,8 @@ struct PersonReply {
                                              const Value& question);
 // Of the view of a goal; nothing unless a plan waits.
 [[nodiscard]] std::optional<PersonRequest> plan_request(const std::string& run, const Value& goal);
+// The corrections of checks that wait for a person.
+[[nodiscard]] std::vector<PersonRequest> dispute_requests(const std::string& run, const Value& goal);
 // Of the view of a task that waits for an approval, a review or a retry.
 [[nodiscard]] PersonRequest decision_request(const std::string& run, const Value& task);
 // WRONG_STATE when the task no longer waits.

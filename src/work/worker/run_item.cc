@@ -83,7 +83,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     if (*runner != nullptr && orchestration::is_of_review(item))
       return review_commit({job, ports.agents, server, nullptr});
     AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
-    const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge};
+    const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge,
+                                 std::string(item.goal.string_or("looks_at", ""))};
     if (*runner != nullptr && is_setup_task(item))
       return knowledge.reported(run_setup_task(attempt, std::move(*runner)));
     return knowledge.reported(*runner != nullptr ? execute_voted(attempt, **runner)

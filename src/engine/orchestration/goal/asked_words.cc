@@ -18,13 +18,16 @@ std::string bare_letters(std::string_view text) {
 
 }  // namespace
 
-std::string asked_changes(const Goal& goal) {
+std::vector<std::string> accepted_wishes(const Goal& goal) {
   std::vector<std::string> texts = goal.earlier_wishes;
   for (const Wish& wish : goal.wishes) {
     if (wish.state == WishState::kAccepted && !wish.text.empty()) texts.push_back(wish.text);
   }
-  return join_texts(texts, "\n\n");
+  while (join_texts(texts, "").size() > 2 * kMaxWishBytes) texts.erase(texts.begin());
+  return texts;
 }
+
+std::string asked_changes(const Goal& goal) { return join_texts(accepted_wishes(goal), "\n\n"); }
 
 bool quotes(std::string_view quote, std::string_view text) {
   const std::string passage = bare_letters(quote);

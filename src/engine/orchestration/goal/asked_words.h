@@ -5,7 +5,9 @@
 
 namespace ez::orchestration::goals {
 
-// The accepted ones, of earlier runs too, oldest first.
+// Of earlier runs too, oldest first. Beyond 128 KiB, the oldest are left out.
+[[nodiscard]] std::vector<std::string> accepted_wishes(const Goal& goal);
+// Those as one text.
 [[nodiscard]] std::string asked_changes(const Goal& goal);
 // Whether it is a passage of the text, apart from case, blanks and punctuation.
 [[nodiscard]] bool quotes(std::string_view quote, std::string_view text);

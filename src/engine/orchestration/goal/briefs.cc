@@ -6,6 +6,7 @@
 #include "base/shortened.h"
 #include "base/untrusted.h"
 #include "orchestration/goal/access.h"
+#include "orchestration/goal/arbiter_brief.h"
 #include "orchestration/goal/exploration_brief.h"
 #include "orchestration/goal/launch.h"
 #include "orchestration/goal/test_brief.h"
@@ -145,14 +146,16 @@ std::string shared_brief(Role role, const std::string& description) {
   add_description(out, description);
   if (role == Role::kCheck) return out + "\n\n## Writing checks\n\n" + prompts::text("goal/check-rules");
   return out + "\n\n" +
-         prompts::text("goal/worker",
-                       {{"requirements_file", kRequirementsPath}, {"findings_file", kFindingsFile}});
+         prompts::text("goal/worker", {{"requirements_file", kRequirementsPath},
+                                       {"findings_file", kFindingsFile},
+                                       {"dispute_file", kDisputeFile}});
 }
 
 std::string brief_of(const Goal& goal, Index step, const std::string& description, const std::string& means) {
   const Role role = goal.steps[step].role;
   if (role == Role::kExplore) return explorer_brief(goal, description);
   if (role == Role::kTests) return test_writer_brief(goal, step, description);
+  if (role == Role::kDispute) return arbiter_brief(goal, step, description);
   if (role == Role::kPlan) return planner_brief(goal, step, description, means);
   return role == Role::kCheck ? check_writer_brief(goal, step, description)
                               : worker_brief(goal, goal.steps[step], description);

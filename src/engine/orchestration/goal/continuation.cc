@@ -1,4 +1,5 @@
 #include "base/value_members.h"
+#include "orchestration/goal/asked_words.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/course.h"
 #include "orchestration/goal/edits.h"
@@ -21,6 +22,7 @@ Result<Goal> goal_of_plan(const Workflow& workflow, const Value& earlier, const 
   const Value& given = earlier.is_null() ? rules : earlier;
   Goal goal;
   goal.products = moment.products;
+  if (goal.products) goal.earlier_wishes = texts_at(earlier, "asked");
   goal.planner = agent_name(workflow.tasks[0].agent);
   goal.publishes = !workflow.publish.is_null();
   if (const Value& agents = member_at(rules, "agents"); agents.is_list()) {
@@ -79,6 +81,8 @@ Value continuation(const Goal& goal, const Wish& wish) {
   Value earlier =
       Value::Map{{"plan", requirement_edits(goal)}, {"complete", complete}, {"wishes", std::move(wishes)}};
   if (goal.products) earlier.set("explored", to_value(lasting_findings(goal)));
+  if (const std::vector<std::string> asked = accepted_wishes(goal); !asked.empty())
+    earlier.set("asked", Value::List(asked.begin(), asked.end()));
   return earlier;
 }
 

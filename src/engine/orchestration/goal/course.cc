@@ -6,6 +6,7 @@
 #include "base/value_members.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/bookkeeping.h"
+#include "orchestration/goal/disputes.h"
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/exploration.h"
 #include "orchestration/goal/plan_gaps.h"
@@ -38,6 +39,8 @@ void end_check(Goal& goal, Index index, const Ending& ending, const Moment& mome
   const bool passes = ending.output.bool_or("passes", false);
   requirement.check = ending.output.string_or("script", "");
   requirement.accepted = true;
+  const std::string& writer = goal.steps[relays_test(step) ? step.dependencies[0] : index].agent;
+  if (goal.products && !writer.empty()) requirement.writer = writer;
   if (requirement.state == Standing::kUncheckable) requirement.state = Standing::kOpen;
   requirement.probe = Value::Map{{"task", step.id},
                                  {"written_by", step.agent.empty() ? Value() : Value(step.agent)},
@@ -235,7 +238,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
     case Role::kTests:
       return end_tests(goal, index, ending);
     case Role::kDispute:
-      return;
+      return end_dispute(goal, index, ending, moment);
     case Role::kExplore:
       return end_exploration(goal, index, ending, moment);
   }
@@ -244,6 +247,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
 void advance(Goal& goal, const Moment& moment) {
   if (!goal.closing) {
     advance_access(goal);
+    advance_disputes(goal, moment);
     advance_tests(goal);
     begin_repair(goal);
     const std::vector<bool> live = live_steps(goal);

@@ -69,7 +69,8 @@ Value::Map edit_schemas(Authority authority) {
     if (authority != Authority::kPerson) {
       Value::Map members = schema.find("properties")->as_map();
       std::erase_if(members, [](const auto& member) {
-        return member.first == "source" || member.first == "has_held" || member.first == "gradual";
+        return member.first == "source" || member.first == "has_held" || member.first == "gradual" ||
+               member.first == "written_by";
       });
       schema.set("properties", std::move(members));
     }
@@ -169,6 +170,7 @@ Value::List requirement_edits(const Goal& goal) {
                    {"source", requirement.source}, {"already_holds", has_check || requirement.guard}};
     if (!requirement.test.empty()) edit.set("test", requirement.test);
     if (has_check) edit.set("check", requirement.check);
+    if (has_check && !requirement.writer.empty()) edit.set("written_by", requirement.writer);
     if (requirement.accepted &&
         (requirement.state == Standing::kHolds || requirement.state == Standing::kBroken))
       edit.set("has_held", true);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/value_members.h"
+
 namespace ez::orchestration::goals {
 namespace {
 
@@ -61,6 +63,9 @@ EvidenceWords evidence_words(const Value& requirement, std::string_view head) {
     words.check += (words.check.empty() ? "rewritten " : ", rewritten ") +
                    (rewrites == 1 ? "once" : std::to_string(rewrites) + " times");
   }
+  const auto is_corrected = [](const Value& one) { return one.string_or("state", "") == "corrected"; };
+  if (std::ranges::any_of(list_at(requirement, "disputes"), is_corrected))
+    words.check += std::string(words.check.empty() ? "" : ", ") + "corrected in a dispute";
   words.probe = probe_words(requirement, *probe, head);
   if (const Value* verdict = requirement.find("verdict"); verdict != nullptr && verdict->is_map())
     words.result =

@@ -20,6 +20,12 @@ constexpr std::string_view kWorkerTooOld = "echo 'goals need `ez agent` of this 
 
 Template literal(std::string_view text) { return *Template::parse(Template::escape(text)); }
 
+std::string literal_word(const std::string& script) {
+  std::string word;
+  append_shell_word(word, script);
+  return Template::escape(word);
+}
+
 class Expansion {
  public:
   Expansion(const Workflow& registered, const Goal& goal)
@@ -32,7 +38,8 @@ class Expansion {
     task.name = step.title.empty() ? step.id : step.title;
     task.on_failure = OnFailure::kContinue;
     task.texts = model_.texts;
-    if (step.role == Role::kApprove) {
+    if (step.role == Role::kDispute) task.dependencies = needs_of(goal_, step);
+    if (step.role == Role::kApprove || (step.role == Role::kDispute && step.agent.empty())) {
       task.approval = Approval{"", literal(step.prompt)};
       return task;
     }
@@ -124,15 +131,13 @@ class Expansion {
   void add_checks(Task& task, const Step& step) const {
     task.dependencies = needs_of(goal_, step);
     std::vector<NamedCheck> checks;
-    if (!step.verify.empty()) {
-      std::string word;
-      append_shell_word(word, step.verify);
-      checks.push_back({"the task's own check", Template::escape(word)});
-    }
+    if (!step.verify.empty()) checks.push_back({"the task's own check", literal_word(step.verify)});
     for (std::size_t i = 0; i < step.checks.size(); ++i) {
       if (!goal_.steps[step.checks[i]].run.empty()) continue;
       checks.push_back({"the check of requirement " + goal_.requirements[step.requirements[i]].id,
                         "${{ tasks['" + goal_.steps[step.checks[i]].id + "'].output.script }}"});
+      if (const std::string& corrected = goal_.steps[step.checks[i]].verify; !corrected.empty())
+        checks.back().word = literal_word(corrected);
     }
     CheckRules rules = check_rules_of(model_.checks);
     rules.scenarios = scenarios_of(goal_, step.checks);

@@ -172,6 +172,7 @@ struct Dispute {
   std::string quote;  // of the person's words
   std::string ruling;
   std::string person;  // who decided
+  std::string comment;
   std::string diff;
   std::vector<std::string> paths;  // of the corrected files
   Value correction;                // while it is proposed

@@ -6,6 +6,7 @@
 #include "base/name_list.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/disputes.h"
 #include "orchestration/goal/exploration.h"
 #include "orchestration/goal/launch.h"
 
@@ -38,7 +39,8 @@ std::vector<std::string> requirements_without_task(const Goal& goal) {
   for (Index i = 0; i < goal.requirements.size(); ++i) {
     const Requirement& requirement = goal.requirements[i];
     const bool due = requirement.milestone == kNone || requirement.milestone <= current;
-    if (due && !is_attended(goal, requirement, owned.contains(i))) ids.push_back(requirement.id);
+    if (due && !is_attended(goal, requirement, owned.contains(i) || is_disputed(goal, i)))
+      ids.push_back(requirement.id);
   }
   return ids;
 }

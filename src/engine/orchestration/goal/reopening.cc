@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "orchestration/goal/asked_words.h"
 #include "orchestration/goal/bookkeeping.h"
+#include "orchestration/goal/disputes.h"
 #include "orchestration/goal/failed_journeys.h"
 #include "orchestration/goal/reasons.h"
 #include "orchestration/goal/rounds.h"
@@ -32,6 +34,7 @@ bool is_still_wanted(const Goal& goal, Index index) {
   if (step.role == Role::kWork) return has_present_checks(goal, step);
   if (step.role == Role::kExplore) return !step.agent.empty();
   if (step.role == Role::kTests) return true;  // advance_tests() drops one that is not needed
+  if (const Dispute* dispute = dispute_at(goal, index)) return is_pending(*dispute);
   if (step.role == Role::kApprove) return goal.wish_of(index) != nullptr;
   if (step.role == Role::kPlan)
     return std::ranges::count(goal.steps.begin() + index, goal.steps.end(), Role::kPlan, &Step::role) == 1;
@@ -63,6 +66,7 @@ void reopen_step(Goal& goal, Index index) {
 }
 
 void keep_unplanned_wishes(Goal& goal, bool has_new_wish) {
+  if (goal.products) goal.earlier_wishes = accepted_wishes(goal);
   std::erase_if(goal.wishes, [&](const Wish& wish) { return !is_left_to_plan(wish, has_new_wish); });
   if (goal.wishes.size() >= kMaxWishes) goal.wishes.resize(kMaxWishes - 1);
   for (Wish& wish : goal.wishes) {

@@ -3,6 +3,7 @@
 
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/access.h"
+#include "orchestration/goal/disputes.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
 #include "orchestration/goal/test_files.h"
@@ -56,6 +57,10 @@ Status describe_requirement(const PlanEdit& edit, Requirement& requirement) {
   requirement.text = edit.text("text");
   requirement.how = edit.text("how");
   requirement.check = edit.text("check");
+  const bool by_person = edit.editor.authority == Authority::kPerson;
+  if (edit.given.find("written_by") != nullptr && !(by_person && edit.goal.products))
+    return refused_edit("only a person says `written_by`, and only in a goal of this version");
+  requirement.writer = by_person || !edit.goal.products ? edit.text("written_by") : edit.goal.planner;
   EZ_ASSIGN(const std::vector<std::string> scenarios, read_scenarios(edit));
   EZ_ASSIGN(requirement.test, read_test(edit, requirement.test));
   if (!scenarios.empty() && requirement.test.empty()) {
@@ -133,7 +138,11 @@ Result<std::string> rewrite_check(const PlanEdit& edit) {
   Requirement& requirement = edit.goal.requirements[index];
   if (edit.editor.authority != Authority::kPerson) {
     if ((requirement.has_held && !lost_its_check(edit.goal, requirement)) || requirement.is_optional)
-      return refused_edit("the check of " + edit.id + " is protected: only a person changes it");
+      return dispute_by_planner(edit.goal, index, edit.text("reason"));
+    const bool was_disputed =
+        std::ranges::count(edit.goal.disputes, requirement.check_step, &Dispute::check_step) != 0;
+    if (was_disputed && requirement.accepted)
+      return dispute_by_planner(edit.goal, index, edit.text("reason"));
     if (requirement.renewals >= kMaxRenewals ||
         (requirement.accepted && requirement.rewrites >= kMaxRewrites))
       return refused_edit("the check of " + edit.id +

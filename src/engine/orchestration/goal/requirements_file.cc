@@ -71,6 +71,8 @@ std::string section_of(const Goal& goal, const Requirement& requirement) {
   }
   if (!requirement.test.empty()) out += "- Test file: " + requirement.test + "\n";
   const bool has_check = requirement.accepted && !requirement.test_pending;
+  if (has_check && !requirement.writer.empty())
+    out += "- Written by: " + on_one_line(requirement.writer) + "\n";
   if (has_check && !text.empty())
     out +=
         "- Fingerprint: " + fingerprint_of(requirement.text) + " " + fingerprint_of(requirement.check) + "\n";
@@ -210,6 +212,8 @@ class RequirementsReader {
       section_.fingerprint = *fingerprint;
     } else if (const auto test = field_value(line.body, "test file")) {
       section_.test = strip(*test, "`");
+    } else if (const auto writer = field_value(line.body, "written by")) {
+      section_.writer = *writer;
     } else if (const auto box = field_value(line.body, "box")) {
       return read_box(line.number, *box);
     } else if (const auto how = field_value(line.body, "how to tell")) {
@@ -278,9 +282,9 @@ class RequirementsReader {
     }
     if (strip(section_.text).empty())
       return wrong(section_.line, "requirement " + section_.id + " has no text");
+    const bool is_unedited = section_.fingerprint.ends_with(" " + fingerprint_of(section_.check));
     // The check was written for another text, and nobody has changed it since.
-    const bool outdated = section_.fingerprint.ends_with(" " + fingerprint_of(section_.check)) &&
-                          !section_.fingerprint.starts_with(fingerprint_of(section_.text));
+    const bool outdated = is_unedited && !section_.fingerprint.starts_with(fingerprint_of(section_.text));
     const bool has_check = !strip(section_.check).empty() && !outdated;
     if (section_.check.size() == kMaxCheckBytes + 1) section_.check.pop_back();  // the LF before the fence
     EZ_TRY(take(section_.line, Value::Map{{"edit", "add_requirement"},
@@ -294,6 +298,7 @@ class RequirementsReader {
                                           {"already_holds", section_.state == Standing::kHolds}}));
     Requirement& added = goal_.requirements.back();
     added.accepted = has_check;
+    if (is_unedited) added.writer = section_.writer;
     if (section_.state == Standing::kHolds) file_.holding.insert(section_.id);
     if (section_.state == Standing::kHolds || section_.state == Standing::kBroken)
       added.state = section_.state;
@@ -305,7 +310,7 @@ class RequirementsReader {
 
   struct Section {
     std::int64_t line = 0;  // 0: before the first
-    std::string id, text, how, check, test, why, milestone, fingerprint;
+    std::string id, text, how, check, test, why, milestone, fingerprint, writer;
     Standing state = Standing::kOpen;
     Value box;
     bool in_how = false;

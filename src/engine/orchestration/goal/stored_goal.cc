@@ -107,6 +107,7 @@ void members(auto& io, Is<Dispute> auto& it) {
   io("quote", it.quote);
   io("ruling", it.ruling);
   io("person", it.person);
+  io("comment", it.comment);
   io("diff", it.diff);
   io("paths", it.paths);
   io("correction", it.correction);

@@ -85,7 +85,9 @@ bool may_record_again(const Goal& goal) {
 bool takes_verdict(const Goal& goal, const Requirement& requirement, Index step, bool passed,
                    const Moment& moment) {
   // A check that was accepted later is another one.
-  if (!is_in_force(requirement) || !requirement.accepted || requirement.check_step > step) return false;
+  if (!is_in_force(requirement) || !requirement.accepted || requirement.check_step > step ||
+      step < requirement.older_steps)
+    return false;
   const bool holds = requirement.state == Standing::kHolds;
   if (goal.samples && (holds || requirement.awaits_repair)) return step >= requirement.outdated_steps;
   return goal.steps[step].commit == moment.head && (holds || !passed || !moment.merging);

@@ -11,6 +11,7 @@
 #include "git/workspace/squash.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/goal/disputes.h"
 #include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
@@ -32,10 +33,15 @@ constexpr std::string_view kChangesAreThere =
 // Every change of an agent pays for this upload, and few of them come back.
 constexpr std::size_t kMaxAcceptedSessionBytes = 8 * 1024 * 1024;
 
+bool is_dispute(const protocol::TaskResult& result) {
+  return std::ranges::count(result.remarks, orchestration::goals::kDisputeRemark, &protocol::Remark::kind) !=
+         0;
+}
+
 // What an end says of going on: nothing was wrong with the work; it can be mended; or it is better begun
 // anew.
 std::string_view session_end_of(const protocol::TaskResult& result, std::string_view error_before) {
-  if (result.outage) return "interrupted";
+  if (result.outage || is_dispute(result)) return "interrupted";
   if (result.error_code == "AGENT_FAILED" && error_before == "AGENT_FAILED") return "spoiled";
   const auto among = [&](std::initializer_list<std::string_view> codes) {
     return std::find(codes.begin(), codes.end(), result.error_code) != codes.end();
@@ -144,6 +150,7 @@ class SessionRunner final : public Runner {
       result.question.choices = {std::string(orchestration::kAllowHosts), result.question.default_answer};
     }
     state_.set("commit", result.commit);
+    if (is_dispute(result)) state_.set("disputed", true);
     state_.set("session", talk_->has_session());
     state_.set("end", session_end_of(result, item_.conversation.string_or("last_error", "")));
     if (store_ != nullptr) keep([&] { return store_->save(item_.fence, state_); });
@@ -313,7 +320,8 @@ class SessionRunner final : public Runner {
 
   // The files of which a part could not be restored.
   [[nodiscard]] Result<std::vector<std::string>> restore_changes(const Value& state) const {
-    if (state.string_or("end", "") == "accepted") return restore_what_applies(place().workspace(), state);
+    if (state.string_or("end", "") == "accepted" || state.bool_or("disputed", false))
+      return restore_what_applies(place().workspace(), state);
     EZ_TRY(restore_work(place().workspace(), state));
     return std::vector<std::string>();
   }

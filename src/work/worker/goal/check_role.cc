@@ -140,46 +140,6 @@ Status check_why_it_fails(const Workplace& place, const std::string& script, con
                        "; look at what the product does, and put all test code into the script");
 }
 
-// The task's output. Errors: CHECK_REFUSED, and those of running a check.
-Result<Value> try_requirement_check(Workplace& place, const std::string& given) {
-  const Value& asked = place.item().goal;
-  const bool optional = asked.bool_or("optional", false);
-  const std::string script = plain_script(given);
-  // An earlier run has seen it fail and then pass, which says more than any probe.
-  const bool proven = asked.bool_or("has_held", false) && !looks_at_nothing(script);
-  std::string word;
-  append_shell_word(word, script);
-  if (!optional) EZ_TRY(check_script_form(place, script));
-  const std::string whole = goals::check_script("the check", word);
-  EZ_ASSIGN(checks::CheckRun ran, run_on_goal_commit(place, whole, !optional));
-  if (ran.process.stopped) return refused_check("does not end: " + ran.process.stopped->message());
-  checks::demand_named_tests(ran, member_at(asked, "test"));
-  const bool passes = ran.passed();
-  place.log().append(ran.text);
-  place.log().note(std::string("the check of ") + std::string(asked.string_or("requirement", "")) +
-                   (passes ? " passes" : " fails") + " before the work");
-  if (passes && !asked.bool_or("may_hold", false))
-    return refused_check("passes before any work, so it cannot fail or the requirement holds already");
-  if (!optional && !proven) {
-    if (const std::string line = languages::shell::ignored_failure(script); !line.empty())
-      return refused_check(
-          "goes on when `" + shortened(line, 200) +
-          "` fails, as `set -e` ignores `!` and `&&`; add `|| exit 1`, or write a condition with `if`");
-    if (passes) {
-      EZ_ASSIGN(ran, run_without_product(place, std::string(kRemoveFiles) + whole));
-      if (ran.passed()) return refused_check("cannot fail: it passes even without the project's files");
-    } else {
-      EZ_TRY(check_why_it_fails(place, script, whole, ran));
-    }
-  }
-  Value output = Value::Map{{"script", script},
-                            {"passes", passes},
-                            {"seen_to_fail", proven || !ran.passed()},
-                            {"printed", shortened(ran.text, kMaxProbeText)}};
-  if (proven) output.set("earlier_run", true);
-  return output;
-}
-
 class CheckWriterRole final : public AgentRole {
  public:
   using AgentRole::AgentRole;
@@ -222,6 +182,45 @@ class GivenCheckRole final : public Runner {
 };
 
 }  // namespace
+
+Result<Value> try_requirement_check(Workplace& place, const std::string& given) {
+  const Value& asked = place.item().goal;
+  const bool optional = asked.bool_or("optional", false);
+  const std::string script = plain_script(given);
+  // An earlier run has seen it fail and then pass, which says more than any probe.
+  const bool proven = asked.bool_or("has_held", false) && !looks_at_nothing(script);
+  std::string word;
+  append_shell_word(word, script);
+  if (!optional) EZ_TRY(check_script_form(place, script));
+  const std::string whole = goals::check_script("the check", word);
+  EZ_ASSIGN(checks::CheckRun ran, run_on_goal_commit(place, whole, !optional));
+  if (ran.process.stopped) return refused_check("does not end: " + ran.process.stopped->message());
+  checks::demand_named_tests(ran, member_at(asked, "test"));
+  const bool passes = ran.passed();
+  place.log().append(ran.text);
+  place.log().note(std::string("the check of ") + std::string(asked.string_or("requirement", "")) +
+                   (passes ? " passes" : " fails") + " before the work");
+  if (passes && !asked.bool_or("may_hold", false))
+    return refused_check("passes before any work, so it cannot fail or the requirement holds already");
+  if (!optional && !proven) {
+    if (const std::string line = languages::shell::ignored_failure(script); !line.empty())
+      return refused_check(
+          "goes on when `" + shortened(line, 200) +
+          "` fails, as `set -e` ignores `!` and `&&`; add `|| exit 1`, or write a condition with `if`");
+    if (passes) {
+      EZ_ASSIGN(ran, run_without_product(place, std::string(kRemoveFiles) + whole));
+      if (ran.passed()) return refused_check("cannot fail: it passes even without the project's files");
+    } else {
+      EZ_TRY(check_why_it_fails(place, script, whole, ran));
+    }
+  }
+  Value output = Value::Map{{"script", script},
+                            {"passes", passes},
+                            {"seen_to_fail", proven || !ran.passed()},
+                            {"printed", shortened(ran.text, kMaxProbeText)}};
+  if (proven) output.set("earlier_run", true);
+  return output;
+}
 
 std::unique_ptr<Runner> check_writer_role(std::unique_ptr<Runner> agent) {
   return std::make_unique<CheckWriterRole>(std::move(agent));

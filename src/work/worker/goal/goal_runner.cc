@@ -71,12 +71,11 @@ class ImplementerRole final : public AgentRole {
   }
 
   Status add_tools(ToolBox& box) override {
-    EZ_TRY(box.add(
-        "report_finding",
-        "Tells the planner what it has to know: the plan or a check is wrong, or work is missing that "
-        "is not yours. Not for reports of progress.",
-        object_schema({{"text", "string", "what you found, in a few sentences"}}),
-        [this](const Value& input) { return report(input); }));
+    EZ_TRY(box.add("report_finding",
+                   "Tells the planner what it has to know: the plan is wrong, or work is missing that "
+                   "is not yours. Not for reports of progress.",
+                   object_schema({{"text", "string", "what you found, in a few sentences"}}),
+                   [this](const Value& input) { return report(input); }));
     box.allow_repeat("report_finding");
     return {};
   }
@@ -101,10 +100,12 @@ class ImplementerRole final : public AgentRole {
 Result<std::unique_ptr<Runner>> in_goal_role(const protocol::WorkItem& item, std::unique_ptr<Runner> agent) {
   const std::string role(item.goal.string_or("role", ""));
   if (role.empty()) return agent;
-  if (role == "work") return std::unique_ptr<Runner>(std::make_unique<ImplementerRole>(std::move(agent)));
+  if (role == "work")
+    return std::unique_ptr<Runner>(std::make_unique<ImplementerRole>(with_disputes(std::move(agent))));
   if (role == "plan") return planner_role(std::move(agent));
   if (role == "check") return item.prompt.empty() ? given_check_role() : check_writer_role(std::move(agent));
   if (role == "tests") return test_writer_role(std::move(agent));
+  if (role == "dispute") return arbiter_role(std::move(agent));
   if (role == "verify") return verifier_role();
   if (role == "record") return recorder_role();
   return Error(Code::RequestInvalid, "goal.role: this worker does not know " + shortened(role, 40));

@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "checks/clean_check.h"
+#include "runners/conversation/conversation.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -13,6 +14,7 @@ Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
   if (!place.item().goal.is_null())
     EZ_TRY(show_file(place, "goal.md", place.item().goal.string_or("description", "")));
   EZ_TRY(begin(place));
+  if (request.conversation != nullptr && !briefing().empty()) request.conversation->brief(briefing());
   request_.emplace(request).add_tools = [this, others = request.add_tools](ToolBox& box) -> Status {
     if (others) EZ_TRY(others(box));
     return add_tools(box);

@@ -21,6 +21,8 @@ class AgentRole : public Runner {
 
  protected:
   [[nodiscard]] virtual Status begin(Workplace&) { return {}; }
+  // What begin() has found, for the end of the prompt.
+  [[nodiscard]] virtual std::string briefing() const { return ""; }
   [[nodiscard]] virtual Status add_tools(ToolBox&) { return {}; }
   // The names in /ez/out of what it hands in; none where the task's own check judges the work.
   [[nodiscard]] virtual std::vector<std::string_view> result_files() const { return {}; }
@@ -38,10 +40,14 @@ class AgentRole : public Runner {
 [[nodiscard]] std::unique_ptr<Runner> planner_role(std::unique_ptr<Runner> agent);
 [[nodiscard]] std::unique_ptr<Runner> check_writer_role(std::unique_ptr<Runner> agent);
 [[nodiscard]] std::unique_ptr<Runner> test_writer_role(std::unique_ptr<Runner> agent);
+[[nodiscard]] std::unique_ptr<Runner> arbiter_role(std::unique_ptr<Runner> agent);
+[[nodiscard]] std::unique_ptr<Runner> with_disputes(std::unique_ptr<Runner> agent);
 [[nodiscard]] std::unique_ptr<Runner> given_check_role();
 [[nodiscard]] std::unique_ptr<Runner> verifier_role();
 [[nodiscard]] std::unique_ptr<Runner> recorder_role();
 
+// The output of a check step. Errors: CHECK_REFUSED, and those of running a check.
+[[nodiscard]] Result<Value> try_requirement_check(Workplace& place, const std::string& given);
 // Makes that text /ez/NAME for the place's commands.
 [[nodiscard]] Status show_file(Workplace& place, const std::string& name, std::string_view text);
 // /ez/out/NAME; nullopt when it is absent or no regular file. PAYLOAD_TOO_LARGE.

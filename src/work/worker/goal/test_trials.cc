@@ -236,7 +236,7 @@ void WrittenTest::refuse(const std::string& why) {
 Status try_written_tests(const Workplace& place, const checks::WorkChanges& changes, const std::string& base,
                          std::vector<WrittenTest>& files) {
   const TestTrials trials(place, changes, base);
-  std::map<std::string, WrittenTests> by_command, by_kind;
+  std::map<std::string, WrittenTests> by_kind;
   for (WrittenTest& file : files) {
     if (file.verdicts.is_null() && file.path == orchestration::goals::kAccessFixture) {
       EZ_ASSIGN(const std::string commit,
@@ -249,6 +249,13 @@ Status try_written_tests(const Workplace& place, const checks::WorkChanges& chan
   for (const auto& [kind, alike] : by_kind) {
     if (++probes <= kMaxKindsOfTestFile) EZ_TRY(trials.try_project_command(alike));
   }
+  return try_known_tests(place, changes, base, files);
+}
+
+Status try_known_tests(const Workplace& place, const checks::WorkChanges& changes, const std::string& base,
+                       std::vector<WrittenTest>& files) {
+  const TestTrials trials(place, changes, base);
+  std::map<std::string, WrittenTests> by_command;
   for (WrittenTest& file : files) {
     if (file.verdicts.is_null()) by_command[file.command].push_back(&file);
   }

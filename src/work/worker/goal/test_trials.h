@@ -28,6 +28,9 @@ struct WrittenTest {
 // alone only where that run tells nothing of them.
 [[nodiscard]] Status try_written_tests(const Workplace& place, const checks::WorkChanges& changes,
                                        const std::string& base, std::vector<WrittenTest>& files);
+// Likewise for files that the project's test command is known to run.
+[[nodiscard]] Status try_known_tests(const Workplace& place, const checks::WorkChanges& changes,
+                                     const std::string& base, std::vector<WrittenTest>& files);
 
 // By the text of a file.
 [[nodiscard]] bool declares_test_of(const std::string& path, const std::string& text, std::string_view id);
