@@ -86,7 +86,7 @@ class DesignTest(GoalCase):
                     base='psql "$DATABASE_URL" -c "SELECT 1"; grep -q "reaches only:.* npm,.* pypi" $PROMPT; touch migrate.sh\n' + writes(FILES) +
                     """if grep -q "make no table" $PROMPT; then echo 'psql -c "CREATE TABLE IF NOT EXISTS words ()"' > migrate.sh; fi""",
                     a="psql -c 'TABLE words'; echo yes > A")
-        self.type_goal("Words.")
+        self.type_goal("Some words.")
         self.assertEqual(self.merged(ENVIRONMENT).strip(), environment.strip())
         git(self.box.root, "clone", "-qb", f"ez/{self.run_id}", str(self.repository), "clone")
         self.repository = self.box.root / "clone"
@@ -109,6 +109,11 @@ class DesignTest(GoalCase):
         self.end()
         self.assertCountEqual(filter(None, self.merged("DESIGN.md").splitlines()), ["## Words", "- lower case", "- A is a file", "- B is a file", "## Later"])
         assert_paragraph(self, "goal/design-added", self.merged("told"))
+        self.agents(plan_1=plans({"edit": "set_design", "text": "## Changed"}, checked("E"), task("e", "E")),
+                    e='grep -q "Add E in blue" $PROMPT; echo yes > E')
+        self.run_id = self.server.call("POST", f"/v1/runs/{self.run_id}/goal/changes", {"text": "Add E in blue.", "yes": True})["run"]
+        self.end()
+        self.assertRegex(self.merged("DESIGN.md"), r"is a file\n\n## Later\n\n## Changed$")
 
     def test_wrong_edits_are_refused_and_a_failed_skeleton_holds_all_work_back(self):
         self.agents(base=self.until("base") + "exit 1", plan_1=plans({"edit": "retry_task", "id": "base"}), base_2="grep -q 'lower case' DESIGN.md",

@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "base/shortened.h"
 #include "core/goal_run.h"
+#include "orchestration/goal/asked_words.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/design.h"
 
@@ -32,6 +33,13 @@ void add_design_files(protocol::WorkItem& item, const core::Run& run, std::uint3
   if (!step.skeleton) return;
   item.goal.set("skeleton", true);
   item.goal.set("environment", run.goal->design.environment);
+}
+
+std::string later_wishes_text(const goals::Goal& goal, goals::Role role) {
+  // The briefs of those two have a section for them.
+  if (!goal.products || role == goals::Role::kDispute || role == goals::Role::kExplore) return "";
+  const std::string asked = goals::asked_changes(goal);
+  return asked.empty() ? "" : "\n\n### Later changes, the newest last\n\n" + asked;
 }
 
 std::string summaries_section(const core::Run& run) {

@@ -216,8 +216,9 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (goal.products && (step->role == goals::Role::kWork || step->role == goals::Role::kRecord))
     item.goal.set("message", planned_message(run, lease.task));
   if (step->agent.empty()) return {};
-  EZ_ASSIGN(const std::string description,
+  EZ_ASSIGN(std::string description,
             flow.render_prompt(*run.workflow->registered->definition->tasks[0].prompt));
+  description += later_wishes_text(goal, step->role);
   item.goal.set("description", description);
   Value::List earlier_runs;
   for (const goals::EarlierRun& earlier : goal.earlier_runs)

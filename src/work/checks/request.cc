@@ -50,7 +50,7 @@ std::string without_words_of_ez(std::string text) {
       R"((?m)^(?:(?:A person says about this task|A check is red|The diff up to that line|)"
       R"(Earlier in a thread|ez answered|The task \S+ was|Its agent said|)"
       R"((?:In reply, )?\S+ (?:wrote|writes(?: at .*)?)):|)"
-      R"(## The goal|## Requirements that hold after this task)$)",
+      R"(## The goal|### Later changes, the newest last|## Requirements that hold after this task)$)",
       RE2::Latin1);
   for (const std::string& own :
        {prompts::text("issues/resolve"), prompts::text("issues/revise"), prompts::text("issues/origins"),
