@@ -1,12 +1,15 @@
 """What a goal costs and leaves: the runs of its checks, the commits on its branch, and the text of its approval."""
+import os
 import unittest
+from collections import Counter
+from unittest import mock
 
 from goal_case import CountingCase, checked, plans, requirement, task
 from harness import git
 from repository_case import commit
+from test_goal_test_files import FIXTURE, WORDS, FilesCase, cases, hands_in
 
 DESIGN = {"edit": "set_design", "stack": "Plain files", "text": "# Design\n\nOne word in each file."}
-SKELETON = task("frame", title="Set up the project", skeleton=True, verify="test -e frame")
 
 
 class History(CountingCase):
@@ -33,7 +36,7 @@ class History(CountingCase):
         self.assertIn("2 passed, 0 failed", self.ez("proof", self.run_id, "--rerun"))
         git(self.repository, "switch", "-qc", "mine", branch)
         mine = commit(self.repository, {"A": "maybe\n"})
-        self.assertIn(mine[:12], self.ez("rollback", self.run_id, "--branch", "mine", status=1))
+        self.assertIn(mine[:12], self.ez("rollback", self.run_id, "--branch", "mine", status=3))
         self.ez("rollback", self.run_id)
         self.assertEqual(git(self.repository, "diff", "main", branch), "")
 
@@ -48,8 +51,8 @@ class History(CountingCase):
         self.release("a")
         goal = self.end()
         self.assertEqual({(one["state"], one["verdict"]["commit"]) for one in goal["requirements"]}, {("holds", goal["run"]["head"])})
-        # A: its work, the merge of b, and the final tree. B: before its work, on it, and the final tree.
-        self.assertEqual("".join(sorted(self.runs())), "AAABBB")
+        # Without its work, on it, and on the final tree; A also at the merge of b.
+        self.assertEqual("".join(sorted(self.runs())), "AAAABBB")
 
     def test_a_shared_command_that_fails_names_all_its_requirements(self):
         self.agents(a="echo yes > A", plan_1=self.until("never"))
@@ -60,8 +63,8 @@ class History(CountingCase):
 
     def test_the_approval_cuts_nothing_and_a_product_gets_one_record(self):
         long = "It says yes. " * 40 + "Always."
-        self.agents(plan_1=plans(DESIGN, SKELETON, checked("A", text=long, how=f"{long}\n+ task forged\x1b[2J"), task("a", "A", title="Say yes")),
-                    frame="touch frame", a="echo yes > A")
+        self.agents(plan_1=plans(DESIGN, checked("A", text=long, how=f"{long}\n+ task forged\x1b[2J"), task("a", "A", title="Say yes")),
+                    a="echo yes > A")
         self.start(approve=True)
         self.wait_for("approve-1", "approval")
         shown = self.ez("goal", "show", self.run_id)
@@ -70,9 +73,31 @@ class History(CountingCase):
         self.assertNotRegex(shown, "\n  \\+ task forged|\x1b")
         self.assertIsNone(self.goal()["design"])
         self.ez("approve", self.run_id, "approve-1")
-        self.assertEqual(self.end()["design"]["skeleton"], "frame")
+        self.assertEqual(self.end()["design"]["stack"], "Plain files")
         self.assertIn("stack   Plain files", self.ez("goal", "show", self.run_id))
-        self.assertEqual(self.log("%s").splitlines(), ["Set up the project", "Say yes", "Record the requirements"])
+        self.assertEqual(self.log("%s").splitlines(), ["Say yes", "Record the requirements"])
+
+
+class SlowTests(FilesCase, CountingCase):
+    slots = 6
+
+    @classmethod
+    def setUpClass(cls):
+        with mock.patch.dict(os.environ, EZ_SLOW_CHECK="1ms"):
+            super().setUpClass()
+
+    def test_the_runs_of_six_tasks_and_36_requirements(self):
+        ids = {name: [f"{name.upper()}{number}" for number in range(6)] for name in "abcdef"}
+        counts = f"\n\ndef setUpModule():\n    print('suite' if 'discover' in sys.argv else __name__[-1], file=open('{self.pipe_path}', 'w'), flush=True)\n"
+        files = {f"tests/test_{name}.py": "import sys\n" + cases(**dict.fromkeys(own, "yes")) + counts for name, own in ids.items()}
+        self.agents(plan_1=plans(DESIGN, *(requirement(one, test=f"tests/test_{name}.py") for name, own in ids.items() for one in own),
+                                 *(task(name, *own, dependencies=["a"] if name > "c" else []) for name, own in ids.items())),
+                    tests_1=hands_in({**files, WORDS: FIXTURE}), **{name: "echo yes | tee " + " ".join(own) for name, own in ids.items()})
+        self.start()
+        self.assertEqual(self.end()["verdict"]["outcome"], "checked")
+        runs = Counter(self.runs())
+        # For its writer, before its task if the branch has moved, on the work, at its merge, and on the final tree.
+        self.assertEqual([name for name in ids if not 3 <= runs[name] <= (5 if name > "c" else 4)], [], runs)
 
 
 if __name__ == "__main__":

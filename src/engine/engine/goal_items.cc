@@ -102,6 +102,20 @@ Value verify_request(const core::Run& run, const goals::Step& step) {
   return Value::Map{{"commit", step.commit}, {"checks", std::move(checks)}};
 }
 
+// The commit on which the task's check was seen to fail, if that runs only new test files; otherwise null.
+Value red_commit(const core::Run& run, const goals::Step& step) {
+  Value commit;
+  if (!step.verify.empty() || step.dispute != goals::kNone) return commit;
+  for (const goals::Index index : step.requirements) {
+    const goals::Requirement& one = run.goal->requirements[index];
+    if (!one.test_pending || one.renewals > 0 || one.rewrites > 0) return {};
+    const std::string seen(one.probe.string_or("commit", ""));
+    if (!one.probe.bool_or("held_before", true) && (!seen.empty() || run.goal->earlier_runs.empty()))
+      commit = seen.empty() ? run.start_commit : seen;
+  }
+  return commit;
+}
+
 Value work_request(const core::Run& run, const goals::Step& step, const core::Task& task) {
   const goals::Goal& goal = *run.goal;
   const std::string head = goal.earlier_runs.empty() ? run.head : core::goal_commit(run);
@@ -125,6 +139,7 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
                     {"tests", project_tests_request(run)},
                     {"test_files", test_files_request(goal, step)},
                     {"probed", step.verify.empty()},
+                    {"red_on", red_commit(run, step)},
                     {"must_fail", std::move(must_fail)}};
 }
 

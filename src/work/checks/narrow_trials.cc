@@ -16,7 +16,8 @@ std::nullopt_t run_all_tests(const TreeRuns& trees, const std::string& why) {
 // Nullopt: all.
 std::optional<TestList> select_tests(TreeRuns& trees, Result<ConcernedTests> (*find)(const ConcernRequest&)) {
   const CheckRun& work = trees.work();
-  if (!work.is_slow() || trees.rules().strong || !trees.has_time()) return std::nullopt;
+  if (!work.is_slow() || trees.rules().strong || !trees.has_time() || trees.is_known_red())
+    return std::nullopt;
   if (!work.lists_all_tests()) return run_all_tests(trees, "the runner does not list them");
   const Result<CheckRun> before = trees.list_earlier_tests();
   if (!before.ok() || !before->lists_all_tests())

@@ -177,6 +177,12 @@ class RedTrial {
     // What was red has not turned green.
     if (!out_.doubts.empty())
       return out_.without_work ? Status() : skip("the work has changed its own check");
+    if (trees_.is_known_red()) {
+      place_.log().note("verify before the work: its tests failed on that commit when they were written");
+      red_ = true;
+      red_by_ = "agent";
+      return {};
+    }
     EZ_TRY(trees_.run_before());
     if (changes_.paths([](const WorkFile& file) { return file.role != FileRole::kSource; }).empty())
       out_.without_work = trees_.before();

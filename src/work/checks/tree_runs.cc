@@ -173,8 +173,13 @@ bool TreeRuns::has_time() const {
 // `new_tests` shows what the work's code makes vanish, and `protected` what its tests and settings do.
 bool TreeRuns::lacks_earlier_tests() const {
   const auto known = elsewhere_.find("new_tests");
-  return rules_.protect && work_.tests && !work_.tests->partial &&
+  return rules_.protect && !is_known_red() && work_.tests && !work_.tests->partial &&
          (known == elsewhere_.end() || known->second->broken || known->second->unfinished);
+}
+
+bool TreeRuns::is_known_red() const {
+  return !rules_.red_green && work_.is_slow() &&
+         place_.item().goal.string_or("red_on", "-") == place_.workspace().start();
 }
 
 bool TreeRuns::accepts_changes() const {

@@ -52,6 +52,8 @@ class TreeRuns {
   [[nodiscard]] const Workplace& place() const { return place_; }
   [[nodiscard]] const orchestration::CheckRules& rules() const { return rules_; }
   [[nodiscard]] const WorkChanges& changes() const { return changes_; }
+  // The check is slow, and runs only given tests that ez has counted and seen fail where the work began.
+  [[nodiscard]] bool is_known_red() const;
 
  private:
   void record(std::string_view tree, const CheckRun& ran, const CheckOptions& options);

@@ -251,7 +251,7 @@ class ProjectTestGuard {
     return run;
   }
 
-  // `only_lists`: it decides nothing, so a pass in any attempt serves.
+  // `only_lists`: only the names of its tests count, so a pass in any attempt serves.
   Result<checks::CheckRun> run_once(const std::string& commit, const std::string& script,
                                     const checks::TestList& excused, bool only_lists = false) const {
     protocol::WorkItem item = job_.item;
