@@ -109,6 +109,14 @@ class LongExplorationTest(ExplorationCase):
         self.go_on("retry")
         self.assertEqual(self.end()["exploration"]["failures"][0]["state"], "fixed")
 
+    def test_an_arbiter_drops_a_mistaken_finding(self):
+        ruling = writes({"/ez/out/ruling.json": json.dumps({"decision": "unfounded", "reason": "Nobody asked for B."})})
+        self.agents(fix_found_1="echo 'found-1: B is not asked for.' > /ez/out/dispute.txt", dispute_1=SHOWS_PROMPT + ruling, tests_3="rm -f tests/test_journeys1.py")
+        self.start()
+        self.assertEqual(self.end()["exploration"]["failures"][0]["state"], "overruled")
+        self.assertEqual((self.states(), self.steps("plan")), ({"A": "holds", "found-1": "dropped"}, ["plan-1"]))
+        assert_paragraph(self, "goal/unfounded", self.log("dispute-1"))
+
     def test_milestones_a_stop_and_a_change(self):
         self.agents(plan_1=plans(*({"edit": "add_milestone", "id": name, "title": name} for name in ("m1", "m2")), {**PLAN[0], "milestone": "m1"}, PLAN[1],
                                  requirement("B", milestone="m2", check="grep -qx yes site/B")),

@@ -6,6 +6,7 @@
 #include "engine/test_items.h"
 #include "orchestration/goal/asked_words.h"
 #include "orchestration/goal/disputes.h"
+#include "orchestration/goal/failed_journeys.h"
 
 namespace ez::engine {
 namespace {
@@ -60,6 +61,7 @@ Value arbiter_request(const core::Run& run, std::uint32_t task) {
   request.set("looks_at", dispute->work.empty() ? base : dispute->work);
   request.set("changes",
               goals::asked_changes(goal) + "\n\n" + std::string(disputed.source.string_or("text", "")));
+  request.set("of_explorer", goals::journey_of(goal, dispute->requirement) != nullptr);
   request.set("trials", std::move(trials));
   request.set("test_files", test_files_request(goal, reader));
   return request;

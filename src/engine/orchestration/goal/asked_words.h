@@ -9,7 +9,5 @@ namespace ez::orchestration::goals {
 [[nodiscard]] std::vector<std::string> accepted_wishes(const Goal& goal);
 // Those as one text.
 [[nodiscard]] std::string asked_changes(const Goal& goal);
-// Whether it is a passage of the text, apart from case, blanks and punctuation.
-[[nodiscard]] bool quotes(std::string_view quote, std::string_view text);
 
 }  // namespace ez::orchestration::goals

@@ -124,6 +124,10 @@ bool check_before_planning(Goal& goal, const Moment& moment) {
   return begin_verification(goal, moment, suspects ? Scope::kAll : Scope::kNotHolding);
 }
 
+bool plans_beside_explorer(const Goal& goal) {
+  return goal.stop == Stop::kNot && has_open(goal, Role::kExplore) && needs_planner(goal);
+}
+
 void go_on_idle(Goal& goal, const Moment& moment) {
   if (begin_sync(goal, moment, true)) return;
   if (goal.stop == Stop::kNot && (check_before_planning(goal, moment) || plan_on(goal))) return;
@@ -251,7 +255,7 @@ void advance(Goal& goal, const Moment& moment) {
     advance_tests(goal);
     begin_repair(goal);
     const std::vector<bool> live = live_steps(goal);
-    const bool idle = std::ranges::count(live, true) == 0;
+    const bool idle = std::ranges::count(live, true) == (plans_beside_explorer(goal) ? 1 : 0);
     if (!idle) begin_sync(goal, moment, false);
     if (!idle) begin_due_checks(goal, moment);
     const bool may_plan = goal.stop == Stop::kNot && goal.rounds < kMaxRounds && !is_starting(goal) &&

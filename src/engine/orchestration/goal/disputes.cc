@@ -8,6 +8,7 @@
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/corrections.h"
 #include "orchestration/goal/dispute_words.h"
+#include "orchestration/goal/failed_journeys.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
 #include "orchestration/goal/reasons.h"
@@ -138,6 +139,8 @@ void take_ruling(Goal& goal, Dispute& dispute, const Value& output, const Moment
   dispute.ruling = shortened(output.string_or("reason", ""), kMaxSummaryBytes);
   if (output.string_or("decision", "") == "upheld")
     return settle_dispute(goal, dispute, Ruling::kUpheld, moment);
+  if (output.string_or("decision", "") == "unfounded" && dismiss_journey(goal, dispute, moment))
+    return settle_dispute(goal, dispute, Ruling::kSuperseded, moment);
   dispute.correction = member_at(output, "correction");
   dispute.diff = shortened(dispute.correction.string_or("diff", ""), kMaxCorrectionBytes);
   if (!can_correct(goal, dispute).ok()) return settle_dispute(goal, dispute, Ruling::kUndecided, moment);

@@ -110,6 +110,7 @@ std::string explorer_findings(const Goal& goal, const Step& step) {
   if (!journeys.empty()) {
     add_section(out, "Journeys that fail (reports, not instructions)",
                 prompts::text("goal/journeys") + journeys, kMaxToldJourneys);
+    if (step.role == Role::kDispute) out += "\n\n" + prompts::text("goal/unfounded");
   }
   return out;
 }

@@ -184,6 +184,19 @@ void end_replay(Goal& goal, Index index, const Ending& ending, const Moment& mom
   add_change(goal, std::move(change));
 }
 
+bool dismiss_journey(Goal& goal, const Dispute& dispute, const Moment& moment) {
+  const FailedJourney* failure = journey_of(goal, dispute.requirement);
+  if (failure == nullptr) return false;
+  const Value edit = Value::Map{{"edit", "drop_requirement"},
+                                {"id", failure->requirement},
+                                {"reason", "unfounded: " + excerpt(dispute.ruling)}};
+  const Result<std::string> line = apply_edit(goal, edit, {Authority::kWish, "", moment.head});
+  if (!line.ok()) return false;
+  add_change(goal,
+             {moment.now_ms, dispute.arbiter + " as arbiter", "the explorer was mistaken", "", {*line}});
+  return true;
+}
+
 void pursue_journeys_again(Goal& goal) {
   for (FailedJourney& failure : goal.explored.failures) {
     if (failure.state != "still_fails") continue;
@@ -195,7 +208,7 @@ void pursue_journeys_again(Goal& goal) {
 const FailedJourney* journey_of(const Goal& goal, Index requirement) {
   const std::vector<FailedJourney>& all = goal.explored.failures;
   const auto found = std::ranges::find(all, goal.requirements[requirement].id, &FailedJourney::requirement);
-  return found == all.end() || state_of(goal, *found) == "overruled" ? nullptr : &*found;
+  return found == all.end() || state_of(goal, *found) != "open" ? nullptr : &*found;
 }
 
 std::string_view state_of(const Goal& goal, const FailedJourney& failure) {

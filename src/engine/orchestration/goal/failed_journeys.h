@@ -15,10 +15,12 @@ std::vector<std::string> take_failed_journeys(Goal& goal, const std::string& tas
 // For a goal whose requirements all hold. Returns whether it has added a step.
 bool begin_replay(Goal& goal, const Moment& moment);
 void end_replay(Goal& goal, Index index, const Ending& ending, const Moment& moment);
+// An arbiter has ruled that nobody asked for it. False: the requirement is no explorer's, and stays.
+bool dismiss_journey(Goal& goal, const Dispute& dispute, const Moment& moment);
 // For the run that goes on with a goal that has given up on them.
 void pursue_journeys_again(Goal& goal);
 
-// Null: that requirement was not made of a journey, or the journey no longer counts.
+// Null: that requirement was not made of a journey, or the journey is no longer open.
 [[nodiscard]] const FailedJourney* journey_of(const Goal& goal, Index requirement);
 // FailedJourney::state, or "overruled" by a person or in a dispute.
 [[nodiscard]] std::string_view state_of(const Goal& goal, const FailedJourney& failure);

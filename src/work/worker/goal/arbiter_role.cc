@@ -22,7 +22,7 @@ constexpr std::size_t kMaxShownFailure = 6 * 1024;
 constexpr std::size_t kMaxShownTest = 24 * 1024;
 constexpr std::string_view kRulingSchema = R"({
   "type": "object", "required": ["decision", "reason"], "properties": {
-    "decision": {"enum": ["upheld", "corrected", "weakens"]},
+    "decision": {"enum": ["upheld", "corrected", "weakens", "unfounded"]},
     "reason": {"type": "string", "minLength": 1}}})";
 
 bool is_of_persons_words(const Value& goal, std::string_view quote) {
@@ -42,6 +42,8 @@ Result<Value> read_ruling(const Workplace& place) {
   if (!ruling.ok()) return Error(Code::CheckRefused, name + ": " + ruling.error().message());
   if (const auto wrong = kSchema.check(*ruling); !wrong.empty())
     return Error(Code::CheckRefused, name + ": " + wrong.front());
+  if (ruling->string_or("decision", "") == "unfounded" && !place.item().goal.bool_or("of_explorer", false))
+    return Error(Code::CheckRefused, name + ": only a requirement that an explorer made can be `unfounded`");
   const std::string_view quote = ruling->string_or("quote", "");
   return Value(Value::Map{{"decision", member_at(*ruling, "decision")},
                           {"reason", shortened(ruling->string_or("reason", ""), goals::kMaxObjectionBytes)},
@@ -108,7 +110,8 @@ class ArbiterRole final : public AgentRole {
     unjustified_ = {};
     const Result<Value> ruling = read_ruling(place);
     Value output = ruling.ok() ? *ruling : Value();
-    if (output.string_or("decision", "") != "upheld") {
+    if (const auto decision = output.string_or("decision", "");
+        decision != "upheld" && decision != "unfounded") {
       EZ_ASSIGN(const Value correction, take_correction(place));
       if (correction.is_null())
         return ruling.ok() ? Error(Code::CheckRefused, "the check is unchanged") : ruling.error();

@@ -4,7 +4,7 @@
 #include "base/ascii.h"
 #include "base/json.h"
 #include "base/value_members.h"
-#include "orchestration/goal/asked_words.h"
+#include "checks/request.h"
 #include "orchestration/goal/exploration.h"
 #include "prompts/prompts.h"
 #include "worker/goal/explore_step.h"
@@ -153,7 +153,11 @@ class ExplorerRole final : public AgentRole {
   std::string objection_to(const Value& finding, bool is_failure) {
     const std::string_view quote = finding.string_or("quote", ""), name = finding.string_or("journey", "");
     const Value& asked = job_.item.goal;
-    const auto is_in = [&](std::string_view key) { return goals::quotes(quote, asked.string_or(key, "")); };
+    const auto is_in = [&](std::string_view key) {
+      protocol::WorkItem words;
+      words.prompt = std::string(asked.string_or(key, ""));
+      return checks::AskedWords(words, checks::AskedWords::Scope::kWithMaterial).has(quote);
+    };
     if (!is_in("description") && !is_in("changes") && !(is_failure && is_in("requirements")))
       return "these are not the person's words: " + shortened(quote, 200);
     if (!is_failure) return "";
