@@ -71,7 +71,8 @@ class ScriptedModel(Provider):
         self.call.task = task = next((found.expand(name) for name, form in TASKS.items() if (found := re.search(form, text))), "")
         if own_shell is None:
             return "A title", []
-        number = max(map(int, re.findall(r"\(turn (\d+)\)", text)), default=-1) + 1
+        own = re.sub(r"(?s)## (Summaries of finished|Earlier) tasks.*?(?=## )", "", text)
+        number = max(map(int, re.findall(r"\(turn (\d+)\)", own)), default=-1) + 1
         self.paid.append((task, number))
         self.costs.append(10 * self.tokens_of_answer())
         self.heard[task] = text
