@@ -15,7 +15,8 @@ DRIVER = PRODUCT.parents[2] / "src/engine/orchestration/goal/access"
 READS = {
     "public-page": "GET /", "user-GET-users": "GET /staff/users", "all-notes": "GET /notes", "any-note": "GET /notes/:note",
     "member-GET-billing": "GET /billing", "all-members": "GET /members", "query-label": "GET /labels", "read-project": "GET /projects/:project",
-    "child": "GET /projects/:project/tasks/:task", "search": "GET /search", "export": "GET /export", "new-route": "GET /dump"}
+    "child": "GET /projects/:project/tasks/:task", "search": "GET /search", "export": "GET /export", "new-route": "GET /dump",
+    "key": "GET /feed/:task"}
 WRITES = {
     "any-author": "DELETE /posts/:post", "promotion": "PATCH /members/:member", "used-token": "POST /invitations/:token",
     "body-project": "POST /projects", "late-project": "PATCH /projects/:project", "write-label": "PATCH /labels/:label",
@@ -49,7 +50,7 @@ class Driver(AccessCase):
     def test_a_sound_product_passes(self) -> None:
         for style in ("api", "pages"):
             self.assertEqual(self.faulty(STYLE=style), set(), self.printed)
-            self.assertIn("36 routes", self.printed)
+            self.assertIn("37 routes", self.printed)
 
     def test_leaks_are_named_by_their_routes(self) -> None:
         self.assertEqual(self.faulty(*READS), set(READS.values()), self.printed)

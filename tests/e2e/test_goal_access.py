@@ -84,6 +84,17 @@ class AccessTest(GoalCase):
         routes = json.loads(self.merged(RULES))["routes"]
         self.assertEqual((routes["own"], routes["staff"]), (["GET /notes/:note"], ["GET /dump", "GET /staff/users"]))
 
+    def test_later_an_arbiter_corrects_a_fixture_that_does_not_fit_the_product(self):
+        commit(self.repository, server())
+        ruling = {"decision": "corrected", "quote": "Files that say yes.", "reason": "The path is /signup."}
+        self.agents(plan_1=plans(design(), rules(ROUTES), checked("A"), task("a", "A")), a="echo yes > A",
+                    tests_1=hands_in(fixture=WRITTEN.replace("/signup", "/register")),
+                    repair_1=f"if grep -q /register {FIXTURE}; then echo 'access: it signs up at a wrong path' > /ez/out/dispute.txt; fi",
+                    dispute_1=writes({FIXTURE: WRITTEN, "/ez/out/ruling.json": json.dumps(ruling)}))
+        self.start()
+        self.end()
+        self.assertEqual((self.named("plan", "repair"), self.merged(FIXTURE)), (["plan-1", "repair-1"], WRITTEN.strip()))
+
     def test_later_a_person_waives_what_no_agent_could_repair(self):
         commit(self.repository, server("any-author"))
         self.agents(plan_1=plans(design(), rules(ROUTES), checked("A"), task("a", "A")), a="echo yes > A",

@@ -16,6 +16,11 @@ async function invited(t) {
   return { as: await t.user(), params: { token }, secret: token };
 }
 
+function signed(text) {
+  const signature = createHmac('sha256', 'key').update(text).digest('hex');
+  return { headers: { signature }, secret: signature };
+}
+
 const tenants = !process.env.NO_TENANTS;
 
 export default {
@@ -63,10 +68,10 @@ export default {
         return { as: await t.user(), params, who: 'nobody' };
       },
     ],
+    'GET /feed/:task': (t) => signed(String(t.ids.org)),
     'POST /webhook'(t) {
       const raw = JSON.stringify({ org: t.ids.org });
-      const signature = createHmac('sha256', 'key').update(raw).digest('hex');
-      return { raw, headers: { signature }, secret: signature };
+      return { raw, ...signed(raw) };
     },
   },
 };

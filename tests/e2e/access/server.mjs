@@ -87,6 +87,10 @@ function tenantRoutes() {
   route(`GET ${ORG}/search`, 'member', (c) => all('task', scope(c, c.query.q && 'search')).filter((task) => task.name.includes(c.query.q)));
   route(`GET ${ORG}/export`, 'admin', (c) => all('task', { project: c.query.project, ...scope(c, 'export') }).map((task) => task.name.toUpperCase()));
   route(`GET ${ORG}/count`, 'member', (c) => ({ tasks: all('task', scope(c, 'count')).length }));
+  route('GET /feed/:task', 'signed', (c) => {
+    c.org = (all('org').find((org) => sign(org.id) === c.signature) ?? refuse(401)).id;
+    return one('task', { id: c.task, ...scope(c, 'key') });
+  });
   route('POST /webhook', 'signed', (c) => {
     if (c.signature ? c.signature !== sign(c.raw) && !has('any-signature') : !has('no-signature')) refuse(400);
     one('org', { id: c.body.org }).plan = 'paid';

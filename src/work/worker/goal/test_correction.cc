@@ -7,6 +7,7 @@
 #include "checks/given_tests.h"
 #include "checks/named_tests.h"
 #include "checks/reading/tree_edits.h"
+#include "orchestration/goal/access.h"
 #include "worker/goal/roles.h"
 #include "worker/goal/test_trials.h"
 #include "workplace/job/tree_secrets.h"
@@ -77,7 +78,9 @@ class TestCorrection {
     EZ_ASSIGN(const std::string by_person,
               git_.text({"--literal-pathspecs", "rev-list", "--max-count=1", "--no-merges", "--invert-grep",
                          "--grep=^Ez-Run: ", trees_.base, "--", path}));
-    of_person_ = of_person_ || (changed && !by_person.empty());
+    const bool is_approved =
+        orchestration::goals::is_access_file(path) && path != orchestration::goals::kAccessFixture;
+    of_person_ = of_person_ || (changed && (is_approved || !by_person.empty()));
     return {};
   }
 

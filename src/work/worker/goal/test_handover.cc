@@ -98,6 +98,7 @@ class TestSorting {
     const std::string_view command =
         member_at(commands_, "commands").string_or(path, commands_.string_or("command", ""));
     WrittenTest test{path, text, std::string(strip(command)), {}};
+    if (path == goals::kAccessFixture) test.command = goals::kAccessCommand;
     for (const Value& one : list_at(goal_, "asked")) {
       if (one.string_or("path", "") != path) continue;
       const std::string id(one.string_or("requirement", ""));

@@ -130,6 +130,8 @@ class TestTrials {
 
   Status try_together(const WrittenTests& files) const {
     EZ_ASSIGN(const std::string commit, tree_with(files));
+    if (files[0]->path == orchestration::goals::kAccessFixture)
+      return try_access_fixture(place_, commit, *files[0]);
     EZ_ASSIGN(const checks::CheckRun ran, run(commit, command_for(files)));
     WrittenTests passing;
     for (WrittenTest* file : files) {
@@ -238,12 +240,8 @@ Status try_written_tests(const Workplace& place, const checks::WorkChanges& chan
   const TestTrials trials(place, changes, base);
   std::map<std::string, WrittenTests> by_kind;
   for (WrittenTest& file : files) {
-    if (file.verdicts.is_null() && file.path == orchestration::goals::kAccessFixture) {
-      EZ_ASSIGN(const std::string commit,
-                changes.onto(base, [&](const checks::WorkFile& one) { return one.path == file.path; }));
-      EZ_TRY(try_access_fixture(place, commit, file));
-    }
-    if (file.verdicts.is_null()) by_kind[kind_of_test_file(file.path)].push_back(&file);
+    if (file.verdicts.is_null() && file.path != orchestration::goals::kAccessFixture)
+      by_kind[kind_of_test_file(file.path)].push_back(&file);
   }
   std::size_t probes = 0;
   for (const auto& [kind, alike] : by_kind) {

@@ -83,12 +83,19 @@ function withoutSecret(route, given, template, home, other) {
   const swapped = (change) => mapStrings(request, (text) => (text.includes(secret) ? change(text) : text));
   const forged = { 'with an altered secret': swapped((text) => text.replace(secret, () => altered(secret))) };
   if (!request.path.includes(secret)) forged['without the secret'] = swapped(() => undefined);
-  const [key] = home.namedIn(given.secret);
-  if (key && guarded(route, home, template).some((record) => record !== key))
-    forged[`with another tenant's ${key.name}`] = home.fill(template, { ...home.ids, [key.name]: other.ids[key.name] });
+  const user = rightfulUser(route, given, home);
   // A page may show its form to anybody, and look at the token when that is sent.
-  const refuse = route.method !== 'GET' || Boolean(key);
-  return Object.entries(forged).map(([how, one]) => ({ user: rightfulUser(route, given, home), how, request: one, refuse }));
+  const refuse = route.method !== 'GET' || JSON.stringify(request.headers ?? '').includes(secret);
+  const attempts = Object.entries(forged).map(([how, one]) => ({ user, how, request: one, refuse }));
+  const [key] = home.namedIn(given.secret);
+  const names = guarded(route, home, template).flatMap((record) => (record === key ? [] : record.name));
+  for (const [i, name] of names.entries()) {
+    if (home.ids[name] === other.ids[name]) continue;
+    const foreign = Object.fromEntries(names.slice(i).map((one) => [one, other.ids[one]]));
+    const how = `with the secret, but a foreign ${name}`;
+    attempts.push({ user, how, request: home.fill(template, { ...home.ids, ...foreign }), refuse: route.method !== 'GET', hasSecret: true });
+  }
+  return attempts;
 }
 
 export function attemptsOn(route, given, home, other) {

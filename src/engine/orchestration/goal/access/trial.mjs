@@ -144,7 +144,7 @@ export class Trial {
   #judge(attempt, control, route, given) {
     const { user, how, request, answer, refuse } = attempt;
     const call = `${user.label}${how ? ` ${how}` : ''} (${answer.asked})`;
-    const isMeant = (marker) => given.shows?.includes(marker.name) || (attempt === control && given.secret && marker.side === this.home);
+    const isMeant = (marker) => given.shows?.includes(marker.name) || ((attempt === control || attempt.hasSecret) && given.secret && marker.side === this.home);
     const leaked = markersIn(answer.seen, request).filter((marker) => !mayRead(user, marker) && !isMeant(marker));
     if (leaked.length > 0) return `${call} is shown data that is not theirs to see: ${[...new Set(leaked.map((one) => one.name))].join(', ')}`;
     if (answer.status === 429) return `${call} meets a rate limit, which proves nothing; it has to be off in this test`;
