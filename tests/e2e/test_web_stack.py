@@ -30,7 +30,7 @@ class WebStackTest(EnvironmentCase):
         logs = self.finished({"id": "a", "agent": {"type": "mine"}, "prompt": "Take notes.", "verify": "npm test"}, patience=600)
         for name in ("services/mail", "services/stripe"):
             assert_paragraph(self, name, logs)
-        self.assertIn("4 tests", self.view["verdict"]["headline"])
+        self.assertEqual(self.view["verdict"]["headline"], "Checked: `npm test` passes")
 
     def test_a_new_failure_is_told_from_an_old_one(self) -> None:
         (self.repository / "tests/stack.spec.js").write_text(OLD_FAILURE)

@@ -29,7 +29,8 @@ constexpr LaunchItem kLaunchItems[] = {
      " included, and the SHA-256 of each migration as a further fixture in tests/releases/. The test "
      "compares the hashes, restores each dump into a database of its own, migrates twice, and finds every "
      "recorded value, where the plan moves it if it does. The product then starts on that database and "
-     "serves the data that it wrote. New migrations, tables and columns are allowed."},
+     "serves the data that it wrote. New migrations, tables and columns are allowed. "
+     "Only psql can restore the text of pg_dump."},
     {"container", true,
      "The files and the command of the Dockerfile start the product. The check does not build the image.",
      "The Dockerfile has a versioned base image, installs from the lock file and has a USER other than "
