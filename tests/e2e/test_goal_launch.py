@@ -64,7 +64,7 @@ class ApprovalTest(GoalCase):
         self.assertIn("struck out: launch-phone", self.ez("logs", self.run_id, "plan-3"))
 
         for wrong in ("A", "launch-reset"):
-            self.assertIn(f"no requirement {wrong} that ez", self.ez("goal", "strike", self.run_id, f"launch-health,{wrong}", status=2))
+            self.assertIn(f"no requirement {wrong} that ez", self.ez("goal", "strike", self.run_id, f"launch-health,{wrong}", status=1))
         self.ez("goal", "strike", self.run_id, "launch-phone,launch-container,launch-phone")
         self.ez("approve", self.run_id, "approve-2")
         self.wait_for("base", "failed")
@@ -72,7 +72,7 @@ class ApprovalTest(GoalCase):
                          {"A": None, "launch-health": "ez", "launch-readme": "ez"})
         self.assertEqual(self.tasks()["image"]["state"], "cancelled")
         assert_paragraph(self, "goal/launch-skeleton", self.ez("logs", self.run_id, "base"))
-        self.assertIn("no plan waits", self.ez("goal", "strike", self.run_id, "launch-health", status=2))
+        self.assertIn("no plan waits", self.ez("goal", "strike", self.run_id, "launch-health", status=1))
         for edit, why in ((launch(), "needs `take`"), (launch(leave_out=["reset"]), "`reason`"), (launch("reset", "health"), "already"),
                           (launch("reset", leave_out=["all"], reason="No."), "both")):
             with self.assertRaisesRegex(Problem, why):
