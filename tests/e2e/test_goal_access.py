@@ -93,7 +93,7 @@ class AccessTest(GoalCase):
                     dispute_1=writes({FIXTURE: WRITTEN, "/ez/out/ruling.json": json.dumps(ruling)}))
         self.start()
         self.end()
-        self.assertEqual((self.named("plan", "repair"), self.merged(FIXTURE)), (["plan-1", "repair-1"], WRITTEN.strip()))
+        self.assertEqual((self.named("plan", "repair"), self.merged(FIXTURE)), (["plan-1", "repair-1"], WRITTEN))
 
     def test_later_a_person_waives_what_no_agent_could_repair(self):
         commit(self.repository, server("any-author"))

@@ -151,6 +151,7 @@ class Expansion {
     }
     // First, so that the workflow's own patterns can free them.
     rules.patterns.insert(rules.patterns.begin(), {"accept*.sh", "smoke*.sh", "e2e*.sh"});
+    if (goal_.design.accounts) rules.patterns.insert(rules.patterns.begin(), "!/tests/access/added/");
     if (step.review) {
       // The plan asks for another agent's approval, without which the work must not land.
       if (!rules.review) rules.review.emplace();
