@@ -44,8 +44,8 @@ bool prepares(const TracedCall& earlier, const TracedCall& check) {
 
 // What the check lacks of the commands before it.
 std::string obstacle_before(const TracedCalls& calls, TracedCalls::const_iterator check) {
-  static const RE2 kProvided(
-      R"((?:^| |bin/)(?:Xvfb|redis-server|mysqld\w*|mariadbd|postgres|mailpit|localstripe(?:==\S+)?)(?: |$))");
+  static const RE2 kProvided(R"((?:^| |bin/)(?:Xvfb|redis-server|mysqld\w*|mariadbd|postgres|mailpit)"
+                             R"(|localstripe(?:==\S+)?)(?: |$))");
   for (auto earlier = calls.begin(); earlier != check; ++earlier) {
     if (earlier->rewrites && is_check(earlier->role) && prepares(*earlier, *check))
       return "needs a build that changes the sources";
