@@ -19,7 +19,7 @@ http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Files).s
 WORDS = "Files that say yes"
 B_FAILS = {"journey": "B after A", "quote": WORDS, "expected": "The file B says yes too."}
 PLAN = [requirement("A", test="tests/test_a.py", how="Hidden hint."), task("a", "A")]
-SHOWS_PROMPT = 'cat "$PROMPT"\n'
+SHOWS_PROMPT = 'sed "s/^$/~/" "$PROMPT"\n'  # a log has no empty lines
 
 
 def says_yes(name):
@@ -52,7 +52,7 @@ class ExplorationCase(GoalCase):
         return [one["id"] for one in self.goal()["tasks"] if one["role"] == role]
 
     def log(self, name):
-        return self.ez("logs", self.run_id, name)
+        return self.ez("logs", self.run_id, name).replace("\n~\n", "\n\n")
 
     def go_on(self, route, **body):
         self.run_id = self.server.call("POST", f"/v1/runs/{self.run_id}/{route}", body)["run"]
@@ -74,7 +74,7 @@ class ExplorationTest(ExplorationCase):
         self.assertEqual([(one["requirement"], one["state"]) for one in found["failures"]], [("found-1", "fixed")])
         self.assertEqual((self.states(), self.steps("plan"), len(found["rounds"])), ({"A": "holds", "found-1": "holds"}, ["plan-1"], 1))
         self.assertIn("test_found_1", self.merged("tests/test_journeys1.py"))
-        self.assertIn("1 held, 1 showed a fault, 4 proved nothing", self.ez("goal", "show", self.run_id))
+        self.assertIn("1 held, 1 showed a fault, 4 proved nothing", self.ez("follow", self.run_id))
         told = self.log("explore-1")
         self.assertNotRegex(told, "Hidden|test_a|server.py")
         for name in ("explorer", "explorer-no-browser", "fix-findings"):

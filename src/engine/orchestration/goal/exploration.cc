@@ -142,18 +142,17 @@ void end_exploration(Goal& goal, Index index, const Ending& ending, const Moment
     round->result = "no_product";
     return;
   }
-  Change change{moment.now_ms, task, "the product was explored", "", {}};
+  Change change{moment.now_ms, task, "", "", {}};
   if (const Value::List& journeys = list_at(ending.output, "journeys"); journeys.empty()) {
     round->result = "not_run";
     round->note = ending.outcome == Outcome::kDone ? "no product was started" : excerpt(ending.message);
-    change.why = "the product was not explored";
   } else {
     round->result = "explored";
     round->journeys = tried_journeys(journeys);
     change.lines = take_failed_journeys(goal, task, list_at(ending.output, "failures"), moment);
     take_gaps(goal, task, list_at(ending.output, "gaps"), change);
   }
-  change.summary = "It " + exploration_summary(goal, *round) + ".";
+  change.why = "the exploration " + exploration_summary(goal, *round);
   add_change(goal, std::move(change));
 }
 
