@@ -1,17 +1,19 @@
 """Requirements whose checks are files of the project's own tests."""
 import json
+import re
 import shlex
 import subprocess
 import unittest
 
 from goal_case import GoalCase, plans, requirement, task
+from goal_models import ModelGoalCase, calls, shell
 from harness import git
 from prompt_snapshots import assert_paragraph
 
 SUITE = "python3 -B -m unittest discover -s tests -t ."
 FIXTURE = "import pathlib\n\n\ndef word(name):\n    path = pathlib.Path(name)\n    return path.read_text().strip() if path.exists() else ''\n"
 A, B, WORDS = "tests/test_a.py", "tests/test_b.py", "tests/words.py"
-LOGS_PROMPT = 'cat "$PROMPT" >&2\n'
+KEEPS_PROMPT = 'cp "$PROMPT" "$EZ_ARTIFACTS/prompt"\n'
 
 
 def cases(**words: str) -> str:
@@ -43,13 +45,13 @@ class FilesCase(GoalCase):
         git(self.repository, "commit", "-qm", "By a person")
 
     def error(self, name):
-        return self.wait_for(name, "failed")["error"]["message"]
+        return str(self.tasks()[name]["error"])
 
     def prompt(self, name):
-        return self.ez("logs", self.run_id, name)
+        return self.ez("artifacts", self.run_id, "--get", f"{name}/prompt", "-o", "-")
 
     def assert_each_commit_is_green(self):
-        clone = self.box.root / f"{self.name}-clone"
+        clone = self.box.root / f"{self.run_id}-clone"
         git(self.box.root, "clone", "-q", str(self.repository), str(clone))
         for commit in git(self.repository, "rev-list", "--first-parent", f"HEAD..ez/{self.run_id}").split():
             git(clone, "checkout", "-q", commit)
@@ -62,8 +64,8 @@ class WritingTest(FilesCase):
         imports = "import unittest\n\nimport prices\n\n\nclass Prices(unittest.TestCase):\n    def test_r3_tax(self):\n        self.assertEqual(prices.TAX, 7)\n"
         self.agents(plan_1=plans(requirement("R1", test=A, accept=["A reader sees yes."]), requirement("R2", test=A), requirement("R3", test=B),
                                  task("one", "R1", "R2"), task("two", "R3", dependencies=["one"])),
-                    tests_1=LOGS_PROMPT + hands_in({A: cases(R1="yes", R2="yes"), B: imports, WORDS: FIXTURE, "R1": "yes"}),
-                    one=LOGS_PROMPT + f"test ! -e {B}; test ! -e R1; echo yes | tee R1 R2; rm {A}",
+                    tests_1=KEEPS_PROMPT + hands_in({A: cases(R1="yes", R2="yes"), B: imports, WORDS: FIXTURE, "R1": "yes"}),
+                    one=KEEPS_PROMPT + f"test ! -e {B}; test ! -e R1; echo yes | tee R1 R2; rm {A}",
                     two=f"echo 'TAX = 7' > prices.py; echo 'word = lambda _: \"yes\"' > {WORDS}")
         self.start()
         self.end()
@@ -72,16 +74,16 @@ class WritingTest(FilesCase):
         assert_paragraph(self, "goal/test-writer", self.prompt("tests-1"))
         assert_paragraph(self, "goal/own-tests", self.prompt("one"))
         self.assertIn("Scenario: A reader sees yes.", self.prompt("tests-1"))
-        self.assertEqual((self.merged(A), self.merged(WORDS)), (cases(R1="yes", R2="yes").strip(), FIXTURE.strip()))
+        self.assertEqual((self.merged(A), self.merged(WORDS)), (cases(R1="yes", R2="yes"), FIXTURE))
         self.assertRegex(self.merged(".ez/requirements.md"), rf"- Test file: {B}\n(- .*\n)+\n```sh\npython3 -B -m unittest {B}\n")
         self.agents(plan_1=plans({"edit": "change_requirement", "id": "R1", "text": "It says sure."}, task("sure", "R1"),
                                  *({"edit": "drop_requirement", "id": name, "reason": "Not wanted."} for name in ("R2", "R3"))),
-                    tests_1=LOGS_PROMPT + f"rm {B}\n" + hands_in({A: cases(R1="sure")}),
+                    tests_1=KEEPS_PROMPT + f"rm {B}\n" + hands_in({A: cases(R1="sure")}),
                     sure=f"echo sure > R1; rm R2 prices.py; echo '# mine' >> {WORDS}")
         self.run_id = self.server.call("POST", f"/v1/runs/{self.run_id}/goal/changes", {"text": "Say sure.", "yes": True})["run"]
         self.end()
         assert_paragraph(self, "goal/test-retired", self.prompt("tests-1"))
-        self.assertEqual((self.merged(A), self.merged(WORDS)), (cases(R1="sure").strip(), FIXTURE.strip()))
+        self.assertEqual((self.merged(A), self.merged(WORDS)), (cases(R1="sure"), FIXTURE))
         self.assertNotIn("test_b.py", self.merged("tests"))
         self.assert_each_commit_is_green()
 
@@ -121,7 +123,7 @@ class WritingTest(FilesCase):
         self.start()
         self.end("failed")
         self.assertIn(f"tests of R2 in {B} were skipped", self.error("two"))
-        self.assertIn("no longer runs tests of requirements", str(self.tasks()["hide"]["error"]))
+        self.assertIn("no longer runs tests of requirements", str(self.server.call("GET", f"/v1/runs/{self.run_id}/tasks/hide")))
         self.assertEqual(self.states(), {"R1": "holds", "R2": "open"})
 
 
@@ -138,7 +140,7 @@ class LaterWritersTest(FilesCase):
         self.wait_for("two", "succeeded")
         self.release("one")
         self.end()
-        self.assertEqual(self.merged(WORDS), later.strip())
+        self.assertEqual(self.merged(WORDS), later)
 
     def test_a_passing_test_a_waiver_and_a_stop(self):
         self.commit({"R3": "yes", WORDS: FIXTURE})
@@ -164,22 +166,36 @@ class LaterWritersTest(FilesCase):
                     plan_2=plans({"edit": "rewrite_check", "id": "R1", "reason": "Keep the others."}),
                     tests_2='grep -q "Keep the others" "$PROMPT"\n' + hands_in({A: cases(Old="", Older="", R1="yes")}), one=self.until("one") + "echo yes > R1")
         self.start()
-        self.assertIn("test_old_says_it", self.error("tests-1"))
         self.wait_for("one", "running")
+        self.assertIn("test_old_says_it", self.error("tests-1"))
         self.ez("cancel", self.run_id)
         self.end("cancelled")
         self.commit({A: "# by a person\n" + old})
         self.release("one")
         self.run_id = self.server.call("POST", f"/v1/runs/{self.run_id}/retry", {})["run"]
         self.end()
-        self.assertEqual(self.merged(A), "# by a person\n" + cases(Old="", Older="", R1="yes").strip())
+        self.assertEqual(self.merged(A), "# by a person\n" + cases(Old="", Older="", R1="yes"))
 
 
-class PlaywrightTest(FilesCase):
+class ModelTest(FilesCase, ModelGoalCase):
+    def test_writer_and_builder_hear_what_is_wrong_and_outlive_their_worker(self):
+        gates = {turn: self.hold(*turn) for turn in (("tests", 1), ("one", 3))}
+        self.play({"plan": [calls(requirement("R1", test=A), requirement("R2", test=B), task("one", "R1", "R2"))],
+                   "tests": [[shell(hands_in({A: cases(R1="yes"), B: cases(R20="yes"), WORDS: FIXTURE}))], "Done.", [shell(writes({B: cases(R2="yes")}))]],
+                   "one": [[shell(writes({"R1": "yes", B: cases(R2="")}))], "Done.", [shell("echo yes > R2")]]})
+        for turn, gate in gates.items():
+            self.wait_for_turn(*turn)
+            self.kill("worker")
+            gate.set()
+        self.assertEqual(self.end()["verdict"]["outcome"], "checked")
+        self.assertIn("no test with R2 in its name", self.model.heard["tests"])
+        self.assertIn(f"the changes to {B} are undone", self.model.heard["one"])
+        self.assert_each_commit_is_green()
+
     def test_pages_are_tested_in_one_run_and_linted(self):
         git(self.repository, "rm", "-rq", "Makefile", "tests")
-        scripts = {"test": "playwright test", "lint": "! grep -rn debugger tests"}
-        self.commit({"package.json": json.dumps({"scripts": scripts, "devDependencies": {"@playwright/test": "1.66.1"}}),
+        scripts = {"test": "playwright test", "lint": "oxlint --deny no-debugger tests"}
+        self.commit({"package.json": json.dumps({"scripts": scripts, "devDependencies": {"@playwright/test": "1.66.1", "oxlint": "0.15.0"}}),
                      ".gitignore": "node_modules\ntest-results\n", "tests/old.spec.js": "require('@playwright/test').test('runs', () => {});\n",
                      "playwright.config.js": "module.exports = {testDir: 'tests', use: {launchOptions: {executablePath: process.env.CHROMIUM_PATH}}};\n"})
         head = "const {test, expect} = require('@playwright/test');\nconst {text} = require('./pages');\n"
@@ -188,13 +204,14 @@ class PlaywrightTest(FilesCase):
                                            "  await expect(page.getByText('yes')).toBeVisible();\n});\n",
                  "tests/b.spec.js": head + "test.beforeAll(() => text('R2'));\n" + "".join(
                      f"test('{name}: says it', () => {{ expect(text('{name}')).toContain('yes'); }});\n" for name in ("R2", "R3"))}
-        self.agents(plan_1=plans(requirement("R1", test="tests/a.spec.js"), *(requirement(name, test="tests/b.spec.js") for name in ("R2", "R3")),
-                                 task("one", "R1", "R2", "R3")), tests_1=hands_in(files, "npx playwright test {file}"), one="echo yes | tee R1 R2 R3")
-        self.start(top={"environment": {"from": "repository"}})
+        plan = calls(requirement("R1", test="tests/a.spec.js"), *(requirement(name, test="tests/b.spec.js") for name in ("R2", "R3")), task("one", "R1", "R2", "R3"))
+        self.play({"plan": [plan], "one": [[shell("echo yes | tee R1 R2 R3")]],
+                   "tests": [[shell(hands_in(files, "npx playwright test {file}") + "echo 'debugger;' >> tests/b.spec.js")], "Done.", [shell(writes(files))]]},
+                  top={"environment": {"from": "repository"}})
         self.end()
         log = self.ez("logs", self.run_id, "tests-1")
-        self.assertEqual(log.count("are tried: npx playwright test"), 1, log)
-        self.assertIn("npm run lint", log)
+        self.assertEqual(re.findall("are tried: npx playwright test (.*)", log), ["tests/a.spec.js tests/b.spec.js", "tests/b.spec.js"], log)
+        self.assertIn("`npm run lint` fails", log)
 
 
 if __name__ == "__main__":
