@@ -29,7 +29,8 @@ constexpr std::string_view kTestCommandsSchema = R"({
   "type": "object", "additionalProperties": false, "properties": {
     "command": {"type": "string", "maxLength": 1000},
     "commands": {"type": "object", "additionalProperties": {"type": "string", "maxLength": 1000}},
-    "cannot_be_checked": {"type": "object", "additionalProperties": {"type": "string", "maxLength": 1000}}}})";
+    "cannot_be_checked": {"type": "object", "additionalProperties": {"type": "string", "maxLength": 1000}}
+  }})";
 
 Result<Value> read_test_commands(const Workplace& place) {
   static const JsonSchema kSchema = *JsonSchema::compile(*parse_json(kTestCommandsSchema));
