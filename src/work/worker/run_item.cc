@@ -5,7 +5,7 @@
 #include "orchestration/preview.h"
 #include "orchestration/review_job.h"
 #include "worker/calls/server_calls.h"
-#include "worker/goal/explore_step.h"
+#include "worker/explore/explore_step.h"
 #include "worker/goal/goal_runner.h"
 #include "worker/goal/start_checks.h"
 #include "worker/goal/sync_step.h"

@@ -7,8 +7,8 @@
 #include "checks/request.h"
 #include "orchestration/goal/exploration.h"
 #include "prompts/prompts.h"
-#include "worker/goal/explore_step.h"
-#include "worker/goal/journeys.h"
+#include "worker/explore/explore_step.h"
+#include "worker/explore/journeys.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {

@@ -1,4 +1,4 @@
-#include "worker/goal/journeys.h"
+#include "worker/explore/journeys.h"
 
 #include "base/ascii.h"
 #include "base/json.h"

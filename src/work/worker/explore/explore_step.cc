@@ -1,11 +1,11 @@
-#include "worker/goal/explore_step.h"
+#include "worker/explore/explore_step.h"
 
 #include "base/shortened.h"
 #include "base/value_members.h"
 #include "checks/replay.h"
 #include "prompts/prompts.h"
 #include "worker/attempt/session.h"
-#include "worker/goal/journeys.h"
+#include "worker/explore/journeys.h"
 #include "workplace/product/product_use.h"
 
 namespace ez::agents {
