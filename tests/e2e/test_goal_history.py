@@ -1,10 +1,12 @@
 """What a goal costs and leaves: the runs of its checks, the commits on its branch, and the text of its approval."""
+import json
 import os
 import unittest
 from collections import Counter
 from unittest import mock
 
 from goal_case import CountingCase, checked, plans, requirement, task
+from goal_models import ModelGoalCase, shell
 from harness import git
 from repository_case import commit
 from test_goal_test_files import FIXTURE, WORDS, FilesCase, cases, hands_in
@@ -87,17 +89,33 @@ class SlowTests(FilesCase, CountingCase):
             super().setUpClass()
 
     def test_the_runs_of_six_tasks_and_36_requirements(self):
+        self.scripts = self.shown
         ids = {name: [f"{name.upper()}{number}" for number in range(6)] for name in "abcdef"}
         counts = f"\n\ndef setUpModule():\n    print('suite' if 'discover' in sys.argv else __name__[-1], file=open('{self.pipe_path}', 'w'), flush=True)\n"
         files = {f"tests/test_{name}.py": "import sys\n" + cases(**dict.fromkeys(own, "yes")) + counts for name, own in ids.items()}
         self.agents(plan_1=plans(DESIGN, *(requirement(one, test=f"tests/test_{name}.py") for name, own in ids.items() for one in own),
                                  *(task(name, *own, dependencies=["a"] if name > "c" else []) for name, own in ids.items())),
                     tests_1=hands_in({**files, WORDS: FIXTURE}), **{name: "echo yes | tee " + " ".join(own) for name, own in ids.items()})
-        self.start()
+        # Without the variable that start() sets: tasks share no verdicts once a variable names a shown folder.
+        self.server.register(json.dumps({"name": self.name, "repository": str(self.repository), "goal": {"agents": ["author", "other"]},
+                                         "tasks": [{"id": "goal", "agent": {"type": "author"}, "prompt": "Files that say yes."}]}))
+        self.run_id = self.server.start_run(self.name)
         self.assertEqual(self.end()["verdict"]["outcome"], "checked")
         runs = Counter(self.runs())
-        # For its writer, before its task if the branch has moved, on the work, at its merge, and on the final tree.
-        self.assertEqual([name for name in ids if not 3 <= runs[name] <= (5 if name > "c" else 4)], [], runs)
+        # For its writer, on the work, and on the final tree; at most also before its task or in a first sample, and at its merge.
+        self.assertEqual([name for name in ids if not 3 <= runs[name] <= 5], [], runs)
+        self.assertLessEqual(runs["suite"], sum(range(7)) + 6)  # the files of each merged tree, and of the final one
+
+
+class Models(ModelGoalCase):
+    def test_the_suite_waits_for_the_tasks_own_check_and_the_reviewer_gets_shared_text_first(self):
+        commit(self.repository, {"Makefile": "test:\n\t@test -e Makefile && echo suite-has-run\n"})
+        self.play({"a": [[shell("/ez/check; echo yes > A; /ez/check")]], "review": [[("finish", {"summary": "Fine.", "output": {"summary": "Fine."}})]]},
+                  task={"review": {"probes": True}}, complete=True, plan=[DESIGN, checked("A"), task("a", "A")])
+        self.end()
+        self.assertRegex(self.model.heard["a"], "Not run yet: the project's tests.*suite-has-run")
+        self.assertRegex(self.model.heard["review"], "Files that say yes.*cache_control.*## Your task.*Do a.*bash -ec 'grep -qx yes A'")
+        self.assertEqual(self.model.heard["review"].count("Files that say yes"), 1)
 
 
 if __name__ == "__main__":
