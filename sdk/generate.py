@@ -219,7 +219,7 @@ def python(document: Schema, schemas: dict[str, Schema], calls: list[Operation],
 def plan_edits(root: Path) -> dict[str, Schema]:
     """A type for each edit of a goal's plan, and PlanEdit for any of them."""
     edits = json.loads((root / "docs/formats/plan-edits.json").read_text(encoding="utf-8"))
-    kinds = {pascal(name) + "Edit": {**edit, "properties": {"edit": {"enum": [name]}, **edit["properties"]}, "required": ["edit", *edit["required"]]}
+    kinds = {pascal(name) + "Edit": {**edit, "properties": {"edit": {"enum": [name]}, **edit["properties"]}, "required": ["edit", *edit.get("required", [])]}
              for name, edit in edits.items()}
     return {**kinds, "PlanEdit": {"oneOf": [{"$ref": name} for name in kinds]}}
 

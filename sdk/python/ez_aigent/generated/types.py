@@ -277,7 +277,9 @@ AddRequirementEdit = TypedDict("AddRequirementEdit", {
     "milestone": NotRequired["str"],
     "check": NotRequired["str"],
     "accept": NotRequired["list[str]"],
+    "test": NotRequired["str"],
     "already_holds": NotRequired["bool"],
+    "written_by": NotRequired["str"],
     "has_held": NotRequired["bool"],
     "gradual": NotRequired["bool"],
     "source": NotRequired["AddRequirementEdit_Source"],
@@ -303,6 +305,7 @@ AddTaskEdit = TypedDict("AddTaskEdit", {
     "requirements": NotRequired["list[str]"],
     "verify": NotRequired["str"],
     "dependencies": NotRequired["list[str]"],
+    "skeleton": NotRequired["bool"],
     "replaces": NotRequired["str"],
     "milestone": NotRequired["str"],
     "agent": NotRequired["str"],
@@ -356,6 +359,12 @@ AgentQuestion = TypedDict("AgentQuestion", {
     "task": NotRequired["str"],
     "text": "str",
     "workflow": NotRequired["str"],
+})
+AnswerGapEdit = TypedDict("AnswerGapEdit", {
+    "edit": "Literal['answer_gap']",
+    "id": "str",
+    "requirement": NotRequired["str"],
+    "reason": "str",
 })
 AnswerQuestionAnswer = TypedDict("AnswerQuestionAnswer", {
     "number": "int",
@@ -548,6 +557,7 @@ ChangeRequirementEdit = TypedDict("ChangeRequirementEdit", {
     "how": NotRequired["str"],
     "check": NotRequired["str"],
     "accept": NotRequired["list[str]"],
+    "test": NotRequired["str"],
     "already_holds": NotRequired["bool"],
 })
 Changes_Files_Item = TypedDict("Changes_Files_Item", {
@@ -1207,6 +1217,40 @@ Goal_Base_1 = TypedDict("Goal_Base_1", {
     "name": NotRequired["str"],
     "problem": NotRequired["str | None"],
 })
+Goal_Exploration_Failures_Item = TypedDict("Goal_Exploration_Failures_Item", {
+    "journey": NotRequired["str"],
+    "observed": NotRequired["str"],
+    "quote": NotRequired["str"],
+    "requirement": NotRequired["str"],
+    "script": NotRequired["str"],
+    "state": NotRequired["Literal['open', 'fixed', 'still_fails', 'not_replayed', 'overruled']"],
+    "task": NotRequired["str"],
+})
+Goal_Exploration_Gaps_Item = TypedDict("Goal_Exploration_Gaps_Item", {
+    "answer": NotRequired["str | None"],
+    "id": NotRequired["str"],
+    "missing": NotRequired["str"],
+    "quote": NotRequired["str"],
+    "requirement": NotRequired["str | None"],
+    "task": NotRequired["str | None"],
+})
+Goal_Exploration_Rounds_Item_Journeys_Item = TypedDict("Goal_Exploration_Rounds_Item_Journeys_Item", {
+    "name": NotRequired["str"],
+    "result": NotRequired["Literal['holds', 'looked', 'broken', 'fails', 'reproduced', 'not_reproduced']"],
+})
+Goal_Exploration_Rounds_Item = TypedDict("Goal_Exploration_Rounds_Item", {
+    "journeys": NotRequired["list[Goal_Exploration_Rounds_Item_Journeys_Item]"],
+    "milestones": NotRequired["list[str]"],
+    "note": NotRequired["str | None"],
+    "result": NotRequired["Literal['explored', 'no_product', 'not_run', None]"],
+    "task": NotRequired["str"],
+})
+Goal_Exploration = TypedDict("Goal_Exploration", {
+    "failures": NotRequired["list[Goal_Exploration_Failures_Item]"],
+    "gaps": NotRequired["list[Goal_Exploration_Gaps_Item]"],
+    "notes": NotRequired["list[str]"],
+    "rounds": NotRequired["list[Goal_Exploration_Rounds_Item]"],
+})
 Goal_History_Item = TypedDict("Goal_History_Item", {
     "at": "str",
     "by": "str | None",
@@ -1227,8 +1271,10 @@ Goal = TypedDict("Goal", {
     "base": NotRequired["Goal_Base_1 | None"],
     "changes": "list[GoalChange]",
     "description": "str",
+    "design": NotRequired["GoalDesign | None"],
     "earlier_cost_microusd": NotRequired["int"],
     "estimate": "GoalEstimate",
+    "exploration": NotRequired["Goal_Exploration"],
     "history": "list[Goal_History_Item]",
     "milestones": "list[Goal_Milestones_Item]",
     "planner": "str",
@@ -1240,14 +1286,24 @@ Goal = TypedDict("Goal", {
 })
 GoalChange = TypedDict("GoalChange", {
     "by": "str | None",
+    "design": NotRequired["GoalDesign"],
     "edits": "list[dict[str, Any]] | None",
     "estimate": NotRequired["GoalEstimate"],
     "lines": "list[str]",
     "note": "str | None",
     "number": "int",
+    "requirements": NotRequired["list[PlannedRequirement]"],
     "state": "Literal['pending', 'proposed', 'accepted', 'rejected', 'failed']",
     "summary": "str | None",
     "task": "str | None",
+    "text": "str | None",
+})
+GoalDesign = TypedDict("GoalDesign", {
+    "access": "dict[str, Any] | None",
+    "accounts": "bool",
+    "environment": "str | None",
+    "skeleton": "str | None",
+    "stack": "str",
     "text": "str | None",
 })
 GoalEstimate = TypedDict("GoalEstimate", {
@@ -1302,7 +1358,7 @@ GoalTask = TypedDict("GoalTask", {
     "replaced_by": "list[str]",
     "requirements": "list[str]",
     "review": "bool",
-    "role": "Literal['plan', 'approve', 'check', 'work', 'verify', 'record', 'sync']",
+    "role": "Literal['plan', 'approve', 'check', 'work', 'verify', 'record', 'sync', 'tests', 'dispute', 'explore']",
     "run": "str | None",
     "size": "str | None",
     "state": "str",
@@ -1814,7 +1870,30 @@ PlaceBidBody = TypedDict("PlaceBidBody", {
     "task": "str",
     "time_ms": NotRequired["int"],
 })
-PlanEdit: TypeAlias = "AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | ChangeRequirementEdit | DropRequirementEdit | WaiveRequirementEdit"
+PlanEdit: TypeAlias = "SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit"
+PlanLaunchEdit_Take_Item = TypedDict("PlanLaunchEdit_Take_Item", {
+    "item": "Literal['reset', 'payments', 'settings', 'health', 'migrations', 'container', 'readme', 'phone']",
+    "test": NotRequired["str"],
+    "milestone": NotRequired["str"],
+    "how": NotRequired["str"],
+})
+PlanLaunchEdit = TypedDict("PlanLaunchEdit", {
+    "edit": "Literal['plan_launch']",
+    "take": NotRequired["list[PlanLaunchEdit_Take_Item]"],
+    "leave_out": NotRequired["list[Literal['reset', 'payments', 'settings', 'health', 'migrations', 'container', 'readme', 'phone', 'all']]"],
+    "reason": NotRequired["str"],
+})
+PlannedRequirement = TypedDict("PlannedRequirement", {
+    "check": "str | None",
+    "how": "str | None",
+    "id": "str",
+    "new": "bool",
+    "proposed_by": "str | None",
+    "scenarios": "list[str]",
+    "test": "str | None",
+    "text": "str",
+    "was": NotRequired["str"],
+})
 Pool_Changes_Item = TypedDict("Pool_Changes_Item", {
     "at": "str",
     "from": "int",
@@ -2181,20 +2260,37 @@ RepositoryState = TypedDict("RepositoryState", {
     "shallow": NotRequired["list[str]"],
     "tip": NotRequired["str"],
 })
+Requirement_Disputes_Item = TypedDict("Requirement_Disputes_Item", {
+    "arbiter": "str",
+    "by": "str",
+    "comment": "str | None",
+    "decided_by": "str | None",
+    "diff": "str | None",
+    "question": NotRequired["str"],
+    "quote": "str | None",
+    "reason": "str",
+    "requirement": "str",
+    "ruling": "str | None",
+    "state": "Literal['open', 'proposed', 'upheld', 'corrected', 'rejected', 'undecided', 'superseded']",
+    "task": "str",
+})
 Requirement = TypedDict("Requirement", {
     "being_built": NotRequired["bool"],
     "check": "str | None",
     "check_rewrites": "int",
+    "disputes": NotRequired["list[Requirement_Disputes_Item]"],
     "how": "str | None",
     "id": "str",
     "milestone": "str | None",
     "note": "str | None",
     "optional": "bool",
+    "proposed_by": NotRequired["str | None"],
     "seen_to_fail": "dict[str, Any] | None",
     "set_aside": "bool",
     "source": "dict[str, Any] | None",
     "state": "Literal['open', 'holds', 'broken', 'cannot_be_checked', 'waived', 'dropped']",
     "tasks": "list[str]",
+    "test": NotRequired["str | None"],
     "text": "str",
     "verdict": "dict[str, Any] | None",
 })
@@ -2387,6 +2483,7 @@ RewriteCheckEdit = TypedDict("RewriteCheckEdit", {
     "edit": "Literal['rewrite_check']",
     "id": "str",
     "reason": "str",
+    "test": NotRequired["str"],
     "already_holds": NotRequired["bool"],
 })
 RotateApiKeyBody = TypedDict("RotateApiKeyBody", {
@@ -2706,6 +2803,19 @@ SetAsideEdit = TypedDict("SetAsideEdit", {
     "reason": "str",
     "cannot_be_checked": NotRequired["bool"],
 })
+SetDesignEdit_Access = TypedDict("SetDesignEdit_Access", {
+    "tenant_roles": NotRequired["list[str]"],
+    "site_roles": NotRequired["list[str]"],
+    "routes": "dict[str, list[str]]",
+})
+SetDesignEdit = TypedDict("SetDesignEdit", {
+    "edit": "Literal['set_design']",
+    "stack": NotRequired["str"],
+    "text": NotRequired["str"],
+    "accounts": NotRequired["bool"],
+    "access": NotRequired["SetDesignEdit_Access"],
+    "environment": NotRequired["str"],
+})
 SetLogLevelAnswer = TypedDict("SetLogLevelAnswer", {
     "level": NotRequired["Literal['debug', 'info', 'warning', 'error', 'off']"],
 })
@@ -3018,6 +3128,10 @@ StopPreviewsBody = TypedDict("StopPreviewsBody", {
 Stored = TypedDict("Stored", {
     "sha256": "str",
     "size": "int",
+})
+StrikeRequirementEdit = TypedDict("StrikeRequirementEdit", {
+    "edit": "Literal['strike_requirement']",
+    "id": "str",
 })
 SyncMirrorAnswer = TypedDict("SyncMirrorAnswer", {
     "probe_found": "bool",

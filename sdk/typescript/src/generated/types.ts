@@ -303,8 +303,12 @@ export type AddRequirementEdit = {
   check?: string;
   /** In place of a check, for what a person does on a page: scenarios in plain words, which another agent tries in a browser. */
   accept?: Array<string>;
+  /** In place of a check: the file of the project's test framework into which another agent writes its tests, `accept` included. Two tasks cannot share a file. */
+  test?: string;
   /** It is true now and has to stay so. It needs no task. */
   already_holds?: boolean;
+  /** For people only: the agent that wrote `check`, which an arbiter may then correct. */
+  written_by?: string;
   /** For people only: it has held with this check, which no planner may replace. */
   has_held?: boolean;
   /** For people only: the tasks before its own may make it true, so its check may pass when that task starts. */
@@ -346,6 +350,8 @@ export type AddTaskEdit = {
   verify?: string;
   /** Tasks whose work it needs merged. */
   dependencies?: Array<string>;
+  /** It sets up a new product, and all other tasks wait for it. It takes no requirements or dependencies, and needs no verify. */
+  skeleton?: boolean;
   /** A task that failed or is open. It is dropped, and its dependents wait for all tasks that replace it. */
   replaces?: string;
   milestone?: string;
@@ -418,6 +424,14 @@ export type AgentQuestion = {
   task?: string;
   text: string;
   workflow?: string;
+};
+
+export type AnswerGapEdit = {
+  edit: "answer_gap";
+  id: string;
+  /** That covers it. Left out: it gets none. */
+  requirement?: string;
+  reason: string;
 };
 
 export type AnswerQuestionAnswer = {
@@ -672,6 +686,8 @@ export type ChangeRequirementEdit = {
   how?: string;
   check?: string;
   accept?: Array<string>;
+  /** Left out, it keeps its test file unless it gets a `check`. */
+  test?: string;
   already_holds?: boolean;
 };
 
@@ -1499,9 +1515,42 @@ export type Goal = {
   /** What people asked for. */
   changes: Array<GoalChange>;
   description: string;
+  design?: GoalDesign | null;
   /** What the stopped runs have cost that this one goes on with. */
   earlier_cost_microusd?: number;
   estimate: GoalEstimate;
+  /** What agents without the source have tried and found. */
+  exploration?: {
+    failures?: Array<{
+      journey?: string;
+      observed?: string;
+      quote?: string;
+      requirement?: string;
+      script?: string;
+      state?: "open" | "fixed" | "still_fails" | "not_replayed" | "overruled";
+      task?: string;
+    }>;
+    gaps?: Array<{
+      answer?: string | null;
+      id?: string;
+      missing?: string;
+      quote?: string;
+      requirement?: string | null;
+      task?: string | null;
+    }>;
+    /** Sentences for people. */
+    notes?: Array<string>;
+    rounds?: Array<{
+      journeys?: Array<{
+        name?: string;
+        result?: "holds" | "looked" | "broken" | "fails" | "reproduced" | "not_reproduced";
+      }>;
+      milestones?: Array<string>;
+      note?: string | null;
+      result?: "explored" | "no_product" | "not_run" | null;
+      task?: string;
+    }>;
+  };
   /** How the plan changed, oldest first. */
   history: Array<{
     at: string;
@@ -1531,6 +1580,7 @@ export type Goal = {
 
 export type GoalChange = {
   by: string | null;
+  design?: GoalDesign;
   /** While it is proposed. */
   edits: Array<Record<string, unknown>> | null;
   estimate?: GoalEstimate;
@@ -1538,11 +1588,27 @@ export type GoalChange = {
   lines: Array<string>;
   note: string | null;
   number: number;
+  /** While it is proposed: those that it adds or changes. */
+  requirements?: Array<PlannedRequirement>;
   state: "pending" | "proposed" | "accepted" | "rejected" | "failed";
   summary: string | null;
   /** That plans it, or waits for its approval. */
   task: string | null;
   /** Null for the goal's description. */
+  text: string | null;
+};
+
+export type GoalDesign = {
+  /** Who may call which routes. */
+  access: Record<string, unknown> | null;
+  /** People sign in. */
+  accounts: boolean;
+  /** The skeleton's .ez/environment.yaml. */
+  environment: string | null;
+  /** The task for which all other work waits. */
+  skeleton: string | null;
+  stack: string;
+  /** What the planner last wrote for DESIGN.md. */
   text: string | null;
 };
 
@@ -1614,7 +1680,7 @@ export type GoalTask = {
   replaced_by: Array<string>;
   requirements: Array<string>;
   review: boolean;
-  role: "plan" | "approve" | "check" | "work" | "verify" | "record" | "sync";
+  role: "plan" | "approve" | "check" | "work" | "verify" | "record" | "sync" | "tests" | "dispute" | "explore";
   run: string | null;
   size: string | null;
   /** That of the run's task. */
@@ -2303,7 +2369,36 @@ export type PlaceBidBody = {
   time_ms?: number;
 };
 
-export type PlanEdit = AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | ChangeRequirementEdit | DropRequirementEdit | WaiveRequirementEdit;
+export type PlanEdit = SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit;
+
+export type PlanLaunchEdit = {
+  edit: "plan_launch";
+  take?: Array<{
+    item: "reset" | "payments" | "settings" | "health" | "migrations" | "container" | "readme" | "phone";
+    /** As in add_requirement. */
+    test?: string;
+    milestone?: string;
+    /** Is added to ez's own. */
+    how?: string;
+  }>;
+  leave_out?: Array<"reset" | "payments" | "settings" | "health" | "migrations" | "container" | "readme" | "phone" | "all">;
+  /** Why those are left out, in a few words. */
+  reason?: string;
+};
+
+export type PlannedRequirement = {
+  check: string | null;
+  how: string | null;
+  id: string;
+  new: boolean;
+  /** `ez`: if it is new, the edit strike_requirement takes it out. */
+  proposed_by: string | null;
+  scenarios: Array<string>;
+  test: string | null;
+  text: string;
+  /** Its present text, if that changes. */
+  was?: string;
+};
 
 export type Pool = {
   changes: Array<{
@@ -2798,6 +2893,25 @@ export type Requirement = {
   /** The script, once it was seen to fail. */
   check: string | null;
   check_rewrites: number;
+  /** Of its check, and those that corrected its test file. */
+  disputes?: Array<{
+    arbiter: string;
+    by: string;
+    comment: string | null;
+    /** The person, if one decided. */
+    decided_by: string | null;
+    diff: string | null;
+    /** While it waits for a person. */
+    question?: string;
+    /** The person's words, verified by ez. */
+    quote: string | null;
+    reason: string;
+    requirement: string;
+    ruling: string | null;
+    state: "open" | "proposed" | "upheld" | "corrected" | "rejected" | "undecided" | "superseded";
+    /** That decides. While the state is `proposed`, a person approves or rejects it. */
+    task: string;
+  }>;
   /** How to tell that it holds. */
   how: string | null;
   id: string;
@@ -2806,6 +2920,8 @@ export type Requirement = {
   note: string | null;
   /** The project's tests, which count once they have passed. */
   optional: boolean;
+  /** `ez` for what a launch needs. */
+  proposed_by?: string | null;
   /** task, written_by, commit, held_before. */
   seen_to_fail: Record<string, unknown> | null;
   /** The planner has given up on it. */
@@ -2814,6 +2930,8 @@ export type Requirement = {
   source: Record<string, unknown> | null;
   state: "open" | "holds" | "broken" | "cannot_be_checked" | "waived" | "dropped";
   tasks: Array<string>;
+  /** The file of the project's tests that its check runs. */
+  test?: string | null;
   text: string;
   /** Of the last run of its check: commit, passed, task. */
   verdict: Record<string, unknown> | null;
@@ -3084,6 +3202,8 @@ export type RewriteCheckEdit = {
   id: string;
   /** What is wrong with the check. Its writer is told. */
   reason: string;
+  /** Another file for its tests. */
+  test?: string;
   /** The requirement was true before any work. Only when its check was refused. */
   already_holds?: boolean;
 };
@@ -3382,6 +3502,27 @@ export type SetAsideEdit = {
   reason: string;
   /** No script can tell whether it holds. */
   cannot_be_checked?: boolean;
+};
+
+export type SetDesignEdit = {
+  edit: "set_design";
+  /** One line: language, framework, database, test runner. */
+  stack?: string;
+  /** Markdown that is added to DESIGN.md: data model, interfaces, layout, conventions. */
+  text?: string;
+  /** People sign in over HTTP. It needs `access`. */
+  accounts?: boolean;
+  /** Who may call each route and page. It is added to DESIGN.md. ez adds the requirement `access`, which tries them all and needs no task. Later calls give the roles and new routes. */
+  access?: {
+    /** Roles within a team or organization, lowest first; the last is its founder's. */
+    tenant_roles?: Array<string>;
+    /** Roles above an ordinary user on the whole site, lowest first. */
+    site_roles?: Array<string>;
+    /** By rule, routes such as "GET /orgs/:org/tasks/:task", each parameter named after its kind of record. Rules: public (also sign-out, and pages that answer visitors with 200); signed (by a token, API key or webhook signature); user (anybody signed in, on their own data); own (only the user whose record it names); a role (or a higher one); or joined, as own|admin. */
+    routes: Record<string, Array<string>>;
+  };
+  /** Only for the skeleton: the YAML of .ez/environment.yaml. */
+  environment?: string;
 };
 
 export type SetLogLevelAnswer = {
@@ -3811,6 +3952,11 @@ export type Stored = {
   /** SHA-256 in 64 lower-case hexadecimal digits. */
   sha256: string;
   size: number;
+};
+
+export type StrikeRequirementEdit = {
+  edit: "strike_requirement";
+  id: string;
 };
 
 export type SyncMirrorAnswer = {
