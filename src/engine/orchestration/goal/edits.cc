@@ -25,7 +25,6 @@ struct EditKind {
 };
 
 constexpr EditKind kEditKinds[] = {
-    {"set_design", Authority::kPlanner, set_design},
     {"add_milestone", Authority::kPlanner, add_milestone},
     {"add_requirement", Authority::kPlanner, add_requirement},
     {"plan_launch", Authority::kPlanner, plan_launch},
@@ -38,6 +37,7 @@ constexpr EditKind kEditKinds[] = {
     {"change_requirement", Authority::kWish, change_requirement},
     {"drop_requirement", Authority::kWish, drop_requirement},
     {"waive_requirement", Authority::kPerson, waive_requirement},
+    {"set_design", Authority::kPlanner, set_design},
     {kStrikeEdit, Authority::kPerson, strike_requirement},
 };
 
