@@ -23,7 +23,7 @@ Call = tuple[str, dict[str, Any]]
 Turn = list[Call] | str  # calls of tools, or the last words
 TASKS = {r"again-\1": r"(?s)Try one scenario.*?Scenario (\w+)\..*Why the last try did not count", r"try-\1": r"(?s)Try one scenario.*?Scenario (\w+)\.",
          "explore": r"Explore a running product", "journey-tests": r"(?s)Write the tests of the requirements.*Journeys that fail",
-         "journey-fix": r"Fix the faults behind", "tests": r"Write the tests of the requirements",
+         "arbiter": r"You are the arbiter", "journey-fix": r"Fix the faults behind", "tests": r"Write the tests of the requirements",
          "review": r"Review a change that somebody", "change": r"What the person now asks for", "again": r"Why you are called", "plan": r"You plan work for a fleet",
          r"check-\1": r"Write the check of requirement (\w+)", r"\1": r"Do (\w+)\."}
 

@@ -148,14 +148,15 @@ class GoalTest(GoalCase):
     def test_no_planner_replaces_a_check_that_has_held_or_makes_an_open_requirement_hold_by_a_weaker_one(self):
         commit(self.repository, {"A": "no\n", "B": "no\n", "accept.sh": "grep -qx yes C\n"})
         weaken = {"edit": "rewrite_check", "reason": "Too strict.", "already_holds": True}
-        self.agents(plan_1=plans({**weaken, "id": "A"}), check_b_2=writes_check("test -s B"), c="echo true > accept.sh",
+        self.agents(plan_1=plans({**weaken, "id": "A"}, *({"edit": "set_aside", "id": name, "reason": "Later."} for name in "BC")),
+                    dispute_1="", check_b_2=writes_check("test -s B"), c="echo true > accept.sh",
                     plan_2=plans({**weaken, "id": "B"}, task("b", "B"), task("c", "C"), {"edit": "set_aside", "id": "A", "reason": "No."}),
                     **{f"plan_{n}": plans(*({"edit": "set_aside", "id": name, "reason": "No."} for name in "BC")) for n in (3, 4)})
         self.start(complete=True, plan=[checked("A", already_holds=True, has_held=True), checked("B", already_holds=True), requirement("C", check="sh accept.sh")])
         self.end("failed")
         self.assertEqual(self.states(), {"A": "broken", "B": "open", "C": "open"})
         errors = {name: one["error"] for name, one in self.tasks().items()}
-        self.assertIn("the check of A is protected", errors["plan-1"]["message"])
+        self.assertEqual([one["state"] for one in self.goal()["requirements"][0]["disputes"]], ["undecided"])
         self.assertIn("passes before any work", errors["check-b-2"]["message"])
         self.assertEqual(errors["c"]["code"], "REVIEW_NEEDED")
 

@@ -123,8 +123,12 @@ TEST_F(PlanEdits, OnlyAPersonWeakensARequirement) {
 TEST_F(PlanEdits, WhatHasHeldKeepsItsCheckAndItsTask) {
   end("check-a");
   end("a");
+  goal.products = false;
   EXPECT_THAT(refusal("'rewrite_check', 'id': 'A', 'reason': 'x'", Authority::kWish),
               HasSubstr("is protected"));
+  goal.products = true;
+  for (int i = 0; i < 2; ++i) take("'rewrite_check', 'id': 'A', 'reason': 'x'", Authority::kWish);
+  EXPECT_EQ(goal.disputes.size(), 1U);
   take("'set_aside', 'id': 'A', 'reason': 'x'");
   take("'drop_task', 'id': 'a', 'reason': 'x'");
   take("'add_task', 'id': 'c', 'prompt': 'x', 'verify': 'x', 'replaces': 'a'");
