@@ -6,7 +6,7 @@ from goal_case import GoalCase, checked, plans, requirement, task, writes_check
 from goal_models import ModelGoalCase, shell
 from harness import wait_until
 from prompt_snapshots import assert_paragraph
-from test_goal_test_files import FIXTURE, LOGS_PROMPT, WORDS, A, B, FilesCase, cases, gives_up, hands_in, writes
+from test_goal_test_files import FIXTURE, KEEPS_PROMPT, WORDS, A, B, FilesCase, cases, gives_up, hands_in, writes
 
 SLIP, RIGHT = "grep -qx yse A", "grep -qx yes A"
 WITH_SLIP = [requirement("A", check=SLIP, written_by="other"), task("a", "A")]
@@ -18,11 +18,11 @@ def disputes(name: str) -> str:
 
 def builds(file: str, disputed: str) -> str:
     """Its later attempts pass only if the work of the first is kept."""
-    return LOGS_PROMPT + f"if [ $EZ_ATTEMPT = 1 ]; then echo yes > {file}; {disputes(disputed)} fi\n"
+    return f"if [ $EZ_ATTEMPT = 1 ]; then echo yes > {file}; {disputes(disputed)} fi\n"
 
 
 def rules(decision: str, quote: str = "that say yes") -> str:
-    return LOGS_PROMPT + writes({"/ez/out/ruling.json": json.dumps({"decision": decision, "quote": quote, "reason": "So I read it."})})
+    return writes({"/ez/out/ruling.json": json.dumps({"decision": decision, "quote": quote, "reason": "So I read it."})})
 
 
 def rulings(case: GoalCase, key: str = "state") -> list[str]:
@@ -38,7 +38,7 @@ class ToolTest(ModelGoalCase):
     def test_a_slip_costs_one_arbiter_and_the_builder_keeps_its_work_and_session(self):
         wrong, right = (("dispute_check", {"requirement": name, "reason": "A typo."}) for name in "ZA")
         self.play({"a": [[shell("echo yes > A"), wrong, right]],
-                   "arbiter": [[shell(writes_check(RIGHT) + rules("corrected").removeprefix(LOGS_PROMPT))]]}, complete=True, plan=WITH_SLIP)
+                   "arbiter": [[shell(writes_check(RIGHT) + rules("corrected"))]]}, complete=True, plan=WITH_SLIP)
         self.end()
         self.assertEqual(self.model.paid, [("a", 0), ("arbiter", 0), ("arbiter", 1), ("a", 1)])
         self.assert_heard("a", "`Z` cannot be disputed", "the check of A is corrected")
@@ -50,8 +50,8 @@ class ToolTest(ModelGoalCase):
 
 class ScriptTest(GoalCase):
     def test_silence_and_a_check_that_cannot_fail_change_nothing_and_disputes_are_bounded(self):
-        self.agents(a=LOGS_PROMPT + "echo yes > A\n" + disputes("A"), dispute_1="", dispute_2=rules("corrected") + writes_check("test -e README.md"),
-                    dispute_3="test -e A\n" + rules("upheld") + writes_check(RIGHT), plan_1=gives_up("A"))
+        self.agents(a="cat $PROMPT >&2; echo yes > A\n" + disputes("A"), dispute_1="", dispute_2=rules("corrected") + writes_check("test -e README.md"),
+                    dispute_3=KEEPS_PROMPT + "test -e A\n" + rules("upheld") + writes_check(RIGHT), plan_1=gives_up("A"))
         self.start(complete=True, plan=WITH_SLIP)
         self.assertEqual(self.end("failed")["requirements"][0]["check"], SLIP)
         self.assertEqual(rulings(self), ["undecided", "undecided", "upheld"])
@@ -59,7 +59,7 @@ class ScriptTest(GoalCase):
         self.assertIn("passes before any work", rulings(self, "ruling")[1])
         self.assertRegex(self.ez("logs", self.run_id, "a"), "(?s)is upheld. So I read it.*cannot be disputed")
         for name in ("arbiter", "arbiter-script"):
-            assert_paragraph(self, f"goal/{name}", self.ez("logs", self.run_id, "dispute-3"))
+            assert_paragraph(self, f"goal/{name}", self.ez("artifacts", self.run_id, "--get", "dispute-3/prompt", "-o", "-"))
 
     def test_a_weakening_and_a_false_quote_wait_for_the_person_whose_no_is_final(self):
         for ruling, why in ((rules("weakens"), "would weaken"), (rules("corrected", "The file A says yes."), "did not justify")):
@@ -95,11 +95,19 @@ class ScriptTest(GoalCase):
         self.assertEqual((rulings(self, "by"), self.tasks()["b-2"]["attempt"], self.merged("A")), (["the planner"], 1, "yes\nmore\n"))
 
 
+class CommandTest(GoalCase):
+    def test_yes_does_not_agree_to_a_correction_without_a_ruling(self):
+        self.scripts = self.shown
+        self.agents(plan_1=plans(requirement("A", check=SLIP), task("a", "A")), a=builds("A", "A"), dispute_1=writes_check(RIGHT))
+        said = self.ez("goal", "Files that say yes.", "--agent", "author", "--no-review", "--yes", status=1)
+        self.assertRegex(said, "(?s)waits for you.*did not justify.*ez approve r1 dispute-2")
+
+
 class FilesTest(FilesCase):
     def test_one_correction_of_a_fixture_serves_all_tasks(self):
         self.agents(tests_1=hands_in({A: cases(R1="yes"), B: cases(R2="yes"), WORDS: FIXTURE.replace(".strip()", "")}),
                     one=builds("R1", "R1") + f"echo '# mine' >> {WORDS}", two=self.until("two") + builds("R2", "R2"),
-                    dispute_1=self.until("arbiter") + f"sed -i 's/read_text()/&.strip()/' {WORDS}; echo no > R1\n" + rules("corrected"))
+                    dispute_1=KEEPS_PROMPT + self.until("arbiter") + f"sed -i 's/read_text()/&.strip()/' {WORDS}; echo no > R1\n" + rules("corrected"))
         self.start(complete=True, plan=[requirement("R1", test=A), requirement("R2", test=B), task("one", "R1"), task("two", "R2")])
         self.wait_for("two", "running")
         self.release("arbiter")

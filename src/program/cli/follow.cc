@@ -330,7 +330,10 @@ class RunFollower {
         if (task.state == "running" || task.state == "ready") return;
         if (dialogue_.is_new(task) && (has_person || (task.state == "question" && choice_.takes_defaults)))
           return;
-        postponed = postponed || dialogue_.is_postponed(task);
+        // Nobody is here to decide a goal's dispute, and it has no default.
+        const bool is_dispute = state_.picture.is_goal && task.state == "approval" &&
+                                task.id.starts_with("dispute-") && !has_person;
+        postponed = postponed || is_dispute || dialogue_.is_postponed(task);
         asks = asks || postponed || task.state == "paused" || task.state == "conflict" ||
                task.state == "child" || task.state == "backoff";
       }

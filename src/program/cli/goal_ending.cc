@@ -7,6 +7,7 @@
 #include "cli/goal_dialogue.h"
 #include "cli/goal_figures.h"
 #include "cli/goal_requirements.h"
+#include "cli/goal_text.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/verdict_text.h"
@@ -100,7 +101,9 @@ std::string goal_ending_text(Api& api, const Value& view) {
   const std::string id = printable(run.string_or("id", "")), state(run.string_or("state", ""));
   const std::string facts = "cost " + spent_text(run) + earlier_cost_text(view) + ".\n",
                     next = goal_next_steps(api, view, limits);
-  if (!is_over(state)) return "Run " + id + " waits for you; " + facts + next + "  ez goal show " + id + "\n";
+  if (!is_over(state))
+    return "Run " + id + " waits for you; " + facts + next + "  ez goal show " + id + "\n" +
+           waiting_disputes_text(view);
   std::string outcome = state_mark(state, limits) + " ";
   if (state == "succeeded") {
     outcome += "The goal is met: " + holding_text(run) + " on the final tree; " + facts;

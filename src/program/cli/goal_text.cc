@@ -92,14 +92,20 @@ std::string waiting_changes_text(const Value& view) {
     out += "\nThis waits for your yes:\n" + proposal_text(view, change) + "  ez approve " + both +
            "   ez reject " + both + " [--comment 'what to change']\n";
   }
+  return out;
+}
+
+}  // namespace
+
+std::string waiting_disputes_text(const Value& view) {
+  const std::string run = printable(member_at(view, "run").string_or("id", ""));
+  std::string out;
   for (const PersonRequest& request : dispute_requests(run, view)) {
     const std::string both = run + " " + printable(request.task);
     out += "\n" + request.text + "  ez approve " + both + "   ez reject " + both + "\n";
   }
   return out;
 }
-
-}  // namespace
 
 std::string proposal_text(const Value& view, const Value& change) {
   std::string out = "\n";
@@ -184,7 +190,7 @@ std::string goal_text(const Value& view, const std::string& next_steps, const Fr
   } else if (!history.empty() && rows_left(out) > 0) {
     out += "With --all, it also shows how the plan changed.\n";
   }
-  return out + waiting_changes_text(view);
+  return out + waiting_changes_text(view) + waiting_disputes_text(view);
 }
 
 }  // namespace ez::cli

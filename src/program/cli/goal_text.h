@@ -15,6 +15,8 @@ namespace ez::cli {
                                     const FrameLimits& limits, std::int64_t now_ms);
 // The open tasks that wait for no other: first those that need a person, last those that have not begun.
 [[nodiscard]] std::vector<const Value*> tasks_under_way(const Value& view);
+// The corrections of checks that wait for a person, with the commands that decide.
+[[nodiscard]] std::string waiting_disputes_text(const Value& view);
 // An entry of `changes` that is proposed or accepted: what it does, and what that may cost.
 [[nodiscard]] std::string proposal_text(const Value& view, const Value& change);
 
