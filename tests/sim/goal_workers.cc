@@ -12,6 +12,10 @@ namespace ez::sim {
 namespace {
 
 constexpr int kCallsPerAttempt = 4;
+constexpr char kUpheldRuling[] = R"({"decision": "upheld", "reason": "It is right."})";
+// It was not seen to fail, so the check has to stay.
+constexpr char kUntriedCorrection[] =
+    R"({"decision": "corrected", "quote": "A product.", "correction": {"script": "true"}})";
 
 // What a task is asked for is in the texts of its requirements, or in its own check.
 Features features_of(const goals::Goal& goal, const goals::Step& step) {
@@ -208,6 +212,9 @@ void GoalWorld::do_task(Job& job) {
     implement(job);
   } else if (role == goals::Role::kVerify) {
     verify(job);
+  } else if (role == goals::Role::kDispute) {
+    ++tally_["disputes"];
+    job.result.set_output(is_wrong(job) ? kUntriedCorrection : kUpheldRuling);
   } else if (role == goals::Role::kSync) {
     find_new_commits(job);
   } else {
