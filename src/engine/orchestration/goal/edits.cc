@@ -22,23 +22,24 @@ struct EditKind {
   std::string_view name;
   Authority needs;
   Result<std::string> (*apply)(const PlanEdit&);
+  bool of_products = false;
 };
 
 constexpr EditKind kEditKinds[] = {
     {"add_milestone", Authority::kPlanner, add_milestone},
     {"add_requirement", Authority::kPlanner, add_requirement},
-    {"plan_launch", Authority::kPlanner, plan_launch},
+    {"plan_launch", Authority::kPlanner, plan_launch, true},
     {"add_task", Authority::kPlanner, add_task},
     {"retry_task", Authority::kPlanner, retry_task},
     {"drop_task", Authority::kPlanner, drop_task},
     {"rewrite_check", Authority::kPlanner, rewrite_check},
     {"set_aside", Authority::kPlanner, set_aside},
-    {"answer_gap", Authority::kPlanner, answer_gap},
+    {"answer_gap", Authority::kPlanner, answer_gap, true},
     {"change_requirement", Authority::kWish, change_requirement},
     {"drop_requirement", Authority::kWish, drop_requirement},
     {"waive_requirement", Authority::kPerson, waive_requirement},
-    {"set_design", Authority::kPlanner, set_design},
-    {kStrikeEdit, Authority::kPerson, strike_requirement},
+    {"set_design", Authority::kPlanner, set_design, true},
+    {kStrikeEdit, Authority::kPerson, strike_requirement, true},
 };
 
 const JsonSchema& schema_of_edit(std::string_view name) {
@@ -84,7 +85,10 @@ Result<std::string> apply_edit(Goal& goal, const Value& edit, const Editor& edit
   const auto kind = std::ranges::find(kEditKinds, name, &EditKind::name);
   if (kind == std::end(kEditKinds)) {
     std::vector<std::string> names;
-    for (const auto& [known, schema] : edit_schemas(editor.authority)) names.push_back(known);
+    for (const EditKind& known : kEditKinds) {
+      if (known.needs <= editor.authority && (goal.products || !known.of_products))
+        names.emplace_back(known.name);
+    }
     return refused_edit("an edit is a map whose member `edit` is one of " + name_list(names));
   }
   if (kind->needs > editor.authority) return refused_edit(name + ": only a person weakens a requirement");

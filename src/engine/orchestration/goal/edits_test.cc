@@ -139,6 +139,23 @@ TEST_F(PlanEdits, WhatHasHeldKeepsItsCheckAndItsTask) {
   EXPECT_EQ(goal.requirements[0].state, Standing::kOpen);
 }
 
+TEST_F(PlanEdits, APlannerRenewsTheCheckOfMigrationsOnlyForANewRelease) {
+  take("'plan_launch', 'take': [{'item': 'migrations', 'how': 'Orders too.'}]");
+  take("'add_task', 'id': 'c', 'prompt': 'x', 'requirements': ['launch-migrations']");
+  for (const char* id : {"check-launch-migrations", "c"}) end(id);
+  const std::string again = "'plan_launch', 'take': [{'item': 'migrations'}]";
+  EXPECT_THAT(refusal(again), HasSubstr("launch-migrations has held"));
+  goal.wishes.emplace_back().first = true;
+  take(again);
+  EXPECT_EQ(goal.requirements.back().state, Standing::kOpen);
+  EXPECT_THAT(goal.requirements.back().how, HasSubstr("Orders too."));
+}
+
+TEST_F(PlanEdits, AnOlderGoalNamesOnlyTheEditsThatItKnows) {
+  goal.products = false;
+  EXPECT_THAT(refusal("'fly'"), HasSubstr("add_requirement, add_task"));
+}
+
 TEST_F(PlanEdits, AnAcceptedCheckIsRewrittenTwiceAndARefusedOneSixTimes) {
   for (const auto& [id, times] : {std::pair{Index{0}, 2}, {Index{1}, 6}}) {
     const std::string edit = "'rewrite_check', 'reason': 'x', 'id': '" + goal.requirements[id].id + "'";

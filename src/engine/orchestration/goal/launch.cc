@@ -27,19 +27,27 @@ bool has_unrecorded_release(const Goal& goal) {
          migrations.state != Standing::kBroken;
 }
 
+bool begins_release(const Wish& wish) {
+  return wish.first && (wish.state == WishState::kPending || wish.state == WishState::kProposed);
+}
+
 Result<std::string> take_launch_item(Goal& goal, const Value& taken, const Editor& editor) {
   const auto items = launch_catalogue();
   const auto item = std::ranges::find(items, taken.string_or("item", ""), &LaunchItem::name);
   if (item == items.end()) return refused_edit("there is no such item of a launch");
   const std::string id = launch_id(*item), more(taken.string_or("how", ""));
   const bool again = id == kMigrationsId && has_unrecorded_release(goal);
-  if (again && editor.authority == Authority::kPlanner && !more.empty())
+  const bool renews_unasked = again && editor.authority == Authority::kPlanner;
+  if (renews_unasked && std::ranges::none_of(goal.wishes, begins_release))
+    return refused_edit(id + " has held; if its check is wrong, use rewrite_check");
+  if (renews_unasked && !more.empty())
     return refused_edit("only a person changes how " + id + " is checked; leave `how` out");
   Value edit = Value::Map{{"edit", again ? "change_requirement" : "add_requirement"},
                           {"id", id},
                           {"text", item->text},
                           {"how", std::string(item->how) + (more.empty() ? "" : " " + more)},
                           {"already_holds", again}};
+  if (renews_unasked) edit.set("how", goal.requirements[goal.find_requirement(id)].how);
   for (const char* key : {"test", "milestone"}) {
     if (!again && !taken.string_or(key, "").empty()) edit.set(key, member_at(taken, key));
   }
