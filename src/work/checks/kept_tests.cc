@@ -9,6 +9,7 @@
 #include "checks/reading/work_changes.h"
 #include "checks/results/runner_commands.h"
 #include "checks/results/test_comparison.h"
+#include "git/workspace/squash.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -67,9 +68,10 @@ class KeptTests {
   }
 
   Status read_sides() {
-    EZ_ASSIGN(const std::string listed, git_.text({"rev-list", "--first-parent", "--parents",
-                                                   "--max-count=" + std::to_string(kMaxComparedMerges + 1),
-                                                   request_.commit, "^" + request_.before, "--"}));
+    EZ_ASSIGN(const std::string listed,
+              git_.text({"log", "--first-parent", "--format=%H " + std::string(kSidesFormat),
+                         "--max-count=" + std::to_string(kMaxComparedMerges + 1), request_.commit,
+                         "^" + request_.before, "--"}));
     const auto lines = words_of(listed, "\n");
     if (lines.size() > kMaxComparedMerges) return Error(Code::GitFailed, "too many merges to compare");
     for (const std::string_view line : lines) {
