@@ -186,6 +186,10 @@ std::string exploration_shortfall(const Goal& goal) {
 }
 
 std::string unexplored_text(const Goal& goal) {
+  for (const FailedJourney& failure : goal.explored.failures) {
+    if (state_of(goal, failure) == "not_replayed")
+      return "the journey of " + failure.requirement + " stops at another step after its fix";
+  }
   if (goal.explored.rounds.empty()) return "";
   const Exploration& last = goal.explored.rounds.back();
   if (last.result == "not_run") return "the product could not be explored";
@@ -212,7 +216,7 @@ Explored lasting_findings(const Goal& goal) {
   Explored kept;
   const std::vector<std::string> unfixed = unfixed_journeys(goal);
   for (const FailedJourney& failure : goal.explored.failures) {
-    if (std::ranges::count(unfixed, failure.requirement) != 0)
+    if (std::ranges::count(unfixed, failure.requirement) != 0 || state_of(goal, failure) == "not_replayed")
       kept.failures.emplace_back(failure).state = "open";
   }
   for (Gap gap : goal.explored.gaps) {
