@@ -2,6 +2,7 @@
 
 #include "core/goal_run.h"
 #include "orchestration/file/scenarios.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/launch.h"
 
 namespace ez::core {
@@ -11,11 +12,13 @@ Value planned_text(const std::string& text) { return text.empty() ? Value() : Va
 
 Value planned_requirement(const goals::Requirement& one) {
   const std::vector<std::string> scenarios = orchestration::scenarios_of_check(one.check);
+  const bool is_access = goals::is_access(one);  // its `test` is only the fixture
+  const std::string check = is_access ? std::string(goals::kAccessCommand) : one.check;
   return Value::Map{{"id", one.id},
                     {"text", one.text},
                     {"how", planned_text(one.how)},
-                    {"test", planned_text(one.test)},
-                    {"check", scenarios.empty() ? planned_text(one.check) : Value()},
+                    {"test", is_access ? Value() : planned_text(one.test)},
+                    {"check", scenarios.empty() ? planned_text(check) : Value()},
                     {"scenarios", Value::List(scenarios.begin(), scenarios.end())},
                     {"proposed_by", proposer_view(one)}};
 }

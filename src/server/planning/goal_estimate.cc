@@ -5,6 +5,7 @@
 #include <set>
 
 #include "orchestration/dag.h"
+#include "orchestration/goal/access.h"
 
 namespace ez::planning {
 namespace {
@@ -38,8 +39,8 @@ std::int64_t count_unplanned(const goals::Goal& goal, const std::vector<bool>& l
   }
   std::int64_t unplanned = 0;
   for (goals::Index i = 0; i < goal.requirements.size(); ++i) {
-    if (goals::is_unmet(goal.requirements[i]) && !goal.requirements[i].set_aside && !owned.contains(i))
-      ++unplanned;
+    const goals::Requirement& one = goal.requirements[i];
+    if (goals::is_unmet(one) && !one.set_aside && !goals::is_access(one) && !owned.contains(i)) ++unplanned;
   }
   return unplanned;
 }

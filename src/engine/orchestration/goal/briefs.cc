@@ -5,6 +5,8 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/untrusted.h"
+#include "orchestration/file/environment.h"
+#include "orchestration/file/services.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/arbiter_brief.h"
 #include "orchestration/goal/exploration_brief.h"
@@ -19,6 +21,20 @@ constexpr std::size_t kMaxDescriptionInBrief = 48 * 1024;
 constexpr std::size_t kMaxPromptInBrief = 16 * 1024;
 constexpr std::size_t kMaxListInBrief = 14 * 1024;
 constexpr std::size_t kMaxLineInBrief = 300;
+
+std::string services_without_ez(const Design& design) {
+  const auto environment = parse_environment_file(design.environment);
+  if (!environment.ok()) return "";
+  std::string out;
+  for (const Service& service : environment->services) {
+    const ServiceKind* kind = kind_of_service(service);
+    if (kind == nullptr) continue;
+    if (kind->name == "postgres") out += "- the image postgres\n";
+    if (kind->name == "mail") out += "- the image axllent/mailpit (ports 1025 and 8025)\n";
+    if (kind->name == "stripe") out += "- `pipx run localstripe==1.15.10 --from-scratch &`\n";
+  }
+  return out;
+}
 
 std::string requirement_lines(const Goal& goal) {
   std::string unmet, met;
@@ -108,6 +124,7 @@ std::string worker_brief(const Goal& goal, const Step& step, const std::string& 
   if (step.skeleton) {
     out += "\n\n" + prompts::text("goal/skeleton");
     if (goal.design.is_server) out += "\n\n" + prompts::text("goal/launch-skeleton");
+    add_section(out, "The services without ez", services_without_ez(goal.design), kMaxPromptInBrief);
     add_section(out, "The design's .ez/environment.yaml, which ez has written unless there was one",
                 goal.design.environment, kMaxPromptInBrief);
   } else if (!step.design.empty()) {

@@ -13,6 +13,7 @@
 #include "checks/colleagues.h"
 #include "checks/reading/check_text.h"
 #include "checks/request.h"
+#include "checks/skeleton_check.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/check_sequence.h"
 #include "prompts/prompts.h"
@@ -204,8 +205,16 @@ std::string ProbeReview::search_prompt(const ReviewParts& all, const ReviewPart&
       all.parts.size() == 1 ? "The change" : "Your part of the change; others review the rest", part.diff);
   if (!all.others.empty()) out += quoted_section("Also changed", name_list(all.others));
   out += quoted_section("Some uses of the changed names", part.callers);
+  const std::string own(without_skeleton_check(place_.item().verify));
+  if (is_skeleton_check(place_.item().verify)) {
+    out +=
+        "\nThis is a product's skeleton. On a clean checkout, ez has seen the lint and test commands of "
+        ".ez/environment.yaml pass, and its migrations run and its server start, if it has them. It has "
+        "found the same commands in the CI. There is no need to run these again.\n";
+    if (own.empty()) return out;
+  }
   return out + quoted_section("The check that ez ran",
-                              shortened(place_.job().secrets.masked(bare_checks(place_.item().verify)), 600));
+                              shortened(place_.job().secrets.masked(bare_checks(own)), 600));
 }
 
 Status ProbeReview::search(const WorkChanges& changes, const Examination& examination) {

@@ -40,6 +40,15 @@ quietly() {
 }
 )sh";
 
+constexpr const char* kBrowserCommand = R"sh(case ${1-} in -h | --help)
+  echo 'usage: /ez/browser PATH [STEPS]'
+  echo 'Starts the product, opens PATH, and runs STEPS: Playwright code that can use `page` and `url`.'
+  echo 'Prints the page and its errors, and saves a screenshot.'
+  exit ;;
+esac
+exec ez-accept --look "$@"
+)sh";
+
 void describe_repository(Workplace& place, Equipment& out) {
   const Workspace& workspace = place.workspace();
   if (workspace.git() == nullptr) return;
@@ -51,7 +60,7 @@ void describe_repository(Workplace& place, Equipment& out) {
   if (!out.design.empty()) out.layout = whole_file_list(paths);
   if (out.layout.empty()) out.layout = repository_layout(paths);
   out.layout += machine_context(place, paths);
-  out.design += files_context(place, out.design, paths);
+  (out.design.empty() ? out.layout : out.design) += files_context(place, out.design, paths);
 }
 
 std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
@@ -177,7 +186,7 @@ Result<Equipment> equip_agent(Workplace& place) {
   // A recording cannot repeat what depends on the machine, or on the order of merges.
   const bool is_recorded = place.item().conversation.bool_or("recorded", false);
   Equipment out;
-  out.is_prepared = place.workspace().ground() != nullptr;
+  out.is_prepared = place.workspace().ground() != nullptr && !place.item().goal.bool_or("skeleton", false);
   out.design = design_context(place);
   if (!is_recorded) describe_repository(place, out);
   if (place.agent_network() != nullptr) out.hosts = place.agent_network()->hosts();
@@ -194,8 +203,7 @@ Result<Equipment> equip_agent(Workplace& place) {
   if (!out.checks.empty() || !steps.empty()) EZ_TRY(add_check_command(place, out.checks, steps, has_product));
   out.has_browser = has_product && !is_recorded && can_start_browser(place);
   if (out.has_browser)
-    EZ_TRY(add_ez_command(place, "browser",
-                          path_assignment(place.sandbox_spec()) + "exec ez-accept --look \"$@\"\n"));
+    EZ_TRY(add_ez_command(place, "browser", path_assignment(place.sandbox_spec()) + kBrowserCommand));
   return out;
 }
 

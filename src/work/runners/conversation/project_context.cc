@@ -63,6 +63,26 @@ std::string in_code_fence(std::string_view text) {
   return fence + "\n" + std::string(strip(text, "\n")) + "\n" + fence;
 }
 
+std::string whole_file_section(const Workplace& place, std::string_view path, std::size_t max_bytes) {
+  const auto file = open_beneath(place.workspace().tree(), std::string(path));
+  if (!file.ok()) return "";
+  const auto text = read_all(file->get(), max_bytes);
+  if (!text.ok() || text->find('\0') != std::string::npos) return "";
+  return "\n\n## The file " + printable(path) + "\n\n" + in_code_fence(shortened(*text, text->size()));
+}
+
+// Hidden files, such as .npmrc and .env, may hold credentials.
+std::string tiny_repository_text(const Workplace& place, const std::vector<std::string_view>& paths) {
+  constexpr std::size_t kMaxFiles = 8, kMaxFileBytes = 1024;
+  if (paths.size() > kMaxFiles) return "";
+  std::string out;
+  for (const std::string_view path : paths) {
+    if (!path.starts_with('.') && !languages::contains(path, "/."))
+      out += whole_file_section(place, path, kMaxFileBytes);
+  }
+  return place.job().secrets.masked(out);
+}
+
 }  // namespace
 
 std::string design_context(const Workplace& place) {
@@ -82,17 +102,14 @@ std::string design_context(const Workplace& place) {
 std::string files_context(const Workplace& place, std::string_view design,
                           const std::vector<std::string_view>& paths) {
   const std::string_view role = place.item().goal.string_or("role", "");
+  if (design.empty() && role == "plan") return tiny_repository_text(place, paths);
   if (design.empty() || (role != "work" && role != "tests")) return "";
   std::string out;
   std::set<std::string_view> unread(paths.begin(), paths.end());
   unread.erase(goals::kDesignPath);
   for (const std::string_view path : words_under_read_first(design)) {
     if (out.size() >= kMaxQuotedFiles || unread.erase(path) == 0) continue;
-    const auto file = open_beneath(place.workspace().tree(), std::string(path));
-    if (!file.ok()) continue;
-    const auto text = read_all(file->get(), kMaxQuotedFiles - out.size());
-    if (text.ok() && text->find('\0') == std::string::npos)
-      out += "\n\n## The file " + printable(path) + "\n\n" + in_code_fence(shortened(*text, text->size()));
+    out += whole_file_section(place, path, kMaxQuotedFiles - out.size());
   }
   return out;
 }
