@@ -93,7 +93,7 @@ class DesignTest(GoalCase):
         self.agents(plan_1='grep -q "Stack: Node.js" $PROMPT; grep -q "lower case" $PROMPT\n' + plans(checked("B"), task("b", "B")), b="echo yes > B")
         self.type_goal("More words.")
         self.assertIn("- Stack: Node.js\n- Accounts: no", self.merged(".ez/requirements.md"))
-        self.assertEqual(self.merged("DESIGN.md").strip(), design()["text"])
+        self.assertEqual(self.merged("DESIGN.md").strip(), "# Design\n\nStack: Node.js\n\n" + design()["text"])
 
     def test_edits_of_tasks_merge_and_later_text_reaches_the_file_although_its_first_task_fails(self):
         commit(self.repository, {"DESIGN.md": "## Words\n\n- lower case\n"})

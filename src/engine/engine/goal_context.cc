@@ -32,6 +32,7 @@ void add_design_files(protocol::WorkItem& item, const core::Run& run, std::uint3
   if (!step.design.empty()) item.goal.set("design", step.design);
   if (!step.skeleton) return;
   item.goal.set("skeleton", true);
+  item.goal.set("stack", run.goal->design.stack);
   item.goal.set("environment", run.goal->design.environment);
 }
 

@@ -130,6 +130,8 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
                                      {"must_fail", true},
                                      {"shares", true}});
   }
+  Value red_on = red_commit(run, step);
+  if (!red_on.is_null() && !must_fail.empty()) red_on = head;  // the work begins only if they fail there
   std::set<std::string_view> files;
   for (const goals::Requirement& requirement : goal.requirements) {
     if (!requirement.source.is_null()) files.insert(requirement.source.string_or("file", ""));
@@ -139,7 +141,7 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
                     {"tests", project_tests_request(run)},
                     {"test_files", test_files_request(goal, step)},
                     {"probed", step.verify.empty()},
-                    {"red_on", red_commit(run, step)},
+                    {"red_on", std::move(red_on)},
                     {"must_fail", std::move(must_fail)}};
 }
 

@@ -20,6 +20,7 @@
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "orchestration/baseline.h"
+#include "orchestration/goal/plan_steps.h"
 #include "orchestration/publishing.h"
 
 namespace ez::cli {
@@ -31,6 +32,11 @@ constexpr std::int64_t kDetailsEveryMs = 700;
 constexpr std::size_t kTasksPerDetail = 500;  // larger runs are asked for less often, in proportion
 constexpr std::size_t kMaxLogEnds = 3;        // that are shown; the others are a command away
 constexpr milliseconds kLook{1'000};
+
+bool is_relay(const RunPicture& run, const TaskPicture& task) {
+  return run.is_goal && task.id.starts_with("check-") &&
+         label_of(task).find(orchestration::goals::kRelayTitle) != std::string::npos;
+}
 
 class RunFollower {
  public:
@@ -226,7 +232,7 @@ class RunFollower {
       const std::string line = is_told ? label_of(changed) + " waits for the sign-in"
                                : is_explained_elsewhere(changed) ? stop_line(changed)
                                                                  : change_line(state_.picture, changed);
-      if (!line.empty()) state_.add_news(line);
+      if (!line.empty() && (needs_reason || !is_relay(state_.picture, changed))) state_.add_news(line);
     }
     if (state == "succeeded" && id == orchestration::kBaselineTask) tell_setup_failures(id);
     if (state == "running") tell_choice(id);

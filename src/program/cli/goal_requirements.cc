@@ -102,7 +102,8 @@ std::string requirement_standing(const Value& requirement) {
   std::string text(requirement_look(requirement) == "running" ? "being built"
                                                               : requirement.string_or("state", ""));
   std::ranges::replace(text, '_', ' ');
-  if (text == "holds" && member_at(requirement, "seen_to_fail").bool_or("held_before", false) &&
+  const Value& probe = member_at(requirement, "seen_to_fail");
+  if (text == "holds" && probe.bool_or("held_before", false) && !probe.bool_or("earlier_run", false) &&
       !requirement.bool_or("optional", false))
     text = "it held already when its check was first run";
   if (const std::string_view note = requirement.string_or("note", ""); !note.empty())

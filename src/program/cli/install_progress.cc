@@ -28,7 +28,7 @@ void InstallProgress::take(const std::string& line, Watch& watch, std::vector<st
   const auto says = [&](std::string_view words) { return is_note && text.find(words) != std::string::npos; };
   if (is_note && text.starts_with(kBegin)) {
     watch.installs = true;
-    told.push_back("installing: " + text.substr(kBegin.size()));
+    told.push_back(text == kBegin ? "preparing an environment" : "installing: " + text.substr(kBegin.size()));
   } else if (says("could not be installed") || says("the environment is ready")) {
     told.push_back(text);
     watch.over = says("the environment is ready") || says("the work goes on");

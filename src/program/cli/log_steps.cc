@@ -71,9 +71,13 @@ std::string subject_of_call(std::string_view input) {
 // Empty unless the note says that a check starts.
 std::string check_of_note(std::string_view note) {
   constexpr std::pair<std::string_view, std::string_view> kStarts[] = {
-      {"verify: ", "Check: "}, {"verify on the merged tree", "Check the merged tree"},
-      {"checking ", "Check "}, {"acceptance, by an agent: ", "Try: "},
-      {"probe ", "Probe "},    {"review, round ", "Review, round "}};
+      {"verify: # ", "Check: "},
+      {"verify: ", "Check: "},
+      {"verify on the merged tree", "Check the merged tree"},
+      {"checking ", "Check "},
+      {"acceptance, by an agent: ", "Try: "},
+      {"probe ", "Probe "},
+      {"review, round ", "Review, round "}};
   for (const auto& [start, shown] : kStarts) {
     if (note.starts_with(start)) return std::string(shown) + printable(note.substr(start.size()));
   }

@@ -293,6 +293,7 @@ class Examiner {
     const auto is_remarkable = [&](const WorkFile& file) {
       const bool holds_tests = file.role == FileRole::kTest || file.role == FileRole::kSource;
       if (retired_files_.contains(file.path)) return false;
+      if (file.is_new() && place_.item().goal.bool_or("skeleton", false)) return false;
       return holds_tests ? tests_.changed_files.contains(file.path) : is_worth_showing(file);
     };
     changed = changes_.paths(is_remarkable);

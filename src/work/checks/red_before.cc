@@ -155,8 +155,10 @@ class RedTrial {
       return file.role == FileRole::kTest || (tests_.added_in_source && !file.later_tests_blob.empty());
     };
     // The checks of requirements are not the author's tests, and their failure before the work is known.
-    const bool is_known =
-        !rules_.red_green && out_.work.is_slow() && place_.item().goal.bool_or("probed", false);
+    // A test file that passes quickly may still fail slowly.
+    const Value& goal = place_.item().goal;
+    const bool is_costly = out_.work.is_slow() || !goal.string_or("red_on", "").empty();
+    const bool is_known = !rules_.red_green && is_costly && goal.bool_or("probed", false);
     if (const std::vector<std::string> test_files = changes_.paths(has_tests);
         !test_files.empty() && !is_known) {
       EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
@@ -178,7 +180,7 @@ class RedTrial {
     if (!out_.doubts.empty())
       return out_.without_work ? Status() : skip("the work has changed its own check");
     if (trees_.is_known_red()) {
-      place_.log().note("verify before the work: its tests failed on that commit when they were written");
+      place_.log().note("verify before the work: its tests were seen to fail on that commit");
       red_ = true;
       red_by_ = "agent";
       return {};

@@ -17,7 +17,7 @@ void add_check_step(Goal& goal, Index index, std::string_view implementer, const
     step.id += c == '.' ? '-' : c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   step.title = (requirement.check.empty() ? "Write the check of " : "Try the check of ") + requirement.id;
   if (requirement.check.empty() && !requirement.test.empty()) {
-    step.title = "Take the tests of " + requirement.id;
+    step.title = std::string(kRelayTitle) + requirement.id;
     step.dependencies = {ask_for_test(goal, index, implementer)};
   } else if (requirement.check.empty()) {
     step.agent = other_agent(goal, implementer);

@@ -5,6 +5,9 @@
 
 namespace ez::orchestration::goals {
 
+// Begins the title of a step that only passes a test writer's verdict on.
+inline constexpr std::string_view kRelayTitle = "Take the tests of ";
+
 // For the requirement at `index`: the step tries its check, or has one written if it has none.
 void add_check_step(Goal& goal, Index index, std::string_view implementer, const std::string& head);
 // The requirement is open again, and gets a new check step.

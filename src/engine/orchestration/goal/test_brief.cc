@@ -38,6 +38,16 @@ std::string asked_test_text(const Goal& goal, const Requirement& requirement) {
          (complaint.empty() ? "" : "What was wrong with its earlier tests: " + complaint + "\n") + "\n";
 }
 
+// The tests of a task can rely only on their work.
+std::string earlier_tasks_text(const Goal& goal, const Step& task) {
+  std::string ids;
+  for (const Index index : needs_of(goal, task)) {
+    const Step& needed = goal.steps[index];
+    if (needed.role == Role::kWork && !needed.skeleton) ids += (ids.empty() ? "" : ", ") + needed.id;
+  }
+  return " (depends on " + (ids.empty() ? "no other task" : ids) + ")";
+}
+
 }  // namespace
 
 std::string test_writer_brief(const Goal& goal, Index writer, const std::string& description) {
@@ -51,7 +61,7 @@ std::string test_writer_brief(const Goal& goal, Index writer, const std::string&
   for (const Step& step : goal.steps) {
     if (step.role == Role::kWork && step.outcome == Outcome::kOpen && !step.prompt.empty() &&
         std::ranges::find_first_of(step.requirements, indexes) != step.requirements.end())
-      tasks += "- " + step.id + ": " + step.prompt + "\n";
+      tasks += "- " + step.id + earlier_tasks_text(goal, step) + ": " + step.prompt + "\n";
   }
   add_section(out, "Your task", asked, kMaxAskedTestsText);
   add_section(out, "What the other agents are asked", tasks, kMaxTasksForWriter);

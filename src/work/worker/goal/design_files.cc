@@ -19,6 +19,13 @@ std::string comparable_design(const FileText& file) {
   return text;
 }
 
+// What a new file begins with, unless the planned text has a title.
+std::string design_heading(const Value& goal) {
+  const std::string stack(goal.string_or("stack", ""));
+  if (stack.empty() || goal.string_or("design", "").starts_with("# ")) return "";
+  return "# Design\n\nStack: " + stack + "\n";
+}
+
 Status write_planned_file(const Workplace& place, const std::string& path, const std::string& text) {
   EZ_ASSIGN(const bool written, write_tracked(place.workspace(), path, text));
   if (!written) place.log().note(path + " is not written, because a link or another file is in its way");
@@ -60,8 +67,8 @@ Status write_design_files(const Workplace& place) {
     EZ_ASSIGN(const FileText before, text_at_start(workspace, path));
     EZ_ASSIGN(const FileText now, text_in_tree(workspace, path));
     const bool is_edited = now && comparable_design(now) != comparable_design(before);
-    EZ_TRY(write_planned_file(place, path,
-                              is_edited ? *now : goals::extended_design(before.value_or(""), planned)));
+    const std::string start = before.value_or(design_heading(place.item().goal));
+    EZ_TRY(write_planned_file(place, path, is_edited ? *now : goals::extended_design(start, planned)));
   }
   const std::string environment(place.item().goal.string_or("environment", ""));
   if (environment.empty()) return {};

@@ -92,8 +92,10 @@ Result<checks::CheckRun> run_on_commit(const Job& job, const std::string& commit
 }
 
 Result<checks::CheckRun> run_on_goal_commit(const Workplace& place, const std::string& script, bool limited) {
+  // Each requirement tries its given check in a step of its own, and many have the same one.
+  const checks::Reuse reuse = place.item().prompt.empty() ? checks::Reuse::kAny : checks::Reuse::kNever;
   return run_on_commit(place.job(), goal_commit(place), script,
-                       limited ? kRequirementCheckTime : std::chrono::minutes(0));
+                       limited ? kRequirementCheckTime : std::chrono::minutes(0), reuse);
 }
 
 }  // namespace ez::agents
