@@ -24,6 +24,7 @@ namespace {
 using WrittenTests = std::vector<WrittenTest*>;
 
 constexpr std::size_t kMaxKindsOfTestFile = 8;  // each costs a run of the project's tests
+constexpr std::size_t kMaxCheckTimesOfTrial = 4;
 constexpr std::string_view kUnloadableText = ")]} this is no program\n";
 
 std::string command_for(const WrittenTests& files) {
@@ -132,7 +133,7 @@ class TestTrials {
     EZ_ASSIGN(const std::string commit, tree_with(files));
     if (files[0]->path == orchestration::goals::kAccessFixture)
       return try_access_fixture(place_, commit, *files[0]);
-    EZ_ASSIGN(const checks::CheckRun ran, run(commit, command_for(files)));
+    EZ_ASSIGN(const checks::CheckRun ran, run(commit, command_for(files), files.size()));
     WrittenTests passing;
     for (WrittenTest* file : files) {
       const auto is_listed = [&](const Value& asked) {
@@ -180,13 +181,15 @@ class TestTrials {
     });
   }
 
-  [[nodiscard]] Result<checks::CheckRun> run(const std::string& commit, const std::string& command) const {
+  [[nodiscard]] Result<checks::CheckRun> run(const std::string& commit, const std::string& command,
+                                             std::size_t files = 1) const {
     place_.log().note("the new tests are tried: " + checks::check_name(command));
     std::string word;
     append_shell_word(word, command);
-    EZ_ASSIGN(checks::CheckRun ran,
-              run_on_commit(place_.job(), commit, orchestration::goals::check_script("the command", word),
-                            kRequirementCheckTime));
+    EZ_ASSIGN(
+        checks::CheckRun ran,
+        run_on_commit(place_.job(), commit, orchestration::goals::check_script("the command", word),
+                      kRequirementCheckTime * static_cast<int>(std::min(files, kMaxCheckTimesOfTrial))));
     place_.log().append(ran.text);
     return ran;
   }
@@ -198,12 +201,16 @@ class TestTrials {
     for (const std::string& path : split_zero(listed)) {
       using enum checks::FileRole;
       const checks::FileRole role = paths.role_of(path);
-      if (role != kTest && role != kManifest && role != kLock && !path.starts_with(".ez/") &&
+      // Hidden files, such as .npmrc, belong to the setup.
+      if (role != kTest && role != kManifest && role != kLock && !path.starts_with('.') &&
           std::ranges::count(files, path, &WrittenTest::path) == 0)
         entries += checks::index_entry(commit, "", "", path);
     }
     EZ_ASSIGN(const std::string bare, checks::edited_commit(git_, commit, commit, std::move(entries)));
-    EZ_ASSIGN(const checks::CheckRun ran, run(bare, command_for(files)));
+    const auto tried = run(bare, command_for(files), files.size());
+    // A setup may build the product, and no test passes without it.
+    if (!tried.ok()) return tried.error().code() == Code::EnvironmentFailed ? Status() : tried.error();
+    const checks::CheckRun& ran = *tried;
     for (WrittenTest* file : files) {
       for (const Value& asked : file->asked) {
         const checks::TestResults own{checks::tests_of_requirement(ran, asked)};
