@@ -26,7 +26,7 @@ else
 endif
 asan: setup    ## Build with AddressSanitizer and UndefinedBehaviorSanitizer
 	@scripts/build asan
-demo: setup    ## Build, run the main job on this repository, print where to look
+demo: setup    ## Build, and show ez do, its review, and a goal that builds a product; needs no key
 	@scripts/demo
 test: setup    ## Build, and run every test but the long ones
 	@scripts/setup scripts/packages.test

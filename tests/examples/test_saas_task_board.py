@@ -1,4 +1,4 @@
-"""The example of a product as `make demo` builds it, on the real binary: a goal in an empty folder, with the scripted answers."""
+"""examples/saas-task-board on the real binary: a goal in an empty folder, with the scripted answers."""
 import json
 import os
 import re

@@ -2,7 +2,7 @@
 page snapshot could differ between runs."""
 import hashlib
 
-from script import Call, Turn, turn
+from cassettes import Call, Turn, turn
 
 TEAMS = "A visitor makes a team and adds a task, and sees none of the tasks of Engines. Ada of Engines sees hers, and not the visitor's."
 TASKS = "A member adds a task and moves it to Doing. After a reload it is still there, and it can be deleted."

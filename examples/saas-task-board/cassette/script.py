@@ -1,25 +1,12 @@
 """The words in which turns.py says what a model does. A turn is a text and calls of tools; what is written into the product
 are the real files under product/, and what they were before they were right is made from those."""
 from pathlib import Path
-from typing import NamedTuple
+
+from cassettes import Call, Turn, finish, run, turn
 
 HERE = Path(__file__).resolve().parent
 PRODUCT = HERE / "product"
 CHECKS = HERE.parent / "checks"
-
-
-class Call(NamedTuple):
-    name: str
-    input: dict
-
-
-class Turn(NamedTuple):
-    text: str
-    calls: list[Call]
-
-
-def turn(text: str, *calls: Call) -> Turn:
-    return Turn(text, list(calls))
 
 
 def product(path: str, *replaced: tuple[str, str]) -> str:
@@ -48,24 +35,8 @@ def write(path: str, *replaced: tuple[str, str], content: str | None = None) -> 
     return Call("write_file", {"path": path, "content": product(path, *replaced) if content is None else content})
 
 
-def edit(path: str, old: str, new: str) -> Call:
-    return Call("edit_file", {"path": path, "old_text": old, "new_text": new})
-
-
-def run(command: str) -> Call:
-    return Call("run_command", {"command": command})
-
-
 def tests(*names: str) -> Call:
     return run("node --test " + " ".join(f"tests/{name}.test.js" for name in names))
-
-
-def finish(summary: str) -> Call:
-    return Call("finish", {"summary": summary})
-
-
-def plan(tool: str, **arguments: object) -> Call:
-    return Call(tool, arguments)
 
 
 def writes_check(*names: str) -> list[Turn]:

@@ -3,7 +3,8 @@ example; it is not a recording of the vendors' models. build.py turns it into th
 from itertools import chain
 
 import scenarios
-from script import Turn, edit, files, finish, plan, product, read, search, tests, turn, write, writes_check
+from cassettes import Turn, edit, finish, plan, turn
+from script import files, product, read, search, tests, write, writes_check
 
 # ---- the planner ----
 

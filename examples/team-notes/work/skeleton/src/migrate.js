@@ -1,0 +1,3 @@
+import { connect, migrate } from './database.js';
+
+await migrate(connect());
