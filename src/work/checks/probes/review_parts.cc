@@ -8,6 +8,7 @@
 #include "checks/changed_programs.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/file_groups.h"
+#include "orchestration/goal/goal.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -86,7 +87,8 @@ bool affects_behaviour(const WorkFile& file) {
 
 Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, const WorkChanges& changes,
                                  bool large) {
-  const auto is_read = [](const WorkFile& file) {
+  const auto is_read = [large](const WorkFile& file) {
+    if (large && file.path == orchestration::goals::kDesignPath) return true;  // it has to stay true
     if (file.role == FileRole::kSource) return !is_mere_document(file.path);
     return file.role != FileRole::kLock && file.role != FileRole::kGenerated;
   };
