@@ -9,6 +9,7 @@ from typing import Any
 from harness import Sandbox, Server, ez, git, make_repository, wait_until
 
 Edit = dict[str, Any]
+LOGS_PROMPT = 'cat "$PROMPT" >&2\n'
 
 
 def requirement(name: str, **more: Any) -> Edit:

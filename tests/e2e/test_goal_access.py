@@ -3,7 +3,7 @@ import json
 import shutil
 import unittest
 
-from goal_case import GoalCase, checked, plans, requirement, task
+from goal_case import LOGS_PROMPT, GoalCase, checked, plans, requirement, task
 from harness import Problem
 from prompt_snapshots import assert_paragraph
 from test_access import PRODUCT
@@ -12,7 +12,6 @@ from test_goal_design import CI, ENVIRONMENT, FILES, LEARNS, PARTS, SKELETON, co
 FIXTURE, RULES = "tests/access/fixture.mjs", "tests/access/rules.json"
 ROUTES = {"public": ["GET /", "GET /login", "POST /signup"], "staff": ["GET /staff/users"], "own": ["DELETE /posts/:post", "GET /notes/:note"],
           "user": ["GET /me", "PATCH /me", "POST /logout", "POST /posts", "POST /notes", "GET /notes"]}
-LOGS_PROMPT = 'cat "$PROMPT" >&2\n'
 WRITTEN = "process.env.NO_TENANTS = 'yes';\n" + (PRODUCT / "fixture.mjs").read_text()
 
 

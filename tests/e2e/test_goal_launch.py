@@ -1,10 +1,10 @@
 """The requirements that ez proposes for the launch of a web product."""
 import subprocess
 
-from goal_case import GoalCase, checked, plans, task
+from goal_case import LOGS_PROMPT, GoalCase, checked, plans, task
 from harness import EZ, Problem
 from prompt_snapshots import assert_paragraph
-from test_goal_test_files import LOGS_PROMPT, FilesCase, hands_in, writes
+from test_goal_test_files import FilesCase, hands_in, writes
 
 PRODUCT = [{"edit": "set_design", "stack": "Python", "text": "One page.", "environment": "product: {run: python3 app.py}"},
            task("base", skeleton=True), checked("A"), task("a", "A")]
@@ -99,8 +99,8 @@ class ReleaseTest(FilesCase):
         self.run_id = self.server.call("GET", "/v1/runs?limit=1")["items"][0]["id"]
         self.end()
         self.assertIn("take `migrations` again", self.error("plan-1"))
-        assert_paragraph(self, "goal/launch-again", self.prompt("plan-1"))
-        self.assertIn("[] != [('kept',)]", self.prompt("b"))
-        self.assertIn("migrations/2: FAILED", self.prompt("b-2"))
+        assert_paragraph(self, "goal/launch-again", self.ez("logs", self.run_id, "plan-1"))
+        self.assertIn("[] != [('kept',)]", self.ez("logs", self.run_id, "b"))
+        self.assertIn("migrations/2: FAILED", self.ez("logs", self.run_id, "b-2"))
         self.assertIn("kept", self.merged("tests/releases/tags.sql"))
         self.assert_each_commit_is_green()
