@@ -58,6 +58,7 @@ Value arbiter_request(const core::Run& run, std::uint32_t task) {
   request.set("commit", is_tried_earlier ? red : base);
   if (is_tried_earlier) request.set("may_hold", false);
   request.set("base", base);
+  request.set("head", core::goal_commit(run));
   request.set("looks_at", dispute->work.empty() ? base : dispute->work);
   request.set("changes",
               goals::asked_changes(goal) + "\n\n" + std::string(disputed.source.string_or("text", "")));

@@ -21,6 +21,21 @@ Result<std::string> arbiters_tree(const Workplace& place) {
   return now.id.empty() ? place.workspace().start() : now.id;
 }
 
+// Fixtures that another task has brought to the branch since `base` are no longer among the files to lay.
+Result<std::string> with_landed_fixtures(const Git& git, const std::string& base, const Value& goal) {
+  const std::string head(goal.string_or("head", ""));
+  if (head.empty()) return base;
+  const Value::List& fixtures = list_at(member_at(goal, "test_files"), "fixtures");
+  EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, base, head));
+  std::string entries;
+  for (const Change& change : changes) {
+    if (std::ranges::count(fixtures, Value(change.path)) != 0 ||
+        orchestration::goals::is_access_file(change.path))
+      entries += checks::index_entry(base, change.new_mode, change.new_blob, change.path);
+  }
+  return checks::edited_commit(git, base, base, std::move(entries));
+}
+
 class TestCorrection {
  public:
   TestCorrection(const Workplace& place, const DisputedTrees& trees)
@@ -135,7 +150,9 @@ Result<DisputedTrees> lay_disputed_tests(const Workplace& place) {
   DisputedTrees trees;
   trees.base = goal.string_or("base", "");
   if (trees.base.empty()) trees.base = place.workspace().start();
-  EZ_ASSIGN(trees.without_work, checks::with_given_tests(*place.workspace().git(), trees.base, goal));
+  const Git& git = *place.workspace().git();
+  EZ_ASSIGN(const std::string landed, with_landed_fixtures(git, trees.base, goal));
+  EZ_ASSIGN(trees.without_work, checks::with_given_tests(git, landed, goal));
   EZ_TRY(checks::restore_given_tests(place, trees.without_work));
   EZ_ASSIGN(trees.with_work, arbiters_tree(place));
   return trees;
