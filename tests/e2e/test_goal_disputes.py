@@ -119,6 +119,18 @@ class FilesTest(FilesCase):
         self.assertIn("AssertionError", self.prompt("dispute-1"))
         assert_paragraph(self, "goal/arbiter-test", self.prompt("dispute-1"))
 
+    def test_the_arbiter_has_fixtures_that_another_task_has_landed(self):
+        self.agents(tests_1=hands_in({A: cases(R1="yes"), B: cases(R2="yse"), WORDS: FIXTURE}),
+                    one=self.until("first") + "echo yes > R1", two=self.until("second") + builds("R2", "R2"),
+                    dispute_1=KEEPS_PROMPT + writes({B: cases(R2="yes")}) + rules("corrected"))
+        self.start(complete=True, plan=[requirement("R1", test=A), requirement("R2", test=B), task("one", "R1"), task("two", "R2")])
+        self.wait_for("two", "running")
+        self.release("first")
+        self.wait_for("one", "succeeded")
+        self.release("second")
+        self.end()
+        self.assertIn("'yes' != 'yse'", self.prompt("dispute-1"))
+
     def test_a_change_makes_a_held_test_wrong(self):
         self.agents(tests_1=hands_in({A: cases(R1="ok"), WORDS: FIXTURE}), one="echo ok > R1")
         self.start(complete=True, plan=[requirement("R1", test=A), task("one", "R1")])

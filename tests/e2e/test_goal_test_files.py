@@ -113,6 +113,13 @@ class WritingTest(FilesCase):
                 self.server.call("POST", f"/v1/runs/{self.run_id}/goal/edits", {"edits": edits, "reason": "Asked for."})
         self.ez("cancel", self.run_id)
 
+    def test_a_passing_test_is_kept_when_the_setup_needs_the_product(self):
+        self.commit({"R1": "yes", ".ez/environment.yaml": "setup: cat R1\n"})
+        self.agents(tests_1=hands_in({A: cases(R1="yes"), WORDS: FIXTURE}))
+        self.start(complete=True, plan=[requirement("R1", test=A, already_holds=True)])
+        self.end()
+        self.assertEqual(self.merged(A), cases(R1="yes"))
+
     def test_tests_that_do_not_run_prove_nothing(self):
         skips = "import unittest\nraise unittest.SkipTest('later')\n"
         self.agents(plan_1=plans(requirement("R1", test=A), requirement("R2", test=B), task("one", "R1"), task("two", "R2"),
