@@ -198,7 +198,7 @@ class NewTest(unittest.TestCase):
             done = self.new("a shop", "--json", "--tries", "1", *more, env={"EZ_TEST_KEY": "sk-test-0123456789"})
             self.assertEqual(json.loads(done.stdout).get("answers"), 1, done.stdout)
         first, second, _, by_address, _ = provider.asked
-        self.assertEqual([tool["name"] for tool in first["tools"][-4:]], ["set_aside", "list_files", "read_file", "search"])
+        self.assertEqual([tool["name"] for tool in first["tools"][-4:]], ["set_design", "list_files", "read_file", "search"])
         for part in ("numbers.txt", "# A repository", "Prices are integers."):
             self.assertIn(part, json.dumps(first["messages"]))
         self.assertEqual(by_address["messages"], first["messages"])
