@@ -52,6 +52,10 @@ class Driver(AccessCase):
             self.assertEqual(self.faulty(STYLE=style), set(), self.printed)
             self.assertIn("37 routes", self.printed)
 
+    def test_a_secret_may_lead_to_the_sign_in_page_unless_a_wrong_one_does_too(self) -> None:
+        self.assertEqual(self.faulty("ends-at-sign-in", STYLE="pages"), set(), self.printed)
+        self.assertEqual(self.faulty("ends-at-sign-in", "any-signature", STYLE="pages"), {"POST /webhook"}, self.printed)
+
     def test_leaks_are_named_by_their_routes(self) -> None:
         self.assertEqual(self.faulty(*READS), set(READS.values()), self.printed)
 

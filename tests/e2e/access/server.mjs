@@ -93,6 +93,7 @@ function tenantRoutes() {
   });
   route('POST /webhook', 'signed', (c) => {
     if (c.signature ? c.signature !== sign(c.raw) && !has('any-signature') : !has('no-signature')) refuse(400);
+    if (has('ends-at-sign-in')) refuse(401); // as a password reset does, whose write no route shows
     one('org', { id: c.body.org }).plan = 'paid';
   });
 }

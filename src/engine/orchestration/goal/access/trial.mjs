@@ -105,7 +105,7 @@ export class Trial {
     if (taken) faults.push(`a call with own and foreign ids is carried out: ${taken.name} answers differently after it`);
     if (!route.isView && control) faults.push(...(await this.#effectsAcross(route, control)));
     if (!route.isView && faults.length > 0) this.other = undefined;
-    if (faults.length === 0 && control && !control.works && !isPublic) {
+    if (faults.length === 0 && control && !control.works && !isPublic && !(given.secret && this.#endsAtSignIn(control, attempts))) {
       const { user, answer } = control;
       return [`refusals prove nothing, as the allowed call fails too: ${user.label} gets ${describe(answer)} ${answer.text.slice(0, 160)}`];
     }
@@ -149,6 +149,13 @@ export class Trial {
     if (leaked.length > 0) return `${call} is shown data that is not theirs to see: ${[...new Set(leaked.map((one) => one.name))].join(', ')}`;
     if (answer.status === 429) return `${call} meets a rate limit, which proves nothing; it has to be off in this test`;
     return refuse && !this.#isRefusal(answer, control, route) ? `${call} has to be refused, but gets ${describe(answer)}` : [];
+  }
+
+  // A password reset leads to the sign-in page. That is no refusal if every wrong secret gets 4xx instead.
+  #endsAtSignIn({ answer }, attempts) {
+    const wrong = attempts.filter(({ refuse }) => refuse).map((attempt) => attempt.answer.status);
+    const isTold = wrong.length > 0 && wrong.every((status) => status >= 400 && status < 500);
+    return isTold && Boolean(answer.location) && answer.location.split('?')[0] === this.fixture.signInPage;
   }
 
   #succeeds(answer, route) {
