@@ -15,7 +15,8 @@ foreach(dir sim cluster tidy fuzz mcp brokers)
     add_subdirectory(${dir})
   endif()
 endforeach()
-ez_python_tests(example_tests tests/examples test_*.py 130)
+ez_python_tests(example_tests tests/examples test_*.py 500)
+set_tests_properties(example_tests PROPERTIES TIMEOUT 2400)  # a product is built and changed twice
 ez_python_tests(server_tests tests/servers test_*.py 10)
 # A test for each file: they wait more than they work, and run beside one another.
 file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/e2e CONFIGURE_DEPENDS e2e/test_*.py)
