@@ -93,7 +93,7 @@ class Journey {
       expect: browser && counted(playwrightModules()('playwright/test').expect.configure({ timeout: stepMs })),
       console: { log, error: log },
       fetch: async (address, options) => {
-        const response = await fetch(new URL(address, url), options);
+        const response = await globalThis.fetch(new URL(address, url), options);
         this.#answered(response.url, response.status);
         return response;
       },
