@@ -17,6 +17,7 @@ if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
 else()
   set(EZ_CLIENT ON)
 endif()
+option(EZ_PACKAGE "Optimise all sources and keep their line tables, as packages have them" OFF)
 option(EZ_TESTS "Build unit tests, suites and benchmarks" ON)
 # Several sources of a program are compiled as one unit (ez_unity in cmake/EzModule.cmake): headers are read and
 # templates instantiated once, which makes a clean build about three times faster.
@@ -79,6 +80,7 @@ if(EZ_SANITIZE)
     add_compile_options(-fno-sanitize=null,alignment,vptr,object-size,nonnull-attribute,returns-nonnull-attribute)
   endif()
 endif()
+include(cmake/EzHardening.cmake)
 
 find_package(Threads REQUIRED)
 include(cmake/EzModule.cmake)

@@ -44,9 +44,9 @@ prompts: build ## Write the snapshots of what agents are told anew
 lint: setup    ## The rules of the house, and linters over what changed
 	@scripts/setup scripts/packages.lint
 	@scripts/lint
-bench: build   ## Benchmarks; docs/PERFORMANCE.md says how to read them
-	@scripts/build release bench/all
-	@scripts/bench
+bench: setup   ## Benchmarks; docs/PERFORMANCE.md says how to read them
+	@scripts/build package ez bench/all
+	@EZ_BINARY=$(CURDIR)/build/package/bin/ez scripts/bench
 live: build    ## Goals on public problems with your own keys, and a scorecard: make live BUDGET=50 SHOP=web-bench
 	@scripts/setup scripts/packages.test
 	@python3 -B bench/live.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(DATA),--data "$(DATA)") $(if $(TINYDB),--tinydb "$(TINYDB)") \

@@ -1,7 +1,8 @@
-# What the compiler spends its time on (docs/adr/0170-optimise-the-hot-path-only.md).
+# What the compiler spends its time on (docs/adr/build.md).
 #
 # The release build optimises fully only the sources named here: those that run for every task, message or model call,
 # or that loop over much data. All others mostly wait for I/O and get -Og, which compiles in half the time.
+# With EZ_PACKAGE they get -O2 too, and ccache shares the hot objects between the two builds.
 # An entry is a glob below a wing of src/; its last part matches in all subfolders.
 set(EZ_HOT
   base/*.cc expression/*.cc protocol/*.cc core/*.cc telemetry/*.cc log/*.cc storage/*.cc http/*.cc engine/*.cc
@@ -36,8 +37,10 @@ set(EZ_HOTTEST base protocol http)
 set(EZ_LEVEL_cold -Og -g0)  # a backtrace still names every function, since few are inlined
 set(EZ_LEVEL_hot -O2)
 set(EZ_LEVEL_hottest -O3)
-set(EZ_LEVEL_test -O0 -g0)  # unit tests run under the sanitizers; here they only have to be built quickly
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+set(EZ_LEVEL_test -O0 -g0 -U_FORTIFY_SOURCE)  # unit tests run under the sanitizers; here they only have to be built quickly
+if(EZ_PACKAGE)
+  set(EZ_LEVEL_cold -O2)
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # These warnings rely on what the optimiser proves, and guess when it proves little.
   list(APPEND EZ_LEVEL_cold -Wno-maybe-uninitialized)
   foreach(warning uninitialized array-bounds stringop-overflow stringop-overread stringop-truncation format-overflow
