@@ -28,4 +28,11 @@ std::string own_executable() {
   return program.ok() ? *program : kOwnExecutable;
 }
 
+std::string bundled_programs_folder() {
+  if (!started_by_loader()) return {};
+  std::error_code failed;
+  const auto loader = std::filesystem::read_symlink(kOwnExecutable, failed);
+  return failed ? std::string() : (loader.parent_path() / "libexec").string();
+}
+
 }  // namespace ez

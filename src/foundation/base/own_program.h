@@ -14,5 +14,7 @@ namespace ez {
 [[nodiscard]] Result<std::string> own_program();
 // For execv() in a child: outside a bundle this very program, even when its file was replaced.
 [[nodiscard]] std::string own_executable();
+// Where a bundle has git and the programs of the sandbox; empty outside a bundle.
+[[nodiscard]] std::string bundled_programs_folder();
 
 }  // namespace ez

@@ -15,6 +15,7 @@
 #include "orchestration/goal/goal.h"
 #include "project/project.h"
 #include "runners/llm/file_tools.h"
+#include "sandbox/system_program.h"
 
 namespace ez::cli {
 namespace {
@@ -26,10 +27,9 @@ constexpr std::size_t kMaxOutlinedFolders = 60;
 
 Result<agents::Git> init_planning_git(const std::string& folder) {
   EZ_TRY(agents::make_folders(folder));
+  EZ_ASSIGN(const std::string git, agents::usable_git());
   agents::ProcessSpec spec;
-  spec.argv = {agents::find_program("git", "/usr/local/bin:/usr/bin:/bin"), "init", "--quiet",
-               "--template=", folder};
-  if (spec.argv[0].empty()) return Error(Code::GitFailed, "git is not installed");
+  spec.argv = {git, "init", "--quiet", "--template=", folder};
   EZ_ASSIGN(const agents::ProcessOutcome ended, agents::run_process(spec));
   if (!ended.succeeded()) return Error(Code::GitFailed, "git init: " + ended.err);
   return agents::Git::open(folder);

@@ -8,6 +8,7 @@
 #include "base/split.h"
 #include "git/workspace/git.h"
 #include "sandbox/process.h"
+#include "sandbox/system_program.h"
 
 namespace ez::cli {
 namespace {
@@ -17,12 +18,14 @@ using GitOverrides = std::map<std::string, std::string>;
 // With the person's own configuration: what they ignore everywhere is no change.
 std::optional<std::string> ask_git(const std::string& folder, std::vector<std::string> arguments,
                                    const GitOverrides& overrides = {}) {
-  const std::string git = agents::find_program("git", "/usr/local/bin:/usr/bin:/bin");
-  if (git.empty()) return std::nullopt;
+  const agents::SystemProgram git = agents::find_git();
+  // An old git ignores the overrides.
+  if (git.path.empty() || (!git.new_enough && !overrides.empty())) return std::nullopt;
   std::error_code failed;
   agents::ProcessSpec spec;
   spec.directory = std::filesystem::absolute(folder, failed).string();
-  spec.argv = {git, "--no-optional-locks", "-c", "core.fsmonitor=false", "-c", "core.hooksPath=/dev/null"};
+  spec.argv = {git.path, "--no-optional-locks",     "-c", "core.fsmonitor=false",
+               "-c",     "core.hooksPath=/dev/null"};
   spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
   spec.environment = {"LC_ALL=C", "PATH=/usr/local/bin:/usr/bin:/bin", "GIT_ALLOW_PROTOCOL=none",
                       "GIT_CONFIG_COUNT=" + std::to_string(overrides.size())};
@@ -101,6 +104,7 @@ bool is_committed(const std::string& repository, const std::string& path) {
 }
 
 Error no_commit_here(const std::string& top) {
+  if (const auto git = agents::usable_git(); !git.ok()) return git.error();
   return Error(Code::RepositoryInvalid,
                top.empty() ? "this folder is in no git repository" : "this repository has no commit yet",
                std::string(top.empty() ? "`git init && " : "`") +

@@ -13,6 +13,7 @@
 #include "git/workspace/goal_branch.h"
 #include "jobs/hook_files.h"
 #include "sandbox/process.h"
+#include "sandbox/system_program.h"
 
 namespace ez::jobs {
 namespace {
@@ -26,6 +27,10 @@ Result<std::string> own_git(const std::string& repository, const std::vector<std
   const char* path = std::getenv("PATH");
   agents::ProcessSpec spec;
   spec.argv = {agents::find_program("git", path == nullptr ? "/usr/bin" : path)};
+  // The person's git may be too old for merge-tree, which runs no hook.
+  if (spec.argv[0].empty() || arguments[0] == "merge-tree") {
+    EZ_ASSIGN(spec.argv[0], agents::usable_git());
+  }
   spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
   for (char** variable = environ; *variable != nullptr; ++variable) spec.environment.emplace_back(*variable);
   spec.directory = repository;

@@ -1,5 +1,6 @@
 #include "sandbox/machine.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <fstream>
@@ -45,8 +46,6 @@ std::string apparmor_profile(const std::string& program) {
          "  include if exists <local/ez-aigent>\n"
          "}\n";
 }
-
-bool git_merges(std::string_view version) { return is_version_at_least(version, kOldestGit); }
 
 bool is_version_at_least(std::string_view version, std::string_view least) {
   const auto numbers = [](std::string_view text) {

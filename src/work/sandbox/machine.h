@@ -20,7 +20,5 @@ inline constexpr std::string_view kOldestBubblewrap = "0.5";
 
 // Merges need `git merge-tree --write-tree`.
 inline constexpr std::string_view kOldestGit = "2.38";
-// `version`: what `git --version` prints.
-[[nodiscard]] bool git_merges(std::string_view version);
 
 }  // namespace ez::agents

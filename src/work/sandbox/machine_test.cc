@@ -28,12 +28,12 @@ TEST(MachineTest, TheSwitchThatForbidsNamespacesIsNamedWithItsCommand) {
 }
 
 TEST(MachineTest, GitOlderThanMergesNeed) {
-  EXPECT_FALSE(git_merges("git version 2.34.1"));  // Ubuntu 22.04
-  EXPECT_FALSE(git_merges("git version 1.99.0"));
-  EXPECT_TRUE(git_merges("git version 2.38.0"));
-  EXPECT_TRUE(git_merges("git version 2.39.5 (Apple Git-154)"));
-  EXPECT_TRUE(git_merges("git version 3.0.0-rc1"));
-  EXPECT_FALSE(git_merges("hello"));
+  EXPECT_FALSE(is_version_at_least("git version 2.34.1", kOldestGit));  // Ubuntu 22.04
+  EXPECT_FALSE(is_version_at_least("git version 1.99.0", kOldestGit));
+  EXPECT_TRUE(is_version_at_least("git version 2.38.0", kOldestGit));
+  EXPECT_TRUE(is_version_at_least("git version 2.39.5 (Apple Git-154)", kOldestGit));
+  EXPECT_TRUE(is_version_at_least("git version 3.0.0-rc1", kOldestGit));
+  EXPECT_FALSE(is_version_at_least("hello", kOldestGit));
 }
 
 }  // namespace

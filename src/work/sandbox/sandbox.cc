@@ -26,6 +26,7 @@
 #include "sandbox/sandbox_command.h"
 #include "sandbox/sandbox_network.h"
 #include "sandbox/seccomp_filter.h"
+#include "sandbox/system_program.h"
 #include "sandbox/tool_chains.h"
 #include "sandbox/usage_meter.h"
 
@@ -330,7 +331,7 @@ Sandbox::Sandbox(Options options)
     : options_(std::move(options)),
       private_(std::make_shared<PrivatePaths>(options_.data, options_.hidden, options_.read_only)),
       tools_(std::make_shared<ToolChains>(options_.path_tools, shown_search_path(options_.read_only))) {
-  if (options_.bwrap.empty()) options_.bwrap = find_program("bwrap", "/usr/bin:/bin:/usr/local/bin");
+  if (options_.bwrap.empty()) options_.bwrap = find_system_program("bwrap", kOldestBubblewrap).path;
 }
 
 Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,

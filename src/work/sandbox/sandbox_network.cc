@@ -15,6 +15,7 @@
 #include "sandbox/port_relay.h"
 #include "sandbox/process.h"
 #include "sandbox/process_network.h"
+#include "sandbox/system_program.h"
 
 namespace ez::agents {
 namespace {
@@ -36,7 +37,7 @@ Verdict& verdict() {
   return one;
 }
 
-std::string program() { return find_program("slirp4netns", "/usr/bin:/bin:/usr/local/bin"); }
+std::string program() { return find_system_program("slirp4netns", "").path; }
 
 // bwrap sets loopback up itself and does not go on when somebody else has.
 bool wait_for_loopback(pid_t inside) {

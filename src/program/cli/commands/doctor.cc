@@ -17,9 +17,9 @@
 #include "environments/cloning.h"
 #include "environments/egress.h"
 #include "sandbox/machine.h"
-#include "sandbox/process.h"
 #include "sandbox/sandbox.h"
 #include "sandbox/sandbox_network.h"
+#include "sandbox/system_program.h"
 
 namespace ez::cli {
 namespace {
@@ -111,24 +111,10 @@ class Doctor {
   }
 
   void look_at_git() {
-    const std::string git = agents::find_program("git", "/usr/local/bin:/usr/bin:/bin");
-    agents::ProcessSpec spec;
-    spec.argv = {git, "--version"};
-    spec.environment = {"LC_ALL=C"};
-    spec.timeout = std::chrono::seconds(10);
-    const auto ended = git.empty() ? Result<agents::ProcessOutcome>(Error(Code::GitFailed, "there is no git"))
-                                   : agents::run_process(spec);
-    if (ended.ok() && ended->succeeded()) {
-      const std::string version = printable(ended->out.substr(0, ended->out.find('\n')));
-      if (agents::git_merges(version)) {
-        say(DataVerdict::kGood, "git", version);
-      } else {
-        say(DataVerdict::kNotice, "git", version + " is too old to merge what tasks change",
-            "Install git " + std::string(agents::kOldestGit) + " or newer.");
-      }
+    if (const auto git = agents::usable_git(); git.ok()) {
+      say(DataVerdict::kGood, "git", agents::find_git().version + " at " + printable(*git));
     } else {
-      say(DataVerdict::kNotice, "git", "git cannot be run here",
-          "Install git; workspaces of repositories need it.");
+      say(DataVerdict::kNotice, "git", git.error().message(), std::string(git.error().hint()));
     }
   }
 

@@ -18,6 +18,7 @@
 #include "git/workspace/git_locks.h"
 #include "git/workspace/spool.h"
 #include "sandbox/files.h"
+#include "sandbox/system_program.h"
 
 namespace ez::agents {
 namespace {
@@ -223,10 +224,7 @@ bool is_object_id(std::string_view text) {
 
 Result<Git> Git::open(const std::string& repository) {
   Git git;
-  git.program_ = find_program("git", kPath);
-  if (git.program_.empty()) {
-    return Error(Code::RepositoryInvalid, "the git command is not installed", "Install git where ez runs.");
-  }
+  EZ_ASSIGN(git.program_, usable_git());
   if (repository.empty() || repository[0] != '/') {
     return Error(Code::RepositoryInvalid,
                  "the repository needs an absolute path, got \"" + repository + "\"");
@@ -282,7 +280,7 @@ Result<Git> Git::open(const std::string& repository) {
 
 Result<Git> Git::open_dir(const std::string& git_dir) {
   Git git;
-  git.program_ = find_program("git", kPath);
+  EZ_ASSIGN(git.program_, usable_git());
   git.common_dir_ = git_dir;
   git.own_dir_ = git_dir;
   EZ_TRY(git.read_settings());
