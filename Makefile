@@ -9,13 +9,14 @@ setup:         ## Install missing Debian packages
 dev:           ## Fast incremental build: build/release/bin/ez
 	@scripts/build release ez
 build: setup dev
-install: build ## Install ez, man pages, completions and examples: make install PREFIX=~/.local
+install: setup ## Install ez, man pages, completions and examples: make install PREFIX=~/.local
+	@scripts/build package ez
 	@scripts/package --install "$(DESTDIR)$(PREFIX)"
 client:        ## The command line alone, which also builds on macOS: build/client-release/bin/ez
 	@scripts/build client-release ez
-package: setup ## Debian packages and a tarball, with checksums, SBOM and signature, in build/packages; ARCH=arm64 cross-builds
+package: setup ## npm package, wheel, tarball, Debian packages and debug symbols, signed, in build/packages; ARCH=arm64 cross-builds
 ifeq ($(filter-out $(shell uname -m; dpkg --print-architecture 2> /dev/null),$(ARCH)),)
-	@scripts/build release ez
+	@scripts/build package ez
 	@scripts/package
 else ifeq ($(ARCH),arm64)
 	@scripts/setup scripts/packages.arm64

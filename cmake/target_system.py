@@ -12,6 +12,7 @@ class TargetSystem(NamedTuple):
     run: tuple[str, ...] = ()  # goes before a program of that system
     dpkg: tuple[str, ...] = ()  # goes before a tool of dpkg
     ldd: tuple[str, ...] = ("ldd",)
+    compiler: tuple[str, ...] = ("cc",)
 
 
 def target_system(sysroot: str | None) -> TargetSystem:
@@ -22,4 +23,5 @@ def target_system(sysroot: str | None) -> TargetSystem:
     # qemu's default processor authenticates pointers, which is slow to emulate.
     run = ("qemu-aarch64", "-cpu", "cortex-a72", f"{root}/lib/ld-linux-aarch64.so.1", "--library-path", ":".join(libraries))
     dpkg = ("env", f"DPKG_ADMINDIR={root}/var/lib/dpkg", "DEB_HOST_ARCH=arm64")
-    return TargetSystem(root, "aarch64", "aarch64-linux-gnu-strip", libraries, run, dpkg, (*run, "--list"))
+    compiler = ("clang-19", "--target=aarch64-linux-gnu", f"--sysroot={root}")
+    return TargetSystem(root, "aarch64", "aarch64-linux-gnu-strip", libraries, run, dpkg, (*run, "--list"), compiler)

@@ -10,13 +10,14 @@ from layout import COMPLETIONS, DOCUMENTS, HERE, output_of, write
 from target_system import TargetSystem
 
 NAMES = ("ez-aigent", "ez-aigent-bundled")
+PROGRAMS = "bubblewrap (>= 0.5), git (>= 1:2.38), slirp4netns"
 MAINTAINER = os.environ.get("EZ_MAINTAINER", "Ez Aigent maintainers <maintainers@example.org>")
 
 
 def library_packages(program: Path, scratch: Path, system: TargetSystem) -> str:
     write(scratch / "debian/control", "Source: ez-aigent\n")  # it does not work without one
     said = output_of(*system.dpkg, "dpkg-shlibdeps", "-O", *(f"-l{folder}" for folder in system.libraries), program, cwd=scratch)
-    return said.strip().removeprefix("shlibs:Depends=") + ", "
+    return said.strip().removeprefix("shlibs:Depends=")
 
 
 def arrange(root: Path, name: str, version: str) -> None:
@@ -48,7 +49,7 @@ def make_deb(tree: Path, version: str, out: Path, level: int, system: TargetSyst
         write(root / "DEBIAN/control", (HERE / "debian/control").read_text().format(
             name=name, other=other, version=version, architecture=architecture, maintainer=MAINTAINER,
             size=sum(file.stat().st_size // 1024 + 1 for file in files.values()),
-            libraries="" if bundled else library_packages(tree / "bin/ez", Path(scratch), system)))
+            needs="git" if bundled else library_packages(tree / "bin/ez", Path(scratch), system) + ", " + PROGRAMS))
         write(root / "DEBIAN/conffiles", "".join(f"/{path}\n" for path in files if path.startswith("etc/")))
         write(root / "DEBIAN/md5sums", "".join(f"{hashlib.md5(file.read_bytes()).hexdigest()}  {path}\n"
                                                for path, file in files.items() if not path.startswith("etc/")))

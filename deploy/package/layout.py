@@ -1,19 +1,16 @@
 """What lies below the prefix of an installed ez. All that depends on the program is asked of the binary."""
 import gzip
-import os
-import re
-import shutil
 import subprocess
 from functools import partial
 from pathlib import Path
 
 from man_pages import man_pages
-from sbom import packages_of
 from target_system import TargetSystem
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 DOCUMENTS = "share/doc/ez-aigent"
+SBOM = "share/ez/sbom.cdx.json"
 COMPLETIONS = {"bash": "share/bash-completion/completions/ez", "zsh": "share/zsh/site-functions/_ez",
                "fish": "share/fish/vendor_completions.d/ez.fish"}
 
@@ -47,30 +44,9 @@ def install_files(ez: Path, prefix: Path, system: TargetSystem) -> None:
         write(prefix / f"share/man/man1/{name}.1.gz", page)
     for shell, path in COMPLETIONS.items():
         write(prefix / path, ask("completion", shell))
-    write(prefix / "share/ez/sbom.cdx.json", ask("version", "--sbom"))
+    write(prefix / SBOM, ask("version", "--sbom"))
     copy_folder(ROOT / "examples", prefix / "share/ez/examples")
     copy_folder(ROOT / "deploy/systemd", prefix / "share/ez/systemd")
     copy_folder(ROOT / "docs", prefix / DOCUMENTS / "docs")
     for name in ("README.md", "LICENSE", "NOTICE"):
         write(prefix / DOCUMENTS / name, (ROOT / name).read_bytes())
-
-
-def bundle_libraries(prefix: Path, system: TargetSystem) -> None:
-    """Makes an installation independent of the system's libraries: ADR 150."""
-    listed = output_of(*system.ldd, prefix / "bin/ez")
-    files = dict(re.findall(r"(?m)^\s*([^/\s]+) => (/.+) \(", listed))
-    files["ez"] = re.search(r"(?m)^\s*(?:/\S+ => )?(/.+) \(", listed)[1]  # the loader; processes are named after it
-    for name, source in files.items():
-        write(prefix / "lib/ez" / name, Path(source).read_bytes(), 0o755 if name == "ez" else 0o644)
-    (prefix / "bin/ez").rename(prefix / "lib/ez/program")
-    write(prefix / "bin/ez", (HERE / "launcher").read_bytes(), 0o755)
-
-    packages = sorted(set(packages_of({os.path.realpath(file) for file in files.values()}, system).values()))
-    licenses = prefix / DOCUMENTS / "libraries"
-    shutil.copytree("/usr/share/common-licenses", licenses / "common-licenses")
-    for package in packages:
-        name = package.partition(":")[0]
-        write(licenses / f"{name}.copyright", Path(system.root, "usr/share/doc", name, "copyright").read_bytes())
-    write(licenses / "SOURCES", "The files in lib/ez are unchanged copies from these packages, and may be replaced.\n"
-          + output_of(*system.dpkg, "dpkg-query", "-W", "-f",
-                      "${Package}: apt-get source ${source:Package}=${source:Version}\n", *packages))
