@@ -1,6 +1,7 @@
 #include "backup/command.h"
 
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 
 #include <sys/stat.h>
@@ -26,12 +27,21 @@ namespace {
 
 using BackupAction = config::BackupCommand::Action;
 
+// A signal is reported only once, and several threads ask.
+std::function<bool()> latched_stop(std::function<bool()> asked) {
+  return [ask = std::move(asked), stopped = std::make_shared<std::atomic<bool>>(false)] {
+    if (!*stopped && ask()) *stopped = true;
+    return stopped->load();
+  };
+}
+
 Pace until_stopped(const std::function<bool()>& stopping) {
   return [stopping] { return stopping() ? Error(Code::CallCancelled, "it was interrupted") : Status(); };
 }
 
-Result<Repository> open_repository(const std::string& place, const std::string& key_file) {
-  EZ_ASSIGN(Location location, Location::open(place));
+Result<Repository> open_repository(const std::string& place, const std::string& key_file,
+                                   const std::function<bool()>& stopping = {}) {
+  EZ_ASSIGN(Location location, Location::open(place, stopping));
   EZ_ASSIGN(const std::string key, config::read_backup_key(key_file));
   return Repository(std::move(location), key);
 }
@@ -130,15 +140,17 @@ Result<Value> run_command(const config::BackupCommand& command) {
     if (!file.empty() && std::filesystem::file_size(file, failed) > (1U << 20))
       return Error(Code::InvalidArgument, file + " is not a regular file of at most 1 MiB");
   }
-  EZ_ASSIGN(const Repository repository, open_repository(command.location, command.key_file));
+  std::optional<StopSignals> signals;
+  const auto stopping = latched_stop([&signals] { return signals && signals->wait_for({}) != 0; });
+  EZ_ASSIGN(const Repository repository, open_repository(command.location, command.key_file, stopping));
   if (command.action == BackupAction::kList) {
     if (command.location.starts_with('/') && security::is_absent(command.location))
       return Error(Code::BackupNotFound, "there is no " + command.location, "Check the location.");
     EZ_ASSIGN(const auto backups, repository.list());
     return Value(Value::Map{{"location", repository.location().shown}, {"items", listed_views(backups)}});
   }
-  StopSignals signals;  // temporary copies, which may hold keys, are removed after an interruption
-  const Pace pace = until_stopped([&signals] { return signals.wait_for({}) != 0; });
+  signals.emplace();  // temporary copies, which may hold keys, are removed after an interruption
+  const Pace pace = until_stopped(stopping);
   if (command.action != BackupAction::kTake) return restore_or_verify(command, repository, pace);
   const BackupOrder order{
       .reason = std::string(command.before_upgrade ? storage::kBeforeUpgrade : kRequested),
@@ -162,9 +174,11 @@ Status back_up_before_upgrade(const config::ServeOptions& options, const std::fu
   if (options.backup.location.empty() || !datadir::holds_log(options.data + "/log")) return {};
   EZ_ASSIGN(const auto plan, storage::plan_upgrade(options.data, {options.version, datadir::data_formats()}));
   if (plan.changes.empty() && plan.found.version == options.version) return {};
-  EZ_ASSIGN(const Repository repository, open_repository(options.backup.location, options.backup.key_file));
+  const auto stopped = latched_stop(stopping);
+  EZ_ASSIGN(const Repository repository,
+            open_repository(options.backup.location, options.backup.key_file, stopped));
   const BackupOrder order{.reason = std::string(storage::kBeforeUpgrade), .keep = options.backup.keep};
-  const auto taken = back_up_stopped(options.data, repository, order, until_stopped(stopping));
+  const auto taken = back_up_stopped(options.data, repository, order, until_stopped(stopped));
   if (!taken.ok() && taken.error().code() == Code::BackupFailed) {
     return Error(Code::BackupFailed, "before the upgrade: " + taken.error().message(),
                  "Fix that, or run `ez upgrade` to go on without a backup. Nothing was changed.");

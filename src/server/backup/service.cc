@@ -30,7 +30,7 @@ Value backup_job_view(const BackupOrder& order, const Location& location, const 
 Status Service::open() {
   started_ms_ = system_clock().now_ms();
   if (schedule_.location.empty()) return {};
-  EZ_ASSIGN(location_, Location::open(schedule_.location));
+  EZ_ASSIGN(location_, Location::open(schedule_.location, [this] { return stop_.cancelled(); }));
   collect_metrics();
   return {};
 }
@@ -58,7 +58,7 @@ void Service::audit_restore() const {
 Result<Value> Service::request(const api::BackupRequest& wish, const Permit& permit) {
   Job job{{.keep = wish.keep, .full = wish.full}, {}, wish.key};
   if (!wish.location.empty() && wish.location != schedule_.location) {
-    EZ_ASSIGN(job.location, Location::open(wish.location));
+    EZ_ASSIGN(job.location, Location::open(wish.location, [this] { return stop_.cancelled(); }));
   } else if (location_) {
     job.location = *location_;
     if (wish.keep == 0) job.order.keep = schedule_.keep;

@@ -44,7 +44,11 @@ Status CheckedObjects::download_checked(const std::string& name, const Sink& sin
     return sink(piece);
   };
   EZ_ASSIGN(const std::string stored, download(name, hashing));
-  if (stored == hash.finish_hex()) return {};
+  if (stored == hash.finish_hex() || (stored.empty() && !needs_stored_hash())) return {};
+  if (stored.empty()) {
+    return Error(Code::BlobDamaged, "the object " + name + " has no hash in its metadata",
+                 "If the bucket is a copy, copy it again with the objects' metadata.");
+  }
   return Error(Code::BlobDamaged, "the object " + name + " does not have the hash that was stored with it");
 }
 

@@ -24,8 +24,9 @@ class CheckedObjects : public storage::ObjectStore {
   using Sink = std::function<Status(std::string_view)>;
 
   [[nodiscard]] virtual Status upload(const std::string& name, const Source& source) = 0;
-  // Gives the hash that was stored.
+  // Gives the hash that was stored; empty when the object has none.
   [[nodiscard]] virtual Result<std::string> download(const std::string& name, const Sink& sink) = 0;
+  [[nodiscard]] virtual bool needs_stored_hash() const { return true; }
 
  private:
   [[nodiscard]] Status download_checked(const std::string& name, const Sink& sink);

@@ -1,8 +1,13 @@
 #include "cluster/objects/s3.h"
 
+#include <openssl/evp.h>
+
+#include <atomic>
 #include <thread>
 
+#include "base/base64.h"
 #include "base/call_guard.h"
+#include "base/random.h"
 #include "base/rfc3339.h"
 #include "base/sha256.h"
 #include "cluster/objects/checked_objects.h"
@@ -17,7 +22,7 @@ namespace {
 
 constexpr std::size_t kS3PartBytes = 8 * 1024 * 1024;
 constexpr int kS3Tries = 3;
-constexpr std::chrono::milliseconds kS3FirstPause{100};
+constexpr std::chrono::milliseconds kS3FirstPause{100}, kS3LongestPause{10'000};
 constexpr char kS3HashHeader[] = "x-amz-meta-sha256";
 constexpr char kGoogleHashHeader[] = "x-goog-meta-sha256";
 
@@ -50,15 +55,25 @@ Status s3_outcome(const StoreHttp::Answer& answer) {
   return Error(passing ? Code::ClusterUnreachable : Code::ClusterRefused, said.substr(0, 300));
 }
 
+// Object Lock refuses an upload without a checksum, and this is the one that all S3 stores know. It protects
+// no secret, so it is asked for outside of FIPS mode.
+void add_content_md5(StoreHttp::Call& call) {
+  unsigned char digest[EVP_MAX_MD_SIZE];
+  std::size_t size = 0;
+  if (EVP_Q_digest(nullptr, "MD5", "-fips", call.body.data(), call.body.size(), digest, &size) == 1)
+    call.headers.emplace_back("Content-MD5", to_base64(std::string(digest, digest + size)));
+}
+
 class S3Objects final : public CheckedObjects {
  public:
-  S3Objects(Address& address, std::string bucket_url, S3Account account)
+  S3Objects(Address& address, std::string bucket_url, S3Account account, S3Options options)
       : http_(address, bucket_url.starts_with("https://")),
         shown_(address.shown()),
         bucket_url_(std::move(bucket_url)),
         prefix_(address.path.empty() ? "" : address.path + "/"),
         scope_{std::move(account.region), "s3"},
         google_(account.google),
+        options_(std::move(options)),
         credentials_(std::move(account.source)),
         guard_({.kind = "s3",
                 .name = shown_,
@@ -94,6 +109,9 @@ class S3Objects final : public CheckedObjects {
   }
 
  private:
+  using Moment = std::chrono::steady_clock::time_point;
+
+  bool needs_stored_hash() const override { return options_.needs_stored_hash; }
   const char* hash_header() const { return google_ ? kGoogleHashHeader : kS3HashHeader; }
   std::string url_of(const std::string& name) const { return bucket_url_ + "/" + prefix_ + name; }
 
@@ -153,24 +171,55 @@ class S3Objects final : public CheckedObjects {
         key->proof(scope_, call.method, call.url, call.headers, call.body, system_clock().now_ms());
     call.headers.insert(call.headers.end(), proof.begin(), proof.end());
     EZ_ASSIGN(StoreHttp::Answer answer, http_.send(call));
+    has_answered_ = true;
     if (answer.status == 400 || answer.status == 401 || answer.status == 403) credentials_.refused();
     return answer;
+  }
+
+  Result<StoreHttp::Answer> send_once(CallGuard::Call guarded, const StoreHttp::Call& call) {
+    auto answer = send_signed(call);
+    const Status outcome = answer.ok() ? s3_outcome(*answer) : answer.error();
+    const bool passing = !outcome.ok() && outcome.error().retry();
+    passing ? guarded.failed(outcome.error().message()) : guarded.succeeded();
+    EZ_TRY(outcome);
+    return answer;
+  }
+
+  bool has_patience(Moment started) {
+    const Moment now = std::chrono::steady_clock::now();
+    if (options_.patience.count() == 0 || !has_answered_ || now < impatient_until_.load()) return false;
+    if (now < started + options_.patience) return true;
+    impatient_until_ = now + kS3LongestPause;  // the caller's clean-up does not wait as long again
+    return false;
+  }
+
+  // Exponential, with jitter. False when the owner stops.
+  bool back_off(int tries) const {
+    const auto most = static_cast<std::uint64_t>(
+        std::min<std::int64_t>(1 << std::min(tries, 10), kS3LongestPause / kS3FirstPause));
+    for (std::uint64_t steps = most - system_random().below(most / 2 + 1); steps > 0; --steps) {
+      if (options_.stopping && options_.stopping()) return false;
+      std::this_thread::sleep_for(kS3FirstPause);
+    }
+    return true;
   }
 
   // Tries again until `begun` says that a sink has taken bytes.
   Result<StoreHttp::Answer> send(const std::string& name, StoreHttp::Call call, const bool& begun = false) {
     call.headers.emplace_back("Content-Type", "application/octet-stream");
     if (!google_) call.headers.emplace_back("x-amz-content-sha256", sha256_hex(call.body));
+    if (call.method == "PUT") add_content_md5(call);
+    const Moment started = std::chrono::steady_clock::now();
     for (int tries = 1;; ++tries) {
-      EZ_ASSIGN(CallGuard::Call guarded, guard_.begin());
-      auto answer = send_signed(call);
-      const Status outcome = answer.ok() ? s3_outcome(*answer) : answer.error();
-      const bool passing = !outcome.ok() && outcome.error().retry();
-      passing ? guarded.failed(outcome.error().message()) : guarded.succeeded();
-      if (outcome.ok()) return answer;
-      if (!passing || begun || tries == kS3Tries)
-        return outcome.error().in(call.method + " " + shown_ + "/" + name);
-      std::this_thread::sleep_for(kS3FirstPause * tries * tries);
+      auto guarded = guard_.begin();
+      if (!guarded.ok() && !has_patience(started)) return guarded.error();
+      if (guarded.ok()) {
+        auto answer = send_once(std::move(*guarded), call);
+        if (answer.ok()) return answer;
+        if (!answer.error().retry() || begun || (tries >= kS3Tries && !has_patience(started)))
+          return answer.error().in(call.method + " " + shown_ + "/" + name);
+      }
+      if (!back_off(tries)) return Error(Code::CallCancelled, "it was interrupted");
     }
   }
 
@@ -178,8 +227,11 @@ class S3Objects final : public CheckedObjects {
   const std::string shown_, bucket_url_, prefix_;
   const models::AwsScope scope_;
   const bool google_;
+  const S3Options options_;
   models::Credentials credentials_;
   CallGuard guard_;
+  std::atomic<bool> has_answered_{false};
+  std::atomic<Moment> impatient_until_{Moment()};
 };
 
 Result<std::string> s3_bucket_url(const std::string& bucket, const std::string& endpoint,
@@ -199,13 +251,13 @@ Result<std::string> s3_bucket_url(const std::string& bucket, const std::string& 
 
 }  // namespace
 
-Result<std::unique_ptr<storage::ObjectStore>> open_s3(Address address) {
+Result<std::unique_ptr<storage::ObjectStore>> open_s3(Address address, S3Options options) {
   if (address.scheme != "s3" || address.hosts.size() != 1 || !is_plain_name(address.hosts[0], "-_.") ||
       (!address.path.empty() && !is_plain_name(address.path, "-_/")))
     return Error(Code::InvalidArgument, "the address is not of the form s3://BUCKET[/PREFIX][?endpoint=URL]");
   EZ_ASSIGN(S3Account account, take_s3_account(address));
   EZ_ASSIGN(std::string url, s3_bucket_url(address.hosts[0], account.endpoint, account.region));
-  auto objects = std::make_unique<S3Objects>(address, std::move(url), std::move(account));
+  auto objects = std::make_unique<S3Objects>(address, std::move(url), std::move(account), std::move(options));
   EZ_TRY(address.done());
   return std::unique_ptr<storage::ObjectStore>(std::move(objects));
 }

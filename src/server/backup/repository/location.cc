@@ -20,6 +20,7 @@ namespace {
 
 constexpr std::size_t kLargestFolderObject = 64 << 20;
 constexpr std::size_t kFolderPageObjects = 2000;
+constexpr std::chrono::minutes kBucketPatience{2};
 
 class FolderObjects final : public storage::ObjectStore {
  public:
@@ -88,7 +89,7 @@ Status refuse_part_of_location(const std::filesystem::path& place) {
 
 }  // namespace
 
-Result<Location> Location::open(const std::string& text) {
+Result<Location> Location::open(const std::string& text, std::function<bool()> stopping) {
   if (text.starts_with('/')) {
     EZ_TRY(refuse_part_of_location(text));
     return Location{text, std::make_shared<FolderObjects>(text)};
@@ -102,7 +103,10 @@ Result<Location> Location::open(const std::string& text) {
   EZ_ASSIGN(const cluster::Address address, cluster::Address::parse(text));
   telemetry::process_logger().redactor().add_secret(address.password.value());
   EZ_TRY(refuse_part_of_location(address.shown()));
-  EZ_ASSIGN(auto objects, cluster::open_s3(address));
+  // Manifests and chunks are verified by their own hashes.
+  const cluster::S3Options options{
+      .patience = kBucketPatience, .stopping = std::move(stopping), .needs_stored_hash = false};
+  EZ_ASSIGN(auto objects, cluster::open_s3(address, options));
   return Location{address.shown(), std::move(objects)};
 }
 

@@ -10,7 +10,8 @@ namespace ez::backup {
 
 struct Location {
   // An absolute path or s3://…; touches nothing yet. INVALID_ARGUMENT.
-  [[nodiscard]] static Result<Location> open(const std::string& text);
+  // `stopping` ends the wait for a bucket that throttles; any thread may call it.
+  [[nodiscard]] static Result<Location> open(const std::string& text, std::function<bool()> stopping);
 
   std::string shown;  // without credentials
   // Shared between a server's jobs: the environment has the bucket's key only at the start.

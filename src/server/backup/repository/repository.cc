@@ -78,7 +78,9 @@ Result<std::vector<ListedBackup>> Repository::list() const {
     const std::string id = object.name.substr(sizeof kManifestFolder - 1);
     auto manifest = read_manifest(id);
     if (!manifest.ok() && manifest.error().code() == Code::BackupNotFound) return {};
-    if (!manifest.ok() && manifest.error().code() == Code::ClusterUnreachable) return manifest.error();
+    if (!manifest.ok() && (manifest.error().code() == Code::ClusterUnreachable ||
+                           manifest.error().code() == Code::CallCancelled))
+      return manifest.error();
     backups.push_back({id, std::move(manifest)});
     return {};
   }));
