@@ -65,7 +65,9 @@ class ChartTest(unittest.TestCase):
         self.assertIn("0 chart(s) failed", self.cluster.tool("helm", "lint", "--strict", CHART))
         for setting, words in BAD_VALUES.items():
             with self.subTest(setting), self.assertRaisesRegex(Refused, words):
-                self.release.helm("template", {}, f"--set={setting}")
+                self.release.helm("template", {}, "--kube-version=v1.33.1-eks-1", f"--set={setting}")
+        with self.assertRaisesRegex(Refused, "requires kubeVersion"):
+            self.release.helm("template", {}, "--kube-version=1.32.9")
         with self.assertRaisesRegex(Refused, "keeps its data in the postgres store"):
             self.release.helm("upgrade", {"image": "newer"})
         for rules, words in (({"alow": {}}, "alow"), ({"defaults": {"runAsUser": 0}}, "runAsUser"), ({"allow": {"serviceAccounts": ["a"]}}, "NAMESPACE/NAME")):
