@@ -2,9 +2,11 @@
 
 One that is told that its changes so far are in the workspace takes them back and begins anew, with $AGAIN set."""
 import json
+import subprocess
 import threading
 import time
 import unittest
+from pathlib import Path
 from typing import Any, Callable
 
 from forge_stand_in import Item, Json, StandIn
@@ -26,6 +28,10 @@ def work(name: str, command: str = "", agent: str = "author", **keys: Any) -> Js
 
 def script(name: str, **keys: Any) -> Json:
     return {"id": name, "run": f"echo {name} >> {name}.txt", **keys}
+
+
+def files_with(text: str, folder: Path) -> list[str]:
+    return subprocess.run(["grep", "-rlsF", text, "."], cwd=folder, capture_output=True, text=True).stdout.split()
 
 
 class ForgeCase(unittest.TestCase):

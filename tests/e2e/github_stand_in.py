@@ -1,5 +1,6 @@
 """The part of GitHub's REST API that concerns requests, checks and issues, with a token or as an app."""
 import base64
+import fnmatch
 import hmac
 import json
 import subprocess
@@ -45,10 +46,13 @@ def check_run(run: Pipeline, job: Job) -> Json:
 
 class GitHub(StandIn):
     kind, name, api, id_root = "github", "team/app", "/api/v3", "/repositories"
-    fine_grained = False  # such a token cannot read checks
+    fine_grained = False  # such a token cannot read checks, or the images of issues
+    has_issues = True
 
     def __init__(self, folder: Path, certificates: Path | None = None) -> None:
         github_openapi.operations()
+        self.rules: dict[str, list[Json]] = {}  # of one ruleset, by a pattern of branches
+        self.bypass = "never"
         super().__init__(folder, certificates)
 
     def root_of(self, name: str) -> str:
@@ -65,7 +69,7 @@ class GitHub(StandIn):
 
     def facts(self, of_fork: bool) -> Json:
         is_user = not self.account.endswith("[bot]")
-        return {"id": 1 + of_fork, "full_name": self.fork_name if of_fork else self.name, "fork": of_fork,
+        return {"id": 1 + of_fork, "full_name": self.fork_name if of_fork else self.name, "fork": of_fork, "has_issues": self.has_issues,
                 "permissions": {"pull": is_user, "push": is_user, "admin": False}, **({"parent": self.facts(False)} if of_fork else {})}
 
     def queue_ref(self, request: Item, commit: str) -> str:
@@ -268,7 +272,26 @@ class GitHub(StandIn):
 
     @route("GET /user-attachments/assets/{}")
     def attachment(self, name: str) -> Answer | None:
-        return Answer(302, headers={"Location": f"{self.url}/storage/files/{name}"}) if name in self.uploads else None
+        return Answer(302, headers={"Location": f"{self.url}/storage/files/{name}"}) if name in self.uploads and not self.fine_grained else None
+
+    @route("POST /markdown", "text! mode! context!")
+    def markdown(self, given: Json) -> Answer:
+        link = given["text"].partition("(")[2].rstrip(")")
+        if (name := link.rpartition("/")[2]) in self.uploads and given["context"] == self.name:
+            link = f"{self.url}/storage/signed/{name}?jwt=signed&amp;v=1"
+        return Answer(200, f'<p><a href="{link}"><img src="{link}" alt="image"></a></p>'.encode())
+
+    @route("GET /storage/signed/{}", "jwt! v!")
+    def signed_attachment(self, name: str, _: Json) -> Answer:
+        return Answer(200, self.uploads[name])
+
+    @route("GET ~/rules/branches/{}")
+    def rules_of_branch(self, branch: str) -> list[Json]:
+        return [{**rule, "ruleset_id": 7} for pattern, rules in self.rules.items() if fnmatch.fnmatch(branch, pattern) for rule in rules]
+
+    @route("GET ~/rulesets/7")
+    def ruleset(self) -> Json:
+        return {"id": 7, "name": "house", "current_user_can_bypass": self.bypass}
 
     @route("GET /storage/files/{}")
     def stored_attachment(self, name: str) -> Answer:

@@ -4,7 +4,7 @@ import subprocess
 import unittest
 
 from clusters import ClusterCase, Member
-from forge_case import script
+from forge_case import files_with, script
 from github_stand_in import GitHub
 from harness import EZ, ez, git, wait_until
 
@@ -36,6 +36,7 @@ class Forges(ClusterCase):
         wait_until(lambda: forge.requests, "the pull request")
         second = self.next_leader()
         self.assertEqual(forges(second), ["added", "own"])
+        self.assertEqual(files_with(forge.token, second.data), [])
         self.assertEqual(second.wait_for_run(second.start_run(source))["state"], "succeeded")
         wait_until(lambda: git(forge.bare, "show", "nightly:one.txt") == "one\none\n", "the second push", pause_s=0.2)
         self.assertEqual(len(forge.requests), 1)
@@ -43,7 +44,19 @@ class Forges(ClusterCase):
         second.ez("forge", "remove", "added")
         third = self.next_leader()
         self.assertEqual(forges(third), ["own"])
-        self.assertNotIn(forge.token, (third.data / "added-forges.json").read_text())
+        self.assertEqual(json.loads((third.data / "added-forges.json").read_text())["tokens"], {})
+
+    def test_a_plain_token_of_an_earlier_version_is_sealed(self) -> None:
+        forge = self.forge = GitHub(self.cluster.root / "forge")
+        self.addCleanup(forge.close)
+        first = self.cluster.add()
+        first.data.mkdir()
+        settings = json.dumps({"forges": {"added": {"type": "github", "url": forge.url, "token_file": "forge-tokens/added"}}})
+        (first.data / "added-forges.json").write_text(json.dumps({"settings": settings, "tokens": {"added": forge.token + "\n"}}))
+        self.assertEqual(forges(first.start().wait()), ["added"])
+        self.assertEqual(files_with(forge.token, first.data), [])
+        report = self.next_leader().call("POST", "/v1/forges/check", {"repository": forge.address})
+        self.assertEqual(report["account"], "bot")
 
 
 if __name__ == "__main__":

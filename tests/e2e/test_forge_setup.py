@@ -11,7 +11,7 @@ from forge_stand_in import Answer, Item, Json, StandIn, route, stamp
 from gitea import Gitea
 from github_stand_in import GitHub
 from gitlab_stand_in import GitLab
-from harness import EZ, PATIENCE, Server, ez, git, wait_until
+from harness import EZ, PATIENCE, Problem, Server, ez, git, wait_until
 
 
 class Administered(StandIn):
@@ -149,7 +149,7 @@ class ForgeSetupTest(ForgeCase):
         self.assertRegex(self.ez("forge", "check"), r"ok +worker +there is one for author")
         self.server.stop()
         holders = [path for path in [self.server.log, *self.box.data.rglob("*")] if path.is_file() and forge.token.encode() in path.read_bytes()]
-        self.assertEqual([(path.parent.name, path.stat().st_mode & 0o777) for path in holders], [("forge-tokens", 0o600)])
+        self.assertEqual(holders, [])
 
     def test_a_file_of_a_person_keeps_its_bytes(self) -> None:
         forge = self.stand_in(AdministeredGitLab)
@@ -213,6 +213,51 @@ class ForgeSetupTest(ForgeCase):
             self.assertIn("outbound.allow", said)
         self.assertEqual(forge.calls[calls:], [])
 
+    def test_only_issues_need_issues(self) -> None:
+        forge = self.stand_in(AdministeredGitHub)
+        self.bare_server()
+        forge.has_issues, forge.denied = False, {"POST ~/issues"}
+        self.assertRegex(self.add(forge.token, forge.address), "notice .* issues turned off")
+        for verb in ("watch", "try"):
+            self.assertRegex(self.ez("forge", verb, forge.address, status=1), "bad .* issues turned off")
+        forge.has_issues = True
+        for purpose, healthy in (("issues", False), ("tickets", True), ("reviews", True)):
+            self.assertEqual(self.server.call("POST", "/v1/forges/check", {"repository": forge.address, "purpose": purpose})["healthy"], healthy)
+        with self.assertRaisesRegex(Problem, "purpose"):
+            self.server.call("POST", "/v1/forges/check", {"purpose": "other"})
+
+    def test_rulesets_are_read_before_the_work(self) -> None:
+        def pattern(kind: str, operator: str, text: str, negate: bool = False) -> Json:
+            return {"type": kind + "_pattern", "parameters": {"operator": operator, "pattern": text, "negate": negate}}
+
+        forge = self.forge = self.stand_in(AdministeredGitHub)
+        self.bare_server(agents=1)
+        self.add(forge.token, forge.address)
+        signed = {"type": "required_signatures"}
+        for branches, rule, verdicts in (
+                ("main", signed, ["bad"]), ("release", signed, []), ("main", {"type": "pull_request"}, []), ("*", {"type": "pull_request"}, ["bad"]),
+                ("*", {"type": "creation"}, ["bad"]), ("*", pattern("branch_name", "regex", "^(fix|ez)/"), []),
+                ("*", pattern("branch_name", "starts_with", "ez/", True), ["bad"]), ("*", pattern("branch_name", "regex", "("), ["notice"]),
+                ("*", pattern("committer_email", "ends_with", "@example.test"), ["bad", "notice"])):
+            forge.rules = {branches: [rule]}
+            findings = self.server.call("POST", "/v1/forges/check", {"repository": forge.address})["findings"]
+            self.assertEqual([one["verdict"] for one in findings if one["subject"] == "rules"], verdicts, forge.rules)
+        forge.rules, forge.bypass = {"*": [signed]}, "always"
+        watch = ("forge", "watch", forge.address, "--verify", "true")
+        self.ez(*watch)
+        forge.bypass = "never"
+        for words in (watch, ("forge", "check")):
+            self.assertIn("the ruleset house requires signed commits", self.ez(*words, status=1))
+        self.ez(*watch, "--pull-requests")
+        do = ("do", "Add one", "--pr", "--verify", "true", "--agent", "author")
+        self.assertIn("signing_key", ez(*do, data=self.box.data, cwd=forge.clone).stderr)
+        self.server.stop()
+        self.assertIn("signing_key", ez(*do, data=self.box.data, cwd=forge.clone).stderr)
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self.box.data / "key"], check=True)
+        self.up(forge, commits={"signing_key": "key"})
+        self.ez("forge", "check", forge.address)
+        self.assertEqual(self.server.call("GET", "/v1/runs")["items"], [])
+
     def test_a_trial_cleans_up(self) -> None:
         self.bare_server(agents=1)
         for kind in (AdministeredGitHub, AdministeredGitLab):
@@ -265,6 +310,10 @@ class ForgeSetupTest(ForgeCase):
         self.run_id = "r2"
         self.assertIn("#3", self.until(lambda: forge.call("GET", "~/pulls?state=open"))[0]["body"])
         self.assertIn("All fine", self.ez("doctor"))
+        for change in ({"has_issues": False}, {"has_issues": True, "external_tracker": {"external_tracker_url": forge.url + "/tickets"}}):
+            forge.call("PATCH", "~", change)
+            self.assertRegex(self.ez("forge", "check", forge.address), "(?s)issues turned off.*comment on pull requests")
+            self.assertRegex(self.ez("forge", "check", status=1), "bad .* issues turned off")
 
 
 if __name__ == "__main__":

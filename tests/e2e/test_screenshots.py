@@ -124,6 +124,14 @@ class ScreenshotsTest(ForgeCase):
         self.assertIn(f"{lost}: left out, since fetching it failed with FORGE_NOT_FOUND", self.assert_agent_has(png=png(7)))
         self.assertEqual(elsewhere.calls, [])
 
+    def test_a_fine_grained_token_gets_images_by_signed_links(self) -> None:
+        self.up(self.stand_in(GitHub))
+        self.forge.fine_grained = True
+        self.watch_issues()
+        self.forge.uploads[name := "11111111-2222-3333-4444-555555555555"] = png(7)
+        self.forge.file_issue("ada", f"![a]({self.forge.url}/user-attachments/assets/{name})", "ada", label="ez")
+        self.assertNotIn("left out", self.assert_agent_has(png=png(7)))
+
     def test_images_of_an_issue_on_gitlab(self) -> None:
         self.up(self.stand_in(GitLab))
         self.watch_issues()

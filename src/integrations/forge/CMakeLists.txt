@@ -1,1 +1,1 @@
-ez_module(forge DEPS base config telemetry security http)
+ez_module(forge DEPS base config telemetry security storage http secrets LIBS re2)

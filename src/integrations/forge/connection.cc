@@ -335,18 +335,32 @@ Result<Value> Connection::upload(const std::string& repository, const std::strin
   return parsed;
 }
 
+Result<std::string> Connection::download_signed(const std::string& url, std::size_t max_bytes) {
+  http::WebRequest asked = request("", "GET", "");
+  asked.url = url;
+  std::string bytes;
+  asked.sink = [&](std::string_view piece) { return (bytes += piece).size() <= max_bytes; };
+  EZ_TRY(stream_from_storage(asked, "GET of a file"));
+  return bytes;
+}
+
+Status Connection::stream_from_storage(http::WebRequest asked, const std::string& what) {
+  asked.headers.clear();
+  const auto stored = (asked.url.starts_with(settings_.url + "/") ? web_ : web_.guarded()).send(asked);
+  if (!stored.ok())
+    return Error(Code::ForgeRefused, "its storage gives " + std::string(stored.error().name()));
+  if (stored->status >= 300) return refusal(asked, what, *stored);
+  return {};
+}
+
 Status Connection::stream(http::WebRequest asked, const std::string& what,
                           const std::function<void()>& restart) {
   EZ_ASSIGN(http::WebAnswer answer, follow(asked, restart));
   const bool redirects = answer.status == 302 || answer.status == 303 || answer.status == 307;
   if (const auto location = http::find_header(answer.headers, "location"); location && redirects) {
     asked.url = *location;
-    asked.headers.clear();
     restart();
-    auto stored = (asked.url.starts_with(settings_.url + "/") ? web_ : web_.guarded()).send(asked);
-    if (!stored.ok())
-      return Error(Code::ForgeRefused, "its storage gives " + std::string(stored.error().name()));
-    answer = std::move(*stored);
+    return stream_from_storage(std::move(asked), what);
   }
   if (answer.status >= 300) return refusal(asked, what, answer);
   return {};

@@ -50,6 +50,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // larger file.
   [[nodiscard]] Result<std::string> download(const std::string& repository, const std::string& url,
                                              std::size_t max_bytes);
+  // The same for a signed link into the forge's storage, which gets no token.
+  [[nodiscard]] Result<std::string> download_signed(const std::string& url, std::size_t max_bytes);
   // POSTs a form with one file.
   [[nodiscard]] Result<Value> upload(const std::string& repository, const std::string& path,
                                      const std::string& field, const PictureFile& file);
@@ -72,6 +74,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
                                       const http::WebAnswer& answer);
   [[nodiscard]] Error refusal(const http::WebRequest& asked, const std::string& what,
                               const http::WebAnswer& answer);
+  [[nodiscard]] Status stream_from_storage(http::WebRequest asked, const std::string& what);
   // Also follows one redirect to a storage.
   [[nodiscard]] Status stream(http::WebRequest asked, const std::string& what,
                               const std::function<void()>& restart);

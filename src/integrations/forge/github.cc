@@ -1,4 +1,6 @@
 // GitHub and GitHub Enterprise Server, REST API 2022-11-28.
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <set>
 
@@ -129,6 +131,22 @@ class GitHubProject final : public GitHubStyleProject {
       if (is_upload_id(id)) out.push_back({"assets/" + id, start + id});
     }
     return out;
+  }
+
+  // A fine-grained token gets 404 for an image of a private repository. Rendered Markdown has a signed link.
+  Result<std::string> download(const Upload& file, std::size_t max_bytes) override {
+    auto bytes = IssueSource::download(file, max_bytes);
+    if (bytes.ok() || bytes.error().code() != Code::ForgeNotFound) return bytes;
+    const Value text(
+        Value::Map{{"text", "![image](" + file.url + ")"}, {"mode", "gfm"}, {"context", name()}});
+    EZ_ASSIGN(const http::WebAnswer page, connection().probe(name(), "POST", "/markdown", text));
+    if (page.status >= 500)
+      return Error(Code::ForgeUnreachable, settings().name + " does not render Markdown");
+    static const RE2 source(R"re(<img[^>]*\ssrc="(https?://[^"]+)")re");
+    std::string link;
+    if (page.status != 200 || !RE2::PartialMatch(page.body, source, &link) || link == file.url) return bytes;
+    RE2::GlobalReplace(&link, "&amp;", "&");
+    return connection().download_signed(link, max_bytes);
   }
 
   Result<std::vector<CommitStatus>> statuses(const std::string& commit) override {

@@ -83,6 +83,9 @@ void GitHubStyleProject::add_reviews(const Value::List& reviews, std::string_vie
 Result<RepositoryFacts> GitHubStyleProject::facts() {
   EZ_ASSIGN(const Value repository, call("GET", ""));
   RepositoryFacts out = facts_of(repository, "full_name", "parent");
+  // Gitea counts a link to another tracker as issues.
+  out.has_issues =
+      repository.bool_or("has_issues", true) && !member_at(repository, "external_tracker").is_map();
   // Whoever gets this answer may pull. If it says otherwise, as to an app, it does not describe the token.
   if (const Value& rights = member_at(repository, "permissions"); rights.bool_or("pull", false)) {
     out.may_push = rights.bool_or("push", false);

@@ -20,6 +20,8 @@ class GitLabProject final : public Project {
   Result<RepositoryFacts> facts() override {
     EZ_ASSIGN(const Value repository, call("GET", ""));
     RepositoryFacts out = facts_of(repository, "path_with_namespace", "forked_from_project");
+    out.has_issues = repository.bool_or("issues_enabled", true) &&
+                     text_at(repository, "issues_access_level") != "disabled";
     const std::int64_t level =
         std::max(member_at(repository, "permissions.project_access").int_or("access_level", 0),
                  member_at(repository, "permissions.group_access").int_or("access_level", 0));

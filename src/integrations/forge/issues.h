@@ -102,6 +102,10 @@ class IssueSource {
   [[nodiscard]] virtual Result<IssueEvent> issue_event(std::int64_t number, const IssueFilter& filter) = 0;
   // Those of its description, each once.
   [[nodiscard]] virtual Result<std::vector<Upload>> issue_uploads(const Issue& issue) = 0;
+  // As Connection::download().
+  [[nodiscard]] virtual Result<std::string> download(const Upload& file, std::size_t max_bytes) {
+    return connection_.download(name_, file.url, max_bytes);
+  }
   // The oldest first.
   [[nodiscard]] virtual Result<std::vector<Comment>> issue_comments(std::int64_t number) = 0;
   [[nodiscard]] virtual Status comment_on_issue(std::int64_t number, const std::string& text) = 0;

@@ -19,6 +19,7 @@ struct RepositoryFacts {
   std::optional<bool> may_push;  // of ez's account, where the forge tells it
   std::optional<bool> is_admin;
   bool archived = false;
+  bool has_issues = true;
 };
 
 struct Branch {

@@ -171,7 +171,8 @@ std::string usual_api(const ForgeSettings& forge) {
 Result<std::string> SecretSource::read() const {
   if (!file.empty()) {
     auto content = file.read();
-    if (!content.ok()) return Error(Code::InvalidArgument, content.error().message(), content.error().hint());
+    if (!content.ok() && !content.error().name().starts_with("FORGE_"))
+      return Error(Code::InvalidArgument, content.error().message(), content.error().hint());
     return content;
   }
   const char* set = std::getenv(variable.c_str());

@@ -24,7 +24,8 @@ struct SecretSource {
   std::string value{};  // in their place: one that is tried before it is stored
 
   [[nodiscard]] bool given() const { return !file.empty() || !variable.empty() || !value.empty(); }
-  // One line, which the server's log then hides. Errors: INVALID_ARGUMENT.
+  // One line, which the server's log then hides. Errors: INVALID_ARGUMENT; FORGE_REFUSED or FORGE_UNREACHABLE
+  // for a stored token that cannot be unsealed.
   [[nodiscard]] Result<std::string> read() const;
 };
 [[nodiscard]] SecretSource secret_in_file(const std::string& path);

@@ -37,6 +37,7 @@ class Secrets {
   [[nodiscard]] Result<const TransitKey*> transit_key(const SecretId& id) const;
   [[nodiscard]] Result<std::uint32_t> rekey() { return records_.rekey(); }
   [[nodiscard]] GatewayKeys& gateway_keys() { return gateway_keys_; }
+  [[nodiscard]] SealedRecords& records() { return records_; }
 
  private:
   Secrets(const std::string& data, std::shared_ptr<const security::MasterKey> master, Clock& clock)

@@ -164,7 +164,8 @@ class Running final : public serving::Role {
     secrets_ = std::make_unique<api::SecretServices>(std::move(secret_store));
     EZ_ASSIGN(auto mirror_options, serving::read_mirror_options(security_file, options.data, options.tls,
                                                                 limits, *secrets_->store));
-    EZ_TRY(forges_.load(options, limits.outbound));
+    EZ_TRY(forges_.load(options, limits.outbound, secrets_->store->records(),
+                        leadership_ ? &leadership_->member() : nullptr));
     forges_.give_logins(mirror_options);
     if (leadership_) mirror_options.replica = leadership_->mirror_replica();
     repositories_ = std::make_unique<api::RepositoryServices>(std::move(mirror_options));
@@ -363,6 +364,7 @@ class Running final : public serving::Role {
                           !previews_->list([](const auto&) { return true; }).empty());
   }
   bool keep_house() override {
+    forges_.seal_tokens();
     const auto removing = backups_->try_removing();
     if (!removing) return true;
     learn_rules();

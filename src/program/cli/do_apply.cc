@@ -4,9 +4,11 @@
 #include <sstream>
 
 #include "cli/do_job.h"
+#include "cli/repository.h"
 #include "cli/text.h"
-#include "forge/settings.h"
-#include "security/crypto/private_file.h"
+#include "forge/forges.h"
+#include "forge/rulesets.h"
+#include "forge/stored_tokens.h"
 
 namespace ez::cli {
 namespace {
@@ -34,6 +36,38 @@ Status check_merge_commit(Session& session, const Arguments& given, const jobs::
   return status == kExitOk ? Status() : Error(Code::CallCancelled, "the check was interrupted");
 }
 
+Status heed_rule(Session& session, bool refuses, const std::string& text, const std::string& advice) {
+  if (refuses) return Error(Code::ForgeRefused, "--pr: " + printable(text), printable(advice));
+  session.err << "note: " << printable(text + ". " + advice) << "\n";
+  return {};
+}
+
+// An older server, or one that does not let this person check forges, holds no work back.
+Status heed_rulesets_of_server(Session& session, Api& server, const std::string& address) {
+  if (address.empty()) return {};
+  const auto report =
+      server.post("/v1/forges/check", Value::Map{{"repository", address}, {"purpose", "push"}});
+  if (!report.ok()) return {};
+  for (const Value& finding : forge::list_at(*report, "findings")) {
+    if (forge::text_at(finding, "subject") != "rules") continue;
+    EZ_TRY(heed_rule(session, forge::text_at(finding, "verdict") == "bad", forge::text_at(finding, "text"),
+                     forge::text_at(finding, "advice")));
+  }
+  return {};
+}
+
+Status heed_rulesets(Session& session, const std::vector<forge::ForgeSettings>& settings,
+                     const std::string& address) {
+  const Cancellation never;
+  const auto project = forge::Forges(settings, {}, never).project("default", address);
+  if (!project.ok()) return {};
+  for (const forge::RuleConflict& conflict : forge::ruleset_conflicts(**project, {})) {
+    EZ_TRY(heed_rule(session, conflict.effect == forge::RuleConflict::Effect::kRefusesPush, conflict.text,
+                     conflict.advice));
+  }
+  return {};
+}
+
 }  // namespace
 
 Status apply_work(Session& session, const Arguments& given, jobs::Applying applying, const Value& run,
@@ -52,17 +86,19 @@ Status apply_work(Session& session, const Arguments& given, jobs::Applying apply
   return {};
 }
 
-Status prepare_pull_request(const std::string& repository, const std::string& data) {
+Status prepare_pull_request(Session& session, const std::string& repository, Api* server,
+                            const std::string& data) {
   const auto origin = jobs::own_git_line(repository, {"config", "--get", "remote.origin.url"});
   if (!origin.ok()) {
     return Error(Code::ForgeUnknown, "--pr: this repository has no remote named origin",
                  "Add it with `git remote add origin ADDRESS`, or leave --pr out.");
   }
-  if (data.empty()) return {};
+  if (server != nullptr)
+    return heed_rulesets_of_server(session, *server, remote_address(repository, "origin"));
   const std::string file = data + "/forges.yaml";
-  EZ_ASSIGN(const auto forges, forge::load_forges(security::is_absent(file) ? "" : file, true));
+  EZ_ASSIGN(const auto forges, forge::forges_of_directory(data));
   const auto has_origin = [&](const auto& one) { return !forge::repository_on(one, *origin).empty(); };
-  if (std::ranges::any_of(forges, has_origin)) return {};
+  if (std::ranges::any_of(forges, has_origin)) return heed_rulesets(session, forges, *origin);
   // What stands before an @ may be a password.
   return Error(
       Code::ForgeUnknown,

@@ -13,8 +13,9 @@ namespace ez::cli {
                                 const Value& run, const Result<std::string>& check,
                                 const std::vector<std::string>& network);
 
-// Before anything is spent on --pr. `data`: of the server that will be started; empty when one runs, whose
-// forges are not known here. FORGE_UNKNOWN with the way out.
-[[nodiscard]] Status prepare_pull_request(const std::string& repository, const std::string& data);
+// Before anything is spent on --pr. `server` is null when one will be started on `data`.
+// FORGE_UNKNOWN, or FORGE_REFUSED for a ruleset, with the way out.
+[[nodiscard]] Status prepare_pull_request(Session& session, const std::string& repository, Api* server,
+                                          const std::string& data);
 
 }  // namespace ez::cli

@@ -9,8 +9,8 @@
 #include "cli/text.h"
 #include "config/repository_source.h"
 #include "forge/forges.h"
+#include "forge/stored_tokens.h"
 #include "jobs/apply.h"
-#include "security/crypto/private_file.h"
 
 namespace ez::cli {
 namespace {
@@ -57,8 +57,7 @@ Result<Value> look_up_pull(const std::string& address, std::int64_t number, Api*
                            const std::string& data) {
   if (api != nullptr)
     return api->post("/v1/forges/pull-request", Value::Map{{"repository", address}, {"number", number}});
-  const std::string file = data + "/forges.yaml";
-  EZ_ASSIGN(auto settings, forge::load_forges(data.empty() || security::is_absent(file) ? "" : file, true));
+  EZ_ASSIGN(auto settings, forge::forges_of_directory(data));
   const Cancellation never;
   const forge::Forges forges(std::move(settings), {}, never);
   EZ_ASSIGN(const auto project, forges.project("default", address));

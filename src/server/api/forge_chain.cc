@@ -4,6 +4,7 @@
 #include <set>
 
 #include "core/subscription.h"
+#include "forge/rulesets.h"
 #include "http/gate.h"
 #include "messaging/triggers.h"
 #include "models/gateway/gateway.h"
@@ -31,9 +32,15 @@ class ChainCheck {
         until_ms_(services.clock.now_ms() + kChainPatienceMs) {}
 
   Value of_repository(const ChainQuestion& question) {
+    if (question.purpose == "push") {
+      look_at_rulesets(question.name_space, question.repository, {}, /*only_first_push=*/true);
+      return findings_.view();
+    }
     std::unique_ptr<forge::IssueSource> project =
         look_at_tracker(question.name_space, question.repository, {});
     if (!project) project = look_at_repository(question);
+    if (project && question.purpose != "reviews")
+      look_at_rulesets(question.name_space, question.repository, {});
     look_at_address();
     Value view = findings_.view();
     if (project) {
@@ -91,9 +98,11 @@ class ChainCheck {
       return nullptr;
     }
     forge::Project& project = **found;
+    teamwork::RightsNeeded needed{question.needs_writers};
+    if (!question.purpose.empty()) needed.issues = question.purpose == "issues";
     if (look_at_forge(project.settings()) && has_time_for(project.url()) &&
-        tried_.emplace(question.name_space, project.url(), question.needs_writers).second &&
-        teamwork::try_rights(project, question.needs_writers, findings_)) {
+        tried_.emplace(question.name_space, project.url(), needed.writers, needed.issues).second &&
+        teamwork::try_rights(project, needed, findings_)) {
       if (const Status reached = ports_.mirrors.reach(question.name_space, project.url()); reached.ok()) {
         findings_.ok("git", "the server can fetch " + project.url());
       } else {
@@ -101,6 +110,20 @@ class ChainCheck {
       }
     }
     return std::move(*found);
+  }
+
+  void look_at_rulesets(const std::string& name_space, const std::string& address,
+                        const forge::PlannedBranches& planned, bool only_first_push = false) {
+    const auto project = ports_.forges.project(name_space, address);
+    if (!project.ok() || !look_at_forge((*project)->settings()) || !has_time_for((*project)->url())) return;
+    using enum forge::RuleConflict::Effect;
+    for (const forge::RuleConflict& conflict : forge::ruleset_conflicts(**project, planned)) {
+      if (conflict.effect == kRefusesPush || (conflict.effect == kBlocksLater && !only_first_push)) {
+        findings_.bad("rules", conflict.text, conflict.advice);
+      } else {
+        findings_.notice("rules", conflict.text, conflict.advice);
+      }
+    }
   }
 
   // Null when the address is not a tracker's. `source`: of a trigger, or null.
@@ -125,7 +148,8 @@ class ChainCheck {
     look_at_tracker(spec.name_space, tracker, spec.forge);
     if (!repository.empty())
       look_at_repository({spec.name_space, repository,
-                          of_issues && tracker.empty() && forge::list_at(spec.forge, "allow").empty()});
+                          of_issues && tracker.empty() && forge::list_at(spec.forge, "allow").empty(),
+                          of_issues && tracker.empty() ? "issues" : "tickets"});
     const std::string name =
         spec.name + (spec.name_space == "default" ? "" : " --namespace " + spec.name_space);
     const Value watch = services_.teamwork->intake().view(spec.name_space, spec.name);
@@ -170,6 +194,10 @@ class ChainCheck {
     const orchestration::Workflow& workflow = *fleet->workflow->definition;
     findings_.ok("workflow", spec.workflow + (workflow.publish.is_null() ? " opens no pull request"
                                                                          : " opens a pull request"));
+    if (!workflow.publish.is_null()) {
+      look_at_rulesets(spec.name_space, forge::text_at(spec.forge, "repository"),
+                       {!workflow.branch, forge::text_at(workflow.publish, "base")});
+    }
     look_at_inputs(spec, workflow);
     std::set<std::tuple<std::string, std::string, std::vector<std::string>>> seen;
     for (const orchestration::Task& task : workflow.tasks) {
@@ -238,7 +266,7 @@ class ChainCheck {
   const std::int64_t until_ms_;
   teamwork::Findings findings_;
   std::map<std::string, std::string> accounts_;  // by forge; empty: it cannot be used
-  std::set<std::tuple<std::string, std::string, bool>> tried_;
+  std::set<std::tuple<std::string, std::string, bool, std::optional<bool>>> tried_;
 };
 
 }  // namespace

@@ -10,6 +10,7 @@ struct ChainQuestion {
   std::string name_space;      // "*": all
   std::string repository;      // only this one, and not its triggers; empty: all that are watched
   bool needs_writers = false;  // of `repository`: everybody with write access is to start runs
+  std::string purpose{};       // of `repository`: issues, tickets, reviews or push; empty: not known
 };
 
 // {healthy, findings}, and for one repository its `repository` and `account`. Calls the forges.

@@ -110,7 +110,10 @@ Status check_forges(Context& context, Request& request, const DeferredPtr& answe
   EZ_ASSIGN(const Value body, request.json_object());
   Fields fields(body);
   const ChainQuestion question{std::string(request.name_space()), fields.line("repository", kMaxForgeAddress),
-                               fields.flag("needs_writers", false)};
+                               fields.flag("needs_writers", false), fields.line("purpose", 20)};
+  constexpr std::string_view kPurposes[] = {"", "issues", "tickets", "reviews", "push"};
+  if (std::ranges::count(kPurposes, question.purpose) == 0)
+    fields.fail("purpose", "must be issues, tickets, reviews or push");
   EZ_TRY(fields.done());
   return answer_from_forge(context, answer, [&context, question](const teamwork::Ports&) -> Result<Value> {
     return check_forge_chain(context.services, question);

@@ -1,10 +1,13 @@
 #include "serving/forge_services.h"
 
+#include "cluster/member/member.h"
 #include "security/crypto/private_file.h"
+#include "telemetry/log.h"
 
 namespace ez::serving {
 
-Status ForgeServices::load(const config::ServeOptions& options, const http::AddressGuard& outbound) {
+Status ForgeServices::load(const config::ServeOptions& options, const http::AddressGuard& outbound,
+                           secrets::SealedRecords& records, const cluster::Member* member) {
   data_ = options.data;
   const auto file = [&](const std::string& named, const std::string& usual) {
     return named.empty() && !security::is_absent(data_ + usual) ? data_ + usual : named;
@@ -12,10 +15,24 @@ Status ForgeServices::load(const config::ServeOptions& options, const http::Addr
   // The token of whoever starts a shared server is not for all its users.
   EZ_ASSIGN(auto settings, forge::load_forges(file(options.forges_file, "/forges.yaml"), !options.tls));
   EZ_ASSIGN(notices_, teamwork::load_notices(file(options.notices_file, "/notices.yaml")));
+  const forge::StoredTokens tokens(records, [member]() -> Result<bool> {
+    if (member == nullptr) return true;
+    EZ_ASSIGN(const auto older, member->older_members("seals_forge_tokens"));
+    return older.empty();
+  });
+  for (forge::ForgeSettings& one : settings) tokens.attach(one);
   forges_.emplace(std::move(settings), outbound, stop_);
-  registry_.emplace(*forges_, options.forges_file.empty() ? data_ + "/forges.yaml" : options.forges_file,
-                    data_, outbound, stop_);
-  return options.cluster_url.empty() ? Status() : registry_->use_shared_file();
+  registry_.emplace(*forges_, tokens,
+                    options.forges_file.empty() ? data_ + "/forges.yaml" : options.forges_file, data_,
+                    outbound, stop_);
+  if (!options.cluster_url.empty()) EZ_TRY(registry_->use_shared_file());
+  seal_tokens();
+  return {};
+}
+
+void ForgeServices::seal_tokens() {
+  if (const Status sealed = registry_->seal_tokens(); !sealed.ok())
+    EZ_LOG(kWarning, "forge", "a token is not encrypted yet", {"error", sealed.error().to_string()});
 }
 
 void ForgeServices::give_logins(agents::MirrorOptions& mirrors) const {

@@ -7,12 +7,19 @@
 #include "teamwork/setup/registry.h"
 #include "teamwork/teamwork.h"
 
+namespace ez::cluster {
+class Member;
+}
+
 namespace ez::serving {
 
 class ForgeServices {
  public:
-  // Errors: INVALID_ARGUMENT with file, line and column.
-  [[nodiscard]] Status load(const config::ServeOptions& options, const http::AddressGuard& outbound);
+  // `member` is null on a single server. Errors: INVALID_ARGUMENT with file, line and column.
+  [[nodiscard]] Status load(const config::ServeOptions& options, const http::AddressGuard& outbound,
+                            secrets::SealedRecords& records, const cluster::Member* member);
+  // Call it now and then: the master key may be away at the start, or a member not upgraded yet.
+  void seal_tokens();
   // Git gets the token of a repository's forge.
   void give_logins(agents::MirrorOptions& mirrors) const;
   [[nodiscard]] Status open(engine::Engine& engine, storage::AttemptLogs& logs, storage::BlobStore& blobs,

@@ -56,6 +56,7 @@ Member::Member(Backing& backing, MemberOptions options)
                                                             {"version", options_.version},
                                                             {"semantics", std::int64_t{backing.semantics}},
                                                             {"shares_records", true},
+                                                            {"seals_forge_tokens", true},
                                                             {"directory", backing.directory_id}})} {}
 
 Result<std::unique_ptr<Member>> Member::join(Backing& backing, MemberOptions options) {
@@ -172,11 +173,11 @@ ClusterFigures Member::figures() const {
   return figures_;
 }
 
-Result<std::vector<std::string>> Member::older_members() const {
+Result<std::vector<std::string>> Member::older_members(std::string_view feature) const {
   EZ_ASSIGN(const auto listed, store_.list(member_key("")));
   std::vector<std::string> names;
   for (const Entry& entry : listed) {
-    if (const Value member = json_or_null(entry.value); !member.bool_or("shares_records", false))
+    if (const Value member = json_or_null(entry.value); !member.bool_or(feature, false))
       names.emplace_back(member.string_or("name", ""));
   }
   return names;

@@ -66,8 +66,10 @@ class Member {
   // Up to now.
   [[nodiscard]] Result<ServiceTimes::Spans> service_times();
   [[nodiscard]] ClusterFigures figures() const;
-  // Those whose version keeps audit records and uptime only on its own disk.
-  [[nodiscard]] Result<std::vector<std::string>> older_members() const;
+  // Those whose version lacks a feature. Without "shares_records" a member keeps audit records and uptime
+  // only on its own disk; without "seals_forge_tokens" it cannot read those in secrets.db.
+  [[nodiscard]] Result<std::vector<std::string>> older_members(
+      std::string_view feature = "shares_records") const;
 
   // NOT_LEADER.
   [[nodiscard]] Result<Value> status() const;

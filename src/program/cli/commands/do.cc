@@ -117,7 +117,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
   EZ_TRY(find_check());
   if (!earlier) say("project", project_line(about.repository, top));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
-  if (about.request.pull_request) EZ_TRY(prepare_pull_request(top, server ? "" : data));
+  if (about.request.pull_request) EZ_TRY(prepare_pull_request(session, top, server.get(), data));
   EZ_ASSIGN(const FoundAgent agent,
             find_agent(given.text("agent", earlier ? earlier->agent : ""), data, server.get()));
   say("agent", agent.text);

@@ -75,6 +75,16 @@ Result<int> run_forge_remove(Session& session, const Arguments& arguments) {
 
 }  // namespace
 
+Result<Value> check_repository_for(Api& api, const char* purpose, const std::string& address,
+                                   bool needs_writers) {
+  const Value general(Value::Map{{"repository", address}, {"needs_writers", needs_writers}});
+  Value question = general;
+  question.set("purpose", purpose);
+  auto report = api.post("/v1/forges/check", question);
+  if (report.ok() || report.error().code() != Code::RequestInvalid) return report;
+  return api.post("/v1/forges/check", general);
+}
+
 Result<int> connect_forge(Session& session, const Arguments& arguments, Value body, const std::string& next) {
   for (const std::string_view key : {"name", "type", "api"}) {
     if (arguments.has(key)) body.set(key, arguments.text(key));

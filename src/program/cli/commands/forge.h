@@ -10,6 +10,10 @@ void print_finding(std::ostream& out, const Value& finding);
 // Prints {healthy, findings}, as JSON with --json, and gives the exit status.
 int print_findings(Session& session, const Arguments& arguments, const Value& report);
 
+// POST /v1/forges/check. An older server is asked without the purpose.
+[[nodiscard]] Result<Value> check_repository_for(Api& api, const char* purpose, const std::string& address,
+                                                 bool needs_writers);
+
 // Asks for the token, and completes and posts `body`. `next`: the command that is suggested afterwards.
 [[nodiscard]] Result<int> connect_forge(Session& session, const Arguments& arguments, Value body,
                                         const std::string& next);

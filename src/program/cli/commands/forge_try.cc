@@ -46,7 +46,7 @@ class ForgeTrial {
       if (!seen.ok() && !seen.error().name().starts_with("FORGE_")) return seen.error();
       return finish();
     }
-    EZ_ASSIGN(const Value report, api_.post("/v1/forges/check", Value::Map{{"repository", repository_}}));
+    EZ_ASSIGN(const Value report, check_repository_for(api_, "issues", repository_, false));
     if (!report.bool_or("healthy", false)) return print_findings(session_, arguments_, report);
     for (const Value& finding : view_items(report, "findings")) add(finding);
     repository_ = report.string_or("repository", "");

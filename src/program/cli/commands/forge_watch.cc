@@ -139,8 +139,7 @@ Result<int> watch_pull_requests(Session& session, const Arguments& arguments, co
             arguments.number("per-day", forge::kUsualReviewsPerDay, 1, forge::kMaxReviewsPerDay));
   const std::vector<std::string> allow = arguments.list("allow");
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_ASSIGN(Value report, api->post("/v1/forges/check",
-                                    Value::Map{{"repository", given}, {"needs_writers", allow.empty()}}));
+  EZ_ASSIGN(Value report, check_repository_for(*api, "reviews", given, allow.empty()));
   if (!report.bool_or("healthy", false)) return print_findings(session, arguments, report);
   const std::string address(report.string_or("repository", ""));
   EZ_ASSIGN(const jobs::Repository repository, repository_with_check(request, top, address));
@@ -187,8 +186,8 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
     if (!tried.bool_or("healthy", false)) return print_findings(session, arguments, tried);
     source.set("tracker", tried.string_or("repository", ""));
   }
-  EZ_ASSIGN(Value report, api->post("/v1/forges/check",
-                                    Value::Map{{"repository", given}, {"needs_writers", reviewers.empty()}}));
+  EZ_ASSIGN(Value report,
+            check_repository_for(*api, of_tickets ? "tickets" : "issues", given, reviewers.empty()));
   if (!report.bool_or("healthy", false)) return print_findings(session, arguments, report);
 
   const std::string address(report.string_or("repository", ""));

@@ -140,7 +140,7 @@ Result<int> start_goal(Session& session, const Arguments& given) {
   jobs::Repository repository = jobs::look_at_repository(place.top, given.has("with-changes"));
   if (given.has("with-changes")) repository.requirements.clear();  // the working tree decides
   EZ_TRY(jobs::make_job(request, repository));                     // what is wrong with the text comes first
-  if (request.pull_request) EZ_TRY(prepare_pull_request(place.top, server ? "" : data));
+  if (request.pull_request) EZ_TRY(prepare_pull_request(session, place.top, server.get(), data));
   EZ_ASSIGN(const FoundAgent planner, find_goal_agents(given, data, server.get(), request));
   EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, repository));
   EZ_ASSIGN(std::string source, job_source(given, job));

@@ -7,6 +7,7 @@
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 #include "config/backup_command.h"
+#include "forge/stored_tokens.h"
 #include "log/disk_posix.h"
 #include "log/inspect.h"
 #include "security/crypto/private_file.h"
@@ -198,6 +199,9 @@ Result<int> run_downgrade(Session& session, const Arguments& arguments) {
   }
   std::string kept;
   if (interrupted.empty()) {
+    // forges.yaml stays as it is, while secrets.db goes back.
+    for (const Error& error : forge::unseal_tokens(data))
+      session.err << "note: " << printable(error.message()) << ". Repeat `ez forge add` afterwards.\n";
     EZ_ASSIGN(kept, storage::take_data_snapshot(data, storage::kBeforeDowngrade, system_clock().now_ms()));
   }
   EZ_TRY(storage::restore_data_snapshot(data, target.name));

@@ -17,6 +17,7 @@ std::map<std::string, std::int64_t> data_formats() {
   return {{"commands", core::kSemantics},
           {"log", log::format::kVersion},
           {"queue", queue::kRecordFormat},
+          {"forge-tokens", 2},
           {"history.db", 2}};
 }
 

@@ -6,6 +6,7 @@
 #include "datadir/retention_rules.h"
 #include "serving/cluster/member_stores.h"
 #include "serving/cluster/number_witness.h"
+#include "teamwork/setup/registry.h"
 
 namespace ez::serving {
 namespace {
@@ -119,6 +120,7 @@ class WarmStandby final : public Standby {
 Result<std::unique_ptr<Standby>> Standby::start(const config::ServeOptions& options,
                                                 cluster::Backing& backing, cluster::Member& member,
                                                 cluster::SharedFiles& files, Reception& reception) {
+  teamwork::ForgeRegistry::drop_unpacked(options.data);
   auto standby = std::make_unique<WarmStandby>(options, member, reception);
   EZ_TRY(standby->open(backing, files));
   return std::unique_ptr<Standby>(std::move(standby));

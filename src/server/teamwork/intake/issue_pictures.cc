@@ -37,8 +37,7 @@ Result<IssuePictures> fetch_issue_pictures(const Ports& ports, forge::IssueSourc
   for (std::size_t i = 0; i < uploads->size() && i < kMaxPictures; ++i) {
     const forge::Upload& upload = (*uploads)[i];
     out.text += "- " + without_picture_paths(single_line(upload.name, 200)) + ": ";
-    const Result<std::string> bytes =
-        project.connection().download(project.name(), upload.url, kMaxPictureBytes);
+    const Result<std::string> bytes = project.download(upload, kMaxPictureBytes);
     if (!bytes.ok() && bytes.error().retry() && may_wait) return bytes.error();
     if (!bytes.ok()) {
       out.text += "left out, since fetching it failed with " + std::string(bytes.error().name()) + "\n";

@@ -19,6 +19,7 @@ namespace {
 
 using forge::ForgeSettings;
 
+constexpr char kUnpackedForges[] = "/added-forges";
 constexpr std::int64_t kOutboundVerdictMs = 60'000;
 constexpr std::size_t kMaxAddedForgesBytes = 16 << 20;
 constexpr std::size_t kMaxOutboundVerdicts = 1'000;
@@ -49,16 +50,17 @@ bool differs_only_in_token(const ForgeSettings& known, const NewForge& wanted) {
 
 }  // namespace
 
-ForgeRegistry::ForgeRegistry(forge::Forges& forges, std::string file, std::string data,
-                             http::AddressGuard outbound, const Cancellation& stop)
+ForgeRegistry::ForgeRegistry(forge::Forges& forges, forge::StoredTokens tokens, std::string file,
+                             std::string data, http::AddressGuard outbound, const Cancellation& stop)
     : forges_(forges),
+      tokens_(std::move(tokens)),
       file_(std::move(file)),
       data_(std::move(data)),
       outbound_(std::move(outbound)),
       stop_(stop) {}
 
 std::string ForgeRegistry::token_file(const std::string& name) const {
-  return std::filesystem::path(data_ + "/forge-tokens/" + name).lexically_normal();
+  return std::filesystem::path(data_ + "/" + forge::kTokenFolder + "/" + name).lexically_normal();
 }
 
 Result<std::vector<ForgeSettings>> ForgeRegistry::stored() const {
@@ -69,10 +71,9 @@ Result<std::vector<ForgeSettings>> ForgeRegistry::stored() const {
 Status ForgeRegistry::use_shared_file() {
   EZ_ASSIGN(members_own_, stored());
   shared_file_ = data_ + "/added-forges.json";
-  data_ += "/added-forges";
+  drop_unpacked(data_);
+  data_ += kUnpackedForges;
   file_ = data_ + "/forges.yaml";
-  std::error_code ignored;
-  std::filesystem::remove_all(data_, ignored);
   if (security::is_absent(shared_file_)) return {};
   EZ_ASSIGN(const std::string text, security::read_private_file(shared_file_, kMaxAddedForgesBytes));
   EZ_ASSIGN(const Value shared, parse_json(text));
@@ -87,6 +88,34 @@ Status ForgeRegistry::use_shared_file() {
   for (const ForgeSettings& one : added) {
     if (refuse_members_own(one.name).ok()) connect(one);
   }
+  return {};
+}
+
+void ForgeRegistry::drop_unpacked(const std::string& data) {
+  std::error_code ignored;
+  std::filesystem::remove_all(data + kUnpackedForges, ignored);
+}
+
+Status ForgeRegistry::seal_tokens() {
+  const std::unique_lock lock(change_mutex_, std::try_to_lock);
+  if (!lock || all_sealed_) return {};
+  for (const auto& connection : forges_.connections()) {
+    const ForgeSettings& one = connection->settings();
+    const std::string file = token_file(one.name);
+    std::error_code ignored;
+    if (!std::filesystem::equivalent(one.token.file.path(), file, ignored) || !forge::holds_plain_token(file))
+      continue;
+    EZ_ASSIGN(const bool sealed, tokens_.seal(file));
+    if (!sealed) return {};
+    EZ_TRY(write_shared_file());
+  }
+  all_sealed_ = true;
+  return {};
+}
+
+Status ForgeRegistry::store_token(const std::string& name, const std::string& token) {
+  EZ_ASSIGN(const bool sealed, tokens_.write(token_file(name), token));
+  all_sealed_ = all_sealed_ && sealed;
   return {};
 }
 
@@ -109,7 +138,8 @@ Status ForgeRegistry::refuse_members_own(const std::string& name) const {
                "Change that file for all members, and restart them one by one.");
 }
 
-void ForgeRegistry::connect(const ForgeSettings& settings) {
+void ForgeRegistry::connect(ForgeSettings settings) {
+  tokens_.attach(settings);
   forges_.put(settings);
   for (const auto& other : forges_.connections()) {
     if (forge::is_from_variable(other->settings()) && other->settings().url == settings.url)
@@ -153,6 +183,7 @@ Status ForgeRegistry::check_outbound(const std::string& url) {
 
 Result<std::string> ForgeRegistry::sign_in(const ForgeSettings& settings) {
   EZ_TRY(check_outbound(settings.url));
+  if (settings.token.given()) EZ_TRY(settings.token.read());
   forge::Connection connection(settings, outbound_, stop_);
   return try_sign_in(connection);
 }
@@ -224,13 +255,13 @@ Status ForgeRegistry::try_token(const ForgeSettings& settings, const std::string
     findings.notice("rights", "they depend on the repository, and were not tried",
                     "`ez forge check REPOSITORY` and `ez forge watch` try them.");
   } else {
-    try_rights(*forge::project_on(connection, repository), false, findings);
+    try_rights(*forge::project_on(connection, repository), {}, findings);
   }
   return {};
 }
 
 // The token comes first: a server does not start when forges.yaml names a file that is missing.
-Status ForgeRegistry::store(const ForgeSettings& settings) const {
+Status ForgeRegistry::store(const ForgeSettings& settings) {
   const std::string token = token_file(settings.name);
   Value entry(
       Value::Map{{"type", forge::type_name(settings.type)},
@@ -246,10 +277,9 @@ Status ForgeRegistry::store(const ForgeSettings& settings) const {
     EZ_ASSIGN(text, security::read_private_file(file_));
   }
   EZ_ASSIGN(text, forge::with_forge(text, settings.name, entry));
-  EZ_TRY(security::replace_private_file(token, settings.token.value + "\n"));
+  EZ_TRY(store_token(settings.name, settings.token.value));
   Status written = write_file(text);
-  std::error_code ignored;
-  if (!written.ok()) std::filesystem::remove(token, ignored);
+  if (!written.ok()) (void)tokens_.remove(token);
   return written;
 }
 
@@ -277,7 +307,7 @@ Result<std::string> ForgeRegistry::add(const NewForge& wanted, Findings& finding
       findings.notice("token", name + " keeps its former token", "");
       return name;
     }
-    EZ_TRY(security::replace_private_file(token_file(name), wanted.token + "\n"));
+    EZ_TRY(store_token(name, wanted.token));
   } else {
     return Error(Code::InvalidArgument, file_ + " already has " + name + ", with other settings",
                  "Add another one with --name, or run `ez forge remove " + name + "` first.");
@@ -308,8 +338,7 @@ Status ForgeRegistry::remove(const std::string& name) {
     return other.name != name &&
            std::filesystem::equivalent(other.token.file.path(), token_file(name), ignored);
   });
-  if (!is_shared) std::filesystem::remove(token_file(name), ignored);
-  return {};
+  return is_shared ? Status() : tokens_.remove(token_file(name));
 }
 
 }  // namespace ez::teamwork

@@ -1,9 +1,10 @@
 // ForgeRegistry: connects and disconnects the forges of a running server, and records that in forges.yaml.
 //
-// Tokens go into <data>/forge-tokens/NAME. Thread-safe; calls block.
+// Tokens are sealed behind <data>/forge-tokens/NAME. Thread-safe; calls block.
 #pragma once
 
 #include "forge/forges.h"
+#include "forge/stored_tokens.h"
 #include "teamwork/setup/findings.h"
 
 namespace ez::teamwork {
@@ -24,12 +25,16 @@ struct NewForge {
 class ForgeRegistry {
  public:
   // `file` need not exist. `forges` and `stop` outlive it.
-  ForgeRegistry(forge::Forges& forges, std::string file, std::string data, http::AddressGuard outbound,
-                const Cancellation& stop);
+  ForgeRegistry(forge::Forges& forges, forge::StoredTokens tokens, std::string file, std::string data,
+                http::AddressGuard outbound, const Cancellation& stop);
 
   // For the leader of a cluster, before any other call: forges.yaml stays the member's own, and what add()
   // connects is recorded in <data>/added-forges.json, which the cluster replicates. Connects those forges.
   [[nodiscard]] Status use_shared_file();
+  // For a member that does not lead: removes what use_shared_file() unpacked.
+  static void drop_unpacked(const std::string& data);
+  // Seals the tokens that are still in their files. Does nothing once that has succeeded, or during a change.
+  [[nodiscard]] Status seal_tokens();
 
   // Gives its name. A forge that add() made before gets the new token, unless that lacks a right.
   // After an error nothing is stored: INVALID_ARGUMENT, ADDRESS_REFUSED, FORGE_REFUSED, FORGE_UNREACHABLE.
@@ -55,12 +60,14 @@ class ForgeRegistry {
                                                           const std::string& name) const;
   [[nodiscard]] Status try_token(const forge::ForgeSettings& settings, const std::string& address,
                                  Findings& findings) const;
-  [[nodiscard]] Status store(const forge::ForgeSettings& settings) const;
+  [[nodiscard]] Status store_token(const std::string& name, const std::string& token);
+  [[nodiscard]] Status store(const forge::ForgeSettings& settings);
   [[nodiscard]] Status write_shared_file() const;
   [[nodiscard]] Status refuse_members_own(const std::string& name) const;
-  void connect(const forge::ForgeSettings& settings);
+  void connect(forge::ForgeSettings settings);
 
   forge::Forges& forges_;
+  const forge::StoredTokens tokens_;
   std::string file_;
   std::string data_;
   std::string shared_file_;  // empty: a single server
@@ -68,6 +75,7 @@ class ForgeRegistry {
   const http::AddressGuard outbound_;
   const Cancellation& stop_;
   std::mutex change_mutex_;
+  bool all_sealed_ = false;
   std::mutex verdict_mutex_;
   std::map<std::string, OutboundVerdict> verdicts_;  // by host
 };

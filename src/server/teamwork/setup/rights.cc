@@ -29,9 +29,21 @@ std::vector<RightProbe> right_probes(ForgeType type) {
           {"read CI", "GET", "/actions/runs?per_page=1", "read access to Actions"}};
 }
 
-void run_right_probes(forge::Project& project, Findings& findings) {
+std::vector<RightProbe> needed_probes(ForgeType type, bool with_issues) {
+  std::vector<RightProbe> probes = right_probes(type);
+  if (with_issues) return probes;
+  const auto of_issues = std::ranges::find(probes, std::string("/issues"), &RightProbe::path);
+  if (type == ForgeType::kGitea) {
+    of_issues->act = "comment on pull requests";  // which needs the same scope there
+  } else {
+    probes.erase(of_issues);
+  }
+  return probes;
+}
+
+void run_right_probes(forge::Project& project, bool with_issues, Findings& findings) {
   std::string granted;
-  for (const RightProbe& probe : right_probes(project.settings().type)) {
+  for (const RightProbe& probe : needed_probes(project.settings().type, with_issues)) {
     const auto answer = project.connection().probe(project.name(), probe.method, project.root() + probe.path,
                                                    probe.method == "GET" ? Value() : Value(Value::Map{}));
     if (!answer.ok()) return findings.bad("rights", answer.error().message(), "Try again later.");
@@ -90,7 +102,7 @@ Result<std::string> try_sign_in(forge::Connection& connection) {
                         : ""));
 }
 
-bool try_rights(forge::Project& project, bool needs_writers, Findings& findings) {
+bool try_rights(forge::Project& project, const RightsNeeded& needed, Findings& findings) {
   const auto facts = project.facts();
   if (!facts.ok()) {
     findings.bad("repository", facts.error().message(),
@@ -103,12 +115,18 @@ bool try_rights(forge::Project& project, bool needs_writers, Findings& findings)
     findings.bad("rights", project.name() + ": the account may not push",
                  type == ForgeType::kGitLab ? "Give it the Developer role." : "Give it write access.");
   }
-  run_right_probes(project, findings);
+  const std::string no_issues = project.name() + " has its issues turned off";
+  if (!facts->has_issues && !needed.issues) {
+    findings.notice("repository", no_issues, "Pull requests and `ez tracker watch` work without them.");
+  } else if (!facts->has_issues && *needed.issues) {
+    findings.bad("repository", no_issues, "Turn them on, or use `ez tracker watch` for Jira and Linear.");
+  }
+  run_right_probes(project, facts->has_issues && needed.issues.value_or(true), findings);
   if (type == ForgeType::kGitHub) look_at_workflow_scope(project, findings);
   if (type != ForgeType::kGitea || facts->is_admin.value_or(true)) return true;
   const std::string text = project.name() + ": the account cannot see who has write access";
   const std::string advice = "Make it an administrator of the repository, or name people with --allow.";
-  if (needs_writers) {
+  if (needed.writers) {
     findings.bad("rights", text, advice);
   } else {
     findings.notice("rights", text, advice);

@@ -9,9 +9,14 @@
 
 namespace ez::teamwork {
 
+struct RightsNeeded {
+  bool writers = false;          // a trigger has no `allow`
+  std::optional<bool> issues{};  // empty: if the repository has them
+};
+
 // The login. FORGE_REFUSED or FORGE_UNREACHABLE, with advice on the setup.
 [[nodiscard]] Result<std::string> try_sign_in(forge::Connection& connection);
-// False: the repository cannot be read at all. `needs_writers`: a trigger has no `allow`.
-bool try_rights(forge::Project& project, bool needs_writers, Findings& findings);
+// False: the repository cannot be read at all.
+bool try_rights(forge::Project& project, const RightsNeeded& needed, Findings& findings);
 
 }  // namespace ez::teamwork
