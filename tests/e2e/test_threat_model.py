@@ -4,7 +4,7 @@ import unittest
 
 from harness import ROOT
 
-PAGE = ROOT / "docs/security/threat-model.md"
+PAGE = ROOT / "tests/threats.md"
 
 
 class ThreatModel(unittest.TestCase):
