@@ -13,9 +13,12 @@
 #include "datadir/integrity/diagnosis.h"
 #include "datadir/integrity/recovery.h"
 #include "http/web.h"
+#include "sandbox/landlock/supervisor.h"
 #include "telemetry/log.h"
 
 int main(int argc, char** argv) {
+  if (argc > 1 && argv[1] == ez::agents::landlock::kSupervisorFlag)
+    ez::agents::landlock::supervise(argc, argv);
   ez::on_unusable_credential([](const ez::Error& error) {
     EZ_LOG(kWarning, "credentials", "a credential file is unusable; its last value stays in use",
            {"error", error.message()});

@@ -7,6 +7,7 @@
 #include "base/fields.h"
 #include "cli/agent_types_file.h"
 #include "cli/local_models.h"
+#include "config/sandbox_choice.h"
 #include "runners/programs/agent_sign_in.h"
 #include "runners/programs/cli_runner.h"
 #include "runners/programs/personal_account.h"
@@ -25,6 +26,7 @@ Status check_own_worker(const config::ServeOptions& options) {
   EZ_TRY(
       agents::Sandbox({"", options.shown, options.data, serving::private_files_of(options)}).check_shown());
   if (options.agents == 0) return {};
+  if (config::uses_landlock()) EZ_TRY(agents::Sandbox().probe());
   EZ_ASSIGN(const orchestration::AgentTypes types, server_agent_types(options.data));
   for (const std::string& type : options.agent_types) {
     if (type != "exec" && type != config::kTypesThatWork && types.find(type) == nullptr) {

@@ -14,6 +14,7 @@
 #include "checks/hunks/idle_slots.h"
 #include "checks/verdict_cache.h"
 #include "cli/agent_types_file.h"
+#include "config/sandbox_choice.h"
 #include "git/remote/repositories.h"
 #include "git/workspace/workspace.h"
 #include "healing/child_agent.h"
@@ -251,9 +252,12 @@ Status work(const config::AgentOptions& given) {
 
   if (const Status probe = sandbox.probe(); !probe.ok()) {
     if (!options.probes.empty()) return probe;  // whoever probes it can start another elsewhere
+    if (config::uses_landlock()) return probe;
     EZ_LOG(kError, "agent", "no sandbox here: every task will fail with this error",
            {"error", probe.error().to_string()});
   }
+  if (config::uses_landlock())
+    EZ_LOG(kWarning, "agent", "a weaker sandbox was chosen", {"sandbox", config::kLandlockNotice});
   warn_of_programs(options, types, sandbox);
   agents::Environments environments(sandbox, workspaces, options.environments);
   environments.store().sweep();

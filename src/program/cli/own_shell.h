@@ -2,6 +2,8 @@
 // uses its tools and keys (docs/adr/0230-a-run-uses-its-terminal.md).
 #pragma once
 
+#include <ostream>
+
 #include <string>
 #include <vector>
 
@@ -16,6 +18,7 @@ struct WorkerNeeds {
 };
 
 // Does nothing for any other server.
-void use_own_shell(Api& api, const config::Endpoint& endpoint, const Ports& ports, const WorkerNeeds& needs);
+void use_own_shell(Api& api, const config::Endpoint& endpoint, const Ports& ports, const WorkerNeeds& needs,
+                   std::ostream& err);
 
 }  // namespace ez::cli

@@ -183,7 +183,7 @@ Result<std::unique_ptr<Api>> Session::connect(const config::Endpoint& endpoint,
                                               const WorkerNeeds& needs) const {
   EZ_ASSIGN(const config::Endpoint current, refreshed(endpoint, ports));
   auto api = ports.connect(current);
-  if (api.ok()) use_own_shell(**api, current, ports, needs);
+  if (api.ok()) use_own_shell(**api, current, ports, needs, err);
   if (api.ok() && endpoint.name_space.empty() && may_be_account(current))
     return std::unique_ptr<Api>(std::make_unique<NamespacedApi>(std::move(api).value(), std::nullopt));
   if (api.ok()) return in_namespace(std::move(api).value(), endpoint.name_space);

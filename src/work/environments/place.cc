@@ -22,7 +22,9 @@
 #include <filesystem>
 #include <fstream>
 
+#include "config/sandbox_choice.h"
 #include "environments/fuse_overlay.h"
+#include "environments/loopback.h"
 
 namespace ez::environments {
 namespace {
@@ -238,6 +240,12 @@ void clear_work(const std::string& folder) {
 
 Result<Place> Place::make(const std::vector<PlaceMount>& mounts, Cloning by) {
   if (mounts.size() > kMaxMounts) return Error(Code::InvalidArgument, "too many mounts for one place");
+  if (config::uses_landlock()) {
+    if (!mounts.empty()) return Error(Code::SandboxUnavailable, "the Landlock sandbox has no mounts");
+    Place plain;
+    EZ_ASSIGN(plain.network_, reserve_loopback());
+    return plain;
+  }
   Plan plan;
   plan.by_fuse = by == Cloning::kFuse;
   const std::string user = std::to_string(::geteuid());
@@ -286,7 +294,7 @@ std::string Place::seen(std::size_t mount) const {
 Result<std::vector<UniqueFd>> sockets_in(const PlaceDoor& door, const std::vector<int>& families) {
   if (families.size() > kMaxSockets) return failed("its sockets", EMFILE);
   Plan plan;
-  plan.door = door;
+  if (!loopback_of(door)) plan.door = door;
   plan.families = families;
   EZ_ASSIGN(std::vector<UniqueFd> made, ask_child(plan, &sockets_inside));
   if (made.size() != families.size()) return failed("its sockets", EMFILE);
@@ -295,8 +303,9 @@ Result<std::vector<UniqueFd>> sockets_in(const PlaceDoor& door, const std::vecto
 
 Result<UniqueFd> listen_in(const PlaceDoor& door, std::uint16_t port) {
   EZ_ASSIGN(std::vector<UniqueFd> made, sockets_in(door, {AF_INET}));
-  // Any address: there is none but loopback's in there, and it may not be up yet.
+  // In a namespace any address: there is none but loopback's, and it may not be up yet.
   sockaddr_in address{};
+  address.sin_addr.s_addr = loopback_of(door).value_or(INADDR_ANY);
   address.sin_family = AF_INET;
   address.sin_port = htons(port);
   const int socket = made[0].get();

@@ -1,1 +1,1 @@
-ez_module(sandbox DEPS base languages protocol environments LIBS seccomp)
+ez_module(sandbox DEPS base config languages protocol environments LIBS seccomp)

@@ -17,10 +17,10 @@ constexpr std::size_t kMaxNameBytes = 120;
 
 // Signals are the command's business: the shell outlives them. What is about to end by itself gets a moment.
 constexpr const char* kScript =
-    "trap : TERM INT HUP; \"$@\"; s=$?; set -- /proc/[0-9]*; "
-    "if [ $# -gt 2 ]; then sleep 0.2; set -- /proc/[0-9]*; fi; "
-    "if [ $# -gt 2 ]; then for d; do case $d in /proc/1|/proc/$$) continue;; esac; "
-    "tr '\\0\\n' '  ' < $d/cmdline && echo; done 2>/dev/null | head -c 16000 > /ez/out/.left; fi; exit $s";
+    "trap : TERM INT HUP; \"$@\"; s=$?; set -- /proc/[0-9]*/cmdline; "
+    "if [ $# -gt 2 ]; then sleep 0.2; set -- /proc/[0-9]*/cmdline; fi; "
+    "if [ $# -gt 2 ]; then for d; do case $d in /proc/1/*|/proc/$$/*) continue;; esac; "
+    "tr '\\0\\n' '  ' < $d && echo; done 2>/dev/null | head -c 16000 > /ez/out/.left; fi; exit $s";
 
 }  // namespace
 

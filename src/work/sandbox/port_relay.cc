@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/wake.h"
+#include "environments/loopback.h"
 #include "environments/place.h"
 #include "environments/relay.h"
 #include "sandbox/process_network.h"
@@ -49,7 +50,7 @@ struct Connection {
 
 }  // namespace
 
-RelayTarget address_of(const LocalPort& port) {
+RelayTarget address_of(const LocalPort& port, const PlaceDoor& network) {
   RelayTarget out;
   if (port.six) {
     auto& address = reinterpret_cast<sockaddr_in6&>(out.address);
@@ -61,7 +62,7 @@ RelayTarget address_of(const LocalPort& port) {
     auto& address = reinterpret_cast<sockaddr_in&>(out.address);
     address.sin_family = AF_INET;
     address.sin_port = htons(port.port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    address.sin_addr.s_addr = environments::loopback_of(network).value_or(htonl(INADDR_LOOPBACK));
     out.size = sizeof address;
   }
   return out;
@@ -69,6 +70,8 @@ RelayTarget address_of(const LocalPort& port) {
 
 std::set<LocalPort> listening_ports(pid_t process) {
   const std::string folder = "/proc/" + (process == 0 ? "self" : std::to_string(process)) + "/net/";
+  const auto network = ProcessNetwork::of(process);
+  const auto own = network.ok() ? environments::loopback_of(network->door()) : std::nullopt;
   std::set<LocalPort> out;
   for (const bool six : {false, true}) {
     std::ifstream file(folder + (six ? "tcp6" : "tcp"));
@@ -85,7 +88,9 @@ std::set<LocalPort> listening_ports(pid_t process) {
       std::from_chars(line.data() + colon + 1, line.data() + line.size(), port, 16);
       if (state == std::string::npos || line.compare(state + 1, 3, "0A ") != 0) continue;
       const bool any = address.find_first_not_of('0') == std::string::npos;
-      if (!any && address != (six ? "00000000000000000000000001000000" : "0100007F")) continue;
+      const bool is_reached = own ? !six && std::strtoul(address.c_str(), nullptr, 16) == *own
+                                  : any || address == (six ? "00000000000000000000000001000000" : "0100007F");
+      if (!is_reached) continue;
       out.insert({static_cast<std::uint16_t>(port), six});
       if (any && six) out.insert({static_cast<std::uint16_t>(port), false});
     }

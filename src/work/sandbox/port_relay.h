@@ -18,6 +18,7 @@
 #include <memory>
 #include <set>
 
+#include "base/place_door.h"
 #include "base/result.h"
 
 namespace ez::agents {
@@ -34,7 +35,7 @@ struct RelayTarget {
   socklen_t size = 0;
 };
 
-[[nodiscard]] RelayTarget address_of(const LocalPort& port);
+[[nodiscard]] RelayTarget address_of(const LocalPort& port, const PlaceDoor& network = {});
 
 class PortRelay {
  public:

@@ -16,8 +16,10 @@
 #include <filesystem>
 #include <optional>
 
+#include "config/sandbox_choice.h"
 #include "sandbox/bubblewrap.h"
 #include "sandbox/files.h"
+#include "sandbox/landlock/launch.h"
 #include "sandbox/machine.h"
 #include "sandbox/orphans.h"
 #include "sandbox/private_paths.h"
@@ -48,20 +50,27 @@ constexpr rlim_t kMaxOpenFiles = 4096;
 constexpr std::size_t kSetupText = 2048;
 
 Error unavailable(std::string message) {
+  if (config::uses_landlock()) {
+    return Error(Code::SandboxUnavailable, std::move(message),
+                 "EZ_SANDBOX=landlock needs Landlock, seccomp filters and ptrace of child processes.");
+  }
   const std::string command = ::geteuid() == 0 ? "" : namespace_advice();
   return Error(Code::SandboxUnavailable, std::move(message),
-               command.empty() ? "" : "This kernel forbids user namespaces; allow them: `" + command + "`.");
+               (command.empty() ? std::string(info(Code::SandboxUnavailable).hint)
+                                : "This kernel forbids user namespaces; allow them: `" + command + "`.") +
+                   " In a container that refuses them, EZ_SANDBOX=landlock chooses a weaker sandbox.");
 }
 
 // Looks after one sandbox while it runs.
 class Warden final : public ProcessHooks {
  public:
   Warden(const SandboxSpec& spec, const Sandbox::Sink& sink, bool own_network, bool limits_tmpfs,
-         UniqueFd status, UniqueFd block)
+         landlock::Launch* launch, UniqueFd status, UniqueFd block)
       : spec_(spec),
         sink_(sink),
         own_network_(own_network),
         limits_tmpfs_(limits_tmpfs),
+        launch_(launch),
         status_(std::move(status)),
         block_(std::move(block)) {
     max_processes_ = static_cast<std::size_t>(std::max<std::int64_t>(1, spec.limits.processes));
@@ -85,7 +94,7 @@ class Warden final : public ProcessHooks {
     const std::size_t most = max_processes_ * 2 + 16;
     if (::geteuid() == 0) {
       cgroup_.hold(init_, most);
-    } else {
+    } else if (launch_ == nullptr) {
       // Counts only this sandbox's processes (the user namespace is its own); ez's own limits stay as they
       // are.
       const rlimit limit{most, most};
@@ -96,6 +105,7 @@ class Warden final : public ProcessHooks {
       [[maybe_unused]] const ssize_t ignored = ::write(file.get(), "900", 3);
     }
     statvfs_free_ = free_bytes();
+    if (launch_ != nullptr) launch_->started(init_);
     if (own_network_) {
       auto network = SandboxNetwork::open(init_, spec_.services_process);
       lacks_network_ = !network.ok();
@@ -154,6 +164,7 @@ class Warden final : public ProcessHooks {
     close_child_ends();
     if (init_fd_.valid()) {
       kill_all();
+      block_.reset();
       pollfd dead{init_fd_.get(), POLLIN, 0};
       const auto until = Steady::now() + kDeathWait;
       while (::poll(&dead, 1, 100) <= 0) {
@@ -210,7 +221,9 @@ class Warden final : public ProcessHooks {
 
   Status check_memory_and_cpu() {
     const TreeUsage usage = measure_tree(init_, max_processes_ + 2);
-    const std::uint64_t files = limits_tmpfs_ ? 0 : shared_memory_bytes(init_);
+    const std::uint64_t files = launch_ != nullptr ? launch_->memory_file_bytes()
+                                : limits_tmpfs_    ? 0
+                                                   : shared_memory_bytes(init_);
     std::uint64_t memory = files + usage.memory_bytes;
     // A page shared after fork was counted for each process; look again before blaming anybody.
     if (memory > memory_limit()) memory = files + proportional_memory(init_, max_processes_ + 2);
@@ -243,9 +256,11 @@ class Warden final : public ProcessHooks {
     return why;
   }
 
-  // Process 1 of the namespace takes all others with it, in the kernel: no fork outruns it.
+  // Process 1 of the namespace takes all others with it, in the kernel: no fork outruns it. A tracer
+  // does the same on SIGTERM, and ends last.
   void kill_all() const {
-    if (init_fd_.valid()) ::syscall(SYS_pidfd_send_signal, init_fd_.get(), SIGKILL, nullptr, 0);
+    if (init_fd_.valid())
+      ::syscall(SYS_pidfd_send_signal, init_fd_.get(), launch_ != nullptr ? SIGTERM : SIGKILL, nullptr, 0);
   }
 
   [[nodiscard]] std::uint64_t free_bytes() const {
@@ -289,7 +304,8 @@ class Warden final : public ProcessHooks {
   const SandboxSpec& spec_;
   const Sandbox::Sink& sink_;
   const bool own_network_;
-  const bool limits_tmpfs_;  // otherwise /dev/shm counts as memory
+  const bool limits_tmpfs_;         // otherwise /dev/shm counts as memory
+  landlock::Launch* const launch_;  // null with bubblewrap
   std::unique_ptr<SandboxNetwork> network_;
   bool lacks_network_ = false;
   UniqueFd status_;
@@ -336,11 +352,17 @@ Sandbox::Sandbox(Options options)
 
 Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
                                     const Cancellation* cancel) const {
-  if (options_.bwrap.empty()) return unavailable("bubblewrap (bwrap) is not installed");
   if (spec.argv.empty()) return Error(Code::InvalidArgument, "a sandbox needs a command");
   const bool own_network =
       spec.limits.network && !spec.limits.shared_ports && SandboxNetwork::why_not().empty();
-  EZ_ASSIGN(const bool limits_tmpfs, bubblewrap_limits_tmpfs(options_.bwrap));
+  std::unique_ptr<landlock::Launch> launch;
+  bool limits_tmpfs = false;
+  if (config::uses_landlock()) {
+    EZ_ASSIGN(launch, landlock::Launch::prepare(spec));
+  } else {
+    if (options_.bwrap.empty()) return unavailable("bubblewrap (bwrap) is not installed");
+    EZ_ASSIGN(limits_tmpfs, bubblewrap_limits_tmpfs(options_.bwrap));
+  }
   EZ_ASSIGN(SandboxCommand command,
             sandbox_command(spec, options_, private_->look(), own_network, limits_tmpfs));
   EZ_ASSIGN(UniqueFd filter, seccomp_filter(true));
@@ -351,12 +373,14 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
   UniqueFd status_read(status[0]);
   UniqueFd status_write(status[1]);
   if (::pipe2(block, O_CLOEXEC) != 0) return unavailable("pipe: " + std::string(std::strerror(errno)));
-  Warden warden(spec, sink, own_network, limits_tmpfs, std::move(status_read), UniqueFd(block[1]));
+  Warden warden(spec, sink, own_network, limits_tmpfs, launch.get(), std::move(status_read),
+                UniqueFd(block[1]));
   warden.child_block_ = UniqueFd(block[0]);
   warden.child_status_ = std::move(status_write);
 
   ProcessSpec process;
   process.argv = {options_.bwrap, "--args", std::to_string(kArgsFd), "--"};
+  if (launch) process.argv = launch->arguments();
   process.argv.insert(process.argv.end(), spec.argv.begin(), spec.argv.end());
   // bwrap itself runs outside: no variable of the task (LD_PRELOAD!) may reach it. It sets them for the
   // command.
@@ -393,7 +417,9 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
   if (!outcome.stopped && !warden.command_ran()) {
     std::string said = warden.setup_text();
     while (!said.empty() && said.back() == '\n') said.pop_back();
-    return unavailable(said.empty() ? "bwrap ended with status " + std::to_string(outcome.exit_code) : said);
+    return unavailable(said.empty() ? (launch ? "the tracer" : "bwrap") + std::string(" ended with status ") +
+                                          std::to_string(outcome.exit_code)
+                                    : said);
   }
   const Status disk = warden.check_disk(true);
   if (!outcome.stopped && !disk.ok()) outcome.stopped = disk.error();
@@ -407,6 +433,7 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
 
 Status Sandbox::check_shown() const {
   EZ_TRY(check_tools_setting());
+  EZ_TRY(config::check_sandbox_choice());
   const PrivateView view = private_->look();
   for (const std::string& shown : options_.read_only) {
     const std::string holder = view.holder_of(shown);

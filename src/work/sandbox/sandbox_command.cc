@@ -9,6 +9,7 @@
 #include <set>
 #include <sstream>
 
+#include "config/sandbox_choice.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/sandbox_network.h"
@@ -211,6 +212,22 @@ std::string machine_file(const char* path) {
   return text.str();
 }
 
+struct SandboxIdentity {
+  std::string user = "1000";
+  std::string group = "1000";
+  std::string hosts = "127.0.0.1 localhost ez\n::1 localhost ez\n";
+};
+
+// Without namespaces, the numbers and the host name are the machine's, and loopback has no IPv6.
+SandboxIdentity sandbox_identity() {
+  SandboxIdentity who;
+  if (!config::uses_landlock()) return who;
+  if (::geteuid() != 0) who.user = std::to_string(::geteuid());
+  who.group = std::to_string(::getegid());
+  who.hosts = "127.0.0.1 localhost ez " + machine_file("/proc/sys/kernel/hostname");
+  return who;
+}
+
 }  // namespace
 
 std::string SandboxCommand::packed() const {
@@ -262,13 +279,14 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
   for (const auto& [target, link] : spec.links) add({"--symlink", target, link});
 
   std::vector<std::pair<std::string, std::string>> files = spec.files;
-  files.emplace_back("/etc/passwd",
-                     "root:x:0:0:root:/home/ez:/usr/sbin/nologin\nez:x:1000:1000:ez:/home/ez:/bin/sh\n"
-                     "nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n");
-  files.emplace_back("/etc/group", "root:x:0:\nez:x:1000:\nnogroup:x:65534:\n");
+  const SandboxIdentity who = sandbox_identity();
+  files.emplace_back("/etc/passwd", "root:x:0:0:root:/home/ez:/usr/sbin/nologin\nez:x:" + who.user + ":" +
+                                        who.group +
+                                        ":ez:/home/ez:/bin/sh\n"
+                                        "nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n");
+  files.emplace_back("/etc/group", "root:x:0:\nez:x:" + who.group + ":\nnogroup:x:65534:\n");
   files.emplace_back("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
-  const std::string hosts =
-      spec.limits.network ? machine_file("/etc/hosts") : "127.0.0.1 localhost ez\n::1 localhost ez\n";
+  const std::string hosts = spec.limits.network ? machine_file("/etc/hosts") : who.hosts;
   // The caller's names come first, so that they win over the machine's.
   const auto more = std::ranges::find_if(files, [](const auto& file) { return file.first == "/etc/hosts"; });
   if (more != files.end()) {

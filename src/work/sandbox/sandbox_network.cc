@@ -12,6 +12,7 @@
 #include <sstream>
 #include <thread>
 
+#include "config/sandbox_choice.h"
 #include "sandbox/port_relay.h"
 #include "sandbox/process.h"
 #include "sandbox/process_network.h"
@@ -59,7 +60,9 @@ std::string SandboxNetwork::why_not() {
   const std::lock_guard lock(known.mutex);
   if (known.looked) return known.why_not;
   known.looked = true;
-  if (program().empty()) {
+  if (config::uses_landlock()) {
+    known.why_not = "the Landlock sandbox has no network namespace";
+  } else if (program().empty()) {
     known.why_not = "slirp4netns is not installed";
   } else if (const UniqueFd device(::open(kDevice, O_RDWR | O_CLOEXEC)); !device.valid()) {
     known.why_not = std::string(kDevice) + " cannot be opened: " + std::strerror(errno);

@@ -2,6 +2,7 @@
 
 #include "base/json.h"
 #include "checks/final_check.h"
+#include "config/sandbox_choice.h"
 #include "orchestration/preview.h"
 #include "orchestration/review_job.h"
 #include "worker/calls/server_calls.h"
@@ -43,6 +44,15 @@ protocol::TaskResult merge_with_room(const AttemptRequest& attempt) {
   return result;
 }
 
+// For the proof. A merge without evidence has run no command.
+void record_landlock(const protocol::WorkItem& item, protocol::TaskResult& result) {
+  const bool is_work = item.kind == protocol::WorkKind::kExecute && !result.commit.empty();
+  if (is_work || !result.evidence.is_null()) result.evidence.set("sandbox", config::kLandlock);
+  for (auto& change : result.changes) {
+    if (!change.evidence.is_null()) change.evidence.set("sandbox", config::kLandlock);
+  }
+}
+
 }  // namespace
 
 protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem& item, LogPort& log,
@@ -66,7 +76,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     return answer.int_or("pause_ms", 0);
   });
   if (server != nullptr) request.waits = &waits;
-  return run_job(request, [&](const Job& job) {
+  protocol::TaskResult ended = run_job(request, [&](const Job& job) {
+    if (config::uses_landlock()) job.log.note("sandbox: " + std::string(config::kLandlockNotice));
     if (item.workflow == orchestration::kPreviewWorkflow && ports.link != nullptr)
       return run_preview(job, *ports.link);
     if (syncs) return run_sync_step(job, AttemptRequest{job, ports.agents, server, nullptr}.calls());
@@ -90,6 +101,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     return knowledge.reported(*runner != nullptr ? execute_voted(attempt, **runner)
                                                  : merge_with_room(attempt));
   });
+  if (config::uses_landlock()) record_landlock(item, ended);
+  return ended;
 }
 
 }  // namespace ez::agents

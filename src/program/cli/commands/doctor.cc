@@ -14,6 +14,7 @@
 #include "cli/server_file.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "config/sandbox_choice.h"
 #include "environments/cloning.h"
 #include "environments/egress.h"
 #include "sandbox/machine.h"
@@ -69,9 +70,11 @@ class Doctor {
   void look_at_sandbox(const agents::Sandbox& sandbox) {
     const Status probe = sandbox.probe();
     if (probe.ok()) {
-      say(DataVerdict::kGood, "sandbox", "bubblewrap works here");
+      say(DataVerdict::kGood, "sandbox",
+          config::uses_landlock() ? std::string(config::kLandlockNotice) : "bubblewrap works here");
     } else {
-      say(DataVerdict::kNotice, "sandbox", probe.error());  // a server without a worker needs none
+      // --data asks about a backup or a server, which need no sandbox.
+      say(named_ ? DataVerdict::kNotice : DataVerdict::kBad, "sandbox", probe.error());
       return;
     }
     const std::string why_not = agents::SandboxNetwork::why_not();
@@ -79,7 +82,8 @@ class Doctor {
       say(DataVerdict::kGood, "network", "tasks with a network have ports of their own");
     } else {
       say(DataVerdict::kNotice, "network", "tasks with a network share this machine's ports: " + why_not,
-          "Install slirp4netns, and let this user open /dev/net/tun.");
+          config::uses_landlock() ? "Give such tasks a list as their `sandbox.network`."
+                                  : "Install slirp4netns, and let this user open /dev/net/tun.");
     }
     findings_.push_back(examine_acceptance(sandbox));
     for (storage::DataFinding& finding : examine_acp_agents(data_, sandbox))
@@ -97,7 +101,7 @@ class Doctor {
     const std::string how = (is_mounted(trial.best) ? "attempts share prepared files ("
                                                     : "prepared files are copied for each attempt (") +
                             std::string(to_text(trial.best)) + ")";
-    if (trial.why.empty()) {
+    if (trial.why.empty() || config::uses_landlock()) {
       say(DataVerdict::kGood, "environments", how);
     } else {
       say(DataVerdict::kNotice, "environments", how + ": " + trial.why,
@@ -194,10 +198,11 @@ Result<int> run_doctor(Session& session, const Arguments& arguments) {
   const std::vector<storage::DataFinding> findings =
       Doctor(session, data, arguments.has("data")).examine(arguments.text("security"), sandbox);
   bool bad = false;
+  bool no_sandbox = false;
   bool lacking = false;  // what runs need of the machine
   Value::List items;
   for (const storage::DataFinding& finding : findings) {
-    bad = bad || finding.verdict == DataVerdict::kBad;
+    if (finding.verdict == DataVerdict::kBad) (finding.subject == "sandbox" ? no_sandbox : bad) = true;
     lacking =
         lacking || (finding.verdict != DataVerdict::kGood &&
                     (finding.subject == "git" || finding.subject == "sandbox" || finding.subject == "agent"));
@@ -212,22 +217,23 @@ Result<int> run_doctor(Session& session, const Arguments& arguments) {
   for (const Value& finding : view_items(chain, "findings")) items.push_back(finding);
   if (arguments.has("json")) {
     session.out << to_json(Value(Value::Map{{"data", Value(data)},
-                                            {"healthy", Value(!bad && !broken)},
+                                            {"healthy", Value(!bad && !broken && !no_sandbox)},
                                             {"findings", Value(items)}}))
                 << "\n";
   } else {
     for (const Value& finding : items) print_finding(session.out, finding);
     const auto server = find_server(data);
     session.out
-        << (bad      ? "The data directory has to be looked after: see the lines that begin with bad.\n"
-            : broken ? "Issues cannot become pull requests: see the lines that begin with bad.\n"
+        << (bad          ? "The data directory has to be looked after: see the lines that begin with bad.\n"
+            : no_sandbox ? "No task can run here: see the lines that begin with bad.\n"
+            : broken     ? "Issues cannot become pull requests: see the lines that begin with bad.\n"
             : lacking
                 ? "This machine lacks something that tasks need: see the lines that begin with notice.\n"
             : server.ok() && *server ? "All fine.\n"
                                      : "All fine, no server runs. `ez run FILE --follow` needs none; "
                                        "`ez up` starts one that stays.\n");
   }
-  return bad ? info(Code::DataDirUnusable).exit_status : broken ? kExitNegative : kExitOk;
+  return bad ? info(Code::DataDirUnusable).exit_status : broken || no_sandbox ? kExitNegative : kExitOk;
 }
 
 }  // namespace

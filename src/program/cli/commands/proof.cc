@@ -17,6 +17,7 @@
 #include "cli/text.h"
 #include "cli/verdict_text.h"
 #include "cli/workflow_file.h"
+#include "config/sandbox_choice.h"
 #include "orchestration/goal/evidence_words.h"
 #include "orchestration/goal/goal.h"
 #include "security/crypto/dsse.h"
@@ -137,6 +138,11 @@ void print_proven_change(std::ostream& out, const Value& change) {
        std::string(evidence.string_or("author", change.string_or("agent_type", ""))) +
            (change.bool_or("taken_over", false) ? " in an earlier run"
                                                 : " for " + money_text(change.int_or("cost_microusd", 0))));
+  const auto had_landlock = [&](const char* part) {
+    return member_at(change, part).string_or("sandbox", "") == config::kLandlock;
+  };
+  if (had_landlock("evidence") || had_landlock("merge_check") || had_landlock("final_check"))
+    line("sandbox", config::kLandlockNotice);
   line("models", proof_names(change, "models"));
   line("for", plan.string_or("role", "") == "record" ? "the file of requirements"
               : plan.string_or("role", "") == "sync" ? "new commits of people"
@@ -157,7 +163,7 @@ void print_proven_change(std::ostream& out, const Value& change) {
   line("resolver", change.string_or("resolver", ""));
   if (has_results) line("final tree", final_check_text(member_at(change, "final_check")));
   line("environment", landed.string_or("environment", ""));
-  if (!evidence.is_null() && has_results) {
+  if (evidence.is_map() && evidence.as_map().size() > (had_landlock("evidence") ? 1U : 0U) && has_results) {
     const std::string skipped(evidence.string_or("red_before_skipped", ""));
     line("red before", evidence.bool_or("red_before", false) ? "yes"
                        : evidence.bool_or("flaky", false)    ? "not known: the check is flaky"

@@ -25,7 +25,7 @@ namespace {
 constexpr const char* kServerVariables[] = {
     "EZ_TOKEN",      "EZ_TOOLS",       "EZ_INTERNAL_HOSTS", "HTTPS_PROXY", "https_proxy",
     "HTTP_PROXY",    "http_proxy",     "NO_PROXY",          "no_proxy",    "SSL_CERT_FILE",
-    "SSH_AUTH_SOCK", "XDG_CACHE_HOME", "XDG_RUNTIME_DIR",   "JAVA_HOME"};
+    "SSH_AUTH_SOCK", "XDG_CACHE_HOME", "XDG_RUNTIME_DIR",   "JAVA_HOME",   "EZ_SANDBOX"};
 
 // The name on PATH is preferred: it is often a link that outlives upgrades.
 Result<std::string> lasting_program_path() {

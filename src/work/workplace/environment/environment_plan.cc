@@ -7,6 +7,7 @@
 
 #include "base/json.h"
 #include "config/network_list.h"
+#include "config/sandbox_choice.h"
 #include "environments/devcontainer.h"
 #include "environments/key.h"
 #include "git/workspace/git_diff.h"
@@ -224,6 +225,11 @@ class EnvironmentPlanner {
     std::string path = plan_.tools->path;
     environments::Variables variables = plan_.tools->variables;
     if (const std::string& name = plan_.wish.image; !name.empty()) {
+      if (config::uses_landlock()) {
+        return Error(Code::SandboxUnavailable, "the Landlock sandbox cannot run the image " + name,
+                     "Install its tools here and remove the image from the environment, or allow user "
+                     "namespaces and unset EZ_SANDBOX.");
+      }
       EZ_ASSIGN(
           plan_.image,
           from_.image(name.starts_with('.') ? (repository() / name).lexically_normal().string() : name));

@@ -169,7 +169,7 @@ Result<UniqueFd> RunningProduct::connect_to(LocalPort port) {
     socket = std::move(spare.back());
     spare.pop_back();
   }
-  const RelayTarget at = address_of(port);
+  const RelayTarget at = address_of(port, network_);
   ::fcntl(socket.get(), F_SETFL, 0);
   const timeval patience{kLongestAnswer.count() / 1000, 0};  // its backlog may be full
   ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
