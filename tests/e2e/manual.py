@@ -16,13 +16,13 @@ from typing import Iterable, Iterator, NamedTuple
 
 from harness import ROOT
 
-FOLDERS = ("start", "sdk", "workflows", "agents", "runs", "forges", "knowledge", "messaging", "operate", "security", "reference", "contributing")
+FOLDERS = ("start", "sdk", "workflows", "agents", "runs", "forges", "formats", "messaging", "operate", "security", "reference", "contributing")
 
 FAR = re.compile(r"\b(ssh|scp|npm|pip|apt|apt-get)\b|://(?!127\.0\.0\.1|localhost|\$)")
 
 
 class Block(NamedTuple):
-    place: str  # docs/start/first-run.md:12
+    place: str  # docs/start/do.md:12
     language: str
     words: str
     text: str
