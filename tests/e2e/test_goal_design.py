@@ -96,8 +96,8 @@ class DesignTest(GoalCase):
         self.assertEqual(self.merged("DESIGN.md").strip(), "# Design\n\nStack: Node.js\n\n" + design()["text"])
 
     def test_edits_of_tasks_merge_and_later_text_reaches_the_file_although_its_first_task_fails(self):
-        commit(self.repository, {"DESIGN.md": "## Words\n\n- lower case\n"})
-        self.agents(a=self.until("both") + "echo yes > A; echo '- A is a file' >> DESIGN.md; echo 'No lock yet.'",
+        commit(self.repository, {"DESIGN.md": "## Words\n\n- lower\n"})
+        self.agents(a=self.until("both") + "echo yes > A; sed -i 's/lower/& case/' DESIGN.md; echo '- A is a file' >> DESIGN.md; echo 'No lock yet.'",
                     b=self.until("both") + "echo yes > B; echo '- B is a file' >> DESIGN.md",
                     plan_1='grep -q -- "- a: .*No lock yet" $PROMPT; grep -q "B is a file" $PROMPT\n' +
                     plans({"edit": "set_design", "text": "## Later"}, task("c", "C")),

@@ -6,6 +6,7 @@
 #include "checks/reading/check_text.h"
 #include "checks/reading/merged_tests.h"
 #include "checks/reading/test_reader.h"
+#include "orchestration/goal/design.h"
 #include "sandbox/files.h"
 #include "worker/merge/rules/text_merge.h"
 #include "worker/merge/rules/verify_merge.h"
@@ -82,8 +83,8 @@ Result<std::optional<Settlement>> settle_by_rules(const Git& git, const MergePro
 }
 
 Result<std::optional<Settlement>> settle_with_locks(const Git& git, const MergeProblem& problem,
-                                                    const LockWriter& write_lock,
-                                                    const Value& test_versions) {
+                                                    const LockWriter& write_lock, const Value& test_versions,
+                                                    bool has_design) {
   const std::optional<Settlement> unsettled;
   if (!problem.may_settle || problem.files.empty() || problem.has_merge_attribute) return unsettled;
   std::vector<checks::FileVersions> versions;
@@ -114,10 +115,12 @@ Result<std::optional<Settlement>> settle_with_locks(const Git& git, const MergeP
       texts.emplace_back((*sides)[1]);
       continue;
     }
-    rules::TextMerge merged = rules::merge_text(file.path, *sides);
+    const bool is_design = has_design && file.path == orchestration::goals::kDesignPath;
+    rules::TextMerge merged = rules::merge_text(file.path, *sides, is_design);
     if (!merged.problem.empty() || loses_tests(file.path, *sides, merged.text)) return unsettled;
     texts.push_back(std::move(merged.text));
-    settled.how = "both sides add lines at the same place";
+    settled.how =
+        is_design ? "the sides edit different lines of the design" : "both sides add lines at the same place";
   }
   for (const auto& [index, sides] : locks) {
     const std::string& path = problem.files[index].path;

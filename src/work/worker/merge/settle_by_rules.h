@@ -16,10 +16,11 @@ namespace ez::agents {
 using LockWriter = std::function<Result<std::string>(const std::string& tree, const std::string& path)>;
 // Likewise, also where lock files conflict. Errors: those of `write_lock`; MERGE_CONFLICT: what it wrote
 // lacks something of one side. `test_versions`: by path, the blobs that a goal's test writers have made one
-// from the other.
+// from the other. `has_design`: DESIGN.md is a goal's design.
 [[nodiscard]] Result<std::optional<Settlement>> settle_with_locks(const Git& git, const MergeProblem& problem,
                                                                   const LockWriter& write_lock,
-                                                                  const Value& test_versions = {});
+                                                                  const Value& test_versions = {},
+                                                                  bool has_design = false);
 
 // Whether a change of this merge has `resolver: none`.
 [[nodiscard]] inline bool forbids_rules(const protocol::WorkItem& item) {

@@ -16,7 +16,9 @@ struct TextMerge {
 };
 
 // `texts`: base, ours, theirs, which git could not merge. Line ends, a byte order mark and a missing last
-// line end are merged apart from the lines.
-[[nodiscard]] TextMerge merge_text(std::string_view path, const std::array<std::string_view, 3>& texts);
+// line end are merged apart from the lines. `is_design`: each line stands by itself, so edits of different
+// lines are all taken, however close they are.
+[[nodiscard]] TextMerge merge_text(std::string_view path, const std::array<std::string_view, 3>& texts,
+                                   bool is_design = false);
 
 }  // namespace ez::agents::rules

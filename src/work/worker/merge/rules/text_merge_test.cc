@@ -34,6 +34,22 @@ TEST(TextMerge, AddedBlocksStayWholeWhateverLinesTheyShare) {
   EXPECT_EQ(between("t.go", "func Old() {\n\treturn\n}\n", c, d), c + d);
 }
 
+TEST(TextMerge, ADesignTakesEditsOfDifferentLinesAndLosesNone) {
+  const std::string base = "- a\n- b\n- c\n";
+  for (const auto& [ours, theirs, expected] :
+       std::vector<std::array<std::string, 3>>{{"- A\n- b\n- C\n", "- a\n- B\n- c\n", "- A\n- B\n- C\n"},
+                                               {"- a\n- c\n", "- a\n- b\n- C\n", "- a\n- C\n"},
+                                               {"- a\n- b\n- C\n", base + "- d\n", "- a\n- b\n- C\n- d\n"},
+                                               {base + "| x |\n", base + "| y |\n", base + "| x |\n| y |\n"},
+                                               {"- a\n- b x\n- c\n", "- a\n- y b\n- c\n", kRefused},
+                                               {"- a\n- c\n", "- a\n- B\n- c\n", kRefused},
+                                               {base + "## New\n", base + "- d\n", kRefused}}) {
+    const TextMerge merged = merge_text("DESIGN.md", {base, ours, theirs}, true);
+    EXPECT_EQ(merged.problem.empty() ? merged.text : kRefused, expected) << merged.problem;
+    EXPECT_EQ(settled("DESIGN.md", base, ours, theirs), kRefused);
+  }
+}
+
 TEST(TextMerge, IndependentEntriesAreJoined) {
   for (const auto& [path, above, ours, theirs, below] : std::vector<std::array<const char*, 5>>{
            {"a.py", "A = 1\n", "B = 20\n", "C = 30\n", ""},
