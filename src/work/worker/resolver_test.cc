@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "base/json.h"
+#include "base/sha256.h"
 #include "worker/test_worker.h"
 
 namespace ez::agents {
@@ -130,6 +131,24 @@ sed -i -e '/^<<<<<<< ours$/d' -e '/^=======$/d' -e '/^>>>>>>> theirs$/d' src/a.t
         "[ez] resolver exec, try 1 of 2: the merge conflicts in src/a.txt"}) {
     EXPECT_TRUE(logged(text)) << text << " in " << log_.text();
   }
+}
+
+TEST_F(ResolverTest, ATestOfSquashedWorkThatVanishesInTheMergeFailsIt) {
+  const std::string suite =
+      "echo ok 1 - old; if [ -e new -a ! -e hide ]; then echo ok 2 - new; echo 1..2; else echo 1..1; fi";
+  protocol::WorkItem adds = item("b", "touch new");
+  adds.goal.set("message", Value::Map{{"title", "Add a test"}, {"label", "Add a test"}});
+  const protocol::TaskResult hidden = run(item("a", "touch hide")), added = run(adds);
+  ASSERT_TRUE(run(merge_item(hidden, "")).merged) << log_.text();
+  const protocol::WorkItem of_person = merge_item(added, suite);
+  protocol::WorkItem of_agent = of_person;
+  of_agent.checks.set(
+      "agent_work",
+      Value::Map{{added.commit, Value::Map{{"protected", true}, {"check", sha256_hex(suite)}}}});
+  EXPECT_FALSE(run(of_agent).merged);
+  EXPECT_TRUE(logged("before the merge no longer run: new")) << log_.text();
+  ASSERT_TRUE(run(of_person).merged) << log_.text();
+  EXPECT_EQ(git("log -1 --format=%P ez/r1"), git("rev-parse ez/r1^"));  // it is no merge commit
 }
 
 TEST_F(ResolverTest, MarkersThatAreLeftAreNotTaken) {
