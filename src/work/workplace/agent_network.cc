@@ -14,6 +14,11 @@
 namespace ez::agents {
 namespace {
 
+// Chromium calls these by itself, and works without them.
+constexpr std::string_view kBrowserServices[] = {
+    "update.googleapis.com", "clients2.google.com", "android.clients.google.com",
+    "content-autofill.googleapis.com", "optimizationguide-pa.googleapis.com"};
+
 // Otherwise the setup has only the registries from which it installs something now.
 Result<bool> has_written_network(const protocol::WorkItem& item, const Workspace& workspace) {
   Value said = item.environment;
@@ -91,11 +96,15 @@ std::string AgentNetwork::refuse(const std::string& authority) {
 
 std::vector<std::string> AgentNetwork::refused(std::string_view words) const {
   const std::lock_guard lock(mutex_);
-  std::vector<std::string> named = refused_;
-  std::erase_if(named, [&](const std::string& entry) {
-    return words.find(entry.substr(0, entry.rfind(':'))) == std::string_view::npos;
-  });
-  return named.empty() && !is_shared_ ? refused_ : named;
+  std::vector<std::string> named, others;
+  for (const std::string& entry : refused_) {
+    if (words.find(entry.substr(0, entry.rfind(':'))) != std::string_view::npos) {
+      named.push_back(entry);
+    } else if (!is_shared_ && std::ranges::count(kBrowserServices, entry) == 0) {
+      others.push_back(entry);
+    }
+  }
+  return named.empty() ? others : named;
 }
 
 }  // namespace ez::agents

@@ -25,7 +25,8 @@ class AgentNetwork {
   // The agent's program talks to its vendor through the same proxy, and tries hosts for its own purposes.
   // From then on, a refused host counts only if the agent names it.
   void share_with_program();
-  // As entries of a network list. If `words` name some of them, only those.
+  // As entries of a network list. If `words` name some of them, only those. A browser's own
+  // services count only then.
   [[nodiscard]] std::vector<std::string> refused(std::string_view words) const;
 
  private:
