@@ -45,6 +45,10 @@ void price_task(TaskEstimate& out, const std::optional<models::Price>& price) {
   }
 }
 
+std::int64_t cost_with_design(std::int64_t microusd) {
+  return percent(microusd, usual_effort().int_or("designed_percent", 100));
+}
+
 std::pair<std::int64_t, std::int64_t> cost_range(std::int64_t microusd) {
   return {percent(microusd, usual_effort().int_or("low_percent", 100)),
           percent(microusd, usual_effort().int_or("high_percent", 100))};

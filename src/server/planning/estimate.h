@@ -25,6 +25,8 @@ struct TaskEstimate {
 
 // Fills in tokens, minutes and cost, from its agent, size and instances.
 void price_task(TaskEstimate& out, const std::optional<models::Price>& price);
+// What is left of a usual cost for the built-in agent in a goal with a design.
+[[nodiscard]] std::int64_t cost_with_design(std::int64_t microusd);
 // The least and the most that is likely.
 [[nodiscard]] std::pair<std::int64_t, std::int64_t> cost_range(std::int64_t microusd);
 

@@ -32,6 +32,14 @@ TaskEstimate estimate_step(const goals::Step& step, const std::optional<models::
   return usual;
 }
 
+StepEffort guessed_effort(const goals::Goal& goal, const goals::Step& step,
+                          const orchestration::AgentTypes& types, StepEffort usual) {
+  const orchestration::AgentType* type = types.find(step.agent.substr(0, step.agent.find('/')));
+  if (!goal.design.stack.empty() && type != nullptr && type->runner == "llm")
+    usual.microusd = cost_with_design(usual.microusd);
+  return usual;
+}
+
 std::int64_t count_unplanned(const goals::Goal& goal, const std::vector<bool>& live) {
   std::set<goals::Index> owned;
   for (goals::Index i = 0; i < goal.steps.size(); ++i) {
@@ -130,7 +138,7 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
   }
   const std::vector<bool> live = goals::live_steps(goal);
   std::vector<std::int64_t> durations(goal.steps.size());
-  std::int64_t cost = 0, tasks = 0, usual_ms = 0, known_ms = 0, own_ms = 0, sketched = 0;
+  std::int64_t cost = 0, undesigned = 0, tasks = 0, usual_ms = 0, known_ms = 0, own_ms = 0, sketched = 0;
   for (goals::Index i = 0; i < goal.milestones.size(); ++i) sketched += goals::is_sketch(goal, i) ? 1 : 0;
   for (goals::Index i = first; i < goal.steps.size(); ++i) {
     const goals::Step& step = goal.steps[i];
@@ -139,8 +147,9 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
     if (!live[i] || (step.agent.empty() && !is_own)) continue;
     const StepEffort usual = usual_effort(step);
     const std::optional<StepEffort> seen = is_own ? alike->second.scaled_to(usual) : progress.history(step);
-    const StepEffort left =
-        effort_left(seen.value_or(usual), i < progress.steps.size() ? progress.steps[i].spent : StepEffort());
+    const StepEffort spent = i < progress.steps.size() ? progress.steps[i].spent : StepEffort();
+    const StepEffort left = effort_left(seen.value_or(guessed_effort(goal, step, types, usual)), spent);
+    undesigned += effort_left(seen.value_or(usual), spent).microusd;
     cost += left.microusd;
     durations[i] = left.ms;
     if (step.agent.empty()) continue;
@@ -155,7 +164,7 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
   const auto [low, high] = cost_range(cost);
   return Value::Map{{"cost_microusd", cost},
                     {"cost_low_microusd", low},
-                    {"cost_high_microusd", high},
+                    {"cost_high_microusd", std::max(high, undesigned)},
                     {"duration_ms", longest_chain_ms(goal, durations)},
                     {"remaining_ms", time_to_go_ms(goal, durations, progress)},
                     {"wait_ms", wait_ms},
