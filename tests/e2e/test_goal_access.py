@@ -50,6 +50,7 @@ class AccessTest(GoalCase):
         self.assertEqual(self.states()["access"], "holds")
         self.assertEqual(self.named("plan", "tests", "land", "repair"), ["plan-1", "tests-1", "repair-1"])
         self.assertEqual(json.loads(self.merged(RULES))["routes"]["own"], ROUTES["own"])
+        self.assertIn("Not approved by you: repair-1 added access rules in tests/access/added/: GET /dump (staff)\n", self.ez("show", self.run_id))
         self.assertIn("- `staff`: GET /staff/users", self.merged("DESIGN.md"))
         self.assertIn("FAIL GET /notes/:note (own)", self.ez("logs", self.run_id, "repair-1"))
         for text, step in (("skeleton", "base"), ("worker", "base"), ("writer", "tests-1"), ("repair", "repair-1")):

@@ -17,6 +17,7 @@
 #include "core/view.h"
 #include "core/view_number.h"
 #include "orchestration/goal/dispute_words.h"
+#include "orchestration/goal/unapproved.h"
 
 namespace ez::core {
 namespace {
@@ -90,6 +91,18 @@ Value::List steps_view(const Run& run) {
                              {"duration_ms", timed ? Value(task.finished_ms - task.started_ms) : Value()}});
     if (Value outage = task_outage_view(run, i); !outage.is_null())
       out.back().set("waiting_for", std::move(outage));
+  }
+  return out;
+}
+
+Value::List unapproved_view(const Run& run) {
+  Value::List out;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const Task& task = run.tasks[i];
+    for (const Remark& remark : task.get().remarks) {
+      if (task.state == TaskState::kSucceeded && goals::is_unapproved_change(remark.kind))
+        out.push_back(Value::Map{{"task", run.key_of(task)}, {"kind", remark.kind}, {"text", remark.text}});
+    }
   }
   return out;
 }
@@ -240,6 +253,7 @@ Value goal_view(const Run& run) {
                     {"tasks", steps_view(run)},
                     {"changes", wishes_view(goal)},
                     {"exploration", exploration_view(goal)},
+                    {"unapproved", unapproved_view(run)},
                     {"history", plan_history_view(run)}};
 }
 

@@ -13,6 +13,7 @@
 #include "cli/text.h"
 #include "cli/verdict_text.h"
 #include "config/repository_source.h"
+#include "orchestration/goal/unapproved.h"
 #include "orchestration/review_job.h"
 #include "verdict/findings.h"
 
@@ -406,6 +407,7 @@ std::string remarks_text(const RunPicture& run) {
   for (const TaskPicture& task : run.tasks) {
     for (const auto& [kind, remark] : task.remarks) {
       if (task.has_verdict && verdict::covers_remark(kind)) continue;
+      if (orchestration::goals::is_unapproved_change(kind)) continue;  // the goal's ending has it
       if ((kind == "not_given" || kind == "price_assumed") && !of_repository.insert(remark).second) continue;
       if (++count <= kShown) out += "  note: " + short_label_of(task) + ": " + printable(remark) + "\n";
     }

@@ -127,6 +127,10 @@ std::string goal_ending_text(Api& api, const Value& view) {
     }
     outcome += verdict_text(*verdict, limits);
   }
+  for (const Value& change : list_at(view, "unapproved")) {
+    outcome += "  Not approved by you: " + printable(change.string_or("task", "")) + " " +
+               printable(change.string_or("text", "")) + "\n";
+  }
   return "\n" + requirements_text(view, limits) + "\n" +
          (is_live_terminal() ? word_wrapped(outcome, limits.width) : outcome) + next;
 }

@@ -61,6 +61,12 @@ class TestSorting {
          {&TestSorting::take_tests, &TestSorting::take_fixtures, &TestSorting::keep_other_tests,
           &TestSorting::check_size, &TestSorting::try_tests, &TestSorting::lint})
       EZ_TRY((this->*step)());
+    for (const checks::WorkFile& file : changes_.files()) {
+      const bool is_fixture =
+          goals::is_access_file(file.path) ? file.path == goals::kAccessFixture : !ids_.contains(file.path);
+      if (is_fixture && !file.is_new() && kept_.contains(file.path))
+        out_.changed_fixtures.push_back(file.path);
+    }
     out_.output =
         Value::Map{{"commit", place_.workspace().start()}, {"files", files_}, {"verdicts", verdicts_}};
     return std::move(out_);

@@ -13,6 +13,7 @@ struct TestHandover {
   std::string details;
   std::vector<WrittenTest> tests;
   Value::List fixtures;
+  std::vector<std::string> changed_fixtures;  // those that were there before
 };
 
 // `base`: the tree that the writer began with. Tests that were good in `earlier` are not tried again.

@@ -5,6 +5,7 @@
 #include "orchestration/goal/test_brief.h"
 #include "worker/goal/roles.h"
 #include "worker/goal/test_handover.h"
+#include "worker/steps/unapproved_remarks.h"
 
 namespace ez::agents {
 namespace {
@@ -50,6 +51,12 @@ class TestWriterRole final : public AgentRole {
     if (last_.output.is_null()) return why;
     response.output = last_.output;
     return {};
+  }
+
+  void finish(const RunnerRequest& request, RunnerResponse& response) override {
+    AgentRole::finish(request, response);
+    if (auto remark = remark_on_fixtures(last_.changed_fixtures))
+      response.remarks.push_back(std::move(*remark));
   }
 
   std::string base_;

@@ -13,6 +13,7 @@
 #include "worker/steps/dependency_remarks.h"
 #include "worker/steps/follow_up.h"
 #include "worker/steps/remarks.h"
+#include "worker/steps/unapproved_remarks.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/job/tree_secrets.h"
 #include "workplace/steps/workspace.h"
@@ -91,6 +92,10 @@ std::vector<protocol::Remark> remarks_on_work(const protocol::WorkItem& item, co
   std::vector<protocol::Remark> remarks;
   if (!item.prompt.empty() || request.check_is_protected)
     remarks = remarks_on_dependencies(*request.workspace.git(), before, after);
+  if (!item.goal.is_null()) {
+    if (auto added = remark_on_added_access(*request.workspace.git(), before, after))
+      remarks.push_back(std::move(*added));
+  }
   if (item.verify.empty() || request.check_is_protected) return remarks;
   const auto changes = changes_between(*request.workspace.git(), before, after);
   if (!changes.ok()) return remarks;
