@@ -138,6 +138,7 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
   }
   return Value::Map{{"specifications", Value::List(files.begin(), files.end())},
                     {"commit", head},
+                    {"task_text", step.prompt},
                     {"tests", project_tests_request(run)},
                     {"test_files", test_files_request(goal, step)},
                     {"probed", step.verify.empty()},

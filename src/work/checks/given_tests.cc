@@ -89,7 +89,37 @@ Status move_working_tree(const Workspace& workspace, const std::string& from, co
   return {};
 }
 
+Result<std::string> present_work(const Workplace& place) {
+  EZ_TRY(keep_secrets_out(place.workspace(), place.job().secrets));
+  EZ_ASSIGN(const Commit snapshot, place.job().host.workspaces.snapshot(place.workspace()));
+  return snapshot.id.empty() ? place.workspace().start() : snapshot.id;
+}
+
+// A resumed writer may have edited the files of an earlier one.
+Result<std::string> with_writers_edits(const Workplace& place, const std::string& base,
+                                       const std::string& laid) {
+  if (place.item().goal.string_or("role", "") != "tests") return laid;
+  const Git& git = *place.workspace().git();
+  EZ_ASSIGN(const std::string work, present_work(place));
+  EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, base, work));
+  std::string entries;
+  for (const Change& change : changes) {
+    if (!is_supplied(place.item().goal, change))
+      entries += index_entry(base, change.new_mode, change.new_blob, change.path);
+  }
+  return edited_commit(git, laid, laid, std::move(entries));
+}
+
 }  // namespace
+
+bool is_supplied(const Value& goal, const Change& change) {
+  return std::ranges::any_of(list_at(member_at(goal, "test_files"), "lay"), [&](const Value& file) {
+    if (file.string_or("path", "") != change.path) return false;
+    return change.new_mode.empty()
+               ? file.string_or("mode", "").empty()
+               : std::ranges::count(list_at(file, "versions"), Value(change.new_blob)) != 0;
+  });
+}
 
 Result<std::string> with_given_tests(const Git& git, const std::string& commit, const Value& goal) {
   std::string entries;
@@ -115,7 +145,8 @@ Result<std::string> lay_given_tests(const Workplace& place, const std::string& b
       entries += index_entry(base, change.new_mode, change.new_blob, change.path);
   }
   EZ_ASSIGN(const std::string staged, edited_commit(git, base, base, std::move(entries)));
-  EZ_TRY(move_working_tree(place.workspace(), base, laid, staged));
+  EZ_ASSIGN(const std::string shown, with_writers_edits(place, base, laid));
+  EZ_TRY(move_working_tree(place.workspace(), base, shown, staged));
   return laid;
 }
 
@@ -126,9 +157,7 @@ Result<std::vector<std::string>> restore_given_tests(const Workplace& place, con
   const Workspace& workspace = place.workspace();
   const Git& git = *workspace.git();
   const ProtectedPaths paths = protected_paths_of(place.item());
-  EZ_TRY(keep_secrets_out(workspace, place.job().secrets));
-  EZ_ASSIGN(const Commit snapshot, place.job().host.workspaces.snapshot(workspace));
-  const std::string work = snapshot.id.empty() ? workspace.start() : snapshot.id;
+  EZ_ASSIGN(const std::string work, present_work(place));
   EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, base, work));
   EZ_ASSIGN(const std::string tests, texts_of_given_tests(git, base, given));
   std::string entries;

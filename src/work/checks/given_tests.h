@@ -15,6 +15,8 @@ namespace ez::agents::checks {
 // Likewise in the working tree, which holds `base`. Only protected files are staged, so that the work of an
 // earlier attempt does not replace them (earlier_work.h).
 [[nodiscard]] Result<std::string> lay_given_tests(const Workplace& place, const std::string& base);
+// The change only brings one of those files, as a writer has handed it in.
+[[nodiscard]] bool is_supplied(const Value& goal, const Change& change);
 // Undoes the changes since `base` to tests and their fixtures, and names those files.
 [[nodiscard]] Result<std::vector<std::string>> restore_given_tests(const Workplace& place,
                                                                    const std::string& base);

@@ -1,7 +1,6 @@
 #include "orchestration/goal/test_brief.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 #include "base/shortened.h"
@@ -17,31 +16,15 @@ namespace {
 constexpr std::size_t kMaxAskedTestsText = 96 * 1024;
 constexpr std::size_t kMaxTasksForWriter = 24 * 1024;
 constexpr std::size_t kMaxShownTestsText = 24 * 1024;
-constexpr std::size_t kMaxShownFixture = 8 * 1024;
-constexpr std::size_t kMaxOtherFixture = 2 * 1024;
 
-// An import may leave out the folder and the extension.
-bool is_named_by(const TestFile& test, const TestFile& fixture) {
-  const std::string name = fixture.path.substr(fixture.path.rfind('/') + 1);
-  return test.has_tests && test.text.find(name.substr(0, name.rfind('.'))) != std::string::npos;
-}
-
-// Whole files, as many as fit: the tests, then the fixtures that they name, then the others.
+// Whole test files, as many as fit. The worker adds the fixtures, which change as other tasks land.
 std::string pending_texts(const Goal& goal, const Step& step) {
   std::string out;
-  const auto files = test_files_for(goal, step);
-  std::multimap<int, const TestFile*> ranked;
-  for (const TestFile* file : files) {
-    const auto names_it = [&](const TestFile* test) { return is_named_by(*test, *file); };
-    ranked.emplace(file->has_tests ? 0 : std::ranges::any_of(files, names_it) ? 1 : 2, file);
-  }
-  for (const auto& [rank, file] : ranked) {
-    if (file->mode.empty() || is_access_file(file->path) || file->lander != kNone) continue;
+  for (const TestFile* file : test_files_for(goal, step)) {
+    if (!file->has_tests || file->mode.empty() || is_access_file(file->path) || file->lander != kNone)
+      continue;
     out += "==> " + file->path + " <==\n";
-    const bool fits =
-        out.size() + file->text.size() < kMaxShownTestsText &&
-        (file->has_tests || file->text.size() < (rank == 1 ? kMaxShownFixture : kMaxOtherFixture));
-    out += fits ? file->text + "\n" : "(not shown)\n\n";
+    out += out.size() + file->text.size() < kMaxShownTestsText ? file->text + "\n" : "(not shown)\n\n";
   }
   return out;
 }

@@ -53,7 +53,12 @@ Conversation::Conversation(const RunnerRequest& request, RunnerResponse& respons
       transcript_(path_) {
   read_transcript(path_, [this](std::string_view type, const Value& line) { apply(type, line); });
   inbox_.emplace(request.conversations, place_.item().model_gateway.key, received_, role);
-  for (const Value& message : list_at(place_.item().conversation, "said")) inbox_->put(message);
+  // What ez tells a task, such as an arbiter's ruling, is not for its reviewers and resolvers.
+  const bool is_author = role == Inbox::Role::kOwner || place_.item().goal.find("role") != nullptr;
+  for (const Value& message : list_at(place_.item().conversation, "said")) {
+    if (is_author || message.string_or("kind", "") != "tell" || message.string_or("by", "") != "ez")
+      inbox_->put(message);
+  }
 }
 
 Conversation& Conversation::of(const RunnerRequest& request, RunnerResponse& response,

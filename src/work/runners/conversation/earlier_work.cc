@@ -1,10 +1,12 @@
 #include "runners/conversation/earlier_work.h"
 
+#include <algorithm>
 #include <array>
 #include <map>
 
 #include "base/shortened.h"
 #include "base/split.h"
+#include "checks/given_tests.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/squash.h"
 #include "sandbox/files.h"
@@ -145,14 +147,27 @@ Result<std::vector<std::string>> restore_what_applies(const Workspace& workspace
   return files;
 }
 
-std::string diff_of_work(const Workspace& workspace, const Value& work) {
+bool has_own_changes(const Workspace& workspace, const Value& work, const Value& goal) {
+  const std::string commit = object_in(work, "commit");
+  if (commit.empty() || workspace.git() == nullptr) return false;
+  const auto changes = diff_trees(*workspace.git(), object_in(work, "base"), commit);
+  const auto is_own = [&](const Change& change) { return !checks::is_supplied(goal, change); };
+  return !changes.ok() || std::ranges::any_of(*changes, is_own);
+}
+
+std::string diff_of_work(const Workspace& workspace, const Value& work, const Value& goal) {
   const std::string base = object_in(work, "base");
   const std::string commit = object_in(work, "commit");
   if (base.empty() || commit.empty() || workspace.git() == nullptr) return "";
   if (const auto merged = has_landed_in(*workspace.git(), commit, workspace.start()); merged.ok() && *merged)
     return "";
   GitCall call;
-  call.arguments = {"diff-tree", "--stat", "--patch", "--no-ext-diff", "--no-textconv", base, commit};
+  call.arguments = {"diff-tree", "--stat", "--patch", "--no-ext-diff", "--no-textconv", base, commit, "--"};
+  if (const auto changes = diff_trees(*workspace.git(), base, commit); changes.ok()) {
+    for (const Change& change : *changes) {
+      if (checks::is_supplied(goal, change)) call.arguments.push_back(":(exclude,literal)" + change.path);
+    }
+  }
   call.max_output_bytes = kMaxEarlierDiff;
   const auto diff = workspace.git()->run(call);
   if (!diff.ok() || diff->out.empty()) return "";

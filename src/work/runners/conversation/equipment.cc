@@ -60,7 +60,9 @@ void describe_repository(Workplace& place, Equipment& out) {
   if (!out.design.empty()) out.layout = whole_file_list(paths);
   if (out.layout.empty()) out.layout = repository_layout(paths);
   out.layout += machine_context(place, paths);
-  (out.design.empty() ? out.layout : out.design) += files_context(place, out.design, paths);
+  QuotedFiles files = files_context(place, out.design, paths);
+  (out.design.empty() ? out.layout : out.design) += files.shared;
+  out.files = std::move(files.own);
 }
 
 std::vector<AgentCheck> checks_for_agent(const Workplace& place) {

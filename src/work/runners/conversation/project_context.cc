@@ -5,13 +5,17 @@
 
 #include "base/ascii.h"
 #include "base/display_text.h"
+#include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
+#include "checks/given_tests.h"
 #include "languages/text.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/design.h"
 #include "orchestration/goal/markdown_lines.h"
 #include "project/commit_tree.h"
 #include "prompts/prompts.h"
+#include "runners/conversation/named_files.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -21,6 +25,8 @@ namespace goals = orchestration::goals;
 
 constexpr std::size_t kMaxQuotedDesign = 32 * 1024;
 constexpr std::size_t kMaxQuotedFiles = 24 * 1024;
+constexpr std::size_t kMaxQuotedOwnFile = 12 * 1024;
+constexpr std::size_t kMaxQuotedOtherFixture = 2 * 1024;
 constexpr std::size_t kMaxFileListBytes = 6 * 1024;
 constexpr std::size_t kMaxProgramListBytes = 2'000;
 
@@ -72,14 +78,53 @@ std::string whole_file_section(const Workplace& place, std::string_view path, st
 }
 
 // Hidden files, such as .npmrc and .env, may hold credentials.
+bool is_hidden_path(std::string_view path) {
+  return path.starts_with('.') || languages::contains(path, "/.");
+}
+
 std::string tiny_repository_text(const Workplace& place, const std::vector<std::string_view>& paths) {
   constexpr std::size_t kMaxFiles = 8, kMaxFileBytes = 1024;
   if (paths.size() > kMaxFiles) return "";
   std::string out;
   for (const std::string_view path : paths) {
-    if (!path.starts_with('.') && !languages::contains(path, "/."))
-      out += whole_file_section(place, path, kMaxFileBytes);
+    if (!is_hidden_path(path)) out += whole_file_section(place, path, kMaxFileBytes);
   }
+  return place.job().secrets.masked(out);
+}
+
+std::string own_files_text(const Workplace& place, const std::vector<std::string_view>& paths,
+                           std::set<std::string_view> seen) {
+  const Value& goal = place.item().goal;
+  const Value& given = member_at(goal, "test_files");
+  const std::vector<std::string> fixtures = texts_at(given, "fixtures");
+  std::string out, tests;
+  std::vector<std::string_view> pending;
+  for (const Value& file : list_at(given, "lay")) {
+    const std::string_view path = file.string_or("path", "");
+    if (std::ranges::count(fixtures, path) == 0) {
+      seen.insert(path);  // the prompt has it
+      if (!goals::is_access_file(path)) tests += file.string_or("text", "");
+    } else if (!file.string_or("mode", "").empty()) {
+      pending.push_back(path);
+    }
+  }
+  std::vector<std::string> left_out;
+  const auto quote = [&](std::string_view path, std::size_t max_bytes) {
+    if (is_hidden_path(path) || goals::is_access_file(path) || !seen.insert(path).second) return;
+    const std::string section =
+        out.size() < kMaxQuotedFiles
+            ? whole_file_section(place, path, std::min(max_bytes, kMaxQuotedFiles - out.size()))
+            : "";
+    if (section.empty()) left_out.push_back(printable(path));
+    out += section;
+  };
+  for (const std::string& path : fixtures) {
+    if (checks::mentions_file(tests, path)) quote(path, kMaxQuotedOwnFile);
+  }
+  for (const std::string_view path : files_named_in(goal.string_or("task_text", ""), paths))
+    quote(path, kMaxQuotedOwnFile);
+  for (const std::string_view path : pending) quote(path, kMaxQuotedOtherFixture);
+  if (!left_out.empty()) out += "\n\nFiles that are not shown: " + name_list(left_out);
   return place.job().secrets.masked(out);
 }
 
@@ -99,19 +144,21 @@ std::string design_context(const Workplace& place) {
          shortened(strip(text), kMaxQuotedDesign);
 }
 
-std::string files_context(const Workplace& place, std::string_view design,
+QuotedFiles files_context(const Workplace& place, std::string_view design,
                           const std::vector<std::string_view>& paths) {
   const std::string_view role = place.item().goal.string_or("role", "");
-  if (design.empty() && role == "plan") return tiny_repository_text(place, paths);
-  if (design.empty() || (role != "work" && role != "tests")) return "";
+  if (design.empty() && role == "plan") return {tiny_repository_text(place, paths), ""};
+  if (role != "work" && role != "tests") return {};
   std::string out;
-  std::set<std::string_view> unread(paths.begin(), paths.end());
-  unread.erase(goals::kDesignPath);
+  std::set<std::string_view> unread(paths.begin(), paths.end()), seen;
+  if (!design.empty()) seen.insert(unread.extract(goals::kDesignPath));
   for (const std::string_view path : words_under_read_first(design)) {
     if (out.size() >= kMaxQuotedFiles || unread.erase(path) == 0) continue;
-    out += whole_file_section(place, path, kMaxQuotedFiles - out.size());
+    const std::string section = whole_file_section(place, path, kMaxQuotedFiles - out.size());
+    if (!section.empty()) seen.insert(path);
+    out += section;
   }
-  return out;
+  return {std::move(out), own_files_text(place, paths, std::move(seen))};
 }
 
 std::string whole_file_list(const std::vector<std::string_view>& paths) {

@@ -7,8 +7,12 @@ namespace ez::agents {
 
 // DESIGN.md as the goal's branch has it, and what is planned for it. Empty: the item has no design.
 [[nodiscard]] std::string design_context(const Workplace& place);
-// For those who write code or tests: those of `paths` that the design lists under "Read first".
-[[nodiscard]] std::string files_context(const Workplace& place, std::string_view design,
+// Whole files for those who write code or tests, each once.
+struct QuotedFiles {
+  std::string shared;  // those of `paths` that the design lists under "Read first"
+  std::string own;     // fixtures, and what the task's text names
+};
+[[nodiscard]] QuotedFiles files_context(const Workplace& place, std::string_view design,
                                         const std::vector<std::string_view>& paths);
 // Empty: there are none, or too many.
 [[nodiscard]] std::string whole_file_list(const std::vector<std::string_view>& paths);

@@ -183,7 +183,7 @@ std::string system_prompt(const orchestration::AgentTypes& types, const orchestr
 }
 
 std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, const Equipment& equipment) {
-  std::string out = with_design(with_shared_text_first(item), equipment.design);
+  std::string out = with_design(with_shared_text_first(item), equipment.design) + equipment.files;
   const DataForAgent data(item);
   if (const Value inputs = inputs_worth_telling(item); says_something(inputs))
     section(out, "Inputs", data.inputs(inputs));

@@ -33,6 +33,7 @@ struct Equipment {
   bool has_browser = false;
   std::vector<std::string> hosts;  // that it reaches, where its checks reach fewer
   std::string services = "";       // how they are used
+  std::string files = "";          // sections with those that this task needs
 };
 
 // What stands before this in a task's prompt is the same for other tasks, so providers can cache it.

@@ -17,6 +17,7 @@
 #include "protocol/session.h"
 #include "runners/conversation/conversation.h"
 #include "runners/conversation/earlier_work.h"
+#include "runners/conversation/prompt_changes.h"
 #include "runners/conversation/session_files.h"
 #include "runners/conversation/session_store.h"
 #include "sandbox/files.h"
@@ -29,6 +30,9 @@ namespace {
 constexpr std::string_view kChangesAreThere =
     "The changes so far are in the workspace (git status); processes that you started and ignored files that "
     "you wrote are gone.";
+constexpr std::string_view kNoChangesAreThere =
+    "The workspace has no changes of yours; processes that you started and ignored files that you wrote are "
+    "gone.";
 
 // Every change of an agent pays for this upload, and few of them come back.
 constexpr std::size_t kMaxAcceptedSessionBytes = 8 * 1024 * 1024;
@@ -102,6 +106,7 @@ class SessionRunner final : public Runner {
                         {"prompt", sha256_hex(item_.prompt)},
                         {"base", place().workspace().start()},
                         {"end", "interrupted"}};
+    if (!item_.goal.is_null()) state_.set("sections", prompt_fingerprint(item_.prompt));
     // Its next summary is a reply to what was found in that work.
     if (kept && goes_on(kept->state) && kept->state.string_or("prompt", "") == sha256_hex(item_.prompt))
       state_.set("summary", member_at(kept->state, "summary"));
@@ -307,7 +312,7 @@ class SessionRunner final : public Runner {
     Value own = work;
     if (const std::string_view laid = follow_up_of(item_).string_or("commit", ""); !laid.empty())
       own.set("base", laid);
-    return is_recorded() ? "" : diff_of_work(place().workspace(), own);
+    return is_recorded() ? "" : diff_of_work(place().workspace(), own, item_.goal);
   }
 
   // Of the built-in agent, whose next request is that one again.
@@ -342,7 +347,7 @@ class SessionRunner final : public Runner {
     if (!conflicts.ok()) job_.log.note("its changes do not fit any more: " + conflicts.error().message());
     if (!conflicts.ok() || !kept.state.string_or("branch", "").empty())
       return words + "The workspace was set back; make the changes again. " +
-             diff_of_work(workspace, kept.state);
+             diff_of_work(workspace, kept.state, item_.goal);
     if (!conflicts->empty()) {
       return words + prompts::text("agent/restored-in-part",
                                    {{"files", name_list(*conflicts)},
@@ -356,12 +361,14 @@ class SessionRunner final : public Runner {
       words += prompts::text("agent/machine-restarted") + " ";
     }
     const bool writes = workspace.request().mode == WorkspaceMode::kWrite;
+    const bool is_untouched = !item_.goal.is_null() && !has_own_changes(workspace, kept.state, item_.goal);
     // Another word would make it another request, whose answer the gateway does not have.
     if (is_this_attempt(kept.state) || (writes && died_while_asking())) {
-      has_untold_changes_ = writes && !kept.state.string_or("commit", "").empty();
+      has_untold_changes_ = writes && !is_untouched && !kept.state.string_or("commit", "").empty();
       return words;
     }
-    return words + std::string(writes ? kChangesAreThere : "What was written in /workspace is gone.");
+    if (!writes) return words + "What was written in /workspace is gone.";
+    return words + std::string(is_untouched ? kNoChangesAreThere : kChangesAreThere);
   }
 
   // What a new agent would find in its prompt.
@@ -373,7 +380,7 @@ class SessionRunner final : public Runner {
       talk_->brief(item_.findings.empty() ? "Your work could not be merged. Go on, and fix that."
                                           : item_.findings);
     if (state.string_or("prompt", "") != sha256_hex(item_.prompt))
-      talk_->brief("The task now reads:\n\n" + item_.prompt);
+      talk_->brief(changed_prompt_text(list_at(state, "sections"), item_.prompt));
   }
 
   const Job& job_;
