@@ -33,7 +33,7 @@ jobs:
           EZ_SIGNING_KEY=$key SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) make package
       - name: Test
         working-directory: tests/e2e
-        run: EZ_BINARY=$GITHUB_WORKSPACE/build/package/bin/ez EZ_PACKAGES=build/packages python3 -B -m unittest test_packages.Packages test_packages.Installers
+        run: EZ_BINARY=$GITHUB_WORKSPACE/build/package/bin/ez EZ_PACKAGES=build/packages python3 -B -m unittest test_packages.Packages
       - uses: actions/upload-artifact@v4
         with:
           name: packages

@@ -6,12 +6,14 @@ import subprocess
 import sys
 from pathlib import Path
 
+from first_use import installers, registry_variables
 from harness import ROOT
 
 sys.path.insert(0, str(ROOT / "tests/cli_agents"))
 from packages import installed  # noqa: E402
 
 NOBODY = 65534
+APT = "apt-get -y -qq --no-install-recommends"
 # Two tasks side by side in sandboxes, checked and merged; ez starts itself as server, and again as worker.
 MAIN_JOB = """
 export HOME=$(mktemp -d) && cd
@@ -33,13 +35,13 @@ MAIN_JOB_OUTPUT = "main\njob\n"
 
 
 def bare_root(root: Path) -> Path:
-    """Busybox, and this machine's bash, git and bubblewrap: nearly none of the libraries of ez."""
+    """Busybox, and this machine's bash and git: no bubblewrap, and nearly none of the libraries of ez."""
     for name in ("usr/bin", "usr/lib", "usr/lib64", "etc", "tmp", "opt", "proc", "dev", "mnt"):
         (root / name).mkdir(parents=True)
     for name in ("bin", "lib", "lib64"):
         (root / name).symlink_to(f"usr/{name}")
     (root / "tmp").chmod(0o1777)
-    for name in ("busybox", "bash", "git", "bwrap"):
+    for name in ("busybox", "bash", "git"):
         program = shutil.copy(shutil.which(name, path=os.defpath), root / "usr/bin")
         for library in re.findall(r"\s/(\S+) \(", subprocess.run(["ldd", program], capture_output=True, text=True).stdout):
             (root / library).parent.mkdir(parents=True, exist_ok=True)
@@ -66,13 +68,28 @@ def bootstrapped(suite: str) -> Path:
     return installed(f"root-{suite}", Path(shutil.which("debootstrap")), install) / "root"
 
 
-def inside(root: Path, packages: Path, script: str, user: int | None = None) -> str:
+def workstation(suite: str) -> Path:
+    """That system with its own git and Python, and with npm and uv. It has no compiler and no bubblewrap. Work on a copy."""
+    def install(folder: Path) -> None:
+        root = folder / "root"
+        shutil.rmtree(root, ignore_errors=True)
+        subprocess.run(["cp", "-a", bootstrapped(suite), root], check=True)
+        subprocess.run(["cp", "-a", installers(), root / "opt/installers"], check=True)
+        inside(root, folder, f"{APT} update && {APT} install ca-certificates git python3-venv && apt-get clean\n"
+                             "ln -s /opt/installers/bin/{node,npm,uv} /usr/local/bin")
+        shutil.copy("/etc/ssl/certs/ca-certificates.crt", root / "etc/ssl/certs")  # it trusts the registries that this machine trusts
+
+    return installed(f"workstation-{suite}", Path(shutil.which("debootstrap")), install) / "root"
+
+
+def inside(root: Path, packages: Path, script: str, user: int | None = None, namespaces: bool = True) -> str:
     """What the script prints there. `packages` is /mnt."""
-    names = [word for file in ("/etc/resolv.conf", "/etc/hosts") for word in ("--ro-bind-try", file, file) if user is None]
-    variables = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND": "noninteractive"}
-    variables |= {name: value for name, value in os.environ.items() if name in ("http_proxy", "no_proxy")}
+    options = [word for file in ("/etc/resolv.conf", "/etc/hosts") for word in ("--ro-bind-try", file, file)
+               if user is None or (root / file[1:]).exists()]
+    options += ["--dev-bind-try", "/dev/net/tun", "/dev/net/tun"] if namespaces else ["--unshare-user", "--disable-userns"]
+    variables = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND": "noninteractive", **registry_variables()}
     done = subprocess.run(["bwrap", "--bind", root, "/", "--dev", "/dev", "--bind", "/proc", "/proc", "--ro-bind", packages, "/mnt",
-                           *names, "--chdir", "/", "bash", "-ec", script], user=user, group=user, env=variables,
+                           *options, "--chdir", "/", "bash", "-ec", script], user=user, group=user, env=variables,
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=1800)
     assert done.returncode == 0, done.stdout[-2000:] + done.stderr[-3000:]
     return done.stdout

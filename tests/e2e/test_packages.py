@@ -1,4 +1,4 @@
-"""Packages do the main job outside of the checkout. EZ_SYSTEMS="bookworm trixie" adds what takes minutes and root."""
+"""Packages do the main job outside of the checkout. EZ_SYSTEMS="bullseye bookworm trixie" adds what takes minutes and root."""
 import gzip
 import json
 import os
@@ -7,21 +7,23 @@ import shlex
 import shutil
 import socket
 import subprocess
+import sys
 import tarfile
 import unittest
+from contextlib import closing
 from pathlib import Path
 
 from arm64_machine import on_arm64
 from conda import conda_prefix
+from first_use import BEGIN, DO, INSTALL, JOBS, JOBS_OUTPUT, packages_in, prepare
 from harness import EZ, ROOT, Sandbox, Server, Worker
-from root_file_systems import MAIN_JOB, MAIN_JOB_OUTPUT, NOBODY, bare_root, bootstrapped, inside
+from root_file_systems import APT, MAIN_JOB, MAIN_JOB_OUTPUT, NOBODY, bare_root, bootstrapped, inside, workstation
 from sdks import output_of
 
 SYSTEMS = os.environ.get("EZ_SYSTEMS", "").split()
 CROSS_PACKAGES = os.environ.get("EZ_CROSS_PACKAGES", "")
 USERS = (None, NOBODY) if os.geteuid() == 0 else (None,)
-UNPACK = "mkdir '/opt/e z' && tar -xzf /mnt/*.tar.gz -C '/opt/e z' --strip-components=1 && ln -s '/opt/e z/bin/ez' /usr/bin"
-APT = "apt-get -y -qq --no-install-recommends"
+UNPACK = "mkdir '/opt/e z' && tar -xzf /mnt/ez-aigent-*.tar.gz -C '/opt/e z' --strip-components=1 && ln -s '/opt/e z/bin/ez' /usr/bin"
 # The commands of the units, without systemd.
 SERVICES = """
 export EZ_DATA=/var/lib/ez
@@ -79,16 +81,13 @@ class PackageCase(unittest.TestCase):
     def setUpClass(cls) -> None:
         box = Sandbox()
         cls.addClassCleanup(box.close)
-        cls.folder, cls.packages = box.root, box.root / "packages"
+        cls.folder, cls.packages = box.root, packages_in(box.root, cls.kinds)
         cls.folder.chmod(0o755)
-        output_of(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "key"], cls.folder)
-        output_of([ROOT / "scripts/package", "--ez", EZ, "--out", "packages", "--level=1", *(f"--only={kind}" for kind in cls.kinds)],
-                  cls.folder, EZ_SIGNING_KEY="key")
         cls.deb = next(cls.packages.glob("ez-aigent_*.deb"))
 
 
 class Packages(PackageCase):
-    kinds = ("deb", "tarball")
+    kinds = ("deb", "tarball", "npm", "wheel", "debug")
 
     def test_the_tarball_works_in_a_bare_root(self) -> None:
         root = bare_root(self.folder / "bare")
@@ -96,6 +95,29 @@ class Packages(PackageCase):
         self.assertIn('"/opt/e z/lib/ez/ez"', inside(root, self.packages, "ez doctor --apparmor"))
         for user in USERS:
             self.assertEqual(inside(root, self.packages, MAIN_JOB, user), MAIN_JOB_OUTPUT)
+        inside(root, self.packages, "mv /usr/bin/git /opt")  # the person still has it, and ez does not
+        self.assertEqual(inside(root, self.packages, "hash -p /opt/git git" + MAIN_JOB), MAIN_JOB_OUTPUT)
+
+    def test_npm_and_pip_install_a_native_program(self) -> None:
+        pip = f'{sys.executable} -m venv --without-pip ~/.local && {sys.executable} -m pip --python ~/.local install --no-index "$PACKAGES"/*.whl'
+        for name, command in {"with npm": INSTALL["npm"], "with pip": pip}.items():
+            home = self.folder / name
+            output_of(["bash", "-ec", command], self.folder, HOME=home, PACKAGES=self.packages)
+            program = home / ".local/bin/ez"
+            self.assertEqual(program.read_bytes()[:4], b"\x7fELF")
+            self.assertEqual(output_of([program, "--version"], home), output_of([EZ, "--version"], home))
+            for helper in ("git", "bwrap", "slirp4netns"):
+                self.assertRegex(output_of([program.resolve().parents[1] / "lib/ez/libexec" / helper, "--version"], home), r"\d\.\d")
+        with self.assertRaisesRegex(AssertionError, "installation is incomplete"):
+            output_of([shutil.copy(program, home)], home)
+
+    def test_the_debug_symbols_have_the_build_id_of_the_packaged_program(self) -> None:
+        output_of(["bash", "-ec", "tar -xzf packages/ez-debug-* --strip-components=1\n"
+                   "tar -xzf packages/ez-aigent-*.tar.gz --strip-components=1 --wildcards --occurrence '*/lib/ez/program'"], self.folder)
+        symbols, = self.folder.glob("lib/debug/.build-id/??/*.debug")
+        self.assertIn(f"Build ID: {symbols.parent.name}{symbols.stem}\n", output_of(["readelf", "-n", "lib/ez/program"], self.folder))
+        tables = [re.findall(r"\.(?:symtab|debug_\w+)", output_of(["readelf", "-SW", file], self.folder)) for file in (EZ, symbols, "lib/ez/program")]
+        self.assertEqual((set(tables[1]), tables[2]), (set(tables[0]), []))
 
     def test_the_deb_has_what_belongs_to_it(self) -> None:
         root = self.folder / "unpacked"
@@ -110,12 +132,13 @@ class Packages(PackageCase):
 
     def test_the_signature_covers_all_and_the_sbom_names_what_is_bundled(self) -> None:
         verify = "ssh-keygen -Y verify -f allowed_signers -I ez-aigent -n file -s SHA256SUMS.sig"
-        self.assertEqual(output_of(["sh", "-ec", f"{verify} < SHA256SUMS; sha256sum -c SHA256SUMS"], self.packages).count(": OK"), 3)
+        checked = output_of(["sh", "-ec", f"{verify} < SHA256SUMS; sha256sum -c SHA256SUMS"], self.packages)
+        self.assertCountEqual(re.findall(r"(.+): OK", checked), [file.name for file in self.packages.glob("ez*")])
         self.assertRaises(AssertionError, output_of, ["sh", "-c", f"sed 1d SHA256SUMS | {verify}"], self.packages)
-        with tarfile.open(next(self.packages.glob("*.tar.gz"))) as tarball:
+        with tarfile.open(next(self.packages.glob("ez-aigent-*.tar.gz"))) as tarball:
             bundled = set(re.findall(r"libraries/(\S+)\.copyright", " ".join(tarball.getnames())))
         listed = {one["name"] for one in json.loads(next(self.packages.glob("*.cdx.json")).read_text())["components"]}
-        self.assertIn("libc6", bundled)
+        self.assertLess({"libc6", "git", "bubblewrap", "slirp4netns"}, bundled)
         self.assertEqual(bundled - listed, set())
 
 
@@ -143,6 +166,20 @@ class Declarations(unittest.TestCase):
                 server.start()
                 self.assertEqual(manager.recv(100), b"READY=1")
                 server.stop()
+
+    def test_actionlint_takes_the_release_workflow(self) -> None:
+        self.assertEqual(output_of([conda_prefix("actionlint") / "bin/actionlint", ".github/workflows/release.yml"], ROOT), "")
+
+    def test_setup_names_what_another_distribution_lacks(self) -> None:
+        box = Sandbox()
+        self.addCleanup(box.close)
+        (box.root / "dpkg-query").symlink_to(shutil.which("false"))
+        path = f"{box.root}:{os.environ['PATH']}"
+        output_of(["scripts/setup"], ROOT, PATH=path)
+        (box.root / "list").write_text("a program git 99\nb program git 2.4\nc library zlib 99\nd header no.h\ne archive no.a\nf module no\ng program no\n")
+        with self.assertRaisesRegex(AssertionError, "the program git 99 or newer") as refused:
+            output_of(["scripts/setup", box.root / "list"], ROOT, PATH=path)
+        self.assertEqual(re.findall(r"Debian's (.)\)", str(refused.exception)), list("acdefg"))
 
     def test_compose_takes_its_file(self) -> None:
         compose = next(path for path in conda_prefix("docker-compose").rglob("docker-compose") if path.is_file())
@@ -174,6 +211,23 @@ class Systems(PackageCase):
                 inside(root, self.packages, f"dpkg --purge {name} && test -d /var/lib/ez/log -a ! -e /etc/apparmor.d/ez-aigent && {UNPACK}")
                 for user in USERS:
                     self.assertEqual(inside(root, self.packages, MAIN_JOB, user), MAIN_JOB_OUTPUT)
+
+    def first_use(self, root: Path, installer: str, script: str, namespaces: bool = True) -> str:
+        with closing(prepare(root / "srv/given")):
+            return inside(root, self.packages, f"GIVEN=/srv/given PACKAGES=/mnt{BEGIN}{INSTALL[installer]} >&2\n{script}", NOBODY, namespaces)
+
+    def test_a_new_user_without_root(self) -> None:
+        for suite in SYSTEMS:
+            root = self.folder / "workstation"
+            output_of(["cp", "-a", workstation(suite), root], self.folder)
+            self.assertEqual(inside(root, self.packages, "command -v cc gcc clang bwrap slirp4netns || true"), "")
+            for installer in INSTALL:
+                with self.subTest(suite, installer=installer):
+                    self.assertRegex(self.first_use(root, installer, JOBS), JOBS_OUTPUT)
+                with self.subTest(suite, installer=installer, namespaces=False):
+                    said = self.first_use(root, installer, f"{DO} 2>&1 && exit 1\nexport EZ_SANDBOX=landlock{JOBS}", namespaces=False)
+                    self.assertRegex(said.partition("SANDBOX_UNAVAILABLE")[2], JOBS_OUTPUT)
+            shutil.rmtree(root)
 
     def test_the_image(self) -> None:
         def buildah(*words: object) -> str:
@@ -210,11 +264,12 @@ class Emulated(unittest.TestCase):
         """The worker is this machine's: a sandbox filters the system calls of the real processor."""
         box = Sandbox()
         self.addCleanup(box.close)
-        tarball, = Path(ROOT, CROSS_PACKAGES).glob("*.tar.gz")
+        tarball, = Path(ROOT, CROSS_PACKAGES).glob("ez-aigent-*.tar.gz")
         output_of(["tar", "-xzf", tarball, "--strip-components=1"], box.root)
         launcher, machine = box.root / "bin/ez", re.search(r"linux-(\w+)", tarball.name)[1]
         emulator = f"qemu-{machine}" + (" -cpu cortex-a72" if machine == "aarch64" else "")
-        launcher.write_text(launcher.read_text().replace("\nexec ", f"\nexec {emulator} "))
+        libraries = box.root / "lib/ez"  # qemu does not follow the launcher's exec
+        launcher.write_text(f'#!/bin/sh\nexec {emulator} {libraries}/ez --library-path {libraries} --argv0 ez {libraries}/program "$@"\n')
         server = Server(box.data)
         server.binary = str(launcher)
         self.addCleanup(server.stop)
