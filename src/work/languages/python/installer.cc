@@ -50,6 +50,9 @@ std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPa
   const std::size_t after_venv = out.setup.size();
   if (listed) out.setup += " &&\n" + pip + " -r requirements.txt";
   if (packages.is_package) {
+    // Debian 11's pip 20 cannot make an editable installation from pyproject.toml.
+    out.setup += " &&\n{ ! ls " + venv + "/lib/*/site-packages | grep -q '^pip-2[01]\\.' || " + pip;
+    out.setup += " 'pip>=22'; }";
     std::string install = pip + packages.pip_project();
     if (!files.has("setup.py") && !has_setting(files.document("pyproject.toml"), "build-system")) {
       install = "{ " + install + " || { " + python + std::string(kPrintDependencies);
