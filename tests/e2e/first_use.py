@@ -26,14 +26,15 @@ export PATH=~/.local/bin:$PATH EZ_DATA=~/data EZ_TEST_KEY={SECRET}
 cp -r "$GIVEN"/. . && chmod 700 data && cd project
 git config user.name Ada && git config user.email ada@example.org
 """
-DO = "ez do 'Add twice()' --agent model --plain"
+VERIFY = "--verify 'python3 -m unittest'"  # a project's own command may name its test files
+DO = f"ez do 'Add twice()' --agent model --plain {VERIFY}"
 JOBS = f"""
 {DO} --squash
-ez review HEAD --reviewer model
+ez review HEAD --reviewer model {VERIFY}
 sed -i s/2/3/ doubling.py
-ez review --no-review || echo "status $?"
+ez review --no-review {VERIFY} || echo "status $?"
 """
-JOBS_OUTPUT = r"(?s)\nChecked: .*\nChecked: .*test_doubling.*\nstatus 1\n$"
+JOBS_OUTPUT = r"(?s)✔ Checked: .*\nChecked: .*test_doubling.*\nstatus 1\n$"
 
 
 def installers() -> Path:
@@ -56,7 +57,7 @@ def packages_in(folder: Path, kinds: tuple[str, ...]) -> Path:
 
 
 def prepare(folder: Path) -> Provider:
-    """Writes `project` and `data`. EZ_REPOSITORY is the address or path of a Python project with tests at its top; the default is a tiny one."""
+    """Writes `project` and `data`. EZ_REPOSITORY is the address or path of a Python project that unittest can test; the default is a tiny one."""
     shutil.rmtree(folder, ignore_errors=True)
     (folder / "data").mkdir(parents=True)
     if address := os.environ.get("EZ_REPOSITORY"):

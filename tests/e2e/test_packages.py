@@ -213,8 +213,9 @@ class Systems(PackageCase):
                     self.assertEqual(inside(root, self.packages, MAIN_JOB, user), MAIN_JOB_OUTPUT)
 
     def first_use(self, root: Path, installer: str, script: str, namespaces: bool = True) -> str:
+        install = f"OPENSSL_CONF=/dev/null {INSTALL[installer]}"  # conda's Node.js looks for it where it was first installed
         with closing(prepare(root / "srv/given")):
-            return inside(root, self.packages, f"GIVEN=/srv/given PACKAGES=/mnt{BEGIN}{INSTALL[installer]} >&2\n{script}", NOBODY, namespaces)
+            return inside(root, self.packages, f"GIVEN=/srv/given PACKAGES=/mnt{BEGIN}{install} >&2\n{script}", NOBODY, namespaces)
 
     def test_a_new_user_without_root(self) -> None:
         for suite in SYSTEMS:
