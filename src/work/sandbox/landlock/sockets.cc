@@ -18,7 +18,8 @@ namespace ez::agents::landlock {
 namespace {
 
 constexpr std::size_t kMaxSocketNames = 1024;
-constexpr in_addr_t kUnusedLoopback = 0x7fff'fffe;
+constexpr in_addr_t kTrialLoopbacks =
+    0x7fc0'0000;  // one for each tracer, so that their trials do not collide
 constexpr std::uint16_t kFirstClientPort = 32768;
 
 enum class AddressUse { kBind, kConnect, kSend };
@@ -28,7 +29,7 @@ bool is_port_of_machine(int type, in_port_t port) {
   const UniqueFd trial(::socket(AF_INET, type, 0));
   const int reuse = type == SOCK_STREAM ? 1 : 0;
   ::setsockopt(trial.get(), SOL_SOCKET, SO_REUSEADDR, &reuse, sizeof reuse);
-  const sockaddr_in address{AF_INET, port, {htonl(kUnusedLoopback)}, {}};
+  const sockaddr_in address{AF_INET, port, {htonl(kTrialLoopbacks + static_cast<in_addr_t>(::getpid()))}, {}};
   return ::bind(trial.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0;
 }
 
