@@ -7,7 +7,7 @@ from unittest import mock
 
 from goal_case import CountingCase, checked, plans, requirement, task
 from goal_models import ModelGoalCase, shell
-from harness import git
+from harness import git, wait_until
 from repository_case import commit
 from test_goal_test_files import FIXTURE, WORDS, FilesCase, cases, hands_in
 
@@ -19,10 +19,12 @@ class History(CountingCase):
         return git(self.repository, "log", "--reverse", f"--format={form}", *more, f"main..ez/{self.run_id}")
 
     def test_each_task_is_one_commit_and_needs_no_other_for_its_diff_proof_and_rollback(self):
-        self.agents(a=self.until("a") + '[ "$EZ_ATTEMPT" != 1 ] || { touch half; exit 1; }; echo yes > A; echo "Wrote the file. Closes #7"; exit',
+        self.agents(a='[ "$EZ_ATTEMPT" != 1 ] || { touch half; exit 1; }\n' + self.until("a") + 'echo yes > A; echo "Wrote the file. Closes #7"; exit',
                     b=self.until("b") + "echo yes > B")
         self.start(attempts=2, complete=True, plan=[checked("A"), checked("B"), task("a", "A", title="Say yes in A"), task("b", "B")])
         self.wait_for("b", "running")
+        wait_until(lambda: self.tasks()["a"]["attempt"] == 2, "the second attempt")
+        self.assertRegex(self.ez("show", self.run_id), "running .* earlier: AGENT_FAILED")
         self.release("a")
         self.wait_for("a", "succeeded")
         self.release("b")

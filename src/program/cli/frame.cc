@@ -263,7 +263,7 @@ class Drawing {
     const bool is_asked_here = limits_.asks_here && waits_for_person(task.state);
     if (!task.error.empty() && task.state != "succeeded" && task.error_code != "AGENT_ASKED" &&
         !is_asked_here && task.waits_for.empty())
-      text += "  " + printable(task.error);
+      text += (is_at_work(task) ? "  earlier: " : "  ") + printable(task.error);
     while (!text.empty() && text.back() == ' ') text.pop_back();
     lines_.push_back({fitted(symbol(task.waits_for.empty() ? task.state : "timer", limits_), text,
                              task.state == "failed" ? "31" : ""),
