@@ -13,7 +13,7 @@
 #include "datadir/integrity/diagnosis.h"
 #include "datadir/integrity/recovery.h"
 #include "http/web.h"
-#include "sandbox/landlock/supervisor.h"
+#include "sandbox/landlock_supervisor.h"
 #include "telemetry/log.h"
 
 int main(int argc, char** argv) {

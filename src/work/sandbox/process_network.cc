@@ -10,7 +10,7 @@
 #include <string>
 
 #include "config/sandbox_choice.h"
-#include "sandbox/landlock/launch.h"
+#include "sandbox/landlock_launch.h"
 
 namespace ez::agents {
 

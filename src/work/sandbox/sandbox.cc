@@ -19,7 +19,7 @@
 #include "config/sandbox_choice.h"
 #include "sandbox/bubblewrap.h"
 #include "sandbox/files.h"
-#include "sandbox/landlock/launch.h"
+#include "sandbox/landlock_launch.h"
 #include "sandbox/machine.h"
 #include "sandbox/orphans.h"
 #include "sandbox/private_paths.h"

@@ -10,8 +10,6 @@
 #include <climits>
 #include <filesystem>
 
-#include "sandbox/sandbox_image.h"
-
 namespace ez::agents::landlock {
 namespace {
 
@@ -127,7 +125,7 @@ std::string FileView::inside_of(const std::string& real) const {
   const Mount* best = nullptr;
   std::string inside;
   for (const auto& [target, one] : mounts_) {
-    if (!is_in_folder(real, one.source)) continue;
+    if (!real.starts_with(one.source) || (real != one.source && real[one.source.size()] != '/')) continue;
     if (best != nullptr && (one.source == best->source ? one.order > best->order : one.source < best->source))
       continue;
     best = &one;

@@ -1,4 +1,4 @@
-#include "sandbox/landlock/launch.h"
+#include "sandbox/landlock_launch.h"
 
 #include <fcntl.h>
 
@@ -10,7 +10,7 @@
 #include "environments/loopback.h"
 #include "sandbox/files.h"
 #include "sandbox/landlock/rules.h"
-#include "sandbox/landlock/supervisor.h"
+#include "sandbox/landlock_supervisor.h"
 
 namespace ez::agents::landlock {
 namespace {

@@ -1,4 +1,4 @@
-// The worker's side of one Landlock sandbox (supervisor.h): its folders and its loopback address. One thread.
+// The worker's side of one Landlock sandbox (landlock_supervisor.h): its folders and loopback. One thread.
 #pragma once
 
 #include <memory>

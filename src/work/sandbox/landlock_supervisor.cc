@@ -1,4 +1,4 @@
-#include "sandbox/landlock/supervisor.h"
+#include "sandbox/landlock_supervisor.h"
 
 #include <fcntl.h>
 #include <linux/capability.h>
@@ -19,9 +19,9 @@
 #include "base/read_integer.h"
 #include "sandbox/files.h"
 #include "sandbox/landlock/handlers.h"
-#include "sandbox/landlock/launch.h"
 #include "sandbox/landlock/rules.h"
 #include "sandbox/landlock/setup.h"
+#include "sandbox/landlock_launch.h"
 #include "sandbox/sandbox_command.h"
 
 namespace ez::agents::landlock {
