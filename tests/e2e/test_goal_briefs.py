@@ -7,12 +7,12 @@ from goal_case import checked, requirement, task
 from goal_models import TASKS, ModelGoalCase, calls, shell
 from test_goal_test_files import FIXTURE, WORDS, A, B, FilesCase, cases, hands_in, writes
 
-DESIGN = {"edit": "set_design", "stack": "Plain files", "text": f"## Read first\n\n`{WORDS}`"}
+DESIGN = {"edit": "set_design", "stack": "Plain files", "text": f"## Read first\n\n`{WORDS}`, `shared.txt`"}
 
 
 class BriefsTest(FilesCase, ModelGoalCase):
     def test_a_builder_gets_each_file_once_and_after_a_dispute_only_the_news(self):
-        shown = ["src/cart/api.txt", "src/cart/page.txt", "lib/tax.txt", "src/orders/list.txt"]
+        shown = ["shared.txt", "src/cart/api.txt", "src/cart/page.txt", "lib/tax.txt", "src/orders/list.txt"]
         others = ["src/cart/.env", "lib/other.txt", "x/index.txt", "y/index.txt"]
         self.commit({path: f"text of {path}" for path in shown + others} | {"src/cart/large.txt": "large " * 3000})
         ruling = json.dumps({"decision": "corrected", "quote": "Files that say yes.", "reason": "A slip."})
@@ -27,7 +27,9 @@ class BriefsTest(FilesCase, ModelGoalCase):
         self.assertEqual([path for path in shown + others if f"text of {path}" in heard], shown)
         self.assertEqual([heard.count(text) for text in ("def word(", "Do one.", "## Your tests", "The dispute is over")], [1, 1, 2, 1])
         self.assert_heard("one", "not shown: src/cart/large.txt")
-        self.assertNotIn("The dispute is over", self.model.heard["review"])
+        self.assertNotRegex(self.model.heard["review"], "The dispute is over|def test_r1")
+        for judge in ("review", "arbiter"):
+            self.assert_heard(judge, "text of shared.txt")
 
     def test_after_a_stop_each_agent_has_the_changes_that_it_is_told_of(self):
         gates = [self.hold("one", 1), self.hold("second", 1)]

@@ -104,6 +104,12 @@ std::string goal_sections(const Workplace& place) {
   const std::string shared = goals::shared_brief(goals::Role::kWork, description);
   std::string own = request_of(place.item());
   if (const std::size_t at = own.rfind(shared); at != std::string::npos) own.erase(at, shared.size());
+  for (const Value& file : list_at(member_at(place.item().goal, "test_files"), "lay")) {
+    const std::string name = "==> " + std::string(file.string_or("path", "")) + " <==\n";
+    const std::string whole = name + std::string(file.string_or("text", ""));
+    if (const std::size_t at = own.find(whole); at != std::string::npos)
+      own.replace(at, whole.size(), name + "(not shown; its tests have run)\n");
+  }
   const auto quoted = [&](const char* title, const std::string& text) {
     return quoted_section(title, shortened(place.job().secrets.masked(text), 2 * kMaxRequestBytes));
   };
@@ -260,6 +266,7 @@ Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& pr
   give_to(item, agent_.substr(0, slash));
   if (slash != std::string::npos) item.agent_model = agent_.substr(slash + 1);
   item.env.emplace_back("EZ_BASE", changes.base());
+  item.conversation.set("reviews", true);
   item.prompt = prompt + flags;
   item.output_schema = *parse_json(schema);
   if (!flags.empty()) {

@@ -7,10 +7,10 @@ namespace ez::agents {
 
 // DESIGN.md as the goal's branch has it, and what is planned for it. Empty: the item has no design.
 [[nodiscard]] std::string design_context(const Workplace& place);
-// Whole files for those who write code or tests, each once.
+// Whole files for those who write or judge code or tests, each once.
 struct QuotedFiles {
   std::string shared;  // those of `paths` that the design lists under "Read first"
-  std::string own;     // fixtures, and what the task's text names
+  std::string own;     // fixtures, and what the task's text names; for a judge, those of the design
 };
 [[nodiscard]] QuotedFiles files_context(const Workplace& place, std::string_view design,
                                         const std::vector<std::string_view>& paths);

@@ -68,7 +68,7 @@ class Objector final : public Runner {
       const Status kept =
           objection.ok() ? keep_in_session(request_->place, goals::kDisputeFile, text) : objection.error();
       if (!kept.ok()) return tool_error(kept.error().message());
-      return {"End your turn now. Your work is kept, and a message brings the ruling.", false,
+      return {"Your work is kept. Unless the ruling follows below, end your turn to get it.", false,
               Error(Code::CheckRefused, objection->reason)};
     };
     EZ_TRY(box.add("dispute_check",
