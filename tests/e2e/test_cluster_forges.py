@@ -1,5 +1,6 @@
 """`ez forge add` in a cluster, and a pull request that outlives the disk of the leader that opened it."""
 import json
+import os
 import subprocess
 import unittest
 
@@ -57,6 +58,21 @@ class Forges(ClusterCase):
         self.assertEqual(files_with(forge.token, first.data), [])
         report = self.next_leader().call("POST", "/v1/forges/check", {"repository": forge.address})
         self.assertEqual(report["account"], "bot")
+
+    @unittest.skipUnless(os.environ.get("EZ_PREVIOUS"), "EZ_PREVIOUS=$(scripts/build-previous) runs it")
+    def test_a_token_stays_readable_for_an_older_member(self) -> None:
+        forge = GitHub(self.cluster.root / "forge")
+        self.addCleanup(forge.close)
+        old, new = self.cluster.add(), self.cluster.add()
+        old.command[0] = os.environ["EZ_PREVIOUS"]
+        old.start().wait()
+        old.stop()
+        forges(new.start().wait())
+        new.call("POST", "/v1/forges", {"url": forge.url, "type": "github", "token": forge.token})
+        self.assertIn("./added-forges.json", files_with(forge.token, new.data))
+        old.command[0] = EZ
+        old.start().wait()
+        wait_until(lambda: not files_with(forge.token, old.data) + files_with(forge.token, new.data), "the sealed token", 150, 1)
 
 
 if __name__ == "__main__":
