@@ -4,7 +4,7 @@ ez_module(app DEPS base languages config expression protocol orchestration core 
           checks runners worker backup)
 
 add_executable(ez main.cc)
-ez_use_modules(ez app base config expression orchestration storage http models languages project planning datadir api cli backup telemetry)
+ez_use_modules(ez app base config expression orchestration storage http models languages project planning datadir api cli backup telemetry sandbox)
 target_compile_definitions(ez PRIVATE EZ_VERSION="${EZ_VERSION}")
 set_target_properties(ez PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 # The sanitizers bring allocators of their own (docs/adr/0054-jemalloc.md).
