@@ -48,6 +48,9 @@ constexpr std::uint64_t kMiB = 1024 * 1024;
 constexpr std::uint64_t kFileSizeExit = 128 + SIGXFSZ;
 constexpr rlim_t kMaxOpenFiles = 4096;
 constexpr std::size_t kSetupText = 2048;
+// A part of the message, because a run shows no hints.
+constexpr const char* kContainerAdvice =
+    " In a container that refuses namespaces, EZ_SANDBOX=landlock chooses a weaker sandbox.";
 
 Error unavailable(std::string message) {
   if (config::uses_landlock()) {
@@ -56,9 +59,7 @@ Error unavailable(std::string message) {
   }
   const std::string command = ::geteuid() == 0 ? "" : namespace_advice();
   return Error(Code::SandboxUnavailable, std::move(message),
-               (command.empty() ? std::string(info(Code::SandboxUnavailable).hint)
-                                : "This kernel forbids user namespaces; allow them: `" + command + "`.") +
-                   " In a container that refuses them, EZ_SANDBOX=landlock chooses a weaker sandbox.");
+               command.empty() ? "" : "This kernel forbids user namespaces; allow them: `" + command + "`.");
 }
 
 // Looks after one sandbox while it runs.
@@ -360,7 +361,8 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
   if (config::uses_landlock()) {
     EZ_ASSIGN(launch, landlock::Launch::prepare(spec));
   } else {
-    if (options_.bwrap.empty()) return unavailable("bubblewrap (bwrap) is not installed");
+    if (options_.bwrap.empty())
+      return unavailable(std::string("bubblewrap (bwrap) is not installed.") + kContainerAdvice);
     EZ_ASSIGN(limits_tmpfs, bubblewrap_limits_tmpfs(options_.bwrap));
   }
   EZ_ASSIGN(SandboxCommand command,
@@ -417,6 +419,7 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
   if (!outcome.stopped && !warden.command_ran()) {
     std::string said = warden.setup_text();
     while (!said.empty() && said.back() == '\n') said.pop_back();
+    if (!launch && said.find("namespace") != said.npos) said += kContainerAdvice;
     return unavailable(said.empty() ? (launch ? "the tracer" : "bwrap") + std::string(" ended with status ") +
                                           std::to_string(outcome.exit_code)
                                     : said);
