@@ -35,7 +35,7 @@ def writes_test(path, name, file):
     return writes({path: source_of_test(name, file), "/ez/out/tests.json": json.dumps({"command": "python3 -m unittest {file}"})}) + "\n"
 
 
-FILES = {".ez/environment.yaml": "product: {run: python3 server.py}\n", "server.py": SERVER, "site/O": "yes\n", ".gitignore": "__pycache__\n",
+FILES = {".ez/environment.yaml": "product: {run: python3 server.py}\nenv: {PLAN: pro}\n", "server.py": SERVER, "site/O": "yes\n", ".gitignore": "__pycache__\n",
          "tests/test_o.py": source_of_test("o", "O"), "Makefile": "test:\n\tpython3 -m unittest discover -s tests\n", "DESIGN.md": "Hidden design.\n"}
 
 
@@ -80,6 +80,11 @@ class ExplorationTest(ExplorationCase):
         for name in ("explorer", "explorer-no-browser", "fix-findings"):
             assert_paragraph(self, "goal/" + name, told)
         assert_paragraph(self, "goal/journeys", self.log("fix-found-1"))
+
+    def test_journeys_have_the_settings_and_may_print_half_a_character(self):
+        self.agents(explore_1=explores({"half": r"console.log('\ud83d');", "settings": says_yes("A") + "\nassert.equal(process.env.PLAN, 'pro');"}))
+        self.start()
+        self.assertEqual([one["result"] for one in self.end()["exploration"]["rounds"][0]["journeys"]], ["looked", "holds"])
 
     def test_the_planner_has_to_answer_a_gap(self):
         self.agents(explore_1=explores({"A": says_yes("A")}, gaps=[{"quote": WORDS, "missing": "There is only one file."}]), plan_2=SHOWS_PROMPT + plans(),

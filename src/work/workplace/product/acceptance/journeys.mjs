@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { format, stripVTControlCharacters } from 'node:util';
+import { strictJson } from './json.mjs';
 import { play, stepMs, within } from './play.mjs';
 import { url } from './product.mjs';
 import { TextMissing } from './text.mjs';
@@ -118,7 +119,7 @@ class Journey {
     if (browser && !browser.isConnected()) return { result: 'broken', why: 'Chromium has ended' };
     if (faults.length > 0) return { result: 'fails', why, place: 'fault' };
     if (this.error && !isAssertion(this.error)) return { result: 'broken', why };
-    if (!this.usedProduct) return { result: 'broken', why: 'it does not use the product' };
+    if (!this.usedProduct && (this.error || this.state.assertions > 0)) return { result: 'broken', why: 'it does not use the product' };
     if (this.error) return { result: 'fails', why, place: frames.join(' ') };
     return { result: this.state.assertions > 0 ? 'holds' : 'looked' };
   }
@@ -145,7 +146,7 @@ for (const wanted of JSON.parse(fs.readFileSync(process.argv[2], 'utf8'))) {
   current = new Journey(wanted);
   report.journeys.push(await current.run());
   // After each, since the next one may never end.
-  fs.writeFileSync(path.join(process.env.EZ_ARTIFACTS, 'report.json'), JSON.stringify(report));
+  fs.writeFileSync(path.join(process.env.EZ_ARTIFACTS, 'report.json'), strictJson(report));
 }
 await within(LONGEST_LOOK_MS, Promise.resolve(browser?.close())).catch(() => {});
 process.exit(0);

@@ -2,6 +2,7 @@
 import './variables.mjs';
 import path from 'node:path';
 import readline from 'node:readline';
+import { strictJson } from './json.mjs';
 import { url } from './product.mjs';
 import { Steps } from './steps.mjs';
 import { terminal } from './terminal.mjs';
@@ -19,7 +20,7 @@ const offered = toolNames(`${ACTIONS} ${ASSERTIONS} ${LOOKS}`);
 const steps = new Steps(path.join(process.env.EZ_ARTIFACTS, 'steps.json'), { url, unique: process.argv[2] });
 let opened;
 const visitor = () => (opened ??= launch().then(Visitor.open));
-const send = (message) => process.stdout.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);
+const send = (message) => process.stdout.write(`${strictJson({ jsonrpc: '2.0', ...message })}\n`);
 const answer = (text, isError = false) => ({ content: [{ type: 'text', text }], isError });
 
 function textCheck(description, code, check) {

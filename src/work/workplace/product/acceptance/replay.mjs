@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { strictJson } from './json.mjs';
 import { play, stepMs, within } from './play.mjs';
 import { startFailure, stopProduct } from './product.mjs';
 import { Untried } from './tools.mjs';
@@ -94,6 +95,6 @@ if (product && (startFailure || others.length > 0)) console.log(product);
 // Last, because readers of a failed check get the end of its output.
 for (const result of others) console.log(result.text);
 for (const result of others) console.log(result.text.split('\n', 1)[0]);
-fs.writeFileSync(path.join(results, 'report.json'), JSON.stringify({ scripts, product, product_failed: Boolean(startFailure) }));
+fs.writeFileSync(path.join(results, 'report.json'), strictJson({ scripts, product, product_failed: Boolean(startFailure) }));
 await within(LONGEST_LOOK_MS, Promise.resolve(browser).then((running) => running?.close())).catch(() => {});
 process.exit(startFailure || others.some((result) => result.verdict === 'fails') ? 1 : others.length > 0 ? 2 : 0);

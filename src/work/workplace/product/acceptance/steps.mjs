@@ -1,6 +1,7 @@
 // The steps of a scenario as they are recorded: Playwright's code, with the address and the unique word as variables.
 import fs from 'node:fs';
 import path from 'node:path';
+import { strictJson } from './json.mjs';
 
 const LITERAL = /'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`(?:[^`\\]|\\[^])*`|(?<=[(:,] ?)\/(?:[^/\\\n]|\\.)+\/[a-z]*/g;
 
@@ -29,6 +30,6 @@ export class Steps {
   add(code, { ok = true, asserts = false, early = false } = {}) {
     const step = { code: code.replace(LITERAL, (literal) => this.#general(literal)), ok, asserts };
     this.#steps.splice(early ? Math.max(this.#steps.findLastIndex((one) => one.ok && !one.code.startsWith('answerDialog')), 0) : this.#steps.length, 0, step);
-    fs.writeFileSync(this.file, JSON.stringify(this.#steps));
+    fs.writeFileSync(this.file, strictJson(this.#steps));
   }
 }
