@@ -57,7 +57,7 @@ class Guards(unittest.TestCase):
         other = OUTSIDE["process"]
         for name in ("environ", "cmdline", "mem", "fd/0"):
             self.refused(errno.ENOENT, open, f"/proc/{other}/{name}")
-        for target in (other, -other, os.getppid()):
+        for target in (other, -other, int(Path("/proc/1/stat").read_text().split()[0])):
             self.refused(errno.ESRCH, os.kill, target, signal.SIGTERM)
         self.refused(errno.ESRCH, resource.prlimit, other, resource.RLIMIT_NOFILE, (1, 1))
         self.refused(errno.ESRCH, os.setpriority, os.PRIO_PROCESS, other, 19)

@@ -110,7 +110,7 @@ class LandlockTest(test_do.DoCase):
         self.ez("run", self.workflow(escape), "--follow", "--show", lock)
         self.assertTrue(is_free())
         self.ez("run", self.workflow(escape + "; cut -d' ' -f1 /proc/1/stat > /tmp/n; mv /tmp/n tracer; tail -f /dev/null"), "--show", lock)
-        tracer = wait_until(lambda: next(self.box.data.glob("workspaces/**/tracer"), None), "the task")
+        tracer = wait_until(lambda: next(self.box.data.glob("**/tracer"), None), "the task")
         self.assertFalse(is_free())
         os.kill(int(tracer.read_text()), signal.SIGKILL)
         wait_until(is_free, "the end of its processes")
