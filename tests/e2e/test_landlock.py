@@ -4,6 +4,7 @@ import ctypes
 import fcntl
 import json
 import os
+import re
 import shutil
 import signal
 import socket
@@ -13,7 +14,7 @@ import unittest
 from pathlib import Path
 
 import test_do
-from harness import EZ, git, wait_until
+from harness import EZ, ez, git, wait_until
 from private_network import ROUTER, PrivateNetwork
 
 HERE = Path(__file__).resolve().parent
@@ -109,10 +110,10 @@ class LandlockTest(test_do.DoCase):
         escape = f"exec 9< {lock}; flock 9; trap '' TERM; (setsid tail -f /dev/null > /dev/null 2>&1 &)"
         self.ez("run", self.workflow(escape), "--follow", "--show", lock)
         self.assertTrue(is_free())
-        self.ez("run", self.workflow(escape + "; cut -d' ' -f1 /proc/1/stat > /tmp/n; mv /tmp/n tracer; tail -f /dev/null"), "--show", lock)
-        tracer = wait_until(lambda: next(self.box.data.glob("**/tracer"), None), "the task")
+        self.ez("run", self.workflow(escape + "; echo tracer $(cat /proc/1/stat); tail -f /dev/null"), "--show", lock)
+        tracer = wait_until(lambda: re.search(r"tracer (\d+) ", ez("logs", "r2", "t", data=self.box.data).stdout), "the task", pause_s=0.2)
         self.assertFalse(is_free())
-        os.kill(int(tracer.read_text()), signal.SIGKILL)
+        os.kill(int(tracer[1]), signal.SIGKILL)
         wait_until(is_free, "the end of its processes")
 
     def test_shared_memory_counts_as_memory(self):
