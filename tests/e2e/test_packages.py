@@ -214,6 +214,7 @@ class Systems(PackageCase):
 
     def first_use(self, root: Path, installer: str, script: str, namespaces: bool = True) -> str:
         install = f"OPENSSL_CONF=/dev/null {INSTALL[installer]}"  # conda's Node.js looks for it where it was first installed
+        script = f"export SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt\n{script}"  # a newer pip on Python 3.9 has its own list
         with closing(prepare(root / "srv/given")):
             return inside(root, self.packages, f"GIVEN=/srv/given PACKAGES=/mnt{BEGIN}{install} >&2\n{script}", NOBODY, namespaces)
 
