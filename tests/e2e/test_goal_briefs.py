@@ -52,6 +52,15 @@ class BriefsTest(FilesCase, ModelGoalCase):
         self.assertEqual([line.strip() for line in self.ez("show", self.run_id).splitlines() if "fixtures" in line],
                          [f"Not approved by you: tests-2 changed existing fixtures or test settings: {WORDS}"])
 
+    def test_the_ending_names_new_and_changed_access_rules(self):
+        path, old = "tests/access/added/a.json", {"GET /a": {"who": "user"}, "GET /b": {"who": "user"}}
+        self.commit({path: json.dumps(old)})
+        now = json.dumps(old | {"GET /b": {"who": "public"}, "GET /c": {"who": "staff"}})
+        self.play({}, complete=True, plan=[requirement("A", check="test -e A"),
+                                           {"edit": "add_task", "id": "a", "requirements": ["A"], "run": writes({"A": "", path: now})}])
+        self.end()
+        self.assertIn("Not approved by you: a added access rules in tests/access/added/: GET /b (public), GET /c (staff)\n", self.ez("show", self.run_id))
+
     def test_a_design_lowers_the_first_guess_whose_range_keeps_the_usual_cost(self):
         guesses = []
         for design in ([], [DESIGN]):

@@ -24,7 +24,7 @@ class History(CountingCase):
         self.start(attempts=2, complete=True, plan=[checked("A"), checked("B"), task("a", "A", title="Say yes in A"), task("b", "B")])
         self.wait_for("b", "running")
         wait_until(lambda: self.tasks()["a"]["attempt"] == 2, "the second attempt")
-        self.assertRegex(self.ez("show", self.run_id), "running .* earlier: AGENT_FAILED")
+        self.assertRegex(self.ez("show", self.run_id), "running .* earlier: COMMAND_FAILED")
         self.release("a")
         self.wait_for("a", "succeeded")
         self.release("b")
