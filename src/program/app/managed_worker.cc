@@ -6,7 +6,7 @@
 
 #include "fleet/worker_guards.h"
 #include "kube/probe_server.h"
-#include "sandbox/usage_meter.h"
+#include "sandbox/resource_meter.h"
 #include "telemetry/log.h"
 
 namespace ez::app {
@@ -14,7 +14,7 @@ namespace ez::app {
 agents::Worker::Runner with_usage(agents::Worker::Runner inner) {
   return [run = std::move(inner)](const protocol::WorkItem& item, agents::LogPort& log,
                                   const Cancellation& cancel) {
-    agents::UsageMeter meter;
+    agents::ResourceMeter meter;
     protocol::TaskResult result = run(item, log, cancel);
     result.used_memory_mb = meter.memory_mb();
     result.used_millicores = meter.millicores();

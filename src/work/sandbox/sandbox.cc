@@ -25,12 +25,12 @@
 #include "sandbox/private_paths.h"
 #include "sandbox/process_cgroup.h"
 #include "sandbox/process_tree.h"
+#include "sandbox/resource_meter.h"
 #include "sandbox/sandbox_command.h"
 #include "sandbox/sandbox_network.h"
 #include "sandbox/seccomp_filter.h"
 #include "sandbox/system_program.h"
 #include "sandbox/tool_chains.h"
-#include "sandbox/usage_meter.h"
 
 namespace ez::agents {
 namespace {
@@ -412,7 +412,7 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
   EZ_TRY(warden.finish());
   if (warden.lacks_network()) return run(spec, sink, cancel);  // with the machine's, as why_not() says now
   if (!ran.ok()) return unavailable(ran.error().message());
-  UsageMeter::add(warden.outcome.peak_memory_bytes, warden.outcome.cpu_ms);
+  ResourceMeter::add(warden.outcome.peak_memory_bytes, warden.outcome.cpu_ms);
   warden.outcome.process = std::move(ran).value();
   ProcessOutcome& outcome = warden.outcome.process;
   if (!outcome.stopped && warden.ended_by_caller()) outcome.stopped = *warden.ended_by_caller();

@@ -1,5 +1,5 @@
-// A command inside bubblewrap: what it sees, what it may call, what it may use. There is no way to run
-// without it; where the kernel refuses, the answer is SANDBOX_UNAVAILABLE.
+// A command inside bubblewrap: what it sees, what it may call, what it may use. Where the kernel refuses,
+// the answer is SANDBOX_UNAVAILABLE, unless the weaker sandbox of landlock_launch.h was chosen.
 //
 // Inside: own user, pid, ipc, uts, cgroup and (without limits.network) network namespaces; user ez (1000)
 // without capabilities; /usr and its links, a short list from /etc, a private /dev, a read-only /proc, and

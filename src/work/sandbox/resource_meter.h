@@ -7,11 +7,11 @@
 
 namespace ez::agents {
 
-class UsageMeter {
+class ResourceMeter {
  public:
-  UsageMeter() { memory_mb_ = cpu_ms_ = 0; }
-  UsageMeter(const UsageMeter&) = delete;
-  UsageMeter& operator=(const UsageMeter&) = delete;
+  ResourceMeter() { memory_mb_ = cpu_ms_ = 0; }
+  ResourceMeter(const ResourceMeter&) = delete;
+  ResourceMeter& operator=(const ResourceMeter&) = delete;
 
   static void add(std::uint64_t peak_memory_bytes, std::uint64_t cpu_ms) {
     memory_mb_ = std::max(memory_mb_, static_cast<std::int64_t>(peak_memory_bytes >> 20) + 1);
