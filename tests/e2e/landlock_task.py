@@ -75,6 +75,15 @@ class Guards(unittest.TestCase):
             self.refused(error, socket.socket().sendmsg, [b"x"], [], socket.MSG_FASTOPEN, (host, port))
         self.refused(errno.EAFNOSUPPORT, socket.socket, socket.AF_INET6)
 
+    def test_ip_options_are_refused_and_descriptors_pass(self):
+        own, padding = socket.socket(type=socket.SOCK_DGRAM), bytes([1] * 4)
+        own.bind(("127.0.0.1", 0))
+        self.refused(errno.EPERM, own.setsockopt, socket.IPPROTO_IP, socket.IP_OPTIONS, padding)
+        self.refused(errno.EPERM, own.sendmsg, [b"x"], [(socket.IPPROTO_IP, socket.IP_RETOPTS, padding)], 0, own.getsockname())
+        sender, receiver = socket.socketpair()
+        socket.send_fds(sender, [b"x"], [own.fileno()])
+        self.assertTrue(os.path.sameopenfile(socket.recv_fds(receiver, 1, 1)[1][0], own.fileno()))
+
     def test_checked_arguments_cannot_be_changed(self):
         self.assertIn("7e000000-7e800000 r--p", Path("/proc/self/maps").read_text())
         self.assertEqual([LIBC.mprotect(0x7E000000, 4096, 3), LIBC.munmap(0x7DFF0000, 0x20000), LIBC.madvise(0x7E000000, 4096, 4),

@@ -17,7 +17,8 @@
 namespace ez::agents::landlock {
 namespace {
 
-constexpr std::size_t kMaxSocketNames = 1024;
+constexpr std::size_t kMaxSocketNames = 512;  // each holds a descriptor, and the usual limit is 1,024
+constexpr std::size_t kMaxControlBytes = 128 << 10;
 constexpr in_addr_t kTrialLoopbacks =
     0x7fc0'0000;  // one for each tracer, so that their trials do not collide
 constexpr std::uint16_t kFirstClientPort = 32768;
@@ -31,6 +32,22 @@ bool is_port_of_machine(int type, in_port_t port) {
   ::setsockopt(trial.get(), SOL_SOCKET, SO_REUSEADDR, &reuse, sizeof reuse);
   const sockaddr_in address{AF_INET, port, {htonl(kTrialLoopbacks + static_cast<in_addr_t>(::getpid()))}, {}};
   return ::bind(trial.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0;
+}
+
+// IP options can hold a source route, which sends a packet to another host than its address names.
+Answer pin_control_without_routes(Call& call, msghdr& message) {
+  if (message.msg_controllen > kMaxControlBytes) return -ENOBUFS;
+  std::string control(message.msg_controllen, '\0');
+  if (!call.read(reinterpret_cast<std::uint64_t>(message.msg_control), control.data(), control.size()))
+    return -EFAULT;
+  cmsghdr header{};
+  for (std::size_t at = 0; at + sizeof header <= control.size(); at += CMSG_ALIGN(header.cmsg_len)) {
+    std::memcpy(&header, control.data() + at, sizeof header);
+    if (header.cmsg_len < sizeof header || header.cmsg_len > control.size() - at) return -EINVAL;
+    if (header.cmsg_level == IPPROTO_IP && header.cmsg_type == IP_RETOPTS) return -EPERM;
+  }
+  message.msg_control = reinterpret_cast<void*>(call.pin(control));
+  return kProceed;
 }
 
 class SocketAddresses {
@@ -63,6 +80,9 @@ class SocketAddresses {
     std::uint64_t size = message.msg_namelen;
     if (pointer != 0 && size != 0) {
       if (const Answer refused = translate(call, pointer, size, AddressUse::kSend)) return refused;
+    }
+    if (!world_.has_network && message.msg_controllen != 0) {
+      if (const Answer refused = pin_control_without_routes(call, message)) return refused;
     }
     message.msg_name = size == 0 ? nullptr : reinterpret_cast<void*>(pointer);
     message.msg_namelen = static_cast<socklen_t>(size);
@@ -185,6 +205,10 @@ void handle_sockets(World& world) {
   };
   for (const char* name : {"socket", "socketpair"})
     tracer.handle(name, [&world](Call& call) { return check_protocol(world, call); });
+  const auto refuse_routes = [](Call& call) {
+    return call.integer(1) == IPPROTO_IP && call.integer(4) != 0 ? Answer(-EPERM) : kProceed;
+  };
+  if (!world.has_network) tracer.handle("setsockopt", refuse_routes, {argument_is(2, IP_OPTIONS)});
   tracer.handle("bind", forth(1, AddressUse::kBind));
   tracer.handle("connect", forth(1, AddressUse::kConnect));
   tracer.handle("sendto", forth(4, AddressUse::kSend), {argument_is_set(4)});
