@@ -10,7 +10,8 @@ namespace ez::config {
 inline constexpr std::string_view kLandlock = "landlock";
 inline constexpr std::string_view kLandlockNotice =
     "Landlock (EZ_SANDBOX), which is weaker than namespaces: a task can learn names and sizes of other files "
-    "and list this machine's connections, and other programs can reach its servers";
+    "and list this machine's connections, other programs can reach its servers, and its network limits do "
+    "not hold against a cooperating machine nearby";
 
 [[nodiscard]] bool uses_landlock();
 // INVALID_ARGUMENT when EZ_SANDBOX has an unknown value.
