@@ -583,6 +583,7 @@ Changes = TypedDict("Changes", {
 })
 CheckForgesBody = TypedDict("CheckForgesBody", {
     "needs_writers": NotRequired["bool"],
+    "purpose": NotRequired["Literal['issues', 'tickets', 'reviews', 'push']"],
     "repository": NotRequired["str"],
 })
 CheckModelsAnswer_Items_Item = TypedDict("CheckModelsAnswer_Items_Item", {
@@ -1266,6 +1267,11 @@ Goal_Milestones_Item = TypedDict("Goal_Milestones_Item", {
     "title": "str",
     "unmet": "int",
 })
+Goal_Unapproved_Item = TypedDict("Goal_Unapproved_Item", {
+    "kind": "str",
+    "task": "str",
+    "text": "str",
+})
 Goal = TypedDict("Goal", {
     "agents": "list[str]",
     "base": NotRequired["Goal_Base_1 | None"],
@@ -1282,6 +1288,7 @@ Goal = TypedDict("Goal", {
     "retry_estimate": NotRequired["GoalEstimate"],
     "run": "Run",
     "tasks": "list[GoalTask]",
+    "unapproved": NotRequired["list[Goal_Unapproved_Item]"],
     "verdict": NotRequired["Verdict | None"],
 })
 GoalChange = TypedDict("GoalChange", {

@@ -725,6 +725,8 @@ export type Changes = {
 export type CheckForgesBody = {
   /** The token has to see who may write to it. */
   needs_writers?: boolean;
+  /** Check only what this use needs. For push, that is the sign-in and the rulesets. */
+  purpose?: "issues" | "tickets" | "reviews" | "push";
   /** Check only the access to this address. */
   repository?: string;
 };
@@ -1574,6 +1576,12 @@ export type Goal = {
   retry_estimate?: GoalEstimate;
   run: Run;
   tasks: Array<GoalTask>;
+  /** Access rules that finished tasks added, and existing fixtures that test writers changed. */
+  unapproved?: Array<{
+    kind: string;
+    task: string;
+    text: string;
+  }>;
   /** Null until the goal has finished. */
   verdict?: Verdict | null;
 };
