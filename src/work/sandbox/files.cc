@@ -77,7 +77,7 @@ bool remove_entries(int top, int dir_fd, std::size_t depth, std::uint64_t& moved
       continue;
     }
     if (::unlinkat(dir_fd, entry->d_name, AT_REMOVEDIR) == 0) continue;
-    ::fchmodat(dir_fd, entry->d_name, 0700, 0);
+    [[maybe_unused]] const int ignored = ::fchmodat(dir_fd, entry->d_name, 0700, 0);
     const UniqueFd child(::openat(dir_fd, entry->d_name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
     if (!child.valid() || !remove_entries(top, child.get(), depth + 1, moved)) return false;
     if (::unlinkat(dir_fd, entry->d_name, AT_REMOVEDIR) != 0 && errno != ENOENT) return false;
