@@ -24,7 +24,7 @@ Status append(int fd, const std::string& path, std::string_view bytes) {
   const off_t before = ::lseek(fd, 0, SEEK_END);
   if (before < 0) return io_error("seek", path);
   if (Status written = write_all(fd, bytes, path); !written.ok()) {
-    static_cast<void>(::ftruncate(fd, before));
+    [[maybe_unused]] const int ignored = ::ftruncate(fd, before);
     return written;
   }
   if (::fdatasync(fd) != 0) return io_error("sync", path);
