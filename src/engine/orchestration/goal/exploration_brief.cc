@@ -35,8 +35,10 @@ std::string newly_built_ids(const Goal& goal) {
   for (std::size_t i = since; i < goal.steps.size(); ++i) {
     const Step& step = goal.steps[i];
     if (step.role != Role::kWork || step.outcome != Outcome::kDone) continue;
-    for (const Index index : step.requirements)
-      ids += (ids.empty() ? "" : ", ") + goal.requirements[index].id;
+    for (const Index index : step.requirements) {
+      const Requirement& one = goal.requirements[index];
+      if (one.state == Standing::kHolds) ids += (ids.empty() ? "" : ", ") + one.id;
+    }
   }
   return ids;
 }
