@@ -61,7 +61,7 @@ class Registers {
   }
   void rewind() { all_.pc -= 4; }
 #else
-#error "ez runs tasks on x86-64 and arm64"
+  static_assert(false, "ez runs tasks on x86-64 and arm64");
 #endif
 
  private:
