@@ -31,6 +31,13 @@ class BriefsTest(FilesCase, ModelGoalCase):
         for judge in ("review", "arbiter"):
             self.assert_heard(judge, "text of shared.txt")
 
+    def test_a_reviewer_knows_that_the_builder_cannot_edit_the_tests(self):
+        self.play({"tests": [[shell(hands_in({A: cases(R1="yes"), WORDS: FIXTURE}))]], "one": [[shell("echo yes > R1")]],
+                   "review": [[("finish", {"summary": "Fine.", "output": {"approved": True, "findings": []}})]]},
+                  complete=True, plan=[requirement("R1", test=A), task("one", "R1", review=True)])
+        self.end()
+        self.assert_heard("review", "Its author cannot edit them")
+
     def test_after_a_stop_each_agent_has_the_changes_that_it_is_told_of(self):
         gates = [self.hold("one", 1), self.hold("second", 1)]
         self.enterContext(mock.patch("goal_models.TASKS", {"second": f"File: {B}", **TASKS}))

@@ -29,6 +29,11 @@ Result<std::string> review_prompt(const protocol::WorkItem& item, const ReviewRe
   if (!request.rules.focus.empty()) out += "\nLook above all at: " + name_list(request.rules.focus) + ".\n";
   out += quoted_section("The task",
                         shortened(item.prompt.empty() ? item.run_command : item.prompt, kMaxReviewedText));
+  if (item.goal.find("test_files") != nullptr) {
+    out +=
+        "\nThe requirements' tests and fixtures are another agent's, and the change leaves them out. Its "
+        "author cannot edit them, so do not refuse it for a fault of theirs.\n";
+  }
   std::string doubts;
   for (const std::string& doubt : request.doubts) doubts += doubt + "\n";
   out += quoted_section("Approve this only where the task calls for it", doubts);
