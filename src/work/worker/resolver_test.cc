@@ -140,7 +140,8 @@ TEST_F(ResolverTest, ATestOfSquashedWorkThatVanishesInTheMergeFailsIt) {
   adds.goal.set("message", Value::Map{{"title", "Add a test"}, {"label", "Add a test"}});
   const protocol::TaskResult hidden = run(item("a", "touch hide")), added = run(adds);
   ASSERT_TRUE(run(merge_item(hidden, "")).merged) << log_.text();
-  const protocol::WorkItem of_person = merge_item(added, suite);
+  protocol::WorkItem of_person = merge_item(added, suite);
+  of_person.workspace.of_goal = true;
   protocol::WorkItem of_agent = of_person;
   of_agent.checks.set(
       "agent_work",
