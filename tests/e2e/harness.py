@@ -33,15 +33,17 @@ class Problem(Exception):
 
 def wait_until(condition, what: str, patience: float = PATIENCE, pause_s: float = 0.02):
     """Polls a fact of another process; the bound is only there to end a broken test."""
-    deadline = time.monotonic() + patience
+    began = time.monotonic()
     pause = threading.Event()
     while True:
         value = condition()
         if value:
             return value
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - began
+        if waited > patience:
             raise AssertionError(f"waited {patience:.0f} s in vain for: {what}")
-        pause.wait(pause_s)
+        # Fifty requests a second take a tenth of a core from the work that is awaited.
+        pause.wait(max(pause_s, min(waited / 50, 0.25)))
 
 
 class Server:
