@@ -31,12 +31,14 @@ class BriefsTest(FilesCase, ModelGoalCase):
         for judge in ("review", "arbiter"):
             self.assert_heard(judge, "text of shared.txt")
 
-    def test_a_reviewer_knows_that_the_builder_cannot_edit_the_tests(self):
-        self.play({"tests": [[shell(hands_in({A: cases(R1="yes"), WORDS: FIXTURE}))]], "one": [[shell("echo yes > R1")]],
+    def test_a_reviewer_has_the_whole_task_and_knows_that_the_builder_cannot_edit_the_tests(self):
+        filler = "# A line of a long test file.\n" * 250
+        tests = cases(R1="yes") + filler + "# The middle.\n" + filler
+        self.play({"tests": [[shell(hands_in({A: tests, WORDS: FIXTURE}))]], "one": [[shell("echo yes > R1")]],
                    "review": [[("finish", {"summary": "Fine.", "output": {"approved": True, "findings": []}})]]},
                   complete=True, plan=[requirement("R1", test=A), task("one", "R1", review=True)])
         self.end()
-        self.assert_heard("review", "Its author cannot edit them")
+        self.assert_heard("review", "Its author cannot edit them", "# The middle.")
 
     def test_after_a_stop_each_agent_has_the_changes_that_it_is_told_of(self):
         gates = [self.hold("one", 1), self.hold("second", 1)]

@@ -27,9 +27,9 @@ Result<std::string> review_prompt(const protocol::WorkItem& item, const ReviewRe
   EZ_ASSIGN(const std::string diff, request.changes.diff(is_read, kMaxReviewedDiff));
   std::string out = prompts::text("team/reviewer") + "\n";
   if (!request.rules.focus.empty()) out += "\nLook above all at: " + name_list(request.rules.focus) + ".\n";
-  out += quoted_section("The task",
-                        shortened(item.prompt.empty() ? item.run_command : item.prompt, kMaxReviewedText));
-  if (item.goal.find("test_files") != nullptr) {
+  const std::size_t task_room = kMaxReviewedText + kMaxReviewedDiff - std::min(diff.size(), kMaxReviewedDiff);
+  out += quoted_section("The task", shortened(item.prompt.empty() ? item.run_command : item.prompt, task_room));
+  if (const Value* tests = item.goal.find("test_files"); tests != nullptr && !tests->is_null()) {
     out +=
         "\nThe requirements' tests and fixtures are another agent's, and the change leaves them out. Its "
         "author cannot edit them, so do not refuse it for a fault of theirs.\n";
