@@ -52,7 +52,11 @@ def under_way(world: World, name: str = "boards", extra: str = "") -> str:
 
 def product(world: World) -> str:
     """A goal with a proposal that has a design, test files and items of a launch."""
-    run = start(world, "product", "Boards on the web.", [requirement("R1", "Boards have names."), task("names", "Name the boards", "R1")])
+    opens = """mkdir -p tests/access/added; echo '{"GET /about": {"who": "public"}}' > tests/access/added/about.json; touch about"""
+    run = start(world, "product", "Boards on the web.", [
+        requirement("R0", "There is a page about us.", check="test -e about"), task("about", "Add the page about us", "R0", run=opens),
+        requirement("R1", "Boards have names."), task("names", "Name the boards", "R1")])
+    wait_until(lambda: world.server.call("GET", f"/v1/runs/{run}/goal")["unapproved"], "the added access rule")
     world.server.call("POST", f"/v1/runs/{run}/goal/changes", {"text": "Make it a web service"})
     tested = {"test": "tests/boards.spec.js"}
     plan(world, "product", "A small service.", {"edit": "set_design", "stack": "Express and SQLite", "text": "## Data\n\nOne table of boards."},

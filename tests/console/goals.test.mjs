@@ -207,6 +207,7 @@ test("a goal starts from a file in UTF-16; bad input is named and keeps the form
 
 test("a proposal shows its design and tests, and an item of the launch is struck out", async () => {
   await go(`/runs/${runs.product}`);
+  await see("about added access rules in tests/access/added/: GET /about (public)");
   await see("Stack: Express and SQLite");
   await page.getByText("Text for DESIGN.md").click();
   await see("One table of boards.");

@@ -107,6 +107,7 @@ export interface Goal {
   description: string;
   agents: string[];
   design: Design | null;
+  unapproved?: { task: string; text: string }[];
   exploration?: { notes: string[] } | null;
   requirements: Requirement[];
   milestones: Milestone[];

@@ -53,8 +53,12 @@ export function PlannedRequirements({ run, all, editor }: { run: string; all: Pl
 
 export function Product({ goal }: { goal: Goal }) {
   const notes = goal.exploration?.notes ?? [];
+  const unapproved = goal.unapproved ?? [];
   return (
     <>
+      {unapproved.length > 0 && (
+        <Section title="Not approved by you">{unapproved.map((one, index) => <p key={index} class="prose">{plain(one.task)} {plain(one.text)}</p>)}</Section>
+      )}
       {goal.design && <Section title="Design"><DesignText design={goal.design} /></Section>}
       {notes.length > 0 && <Section title="Exploration">{notes.map((note, index) => <p key={index} class="prose">{plain(note)}</p>)}</Section>}
     </>
