@@ -28,7 +28,8 @@ Result<std::string> review_prompt(const protocol::WorkItem& item, const ReviewRe
   std::string out = prompts::text("team/reviewer") + "\n";
   if (!request.rules.focus.empty()) out += "\nLook above all at: " + name_list(request.rules.focus) + ".\n";
   const std::size_t task_room = kMaxReviewedText + kMaxReviewedDiff - std::min(diff.size(), kMaxReviewedDiff);
-  out += quoted_section("The task", shortened(item.prompt.empty() ? item.run_command : item.prompt, task_room));
+  out +=
+      quoted_section("The task", shortened(item.prompt.empty() ? item.run_command : item.prompt, task_room));
   if (const Value* tests = item.goal.find("test_files"); tests != nullptr && !tests->is_null()) {
     out +=
         "\nThe requirements' tests and fixtures are another agent's, and the change leaves them out. Its "
