@@ -142,6 +142,23 @@ class FilesTest(FilesCase):
         self.assertEqual((rulings(self, "quote"), self.merged(A)), (["no more ok"], cases(R1="yes")))
         self.assert_each_commit_is_green()
 
+    def test_the_arbiter_corrects_the_version_of_a_file_that_is_not_merged_yet(self):
+        self.agents(tests_1=hands_in({A: cases(R1="ok", R2="old"), WORDS: FIXTURE}), one="echo ok > R1; echo old > R2")
+        self.start(complete=True, plan=[requirement("R1", test=A), requirement("R2", test=A), task("one", "R1", "R2")])
+        self.end()
+        self.agents(plan_1=plans({"edit": "change_requirement", "id": "R2", "text": "It says new."}, task("two", "R2")),
+                    tests_1=hands_in({A: cases(R1="ok", R2="new")}), two=self.until("two") + "echo yes > R1; echo new > R2",
+                    plan_2=plans({"edit": "rewrite_check", "id": "R1", "reason": "It is outdated."}),
+                    dispute_1=f"sed -i \"s/'ok'/'yes'/\" {A}\n" + rules("corrected", "no more ok"))
+        self.run_id = self.server.call("POST", f"/v1/runs/{self.run_id}/goal/changes", {"text": "Say new.", "yes": True})["run"]
+        self.wait_for("two", "running")
+        self.server.call("POST", f"/v1/runs/{self.run_id}/goal/changes", {"text": "Say no more ok.", "yes": True})
+        wait_until(lambda: rulings(self) not in ([], ["open"]), "the ruling", 180)
+        self.assertEqual(rulings(self), ["corrected"])
+        self.release("two")
+        self.end()
+        self.assertEqual(self.merged(A), cases(R1="yes", R2="new"))
+
     def test_a_correction_may_not_empty_a_test_that_has_held(self):
         hollow = cases(R1="yes").replace("word('R1'), 'yes'", "word('README.md')[:1], '#'")
         self.agents(tests_1=hands_in({A: cases(R1="yes"), WORDS: FIXTURE}), one="echo yes > R1", two=builds("R2", "R1"),

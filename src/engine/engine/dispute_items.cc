@@ -1,6 +1,7 @@
 #include "engine/dispute_items.h"
 
 #include <algorithm>
+#include <set>
 
 #include "core/goal_evidence.h"
 #include "engine/test_items.h"
@@ -26,6 +27,20 @@ Value correction_trial(const core::Run& run, const goals::Requirement& one) {
   return trial;
 }
 
+// An arbiter may edit every merged test file. Where a newer version waits for a task, it has to get that one,
+// or its correction would replace the new tests by the old.
+void add_rewritten_tests(const goals::Goal& goal, goals::Step& reader) {
+  std::set<std::string_view> merged;
+  for (const goals::Requirement& one : goal.requirements) {
+    if (one.accepted && !one.test_pending) merged.insert(one.test);
+  }
+  for (goals::Index i = 0; i < goal.requirements.size(); ++i) {
+    const goals::Requirement& one = goal.requirements[i];
+    if (one.test_pending && merged.contains(one.test) && std::ranges::count(reader.requirements, i) == 0)
+      reader.requirements.push_back(i);
+  }
+}
+
 }  // namespace
 
 Value::List disputable_checks(const core::Run& run, std::uint32_t task) {
@@ -44,6 +59,7 @@ Value arbiter_request(const core::Run& run, std::uint32_t task) {
   goals::Step reader = goal.steps[dispute->by == goals::kNone ? task : dispute->by];
   reader.role = goals::Role::kTests;  // which gets all fixtures
   reader.requirements.push_back(dispute->requirement);
+  add_rewritten_tests(goal, reader);
   Value::List trials;
   for (const goals::Requirement& one : goal.requirements) {
     const auto shares_file = [&](goals::Index other) { return goal.requirements[other].test == one.test; };
