@@ -51,9 +51,10 @@ Result<std::string> FetchAnswer::take(std::string_view piece) {
   std::string pack;
   std::string_view rest = pending_;
   while (const auto packet = take_packet(rest)) {
-    if (packet->starts_with("ERR ") || packet->starts_with(kErrorBand))
+    const bool in_band = packet->starts_with(kErrorBand);
+    if (in_band || packet->starts_with("ERR "))
       return Error(Code::GitFailed,
-                   "the server's git says: " + std::string(packet->substr(in_pack_ ? 1 : 4, 600)));
+                   "the server's git says: " + std::string(packet->substr(in_band ? 1 : 4, 600)));
     if (in_pack_ && packet->starts_with(kPackBand)) pack += packet->substr(1);
     in_pack_ = in_pack_ || *packet == "packfile\n";
   }

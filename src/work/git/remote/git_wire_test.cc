@@ -16,6 +16,13 @@ TEST(GitWire, APackIsFoundWhereverTheAnswerIsCut) {
   EXPECT_FALSE(FetchAnswer().take(std::string(70'000, '<')).ok());
 }
 
+TEST(GitWire, AnErrorOfEitherFormIsReadBeforeAndInThePack) {
+  for (const std::string before : {"", "000dpackfile\n"}) {
+    for (const char* error : {"0007\003no", "000aERR no"})
+      EXPECT_EQ(FetchAnswer().take(before + error).error().message(), "the server's git says: no");
+  }
+}
+
 TEST(GitWire, OnlyWholeCommandsThatSetReferencesAreRead) {
   const std::string one(40, '1'), two(40, '2');
   const std::vector<RefUpdate> updates{{"refs/heads/a", "", one}, {"refs/heads/b", one, two}};
