@@ -142,16 +142,20 @@ TestResults TestCollector::finish() {
   TestList& tests = results.tests;
   std::stable_sort(tests.begin(), tests.end(), test_precedes);
   mark_shared_failures(tests);
-  bool numbered = false;
-  for (std::size_t first = 0, i = 1; i < tests.size(); ++i) {
-    if (test_precedes(tests[first], tests[i])) {
-      first = i;
-    } else {
-      tests[i].name += " (" + std::to_string(i - first + 1) + ")";
-      numbered = true;
+  std::vector<std::pair<std::size_t, std::string>> numbered;
+  for (std::size_t number = 1, i = 1; i < tests.size(); ++i) {
+    if (test_precedes(tests[i - 1], tests[i])) {
+      number = 1;
+      continue;
     }
+    TestResult twin{tests[i].suite, ""};
+    do {  // another test may have such a name of its own
+      twin.name = tests[i].name + " (" + std::to_string(++number) + ")";
+    } while (results.find(twin) != nullptr);
+    numbered.emplace_back(i, std::move(twin.name));
   }
-  if (numbered) std::stable_sort(tests.begin(), tests.end(), test_precedes);
+  for (auto& [i, name] : numbered) tests[i].name = std::move(name);
+  if (!numbered.empty()) std::stable_sort(tests.begin(), tests.end(), test_precedes);
   return std::exchange(results, {});
 }
 

@@ -98,6 +98,12 @@ TEST(TestOutput, TapNeedsAPlanAndKeepsEqualNamesApart) {
   EXPECT_TRUE(results.unfinished);
 }
 
+TEST(TestOutput, ANumberedNameIsNotThatOfAnotherTest) {
+  const TestResults results = results_in_output("1..3\nok 1 - a\nok 2 - a\nnot ok 3 - a (2)\n");
+  EXPECT_THAT(ids_of(results.with(TestOutcome::kPassed)), testing::ElementsAre("a", "a (3)"));
+  EXPECT_THAT(ids_of(results.with(TestOutcome::kFailed)), testing::ElementsAre("a (2)"));
+}
+
 TEST(TestOutput, TestsThatAreNotListedHaveRun) {
   EXPECT_FALSE(results_in_output("?   \ta\t[no test files]\nok  \tb\t0.1s\n").ran_none());
   EXPECT_TRUE(results_in_output("ok  \tb\t0.1s [no tests to run]\n").ran_none());
