@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/foreign_json.h"
 #include "base/json.h"
 #include "base/plain_output.h"
 #include "base/sha256.h"
@@ -84,7 +85,7 @@ void CliEvents::show_unreadable(std::string_view text, bool cut) {
 
 Result<Value> parse_event(std::string_view text, bool cut) {
   if (cut) return Error(Code::PayloadTooLarge, "a line too long");
-  return parse_json(text, kEventLimits);
+  return parse_foreign_json(text, kEventLimits);
 }
 
 void JsonCliEvents::line(std::string_view text, bool cut) {
@@ -140,7 +141,8 @@ void LineCutter::give() {
   constexpr std::string_view kInstead = "[key]";
   for (const std::string& secret : secrets_) {
     if (secret.empty()) continue;
-    for (std::size_t at = line_.find(secret); at != std::string::npos; at = line_.find(secret, at))
+    for (std::size_t at = line_.find(secret); at != std::string::npos;
+         at = line_.find(secret, at + kInstead.size()))
       line_.replace(at, secret.size(), kInstead);
   }
   on_line_(line_, cut_);

@@ -156,6 +156,13 @@ TEST_F(CliEventsTest, TextIsItsOwnResult) {
   EXPECT_FALSE(report.usage.has_value());
 }
 
+TEST_F(CliEventsTest, HalfOfACharacterDoesNotLoseTheEvent) {
+  const CliReport report =
+      read("claude-code", {R"({"type":"result","subtype":"success","result":"a\ud83d"})"});
+  EXPECT_TRUE(report.ended);
+  EXPECT_EQ(report.text, "a\xEF\xBF\xBD");
+}
+
 TEST_F(CliEventsTest, GarbageIsShownAndFailsNothing) {
   const std::vector<std::string> garbage = {
       "not json",
@@ -228,6 +235,12 @@ TEST(LineCutter, CutsInAnyPiecesAndHidesTheSecret) {
     cutter.end();
     EXPECT_THAT(lines, ElementsAre("one", "two [key] three", "", "last [key]")) << size;
   }
+}
+
+TEST(LineCutter, WhatStandsForASecretIsNotSearched) {
+  std::string given;
+  LineCutter({"key"}, [&](std::string_view line, bool) { given = line; }).feed("keykey\n");
+  EXPECT_EQ(given, "[key][key]");
 }
 
 TEST(LineCutter, ALineHasABound) {
