@@ -4,8 +4,19 @@ if(NOT EZ_SANITIZE MATCHES "fuzzer")
   return()
 endif()
 
+# ez_fuzzer(<name> [<module>...] [PARTS <glob>...] [LIBS <lib>...])
+# PARTS are sources below a wing of src/, for a parser whose module would bring much of the program with it.
 function(ez_fuzzer name)
-  ez_suite(${name}_fuzz NO_TEST MODULES base ${ARGN} SOURCES ${name}_fuzz.cc)
+  cmake_parse_arguments(F "" "" "PARTS;LIBS" ${ARGN})
+  ez_sources_matching(parts ${F_PARTS})
+  list(FILTER parts EXCLUDE REGEX "_test\\.cc$")
+  ez_suite(${name}_fuzz NO_TEST MODULES base ${F_UNPARSED_ARGUMENTS} LIBS ${F_LIBS} SOURCES ${name}_fuzz.cc)
+  if(parts)
+    ez_unity(units ${name}_parts ${parts})
+    target_sources(${name}_fuzz PRIVATE ${units})
+    file(GLOB roots ${EZ_ROOTS}/*)
+    target_include_directories(${name}_fuzz PRIVATE ${roots})
+  endif()
   target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
 endfunction()
 
@@ -17,3 +28,19 @@ ez_fuzzer(http security http)
 ez_fuzzer(dialect security http telemetry models)
 ez_fuzzer(snapshot expression orchestration core)
 ez_fuzzer(commands expression orchestration core)
+ez_fuzzer(time orchestration)
+ez_fuzzer(shell languages)
+ez_fuzzer(git_wire git)
+ez_fuzzer(settings PARTS cli/mcp_install/outline.cc)
+ez_fuzzer(specs orchestration PARTS planning/specs/*.cc)
+ez_fuzzer(ci languages PARTS project/ci/expressions.cc project/ci/git*.cc project/ci/jobs.cc)
+ez_fuzzer(check_output languages LIBS expat
+  PARTS checks/results/*_reader.cc checks/steps/diagnostics.cc checks/reading/coverage.cc)
+ez_fuzzer(queries config telemetry
+  PARTS knowledge/cypher/lexer.cc knowledge/cypher/parser*.cc knowledge/cypher/printer.cc
+        knowledge/cypher/functions.cc knowledge/cypher/values.cc knowledge/similarity/vectors.cc
+        observability/alerts/query*.cc)
+ez_fuzzer(agent_events sandbox
+  PARTS runners/cli_events.cc runners/claude_events.cc runners/codex_events.cc runners/gemini_events.cc
+        runners/attempt_log.cc runners/logged_input.cc runners/transcript.cc
+        workplace/log_spool.cc workplace/secret_mask.cc workplace/secret_forms.cc)

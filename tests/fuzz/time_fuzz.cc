@@ -1,0 +1,29 @@
+// Any bytes as a cadence, a moment, the rule of a zone and a zone's file. Ticks go forward and do not depend
+// on when they are computed; a moment reads back.
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+#include "base/check.h"
+#include "base/rfc3339.h"
+#include "orchestration/time/cadence.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace ez::orchestration;
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  constexpr std::int64_t kNow = 1'800'000'000'000, kUntil = kNow + 40'000'000'000;
+  const TimeZone utc;
+  if (const auto cadence = Cadence::parse(text); cadence.ok()) {
+    if (const auto tick = cadence->next_ms(kNow, kUntil, utc)) {
+      EZ_CHECK(*tick > kNow && *tick <= kUntil, "a tick outside of the span");
+      EZ_CHECK(cadence->next_ms(*tick - 1, kUntil, utc) == tick, "a tick that moves");
+    }
+  }
+  (void)ez::parse_rfc3339(text);
+  if (const auto moment = parse_moment_ms(text, utc))
+    EZ_CHECK(ez::parse_rfc3339(format_moment(*moment, utc)) == moment, "a moment reads back differently");
+  if (const auto rule = ZoneRule::parse(text)) (void)rule->offset_at(kNow / 1000);
+  if (const auto zone = TimeZone::parse("a", text); zone.ok())
+    (void)zone->to_instant(zone->to_wall(kNow / 1000));
+  return 0;
+}
