@@ -125,7 +125,8 @@ await expect(page.getByRole('button', {{ name: whole('Follow') }})).toHaveCount(
                  ("verify_text_absent", {"text": "Hello"}), ("browser_verify_element_visible", {"role": "button", "accessibleName": "Sign in"})]
         done = self.work({"form": [page(signs_in)], "try-name": [steps, self.verdict("holds")]}, {"id": "form", "accept": ["Scenario name. It greets."]})["form"]
         self.assert_merged(done)
-        self.assertEqual("".join(self.scripts_on_branch().values()).count("await expect("), 3)
+        script = "".join(self.scripts_on_branch().values())
+        self.assertEqual((script.count("await expectText("), script.count("await expect(")), (1, 2))
 
     def test_reviewers_are_given_the_screenshots(self):
         looks = [shell("ls /ez/dependencies/acceptance | sed s/^/seen:/")]
