@@ -71,7 +71,7 @@ std::size_t SpecTaskGraph::add_aside(const std::string& id, std::string title, s
   Node node{id.substr(0, kMaxTaskIdStem), std::move(title), std::move(prompt), latest_of(after), {}, {}};
   while (node.dependencies.size() > kMaxTaskDependencies) {
     const Nodes part(node.dependencies.end() - kMaxTaskDependencies, node.dependencies.end());
-    node.dependencies.resize(node.dependencies.size() - kMaxTaskDependencies);
+    node.dependencies.erase(node.dependencies.end() - kMaxTaskDependencies, node.dependencies.end());
     node.dependencies.push_back(add_aside("after-" + id_of(part.back()), "", "", part));
   }
   for (int number = 2; !ids_.insert(node.id).second; ++number)
