@@ -37,7 +37,7 @@ start worker >&2 &
 # AppArmor is only unpacked, and without aa-enabled, so nothing is loaded into the kernel.
 WITH_APPARMOR = """
 cd /tmp && apt-get -qq download apparmor && dpkg-deb -x apparmor_*.deb apparmor
-cp -r apparmor/etc/apparmor* /etc && cp $(find apparmor -name apparmor_parser -type f) /usr/sbin
+cp -r apparmor/etc/apparmor* /etc && cp -r apparmor/usr/share /usr && cp $(find apparmor -name apparmor_parser -type f) /usr/sbin
 dpkg-reconfigure {name} >&2
 if [ -e /etc/apparmor.d/abi/4.0 ]; then
   ez doctor --apparmor | apparmor_parser --skip-kernel-load --skip-cache
