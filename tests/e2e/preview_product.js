@@ -10,6 +10,8 @@ const routes = {
     .setHeader('Access-Control-Allow-Credentials', 'true').end(JSON.stringify(request.headers)),
   '/knows': (request, answer) => answer.end(JSON.stringify([process.env, fs.readFileSync('/ez/input.json', 'utf8')])),
   '/echo': (request, answer) => request.pipe(answer),
+  // An answer that begins before the request has ended closes the connection.
+  '/echo-whole': async (request, answer) => answer.end(Buffer.concat(await request.toArray())),
   '/stream': (request, answer) => answer.write('first\n'),
   '/set': (request, answer, query) => {
     for (const [name, value] of query) answer.appendHeader(name, value);

@@ -406,7 +406,7 @@ class Elsewhere(PreviewCase):
         connection = viewer.connect()
         self.addCleanup(connection.close)
         for body in (b"one", os.urandom(300_000)):
-            connection.request("POST", "/echo", body, {"Cookie": viewer.cookie})
+            connection.request("POST", "/echo-whole", body, {"Cookie": viewer.cookie})
             self.assertTrue(connection.getresponse().read() == body)
         self.assertEqual(json.loads(viewer.text("/headers"))["x-forwarded-proto"], "https")
         for cookie, origin in (("own=1", f"https://{viewer.address.netloc}"), ("csrftoken=1", None)):
