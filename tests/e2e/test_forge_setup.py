@@ -310,7 +310,7 @@ class ForgeSetupTest(ForgeCase):
         self.run_id = "r2"
         self.assertIn("#3", self.until(lambda: forge.call("GET", "~/pulls?state=open"))[0]["body"])
         self.assertIn("All fine", self.ez("doctor"))
-        for change in ({"has_issues": False}, {"has_issues": True, "external_tracker": {"external_tracker_url": forge.url + "/tickets"}}):
+        for change in ({"has_issues": False}, {"has_issues": True, "external_tracker": {"external_tracker_url": "https://tickets.invalid"}}):
             forge.call("PATCH", "~", change)
             self.assertRegex(self.ez("forge", "check", forge.address), "(?s)issues turned off.*comment on pull requests")
             self.assertRegex(self.ez("forge", "check", status=1), "bad .* issues turned off")
