@@ -22,6 +22,7 @@ def build_editable(folder, *_, **__):
     needs = "".join(f"Requires-Dist: {line}" for line in open("needs.list"))
     with zipfile.ZipFile(folder + "/shop-1-py3-none-any.whl", "w") as wheel:
         wheel.writestr("news.py", open("NEWS.md").read())
+        wheel.writestr("names.py", f"ALL = {os.listdir()}")
         wheel.writestr("shop-1.dist-info/METADATA", "Metadata-Version: 2.1\\nName: shop\\nVersion: 1\\n" + needs)
         wheel.writestr("shop-1.dist-info/WHEEL", "Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\n")
         wheel.writestr("shop-1.dist-info/RECORD", "")
@@ -127,8 +128,25 @@ class PackagesTest(DoCase):
         self.commit({"pyproject.toml": '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n', "backend.py": BACKEND,
                      "needs.list": "pad\n", "NEWS.md": "A = 1\n", ".ez/environment.yaml": json.dumps(environment)})
         self.ez("do", "Edit by: echo A = 2 > NEWS.md", "--verify", "python -c 'import pad, news; assert news.A == 2'")
+        self.ez("do", "Add by: mkdir more; touch more/a.py", "--verify", "python -c 'import pad, names; print(names.ALL)' | grep more")
         self.assertEqual(self.asked.count("/pad-1-py3-none-any.whl"), 1)
         self.assertIn("No module named 'pad'", self.ez("do", "Drop by: : > needs.list", "--verify", "python -c 'import pad'", status=1))
+
+
+class SetupScriptTest(DoCase):
+    """With setuptools from PyPI."""
+
+    def test_python_packages_are_kept_beside_a_linked_project(self):
+        self.enterContext(mock.patch.dict(os.environ, EZ_INTERNAL_HOSTS="pypi"))  # a mirror may answer for it
+        script = "from setuptools import setup\nsetup(name='my-shop', py_modules=['shop'],\nscripts=['sell'],\ninstall_requires=['mccabe'],\n)\n"
+        self.commit({"setup.py": script, "sell": "#!/usr/bin/env python\n", "requirements.txt": "wheel\nsetuptools<80\npip<25\n"})
+        self.ez("do", "Drop by: sed -i /scripts/d setup.py; touch more.py",
+                "--verify", "ls .venv/lib/*/site-packages/*.egg-link && python -c 'import mccabe' && ! test -e .venv/bin/sell")
+        log = self.ez("logs", "r1", "change")
+        self.assertIn("their packages are kept", log)
+        self.assertNotIn("preparing an environment", log)
+        said = self.ez("do", "Drop by: sed -i /mccabe/d setup.py", "--verify", "python -c 'import mccabe'", status=1)
+        self.assertIn("No module named 'mccabe'", said)
 
 
 if __name__ == "__main__":

@@ -66,7 +66,8 @@ std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPa
     out.setup += " &&\n" + or_pass_over(upgrade + pip + list, list.substr(1));
     out.title += list;
   }
-  if (packages.names_pytest || !files.files("test_", ".py").empty() || !files.files("", "_test.py").empty())
+  if (packages.names_pytest || files.has_any("test.py tests.py") || !files.files("test_", ".py").empty() ||
+      !files.files("", "_test.py").empty())
     out.setup += " &&\n" + or_pass_over("test -x " + venv + "/bin/pytest || " + pip + " pytest", "pytest");
   std::vector<std::string> for_steps = tools.lists.pip_lists();
   if (tools.lists.is_package) for_steps.push_back(tools.lists.pip_project());
@@ -76,6 +77,7 @@ std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPa
   if (auto all = with_included_lists(files, out.key); all && owns_venv) {
     out.key = std::move(*all);
     out.renewal = venv_renewal(files, "true" + out.setup.substr(after_venv), packages.is_package);
+    if (files.has("setup.py")) out.setup += " &&\n" + note_linked_requirements();
   }
   if (listed) return out;
   out.setup += " &&\n" + python + std::string(kMachinePackages);

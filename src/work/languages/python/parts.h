@@ -16,6 +16,8 @@ void add_toolchain(Ecosystem& out);
 // Those requirements files and all that they include. Nullopt: one of these is not known.
 [[nodiscard]] std::optional<std::vector<std::string>> with_included_lists(const FileTree& files,
                                                                           std::vector<std::string> lists);
+// A command for the end of a setup. `setup.py develop` leaves the requirements in the tree, not in .venv.
+[[nodiscard]] std::string note_linked_requirements();
 // `install` fills .venv. With `has_own_packages` the renewal fails unless it finds the project in there.
 [[nodiscard]] Renewal venv_renewal(const FileTree& files, const std::string& install, bool has_own_packages);
 

@@ -53,12 +53,13 @@ Status KeptPackages::complete(SetupInputs& inputs, const Workspace& place) const
   const std::optional<SetupInputs> earlier = SetupInputs::load(ground_.folder());
   if (!earlier || earlier->files().empty())
     return Error(Code::EnvironmentFailed, "what their setup read is not known");
-  EZ_ASSIGN(const std::vector<Change> changes, diff_trees(*place.git(), commit_, place.start()));
+  EZ_ASSIGN(const std::vector<Change> changes, diff_trees(*place.git(), commit_, place.start(), true));
   std::vector<std::string> read_again;
   for (const Change& change : changes) {
-    if (change.old_mode == change.new_mode && change.new_mode != kLinkMode &&
-        inputs.files().contains(change.path))
-      read_again.push_back(change.path);
+    const bool is_edit = change.old_mode == change.new_mode && inputs.files().contains(change.path);
+    // Not a removal: what the file did to the packages would stay.
+    const bool is_addition = change.old_mode.empty() && inputs.listed_folder_of(change.path);
+    if ((is_edit || is_addition) && change.new_mode != kLinkMode) read_again.push_back(change.path);
   }
   const FitVerdict rest = earlier->fit(*place.git(), commit_, place.start(), read_again);
   if (rest.fit == EnvironmentFit::kStale)

@@ -20,7 +20,8 @@ class KeptPackages {
   // With the home folder, which has the caches. IO_FAILED, DISK_FULL.
   [[nodiscard]] Status copy_into(const Workspace& place, const EnvironmentPlan& plan) const;
   // Adds the inputs of the earlier setup to those of the renewal in `place`. ENVIRONMENT_FAILED: an input of
-  // the earlier one has changed, other than by an edit of a file that the renewal read again.
+  // the earlier one has changed, other than by an edit of a file that the renewal read again or an addition
+  // to a folder that it listed again.
   [[nodiscard]] Status complete(SetupInputs& inputs, const Workspace& place) const;
 
  private:

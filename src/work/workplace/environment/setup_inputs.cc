@@ -134,6 +134,10 @@ std::optional<SetupInputs> SetupInputs::load(const std::string& folder) {
   return inputs;
 }
 
+bool SetupInputs::listed_folder_of(const std::string& path) const {
+  return listed_.contains(folder_of_path(path));
+}
+
 void SetupInputs::add(const SetupInputs& earlier) {
   complete_ = complete_ && earlier.complete_;
   for (const auto paths :

@@ -54,6 +54,7 @@ class SetupInputs {
                                   const std::string& stamp) const;
 
   [[nodiscard]] const std::set<std::string>& files() const { return files_; }
+  [[nodiscard]] bool listed_folder_of(const std::string& path) const;
   // The paths of a setup on whose result this one was built.
   void add(const SetupInputs& earlier);
   // Keeps little more than the scripts, for a record that stays in memory.
