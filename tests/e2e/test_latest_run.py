@@ -1,9 +1,15 @@
 """Commands after `ez do` that name no run."""
+import fcntl
 import json
+import os
+import re
+import socket
+import subprocess
 import unittest
 import urllib.request
+from pathlib import Path
 
-from harness import ez, make_repository
+from harness import EZ, PATIENCE, ez, make_repository, wait_until
 from test_do import DoCase
 
 
@@ -23,6 +29,30 @@ class LatestRun(DoCase):
         self.ez("goal", "show", status=3)
         for command in ("cancel", "rollback", "retry", "pr", "budget --add 1"):
             self.assertIn("RUN is required", self.ez(*command.split(), status=2))
+
+    def test_a_reader_outlasts_a_server_that_ends_during_its_request(self):
+        self.ez("do", "Write a by: echo a > a.md")
+        file = self.box.data / "server.json"
+        # The steps of an ending server, which a real one takes too quickly: its file, its connections, its lock.
+        with open(self.box.data / "log/LOCK", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            with socket.create_server(("127.0.0.1", 0)) as listener:
+                listener.settimeout(PATIENCE)
+                file.write_text(json.dumps({"url": f"http://127.0.0.1:{listener.getsockname()[1]}", "background": True, "pid": os.getpid(),
+                                            "started": Path("/proc/self/stat").read_text().rpartition(")")[2].split()[19]}))
+                try:
+                    show = subprocess.Popen([EZ, "show", "--json", "--data", self.box.data], cwd=self.repository, stdout=subprocess.PIPE)
+                    connection = listener.accept()[0]
+                finally:
+                    file.unlink()
+            connection.close()
+
+            def waits():
+                return int(re.search(r"\nvoluntary_ctxt_switches:\s*(\d+)", Path(f"/proc/{show.pid}/status").read_text())[1])
+
+            before = waits()
+            wait_until(lambda: show.poll() is not None or waits() > before + 10, "the reader's wait for the lock")
+        self.assertEqual(json.loads(show.communicate(timeout=PATIENCE)[0]).get("state"), "succeeded")
 
     def test_open_starts_a_server_that_stays(self):
         address = self.ez("open", "--print").split()[0]

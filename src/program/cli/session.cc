@@ -1,10 +1,13 @@
 #include "cli/session.h"
 
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <mutex>
+#include <thread>
 
 #include "base/json.h"
+#include "cli/fallback_api.h"
 #include "cli/logins.h"
 #include "cli/saved_text.h"
 #include "cli/server_file.h"
@@ -12,6 +15,9 @@
 
 namespace ez::cli {
 namespace {
+
+constexpr std::chrono::seconds kReaderPatience{15};  // with a server that is starting or ending
+constexpr std::chrono::milliseconds kReaderPause{50};
 
 std::string environment(const char* name) {
   const char* value = std::getenv(name);
@@ -78,6 +84,26 @@ class NamespacedApi final : public Api {
 std::unique_ptr<Api> in_namespace(std::unique_ptr<Api> api, const std::string& name_space) {
   if (name_space.empty()) return api;
   return std::make_unique<NamespacedApi>(std::move(api), name_space);
+}
+
+bool is_background_server(const config::Endpoint& endpoint) {
+  const auto found = find_server(endpoint.data);
+  const ServerFile server = found.ok() ? found->value_or(ServerFile()) : ServerFile();
+  return server.background && server.url == endpoint.url;
+}
+
+// A server that a command started ends with that command, also while another one reads from it.
+Result<std::unique_ptr<Api>> connect_reader(const Session& session, const Arguments& arguments,
+                                            const config::Endpoint& endpoint, const WorkerNeeds& needs) {
+  const bool may_end = is_background_server(endpoint) || !Session::endpoint(arguments).ok();
+  EZ_ASSIGN(auto api, session.connect(endpoint, needs));
+  if (!may_end) return api;
+  return with_fallback(std::move(api),
+                       [reader = session, arguments, endpoint]() mutable -> std::unique_ptr<Api> {
+                         if (is_background_server(endpoint)) return nullptr;
+                         auto other = reader.connect(arguments);
+                         return other.ok() ? std::move(*other) : nullptr;
+                       });
 }
 
 }  // namespace
@@ -153,6 +179,8 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments,
                                               const std::vector<std::string>& agent_types,
                                               const std::vector<std::string>& shown) {
   auto found = endpoint(arguments);
+  if (found.ok() && when_idle == WhenIdle::kRead)
+    return connect_reader(*this, arguments, *found, {agent_types, shown});
   if (found.ok()) return connect(*found, {agent_types, shown});
   if (found.error().code() != Code::ServerUnreachable || when_idle == WhenIdle::kRefuse) return found.error();
   EZ_ASSIGN(const std::string data, data_dir(arguments));
@@ -170,9 +198,17 @@ Result<std::unique_ptr<Api>> Session::connect(const Arguments& arguments,
     return connect(*found, {agent_types, shown});
   }
   auto reader = ports.read_data ? ports.read_data(data) : Result<std::unique_ptr<Api>>(found.error());
-  if (!reader.ok() && reader.error().code() == Code::DataDirLocked) {
-    return Error(Code::ServerUnreachable, "a server is just starting or ending on the data directory " + data,
-                 "Try again in a moment.");
+  const auto until = std::chrono::steady_clock::now() + kReaderPatience;
+  while (!reader.ok() && reader.error().code() == Code::DataDirLocked) {
+    if (std::chrono::steady_clock::now() >= until) {
+      return Error(Code::ServerUnreachable,
+                   "a server is just starting or ending on the data directory " + data,
+                   "Try again in a moment.");
+    }
+    std::this_thread::sleep_for(kReaderPause);
+    if (found = endpoint(arguments); found.ok())
+      return connect_reader(*this, arguments, *found, {agent_types, shown});
+    reader = ports.read_data(data);
   }
   if (!reader.ok()) return reader.error();
   reads_data_ = true;
