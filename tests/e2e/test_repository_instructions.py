@@ -82,7 +82,9 @@ class Program(Case):
         self.start()
         self.trust()
         request, notes = self.play()
-        self.assertEqual((request.count("is-imported"), notes), (1, ""))
+        self.assertEqual(request.count("is-imported"), 1)
+        # The scripted program connects only to the server of ez.
+        self.assertRegex(notes, r"^not given to the agent: the tools of the MCP server schema, because it did not connect\..*$")
         self.assertRegex(self.log(), "MCP server schema .*: 1 tools")
 
 
