@@ -77,11 +77,11 @@ class DescriptionTest(DoCase):
         self.assertEqual(git(self.repository, "show", "ez/r1:shop.py"), "TOTAL = 1\n")
 
 
-@unittest.skipUnless(os.environ.get("EZ_PREVIOUS"), "EZ_PREVIOUS=$(scripts/build-previous) runs it")
+@unittest.skipUnless(os.environ.get("EZ_FIRST_WITH_DO"), "EZ_FIRST_WITH_DO=$(scripts/build-previous 0bdc5d35) runs it")
 class OlderServerTest(DoCase):
     def test_a_job_runs_its_tests_there(self):
         server = Server(self.box.data, agents=1)
-        server.binary = os.environ["EZ_PREVIOUS"]
+        server.binary = os.environ["EZ_FIRST_WITH_DO"]
         self.addCleanup(server.start().stop)
         self.assertIn("the server is older", self.ez("do", "Add by: echo a > a.md", "--agent", "mine"))
         self.assertEqual(git(self.repository, "show", "ez/r1:a.md"), "a\n")
