@@ -43,7 +43,8 @@ class Answers(unittest.TestCase):
              "--seed", "1", "--request-timeout", "20", "--no-color"],  # one worker: Python 3.11 cannot parse in two threads
             cwd=box.root, env={**os.environ, "PYTHONPATH": str(site), "HOME": str(box.root)}, text=True,
             stdin=subprocess.DEVNULL, capture_output=True, timeout=int(SECONDS) + 240)
-        self.assertEqual(done.returncode, 0, done.stdout[-6000:] + done.stderr[-2000:])
+        failures = done.stdout.partition("= FAILURES =")[2]
+        self.assertEqual(done.returncode, 0, failures[:3000] + done.stdout[-3000:] + done.stderr[-2000:])
 
 
 if __name__ == "__main__":

@@ -1,11 +1,13 @@
 """The product of a repository runs beside the scripts that ask for it, and one that does not start is explained."""
 import itertools
 import json
+import os
 import shutil
 import unittest
 
 from harness import Sandbox, Server, ez, git, make_repository
 
+LOOPBACK = "127.0.0.1" if os.environ.get("EZ_SANDBOX") == "landlock" else "::1"  # that sandbox has no IPv6
 SERVER = """
 const port = process.argv[2] ?? process.env.PORT;
 require('http').createServer((request, answer) => {
@@ -50,7 +52,7 @@ class ProductTest(unittest.TestCase):
         tasks = self.run_tasks({
             "file": {},
             "own-port": own(run="node server.js 4567"),
-            "six": own(run="node server.js $PORT ::1", port=3000),
+            "six": own(run=f"node server.js $PORT {LOOPBACK}", port=3000),
             "not-asked": {"run": "! curl -s localhost:8080"},
             "live": {"env": {"EZ_PRODUCT_URL": "https://shop.example"}, "run": 'echo "$EZ_PRODUCT_URL"; ! curl -s localhost:8080'},
             "failing": {"run": 'curl -fsS "$EZ_PRODUCT_URL/late"'},

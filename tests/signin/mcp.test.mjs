@@ -47,7 +47,7 @@ async function connect(sdk, options, signIn) {
   await client.connect(transport());
   const { refresh_token } = kept.tokens;
   kept.tokens.access_token = "expired";
-  assert.equal((await client.listTools()).tools.length, 7);
+  assert.equal((await client.listTools()).tools.length, 8);
   assert.notEqual(kept.tokens.refresh_token, refresh_token);
   return client;
 }
