@@ -11,7 +11,7 @@ constexpr std::string_view kRequirement =
     R"(^[ \t]*(?:-e +)?([\w+]+://\S+|[A-Za-z0-9][\w.-]*)(?:\[.*?\])?([^;#\\\n]*))";
 
 // Prints what the packages require that came from the tree. With an argument it also removes them.
-// For a project with only a setup.py, pip before 25.3 runs `setup.py develop`, which records no files.
+// For a project with only a setup.py, an older pip runs `setup.py develop`, which records no files.
 constexpr std::string_view kOwnPackages = R"sh(own_packages() { .venv/bin/python -I -c '
 import re, sys, sysconfig
 from importlib.metadata import distributions
