@@ -23,7 +23,8 @@ export function words(name: string): string {
 }
 
 export function count(number: number, one: string, many = `${one}s`): string {
-  return `${number.toLocaleString("en")} ${number === 1 ? one : many}`;
+  // The first use of a locale loads its data, which would delay the first requests of a page.
+  return `${number < 1000 ? number : number.toLocaleString("en")} ${number === 1 ? one : many}`;
 }
 
 export function bytes(size: number): string {
