@@ -86,6 +86,13 @@ class OlderServerTest(DoCase):
         self.assertIn("the server is older", self.ez("do", "Add by: echo a > a.md", "--agent", "mine"))
         self.assertEqual(git(self.repository, "show", "ez/r1:a.md"), "a\n")
 
+    def test_one_that_is_too_old_for_jobs_is_named_as_the_cause(self):
+        server = Server(self.box.data, agents=1)
+        server.binary = os.environ["EZ_PREVIOUS"]
+        self.addCleanup(server.start().stop)
+        self.assertIn("the server is too old", self.ez("do", "Add by: echo a > a.md", "--agent", "mine", status=2))
+        self.assertEqual(server.call("GET", "/v1/runs")["items"], [])
+
 
 class DiagnosisTest(unittest.TestCase):
     def diagnose(self, output, reached="none", asked="Add taxes"):

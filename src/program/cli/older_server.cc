@@ -38,19 +38,26 @@ bool remove_probing_reviews(Value& workflow) {
   return any;
 }
 
+// This ez accepts the job, so a key that the server does not know is not the person's mistake.
+Error explained(const Error& refusal) {
+  if (refusal.message().find("unknown key `") == std::string::npos) return refusal;
+  return {refusal.code(), "the server is too old for this job: " + refusal.message(),
+          "Upgrade the server to the version of this ez. Nothing was started."};
+}
+
 }  // namespace
 
-std::optional<WorkflowFile> for_older_server(WorkflowFile job, const Error& refusal, std::ostream& notes) {
+Result<WorkflowFile> for_older_server(WorkflowFile job, const Error& refusal, std::ostream& notes) {
   const auto refuses = [&](const std::string& key) {
     return refusal.message().find("unknown key `" + key + "`") != std::string::npos;
   };
   config::SourceError error;
   const auto tree = config::SourceTree::parse(job.source, error);
+  if (tree == nullptr || job.parsed.workflow == nullptr) return refusal;
   // An older worker would not try what the set-up agent proposes, nor review a commit.
-  if (tree == nullptr || job.parsed.workflow == nullptr ||
-      job.parsed.workflow->name == orchestration::kSetupWorkflow ||
+  if (job.parsed.workflow->name == orchestration::kSetupWorkflow ||
       job.parsed.workflow->name == orchestration::kReviewWorkflow)
-    return std::nullopt;
+    return explained(refusal);
   Value workflow = tree->to_value(tree->root());
   if (workflow.find("environment") != nullptr &&
       (refuses("agent_time") || refuses("found_check") || refuses("from"))) {
@@ -62,7 +69,7 @@ std::optional<WorkflowFile> for_older_server(WorkflowFile job, const Error& refu
   } else if (refuses("probes") && remove_probing_reviews(workflow)) {
     notes << "note: the server is older than this ez, so the work is not reviewed\n";
   } else {
-    return std::nullopt;
+    return explained(refusal);
   }
   job.source = orchestration::yaml_text(workflow, {});
   job.parsed = orchestration::parse_workflow(job.source);

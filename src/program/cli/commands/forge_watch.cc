@@ -71,13 +71,12 @@ Result<Value> register_watch(Api& api, const Arguments& arguments, const std::st
                              const jobs::Job& job, const Value& source, std::ostream& notes) {
   EZ_ASSIGN(const std::string name_space, api.name_space());
   EZ_ASSIGN(const std::string text, job_source(arguments, job));
-  std::optional<WorkflowFile> file = made_run_of(name, text).file;
+  WorkflowFile file = made_run_of(name, text).file;
   while (true) {
     const auto registered =
-        api.post("/v1/workflows", Value::Map{{"source", file->source}, {"namespace", name_space}});
+        api.post("/v1/workflows", Value::Map{{"source", file.source}, {"namespace", name_space}});
     if (registered.ok()) break;
-    file = for_older_server(*file, registered.error(), notes);
-    if (!file) return registered.error();
+    EZ_ASSIGN(file, for_older_server(file, registered.error(), notes));
   }
   const Value inputs = source.string_or("on", "") == "pull_request"
                            ? jobs::watched_review_inputs()

@@ -193,9 +193,7 @@ Result<Value> register_chosen(Session& session, Api& api, const config::Endpoint
     const orchestration::Workflow& workflow = *file.parsed.workflow;
     if (!is_job && (workflow.goal.is_null() || workflow.tasks[0].checks.find("probes") == nullptr))
       return registered;
-    auto plainer = for_older_server(file, registered.error(), session.err);
-    if (!plainer) return registered;
-    file = std::move(*plainer);
+    EZ_ASSIGN(file, for_older_server(file, registered.error(), session.err));
   }
 }
 
