@@ -30,6 +30,14 @@ def build_editable(folder, *_, **__):
 """
 
 
+def write_wheel(path, version):
+    with zipfile.ZipFile(path, "w") as wheel:
+        wheel.writestr("pad.py", f"VERSION = {version}")
+        wheel.writestr(f"pad-{version}.dist-info/METADATA", f"Metadata-Version: 2.1\nName: pad\nVersion: {version}\n")
+        wheel.writestr(f"pad-{version}.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
+        wheel.writestr(f"pad-{version}.dist-info/RECORD", "")
+
+
 class Files(http.server.SimpleHTTPRequestHandler):
     def log_message(self, *_):
         self.server.asked.append(self.path)
@@ -117,16 +125,22 @@ class PackagesTest(DoCase):
         self.ez("do", "Add by: touch parts/b", "--verify", "grep b built", "--network", self.host)
         self.assertIn("they may depend on parts/b", self.ez("logs", "r1", "change"))
 
-    def test_python_packages_are_kept_unless_the_requirements_change(self):
-        with zipfile.ZipFile(self.served / "pad-1-py3-none-any.whl", "w") as wheel:
-            wheel.writestr("pad.py", "")
-            wheel.writestr("pad-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: pad\nVersion: 1\n")
-            wheel.writestr("pad-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
-            wheel.writestr("pad-1.dist-info/RECORD", "")
+    def commit_python_project(self, find_links):
         (self.repository / "test_shop.py").unlink()
-        environment = {"network": [self.host], "env": {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": f"http://{self.host}/"}}
+        environment = {"network": [self.host], "env": {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": find_links}}
         self.commit({"pyproject.toml": '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n', "backend.py": BACKEND,
                      "needs.list": "pad\n", "NEWS.md": "A = 1\n", ".ez/environment.yaml": json.dumps(environment)})
+
+    def test_python_checks_use_a_newer_wheel_that_the_change_adds(self):
+        write_wheel(self.repository / "pad-1-py3-none-any.whl", 1)
+        write_wheel(self.repository / "next", 2)
+        self.commit_python_project(".")
+        said = self.ez("do", "Add by: cp next pad-2-py3-none-any.whl", "--verify", "python -c 'import pad; assert pad.VERSION == 1'", status=1)
+        self.assertIn("AssertionError", said)
+
+    def test_python_packages_are_kept_unless_the_requirements_change(self):
+        write_wheel(self.served / "pad-1-py3-none-any.whl", 1)
+        self.commit_python_project(f"http://{self.host}/")
         self.ez("do", "Edit by: echo A = 2 > NEWS.md", "--verify", "python -c 'import pad, news; assert news.A == 2'")
         self.ez("do", "Add by: mkdir more; touch more/a.py", "--verify", "python -c 'import pad, names; print(names.ALL)' | grep more")
         self.assertEqual(self.asked.count("/pad-1-py3-none-any.whl"), 1)

@@ -12,6 +12,12 @@ namespace {
 constexpr const char* kPackagesKeyFile = "/packages-key";
 constexpr std::size_t kMaxKeptIdBytes = 200;
 
+// An installer keeps the version that it has, where a full setup would choose this file.
+bool may_be_package(std::string_view path) {
+  return path.ends_with(".whl") || path.ends_with(".zip") || path.ends_with(".tgz") ||
+         path.ends_with(".tar") || path.find(".tar.") != std::string_view::npos;
+}
+
 }  // namespace
 
 Status KeptPackages::offer(const std::string& folder, const EnvironmentPlan& plan) {
@@ -58,7 +64,8 @@ Status KeptPackages::complete(SetupInputs& inputs, const Workspace& place) const
   for (const Change& change : changes) {
     const bool is_edit = change.old_mode == change.new_mode && inputs.files().contains(change.path);
     // Not a removal: what the file did to the packages would stay.
-    const bool is_addition = change.old_mode.empty() && inputs.listed_folder_of(change.path);
+    const bool is_addition =
+        change.old_mode.empty() && inputs.listed_folder_of(change.path) && !may_be_package(change.path);
     if ((is_edit || is_addition) && change.new_mode != kLinkMode) read_again.push_back(change.path);
   }
   const FitVerdict rest = earlier->fit(*place.git(), commit_, place.start(), read_again);
