@@ -39,7 +39,7 @@ CHECKS = {
     "toolz": PYTEST + " toolz/tests/test_*toolz.py",  # pytoolz/toolz
     "schedule": "{tools}/bin/python -m unittest",  # dbader/schedule
     "sqlparse": PYTEST + " tests --ignore tests/test_cli.py --ignore tests/test_dos_prevention.py",  # andialbrecht/sqlparse
-    "sample": "python3 test_sample.py",  # made here, to try this program
+    "sample": "python3 -m unittest",  # made here, to try this program
 }
 WAYS = ("dropped", "unchecked", "half")
 TEST = re.compile(r"(^|/)test")
@@ -165,7 +165,8 @@ def write_sample(clone: Path) -> None:
     make_repository(clone)
     for number in (1, 2):
         (clone / "sample.py").write_text(f"def number():\n    return {number}\n")
-        (clone / "test_sample.py").write_text(f"import sample\nassert sample.number() == {number}\n")
+        (clone / "test_sample.py").write_text("import unittest\nimport sample\nclass Sample(unittest.TestCase):\n"
+                                              f"    def test_number(self):\n        assert sample.number() == {number}\n")
         git(clone, "add", "-A")
         git(clone, "commit", "-qm", f"return {number}")
 
