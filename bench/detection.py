@@ -47,7 +47,6 @@ def main() -> None:
     parser.add_argument("--ez", type=Path, default=Path("build/release/bin/ez"))
     parser.add_argument("--files", type=int, default=50_000)
     parser.add_argument("--runs", type=int, default=5)
-    parser.add_argument("--check", action="store_true", help="fail if it takes a second or more")
     options = parser.parse_args()
     stream = "commit refs/heads/main\ncommitter a <a@example.com> 0 +0000\ndata 0\n"
     for path, text in project_files(options.files).items():
@@ -67,7 +66,7 @@ def main() -> None:
         cpu = (sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - cpu) / options.runs
     median = statistics.median(times)
     print(f"{options.files} files, {len(json.loads(shown)['parts'])} parts: {median:.2f} s, {cpu:.2f} s of CPU")
-    if options.check and median >= 1:
+    if median >= 1:
         raise SystemExit("The target is under 1 s.")
 
 
