@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Replays the last commits of each clone in a folder as an agent's work, and counts what ez merges, holds for a person or refuses.
 
-Each commit that is no merge is one run on its parent. The prompt is its message, and the agent is a script that applies it.
+Each commit that is neither a merge nor empty is one run on its parent. The prompt is its message, and the agent is a script that applies it.
 The clones are only read. The status is 1 when a commit is refused, or when too many of those that change code and tests wait.
 
 The default check is `true`, so that only what ez reads from the change is measured. That leaves out all that a run of the real tests
@@ -30,6 +30,11 @@ class Replayed:
     reason: str
 
 
+def last_changes(clone: Path, count: int) -> list[str]:
+    commits = git(clone, "rev-list", "--min-parents=1", "--no-merges", f"-{count}", "HEAD").split()
+    return [commit for commit in commits if git(clone, "diff", "--name-only", f"{commit}^", commit)]
+
+
 def changes_code_and_tests(clone: Path, commit: str) -> bool:
     paths = [path for path in git(clone, "diff", "--name-only", "--no-renames", "-z", f"{commit}^", commit).split("\0") if SOURCE.search(path)]
     code = [path for path in paths if not TEST.search(path)]
@@ -45,7 +50,7 @@ class Replay:
         self.patch.parent.mkdir()
         box.data.mkdir()
         agent = {"runner": "cli", "limits": {"checks": 0}, "cli": {"command": [
-            "sh", "-ec", f"git apply --allow-empty --whitespace=nowarn {self.patch}; echo Applied", "{prompt_file}"]}}
+            "sh", "-ec", f"git apply --whitespace=nowarn {self.patch}; echo Applied", "{prompt_file}"]}}
         (box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"replay": agent}}))
         self.server = Server(box.data, agents=1, extra=["--agent-types", "exec,replay", "--show", str(self.patch.parent)])
 
@@ -120,7 +125,7 @@ def main() -> int:
         replay.server.start()
         for name, _, only in (name.partition("@") for name in names):
             clone = (options.folder / name).resolve()
-            for commit in [only] if only else git(clone, "rev-list", "--min-parents=1", "--no-merges", f"-{options.commits}", "HEAD").split():
+            for commit in [only] if only else last_changes(clone, options.commits):
                 both = changes_code_and_tests(clone, commit)
                 if options.code_and_tests and not both:
                     continue
