@@ -135,6 +135,8 @@ class SelectionTest(unittest.TestCase):
         self.server = Server(self.box.data).start()
         self.addCleanup(self.server.stop)
         self.ez("bench", "flow", "--workflows", "20", "--agents", "4", "--select")
+        limits = [one["subscription"]["agents"] for one in self.server.call("GET", "/v1/agents")["items"]]
+        self.assertGreaterEqual(min(limits), 80, "the account's limit would be measured instead of the selector")
         wait_until(lambda: sum(one["accepted"] for one in self.server.call("GET", "/v1/scores")["items"]) == 80, "a verdict for each task")
 
     def test_compare(self) -> None:

@@ -33,6 +33,8 @@ namespace {
 
 constexpr std::int64_t kCapacity = 256;  // tasks that one agent takes at once
 constexpr std::int64_t kStarters = 64;   // clients that start runs, each one at a time
+// The most that a server accepts. By default, all agents of one account together get four tasks at once.
+constexpr std::int64_t kAccountCapacity = 1'024;
 constexpr std::size_t kReadBytes = 256 * 1024;
 constexpr int kPatienceMs = 60'000;
 constexpr JsonLimits kAnswers{64 * 1024 * 1024, 64, 10'000'000};
@@ -162,7 +164,7 @@ class FlowLoad {
     json.begin('{').key("name").text("bench-" + std::to_string(::getpid()) + "-" + std::to_string(number));
     json.key("type").text("bench").key("capacity").number(kCapacity);
     if (options_.offers_models) {
-      json.key("own_account").boolean(true);
+      json.key("own_account").boolean(true).key("subscription_agents").number(kAccountCapacity);
       json.key("models").begin('[').text("small").text("medium").text("large").end(']');
     }
     json.end('}');
