@@ -119,11 +119,13 @@ class PackagesTest(DoCase):
                 "--verify", "cmp source built && node node_modules/pad", "--network", self.host)
         self.assertNotIn("preparing an environment", self.ez("logs", "r1", "change"))
 
-    def test_npm_packages_are_not_kept_when_a_listed_folder_grows(self):
+    def test_npm_packages_are_kept_when_a_listed_folder_grows_but_not_when_it_shrinks(self):
         manifest = {"dependencies": {"pad": f"http://{self.host}/pad.tgz"}, "scripts": {"prepare": "ls parts > built"}}
-        self.commit({"package.json": json.dumps(manifest), "parts/a": "", ".gitignore": "built\n", ".npmrc": "update-notifier=false\n"})
+        self.commit({"package.json": json.dumps(manifest), "parts/a": "", "parts/c": "", ".gitignore": "built\n", ".npmrc": "update-notifier=false\n"})
         self.ez("do", "Add by: touch parts/b", "--verify", "grep b built", "--network", self.host)
-        self.assertIn("they may depend on parts/b", self.ez("logs", "r1", "change"))
+        self.assertNotIn("preparing an environment", self.ez("logs", "r1", "change"))
+        self.ez("do", "Remove by: rm parts/a", "--verify", "echo c | cmp - built", "--network", self.host)
+        self.assertIn("they may depend on parts/a", self.ez("logs", "r2", "change"))
 
     def commit_python_project(self, find_links):
         (self.repository / "test_shop.py").unlink()
