@@ -142,6 +142,26 @@ class ForgeFaultTest(ForgeCase):
             self.stuck("pr-open", "PULL_REQUEST_STUCK", words)
         self.assertEqual((git(forge.bare, "for-each-ref"), forge.tip(request.branch)), (before, theirs))
 
+    def test_an_empty_answer_is_not_taken_for_the_pull_request(self) -> None:
+        forge = self.stand_in(GitHub)
+        self.up(forge)
+        calls: list[str] = []
+
+        def around(call: str, serve: Callable[[], Answer]) -> Answer:
+            answer = serve()
+            calls.append(call)
+            opens = call.startswith("POST") and call.endswith("/pulls")
+            reads = call.startswith("GET") and call.endswith("/pulls/1") and calls.count(call) == 3
+            return Answer(answer.status if opens else 200, b"null") if opens or reads else answer
+
+        forge.around = around
+        self.start([work("one")])
+        self.until(lambda: sum(call.endswith("/pulls/1") for call in calls) > 3 or any(call.endswith("/0") for call in calls))
+        self.assertEqual([call for call in calls if call.endswith("/0")], [])
+        [request] = forge.requests
+        forge.say(request, "ada", "/ez fix DO[echo two > two.txt]")
+        self.reaches("pr-review-2", "signal")
+
     def test_wrong_settings_name_their_place(self) -> None:
         for name, text, words in (
                 ("forges", "forges:\n  a: {type: svn}", "forges.yaml:2"),

@@ -51,7 +51,7 @@ class GiteaProject final : public GitHubStyleProject {
                                 {"base", wanted.base},
                                 {"title", (wanted.draft ? "WIP: " : "") + wanted.title},
                                 {"body", wanted.body}});
-    EZ_ASSIGN(const Value item, call("POST", "/pulls", body));
+    EZ_ASSIGN(const Value item, call_for_item("POST", "/pulls", body));
     return request_of(item);
   }
 

@@ -53,7 +53,7 @@ class GitHubProject final : public GitHubStyleProject {
     if (lower(owner_of(wanted.fork)) == lower(owner_of(name()))) body.set("head_repo", wanted.fork);
     // An app's token for this repository cannot grant access to the fork.
     if (!wanted.fork.empty() && !settings().app_key.empty()) body.set("maintainer_can_modify", false);
-    EZ_ASSIGN(const Value item, call("POST", "/pulls", body));
+    EZ_ASSIGN(const Value item, call_for_item("POST", "/pulls", body));
     return request_of(item);
   }
 

@@ -129,8 +129,15 @@ Result<bool> GitHubStyleProject::may_write(const Person& person) {
   return permission == "write" || permission == "admin" || permission == "owner";
 }
 
+Result<Value> GitHubStyleProject::call_for_item(const std::string& method, const std::string& path,
+                                                const Value& body) {
+  auto item = call(method, path, body);
+  if (!item.ok() || item->int_or("number", 0) != 0) return item;
+  return Error(Code::ForgeUnreachable, name() + ": the answer to " + method + " " + path + " is empty");
+}
+
 Result<PullRequest> GitHubStyleProject::request(std::int64_t number) {
-  EZ_ASSIGN(const Value item, call("GET", pull_path(number)));
+  EZ_ASSIGN(const Value item, call_for_item("GET", pull_path(number)));
   return request_of(item);
 }
 
@@ -197,7 +204,7 @@ Result<std::vector<Issue>> GitHubStyleProject::open_issues(const std::string& qu
 }
 
 Result<Issue> GitHubStyleProject::issue(std::int64_t number) {
-  EZ_ASSIGN(const Value item, call("GET", issue_path(number)));
+  EZ_ASSIGN(const Value item, call_for_item("GET", issue_path(number)));
   return issue_of(item);
 }
 

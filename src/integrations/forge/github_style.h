@@ -39,6 +39,9 @@ class GitHubStyleProject : public Project {
   // Adds the submitted ones. A request for changes ends when its author approves.
   static void add_reviews(const Value::List& reviews, std::string_view requests_changes,
                           std::vector<Comment>& out);
+  // call() for one pull request or issue. FORGE_UNREACHABLE if the answer has none: Gitea answers 200 with
+  // null when it cannot open a repository, as during a rename.
+  Result<Value> call_for_item(const std::string& method, const std::string& path, const Value& body = {});
   Result<std::string> present_name(const std::string& repository);
   Result<std::string> head_of(const NewPullRequest& wanted);
   static Comment comment_of(const Value& item, const std::string& kind);
