@@ -145,20 +145,21 @@ class ForgeFaultTest(ForgeCase):
     def test_an_empty_answer_is_not_taken_for_the_pull_request(self) -> None:
         forge = self.stand_in(GitHub)
         self.up(forge)
-        calls: list[str] = []
+        read: list[int] = []
 
         def around(call: str, serve: Callable[[], Answer]) -> Answer:
             answer = serve()
-            calls.append(call)
-            opens = call.startswith("POST") and call.endswith("/pulls")
-            reads = call.startswith("GET") and call.endswith("/pulls/1") and calls.count(call) == 3
-            return Answer(answer.status if opens else 200, b"null") if opens or reads else answer
+            number = call.removeprefix("GET ~/pulls/")
+            if number.isdigit():
+                read.append(int(number))
+            is_empty = call == "POST ~/pulls" or (number.isdigit() and len(read) == 3)
+            return Answer(200, b"null") if is_empty else answer
 
         forge.around = around
         self.start([work("one")])
-        self.until(lambda: sum(call.endswith("/pulls/1") for call in calls) > 3 or any(call.endswith("/0") for call in calls))
-        self.assertEqual([call for call in calls if call.endswith("/0")], [])
+        self.until(lambda: len(read) > 3)
         [request] = forge.requests
+        self.assertEqual(set(read), {request.number})
         forge.say(request, "ada", "/ez fix DO[echo two > two.txt]")
         self.reaches("pr-review-2", "signal")
 
