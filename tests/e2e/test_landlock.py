@@ -131,7 +131,7 @@ class OtherSuitesTest(unittest.TestCase):
         self.passes("test_agent_tools.AgentToolsTest.test_a_server_lives_between_commands_and_not_in_the_check")
 
     def test_packages_services_and_products(self):
-        self.passes("test_agent_packages", "test_product", "test_private_paths",
+        self.passes("test_agent_packages.PackagesTest", "test_product", "test_private_paths",
                     "test_project_services.ProjectServicesTest.test_postgres_and_redis_answer_as_expected_also_during_the_setup")
 
 
