@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How near `ez queue bench --backend` comes to what each broker's own tool reaches, on the same server and settings.
 
-    bench/queue_backends.py [redis] [rabbitmq] [kafka] [--messages N] [--rounds N] [--ez PATH]
+    bench/queue_backends.py [redis] [rabbitmq] [kafka] [--messages N] [--rounds N] [--ez PATH] [--native FOLDER]
 
 Starts the servers of tests/servers, measures the tool and `ez` in turn (`--rounds` times; a machine that is busy hurts
 both), and prints a line of JSON for each broker: the medians, and the median of the ratios of each round. Native tools:
@@ -143,8 +143,9 @@ def main() -> int:
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--connections", type=int, default=4, help="of redis-benchmark, each with 500 commands under way")
     parser.add_argument("--ez", default=str(ROOT / "build/release/bin/ez"))
+    parser.add_argument("--native", type=Path, help="where the loops are; by default in the build of --ez")
     options = parser.parse_args()
-    options.native = Path(options.ez).resolve().parents[1] / "bench"
+    options.native = options.native or Path(options.ez).resolve().parents[1] / "bench"
     with tempfile.TemporaryDirectory(prefix="ez-bench-") as folder:
         certificates = Certificates(Path(folder))
         for name in options.brokers or CASES:
