@@ -10,7 +10,7 @@ from harness import Server, git
 from test_do import DoCase
 
 FILE = ".ez/environment.yaml"
-BASELINE = Path(__file__).parents[2] / "src/work/checks/baseline.sh"
+BASELINE = Path(__file__).parents[2] / "src/work/checks/run/baseline.sh"
 
 
 class DescriptionTest(DoCase):

@@ -35,7 +35,7 @@ ez_fuzzer(settings PARTS cli/mcp_install/outline.cc)
 ez_fuzzer(specs orchestration PARTS planning/specs/*.cc)
 ez_fuzzer(ci languages PARTS project/ci/expressions.cc project/ci/git*.cc project/ci/jobs.cc)
 ez_fuzzer(check_output languages LIBS expat
-  PARTS checks/results/*_reader.cc checks/steps/diagnostics.cc checks/reading/coverage.cc)
+  PARTS checks/results/*_reader.cc checks/compare/diagnostics.cc checks/reading/coverage.cc)
 ez_fuzzer(queries config telemetry
   PARTS knowledge/cypher/lexer.cc knowledge/cypher/parser*.cc knowledge/cypher/printer.cc
         knowledge/cypher/functions.cc knowledge/cypher/values.cc knowledge/similarity/vectors.cc

@@ -8,10 +8,10 @@
 
 #include "base/check.h"
 #include "base/plain_output.h"
+#include "checks/compare/diagnostics.h"
 #include "checks/reading/coverage.h"
 #include "checks/results/junit_reader.h"
 #include "checks/results/output_reader.h"
-#include "checks/steps/diagnostics.h"
 
 namespace {
 

@@ -17,6 +17,7 @@
 #include "core/transitions.h"
 #include "orchestration/file/definition.h"
 #include "orchestration/labels.h"
+#include "protocol/remark.h"
 
 namespace ez::orchestration::goals {
 struct Goal;
@@ -77,11 +78,7 @@ struct TaskError {
 };
 
 // What a person should know of a task besides its state.
-struct Remark {
-  std::string kind;
-  std::string text;
-  std::vector<std::string> files;
-};
+using protocol::Remark;
 
 struct AttemptRecord {
   std::uint32_t number = 0;

@@ -49,9 +49,9 @@ verdict::Progress progress_of(const Task& task) {
 }
 
 // The source, since a verdict goes where inputs may not.
-verdict::CheckFacts check_facts(const std::string& script, Value last_run) {
+verdict::CheckFacts check_facts(const std::string& script, const Value& last_run) {
   const std::string own = orchestration::without_replay(script);
-  verdict::CheckFacts check{shortened(strip(own), kMaxShownCommandBytes), std::move(last_run)};
+  verdict::CheckFacts check{shortened(strip(own), kMaxShownCommandBytes), verdict::read_check(last_run)};
   if (own == script) return check;
   check.name = verdict::is_check(own) ? verdict::name_of(check) + " with the scenarios"
                                       : "the replay of the scenarios";
@@ -97,11 +97,11 @@ Value project_steps_on(const Run& run, const Task* last_merge, const std::string
 Value derived_value(verdict::RunFacts facts) {
   if (facts.tasks.size() != 1 || !facts.tasks[0].only_reviews) return to_value(derive(facts));
   verdict::TaskFacts& task = facts.tasks[0];
-  if (const Value* ran = task.evidence.find("check")) {
+  if (const auto& ran = task.evidence.check) {
     task.progress = verdict::Progress::kMerged;
     for (verdict::CheckFacts& check : task.checks) check.last_run = *ran;
-    facts.commit = ran->string_or("commit", "");
-    facts.steps = member_at(task.evidence, "steps");
+    facts.commit = ran->commit;
+    facts.steps = task.evidence.steps;
   } else if (task.progress >= verdict::Progress::kAnswered) {
     task.progress = verdict::Progress::kFailed;
     task.error_code = "no review, since its worker is too old";
@@ -178,7 +178,7 @@ std::vector<verdict::CheckFacts> Verdicts::checks_of(std::uint32_t index) const 
     }
     if (ids.empty() && !verdict::is_check(step->verify)) return {};
     if (ids.empty()) return {check_facts(step->verify, last_run_of(task))};
-    return {{"", all_hold ? Value(Value::Map{{"commit", commit_}, {"passed", true}}) : last_run_of(task),
+    return {{"", all_hold ? verdict::CheckRecord{commit_, true} : verdict::read_check(last_run_of(task)),
              "the check of " + name_list(ids), verdict::StepKind::kRequirements}};
   }
   const std::string own = script_as_run(run_, task, run_.definition_of(task).verify),
@@ -193,16 +193,13 @@ std::vector<verdict::CheckFacts> Verdicts::checks_of(std::uint32_t index) const 
 verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
   const Task& task = run_.tasks[index];
   verdict::TaskFacts facts{run_.key_of(task), progress_of(task), checks_of(index),
-                           parsed_or_null(task.get().evidence)};
+                           verdict::read_evidence(parsed_or_null(task.get().evidence))};
   facts.error_code = task.get().error.code;
   facts.only_reviews = orchestration::is_review_task(run_.definition_of(task));
   // An older worker judges the work, and ignores that probes were asked for.
   if (!facts.only_reviews && run_.definition_of(task).checks.find("probes") != nullptr &&
-      facts.evidence.find("runs") != nullptr && facts.evidence.find("review") == nullptr &&
-      !facts.evidence.bool_or("needs_no_review", false)) {
-    facts.evidence.set("review",
-                       Value::Map{{"state", "not_reviewed"}, {"reason", "its worker asked no reviewer"}});
-  }
+      !facts.evidence.checks_as_of.empty() && !facts.evidence.review && !facts.evidence.needs_no_review)
+    facts.evidence.review = {"not_reviewed", "its worker asked no reviewer"};
   for (const Remark& remark : task.get().remarks) {
     verdict::Finding& finding = facts.remarks.emplace_back();
     finding.kind = remark.kind;
@@ -241,7 +238,7 @@ Value Verdicts::of_tasks(std::span<const std::uint32_t> indexes) const {
   if (facts.tasks.empty()) return {};
   facts.commit = commit_;
   facts.is_settled = is_settled_;
-  facts.steps = project_steps_on(run_, last_merge_, commit_);
+  facts.steps = verdict::read_steps(project_steps_on(run_, last_merge_, commit_));
   return derived_value(std::move(facts));
 }
 
@@ -252,7 +249,7 @@ Value Verdicts::of_run() const {
   }
   if (run_.goal) facts.goal = goal_facts();
   if (facts.tasks.empty() && !facts.goal) return {};
-  facts.steps = project_steps_on(run_, last_merge_, commit_);
+  facts.steps = verdict::read_steps(project_steps_on(run_, last_merge_, commit_));
   if (run_.state == RunState::kFailed) facts.failure = run_.error.code;
   return derived_value(std::move(facts));
 }

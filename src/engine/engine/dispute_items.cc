@@ -43,15 +43,15 @@ void add_rewritten_tests(const goals::Goal& goal, goals::Step& reader) {
 
 }  // namespace
 
-Value::List disputable_checks(const core::Run& run, std::uint32_t task) {
-  Value::List ids;
+std::vector<std::string> disputable_checks(const core::Run& run, std::uint32_t task) {
+  std::vector<std::string> ids;
   for (goals::Index i = 0; i < run.goal->requirements.size(); ++i) {
     if (goals::can_dispute(*run.goal, i, task).ok()) ids.emplace_back(run.goal->requirements[i].id);
   }
   return ids;
 }
 
-Value arbiter_request(const core::Run& run, std::uint32_t task) {
+protocol::GoalWork arbiter_request(const core::Run& run, std::uint32_t task) {
   const goals::Goal& goal = *run.goal;
   const goals::Dispute* dispute = goals::dispute_at(goal, task);
   if (dispute == nullptr) return {};
@@ -68,19 +68,18 @@ Value arbiter_request(const core::Run& run, std::uint32_t task) {
       trials.push_back(correction_trial(run, one));
   }
   const std::string base = dispute->base.empty() ? core::goal_commit(run) : dispute->base;
-  Value request = correction_trial(run, disputed);
-  const std::string red(request.string_or("failed_on", ""));
-  const bool is_tried_earlier = !red.empty() && request.bool_or("may_hold", false);
-  request.set("commit", is_tried_earlier ? red : base);
-  if (is_tried_earlier) request.set("may_hold", false);
-  request.set("base", base);
-  request.set("head", core::goal_commit(run));
-  request.set("looks_at", dispute->work.empty() ? base : dispute->work);
-  request.set("changes",
-              goals::asked_changes(goal) + "\n\n" + std::string(disputed.source.string_or("text", "")));
-  request.set("of_explorer", goals::journey_of(goal, dispute->requirement) != nullptr);
-  request.set("trials", std::move(trials));
-  request.set("test_files", test_files_request(goal, reader));
+  protocol::GoalWork request = *protocol::GoalOfItem::read(correction_trial(run, disputed));
+  const std::string& red = request.failed_on;
+  const bool is_tried_earlier = !red.empty() && request.may_hold;
+  request.commit = is_tried_earlier ? red : base;
+  if (is_tried_earlier) request.may_hold = false;
+  request.base = base;
+  request.head = core::goal_commit(run);
+  request.looks_at = dispute->work.empty() ? base : dispute->work;
+  request.changes = goals::asked_changes(goal) + "\n\n" + std::string(disputed.source.string_or("text", ""));
+  request.of_explorer = goals::journey_of(goal, dispute->requirement) != nullptr;
+  request.trials = std::move(trials);
+  request.test_files = test_files_request(goal, reader);
   return request;
 }
 

@@ -2,11 +2,12 @@
 #pragma once
 
 #include "core/run.h"
+#include "protocol/goal_work.h"
 
 namespace ez::engine {
 
 // The ids of the requirements whose checks this task may dispute.
-[[nodiscard]] Value::List disputable_checks(const core::Run& run, std::uint32_t task);
-[[nodiscard]] Value arbiter_request(const core::Run& run, std::uint32_t task);
+[[nodiscard]] std::vector<std::string> disputable_checks(const core::Run& run, std::uint32_t task);
+[[nodiscard]] protocol::GoalWork arbiter_request(const core::Run& run, std::uint32_t task);
 
 }  // namespace ez::engine

@@ -27,13 +27,13 @@ void show_design(protocol::WorkItem& item, const core::Run& run, std::uint32_t t
                                              {"unmerged", goals::unmerged_design(*run.goal)}});
 }
 
-void add_design_files(protocol::WorkItem& item, const core::Run& run, std::uint32_t task) {
+void add_design_files(protocol::GoalWork& work, const core::Run& run, std::uint32_t task) {
   const goals::Step& step = run.goal->steps[task];
-  if (!step.design.empty()) item.goal.set("design", step.design);
+  work.design = step.design;
   if (!step.skeleton) return;
-  item.goal.set("skeleton", true);
-  item.goal.set("stack", run.goal->design.stack);
-  item.goal.set("environment", run.goal->design.environment);
+  work.skeleton = true;
+  work.stack = run.goal->design.stack;
+  work.environment = run.goal->design.environment;
 }
 
 std::string later_wishes_text(const goals::Goal& goal, goals::Role role) {

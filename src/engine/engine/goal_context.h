@@ -10,7 +10,7 @@ namespace ez::engine {
 // Sets `conversation.design`, which reviewers and resolvers inherit. Not for an explorer.
 void show_design(protocol::WorkItem& item, const core::Run& run, std::uint32_t task);
 // Sets `goal.design`, `goal.skeleton` and `goal.environment` for a step that writes those files.
-void add_design_files(protocol::WorkItem& item, const core::Run& run, std::uint32_t task);
+void add_design_files(protocol::GoalWork& work, const core::Run& run, std::uint32_t task);
 // What follows the description: the changes that a person has asked for since.
 [[nodiscard]] std::string later_wishes_text(const orchestration::goals::Goal& goal,
                                             orchestration::goals::Role role);

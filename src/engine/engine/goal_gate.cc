@@ -148,7 +148,7 @@ CheckSample check_sample(const core::Run& run, std::span<const std::uint32_t> ow
                                 {"shares", !records}});
     if (!drawn.contains(index)) checks.back().set("only_with", unseen.at(index));
   }
-  return {Value::Map{{"role", "requirements"}, {"checks", std::move(checks)}}, sequence_of(goal, drawn)};
+  return {std::move(checks), sequence_of(goal, drawn)};
 }
 
 }  // namespace ez::engine

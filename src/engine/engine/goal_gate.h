@@ -12,7 +12,7 @@ namespace ez::engine {
 [[nodiscard]] std::string requirement_checks(const core::Run& run, std::span<const std::uint32_t> ahead);
 
 struct CheckSample {
-  Value request;       // the `goal` of its item; null: there is nothing to run
+  Value::List checks;  // for the `goal` of its item; empty: there is nothing to run
   std::string script;  // the same checks, for an agent and for a worker that does not know that role
 };
 // What the merge of the tasks `own` runs besides.

@@ -47,16 +47,16 @@ std::string means_text(const core::Run& run, std::uint32_t task) {
   return run.deadline_ms == 0 ? text : text + "The deadline is " + format_time(run.deadline_ms) + ".";
 }
 
-Value check_request(const goals::Goal& goal, const goals::Step& step) {
-  if (goals::relays_test(step)) return Value::Map{{"relayed", relayed_verdict(goal, step)}};
+protocol::GoalWork check_request(const goals::Goal& goal, const goals::Step& step) {
+  if (goals::relays_test(step)) return {.relayed = relayed_verdict(goal, step)};
   const goals::Requirement& requirement = goal.requirements[step.requirements[0]];
-  return Value::Map{{"requirement", requirement.id},
-                    {"script", step.agent.empty() ? Value(requirement.check) : Value()},
-                    {"commit", step.commit},
-                    {"may_hold", requirement.guard},
-                    {"test", demanded_tests(requirement)},
-                    {"has_held", requirement.has_held && step.agent.empty()},
-                    {"optional", requirement.is_optional}};
+  return {.commit = step.commit,
+          .requirement = requirement.id,
+          .script = step.agent.empty() ? requirement.check : "",
+          .may_hold = requirement.guard,
+          .has_held = requirement.has_held && step.agent.empty(),
+          .optional = requirement.is_optional,
+          .test = demanded_tests(requirement)};
 }
 
 // Whether the requirement's check has to fail as long as no task but `asking` has begun to work on it. A
@@ -80,7 +80,7 @@ bool must_still_fail(const core::Run& run, goals::Index index, const goals::Step
   return true;
 }
 
-Value verify_request(const core::Run& run, const goals::Step& step) {
+protocol::GoalWork verify_request(const core::Run& run, const goals::Step& step) {
   const goals::Goal& goal = *run.goal;
   Value::List checks;
   for (const goals::Index index : step.requirements) {
@@ -99,12 +99,12 @@ Value verify_request(const core::Run& run, const goals::Step& step) {
     checks.back().set("shares", !step.alone && requirement.passed_alone && !requirement.awaits_repair);
     if (const auto green = goals::last_passed(requirement)) checks.back().set("last_passed", *green);
   }
-  return Value::Map{{"commit", step.commit}, {"checks", std::move(checks)}};
+  return {.commit = step.commit, .checks = std::move(checks)};
 }
 
-// The commit on which the task's check was seen to fail, if that runs only new test files; otherwise null.
-Value red_commit(const core::Run& run, const goals::Step& step) {
-  Value commit;
+// The commit on which the task's check was seen to fail, if that runs only new test files; otherwise empty.
+std::string red_commit(const core::Run& run, const goals::Step& step) {
+  std::string commit;
   if (!step.verify.empty() || step.dispute != goals::kNone) return commit;
   for (const goals::Index index : step.requirements) {
     const goals::Requirement& one = run.goal->requirements[index];
@@ -116,7 +116,7 @@ Value red_commit(const core::Run& run, const goals::Step& step) {
   return commit;
 }
 
-Value work_request(const core::Run& run, const goals::Step& step, const core::Task& task) {
+protocol::GoalWork work_request(const core::Run& run, const goals::Step& step, const core::Task& task) {
   const goals::Goal& goal = *run.goal;
   const std::string head = goal.earlier_runs.empty() ? run.head : core::goal_commit(run);
   Value::List must_fail;
@@ -130,26 +130,26 @@ Value work_request(const core::Run& run, const goals::Step& step, const core::Ta
                                      {"must_fail", true},
                                      {"shares", true}});
   }
-  Value red_on = red_commit(run, step);
-  if (!red_on.is_null() && !must_fail.empty()) red_on = head;  // the work begins only if they fail there
+  std::string red_on = red_commit(run, step);
+  if (!red_on.empty() && !must_fail.empty()) red_on = head;  // the work begins only if they fail there
   std::set<std::string_view> files;
   for (const goals::Requirement& requirement : goal.requirements) {
     if (!requirement.source.is_null()) files.insert(requirement.source.string_or("file", ""));
   }
-  return Value::Map{{"specifications", Value::List(files.begin(), files.end())},
-                    {"commit", head},
-                    {"task_text", step.prompt},
-                    {"tests", project_tests_request(run)},
-                    {"test_files", test_files_request(goal, step)},
-                    {"probed", step.verify.empty()},
-                    {"red_on", std::move(red_on)},
-                    {"must_fail", std::move(must_fail)}};
+  return {.commit = head,
+          .test_files = test_files_request(goal, step),
+          .task_text = step.prompt,
+          .specifications = std::vector<std::string>(files.begin(), files.end()),
+          .tests = project_tests_request(run),
+          .must_fail = std::move(must_fail),
+          .probed = step.verify.empty(),
+          .red_on = std::move(red_on)};
 }
 
 // The newest commits of people that the run has merged.
-Value::List synced_commits(const core::Run& run) {
+std::vector<std::string> synced_commits(const core::Run& run) {
   constexpr std::size_t kMaxSyncedCommits = 32;
-  Value::List commits;
+  std::vector<std::string> commits;
   for (std::uint32_t i = run.tasks.size(); i-- > 0 && commits.size() < kMaxSyncedCommits;) {
     const core::Task& task = run.tasks[i];
     if (core::is_sync(run, i) && task.state == core::TaskState::kSucceeded && !task.get().commit.empty())
@@ -158,7 +158,7 @@ Value::List synced_commits(const core::Run& run) {
   return commits;
 }
 
-Value record_request(const core::Run& run) {
+protocol::GoalWork record_request(const core::Run& run) {
   Value::List boxes, scripts;
   for (const goals::Requirement& requirement : run.goal->requirements) {
     if (requirement.state != goals::Standing::kDropped && requirement.state != goals::Standing::kWaived) {
@@ -169,14 +169,14 @@ Value record_request(const core::Run& run) {
     boxes.emplace_back(requirement.source).set("ticked", requirement.state == goals::Standing::kHolds);
   }
   const std::string description = shortened_in_frames(core::goal_description(run), kMaxRecordedDescription);
-  return Value::Map{{"text", goals::requirements_text(*run.goal, description)},
-                    {"boxes", std::move(boxes)},
-                    {"synced", synced_commits(run)},
-                    {"scripts", std::move(scripts)}};
+  return {.text = goals::requirements_text(*run.goal, description),
+          .boxes = std::move(boxes),
+          .synced = synced_commits(run),
+          .scripts = std::move(scripts)};
 }
 
 // For the one commit as which the step lands.
-Value planned_message(const core::Run& run, std::uint32_t index) {
+protocol::PlannedMessage planned_message(const core::Run& run, std::uint32_t index) {
   constexpr std::size_t kMaxNamedRequirements = 50, kMaxRequirementWidth = 300;
   const goals::Step& step = run.goal->steps[index];
   std::string listed = step.requirements.empty() ? "" : "Requirements:";
@@ -186,12 +186,38 @@ Value planned_message(const core::Run& run, std::uint32_t index) {
   }
   if (step.requirements.size() > kMaxNamedRequirements)
     listed += "\n- and " + std::to_string(step.requirements.size() - kMaxNamedRequirements) + " more";
-  return Value::Map{{"title", step.title}, {"label", core::task_label(run, index)}, {"requirements", listed}};
+  return {step.title, core::task_label(run, index), listed};
+}
+
+protocol::GoalWork request_of_role(const core::Run& run, std::uint32_t index) {
+  using enum goals::Role;
+  const goals::Goal& goal = *run.goal;
+  const goals::Step& step = goal.steps[index];
+  switch (step.role) {
+    case kPlan:
+      return {.state = goals::to_value(goal)};
+    case kCheck:
+      return check_request(goal, step);
+    case kTests:
+      return test_writer_request(goal, index);
+    case kVerify:
+      return verify_request(run, step);
+    case kExplore:
+      return *protocol::GoalOfItem::read(goals::explore_request(goal, step));
+    case kRecord:
+      return record_request(run);
+    case kWork:
+      return work_request(run, step, run.tasks[index]);
+    case kSync:
+      return {.sources = goals::sync_request(goal)};
+    case kDispute:
+      return arbiter_request(run, index);
+    default:
+      return {};
+  }
 }
 
 void add_sync_merge(protocol::WorkItem& item, const core::Run& run, std::uint32_t index) {
-  item.goal.set("of_people", true);
-  item.goal.set("forced", core::is_forced_sync(run, index));
   const std::string branch(parsed_or_null(run.tasks[index].get().output).string_or("name", ""));
   item.run_command = {};
   item.prompt = prompts::text("goal/sync", {{"branch", branch}});  // for the resolver
@@ -214,64 +240,60 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   if (!item.verify.empty()) item.verify = goals::without_repeated_checks(item.verify);
   if (lease.merge) {
     // The record of a milestone is the last one if nothing changes after it.
-    item.goal = Value::Map{{"final_tree", step->role == goals::Role::kRecord || !goal.recorded.empty()}};
-    if (step->role == goals::Role::kWork) item.goal.set("test_versions", test_versions(goal));
+    protocol::GoalWork merge{.final_tree = step->role == goals::Role::kRecord || !goal.recorded.empty()};
+    merge.of_people = step->role == goals::Role::kSync;
+    merge.forced = merge.of_people && core::is_forced_sync(run, lease.task);
+    if (step->role == goals::Role::kWork) merge.test_versions = test_versions(goal);
+    item.goal = protocol::GoalOfItem(std::move(merge));
     if (step->role == goals::Role::kSync) add_sync_merge(item, run, lease.task);
     return {};
   }
-  if (step->role == goals::Role::kPlan) item.goal = Value::Map{{"state", goals::to_value(goal)}};
-  if (step->role == goals::Role::kCheck) item.goal = check_request(goal, *step);
-  if (step->role == goals::Role::kTests) item.goal = test_writer_request(goal, lease.task);
-  if (step->role == goals::Role::kVerify) item.goal = verify_request(run, *step);
-  if (step->role == goals::Role::kExplore) item.goal = goals::explore_request(goal, *step);
-  if (step->role == goals::Role::kRecord) item.goal = record_request(run);
-  if (step->role == goals::Role::kWork) item.goal = work_request(run, *step, run.tasks[lease.task]);
-  if (step->role == goals::Role::kSync) item.goal = Value::Map{{"sources", goals::sync_request(goal)}};
-  if (step->role == goals::Role::kDispute) item.goal = arbiter_request(run, lease.task);
-  if (step->role == goals::Role::kWork) item.goal.set("disputable", disputable_checks(run, lease.task));
-  item.goal.set("role", to_text(step->role));
-  add_design_files(item, run, lease.task);
+  protocol::GoalWork work = request_of_role(run, lease.task);
+  work.role = protocol::goal_role_named(to_text(step->role));
+  if (step->role == goals::Role::kWork) work.disputable = disputable_checks(run, lease.task);
+  add_design_files(work, run, lease.task);
   if (goal.products && (step->role == goals::Role::kWork || step->role == goals::Role::kRecord))
-    item.goal.set("message", planned_message(run, lease.task));
+    work.message = planned_message(run, lease.task);
+  if (!step->agent.empty()) {
+    EZ_ASSIGN(work.description, flow.render_prompt(*run.workflow->registered->definition->tasks[0].prompt));
+    work.description += later_wishes_text(goal, step->role);
+  }
+  item.goal = protocol::GoalOfItem(std::move(work));
   if (step->agent.empty()) return {};
-  EZ_ASSIGN(std::string description,
-            flow.render_prompt(*run.workflow->registered->definition->tasks[0].prompt));
-  description += later_wishes_text(goal, step->role);
-  item.goal.set("description", description);
   Value::List earlier_runs;
   for (const goals::EarlierRun& earlier : goal.earlier_runs)
     earlier_runs.push_back(Value::Map{{"run", earlier.id}, {"traceparent", earlier.traceparent}});
   if (!earlier_runs.empty()) item.conversation.set("earlier_runs", std::move(earlier_runs));
-  item.prompt = goals::brief_of(goal, lease.task, description,
+  item.prompt = goals::brief_of(goal, lease.task, item.goal->description,
                                 step->role == goals::Role::kPlan ? means_text(run, lease.task) : "");
   if (step->role == goals::Role::kPlan) item.prompt = std::string(item.prompt) + summaries_section(run);
   item.prompt = std::string(item.prompt) + goals::explorer_findings(goal, *step);
   return {};
 }
 
-Value project_tests_request(const core::Run& run) {
+std::optional<protocol::GoalTests> project_tests_request(const core::Run& run) {
   if (!run.goal) return {};
-  Value request = Value::Map{{"role", "tests"}};
+  protocol::GoalTests request;
   const auto suite = std::ranges::find_if(run.goal->requirements, &goals::Requirement::is_optional);
   if (suite != run.goal->requirements.end()) {
     if (suite->state == goals::Standing::kWaived || suite->state == goals::Standing::kDropped ||
         suite->state == goals::Standing::kUncheckable)
       return {};
-    request.set("command", suite->check);
-    request.set("in_gate", suite->state == goals::Standing::kHolds);
+    request.command = suite->check;
+    request.in_gate = suite->state == goals::Standing::kHolds;
   }
-  if (!run.start_commit.empty()) request.set("start", run.start_commit);
-  Value::List earlier;
+  request.start = run.start_commit;
+  std::vector<std::string> earlier;
   for (const Value& ran : core::project_test_evidence(run)) {
     if (ran.bool_or("found", false)) earlier.emplace_back(ran.string_or("command", ""));
   }
-  Value::List tested;
+  std::vector<std::string> tested;
   for (const goals::Requirement& one : run.goal->requirements) {
     if (!demanded_tests(one).is_null() && !one.test_pending) tested.emplace_back(one.id);
   }
   if (run.merge_queue.empty() || !core::is_sync(run, run.merge_queue.front()))
-    request.set("tested", std::move(tested));
-  request.set("earlier", std::move(earlier));
+    request.tested = std::move(tested);
+  request.earlier = std::move(earlier);
   return request;
 }
 

@@ -12,7 +12,7 @@ namespace ez::engine {
                               UntrustedFlow& flow);
 
 // The `goal` of the check that guards the project's own tests at a merge; null: the run has no such check.
-[[nodiscard]] Value project_tests_request(const core::Run& run);
+[[nodiscard]] std::optional<protocol::GoalTests> project_tests_request(const core::Run& run);
 
 // As check_item(), for a goal that has a task: what the check of any requirement is given, without the check.
 [[nodiscard]] Result<protocol::WorkItem> requirement_item(const core::Run& run);

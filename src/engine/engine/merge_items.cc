@@ -103,13 +103,18 @@ class CheckList {
   Status require_goal_checks(const QueuedWork& last, std::span<const QueuedWork> own) {
     const core::Run& run = *last.run;
     CheckSample sample = check_sample(run, tasks_in(run, own), tasks_in(run, ahead_));
-    EZ_TRY(require_role(last, own, std::move(sample.request), std::move(sample.script)));
-    return require_role(last, own, project_tests_request(run), "# the project's own tests\n");
+    if (!sample.checks.empty())
+      EZ_TRY(require_role(last, own,
+                          {.role = protocol::GoalRole::kRequirements, .checks = std::move(sample.checks)},
+                          std::move(sample.script)));
+    const std::optional<protocol::GoalTests> tests = project_tests_request(run);
+    if (!tests) return {};
+    return require_role(last, own, {.role = protocol::GoalRole::kTests, .suite = *tests},
+                        "# the project's own tests\n");
   }
 
-  Status require_role(const QueuedWork& last, std::span<const QueuedWork> own, Value request,
+  Status require_role(const QueuedWork& last, std::span<const QueuedWork> own, protocol::GoalWork request,
                       std::string script) {
-    if (request.is_null()) return {};
     protocol::MergeCheck check;
     check.script = std::move(script);
     check.required = check.gate = true;
@@ -117,8 +122,8 @@ class CheckList {
       if (work.run->id == last.run->id) check.tasks.push_back(full_name(work));
     }
     EZ_ASSIGN(protocol::WorkItem other, item_for(last, check.script));
-    request.set("final_tree", other.goal.bool_or("final_tree", false));
-    other.goal = std::move(request);
+    request.final_tree = other.goal->final_tree;
+    other.goal = protocol::GoalOfItem(std::move(request));
     check.item = to_json(other);
     item_.merge.checks.push_back(std::move(check));
     return {};

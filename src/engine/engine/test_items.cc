@@ -36,8 +36,9 @@ Value test_files_request(const goals::Goal& goal, const goals::Step& step) {
                     {"own", std::move(own)}};
 }
 
-Value test_writer_request(const goals::Goal& goal, goals::Index writer) {
-  Value::List asked, retired, shared;
+protocol::GoalWork test_writer_request(const goals::Goal& goal, goals::Index writer) {
+  Value::List asked, retired;
+  std::vector<std::string> shared;
   Value access;
   for (const goals::Requirement& one : goal.requirements) {
     if (one.accepted && one.test_pending) shared.emplace_back(one.test);
@@ -50,11 +51,11 @@ Value test_writer_request(const goals::Goal& goal, goals::Index writer) {
   }
   for (const goals::RetiredTest& one : goals::retired_by(goal, writer))
     retired.push_back(Value::Map{{"requirement", one.id}, {"path", one.path}});
-  return Value::Map{{"asked", std::move(asked)},
-                    {"access", std::move(access)},
-                    {"retired", std::move(retired)},
-                    {"shared", std::move(shared)},
-                    {"test_files", test_files_request(goal, goal.steps[writer])}};
+  return {.test_files = test_files_request(goal, goal.steps[writer]),
+          .asked = std::move(asked),
+          .retired = std::move(retired),
+          .shared = std::move(shared),
+          .access = std::move(access)};
 }
 
 Value relayed_verdict(const goals::Goal& goal, const goals::Step& check) {

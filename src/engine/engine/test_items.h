@@ -2,14 +2,15 @@
 #pragma once
 
 #include "orchestration/goal/goal.h"
+#include "protocol/goal_work.h"
 
 namespace ez::engine {
 
 // `goal.test_files` of a task or a test writer; null: the goal has none.
 [[nodiscard]] Value test_files_request(const orchestration::goals::Goal& goal,
                                        const orchestration::goals::Step& step);
-[[nodiscard]] Value test_writer_request(const orchestration::goals::Goal& goal,
-                                        orchestration::goals::Index writer);
+[[nodiscard]] protocol::GoalWork test_writer_request(const orchestration::goals::Goal& goal,
+                                                     orchestration::goals::Index writer);
 // The output of a check step that has waited for a test writer.
 [[nodiscard]] Value relayed_verdict(const orchestration::goals::Goal& goal,
                                     const orchestration::goals::Step& check);

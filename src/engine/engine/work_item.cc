@@ -179,7 +179,8 @@ void make_baseline(WorkItem& item) {
   item.run_command = std::exchange(item.verify, {});
   item.prompt = {};
   item.model_gateway = {};
-  item.checks = item.quorum = item.output_schema = item.mcp = item.goal = {};
+  item.checks = item.quorum = item.output_schema = item.mcp = {};
+  item.goal = {};
   item.artifacts.clear();
   item.workspace.mode = orchestration::to_text(WorkspaceMode::kRead);
 }

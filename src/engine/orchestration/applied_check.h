@@ -6,6 +6,6 @@
 namespace ez::orchestration {
 
 // The whole `run` of that task. To an older worker it is a comment, and `verify` runs as usual.
-inline constexpr std::string_view kAppliedCheck = "# ez: check this merge commit";
+inline constexpr std::string_view kApplyMark = "# ez: check this merge commit";
 
 }  // namespace ez::orchestration

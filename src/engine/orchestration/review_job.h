@@ -20,16 +20,4 @@ inline constexpr std::string_view kWithoutReviewer = "REVIEW_JOB_CHECKS_ONLY";
   return std::ranges::any_of(task.env, [](const auto& one) { return one.first == kReviewedCommit; });
 }
 
-// Of a work item; empty: it has no such variable.
-[[nodiscard]] std::string_view review_variable(const auto& item, std::string_view name) {
-  const auto found = std::ranges::find_if(item.env, [&](const auto& one) { return one.first == name; });
-  return found == item.env.end() ? std::string_view() : found->second;
-}
-
-// Also true for the items of its checks and its reviewer.
-[[nodiscard]] bool is_of_review(const auto& item) { return !review_variable(item, kReviewedCommit).empty(); }
-[[nodiscard]] bool is_of_stranger(const auto& item) {
-  return !review_variable(item, kUntrustedCommit).empty();
-}
-
 }  // namespace ez::orchestration

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "base/name_list.h"
-#include "base/value_members.h"
 #include "verdict/findings.h"
 #include "verdict/labels.h"
 #include "verdict/project_steps.h"
@@ -37,11 +36,8 @@ std::string why_stopped(const TaskFacts& task) {
 
 bool failed_untouched(const TaskFacts& task, const std::string& command) {
   if (task.checks.empty() || task.checks[0].command != command) return false;
-  const auto is_red = [](const Value& run) {
-    return run.string_or("tree", "") == "before" && !run.bool_or("passed", true);
-  };
-  return task.evidence.bool_or("red_before", false) &&
-         std::ranges::any_of(list_at(task.evidence, "runs"), is_red);
+  const auto is_red = [](const RunRecord& run) { return run.tree == "before" && !run.passed; };
+  return task.evidence.red_before && std::ranges::any_of(task.evidence.runs, is_red);
 }
 
 class Deriver {
@@ -95,22 +91,19 @@ class Deriver {
   }
 
   // Tasks with the same check share a step, which says the worst that is known.
-  void take_check(const CheckFacts& check, const std::string& task, const Value& evidence) {
+  void take_check(const CheckFacts& check, const std::string& task, const Evidence& evidence) {
     Step step = step_on(run_.commit, check, evidence);
     if (!run_.is_settled && step.commit != run_.commit) return;
-    if (check.last_run.find("superseded_by") != nullptr) {
+    if (!check.last_run.superseded_by.empty()) {
       step.tasks = {task};
       out_.steps.push_back(std::move(step));
       return;
     }
-    has_old_failures_ = has_old_failures_ || check.last_run.int_or("old_failures", 0) > 0;
+    has_old_failures_ = has_old_failures_ || check.last_run.old_failures > 0;
     // Counts of the final tree tell whether a later task has fixed them.
-    if (!step.tests || step.tests->failed > 0) {
-      for (std::string& test : texts_at(member_at(evidence, "tests"), "old_failures"))
-        old_failures_.insert(std::move(test));
-    }
-    for (std::string& test : texts_at(check.last_run, "old_failure_names"))
-      old_failures_.insert(std::move(test));
+    if (evidence.tests && (!step.tests || step.tests->failed > 0))
+      old_failures_.insert(evidence.tests->old_failures.begin(), evidence.tests->old_failures.end());
+    old_failures_.insert(check.last_run.old_failure_names.begin(), check.last_run.old_failure_names.end());
     const auto [place, is_new] = places_.try_emplace(check.name + check.command, checks_.size());
     if (is_new) checks_.push_back({name_of(check), step});
     Step& known = checks_[place->second].step;
@@ -285,7 +278,7 @@ class Deriver {
     return " except for tests that failed before" + (names.empty() ? "" : " (" + names + ")");
   }
 
-  static inline const Value kNoEvidence;
+  static inline const Evidence kNoEvidence;
   const RunFacts& run_;
   const ProjectSteps project_;
   std::vector<NamedStep> checks_;  // those that decide

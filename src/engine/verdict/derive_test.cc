@@ -12,7 +12,10 @@ constexpr std::string_view kPassed = R"({"commit": "head", "passed": true, "clea
 
 TaskFacts merged(const std::string& id, std::string_view last_run = kPassed,
                  std::string_view evidence = "null") {
-  return {id, Progress::kMerged, {{"make", parse_json(last_run).value()}}, parse_json(evidence).value()};
+  return {id,
+          Progress::kMerged,
+          {{"make", read_check(parse_json(last_run).value())}},
+          read_evidence(parse_json(evidence).value())};
 }
 
 std::string headline_for(std::vector<TaskFacts> tasks) {

@@ -1,7 +1,7 @@
-// What the record of a run holds for its verdict. Values are as docs/formats/proof.md describes them; workers
-// wrote them, so any member may be missing.
+// What the record of a run holds for its verdict.
 #pragma once
 
+#include "verdict/evidence.h"
 #include "verdict/verdict.h"
 
 namespace ez::verdict {
@@ -21,8 +21,8 @@ enum class Progress {
 
 struct CheckFacts {
   std::string command;
-  Value last_run = {};    // a `final_check` or a `merge_check`; null: it has not run on a merged tree
-  std::string name = "";  // in place of a command that ez has generated
+  CheckRecord last_run = {};  // on a merged tree
+  std::string name = "";      // in place of a command that ez has generated
   StepKind kind = StepKind::kCheck;
 };
 
@@ -30,12 +30,13 @@ struct TaskFacts {
   std::string id;
   Progress progress = Progress::kUnderWay;
   std::vector<CheckFacts> checks = {};  // its own first
-  Value evidence = {};
+  Evidence evidence = {};
   std::vector<Finding> remarks = {};  // with kind, text and locations
   std::string error_code = "";
   // Of `ez review`. Its commit is the tree that is judged, so it counts as merged, but nobody has accepted
   // it.
   bool only_reviews = false;
+  std::string item = "";  // its value, in a task with `for_each`
 };
 
 struct GoalFacts {
@@ -47,12 +48,12 @@ struct GoalFacts {
 };
 
 struct RunFacts {
-  std::string commit;                  // the tree that is judged
-  std::vector<TaskFacts> tasks = {};   // that may change it
-  bool is_settled = true;              // no task or check is left that decides about it
-  std::string failure = "";            // the code that the run has failed with
-  std::optional<GoalFacts> goal = {};  // its checks stand for those of the tasks
-  Value steps = {};                    // of the project, on that commit
+  std::string commit;                       // the tree that is judged
+  std::vector<TaskFacts> tasks = {};        // that may change it
+  bool is_settled = true;                   // no task or check is left that decides about it
+  std::string failure = "";                 // the code that the run has failed with
+  std::optional<GoalFacts> goal = {};       // its checks stand for those of the tasks
+  std::optional<StepsEvidence> steps = {};  // of the project, on that commit
 };
 
 }  // namespace ez::verdict

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "base/split.h"
-#include "base/value_members.h"
 #include "verdict/labels.h"
 
 namespace ez::verdict {
@@ -14,13 +13,13 @@ namespace {
 struct RemarkKind {
   std::string_view name;
   Severity severity;
-  std::string_view tests = "";  // the list of `evidence.tests` that names them
+  std::vector<std::string> TestsEvidence::*tests = nullptr;  // the list that names them
 };
 
-constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, "old_failures"},
-                                       {"setup_failures", Severity::kWarning, "setup_failures"},
-                                       {"tests_flaky", Severity::kWarning, "flaky"},
-                                       {"tests_vanished", Severity::kWarning, "vanished"},
+constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &TestsEvidence::old_failures},
+                                       {"setup_failures", Severity::kWarning, &TestsEvidence::setup_failures},
+                                       {"tests_flaky", Severity::kWarning, &TestsEvidence::flaky},
+                                       {"tests_vanished", Severity::kWarning, &TestsEvidence::vanished},
                                        {"tests_not_compared", Severity::kWarning},
                                        {"tests_removed", Severity::kWarning},
                                        {"tests_without_assertion", Severity::kWarning},
@@ -49,23 +48,17 @@ const RemarkKind* remark_kind(std::string_view name) {
   return found == std::end(kRemarkKinds) ? nullptr : found;
 }
 
-// Earlier releases recorded only sentences.
-void add_flags(const TaskFacts& task, std::vector<Finding>& out) {
-  // A finding of the review that makes the work wait is among the flags too.
+// A finding of the review that makes the work wait is among the flags too.
+std::vector<Finding> flags_of(const Evidence& evidence) {
+  std::vector<Finding> out = evidence.review ? evidence.review->findings : std::vector<Finding>();
   std::multiset<std::string> of_review;
-  for (const Value& one : list_at(member_at(task.evidence, "review"), "findings")) {
-    out.push_back(read_finding(one));
-    if (out.back().severity == Severity::kReview) of_review.insert(out.back().kind);
+  for (const Finding& finding : out) {
+    if (finding.severity == Severity::kReview) of_review.insert(finding.kind);
   }
-  const Value::List& typed = list_at(task.evidence, "findings");
-  for (const Value& one : typed) {
-    Finding finding = read_finding(one);
-    finding.severity = Severity::kReview;
-    if (of_review.extract(finding.kind).empty()) out.push_back(std::move(finding));
+  for (const Finding& flag : evidence.flags) {
+    if (of_review.extract(flag.kind).empty()) out.push_back(flag);
   }
-  if (!typed.empty()) return;
-  for (const std::string& text : texts_at(task.evidence, "doubts"))
-    out.push_back({"flagged", Severity::kReview, task.id, text});
+  return out;
 }
 
 bool is_repeated(const Finding& remark, const std::vector<Finding>& earlier) {
@@ -81,14 +74,15 @@ bool is_repeated(const Finding& remark, const std::vector<Finding>& earlier) {
 }
 
 // Of a finding that has none itself.
-std::vector<Location> places_of(const Finding& finding, const Value& evidence) {
+std::vector<Location> places_of(const Finding& finding, const Evidence& evidence) {
   std::vector<Location> places;
   if (finding.kind == "hunks_untested" || finding.kind == "untested_change") {
-    for (const Value& one : list_at(member_at(evidence, "hunks"), "locations"))
-      places.push_back(location_of(one));
+    if (evidence.hunks) places = evidence.hunks->locations;
   } else if (finding.kind == "mutants_survived" || finding.kind == "lines_not_covered") {
-    const Value& report = member_at(evidence, finding.kind == "mutants_survived" ? "mutants" : "coverage");
-    for (std::string_view gap : texts_at(report, "gaps")) {  // "FILE:LINE", and maybe more
+    const std::vector<std::string> gaps = finding.kind == "mutants_survived"
+                                              ? evidence.mutants.value_or(MutantsEvidence()).gaps
+                                              : evidence.coverage.value_or(CoverageEvidence()).gaps;
+    for (std::string_view gap : gaps) {  // "FILE:LINE", and maybe more
       Location place{std::string(take_until(gap, ':'))};
       std::from_chars(gap.data(), gap.data() + gap.size(), place.line);
       place.end_line = place.line;
@@ -101,9 +95,7 @@ std::vector<Location> places_of(const Finding& finding, const Value& evidence) {
 }
 
 // A remark names whole files. The first of them get their lines.
-void narrow_to_lines(std::vector<Location>& files, const Value::List& places) {
-  std::vector<Location> lines;
-  std::ranges::transform(places, std::back_inserter(lines), location_of);
+void narrow_to_lines(std::vector<Location>& files, const std::vector<Location>& lines) {
   std::erase_if(
       files, [&](const Location& one) { return std::ranges::count(lines, one.file, &Location::file) > 0; });
   files.insert(files.begin(), lines.begin(), lines.end());
@@ -115,12 +107,12 @@ void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
     // Without a check, what `true` did says nothing.
     if (kind == nullptr || (task.checks.empty() && finding.kind == "check_green_before")) continue;
     finding.severity = kind->severity;
-    finding.tests = kind->tests.empty() ? texts_at(task.evidence, kind->name)
-                                        : texts_at(member_at(task.evidence, "tests"), kind->tests);
+    if (kind->tests != nullptr && task.evidence.tests) finding.tests = (*task.evidence.tests).*kind->tests;
+    if (finding.kind == "tests_without_assertion") finding.tests = task.evidence.tests_without_assertion;
     if ((finding.kind == "old_failures" || finding.kind == "setup_failures") && !task.checks.empty())
       finding.command = task.checks[0].command;
-    if (finding.kind == "step_silenced")
-      narrow_to_lines(finding.locations, list_at(member_at(task.evidence, "steps"), "silenced"));
+    if (finding.kind == "step_silenced" && task.evidence.steps)
+      narrow_to_lines(finding.locations, task.evidence.steps->silenced);
     if (!is_repeated(finding, out)) out.push_back(std::move(finding));
   }
 }
@@ -130,17 +122,15 @@ void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
 bool covers_remark(std::string_view kind) { return remark_kind(kind) != nullptr; }
 
 std::vector<Finding> findings_of(const TaskFacts& task) {
-  std::vector<Finding> out;
-  add_flags(task, out);
+  std::vector<Finding> out = flags_of(task.evidence);
   add_remarks(task, out);
   // A remark on untested hunks has all counts.
-  const Value& hunks = member_at(task.evidence, "hunks");
-  if (hunks.int_or("untried", 0) > 0 && hunks.int_or("untested", 0) == 0 &&
+  const HunksEvidence hunks = task.evidence.hunks.value_or(HunksEvidence());
+  if (hunks.untried > 0 && hunks.untested == 0 &&
       std::ranges::count(out, "hunks_untried", &Finding::kind) == 0) {
     out.push_back({"hunks_untried", Severity::kNote, task.id,
-                   "whether a test notices each hunk was not tried for " +
-                       std::to_string(hunks.int_or("untried", 0)) + " of " +
-                       std::to_string(hunks.int_or("total", 0))});
+                   "whether a test notices each hunk was not tried for " + std::to_string(hunks.untried) +
+                       " of " + std::to_string(hunks.total)});
   }
   for (Finding& finding : out) {
     finding.task = task.id;
@@ -148,9 +138,9 @@ std::vector<Finding> findings_of(const TaskFacts& task) {
     if ((finding.kind == "test_failed" || finding.kind == "check_failed") && !task.checks.empty())
       finding.command = task.checks[0].command;
     label_finding(finding);
-    if (finding.kind == "hunks_untested" && !finding.locations.empty() && hunks.int_or("untried", 0) > 0) {
-      finding.subject += " (" + std::to_string(hunks.int_or("untried", 0)) + " of " +
-                         std::to_string(hunks.int_or("total", 0)) + " hunks not tried)";
+    if (finding.kind == "hunks_untested" && !finding.locations.empty() && hunks.untried > 0) {
+      finding.subject +=
+          " (" + std::to_string(hunks.untried) + " of " + std::to_string(hunks.total) + " hunks not tried)";
     }
     if (finding.severity != Severity::kReview || task.progress == Progress::kFlagged || task.only_reviews)
       continue;

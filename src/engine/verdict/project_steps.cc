@@ -3,25 +3,21 @@
 #include <algorithm>
 #include <set>
 
-#include "base/value_members.h"
 #include "verdict/steps.h"
 
 namespace ez::verdict {
 namespace {
 
-void add_ran_step(const Value& entry, const std::string& commit, bool decides, ProjectSteps& out) {
-  const std::string name(entry.string_or("name", ""));
-  Step step = read_step(entry);
-  step.commit = commit;
-  step.text =
-      name + (step.kind == StepKind::kHooks ? "" : " (" + std::string(entry.string_or("kind", "")) + ")");
+void add_ran_step(const StepRecord& entry, const std::string& commit, bool decides, ProjectSteps& out) {
+  const std::string& name = entry.name;
+  Step step{entry.kind, entry.result, "", entry.command, entry.reason, commit};
+  step.text = name + (step.kind == StepKind::kHooks ? "" : " (" + std::string(to_text(entry.kind)) + ")");
   if (!step.reason.empty()) step.text += "; " + step.reason;
-  if (entry.bool_or("red_before", false)) {
+  if (entry.red_before) {
     step.text += ", except for what it reported before";
     out.has_old_failures = true;
   }
-  if (const std::string files(entry.string_or("rewrites", "")); !files.empty())
-    step.text += "; its changes to " + files + " were undone";
+  if (!entry.rewrites.empty()) step.text += "; its changes to " + entry.rewrites + " were undone";
   if (step.result == StepResult::kPassed) {
     if (decides && step.kind != StepKind::kHooks && step.kind != StepKind::kFormat)
       out.passed.push_back(name);
@@ -41,20 +37,21 @@ ProjectSteps project_steps_of(const RunFacts& run) {
     return out;
   // A resumed run begins with work that only the evidence of its tasks tells of.
   std::set<std::string> deciding, uncovered;
-  const auto take = [&](const Value& steps) {
-    for (const Value& entry : list_at(steps, "ran")) {
-      if (entry.bool_or("decides", false)) deciding.emplace(entry.string_or("name", ""));
+  const auto take = [&](const StepsEvidence& steps) {
+    for (const StepRecord& entry : steps.ran) {
+      if (entry.decides) deciding.emplace(entry.name);
     }
-    for (std::string& file : texts_at(steps, "uncovered")) uncovered.insert(std::move(file));
+    uncovered.insert(steps.uncovered.begin(), steps.uncovered.end());
   };
-  take(run.steps);
+  const StepsEvidence last = run.steps.value_or(StepsEvidence());
+  take(last);
   for (const TaskFacts& task : run.tasks) {
     // A goal gains steps as it goes, which cover its earlier work.
-    if (task.progress == Progress::kMerged && !(run.goal && run.steps.is_map()))
-      take(member_at(task.evidence, "steps"));
+    if (task.progress == Progress::kMerged && !(run.goal && run.steps) && task.evidence.steps)
+      take(*task.evidence.steps);
   }
-  for (const Value& entry : list_at(run.steps, "ran"))
-    add_ran_step(entry, run.commit, deciding.contains(std::string(entry.string_or("name", ""))), out);
+  for (const StepRecord& entry : last.ran)
+    add_ran_step(entry, run.commit, deciding.contains(entry.name), out);
   if (out.steps.empty() && !deciding.empty())
     out.shortfall = *deciding.begin() + " did not run on the final tree";
   if (!uncovered.empty()) {
@@ -69,8 +66,8 @@ ProjectSteps project_steps_of(const RunFacts& run) {
   };
   if (out.shortfall.empty() && std::ranges::any_of(run.tasks, lacked_service))
     out.shortfall = "a service was missing";
-  for (const Value& entry : list_at(run.steps, "not_run")) {
-    Step step = read_step(entry);
+  for (const SkippedCommand& entry : last.not_run) {
+    Step step{.command = entry.command, .reason = entry.reason};
     step.text = name_of({step.command}) + "; " + step.reason;
     out.has_untried = true;
     out.steps.push_back(std::move(step));

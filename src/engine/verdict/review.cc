@@ -4,7 +4,6 @@
 #include <set>
 
 #include "base/name_list.h"
-#include "base/value_members.h"
 #include "verdict/labels.h"
 #include "verdict/steps.h"
 
@@ -17,24 +16,24 @@ struct ReviewTally {
   bool is_whole = true;
   std::int64_t probes = 0, reproduced = 0, fixed = 0, open = 0;
 
-  void add(const std::string& task, const Value& review) {
-    const auto count = [&](std::string_view key) {
-      return std::clamp<std::int64_t>(member_at(review, "probes").int_or(key, 0), 0, INT32_MAX);
+  void add(const std::string& task, const ReviewEvidence& review) {
+    const auto count = [&](std::int64_t ProbeCounts::*member) {
+      return std::clamp<std::int64_t>(review.probes.value_or(ProbeCounts()).*member, 0, INT32_MAX);
     };
     if (tasks.size() < kMaxListedNames) tasks.push_back(task);
-    const std::string_view state = review.string_or("state", "");
+    const std::string_view state = review.state;
     if (state == "reviewed" || state == "partly")
-      reviewers.emplace(review.string_or("agent_type", "an agent"));
-    probes += count("handed_in");
-    reproduced += count("reproduced");
-    fixed += count("fixed");
-    open += std::ranges::count_if(list_at(review, "findings"), [](const Value& finding) {
-      return finding.string_or("severity", "") == "review" && member_at(finding, "probe").is_map();
+      reviewers.emplace(review.agent_type.empty() ? "an agent" : review.agent_type);
+    probes += count(&ProbeCounts::handed_in);
+    reproduced += count(&ProbeCounts::reproduced);
+    fixed += count(&ProbeCounts::fixed);
+    open += std::ranges::count_if(review.findings, [](const Finding& finding) {
+      return finding.severity == Severity::kReview && finding.probe;
     });
     if (state == "reviewed") return;
     is_whole = false;
-    if (!review.string_or("reason", "").empty()) reasons.emplace(review.string_or("reason", ""));
-    for (std::string& file : texts_at(review, "unread")) unread.push_back(std::move(file));
+    if (!review.reason.empty()) reasons.emplace(review.reason);
+    unread.insert(unread.end(), review.unread.begin(), review.unread.end());
   }
 };
 
@@ -43,9 +42,9 @@ struct ReviewTally {
 std::optional<ReviewStep> review_step_of(const RunFacts& run) {
   ReviewTally all;
   for (const TaskFacts& task : run.tasks) {
-    const Value& review = member_at(task.evidence, "review");
-    if (review.is_map() && (task.progress == Progress::kMerged || task.progress == Progress::kFlagged))
-      all.add(task.id, review);
+    const std::optional<ReviewEvidence>& review = task.evidence.review;
+    if (review && (task.progress == Progress::kMerged || task.progress == Progress::kFlagged))
+      all.add(task.id, *review);
   }
   if (all.tasks.empty()) return std::nullopt;
   ReviewStep out{{StepKind::kReview, StepResult::kNotTried, "review"}, "not reviewed"};

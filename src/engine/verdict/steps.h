@@ -12,8 +12,8 @@ namespace ez::verdict {
 // "a, b, c and others"
 [[nodiscard]] std::string first_names(std::vector<std::string> names);
 
-// `evidence`: of the task whose check it is; null for any other check.
-[[nodiscard]] Step step_on(const std::string& commit, const CheckFacts& check, const Value& evidence);
+// `evidence`: of the task whose check it is; empty for any other check.
+[[nodiscard]] Step step_on(const std::string& commit, const CheckFacts& check, const Evidence& evidence);
 // Of flagged work: its own check. A task that failed has none, since its error may be that of another task's
 // check, or of a set-up.
 [[nodiscard]] std::optional<Step> step_before_merge(const TaskFacts& task);

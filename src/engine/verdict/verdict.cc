@@ -70,8 +70,30 @@ std::optional<Probe> read_probe(const Value& value) {
   const auto ran = [&](std::string_view tree) {
     return ProbeRun{member_at(value, tree).int_or("status", -1), text_in(member_at(value, tree), "output")};
   };
-  return Probe{text_in(value, "script"), text_in(value, "artifact"), ran("before"), ran("after"),
-               text_in(value, "dispute")};
+  return Probe{text_in(value, "script"),  text_in(value, "artifact"), ran("before"), ran("after"),
+               text_in(value, "dispute"), text_in(value, "sha256")};
+}
+
+Location location_of(const Value& value) {
+  const std::int64_t line = std::max<std::int64_t>(value.int_or("line", 0), 0);
+  return {text_in(value, "file"), line, std::max(line, value.int_or("end_line", 0))};
+}
+
+std::optional<TestCounts> test_counts_in(const Value& map) {
+  const Value& tests = member_at(map, "tests");
+  if (!tests.is_map() || tests.bool_or("partial", false)) return std::nullopt;
+  return TestCounts{tests.int_or("passed", 0), tests.int_or("failed", 0), tests.int_or("skipped", 0)};
+}
+
+Step read_step(const Value& value) {
+  return {step_kind_named(value.string_or("kind", "")),
+          step_result_named(value.string_or("result", "")),
+          text_in(value, "text"),
+          text_in(value, "command"),
+          text_in(value, "reason"),
+          text_in(value, "commit"),
+          test_counts_in(value),
+          texts_at(value, "tasks")};
 }
 
 Value finding_value(const Finding& finding) {
@@ -80,7 +102,7 @@ Value finding_value(const Finding& finding) {
     Value& one = locations.emplace_back(Value::Map{{"file", location.file}});
     if (location.line == 0) continue;
     one.set("line", location.line);
-    one.set("end_line", location.end_line);
+    one.set("end_line", std::max(location.line, location.end_line));
   }
   return Value::Map{{"kind", finding.kind},
                     {"severity", name_in(kSeverities, finding.severity)},
@@ -117,15 +139,14 @@ std::string_view to_text(Outcome outcome) { return name_in(kOutcomes, outcome); 
 std::string_view title_of(Outcome outcome) { return name_in(kTitles, outcome); }
 std::optional<Origin> origin_named(std::string_view name) { return named_in<Origin>(kOrigins, name); }
 
-Step read_step(const Value& value) {
-  return {named_in<StepKind>(kStepKinds, value.string_or("kind", "")).value_or(StepKind::kCheck),
-          named_in<StepResult>(kResults, value.string_or("result", "")).value_or(StepResult::kNotTried),
-          text_in(value, "text"),
-          text_in(value, "command"),
-          text_in(value, "reason"),
-          text_in(value, "commit"),
-          test_counts_in(value),
-          texts_at(value, "tasks")};
+std::string_view to_text(StepKind kind) { return name_in(kStepKinds, kind); }
+std::string_view to_text(StepResult result) { return name_in(kResults, result); }
+std::string_view to_text(Severity severity) { return name_in(kSeverities, severity); }
+StepKind step_kind_named(std::string_view name) {
+  return named_in<StepKind>(kStepKinds, name).value_or(StepKind::kCheck);
+}
+StepResult step_result_named(std::string_view name) {
+  return named_in<StepResult>(kResults, name).value_or(StepResult::kNotTried);
 }
 
 Finding read_finding(const Value& value) {
@@ -148,17 +169,6 @@ Finding read_finding(const Value& value) {
     finding.tests.push_back(text_in(value, "test"));
   if (finding.label.empty()) label_finding(finding);
   return finding;
-}
-
-Location location_of(const Value& value) {
-  const std::int64_t line = std::max<std::int64_t>(value.int_or("line", 0), 0);
-  return {text_in(value, "file"), line, std::max(line, value.int_or("end_line", 0))};
-}
-
-std::optional<TestCounts> test_counts_in(const Value& map) {
-  const Value& tests = member_at(map, "tests");
-  if (!tests.is_map() || tests.bool_or("partial", false)) return std::nullopt;
-  return TestCounts{tests.int_or("passed", 0), tests.int_or("failed", 0), tests.int_or("skipped", 0)};
 }
 
 Value to_value(const Verdict& verdict) {

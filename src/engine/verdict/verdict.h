@@ -49,6 +49,12 @@ struct Location {
   std::string file;
   std::int64_t line = 0;  // from 1; 0: the whole file
   std::int64_t end_line = 0;
+
+  static void fields(auto& io, auto& it) {
+    io("file", it.file);
+    io("line", it.line);
+    io("end_line", it.end_line);
+  }
 };
 
 struct ProbeRun {
@@ -63,6 +69,7 @@ struct Probe {
   ProbeRun before = {};
   ProbeRun after = {};
   std::string dispute = "";  // why the author thinks that it is wrong
+  std::string sha256 = "";   // of the whole script; only in evidence
 };
 
 struct Finding {
@@ -76,6 +83,14 @@ struct Finding {
   std::optional<Probe> probe = {};
   std::string label = "";    // "deleted test"
   std::string subject = "";  // one short line: the test or the place
+  // These are in no verdict's JSON.
+  std::string lines = "";  // at its first location: changed ones behind - or +, or an excerpt of the file
+  std::int64_t first_line = 0;      // of such an excerpt
+  std::vector<Finding> parts = {};  // one for each test that it is about
+
+  // The first of each; empty where there is none.
+  [[nodiscard]] Location place() const { return locations.empty() ? Location() : locations.front(); }
+  [[nodiscard]] std::string test() const { return tests.empty() ? "" : tests.front(); }
 };
 
 // All texts may quote commands and names of tests, which are untrusted.
@@ -98,11 +113,14 @@ struct Verdict {
 [[nodiscard]] std::string_view title_of(Outcome outcome);
 [[nodiscard]] std::optional<Origin> origin_named(std::string_view name);
 
-// Parts that evidence has in the same form as a verdict.
-[[nodiscard]] Step read_step(const Value& value);
+[[nodiscard]] std::string_view to_text(StepKind kind);
+[[nodiscard]] std::string_view to_text(StepResult result);
+[[nodiscard]] std::string_view to_text(Severity severity);
+// What a newer version names differently reads as a check, and as not tried.
+[[nodiscard]] StepKind step_kind_named(std::string_view name);
+[[nodiscard]] StepResult step_result_named(std::string_view name);
+// Of a verdict, or of evidence.
 [[nodiscard]] Finding read_finding(const Value& value);
-[[nodiscard]] Location location_of(const Value& value);
-[[nodiscard]] std::optional<TestCounts> test_counts_in(const Value& map);
 
 [[nodiscard]] Value to_value(const Verdict& verdict);
 // The member `verdict` of a view or a proof. What a newer server names differently reads as not checked.

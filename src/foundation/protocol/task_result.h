@@ -14,6 +14,7 @@
 #include "base/outage.h"
 #include "base/result.h"
 #include "base/value.h"
+#include "protocol/remark.h"
 #include "protocol/work_item.h"
 
 namespace ez::protocol {
@@ -42,14 +43,6 @@ inline constexpr std::pair<Outcome, std::string_view> kOutcomes[] = {{Outcome::k
 struct ResolverTry {
   std::string error_code;  // error.code; empty: it settled the merge
   std::string error_message;
-};
-
-// What a person should know of a task besides its outcome (docs/agents/workspaces.md lists the kinds).
-struct Remark {
-  std::string kind;
-  std::string text;
-  std::vector<std::string> files;
-  friend bool operator==(const Remark&, const Remark&) = default;
 };
 
 // What became of one change of a candidate.

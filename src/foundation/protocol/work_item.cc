@@ -214,7 +214,9 @@ void describe(Io& io, Item& item) {
   io.value("mcp", item.mcp);
   io.value("conversation", item.conversation);
   io.value("instructions", item.instructions);
-  io.value("goal", item.goal, Unset::kLeftOut);
+  Value goal = item.goal.to_value();
+  io.value("goal", goal);
+  if constexpr (Io::kReads) item.goal = GoalOfItem::read(goal);
   io.object("workspace", true, [&](auto& workspace) { describe_workspace(workspace, item.workspace); });
   if (Io::kReads || !is_of_project(item.environment)) io.value("environment", item.environment);
   if (Io::kReads || is_of_project(item.environment)) io.value("project", item.environment);

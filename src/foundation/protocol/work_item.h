@@ -15,6 +15,8 @@
 #include "base/result.h"
 #include "base/value.h"
 #include "protocol/fields.h"
+#include "protocol/goal_work.h"
+#include "protocol/task_kind.h"
 
 namespace ez::protocol {
 
@@ -125,7 +127,7 @@ struct WorkItem {
   Value mcp;            // servers by name; null: none
   Value conversation;   // its rules, what was said, the session to go on with; null: nothing of these
   Value instructions;   // standing instructions that the task adds and leaves out; null: none
-  Value goal;           // its role in a goal, and what that needs; null: it has none
+  GoalOfItem goal;
   OptionalText run_command;
   OptionalText prompt;
   std::vector<std::pair<std::string, std::string>> env;
@@ -178,6 +180,15 @@ struct WorkItem {
   std::string traceparent;   // W3C: the span of this attempt or merge
   bool takes_spans = false;  // the gateway takes the agent's own, by OTLP
   std::string reply_topic;   // of a dispatched task: where its result goes
+
+  // For those who run the work; not in the JSON.
+  TaskKind task_kind;
+  std::string settings_from;  // the commit that names the project's steps and variables; empty: the base
+
+  template <typename Kind>
+  [[nodiscard]] bool is() const {
+    return std::holds_alternative<Kind>(task_kind);
+  }
 };
 
 // Ids and paths are within the bounds of the contract, so that they may be used as parts of paths and

@@ -12,7 +12,7 @@
 #include "app/managed_worker.h"
 #include "base/stop_signals.h"
 #include "checks/hunks/idle_slots.h"
-#include "checks/verdict_cache.h"
+#include "checks/run/verdict_cache.h"
 #include "cli/agent_types_file.h"
 #include "config/sandbox_choice.h"
 #include "git/remote/repositories.h"

@@ -266,7 +266,7 @@ void ReviewBrowser::comment_here() {
   } else if (page_.kind == Target::kFile) {
     begin_comment(row.place.empty() ? row.file->path : row.place, row.file->task);
   } else if (page_.kind == Target::kFinding) {
-    const ReviewFinding& finding = review_.findings[page_.index];
+    const verdict::Finding& finding = review_.findings[page_.index];
     begin_comment(row.place.empty() ? finding.label + " " + finding.subject : row.place, finding.task);
   }
 }

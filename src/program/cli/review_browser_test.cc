@@ -47,7 +47,7 @@ TEST_F(ReviewPages, OneKeyShowsTheLinesAndBothOutputs) {
 }
 
 TEST_F(ReviewPages, TheMostFindingsThatAVerdictHasFitTheFirstScreen) {
-  review.findings.resize(20, ReviewFinding(review.findings[0]));
+  review.findings.resize(20, verdict::Finding(review.findings[0]));
   EXPECT_THAT(screen_after(""), testing::ContainsRegex("r2 needs review.*1! deleted.*K! deleted"));
   EXPECT_THAT(screen_after("K"), testing::HasSubstr("4711"));
 }

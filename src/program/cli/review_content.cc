@@ -56,8 +56,9 @@ ReviewContent read_review(const Value& view) {
   review.actions = texts_at(view, "actions");
   for (const Value& finding : list_at(view, "findings")) {
     const Value& excerpt = member_at(finding, "excerpt");
-    review.findings.push_back({verdict::read_finding(finding), excerpt.int_or("line", 0),
-                               std::string(excerpt.string_or("text", ""))});
+    verdict::Finding& read = review.findings.emplace_back(verdict::read_finding(finding));
+    read.first_line = excerpt.int_or("line", 0);
+    read.lines = excerpt.string_or("text", "");
   }
   for (const Value& file : list_at(view, "files")) review.files.push_back(read_review_file(file));
   return review;

@@ -17,18 +17,13 @@ struct ReviewFile {
   [[nodiscard]] std::string version() const { return blob + " " + path; }
 };
 
-struct ReviewFinding : verdict::Finding {
-  std::int64_t excerpt_line = 0;
-  std::string excerpt;  // of the work around the first location
-};
-
 struct ReviewContent {
   std::string run, title, state, kind, summary, review_summary, base, head;
   verdict::Verdict verdict;  // without its findings
   bool applied = false;
   std::int64_t added = 0, removed = 0, more_files = 0;
   std::vector<std::string> waiting, authors, actions;
-  std::vector<ReviewFinding> findings;
+  std::vector<verdict::Finding> findings;
   std::vector<ReviewFile> files;
   std::optional<std::vector<ReviewFile>> news;  // what differs from the person's last look
   std::function<std::optional<std::string>(const std::string& path)> load_patch;  // may be empty

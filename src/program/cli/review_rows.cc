@@ -50,7 +50,7 @@ std::vector<PatchLine> lines_of_file(const ReviewContent& review, const ReviewFi
   return patch_lines(review.load_patch(file.path).value_or(""));
 }
 
-ReviewRows location_rows(const ReviewContent& review, const ReviewFinding& finding,
+ReviewRows location_rows(const ReviewContent& review, const verdict::Finding& finding,
                          const verdict::Location& location) {
   const ReviewFile* file = review.find(location.file, finding.task);
   const auto lines = file == nullptr ? std::vector<PatchLine>() : lines_of_file(review, *file);
@@ -65,8 +65,8 @@ ReviewRows location_rows(const ReviewContent& review, const ReviewFinding& findi
       rows.push_back(code_row(lines[next], location.file, file));
   }
   if (rows.empty() && &location == finding.locations.data()) {
-    std::int64_t line = finding.excerpt_line;
-    for (const std::string& text : split_ended(finding.excerpt, '\n'))
+    std::int64_t line = finding.first_line;
+    for (const std::string& text : split_ended(finding.lines, '\n'))
       rows.push_back(code_row({' ', line++, 0, " " + text}, location.file, file));
   }
   rows.insert(
@@ -162,8 +162,8 @@ std::string review_title(const ReviewContent& review) {
 ReviewRow finding_row(const ReviewContent& review, std::size_t index) {
   using enum verdict::Severity;
   std::size_t width = 0;
-  for (const ReviewFinding& one : review.findings) width = std::max(width, one.label.size());
-  const ReviewFinding& finding = review.findings[index];
+  for (const verdict::Finding& one : review.findings) width = std::max(width, one.label.size());
+  const verdict::Finding& finding = review.findings[index];
   return {finding_key(index) + printable((finding.severity == kReview ? "! " : "  ") +
                                          padded(finding.label, width) + "  " + finding.subject),
           finding.severity == kReview    ? "31;1"
@@ -193,7 +193,7 @@ ReviewRows summary_rows(const ReviewContent& review, std::size_t most) {
 }
 
 ReviewRows finding_rows(const ReviewContent& review, std::size_t index, std::size_t most) {
-  const ReviewFinding& finding = review.findings[index];
+  const verdict::Finding& finding = review.findings[index];
   ReviewRows rows{finding_row(review, index)};
   if (!finding.subject.ends_with(finding.text)) rows.push_back({"   " + printable(finding.text)});
   const ReviewRows below = finding.probe

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checks/clean_check.h"
+#include "checks/run/clean_check.h"
 #include "sandbox/files.h"
 #include "workplace/job/no_ports.h"
 #include "workplace/run_job.h"

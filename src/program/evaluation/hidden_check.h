@@ -4,7 +4,7 @@
 // Threads: one at a time.
 #pragma once
 
-#include "checks/run_check.h"
+#include "checks/run/run_check.h"
 #include "workplace/environment/environments.h"
 
 namespace ez::evaluation {

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "base/json.h"
-#include "checks/final_check.h"
+#include "checks/judge/final_check.h"
 #include "git/workspace/run_merges.h"
 #include "workplace/run_job.h"
 

@@ -101,7 +101,7 @@ Status revoke_mcp_trust(Context& context, Request& request, const DeferredPtr& a
 
 void add_mcp_trust(const Context& context, protocol::WorkItem& item) {
   if (item.kind != protocol::WorkKind::kExecute || item.workspace.repository.empty() ||
-      (!item.prompt.given() && item.goal.is_null()))
+      (!item.prompt.given() && !item.goal))
     return;
   const auto repository = trusted_repository_name(item.workspace.repository);
   if (!repository.ok()) return;

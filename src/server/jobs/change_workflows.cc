@@ -88,7 +88,7 @@ void add_merge_check(Value& workflow, const std::string& check) {
   workflow.set("base", "${{ inputs.commit }}");
   workflow.set("defaults", task_defaults(1));
   const Value task = Value::Map{{"id", "check"},
-                                {"run", orchestration::kAppliedCheck},
+                                {"run", orchestration::kApplyMark},
                                 {"verify", Template::escape(check.empty() ? "true" : check)}};
   workflow.set("tasks", Value::List{task});
 }

@@ -40,11 +40,14 @@ struct Ecosystem {
   std::vector<DependencyList> dependency_lists;
   std::string_view package_folders;  // as in .gitignore: what an agent's installs leave in the tree
   std::optional<Installer> (*installer)(const InstallPlace& place) = nullptr;
-  std::string_view lock_files;           // that the installer reads
-  std::string_view install_settings;     // more files that decide what it installs
-  std::string_view without_installer;    // files for which the user is told to write a `setup`
-  std::string_view needs_network;        // a pattern of commands that cannot run in a check
-  TextPairs lock_tools;                  // a lock file, and the command that updates it after a merge
+  std::string_view lock_files;         // that the installer reads
+  std::string_view install_settings;   // more files that decide what it installs
+  std::string_view without_installer;  // files for which the user is told to write a `setup`
+  std::string_view needs_network;      // a pattern of commands that cannot run in a check
+  TextPairs lock_tools;                // a lock file, and the command that updates it after a merge
+  TextPairs lock_checks;  // one that its installer takes although it is stale, and a command that fails then
+  // A file's text without the settings that no installer reads.
+  std::string (*installer_text)(std::string_view name, std::string text) = nullptr;
   TextPairs few_retries;                 // variables, for a setup that nobody has asked for
   std::string_view authority_variables;  // that name a file of trusted certificates
   // Names of folders, with stars, that a setup leaves and no commit takes. NAME/FILE: only if it has that

@@ -20,7 +20,7 @@ constexpr std::size_t kShownFailures = 5;
 constexpr std::size_t kMaxWholeFailures = 1'000;  // far more than can be excused
 
 bool test_precedes(const TestResult& a, const TestResult& b) {
-  return std::tie(a.suite, a.name) < std::tie(b.suite, b.name);
+  return std::tie(a.step, a.suite, a.name) < std::tie(b.step, b.suite, b.name);
 }
 
 // Valid UTF-8 without control characters.
@@ -160,8 +160,9 @@ TestResults TestCollector::finish() {
 }
 
 bool lists_test(const TestList& tests, const TestResult& test) {
-  return std::ranges::any_of(
-      tests, [&](const TestResult& one) { return one.name == test.name && one.suite == test.suite; });
+  return std::ranges::any_of(tests, [&](const TestResult& one) {
+    return one.name == test.name && one.suite == test.suite && one.step == test.step;
+  });
 }
 
 std::vector<std::string> ids_of(const TestList& tests) {

@@ -30,6 +30,7 @@ struct TestResult {
   std::string message = "";  // of a failure: one short line
   std::string failure = "";  // all of it, to be compared and never shown: it may hold secrets
   FailureKind kind = FailureKind::kUntold;
+  std::size_t step = 0;  // among the project's test steps, which may have tests of one name
 
   // It failed before its own assertions.
   [[nodiscard]] bool checked_nothing() const { return kind > FailureKind::kUntold; }
@@ -40,7 +41,7 @@ struct TestResult {
 using TestList = std::vector<TestResult>;
 
 struct TestResults {
-  TestList tests;           // sorted by suite and name; equal names are numbered
+  TestList tests;           // sorted by step, suite and name; equal names are numbered
   bool broken = false;      // a file or package did not compile or load
   bool unfinished = false;  // a runner did not come to its end, or failed outside of its tests
   bool partial = false;     // tests have run that are not listed

@@ -1,2 +1,2 @@
-ez_module(worker DEPS base prompts languages expression protocol orchestration environments http sandbox git workplace
+ez_module(worker DEPS base prompts languages expression protocol verdict orchestration environments http sandbox git workplace
           checks runners project config telemetry security LIBS re2 expat yaml)

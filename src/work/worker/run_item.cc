@@ -1,10 +1,8 @@
 #include "worker/run_item.h"
 
 #include "base/json.h"
-#include "checks/final_check.h"
+#include "checks/judge/final_check.h"
 #include "config/sandbox_choice.h"
-#include "orchestration/preview.h"
-#include "orchestration/review_job.h"
 #include "worker/calls/server_calls.h"
 #include "worker/explore/explore_step.h"
 #include "worker/goal/goal_runner.h"
@@ -58,8 +56,8 @@ void record_landlock(const protocol::WorkItem& item, protocol::TaskResult& resul
 protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem& item, LogPort& log,
                               const Cancellation& cancel) {
   Result<std::unique_ptr<Runner>> runner = std::unique_ptr<Runner>();
-  const bool syncs = item.goal.string_or("role", "") == "sync";
-  const bool explores = item.goal.string_or("role", "") == "explore";
+  const bool syncs = item.goal->role == protocol::GoalRole::kSync;
+  const bool explores = item.goal->role == protocol::GoalRole::kExplore;
   if (item.kind == protocol::WorkKind::kExecute && !syncs) runner = ports.agents.make(item);
   if (runner.ok() && *runner != nullptr && !explores) runner = in_goal_role(item, std::move(*runner));
   if (!runner.ok()) {
@@ -78,25 +76,23 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
   if (server != nullptr) request.waits = &waits;
   protocol::TaskResult ended = run_job(request, [&](const Job& job) {
     if (config::uses_landlock()) job.log.note("sandbox: " + std::string(config::kLandlockNotice));
-    if (item.workflow == orchestration::kPreviewWorkflow && ports.link != nullptr)
-      return run_preview(job, *ports.link);
+    if (job.item.is<protocol::PreviewTask>() && ports.link != nullptr) return run_preview(job, *ports.link);
     if (syncs) return run_sync_step(job, AttemptRequest{job, ports.agents, server, nullptr}.calls());
     if (explores && *runner != nullptr)
       return run_explore_step({job, ports.agents, server, nullptr}, std::move(*runner));
-    if (const Value* verdict = item.goal.find("relayed")) {
+    if (!item.goal->relayed.is_null()) {
       protocol::TaskResult result = unfinished_result(job);
       conclude(job, Status(), result);
-      result.output = *verdict;
+      result.output = item.goal->relayed;
       return result;
     }
     if (auto refused = refuse_without_check(job)) return std::move(*refused);
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
-    if (*runner != nullptr && orchestration::is_of_review(item))
+    if (*runner != nullptr && job.item.is<protocol::ReviewTask>())
       return review_commit({job, ports.agents, server, nullptr});
     AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
-    const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge,
-                                 std::string(item.goal.string_or("looks_at", ""))};
-    if (*runner != nullptr && is_setup_task(item))
+    const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge, item.goal->looks_at};
+    if (*runner != nullptr && job.item.is<protocol::SetupTask>())
       return knowledge.reported(run_setup_task(attempt, std::move(*runner)));
     return knowledge.reported(*runner != nullptr ? execute_voted(attempt, **runner)
                                                  : merge_with_room(attempt));

@@ -21,6 +21,7 @@ VisitResponse visit_tree(const Job& job, VisitRequest request,
   PlaceOptions options = options_for(*request.environment);
   options.mounts = std::move(request.mounts);
   options.quiet = request.quiet;
+  options.defers_services = request.defers_services;
   Workplace place(job, *workspace, std::move(options));
   const Workplace::Prepared prepared = place.prepare();
   response.status = blame_full_disk(job, prepared.status.ok() ? look(place) : prepared.status);

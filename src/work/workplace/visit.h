@@ -13,7 +13,8 @@ struct VisitRequest {
   bool certain = false;                                 // as in EnvironmentRequest
   std::optional<EnvironmentResponse> environment = {};  // where the caller has run that step itself
   std::vector<SandboxMount> mounts = {};
-  bool quiet = false;  // as in PlaceOptions
+  bool quiet = false;  // as in PlaceOptions, like the next
+  bool defers_services = false;
 };
 
 struct VisitResponse {

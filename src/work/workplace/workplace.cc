@@ -66,6 +66,7 @@ Workplace::Prepared Workplace::prepare() {
     job_.log.note("prepared files are here by " + std::string(to_text(workspace_.cloning())) +
                   "; `ez doctor` says why");
   }
+  if (plan() != nullptr && !plan()->start.empty()) options_.defers_services = false;  // it may need them
   prepared.status = resume_services();
   if (prepared.status.ok()) prepared.status = provide_needs();
   if (prepared.status.ok() && plan() != nullptr && !plan()->start.empty()) {
@@ -142,7 +143,16 @@ Status Workplace::resume_services() {
   if (agent_network() != nullptr && !services_.network) {
     EZ_ASSIGN(services_.network, SharedNetwork::open(sandbox_spec().place, agent_network()->rules(), log()));
   }
-  return start_services(job_, {plan(), [this] { return sandbox_spec(); }}, services_);
+  return start_services(job_, {plan(), [this] { return sandbox_spec(); }, options_.defers_services},
+                        services_);
+}
+
+Result<bool> Workplace::start_deferred_services() {
+  if (!std::exchange(options_.defers_services, false) || plan() == nullptr || plan()->wish.services.empty())
+    return false;
+  EZ_TRY(resume_services());
+  EZ_TRY(provide_needs());
+  return true;
 }
 
 void Workplace::stop() {

@@ -24,6 +24,7 @@ struct PlaceOptions {
   std::vector<std::pair<std::string, std::string>> variables = {};
   bool quiet = false;  // the log has been told about this tree before
   std::shared_ptr<AgentNetwork> agent_network = {};
+  bool defers_services = false;  // until start_deferred_services()
 };
 [[nodiscard]] PlaceOptions options_for(const EnvironmentResponse& environment);
 
@@ -54,6 +55,8 @@ class Workplace {
   // For a while, with the network left as it is. False: none were running.
   bool pause_services() { return std::exchange(services_.services, nullptr) != nullptr; }
   [[nodiscard]] Status resume_services();
+  // With their migrations. False: there were none to start.
+  [[nodiscard]] Result<bool> start_deferred_services();
   // Why optional services are missing, one line for each.
   [[nodiscard]] std::string absent_services() const { return reasons_of(services_.absent); }
   // Applies the migrations that the work has added here. Returns why those of this tree fail, if those of the

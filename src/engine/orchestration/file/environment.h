@@ -63,6 +63,7 @@ struct ProjectPart {
 struct SkippedStep {
   std::string command;
   std::string reason;
+  bool decides = false;  // it runs tests, in a job whose other tests do run
 };
 
 // 0: the default.

@@ -14,7 +14,7 @@ namespace {
 // An agent may run this in its own working tree: what was changed before the first check stays. Outside of a
 // sandbox, which has /ez, only the working tree is cleaned. Removed files come back at the end, since reports
 // are among them. A verdict is reused only if nothing has read git's HEAD and the script names nothing of its
-// task (checks/verdict_key.h), so git gets another HEAD here.
+// task (checks/run/verdict_key.h), so git gets another HEAD here.
 constexpr std::string_view kSequenceFunctions = R"sh(set +e
 ez_own=$(mktemp -d) || exit 1
 trap '[ ! -e "$ez_own/left.tar" ] || tar -xkf "$ez_own/left.tar" 2> /dev/null; rm -rf "$ez_own"' EXIT

@@ -14,7 +14,7 @@ inline constexpr std::size_t kMaxWrittenTestFiles = 200;
 // No requirement has or had its tests there.
 [[nodiscard]] bool is_fixture(const Goal& goal, const TestFile& file);
 
-// `files`: {path, text, mode, blob, base} each, as checks/given_tests.h makes them. CHECK_REFUSED.
+// `files`: {path, text, mode, blob, base} each, as checks/trials/given_tests.h makes them. CHECK_REFUSED.
 [[nodiscard]] Status can_keep_test_files(const Goal& goal, const Value::List& files);
 // They have landed once a task that has waited for the step `writer` is done.
 void keep_test_files(Goal& goal, Index writer, const Value::List& files);

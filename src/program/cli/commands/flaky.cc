@@ -1,7 +1,7 @@
 // flaky: the flaky tests that the workers of this machine remember.
 #include "base/clock.h"
 #include "base/json.h"
-#include "checks/results/flaky_store.h"
+#include "checks/run/flaky_store.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
 

@@ -1,15 +1,14 @@
 // From what was found about a piece of work to a task's evidence and remarks. Pure.
 #pragma once
 
-#include "checks/examination.h"
+#include "checks/compare/project_steps.h"
 #include "checks/probes/review_record.h"
-#include "checks/project_steps.h"
+#include "checks/trials/judged_work.h"
 
 namespace ez::agents::checks {
 
-void add_steps(const StepReport& steps, Examination& examined);
+void add_steps(const StepReport& steps, JudgedWork& judged);
 // `review` may be null.
-void report_examination(const Examination& examined, const ReviewRecord* review,
-                        protocol::TaskResult& result);
+void report_judged_work(const JudgedWork& judged, const ReviewRecord* review, protocol::TaskResult& result);
 
 }  // namespace ez::agents::checks

@@ -2,16 +2,16 @@
 
 #include <algorithm>
 
-#include "checks/baseline.h"
-#include "checks/colleagues.h"
-#include "checks/given_tests.h"
+#include "checks/compare/project_steps.h"
 #include "checks/judge/report.h"
-#include "checks/project_steps.h"
+#include "checks/plan/colleagues.h"
 #include "checks/reading/check_text.h"
-#include "checks/tree_runs.h"
-#include "checks/verdict_cache.h"
-#include "checks/verdict_key.h"
-#include "checks/workspace_state.h"
+#include "checks/run/baseline.h"
+#include "checks/run/verdict_cache.h"
+#include "checks/run/verdict_key.h"
+#include "checks/run/workspace_state.h"
+#include "checks/trials/given_tests.h"
+#include "checks/trials/tree_runs.h"
 #include "git/workspace/changes.h"
 #include "git/workspace/git_diff.h"
 #include "prompts/prompts.h"
@@ -23,13 +23,13 @@ namespace {
 // Of start_to_close; with less, the author is not asked for more tests.
 constexpr std::chrono::seconds kLeastTimeForTests{20};
 
-std::string doubts_text(const checks::Examination& examination) {
+std::string flags_text(const checks::JudgedWork& judged) {
   std::string out;
-  for (const checks::Finding& doubt : examination.doubts) out += (out.empty() ? "" : "; ") + doubt.text;
+  for (const checks::Finding& flag : judged.flags) out += (out.empty() ? "" : "; ") + flag.text;
   return out;
 }
 
-bool is_of_probe(const checks::Finding& doubt) { return doubt.kind.starts_with("probe_"); }
+bool is_of_probe(const checks::Finding& flag) { return flag.kind.starts_with("probe_"); }
 
 Result<bool> has_changed_since(const Workplace& place, const std::string& commit) {
   const Workspace& workspace = place.workspace();
@@ -75,7 +75,7 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
   const std::optional<bool> passed = checks::baseline_verdict(place_.item(), base_);
   baseline_suffices_ = passed && (*passed || answered) && !rules_.red_green && rules_.scenarios.empty();
   bool gave_up = false;
-  // Work that passes does not fail because its author cannot answer doubts, but what the author has changed
+  // Work that passes does not fail because its author cannot answer flags, but what the author has changed
   // before it stopped is judged anew.
   const Mend ask_author = [&](const Error& why, const std::string& text) -> Result<bool> {
     if (gave_up) return false;
@@ -96,7 +96,7 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
   if (!again.ok()) return again.error();
   if (!last_.failure && changes_ && !rules_.strong && checks::has_check(place_.item())) {
     gaps_ = checks::find_gaps(place_, rules_, *changes_, gaps_, last_);
-    if (!gave_up && last_.doubts.empty()) EZ_TRY(close_gaps(mend));
+    if (!gave_up && last_.flags.empty()) EZ_TRY(close_gaps(mend));
   }
   if (!last_.failure) return acceptance_.put_scripts();
   if (last_.work.process.exit_code > 0) exit_code = last_.work.process.exit_code;
@@ -122,7 +122,7 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   }
   EZ_ASSIGN(checks::WorkChanges read, checks::WorkChanges::read(git_, paths_, base_, judged_));
   const checks::WorkChanges& changes = changes_.emplace(std::move(read));
-  EZ_TRY(examine_unless_unchanged(changes, earlier));
+  EZ_TRY(check_unless_unchanged(changes, earlier));
   if (last_.failure) {
     EZ_TRY(acceptance_.put_scripts());
     return mend(*last_.failure, (restored.empty() ? "" : "Note that " + undone + ".\n\n") + last_.details);
@@ -131,22 +131,22 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
     if (!probes_) return ask_reviewers(changes, mend);
     EZ_TRY(probes_->judge(changes, last_));
     if (probes_->hand_to_author()) return tell_findings(mend);
-    if (std::ranges::any_of(last_.doubts, is_of_probe)) return false;
+    if (std::ranges::any_of(last_.flags, is_of_probe)) return false;
     if (before_fix_) before_fix_ = as_passed();
   }
-  if (last_.doubts.empty() || told_doubts_) return false;
+  if (last_.flags.empty() || told_flags_) return false;
   // Once: an agent that took a short cut often finds the right way, and nobody has to wait for a person.
-  told_doubts_ = true;
-  place_.log().note(doubts_text(last_));
-  return mend(Error(Code::CheckRefused, doubts_text(last_)),
-              last_.details + "\n" + prompts::text("feedback/doubts"));
+  told_flags_ = true;
+  place_.log().note(flags_text(last_));
+  return mend(Error(Code::CheckRefused, flags_text(last_)),
+              last_.details + "\n" + prompts::text("feedback/flags"));
 }
 
-Status WorkJudge::examine_unless_unchanged(const checks::WorkChanges& changes, const std::string& earlier) {
+Status WorkJudge::check_unless_unchanged(const checks::WorkChanges& changes, const std::string& earlier) {
   const auto outside = checks::outside_stamp(place_.job(), place_.item().verify);
   const auto results = checks::stamp_of_results(place_.ez_dir());
   const auto state = outside && results ? std::optional(*outside + " " + *results) : std::nullopt;
-  bool unchanged = state && state == examined_in_ && !checks::has_been_flaky(place_.job());
+  bool unchanged = state && state == checked_in_ && !checks::has_been_flaky(place_.job());
   if (unchanged) {
     EZ_ASSIGN(const std::vector<Change> since, diff_trees(git_, earlier, judged_));
     unchanged = since.empty();
@@ -154,29 +154,29 @@ Status WorkJudge::examine_unless_unchanged(const checks::WorkChanges& changes, c
   if (unchanged) {
     place_.log().note(checks::kUnchangedNote);
   } else {
-    EZ_TRY(examine(changes));
+    EZ_TRY(check(changes));
     // Otherwise the setup failed, which has a network and may pass by itself.
-    examined_in_ = examined_.work.passed() || examined_.work.failed_with ? state : std::nullopt;
+    checked_in_ = checked_.work.passed() || checked_.work.failed_with ? state : std::nullopt;
   }
-  last_ = examined_;
+  last_ = checked_;
   return {};
 }
 
-Status WorkJudge::examine(const checks::WorkChanges& changes) {
+Status WorkJudge::check(const checks::WorkChanges& changes) {
   EZ_ASSIGN(const checks::StepReport steps, checks::judge_work_steps(place_.job(), git_, base_, judged_));
   if (!steps.failure.empty()) {
-    examined_ = {};
-    examined_.work = steps.as_failed_run();
-    examined_.failure = examined_.work.verdict().error();
-    examined_.details = steps.details;
+    checked_ = {};
+    checked_.work = steps.as_failed_run();
+    checked_.failure = checked_.work.verdict().error();
+    checked_.details = steps.details;
     return {};
   }
-  EZ_ASSIGN(examined_, checks::examine(place_, rules_, base_, changes));
-  if (examined_.failure) return {};
-  checks::add_steps(steps, examined_);
-  if (rules_.strong) gaps_ = checks::find_gaps(place_, rules_, changes, gaps_, examined_);
-  EZ_TRY(acceptance_.judge(base_, judged_, examined_, shares_));
-  return examined_.failure ? Status() : checks::doubt_changed_scripts(changes, examined_);
+  EZ_ASSIGN(checked_, checks::judge_work(place_, rules_, base_, changes));
+  if (checked_.failure) return {};
+  checks::add_steps(steps, checked_);
+  if (rules_.strong) gaps_ = checks::find_gaps(place_, rules_, changes, gaps_, checked_);
+  EZ_TRY(acceptance_.judge(base_, judged_, checked_, shares_));
+  return checked_.failure ? Status() : checks::flag_changed_scripts(changes, checked_);
 }
 
 Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const Mend& mend) {
@@ -186,21 +186,22 @@ Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const 
                                       changes,
                                       rounds_,
                                       last_.work.text,
-                                      checks::finding_texts(last_.doubts),
+                                      checks::finding_texts(last_.flags),
                                       review_.findings,
                                       acceptance_.pictures()};
   EZ_ASSIGN(review_, checks::review_work(place_.job(), request, shares_));
-  last_.evidence.set("reviews", review_.verdicts);
-  last_.evidence.set("review_rounds", std::int64_t{rounds_});
+  last_.evidence.reviews = review_.verdicts;
+  last_.evidence.review_rounds = std::int64_t{rounds_};
   if (review_.objecting.empty() && review_.silent.empty()) {
-    last_.doubts.clear();
+    last_.flags.clear();
     return false;
   }
   last_.details = review_.findings + last_.details;
   if (!review_.silent.empty())
-    last_.doubts.push_back({"review_missing", "reviewers gave no verdict: " + name_list(review_.silent)});
+    last_.flags.push_back(
+        flag_at("review_missing", "reviewers gave no verdict: " + name_list(review_.silent)));
   if (review_.objecting.empty()) return false;
-  last_.doubts.push_back({"review_objection", "reviewers object: " + name_list(review_.objecting)});
+  last_.flags.push_back(flag_at("review_objection", "reviewers object: " + name_list(review_.objecting)));
   if (rounds_ >= rules_.review->rounds) return false;
   return mend(Error(Code::CheckRefused, "it passes, but reviewers object; their findings follow"),
               review_.findings);
@@ -213,9 +214,9 @@ Result<bool> WorkJudge::tell_findings(const Mend& mend) {
   }
   before_fix_ = as_passed();
   std::string text = prompts::text("feedback/probes") + "\n\n" + last_.details;
-  if (!std::ranges::all_of(last_.doubts, is_of_probe) && !std::exchange(told_doubts_, true))
-    text += "\n" + prompts::text("feedback/doubts");
-  return mend(Error(Code::CheckRefused, doubts_text(last_)), text);
+  if (!std::ranges::all_of(last_.flags, is_of_probe) && !std::exchange(told_flags_, true))
+    text += "\n" + prompts::text("feedback/flags");
+  return mend(Error(Code::CheckRefused, flags_text(last_)), text);
 }
 
 WorkJudge::Passed WorkJudge::as_passed() const {
@@ -225,7 +226,7 @@ WorkJudge::Passed WorkJudge::as_passed() const {
 Status WorkJudge::go_back_to(const Passed& passed, const Error& why) {
   place_.log().note("the work is kept as it passed before: " + why.message());
   judged_ = passed.commit;
-  last_ = passed.examination;
+  last_ = passed.judged;
   if (probes_) probes_->record = passed.review;
   EZ_TRY(git_.text(place_.workspace().git_call({"read-tree", "--reset", "-u", judged_})));
   EZ_TRY(git_.text(place_.workspace().git_call({"clean", "-ffdq"})));
@@ -236,7 +237,7 @@ Status WorkJudge::close_gaps(const Mend& mend) {
   const Workspace& workspace = place_.workspace();
   const auto left = place_.job().time_left();
   // Only checks of requirements have run, to which the author can add no test.
-  if (place_.item().goal.bool_or("probed", false)) return {};
+  if (place_.item().goal->probed) return {};
   // Which gaps are found depends on time, which a recording cannot repeat. Submodules cannot be put back.
   if (gaps_.summary.empty() || place_.item().prompt.empty() || (left && *left < kLeastTimeForTests) ||
       place_.item().conversation.bool_or("recorded", false) || !workspace.modules().empty())
@@ -258,7 +259,7 @@ Status WorkJudge::ask_for_tests(const Mend& mend) {
   if (!changed) return {};
   EZ_TRY(judge_once([](const Error&, const std::string&) -> Result<bool> { return false; }));
   if (last_.failure) return *last_.failure;
-  if (!changes_ || !last_.doubts.empty()) return Error(Code::CheckRefused, doubts_text(last_));
+  if (!changes_ || !last_.flags.empty()) return Error(Code::CheckRefused, flags_text(last_));
   EZ_ASSIGN(const checks::WorkChanges since, checks::WorkChanges::read(git_, paths_, passed, judged_));
   EZ_TRY(checks::keeps_tests(since.tests()));
   // Deleting untested code would close its gap, and no check would object.
@@ -292,12 +293,13 @@ void WorkJudge::report(protocol::TaskResult& result) {
   checks::add_share(result, shares_, "");
   if (result.outcome != protocol::Outcome::kSucceeded) return;
   const bool has_review = probes_ && probes_->record && !result.commit.empty();
-  checks::report_examination(last_, has_review ? &*probes_->record : nullptr, result);
-  if (probes_ && !has_review) result.evidence.set("needs_no_review", true);
+  last_.evidence.needs_no_review = probes_ && !has_review;
+  checks::report_judged_work(last_, has_review ? &*probes_->record : nullptr, result);
+
   const Status same = is_as_judged(result.commit.empty() ? result.base : result.commit);
-  if (same.ok() && last_.doubts.empty()) return;
+  if (same.ok() && last_.flags.empty()) return;
   const Error why =
-      same.ok() ? Error(result.commit.empty() ? Code::CheckRefused : Code::ReviewNeeded, doubts_text(last_))
+      same.ok() ? Error(result.commit.empty() ? Code::CheckRefused : Code::ReviewNeeded, flags_text(last_))
                 : same.error();
   place_.log().note(why.to_string());
   if (why.code() == Code::ReviewNeeded) return checks::hold_for_person(result, why, last_.details);

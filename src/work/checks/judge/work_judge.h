@@ -1,4 +1,4 @@
-// Judges the work of an attempt whose item has `checks`: examination, acceptance and review, with the author
+// Judges the work of an attempt whose item has `checks`: checks, acceptance and review, with the author
 // mending in between, until the work is taken, refused, or left to a person.
 //
 // Threads: of the Workplace.
@@ -7,11 +7,11 @@
 #include <functional>
 #include <string>
 
-#include "checks/acceptance.h"
-#include "checks/examination.h"
-#include "checks/gaps.h"
+#include "checks/acceptance/acceptance.h"
 #include "checks/probes/probe_review.h"
-#include "checks/review.h"
+#include "checks/probes/review.h"
+#include "checks/trials/gaps.h"
+#include "checks/trials/judged_work.h"
 
 namespace ez::agents {
 
@@ -36,16 +36,15 @@ class WorkJudge {
   // Work whose checks have passed, kept while its author goes on.
   struct Passed {
     std::string commit;
-    checks::Examination examination;
+    checks::JudgedWork judged;
     std::optional<checks::ReviewRecord> review;
   };
 
   // True: there is new work to judge.
   [[nodiscard]] Result<bool> judge_once(const Mend& mend);
-  // Sets last_. Work that is as it was at the last examination is not checked again.
-  [[nodiscard]] Status examine_unless_unchanged(const checks::WorkChanges& changes,
-                                                const std::string& earlier);
-  [[nodiscard]] Status examine(const checks::WorkChanges& changes);
+  // Sets last_. Work that is as it was at the last judgement is not checked again.
+  [[nodiscard]] Status check_unless_unchanged(const checks::WorkChanges& changes, const std::string& earlier);
+  [[nodiscard]] Status check(const checks::WorkChanges& changes);
   [[nodiscard]] Result<bool> ask_reviewers(const checks::WorkChanges& changes, const Mend& mend);
   [[nodiscard]] Result<bool> tell_findings(const Mend& mend);
   [[nodiscard]] Passed as_passed() const;
@@ -64,15 +63,15 @@ class WorkJudge {
   checks::Acceptance acceptance_;
   std::string base_;
   std::string judged_;
-  std::optional<checks::WorkChanges> changes_;  // of judged_; nullopt: it was not examined
-  checks::Examination last_;
-  checks::Examination examined_;            // last_ before its review
-  std::optional<std::string> examined_in_;  // what its check saw besides the tree; nullopt: not known
+  std::optional<checks::WorkChanges> changes_;  // of judged_; nullopt: it was not judged
+  checks::JudgedWork last_;
+  checks::JudgedWork checked_;             // last_ before its review
+  std::optional<std::string> checked_in_;  // what its check saw besides the tree; nullopt: not known
   checks::Gaps gaps_;
   checks::Review review_;
   std::uint32_t rounds_ = 0;
   bool baseline_suffices_ = false;  // as long as nothing is changed
-  bool told_doubts_ = false;
+  bool told_flags_ = false;
   protocol::TaskResult shares_;  // of the reviewers and the acceptance agents
   std::optional<checks::ProbeReview> probes_;
   std::optional<Passed> before_fix_;      // of the probes' findings

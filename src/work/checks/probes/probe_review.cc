@@ -9,11 +9,11 @@
 #include "base/json.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
-#include "checks/asked_changes.h"
-#include "checks/colleagues.h"
+#include "checks/plan/colleagues.h"
+#include "checks/plan/request.h"
+#include "checks/probes/asked_changes.h"
 #include "checks/reading/check_text.h"
-#include "checks/request.h"
-#include "checks/skeleton_check.h"
+#include "checks/run/skeleton_check.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/check_sequence.h"
 #include "prompts/prompts.h"
@@ -55,19 +55,19 @@ constexpr std::string_view kApprovalSchema =
 // It has a place only in a file that the work has.
 Finding placed_finding(const char* kind, std::string_view text, const Value& said, const Git& git,
                        const std::string& commit) {
-  Finding finding{kind, clipped(printable(text), kMaxClaimLength)};
+  Finding finding = flag_at(kind, clipped(printable(text), kMaxClaimLength));
   std::string file = printable(said.string_or("file", ""));
   for (const std::string_view root : {"/workspace/", "./"}) {
     if (file.starts_with(root)) file.erase(0, root.size());
   }
   if (!protocol::is_safe_path(file) || !git.text({"cat-file", "-e", commit + ":" + file}).ok())
     return finding;
-  finding.file = file;
-  finding.line = finding.end_line = std::clamp<std::int64_t>(said.int_or("line", 0), 0, INT32_MAX);
+  const auto line = std::clamp<std::int64_t>(said.int_or("line", 0), 0, INT32_MAX);
+  finding.locations = {{file, line, line}};
   return finding;
 }
 
-std::string runnable_probe(const ProbeFinding& finding) {
+std::string runnable_probe(const ReproducedProbe& finding) {
   return std::string(kProbeHeader) + finding.trial.script;
 }
 
@@ -88,9 +88,9 @@ std::string whole_probe_script(const Job& job, const Value& probe) {
   return std::string(is_lost ? "echo 'the script of this probe is lost'; exit 1" : shown);
 }
 
-std::string dispute_name(const ProbeFinding& finding) { return finding.name() + ".dispute"; }
+std::string dispute_name(const ReproducedProbe& finding) { return finding.name() + ".dispute"; }
 
-std::string dispute_in(const Workplace& place, const ProbeFinding& finding) {
+std::string dispute_in(const Workplace& place, const ReproducedProbe& finding) {
   const auto file = open_beneath(place.ez_dir() + "/out", dispute_name(finding));
   if (!file.ok()) return "";
   const auto text = read_all(file->get(), kMaxProbeBytes);
@@ -100,11 +100,11 @@ std::string dispute_in(const Workplace& place, const ProbeFinding& finding) {
 // What all reviews of a goal share comes first, where providers cache it.
 std::string goal_sections(const Workplace& place) {
   namespace goals = orchestration::goals;
-  const std::string description(place.item().goal.string_or("description", ""));
+  const std::string description(place.item().goal->description);
   const std::string shared = goals::shared_brief(goals::Role::kWork, description);
   std::string own = request_of(place.item());
   if (const std::size_t at = own.rfind(shared); at != std::string::npos) own.erase(at, shared.size());
-  for (const Value& file : list_at(member_at(place.item().goal, "test_files"), "lay")) {
+  for (const Value& file : list_at(place.item().goal->test_files, "lay")) {
     const std::string name = "==> " + std::string(file.string_or("path", "")) + " <==\n";
     const std::string whole = name + std::string(file.string_or("text", ""));
     if (const std::size_t at = own.find(whole); at != std::string::npos)
@@ -136,8 +136,8 @@ ProbeReview::ProbeReview(Workplace& place, Reviewer reviewer, const orchestratio
       shares_(shares),
       agent_(rules.agents.empty() ? reviewer_.own_type : rules.agents.front()) {}
 
-Status ProbeReview::judge(const WorkChanges& changes, Examination& examination) {
-  const std::string flags = flags_section(examination);
+Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
+  const std::string flags = flags_section(judged);
   const Value::List& earlier = list_at(place_.item().conversation, "open_probes");
   if (!record && flags.empty() && earlier.empty() && changes.paths(affects_behaviour).empty()) return {};
   const bool outdated = is_outdated(changes);
@@ -147,29 +147,28 @@ Status ProbeReview::judge(const WorkChanges& changes, Examination& examination) 
     record.emplace().cost_microusd = spent;
     probed_ = changes.work();
     has_news_ = true;
-    trials_.emplace(place_, paths_, changes.base(), probed_, examination.work.process.duration);
+    trials_.emplace(place_, paths_, changes.base(), probed_, judged.work.process.duration);
     for (std::size_t i = 0; i < std::min(earlier.size(), kMaxHandedInProbes); ++i) run_earlier(earlier[i]);
-    if (const Status searched = search(changes, examination); !searched.ok())
+    if (const Status searched = search(changes, judged); !searched.ok())
       record->reason = searched.error().message();
     if (!record->answered) place_.log().note("not reviewed: " + record->reason);
   } else {
-    run_again(changes, examination.work);
+    run_again(changes, judged.work);
     if (record->answered) ask_again(changes, flag_answers_.contains(flags) ? "" : flags);
   }
   if (place_.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during the review");
   if (record->answered) {
     const auto answers = flag_answers_.find(flags);
     record->asked =
-        settle_flags(place_.item(), answers == flag_answers_.end() ? Value() : answers->second, examination);
+        settle_flags(place_.item(), answers == flag_answers_.end() ? Value() : answers->second, judged);
   }
   std::string details;
-  for (const ProbeFinding& finding : record->findings) {
+  for (const ReproducedProbe& finding : record->findings) {
     if (!finding.is_open()) continue;
-    examination.doubts.push_back(finding.claim);
+    judged.flags.push_back(finding.claim);
     details += finding.text(kMaxFindingsText / record->findings.size());
   }
-  if (!details.empty()) examination.details.insert(0, std::string(strip(details)) + "\n\n");
-  examination.evidence.set("doubts", name_values(finding_texts(examination.doubts)));
+  if (!details.empty()) judged.details.insert(0, std::string(strip(details)) + "\n\n");
   return {};
 }
 
@@ -206,7 +205,7 @@ std::string ProbeReview::search_prompt(const ReviewParts& all, const ReviewPart&
       prompts::text("team/prober", {{"seconds", std::to_string(trials_->run_limit().count() / 1'000)}}) +
       "\n";
   if (!rules_.focus.empty()) out += "\nLook above all at: " + name_list(rules_.focus) + ".\n";
-  out += place_.item().goal.is_null() ? request_section() : goal_sections(place_);
+  out += !place_.item().goal ? request_section() : goal_sections(place_);
   out += quoted_section(
       all.parts.size() == 1 ? "The change" : "Your part of the change; others review the rest", part.diff);
   if (!all.others.empty()) out += quoted_section("Also changed", name_list(all.others));
@@ -223,21 +222,21 @@ std::string ProbeReview::search_prompt(const ReviewParts& all, const ReviewPart&
                               shortened(place_.job().secrets.masked(bare_checks(own)), 600));
 }
 
-Status ProbeReview::search(const WorkChanges& changes, const Examination& examination) {
+Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged) {
   if (agent_.empty()) return Error(Code::AgentTypeUnknown, "no reviewer is available");
   // What probes show depends on time, which a recording cannot repeat.
   if (place_.item().conversation.bool_or("recorded", false))
     return Error(Code::WrongState, "recorded runs have no reviewer");
   if (calls_++ >= rules_.rounds) return Error(Code::WrongState, "its code was changed too late");
   EZ_ASSIGN(const ReviewParts all,
-            review_parts(*place_.workspace().git(), paths_, changes, !place_.item().goal.is_null()));
+            review_parts(*place_.workspace().git(), paths_, changes, static_cast<bool>(place_.item().goal)));
   record->rounds = calls_;
   record->unread = all.unread;
   if (!all.unread.empty()) record->reason = "the change is too large to be read whole";
   Status status;
   for (const ReviewPart& part : all.parts) {
     const Result<Value> answer = status.ok() ? ask(changes, search_prompt(all, part), kSearchSchema,
-                                                   record->answered ? "" : flags_section(examination))
+                                                   record->answered ? "" : flags_section(judged))
                                              : status.error();
     if (answer.ok()) {
       take_findings(*answer, changes.work());
@@ -331,13 +330,13 @@ void ProbeReview::take_findings(const Value& answer, const std::string& commit) 
 }
 
 bool ProbeReview::hand_to_author() {
-  const auto is_unanswered = [](const ProbeFinding& one) { return one.is_open() && one.dispute.empty(); };
+  const auto is_unanswered = [](const ReproducedProbe& one) { return one.is_open() && one.dispute.empty(); };
   if (!record || !std::exchange(has_news_, false) || hand_overs_ >= rules_.rounds ||
       place_.item().prompt.empty() || std::ranges::none_of(record->findings, is_unanswered))
     return false;
   const std::string folder = place_.ez_dir() + "/review";
   if (!make_folders(folder).ok()) return false;
-  for (const ProbeFinding& finding : record->findings) {
+  for (const ReproducedProbe& finding : record->findings) {
     if (!write_file(folder + "/" + finding.name() + ".sh", runnable_probe(finding) + "\n").ok()) return false;
     ::unlink((place_.ez_dir() + "/out/" + dispute_name(finding)).c_str());  // of an earlier attempt
   }
@@ -351,7 +350,7 @@ void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
       diff_trees(*place_.workspace().git(), std::exchange(probed_, changes.work()), changes.work());
   if (since.ok() && since->empty()) return;
   has_news_ = true;
-  for (ProbeFinding& finding : record->findings) {
+  for (ReproducedProbe& finding : record->findings) {
     if (finding.withdrawn) continue;
     const ProbeRun ran = trials_->repeat(finding.trial.script, probed_);
     finding.fixed = ran.status == 0;
@@ -359,7 +358,7 @@ void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
     place_.log().note("probe " + std::to_string(finding.trial.number) +
                       (finding.fixed ? " passes now" : " still fails"));
   }
-  if (std::ranges::none_of(record->findings, &ProbeFinding::fixed)) return;
+  if (std::ranges::none_of(record->findings, &ReproducedProbe::fixed)) return;
   const Result<bool> noticed = tests_notice_fix(changes, check);
   record->fix_is_tested = noticed.ok() ? std::optional(*noticed) : std::nullopt;
 }
@@ -377,7 +376,7 @@ Result<bool> ProbeReview::tests_notice_fix(const WorkChanges& changes, const Che
 
 void ProbeReview::ask_again(const WorkChanges& changes, const std::string& flags) {
   std::string disputes;
-  for (ProbeFinding& finding : record->findings) {
+  for (ReproducedProbe& finding : record->findings) {
     if (hand_overs_ == 0 || !finding.is_open() || !finding.dispute.empty()) continue;
     finding.dispute = dispute_in(place_, finding);
     if (!finding.dispute.empty()) disputes += finding.text(kMaxFindingsText / 2);
@@ -388,7 +387,7 @@ void ProbeReview::ask_again(const WorkChanges& changes, const std::string& flags
       ask(changes, prompts::text("team/prober-again") + "\n" + request_section() + disputes, kDisputeSchema,
           flags);
   if (!answer.ok()) return;
-  for (ProbeFinding& finding : record->findings) {
+  for (ReproducedProbe& finding : record->findings) {
     if (!finding.dispute.empty() &&
         std::ranges::count(list_at(*answer, "withdrawn"), Value(finding.trial.number)) > 0)
       finding.withdrawn = true;
@@ -400,7 +399,7 @@ void ProbeReview::store_probes() {
   const TemporaryFolder folder("probes");
   if (folder.path().empty()) return;
   const std::string path = folder.path() + "/text";
-  for (ProbeFinding& finding : record->findings) {
+  for (ReproducedProbe& finding : record->findings) {
     const ProbeTrial& trial = finding.trial;
     for (const auto& [suffix, text] : {std::pair(".sh", runnable_probe(finding)),
                                        {".before.txt", trial.before.output},

@@ -4,10 +4,10 @@
 // Threads: of the Workplace.
 #pragma once
 
-#include "checks/examination.h"
 #include "checks/probes/review_parts.h"
 #include "checks/probes/review_record.h"
 #include "checks/probes/reviewer.h"
+#include "checks/trials/judged_work.h"
 
 namespace ez::agents::checks {
 
@@ -17,9 +17,9 @@ class ProbeReview {
   ProbeReview(Workplace& place, Reviewer reviewer, const orchestration::ReviewRules& rules,
               const ProtectedPaths& paths, protocol::TaskResult& shares);
 
-  // Of work whose checks have passed: settles its flags, and adds a doubt for each open finding. The only
+  // Of work whose checks have passed: settles its flags, and adds a flag for each open finding. The only
   // error is TASK_CANCELLED; any other is the reason why it was not reviewed.
-  [[nodiscard]] Status judge(const WorkChanges& changes, Examination& examination);
+  [[nodiscard]] Status judge(const WorkChanges& changes, JudgedWork& judged);
   // Whether the author is to hear the open findings now. Their scripts are then in its place.
   [[nodiscard]] bool hand_to_author();
   // From now on no agent is asked.
@@ -35,7 +35,7 @@ class ProbeReview {
   void run_earlier(const Value& finding);
   // Whether the code has changed since the search, and not to fix a finding.
   [[nodiscard]] bool is_outdated(const WorkChanges& changes) const;
-  [[nodiscard]] Status search(const WorkChanges& changes, const Examination& examination);
+  [[nodiscard]] Status search(const WorkChanges& changes, const JudgedWork& judged);
   [[nodiscard]] std::string search_prompt(const ReviewParts& all, const ReviewPart& part) const;
   void take_findings(const Value& answer, const std::string& commit);
   void run_again(const WorkChanges& changes, const CheckRun& check);

@@ -5,11 +5,11 @@
 #include "base/ascii.h"
 #include "base/plain_output.h"
 #include "base/shortened.h"
-#include "checks/build_cache.h"
-#include "checks/check_time.h"
-#include "checks/colleagues.h"
+#include "checks/plan/check_time.h"
+#include "checks/plan/colleagues.h"
 #include "checks/probes/control_trees.h"
 #include "checks/reading/check_text.h"
+#include "checks/run/build_cache.h"
 #include "workplace/visit.h"
 
 namespace ez::agents::checks {
@@ -84,7 +84,7 @@ ProbeTrials::ProbeTrials(const Workplace& place, const ProtectedPaths& paths, st
       work_(std::move(work)),
       item_(item_without_secrets(job_)),
       run_limit_(std::clamp(2 * check_time, kLeastProbeLimit, kMostProbeLimit)),
-      time_left_((place.item().goal.is_null() ? kProbeLimitsInAll : kProbeLimitsInGoal) * run_limit_) {
+      time_left_((!place.item().goal ? kProbeLimitsInAll : kProbeLimitsInGoal) * run_limit_) {
   item_.sandbox.network = item_.sandbox.shared_ports = false;
   item_.sandbox.hosts.clear();
   if (const auto of_checks = check_timeout(place); of_checks.count() > 0)

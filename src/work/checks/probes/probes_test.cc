@@ -23,9 +23,9 @@ TEST(ReviewRecord, OpenFindingsKeepTheirPlaceInEvidenceThatIsCut) {
   record.answered = true;
   const std::string text(16'000, 'x');
   const ProbeTrial trial{1, text, ProbeOutcome::kRegression, {0, text}, {1, text}};
-  record.findings.assign(8, ProbeFinding{{"probe_regression", "it fails"}, trial});
-  record.asked.assign(50, Finding{"change_asked", text});
-  const Value evidence = record.evidence(6'000);
+  record.findings.assign(8, ReproducedProbe{flag_at("probe_regression", "it fails"), trial});
+  record.asked.assign(50, flag_at("change_asked", text));
+  const Value evidence = evidence_value(record.evidence(6'000));
   EXPECT_LE(to_json(evidence).size(), 6'000U);
   ASSERT_GE(list_at(evidence, "findings").size(), 8U);
   EXPECT_EQ(list_at(evidence, "findings")[7].string_or("severity", ""), "review");

@@ -5,9 +5,9 @@
 
 #include "base/display_text.h"
 #include "base/shortened.h"
-#include "checks/changed_programs.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/file_groups.h"
+#include "checks/trials/changed_programs.h"
 #include "orchestration/goal/goal.h"
 
 namespace ez::agents::checks {

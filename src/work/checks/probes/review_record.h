@@ -2,13 +2,13 @@
 // (docs/workflows/reviews.md). Pure.
 #pragma once
 
-#include "checks/findings.h"
+#include "checks/compare/findings.h"
 #include "checks/probes/probe_trials.h"
 
 namespace ez::agents::checks {
 
 // A fault that ez has reproduced.
-struct ProbeFinding {
+struct ReproducedProbe {
   Finding claim;
   ProbeTrial trial;          // `after` is its last failure
   std::string dispute = "";  // the author's reason
@@ -32,13 +32,13 @@ struct ReviewRecord {
   std::int64_t tried = 0;
   std::int64_t handed_in = 0;
   std::int64_t cost_microusd = 0;
-  std::vector<ProbeFinding> findings;
+  std::vector<ReproducedProbe> findings;
   std::optional<bool> fix_is_tested;  // the work's tests fail without the fixes; nullopt: not known
   std::vector<Finding> asked;
   std::vector<Finding> notes;
 
   // Texts are cut, and then the last findings left out, until its JSON fits into `room` bytes.
-  [[nodiscard]] Value evidence(std::size_t room) const;
+  [[nodiscard]] verdict::ReviewEvidence evidence(std::size_t room) const;
 };
 
 }  // namespace ez::agents::checks

@@ -54,7 +54,7 @@ Conversation::Conversation(const RunnerRequest& request, RunnerResponse& respons
   read_transcript(path_, [this](std::string_view type, const Value& line) { apply(type, line); });
   inbox_.emplace(request.conversations, place_.item().model_gateway.key, received_, role);
   // What ez tells a task, such as an arbiter's ruling, is not for its reviewers and resolvers.
-  const bool is_author = role == Inbox::Role::kOwner || place_.item().goal.find("role") != nullptr;
+  const bool is_author = role == Inbox::Role::kOwner || place_.item().goal->role != protocol::GoalRole::kNone;
   for (const Value& message : list_at(place_.item().conversation, "said")) {
     if (is_author || message.string_or("kind", "") != "tell" || message.string_or("by", "") != "ez")
       inbox_->put(message);
@@ -219,7 +219,7 @@ Status Conversation::offer_tool(ToolBox& box) {
     if (!may_ask())
       return tool_error("no more questions are allowed: decide yourself, and say so at the end");
     if (has_asked()) return tool_error("one question at a time");
-    if (!place_.item().goal.is_null() && input.string_or("default", "").empty())
+    if (place_.item().goal && input.string_or("default", "").empty())
       return tool_error("the question needs a `default`: say what you will do when nobody answers");
     if (input.string_or("question", "").empty() || to_json(input).size() > protocol::kMaxErrorBytes)
       return tool_error("the question is empty, or has more than 4 KiB with its choices");

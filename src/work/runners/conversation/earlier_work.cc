@@ -6,7 +6,7 @@
 
 #include "base/shortened.h"
 #include "base/split.h"
-#include "checks/given_tests.h"
+#include "checks/trials/given_tests.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/squash.h"
 #include "sandbox/files.h"
@@ -147,7 +147,7 @@ Result<std::vector<std::string>> restore_what_applies(const Workspace& workspace
   return files;
 }
 
-bool has_own_changes(const Workspace& workspace, const Value& work, const Value& goal) {
+bool has_own_changes(const Workspace& workspace, const Value& work, const protocol::GoalWork& goal) {
   const std::string commit = object_in(work, "commit");
   if (commit.empty() || workspace.git() == nullptr) return false;
   const auto changes = diff_trees(*workspace.git(), object_in(work, "base"), commit);
@@ -155,7 +155,7 @@ bool has_own_changes(const Workspace& workspace, const Value& work, const Value&
   return !changes.ok() || std::ranges::any_of(*changes, is_own);
 }
 
-std::string diff_of_work(const Workspace& workspace, const Value& work, const Value& goal) {
+std::string diff_of_work(const Workspace& workspace, const Value& work, const protocol::GoalWork& goal) {
   const std::string base = object_in(work, "base");
   const std::string commit = object_in(work, "commit");
   if (base.empty() || commit.empty() || workspace.git() == nullptr) return "";

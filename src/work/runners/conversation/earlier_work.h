@@ -6,6 +6,7 @@
 
 #include "base/value.h"
 #include "git/workspace/workspace.h"
+#include "protocol/goal_work.h"
 
 namespace ez::agents {
 
@@ -16,8 +17,10 @@ namespace ez::agents {
 [[nodiscard]] Result<std::vector<std::string>> restore_what_applies(const Workspace& workspace,
                                                                     const Value& work);
 // Those changes for a prompt, shortened; empty when there are none to show.
-[[nodiscard]] std::string diff_of_work(const Workspace& workspace, const Value& work, const Value& goal);
+[[nodiscard]] std::string diff_of_work(const Workspace& workspace, const Value& work,
+                                       const protocol::GoalWork& goal);
 // Here and in that diff, the tests that `goal` of the work item supplies do not count.
-[[nodiscard]] bool has_own_changes(const Workspace& workspace, const Value& work, const Value& goal);
+[[nodiscard]] bool has_own_changes(const Workspace& workspace, const Value& work,
+                                   const protocol::GoalWork& goal);
 
 }  // namespace ez::agents

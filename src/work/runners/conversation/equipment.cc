@@ -5,8 +5,8 @@
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/value_members.h"
-#include "checks/skeleton_check.h"
-#include "checks/steps/step_plan.h"
+#include "checks/plan/step_plan.h"
+#include "checks/run/skeleton_check.h"
 #include "expression/expression.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
@@ -75,13 +75,13 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
   };
   add("this task's check", "task.sh", checks::without_skeleton_check(item.verify));
   if (item.checks.bool_or("gated", false) && item.workspace.mode == "write") {
-    add(item.goal.is_null() ? "the check of every merge" : "the requirements that hold already", "merge.sh",
+    add(!item.goal ? "the check of every merge" : "the requirements that hold already", "merge.sh",
         item.conversation.string_or("gate", ""));
   }
-  if (const Value& tests = member_at(item.goal, "tests"); !tests.is_null()) {
-    std::string command(tests.string_or("command", ""));
+  if (const auto& tests = item.goal->tests) {
+    std::string command = tests->command;
     if (command.empty()) command = tests_of_tree(item, project::folder_tree(place.workspace().tree()));
-    const bool in_gate = tests.bool_or("in_gate", false);
+    const bool in_gate = tests->in_gate;
     add(in_gate ? "among those, the project's tests" : "the project's tests, where only new failures count",
         "tests.sh", command);
     if (in_gate && !all.empty() && all.back().path.ends_with("tests.sh")) all.back().is_in_other = true;
@@ -188,7 +188,7 @@ Result<Equipment> equip_agent(Workplace& place) {
   // A recording cannot repeat what depends on the machine, or on the order of merges.
   const bool is_recorded = place.item().conversation.bool_or("recorded", false);
   Equipment out;
-  out.is_prepared = place.workspace().ground() != nullptr && !place.item().goal.bool_or("skeleton", false);
+  out.is_prepared = place.workspace().ground() != nullptr && !place.item().goal->skeleton;
   out.design = design_context(place);
   if (!is_recorded) describe_repository(place, out);
   if (place.agent_network() != nullptr) out.hosts = place.agent_network()->hosts();

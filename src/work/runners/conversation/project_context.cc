@@ -8,7 +8,7 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
-#include "checks/given_tests.h"
+#include "checks/trials/given_tests.h"
 #include "languages/text.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/design.h"
@@ -44,7 +44,7 @@ true)sh";
 // A reviewer's or resolver's own tree has the work in question, which must not instruct it.
 std::string commit_with_design(const Workplace& place) {
   const protocol::WorkItem& item = place.item();
-  if (item.goal.string_or("role", "") == "work") return place.workspace().start();
+  if (item.goal->role == protocol::GoalRole::kWork) return place.workspace().start();
   if (!item.workspace.run_head.empty()) return item.workspace.run_head;
   const auto start = place.workspace().git()->start_of(item.workspace.base);
   return start.ok() ? *start : "";
@@ -94,8 +94,8 @@ std::string tiny_repository_text(const Workplace& place, const std::vector<std::
 
 std::string own_files_text(const Workplace& place, const std::vector<std::string_view>& paths,
                            std::set<std::string_view> seen) {
-  const Value& goal = place.item().goal;
-  const Value& given = member_at(goal, "test_files");
+  const protocol::GoalWork& goal = *place.item().goal;
+  const Value& given = goal.test_files;
   const std::vector<std::string> fixtures = texts_at(given, "fixtures");
   std::string out, tests;
   std::vector<std::string_view> pending;
@@ -121,8 +121,7 @@ std::string own_files_text(const Workplace& place, const std::vector<std::string
   for (const std::string& path : fixtures) {
     if (checks::mentions_file(tests, path)) quote(path, kMaxQuotedOwnFile);
   }
-  for (const std::string_view path : files_named_in(goal.string_or("task_text", ""), paths))
-    quote(path, kMaxQuotedOwnFile);
+  for (const std::string_view path : files_named_in(goal.task_text, paths)) quote(path, kMaxQuotedOwnFile);
   for (const std::string_view path : pending) quote(path, kMaxQuotedOtherFixture);
   if (!left_out.empty()) out += "\n\nFiles that are not shown: " + name_list(left_out);
   return place.job().secrets.masked(out);
@@ -146,10 +145,11 @@ std::string design_context(const Workplace& place) {
 
 QuotedFiles files_context(const Workplace& place, std::string_view design,
                           const std::vector<std::string_view>& paths) {
-  const std::string_view role = place.item().goal.string_or("role", "");
-  if (design.empty() && role == "plan") return {tiny_repository_text(place, paths), ""};
-  const bool judges = role == "dispute" || place.item().conversation.bool_or("reviews", false);
-  if (role != "work" && role != "tests" && !judges) return {};
+  const protocol::GoalRole role = place.item().goal->role;
+  if (design.empty() && role == protocol::GoalRole::kPlan) return {tiny_repository_text(place, paths), ""};
+  const bool judges =
+      role == protocol::GoalRole::kDispute || place.item().conversation.bool_or("reviews", false);
+  if (role != protocol::GoalRole::kWork && role != protocol::GoalRole::kTests && !judges) return {};
   std::string out;
   std::set<std::string_view> unread(paths.begin(), paths.end()), seen;
   if (!design.empty()) seen.insert(unread.extract(goals::kDesignPath));
@@ -175,12 +175,12 @@ std::string whole_file_list(const std::vector<std::string_view>& paths) {
 }
 
 std::string machine_context(Workplace& place, const std::vector<std::string_view>& paths) {
-  const Value& goal = place.item().goal;
+  const protocol::GoalWork& goal = *place.item().goal;
   const auto is_no_code = [](std::string_view path) {
     return path.starts_with('.') || path.ends_with(".md") || path == "LICENSE";
   };
-  const bool chooses = goal.string_or("role", "") == "plan" && std::ranges::all_of(paths, is_no_code);
-  if (!chooses && !goal.bool_or("skeleton", false)) return "";
+  const bool chooses = goal.role == protocol::GoalRole::kPlan && std::ranges::all_of(paths, is_no_code);
+  if (!chooses && !goal.skeleton) return "";
   SandboxSpec spec = place.sandbox_spec();
   spec.argv = {"/bin/sh", "-c", kListPrograms};
   std::string list;

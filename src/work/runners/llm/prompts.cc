@@ -70,9 +70,10 @@ class DataForAgent {
 std::string with_shared_text_first(const protocol::WorkItem& item) {
   namespace goals = orchestration::goals;
   std::string out = item.prompt;
-  if (const std::string_view role = item.goal.string_or("role", ""); role == "work" || role == "check") {
-    const std::string shared = goals::shared_brief(role == "work" ? goals::Role::kWork : goals::Role::kCheck,
-                                                   std::string(item.goal.string_or("description", "")));
+  if (const protocol::GoalRole role = item.goal->role;
+      role == protocol::GoalRole::kWork || role == protocol::GoalRole::kCheck) {
+    const std::string shared = goals::shared_brief(
+        role == protocol::GoalRole::kWork ? goals::Role::kWork : goals::Role::kCheck, item.goal->description);
     if (const std::size_t at = out.rfind(shared); at != std::string::npos)
       out = std::string(strip(shared)).append(kOwnTaskHeading) + out.erase(at, shared.size());
   }
@@ -100,7 +101,7 @@ const protocol::Dependency* baseline_of_job(const protocol::WorkItem& item) {
 
 // The inputs of a goal or a job are in its prompt, and the repository is /workspace to the agent.
 Value inputs_worth_telling(const protocol::WorkItem& item) {
-  if (!item.goal.is_null()) return {};
+  if (item.goal) return {};
   const bool is_job = item.workflow == "do" || baseline_of_job(item) != nullptr;
   // Recordings of earlier releases are recognised by their inputs.
   if (!item.inputs.is_map() || (item.conversation.bool_or("recorded", false) && !is_job)) return item.inputs;

@@ -130,7 +130,8 @@ class CliRunner final : public Runner {
     has_handed_in_ = request.has_handed_in;
     Workplace& place = request.place;
     const protocol::WorkItem& item = place.item();
-    if (item.workspace.mode == "write" && item.verify.empty() && item.goal.string_or("role", "") != "tests") {
+    if (item.workspace.mode == "write" && item.verify.empty() &&
+        item.goal->role != protocol::GoalRole::kTests) {
       return Error(Code::VerifyMissing, "a task of agent type " + type_.name +
                                             " changes the repository, but has no `verify` to check it");
     }

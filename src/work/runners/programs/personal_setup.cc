@@ -7,10 +7,10 @@
 #include "base/json.h"
 #include "http/proxy.h"
 #include "orchestration/agent_types/agent_types_cli.h"
-#include "orchestration/review_job.h"
 #include "runners/programs/personal_account.h"
 #include "runners/programs/personal_files.h"
 #include "runners/programs/usage_check.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
 namespace {
@@ -162,7 +162,7 @@ class SetupBringer {
 }  // namespace
 
 Status bring_personal_setup(Workplace& place, http::Web& web, orchestration::AgentType& type) {
-  const bool of_stranger = orchestration::is_of_stranger(place.item());
+  const bool of_stranger = is_of_stranger(place.item());
   if (of_stranger && !type.cli.sign_in.empty())
     return Error(Code::PermissionDenied, "a fork's code could read the sign-in of " + type.name);
   std::optional<personal::Setup> setup = personal_setup_of(type);

@@ -1,11 +1,11 @@
 #include "runners/work/exec_runner.h"
 
-#include "checks/baseline.h"
+#include "checks/run/baseline.h"
 
 namespace ez::agents {
 
 Status ExecRunner::work(const RunnerRequest& request, RunnerResponse& response) {
-  if (checks::is_baseline(request.place.item())) {
+  if (request.place.item().is<protocol::BaselineTask>()) {
     const ScriptEnd end = checks::run_baseline(request.place, response.remarks);
     response.exit_code = end.exit_code;
     return end.status;

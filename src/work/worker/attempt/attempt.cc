@@ -2,7 +2,7 @@
 
 #include "base/display_text.h"
 #include "base/shortened.h"
-#include "checks/check_time.h"
+#include "checks/plan/check_time.h"
 #include "orchestration/file/shell_place.h"
 #include "worker/attempt/colleagues.h"
 #include "worker/attempt/reviewer.h"

@@ -1,7 +1,7 @@
-// Runs colleagues (checks/colleagues.h): each is an attempt of its own under the same lease.
+// Runs colleagues (checks/plan/colleagues.h): each is an attempt of its own under the same lease.
 #pragma once
 
-#include "checks/colleagues.h"
+#include "checks/plan/colleagues.h"
 #include "worker/attempt/attempt.h"
 
 namespace ez::agents::checks {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checks/colleagues.h"
+#include "checks/plan/colleagues.h"
 #include "orchestration/agent_types/reviewers.h"
 #include "orchestration/file/check_rules.h"
 #include "runners/programs/usage_check.h"
@@ -71,7 +71,7 @@ class ReviewerShare {
     const std::int64_t of_author = cost_of(*start_) - spent_earlier_;
     std::int64_t share = (*item_.budget_microusd - of_author) / 2;
     // Such a budget is only a first share of the run's, and the task borrows what it needs.
-    if (!item_.goal.is_null() || share < 0) share = std::max(share, of_author * 3 / 5);
+    if (item_.goal || share < 0) share = std::max(share, of_author * 3 / 5);
     if (cost_of(*now) - of_author <= share) return {};
     return Error(Code::BudgetExceeded, "it has used its share of the budget");
   }

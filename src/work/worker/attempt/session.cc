@@ -106,7 +106,7 @@ class SessionRunner final : public Runner {
                         {"prompt", sha256_hex(item_.prompt)},
                         {"base", place().workspace().start()},
                         {"end", "interrupted"}};
-    if (!item_.goal.is_null()) state_.set("sections", prompt_fingerprint(item_.prompt));
+    if (item_.goal) state_.set("sections", prompt_fingerprint(item_.prompt));
     // Its next summary is a reply to what was found in that work.
     if (kept && goes_on(kept->state) && kept->state.string_or("prompt", "") == sha256_hex(item_.prompt))
       state_.set("summary", member_at(kept->state, "summary"));
@@ -119,7 +119,7 @@ class SessionRunner final : public Runner {
     has_worked_ = true;
     keep_summary(place(), member_at(state_, "summary"), response);
     state_.set("done", true);
-    if (!item_.goal.is_null()) save_in_workspace(nullptr);
+    if (item_.goal) save_in_workspace(nullptr);
     return {};
   }
 
@@ -259,8 +259,8 @@ class SessionRunner final : public Runner {
   }
 
   [[nodiscard]] bool needs_only_its_check(const Value& state) const {
-    return !item_.goal.is_null() && state.bool_or("done", false) &&
-           state.string_or("end", "") == "interrupted" && state.string_or("agent", "") == agent() &&
+    return item_.goal && state.bool_or("done", false) && state.string_or("end", "") == "interrupted" &&
+           state.string_or("agent", "") == agent() &&
            state.string_or("boot", boot_of_machine()) == boot_of_machine();
   }
 
@@ -312,7 +312,7 @@ class SessionRunner final : public Runner {
     Value own = work;
     if (const std::string_view laid = follow_up_of(item_).string_or("commit", ""); !laid.empty())
       own.set("base", laid);
-    return is_recorded() ? "" : diff_of_work(place().workspace(), own, item_.goal);
+    return is_recorded() ? "" : diff_of_work(place().workspace(), own, *item_.goal);
   }
 
   // Of the built-in agent, whose next request is that one again.
@@ -347,7 +347,7 @@ class SessionRunner final : public Runner {
     if (!conflicts.ok()) job_.log.note("its changes do not fit any more: " + conflicts.error().message());
     if (!conflicts.ok() || !kept.state.string_or("branch", "").empty())
       return words + "The workspace was set back; make the changes again. " +
-             diff_of_work(workspace, kept.state, item_.goal);
+             diff_of_work(workspace, kept.state, *item_.goal);
     if (!conflicts->empty()) {
       return words + prompts::text("agent/restored-in-part",
                                    {{"files", name_list(*conflicts)},
@@ -361,7 +361,7 @@ class SessionRunner final : public Runner {
       words += prompts::text("agent/machine-restarted") + " ";
     }
     const bool writes = workspace.request().mode == WorkspaceMode::kWrite;
-    const bool is_untouched = !item_.goal.is_null() && !has_own_changes(workspace, kept.state, item_.goal);
+    const bool is_untouched = item_.goal && !has_own_changes(workspace, kept.state, *item_.goal);
     // Another word would make it another request, whose answer the gateway does not have.
     if (is_this_attempt(kept.state) || (writes && died_while_asking())) {
       has_untold_changes_ = writes && !is_untouched && !kept.state.string_or("commit", "").empty();

@@ -2,7 +2,7 @@
 
 #include "base/shortened.h"
 #include "base/value_members.h"
-#include "checks/replay.h"
+#include "checks/acceptance/replay.h"
 #include "prompts/prompts.h"
 #include "worker/attempt/session.h"
 #include "worker/explore/journeys.h"
@@ -35,7 +35,7 @@ protocol::TaskResult result_without_agent(const Job& job, Result<Value> output) 
 
 Result<Value> replay_fixed_journeys(const Job& job) {
   Value replays{Value::Map{}};
-  for (const Value& asked : list_at(job.item.goal, "journeys")) {
+  for (const Value& asked : job.item.goal->journeys) {
     const Journey journey{std::string(asked.string_or("requirement", "")),
                           std::string(asked.string_or("helpers", "")),
                           std::string(asked.string_or("script", ""))};
@@ -50,7 +50,7 @@ Result<Value> replay_fixed_journeys(const Job& job) {
 // Before an agent is paid for it.
 Result<JourneyRun> take_first_look(const Job& job) {
   protocol::WorkItem at_commit = job.item;
-  at_commit.workspace.base = job.item.goal.string_or("commit", "");
+  at_commit.workspace.base = job.item.goal->commit;
   if (lacks_product(at_commit)) return JourneyRun();
   EZ_ASSIGN(JourneyRun run, run_journeys(job, {{"", "", std::string(kFirstLook)}}, Patience::kVerdict));
   const Journey& look = run.journeys[0];

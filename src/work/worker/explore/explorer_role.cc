@@ -4,7 +4,7 @@
 #include "base/ascii.h"
 #include "base/json.h"
 #include "base/value_members.h"
-#include "checks/request.h"
+#include "checks/plan/request.h"
 #include "orchestration/goal/exploration.h"
 #include "prompts/prompts.h"
 #include "worker/explore/explore_step.h"
@@ -152,13 +152,13 @@ class ExplorerRole final : public AgentRole {
   // Why a finding does not count; empty: it may.
   std::string objection_to(const Value& finding, bool is_failure) {
     const std::string_view quote = finding.string_or("quote", ""), name = finding.string_or("journey", "");
-    const Value& asked = job_.item.goal;
-    const auto is_in = [&](std::string_view key) {
+    const protocol::GoalWork& asked = *job_.item.goal;
+    const auto is_in = [&](const std::string& text) {
       protocol::WorkItem words;
-      words.prompt = std::string(asked.string_or(key, ""));
+      words.prompt = text;
       return checks::AskedWords(words, checks::AskedWords::Scope::kWithMaterial).has(quote);
     };
-    if (!is_in("description") && !is_in("changes") && !(is_failure && is_in("requirements")))
+    if (!is_in(asked.description) && !is_in(asked.changes) && !(is_failure && is_in(asked.requirements)))
       return "these are not the person's words: " + shortened(quote, 200);
     if (!is_failure) return "";
     const Journey* journey = find(name);

@@ -5,7 +5,7 @@
 #include "base/picture.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
-#include "checks/replay.h"
+#include "checks/acceptance/replay.h"
 #include "sandbox/files.h"
 #include "workplace/environment/known_services.h"
 #include "workplace/product/product_use.h"
@@ -86,7 +86,7 @@ Status run_journeys_in(Workplace& place, Patience patience, JourneyRun& run) {
 
 Result<JourneyRun> run_journeys(const Job& job, std::vector<Journey> journeys, Patience patience) {
   const protocol::WorkItem item = checks::acceptance_item(job.item);
-  VisitRequest tree{workspace_of(item, std::string(job.item.goal.string_or("commit", "")))};
+  VisitRequest tree{workspace_of(item, job.item.goal->commit)};
   tree.quiet = true;
   JourneyRun run;
   run.journeys = std::move(journeys);

@@ -22,7 +22,7 @@ Status write_access_file(const std::string& tree, std::string_view name, std::st
 }  // namespace
 
 Status write_access_files(const Workplace& place, const std::string& base) {
-  const Value& asked = member_at(place.item().goal, "access");
+  const Value& asked = place.item().goal->access;
   if (asked.is_null()) return {};
   const Workspace& workspace = place.workspace();
   GitCall call;

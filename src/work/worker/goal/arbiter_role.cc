@@ -4,8 +4,8 @@
 #include "base/json.h"
 #include "base/untrusted.h"
 #include "base/value_members.h"
+#include "checks/plan/request.h"
 #include "checks/reading/tree_edits.h"
-#include "checks/request.h"
 #include "orchestration/goal/arbiter_brief.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/disputes.h"
@@ -25,10 +25,9 @@ constexpr std::string_view kRulingSchema = R"({
     "decision": {"enum": ["upheld", "corrected", "weakens", "unfounded"]},
     "reason": {"type": "string", "minLength": 1}}})";
 
-bool is_of_persons_words(const Value& goal, std::string_view quote) {
+bool is_of_persons_words(const protocol::GoalWork& goal, std::string_view quote) {
   protocol::WorkItem words;
-  words.prompt =
-      std::string(goal.string_or("description", "")) + "\n\n" + std::string(goal.string_or("changes", ""));
+  words.prompt = goal.description + "\n\n" + goal.changes;
   return checks::AskedWords(words).has(quote);
 }
 
@@ -42,33 +41,32 @@ Result<Value> read_ruling(const Workplace& place) {
   if (!ruling.ok()) return Error(Code::CheckRefused, name + ": " + ruling.error().message());
   if (const auto wrong = kSchema.check(*ruling); !wrong.empty())
     return Error(Code::CheckRefused, name + ": " + wrong.front());
-  if (ruling->string_or("decision", "") == "unfounded" && !place.item().goal.bool_or("of_explorer", false))
+  if (ruling->string_or("decision", "") == "unfounded" && !place.item().goal->of_explorer)
     return Error(Code::CheckRefused, name + ": only a requirement that an explorer made can be `unfounded`");
   const std::string_view quote = ruling->string_or("quote", "");
   return Value(Value::Map{{"decision", member_at(*ruling, "decision")},
                           {"reason", shortened(ruling->string_or("reason", ""), goals::kMaxObjectionBytes)},
-                          {"quote", is_of_persons_words(place.item().goal, quote) ? quote : ""}});
+                          {"quote", is_of_persons_words(*place.item().goal, quote) ? quote : ""}});
 }
 
 // Null: it has written none, or the same again.
 Result<Value> take_script_correction(Workplace& place) {
-  const Value& goal = place.item().goal;
-  const std::string earlier(strip(goal.string_or("script", "")));
+  const protocol::GoalWork& goal = *place.item().goal;
+  const std::string earlier(strip(goal.script));
   EZ_ASSIGN(const auto written, handed_in(place, goals::kCheckFile));
   if (!written || strip(*written) == earlier) return Value();
   EZ_ASSIGN(Value verdict, try_requirement_check(place, *written));
   verdict.set("commit", goal_commit(place));
-  verdict.set("check", member_at(goal, "check"));
+  verdict.set("check", goal.check);
   const std::string script(verdict.string_or("script", ""));
   const Git& git = *place.workspace().git();
   EZ_ASSIGN(const std::string before, checks::stored_blob(git, earlier + "\n"));
   EZ_ASSIGN(const std::string after, checks::stored_blob(git, std::string(strip(script)) + "\n"));
   EZ_ASSIGN(std::string diff,
             git.text({"diff", "--text", "--no-color", "--no-ext-diff", "--no-textconv", before, after}));
-  return Value(
-      Value::Map{{"script", script},
-                 {"diff", diff.erase(0, diff.find("@@"))},
-                 {"verdicts", Value::Map{{std::string(goal.string_or("requirement", "")), verdict}}}});
+  return Value(Value::Map{{"script", script},
+                          {"diff", diff.erase(0, diff.find("@@"))},
+                          {"verdicts", Value::Map{{goal.requirement, verdict}}}});
 }
 
 class ArbiterRole final : public AgentRole {
@@ -77,11 +75,11 @@ class ArbiterRole final : public AgentRole {
 
  private:
   Status begin(Workplace& place) override {
-    const Value& goal = place.item().goal;
+    const protocol::GoalWork& goal = *place.item().goal;
     EZ_ASSIGN(trees_, lay_disputed_tests(place));
     goals::Requirement disputed;
-    disputed.id = goal.string_or("requirement", "");
-    disputed.check = goal.string_or("script", "");
+    disputed.id = goal.requirement;
+    disputed.check = goal.script;
     EZ_ASSIGN(const checks::CheckRun ran,
               run_on_commit(place.job(), trees_.with_work, check_script(disputed), kRequirementCheckTime));
     place.log().append(ran.text);
@@ -90,7 +88,7 @@ class ArbiterRole final : public AgentRole {
                             : "Your tree has the unfinished work of the task.") +
             " The check " + (ran.passed() ? "passes" : "fails") + " there, and prints:\n\n" +
             mark_untrusted(shortened(ran.text, kMaxShownFailure), "the check");
-    const std::string path(goal.string_or("path", ""));
+    const std::string path(goal.path);
     const auto file = open_beneath(place.workspace().tree(), path);
     if (path.empty() || !file.ok()) return {};
     if (const auto text = read_all(file->get(), kMaxShownTest); text.ok())
@@ -126,7 +124,7 @@ class ArbiterRole final : public AgentRole {
   }
 
   Result<Value> take_correction(Workplace& place) const {
-    const bool is_script = place.item().goal.string_or("path", "").empty();
+    const bool is_script = place.item().goal->path.empty();
     EZ_ASSIGN(Value correction,
               is_script ? take_script_correction(place) : take_test_correction(place, trees_));
     if (correction.string_or("diff", "").size() > goals::kMaxCorrectionBytes)

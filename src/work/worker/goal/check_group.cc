@@ -6,10 +6,10 @@
 
 #include "base/sha256.h"
 #include "base/value_members.h"
-#include "checks/build_cache.h"
-#include "checks/colleagues.h"
+#include "checks/compare/named_tests.h"
 #include "checks/hunks/idle_slots.h"
-#include "checks/named_tests.h"
+#include "checks/plan/colleagues.h"
+#include "checks/run/build_cache.h"
 #include "orchestration/goal/check_sequence.h"
 #include "sandbox/shell_script.h"
 #include "worker/goal/roles.h"

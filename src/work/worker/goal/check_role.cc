@@ -7,7 +7,7 @@
 #include "base/name_list.h"
 #include "base/split.h"
 #include "base/value_members.h"
-#include "checks/named_tests.h"
+#include "checks/compare/named_tests.h"
 #include "expression/expression.h"
 #include "languages/shell/ignored_failure.h"
 #include "orchestration/file/scenarios.h"
@@ -172,8 +172,7 @@ class CheckWriterRole final : public AgentRole {
 class GivenCheckRole final : public Runner {
  public:
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
-    auto output =
-        try_requirement_check(request.place, std::string(request.place.item().goal.string_or("script", "")));
+    auto output = try_requirement_check(request.place, request.place.item().goal->script);
     response.final = !output.ok() && output.error().code() == Code::CheckRefused;
     if (!output.ok()) return output.error();
     response.output = std::move(*output);
@@ -184,23 +183,23 @@ class GivenCheckRole final : public Runner {
 }  // namespace
 
 Result<Value> try_requirement_check(Workplace& place, const std::string& given) {
-  const Value& asked = place.item().goal;
-  const bool optional = asked.bool_or("optional", false);
+  const protocol::GoalWork& asked = *place.item().goal;
+  const bool optional = asked.optional;
   const std::string script = plain_script(given);
   // An earlier run has seen it fail and then pass, which says more than any probe.
-  const bool proven = asked.bool_or("has_held", false) && !looks_at_nothing(script);
+  const bool proven = asked.has_held && !looks_at_nothing(script);
   std::string word;
   append_shell_word(word, script);
   if (!optional) EZ_TRY(check_script_form(place, script));
   const std::string whole = goals::check_script("the check", word);
   EZ_ASSIGN(checks::CheckRun ran, run_on_goal_commit(place, whole, !optional));
   if (ran.process.stopped) return refused_check("does not end: " + ran.process.stopped->message());
-  checks::demand_named_tests(ran, member_at(asked, "test"));
+  checks::demand_named_tests(ran, asked.test);
   const bool passes = ran.passed();
   place.log().append(ran.text);
-  place.log().note(std::string("the check of ") + std::string(asked.string_or("requirement", "")) +
-                   (passes ? " passes" : " fails") + " before the work");
-  if (passes && !asked.bool_or("may_hold", false))
+  place.log().note(std::string("the check of ") + asked.requirement + (passes ? " passes" : " fails") +
+                   " before the work");
+  if (passes && !asked.may_hold)
     return refused_check("passes before any work, so it cannot fail or the requirement holds already");
   if (!optional && !proven) {
     if (const std::string line = languages::shell::ignored_failure(script); !line.empty())

@@ -20,9 +20,9 @@ std::string comparable_design(const FileText& file) {
 }
 
 // What a new file begins with, unless the planned text has a title.
-std::string design_heading(const Value& goal) {
-  const std::string stack(goal.string_or("stack", ""));
-  if (stack.empty() || goal.string_or("design", "").starts_with("# ")) return "";
+std::string design_heading(const protocol::GoalWork& goal) {
+  const std::string stack(goal.stack);
+  if (stack.empty() || goal.design.starts_with("# ")) return "";
   return "# Design\n\nStack: " + stack + "\n";
 }
 
@@ -43,8 +43,7 @@ Status keeps_earlier_design(const Workspace& workspace) {
 
 Status keeps_planned_environment(const Workplace& place) {
   const std::string path(orchestration::kEnvironmentFile);
-  EZ_ASSIGN(const auto planned,
-            orchestration::parse_environment_file(place.item().goal.string_or("environment", "")));
+  EZ_ASSIGN(const auto planned, orchestration::parse_environment_file(place.item().goal->environment));
   EZ_ASSIGN(const FileText text, text_in_tree(place.workspace(), path));
   const auto now = orchestration::parse_environment_file(text.value_or(""));
   if (!now.ok()) return Error(Code::CheckRefused, now.error().message());
@@ -62,15 +61,15 @@ Status keeps_planned_environment(const Workplace& place) {
 
 Status write_design_files(const Workplace& place) {
   const Workspace& workspace = place.workspace();
-  if (const std::string_view planned = place.item().goal.string_or("design", ""); !planned.empty()) {
+  if (const std::string_view planned = place.item().goal->design; !planned.empty()) {
     const std::string path(goals::kDesignPath);
     EZ_ASSIGN(const FileText before, text_at_start(workspace, path));
     EZ_ASSIGN(const FileText now, text_in_tree(workspace, path));
     const bool is_edited = now && comparable_design(now) != comparable_design(before);
-    const std::string start = before.value_or(design_heading(place.item().goal));
+    const std::string start = before.value_or(design_heading(*place.item().goal));
     EZ_TRY(write_planned_file(place, path, is_edited ? *now : goals::extended_design(start, planned)));
   }
-  const std::string environment(place.item().goal.string_or("environment", ""));
+  const std::string environment(place.item().goal->environment);
   if (environment.empty()) return {};
   const std::string file(orchestration::kEnvironmentFile);
   EZ_ASSIGN(const FileText present, text_in_tree(workspace, file));
@@ -79,7 +78,7 @@ Status write_design_files(const Workplace& place) {
 
 Status keep_design_files(const Workplace& place) {
   EZ_TRY(write_design_files(place));
-  if (!place.item().goal.bool_or("skeleton", false)) return {};
+  if (!place.item().goal->skeleton) return {};
   EZ_TRY(keeps_earlier_design(place.workspace()));
   return keeps_planned_environment(place);
 }

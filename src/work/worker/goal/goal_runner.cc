@@ -98,17 +98,27 @@ class ImplementerRole final : public AgentRole {
 }  // namespace
 
 Result<std::unique_ptr<Runner>> in_goal_role(const protocol::WorkItem& item, std::unique_ptr<Runner> agent) {
-  const std::string role(item.goal.string_or("role", ""));
-  if (role.empty()) return agent;
-  if (role == "work")
-    return std::unique_ptr<Runner>(std::make_unique<ImplementerRole>(with_disputes(std::move(agent))));
-  if (role == "plan") return planner_role(std::move(agent));
-  if (role == "check") return item.prompt.empty() ? given_check_role() : check_writer_role(std::move(agent));
-  if (role == "tests") return test_writer_role(std::move(agent));
-  if (role == "dispute") return arbiter_role(std::move(agent));
-  if (role == "verify") return verifier_role();
-  if (role == "record") return recorder_role();
-  return Error(Code::RequestInvalid, "goal.role: this worker does not know " + shortened(role, 40));
+  using enum protocol::GoalRole;
+  switch (item.goal->role) {
+    case kNone:
+      return agent;
+    case kWork:
+      return std::unique_ptr<Runner>(std::make_unique<ImplementerRole>(with_disputes(std::move(agent))));
+    case kPlan:
+      return planner_role(std::move(agent));
+    case kCheck:
+      return item.prompt.empty() ? given_check_role() : check_writer_role(std::move(agent));
+    case kTests:
+      return test_writer_role(std::move(agent));
+    case kDispute:
+      return arbiter_role(std::move(agent));
+    case kVerify:
+      return verifier_role();
+    case kRecord:
+      return recorder_role();
+    default:
+      return Error(Code::RequestInvalid, "goal.role: this worker does not know the role of " + item.task);
+  }
 }
 
 }  // namespace ez::agents

@@ -21,12 +21,12 @@ struct CheckObjection {
 };
 
 // "R3: the reason". CHECK_REFUSED.
-Result<CheckObjection> read_objection(const Value& goal, std::string_view text) {
+Result<CheckObjection> read_objection(const protocol::GoalWork& goal, std::string_view text) {
   text = strip(text);
   const std::size_t end = std::min(text.find_first_of(": \t\r\n"), text.size());
   CheckObjection objection{std::string(text.substr(0, end)),
                            shortened(strip(text.substr(end), ": \t\r\n"), goals::kMaxObjectionBytes - 100)};
-  const std::vector<std::string> open = texts_at(goal, "disputable");
+  const std::vector<std::string> open = goal.disputable;
   if (std::ranges::count(open, objection.requirement) == 0)
     return Error(Code::CheckRefused, "the check of `" + shortened(objection.requirement, 100) +
                                          "` cannot be disputed" +
@@ -64,7 +64,7 @@ class Objector final : public Runner {
     const auto dispute = [this](const Value& input) -> ToolAnswer {
       const std::string text =
           std::string(input.string_or("requirement", "")) + ": " + std::string(input.string_or("reason", ""));
-      const auto objection = read_objection(request_->place.item().goal, text);
+      const auto objection = read_objection(*request_->place.item().goal, text);
       const Status kept =
           objection.ok() ? keep_in_session(request_->place, goals::kDisputeFile, text) : objection.error();
       if (!kept.ok()) return tool_error(kept.error().message());
@@ -88,7 +88,7 @@ class Objector final : public Runner {
       EZ_ASSIGN(const auto text, handed_in(place, goals::kDisputeFile));
       if (!text) break;
       ::unlink((place.ez_dir() + "/out/" + std::string(goals::kDisputeFile)).c_str());
-      const auto objection = read_objection(place.item().goal, place.job().secrets.masked(*text));
+      const auto objection = read_objection(*place.item().goal, place.job().secrets.masked(*text));
       if (objection.ok()) {
         place.log().note("the agent disputes the check of " + objection->requirement);
         response.remarks.insert(response.remarks.begin(),

@@ -83,9 +83,7 @@ Result<bool> write_tracked(const Workspace& workspace, const std::string& path, 
 Status restore_own_files(const Workplace& place) {
   if (place.workspace().git() == nullptr) return {};
   EZ_TRY(restore_requirements(place));
-  for (const Value& path : list_at(place.item().goal, "specifications")) {
-    if (path.is_string()) EZ_TRY(restore_boxes(place, path.as_string()));
-  }
+  for (const std::string& path : place.item().goal->specifications) EZ_TRY(restore_boxes(place, path));
   return {};
 }
 

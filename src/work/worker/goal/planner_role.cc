@@ -23,8 +23,7 @@ class PlannerRole final : public AgentRole {
  private:
   Status begin(Workplace& place) override {
     place_ = &place;
-    const Value* state = place.item().goal.find("state");
-    EZ_ASSIGN(goals::Goal goal, goals::goal_of(state == nullptr ? Value() : *state));
+    EZ_ASSIGN(goals::Goal goal, goals::goal_of(place.item().goal->state));
     const goals::Index step = goal.find_step(place.item().task);
     const goals::Authority authority = goals::authority_of(goal, step);
     draft_.emplace(std::move(goal), step, kMaxDraftBytes);

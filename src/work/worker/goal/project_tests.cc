@@ -6,13 +6,13 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
-#include "checks/check_time.h"
-#include "checks/clean_check.h"
-#include "checks/excuses.h"
-#include "checks/merged_check.h"
-#include "checks/named_tests.h"
+#include "checks/compare/named_tests.h"
+#include "checks/judge/merged_check.h"
+#include "checks/plan/check_time.h"
 #include "checks/reading/work_changes.h"
 #include "checks/results/test_comparison.h"
+#include "checks/run/clean_check.h"
+#include "checks/run/excuses.h"
 #include "project/commit_tree.h"
 #include "workplace/environment/described.h"
 
@@ -76,9 +76,9 @@ class ProjectTestGuard {
       : job_(job),
         commit_(commit),
         before_(before),
-        start_(job.item.goal.string_or("start", before)),
-        given_(job.item.goal.string_or("command", "")),
-        is_final_(job.item.goal.bool_or("final_tree", false)) {}
+        start_(job.item.goal->suite.start.empty() ? before : job.item.goal->suite.start),
+        given_(job.item.goal->suite.command),
+        is_final_(job.item.goal->final_tree) {}
 
   ProjectTests check() {
     out_.run.process.exit_code = 0;
@@ -89,7 +89,7 @@ class ProjectTestGuard {
 
  private:
   Status check_commands() {
-    if (!given_.empty() && (is_final_ || !job_.item.goal.bool_or("in_gate", false))) {
+    if (!given_.empty() && (is_final_ || !job_.item.goal->suite.in_gate)) {
       EZ_ASSIGN(const checks::CheckRun now, run_to_the_end(commit_, given_));
       EZ_TRY(judge(given_, now));
     }
@@ -113,11 +113,8 @@ class ProjectTestGuard {
   Status check_earlier_commands(const std::string& found, const checks::CheckRun& of_found) {
     EZ_ASSIGN(const std::string last, command_at(before_));
     std::set<std::string> commands{last};
-    if (const Value* earlier = job_.item.goal.find("earlier"); earlier != nullptr && earlier->is_list()) {
-      for (const Value& command : earlier->as_list()) {
-        if (command.is_string() && commands.size() <= kMaxEarlierCommands)
-          commands.insert(command.as_string());
-      }
+    for (const std::string& command : job_.item.goal->suite.earlier) {
+      if (commands.size() <= kMaxEarlierCommands) commands.insert(command);
     }
     for (const std::string& command : commands) {
       if (!out_.run.passed() || command.empty() || command == found || command == given_) continue;
@@ -193,7 +190,7 @@ class ProjectTestGuard {
   }
 
   void refuse_lost_requirements(const std::string& command, std::vector<std::string> lost) {
-    const std::vector<std::string> ids = texts_at(job_.item.goal, "tested");
+    const std::vector<std::string>& ids = job_.item.goal->suite.tested;
     std::erase_if(lost, [&](const std::string& test) {
       return std::ranges::none_of(ids,
                                   [&](const std::string& id) { return checks::names_requirement(test, id); });

@@ -5,7 +5,7 @@
 // Threads: any number at once.
 #pragma once
 
-#include "checks/run_check.h"
+#include "checks/run/run_check.h"
 
 namespace ez::agents {
 

@@ -36,7 +36,7 @@ Status remove_outdated_scripts(const Workplace& place, const Value::List& in_for
   }
   if (paths.empty()) return {};
   EZ_ASSIGN(const std::string start, workspace.git()->start_of(place.item().workspace.base));
-  std::vector<std::string> commits = texts_at(place.item().goal, "synced");
+  std::vector<std::string> commits = place.item().goal->synced;
   commits.push_back(start);
   std::string of_people;
   for (const std::string& commit : commits) {
@@ -85,13 +85,12 @@ class RecorderRole final : public Runner {
  public:
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     const Workplace& place = request.place;
-    const Value& asked = place.item().goal;
-    if (const Value* scripts = asked.find("scripts"); scripts != nullptr && scripts->is_list())
-      EZ_TRY(remove_outdated_scripts(place, scripts->as_list()));
-    EZ_TRY(write_requirements(place.workspace(), asked.string_or("text", ""), response));
+    const protocol::GoalWork& asked = *place.item().goal;
+    if (asked.scripts) EZ_TRY(remove_outdated_scripts(place, *asked.scripts));
+    EZ_TRY(write_requirements(place.workspace(), asked.text, response));
     EZ_TRY(write_design_files(place));
     std::map<std::string, std::vector<goals::Box>> files;
-    for (const Value& box : list_at(asked, "boxes")) {
+    for (const Value& box : asked.boxes) {
       files[std::string(box.string_or("file", ""))].push_back(
           {box.int_or("line", 0), std::string(box.string_or("text", "")), box.bool_or("ticked", false)});
     }

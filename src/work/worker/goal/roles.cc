@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "checks/clean_check.h"
+#include "checks/run/clean_check.h"
 #include "runners/conversation/conversation.h"
 #include "sandbox/files.h"
 
@@ -11,8 +11,7 @@ namespace ez::agents {
 
 Status AgentRole::work(const RunnerRequest& request, RunnerResponse& response) {
   Workplace& place = request.place;
-  if (!place.item().goal.is_null())
-    EZ_TRY(show_file(place, "goal.md", place.item().goal.string_or("description", "")));
+  if (place.item().goal) EZ_TRY(show_file(place, "goal.md", place.item().goal->description));
   EZ_TRY(begin(place));
   if (request.conversation != nullptr && !briefing().empty()) request.conversation->brief(briefing());
   request_.emplace(request).add_tools = [this, others = request.add_tools](ToolBox& box) -> Status {
@@ -75,7 +74,7 @@ Status keep_in_session(const Workplace& place, std::string_view name, std::strin
 }
 
 std::string goal_commit(const Workplace& place) {
-  const std::string commit(place.item().goal.string_or("commit", ""));
+  const std::string commit(place.item().goal->commit);
   return commit.empty() ? place.workspace().start() : commit;
 }
 

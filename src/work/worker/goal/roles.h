@@ -1,7 +1,7 @@
 // The roles of goal_runner.h, and what they share. Threads: as for a Runner.
 #pragma once
 
-#include "checks/run_check.h"
+#include "checks/run/run_check.h"
 #include "runners/llm/tool_box.h"
 #include "runners/work/runner.h"
 

@@ -2,7 +2,7 @@
 
 #include "base/name_list.h"
 #include "base/value_members.h"
-#include "checks/named_tests.h"
+#include "checks/compare/named_tests.h"
 #include "worker/goal/check_group.h"
 #include "worker/goal/roles.h"
 
@@ -13,7 +13,7 @@ Result<SampledChecks> run_sampled_checks(const Job& job, const std::string& comm
   using std::chrono::milliseconds;
   Value::List asked;
   std::vector<std::string> ids;
-  for (const Value& check : list_at(job.item.goal, "checks")) {
+  for (const Value& check : job.item.goal->checks) {
     const std::string other(check.string_or("only_with", ""));
     if (!other.empty() && !conflicting.contains(job.item.run + "/" + other)) continue;
     asked.push_back(check);
@@ -24,8 +24,7 @@ Result<SampledChecks> run_sampled_checks(const Job& job, const std::string& comm
   const auto began = std::chrono::steady_clock::now();
   GroupLimits limits;
   // What does not fit into the last merge is left to tasks of its own.
-  if (job.item.goal.bool_or("final_tree", false))
-    limits.reserve = job.time_left().value_or(milliseconds(0)) / 2;
+  if (job.item.goal->final_tree) limits.reserve = job.time_left().value_or(milliseconds(0)) / 2;
   EZ_ASSIGN(const std::vector<GroupedCheck> group, run_check_group(job, commit, asked, limits));
   SampledChecks out;
   out.run.process.exit_code = 0;

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "checks/run_check.h"
+#include "checks/run/run_check.h"
 
 namespace ez::agents {
 

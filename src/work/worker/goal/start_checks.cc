@@ -2,9 +2,9 @@
 
 #include "base/name_list.h"
 #include "base/shortened.h"
-#include "checks/baseline.h"
-#include "checks/colleagues.h"
-#include "checks/given_tests.h"
+#include "checks/plan/colleagues.h"
+#include "checks/run/baseline.h"
+#include "checks/trials/given_tests.h"
 #include "orchestration/baseline.h"
 #include "project/description.h"
 #include "worker/goal/check_group.h"
@@ -17,19 +17,18 @@ namespace {
 
 Result<std::vector<GroupedCheck>> run_before_task(const Job& job, const Value::List& asked) {
   EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
-  EZ_ASSIGN(const std::string commit,
-            checks::with_given_tests(git, std::string(job.item.goal.string_or("commit", "")), job.item.goal));
+  EZ_ASSIGN(const std::string commit, checks::with_given_tests(git, job.item.goal->commit, *job.item.goal));
   return run_check_group(job, commit, asked, {kRequirementCheckTime});
 }
 
 }  // namespace
 
 std::optional<protocol::TaskResult> refuse_passing_checks(const Job& job) {
-  const Value* asked = job.item.goal.find("must_fail");
-  if (asked == nullptr || !asked->is_list() || asked->as_list().empty()) return std::nullopt;
+  const Value::List& asked = job.item.goal->must_fail;
+  if (asked.empty()) return std::nullopt;
   protocol::TaskResult result = unfinished_result(job);
   std::vector<std::string> passing;
-  const auto group = run_before_task(job, asked->as_list());
+  const auto group = run_before_task(job, asked);
   if (!group.ok()) {
     conclude(job, group.error(), result);
     return result;
@@ -51,7 +50,7 @@ std::optional<protocol::TaskResult> refuse_passing_checks(const Job& job) {
 
 std::optional<protocol::TaskResult> refuse_without_check(const Job& job) {
   constexpr std::size_t kMaxAskedBytes = 60'000;  // of a variable
-  const std::string_view asked = job.item.goal.string_or("description", "");
+  const std::string_view asked = job.item.goal->description;
   if (asked.empty() || !job.item.workspace.run_head.empty() || !learns_from_repository(job.item))
     return std::nullopt;
   const auto described = described_at_base(job.item);

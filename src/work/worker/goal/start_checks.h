@@ -15,7 +15,7 @@ namespace ez::agents {
 [[nodiscard]] std::optional<protocol::TaskResult> refuse_passing_checks(const Job& job);
 
 // Likewise for the first agents of a goal, if the project has tests that cannot work here
-// (checks/baseline.h).
+// (checks/run/baseline.h).
 [[nodiscard]] std::optional<protocol::TaskResult> refuse_without_check(const Job& job);
 
 }  // namespace ez::agents

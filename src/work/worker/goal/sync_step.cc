@@ -16,7 +16,7 @@ Result<Value> incoming_of(const Job& job, ServerCalls* server) {
     if (!found.ok() || !found->bool_or("not_here", false)) return found;
   }
   EZ_ASSIGN(const Git git, Git::open(item.workspace.repository));
-  return find_incoming(git, workspace_of(item).origin(), list_at(item.goal, "sources"),
+  return find_incoming(git, workspace_of(item).origin(), item.goal->sources,
                        std::bind_front(local_base, std::cref(git)));
 }
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "base/value_members.h"
-#include "checks/clean_check.h"
-#include "checks/given_tests.h"
-#include "checks/named_tests.h"
+#include "checks/compare/named_tests.h"
 #include "checks/reading/tree_edits.h"
+#include "checks/run/clean_check.h"
+#include "checks/trials/given_tests.h"
 #include "orchestration/goal/access.h"
 #include "worker/goal/roles.h"
 #include "worker/goal/test_trials.h"
@@ -22,10 +22,11 @@ Result<std::string> arbiters_tree(const Workplace& place) {
 }
 
 // Fixtures that another task has brought to the branch since `base` are no longer among the files to lay.
-Result<std::string> with_landed_fixtures(const Git& git, const std::string& base, const Value& goal) {
-  const std::string head(goal.string_or("head", ""));
+Result<std::string> with_landed_fixtures(const Git& git, const std::string& base,
+                                         const protocol::GoalWork& goal) {
+  const std::string head(goal.head);
   if (head.empty()) return base;
-  const Value::List& fixtures = list_at(member_at(goal, "test_files"), "fixtures");
+  const Value::List& fixtures = list_at(goal.test_files, "fixtures");
   EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, base, head));
   std::string entries;
   for (const Change& change : changes) {
@@ -39,7 +40,7 @@ Result<std::string> with_landed_fixtures(const Git& git, const std::string& base
 class TestCorrection {
  public:
   TestCorrection(const Workplace& place, const DisputedTrees& trees)
-      : place_(place), goal_(place.item().goal), git_(*place.workspace().git()), trees_(trees) {}
+      : place_(place), goal_(*place.item().goal), git_(*place.workspace().git()), trees_(trees) {}
 
   Result<Value> take() {
     EZ_ASSIGN(const std::string now, arbiters_tree(place_));
@@ -48,8 +49,7 @@ class TestCorrection {
     if (changes.files().empty()) return Value();
     for (const checks::WorkFile& file : changes.files()) EZ_TRY(add_file(file.path, true));
     // A fixture lands only with a test.
-    if (const std::string own(goal_.string_or("path", ""));
-        std::ranges::count(tests_, own, &WrittenTest::path) == 0)
+    if (const std::string own(goal_.path); std::ranges::count(tests_, own, &WrittenTest::path) == 0)
       EZ_TRY(add_file(own, false));
     EZ_TRY(try_known_tests(place_, changes, corrected_, tests_));
     for (const WrittenTest& test : tests_) {
@@ -63,7 +63,7 @@ class TestCorrection {
 
  private:
   [[nodiscard]] bool has_tests(const std::string& path) const {
-    return std::ranges::count(list_at(member_at(goal_, "test_files"), "tests"), Value(path)) != 0;
+    return std::ranges::count(list_at(goal_.test_files, "tests"), Value(path)) != 0;
   }
 
   [[nodiscard]] Result<std::string> with_test_changes(const std::string& commit, const std::string& from,
@@ -80,7 +80,7 @@ class TestCorrection {
   Status add_file(const std::string& path, bool changed) {
     EZ_ASSIGN(Value file, checks::test_file_value(git_, trees_.base, corrected_, path));
     WrittenTest test{path, std::string(file.string_or("text", "")), "", {}};
-    for (const Value& trial : list_at(goal_, "trials")) {
+    for (const Value& trial : goal_.trials) {
       if (trial.string_or("path", "") != path) continue;
       test.command = trial.string_or("script", "");
       test.asked.push_back(trial);
@@ -131,7 +131,7 @@ class TestCorrection {
   }
 
   const Workplace& place_;
-  const Value& goal_;
+  const protocol::GoalWork& goal_;
   const Git& git_;
   const DisputedTrees& trees_;
   const checks::ProtectedPaths paths_ = checks::protected_paths_of(place_.item());
@@ -146,9 +146,9 @@ class TestCorrection {
 }  // namespace
 
 Result<DisputedTrees> lay_disputed_tests(const Workplace& place) {
-  const Value& goal = place.item().goal;
+  const protocol::GoalWork& goal = *place.item().goal;
   DisputedTrees trees;
-  trees.base = goal.string_or("base", "");
+  trees.base = goal.base;
   if (trees.base.empty()) trees.base = place.workspace().start();
   const Git& git = *place.workspace().git();
   EZ_ASSIGN(const std::string landed, with_landed_fixtures(git, trees.base, goal));

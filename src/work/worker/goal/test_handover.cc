@@ -8,10 +8,10 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
-#include "checks/clean_check.h"
-#include "checks/given_tests.h"
-#include "checks/named_tests.h"
-#include "checks/project_steps.h"
+#include "checks/compare/named_tests.h"
+#include "checks/compare/project_steps.h"
+#include "checks/run/clean_check.h"
+#include "checks/trials/given_tests.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/test_brief.h"
 #include "orchestration/goal/test_files.h"
@@ -34,7 +34,7 @@ constexpr std::string_view kTestCommandsSchema = R"({
 
 Result<Value> read_test_commands(const Workplace& place) {
   static const JsonSchema kSchema = *JsonSchema::compile(*parse_json(kTestCommandsSchema));
-  if (list_at(place.item().goal, "asked").empty()) return Value();
+  if (place.item().goal->asked.empty()) return Value();
   const std::string name = "/ez/out/" + std::string(goals::kTestCommandsFile);
   EZ_ASSIGN(const auto text, handed_in(place, goals::kTestCommandsFile));
   if (!text) return Error(Code::CheckRefused, "there is no file " + name);
@@ -49,9 +49,9 @@ class TestSorting {
  public:
   TestSorting(const Workplace& place, const checks::WorkChanges& changes, const Value& commands,
               const TestHandover& earlier)
-      : place_(place), goal_(place.item().goal), changes_(changes), commands_(commands), earlier_(earlier) {
-    for (const char* list : {"asked", "retired"}) {
-      for (const Value& one : list_at(goal_, list))
+      : place_(place), goal_(*place.item().goal), changes_(changes), commands_(commands), earlier_(earlier) {
+    for (const Value::List* list : {&goal_.asked, &goal_.retired}) {
+      for (const Value& one : *list)
         ids_[std::string(one.string_or("path", ""))].emplace_back(one.string_or("requirement", ""));
     }
   }
@@ -91,7 +91,7 @@ class TestSorting {
     for (const auto& [path, ids] : ids_) {
       EZ_ASSIGN(const Value file, keep(path));
       const std::string text(file.string_or("text", ""));
-      for (const Value& one : list_at(goal_, "retired")) {
+      for (const Value& one : goal_.retired) {
         const std::string id(one.string_or("requirement", ""));
         if (one.string_or("path", "") == path && declares_test_of(path, text, id))
           return Error(Code::CheckRefused, std::string(path).append(" still has tests of ").append(id));
@@ -106,7 +106,7 @@ class TestSorting {
         member_at(commands_, "commands").string_or(path, commands_.string_or("command", ""));
     WrittenTest test{path, text, std::string(strip(command)), {}};
     if (path == goals::kAccessFixture) test.command = goals::kAccessCommand;
-    for (const Value& one : list_at(goal_, "asked")) {
+    for (const Value& one : goal_.asked) {
       if (one.string_or("path", "") != path) continue;
       const std::string id(one.string_or("requirement", ""));
       const std::string_view why = member_at(commands_, "cannot_be_checked").string_or(id, "");
@@ -123,10 +123,10 @@ class TestSorting {
 
   // Why the change is thrown away, if the writer has to know; nullopt: it is one of a fixture or a setting.
   [[nodiscard]] std::optional<std::string> why_left_out(const checks::WorkFile& file) const {
-    if (std::ranges::count(list_at(member_at(goal_, "test_files"), "tests"), Value(file.path)) != 0)
+    if (std::ranges::count(list_at(goal_.test_files, "tests"), Value(file.path)) != 0)
       return "it has the tests of other requirements";
     if (goals::is_access_file(file.path))
-      return member_at(goal_, "access").is_null() ? std::optional<std::string>("") : std::nullopt;
+      return goal_.access.is_null() ? std::optional<std::string>("") : std::nullopt;
     // They would land with the first task, whichever they need.
     const auto is_in_it = [&](const std::string& title) { return title.starts_with(file.path + "::"); };
     if (std::ranges::any_of(changes_.tests().added, is_in_it))
@@ -174,8 +174,7 @@ class TestSorting {
 
   // It has never been merged, and no other requirement has tests in it.
   [[nodiscard]] bool is_refused_draft(const std::string& path) const {
-    return std::ranges::count(list_at(goal_, "shared"), Value(path)) == 0 &&
-           std::ranges::any_of(files_, [&](const Value& file) {
+    return std::ranges::count(goal_.shared, path) == 0 && std::ranges::any_of(files_, [&](const Value& file) {
              return file.string_or("path", "") == path && file.string_or("base", "").empty();
            });
   }
@@ -227,7 +226,7 @@ class TestSorting {
   }
 
   const Workplace& place_;
-  const Value& goal_;
+  const protocol::GoalWork& goal_;
   const checks::WorkChanges& changes_;
   const Value& commands_;
   const TestHandover& earlier_;

@@ -6,10 +6,10 @@
 
 #include "base/ascii.h"
 #include "base/name_list.h"
-#include "checks/clean_check.h"
-#include "checks/named_tests.h"
+#include "checks/compare/named_tests.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/tree_edits.h"
+#include "checks/run/clean_check.h"
 #include "expression/expression.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/goal.h"

@@ -1,7 +1,7 @@
 // The test writer has a working tree like any task, so that its files outlive a stop. They are handed in as
 // its output, and nothing is merged.
 #include "base/shortened.h"
-#include "checks/given_tests.h"
+#include "checks/trials/given_tests.h"
 #include "orchestration/goal/test_brief.h"
 #include "worker/goal/roles.h"
 #include "worker/goal/test_handover.h"

@@ -1,7 +1,7 @@
 // Runs the checks of requirements on one commit, and finds the merge that broke one.
 #include "base/value_members.h"
-#include "checks/bisection.h"
-#include "checks/named_tests.h"
+#include "checks/compare/named_tests.h"
+#include "checks/run/bisection.h"
 #include "orchestration/goal/check_sequence.h"
 #include "worker/goal/check_group.h"
 #include "worker/goal/roles.h"
@@ -40,12 +40,9 @@ class VerifierRole final : public Runner {
  public:
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     Workplace& place = request.place;
-    const Value* asked = place.item().goal.find("checks");
-    if (asked == nullptr || !asked->is_list())
-      return Error(Code::RequestInvalid, "goal.checks: must be a list");
     Value::Map verdicts;
     EZ_ASSIGN(const std::vector<GroupedCheck> group,
-              run_check_group(place.job(), goal_commit(place), asked->as_list(), {}));
+              run_check_group(place.job(), goal_commit(place), place.item().goal->checks, {}));
     std::string suspect;                          // one merge often breaks many
     std::map<std::string, Result<Value>> causes;  // by script
     for (const GroupedCheck& check : group) {

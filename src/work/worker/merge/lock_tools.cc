@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checks/colleagues.h"
+#include "checks/plan/colleagues.h"
 #include "checks/reading/check_text.h"
 #include "git/workspace/merge_problem.h"
 #include "languages/ecosystem.h"

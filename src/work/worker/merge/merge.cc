@@ -80,7 +80,7 @@ class Merge {
         [&](const std::string& tree, const std::string& path) {
           return regenerate_lock_file(job_, git, problem.ours, tree, path);
         },
-        member_at(item_.goal, "test_versions"), item_.conversation.find("design") != nullptr);
+        item_.goal->test_versions, item_.conversation.find("design") != nullptr);
     if (settled.ok() || job_.cancel.cancelled() || settled.error().code() == Code::GitFailed) return settled;
     job_.log.note("the conflict is not settled by rules: " + settled.error().message());
     return std::optional<Settlement>();

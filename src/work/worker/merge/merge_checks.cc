@@ -5,8 +5,8 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/split.h"
-#include "checks/excuses.h"
-#include "checks/project_steps.h"
+#include "checks/compare/project_steps.h"
+#include "checks/run/excuses.h"
 #include "git/remote/repository_client.h"
 #include "worker/calls/server_calls.h"
 #include "worker/goal/project_tests.h"
@@ -134,9 +134,9 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
     }
     other = std::move(*item);
   }
-  if (other && other->goal.string_or("role", "") == "requirements")
+  if (other && other->goal->role == protocol::GoalRole::kRequirements)
     return run_sample(index, job_.of(*other), commit, verdict);
-  if (other && other->goal.string_or("role", "") == "tests") {
+  if (other && other->goal->role == protocol::GoalRole::kTests) {
     ProjectTests tests = check_project_tests(job_.of(*other), commit, before_);
     project_tests_[index] = std::move(tests.evidence);
     verdict.took_ms += tests.run.process.duration.count();
@@ -150,8 +150,8 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
   job_.log.note("verify on the merged tree" + (other && !check.gate ? ", of " + owner : "") + ": " +
                 checks::check_name(script));
   checks::MergedRequest request{commit, commit == before_ ? "" : before_, script, commit != before_};
-  request.with_outputs = !job_.item.checks.bool_or("last_merge", false) &&
-                         !(other ? *other : job_.item).goal.bool_or("final_tree", false);
+  request.with_outputs =
+      !job_.item.checks.bool_or("last_merge", false) && !(other ? *other : job_.item).goal->final_tree;
   request.shared = check.tasks.size() > 1 || check.gate;
   if (check.required) request.agent_work = job_.item.checks.find("agent_work");
   const checks::MergedCheck& ran = ran_[index] =
@@ -196,7 +196,7 @@ void MergeChecks::run_while_cheap(const std::string& commit, const std::string& 
 
 MergeVerdict MergeChecks::run_project_steps(const std::string& commit) {
   const Result<checks::StepReport> steps = checks::judge_merged_steps(job_, before_, commit);
-  steps_ = steps.ok() ? steps->evidence : Value();
+  steps_ = steps.ok() && steps->evidence ? evidence_value(*steps->evidence) : Value();
   if (!steps.ok()) return {steps.error()};
   if (steps->failure.empty()) return {};
   return {Error(Code::VerifyFailed, steps->failure + " on the merged tree"), steps->details, 1};
@@ -207,7 +207,7 @@ MergeVerdict MergeChecks::run(const std::string& commit, const std::string& befo
   project_tests_.clear();
   sampled_.clear();
   // Compared with itself, a tree has no new failures.
-  before_ = job_.item.goal.bool_or("forced", false) ? commit : before;
+  before_ = job_.item.goal->forced ? commit : before;
   MergeVerdict verdict = run_project_steps(commit);
   for (std::size_t i = 0; i < checks_.size() && verdict.status.ok(); ++i) {
     if (!checks_[i].script.empty() && (checks_[i].required || other_sides_.contains(i)))
@@ -285,7 +285,7 @@ MergeRequest merge_request(const AttemptRequest& attempt) {
                        !item.prompt.empty()};
   request.cancel = &job.cancel;
   request.of_goal = item.workspace.of_goal;
-  request.of_people = item.goal.bool_or("of_people", false);
+  request.of_people = item.goal->of_people;
   if (!is_recorded(item)) request.settle = settle_by_rules;  // otherwise the plain merge decides
   if (ServerCalls* server = attempt.calls(); server != nullptr && !item.workspace.key.empty()) {
     request.land = [&job, server](const Git& git, const Landing& landing) {

@@ -6,7 +6,7 @@
 
 #include <set>
 
-#include "checks/merged_check.h"
+#include "checks/judge/merged_check.h"
 #include "worker/attempt/attempt.h"
 
 namespace ez::agents {

@@ -6,11 +6,11 @@
 #include "base/re2_text.h"
 #include "base/shortened.h"
 #include "base/split.h"
-#include "checks/edited_tests.h"
+#include "checks/compare/diagnostics.h"
+#include "checks/plan/commit_files.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
-#include "checks/steps/commit_files.h"
-#include "checks/steps/diagnostics.h"
+#include "checks/trials/edited_tests.h"
 
 namespace ez::agents {
 namespace {
@@ -27,11 +27,14 @@ std::vector<checks::Finding> places_in_output(const Git& git, const std::string&
   const checks::PrintedPaths paths(*files);
   std::vector<checks::Finding> found;
   for (const std::string& line : split_between(output, '\n')) {
-    checks::Finding place{kind, std::string(strip(line))};
+    verdict::Location place;
     if (!RE2::PartialMatch(line, kPlace, &place.file, &place.line)) continue;
     place.file = paths.resolve(place.file, "");
-    const auto is_same = [&](const auto& one) { return one.file == place.file && one.line == place.line; };
-    if (!place.file.empty() && std::ranges::none_of(found, is_same)) found.push_back(std::move(place));
+    const auto is_same = [&](const auto& one) {
+      return one.place().file == place.file && one.place().line == place.line;
+    };
+    if (!place.file.empty() && std::ranges::none_of(found, is_same))
+      found.push_back(checks::flag_at(kind, std::string(strip(line)), place.file, place.line));
   }
   return found;
 }
@@ -41,12 +44,12 @@ checks::Finding at_likely_place(const Git& git, const checks::WorkChanges& chang
                                 const std::string& what, const std::string& output) {
   std::vector<std::string> changed = changes.paths([](const checks::WorkFile&) { return true; });
   std::vector<checks::Finding> places = places_in_output(git, changes.work(), kind, output);
-  std::ranges::stable_partition(places,
-                                [&](const auto& one) { return std::ranges::count(changed, one.file) > 0; });
+  std::ranges::stable_partition(
+      places, [&](const auto& one) { return std::ranges::count(changed, one.place().file) > 0; });
   std::ranges::stable_partition(changed,
                                 [&](const std::string& path) { return checks::contains(output, path); });
   checks::Finding finding =
-      places.empty() ? checks::Finding{kind, "", changed.empty() ? "" : changed[0]} : places[0];
+      places.empty() ? checks::flag_at(kind, "", changed.empty() ? "" : changed[0]) : places[0];
   finding.text = what + (strip(output).empty() ? "" : ":\n" + last_words_of(output));
   return finding;
 }
@@ -75,7 +78,7 @@ std::string last_words_of(std::string_view output) {
 }
 
 std::vector<checks::Finding> findings_of_check(const Workplace& place, const checks::WorkChanges& changes,
-                                               const checks::Examination& failed,
+                                               const checks::JudgedWork& failed,
                                                const checks::CheckRun& before) {
   const checks::TestList tests = newly_failed(failed.work, before);
   if (tests.empty() && !before.passed() && passed_tests_of(before) <= passed_tests_of(failed.work)) return {};
@@ -90,8 +93,8 @@ std::vector<checks::Finding> findings_of_check(const Workplace& place, const che
       break;
     }
     const std::string text = test.id() + " fails" + (test.message.empty() ? "" : ": ") + test.message;
-    findings.push_back(
-        sources.at_unedited({"test_failed", text, whole.file, whole.line, 0, test.id()}, test));
+    findings.push_back(sources.at_unedited(
+        checks::flag_at("test_failed", text, whole.place().file, whole.place().line), test));
   }
   if (findings.empty()) findings.push_back(whole);
   return findings;

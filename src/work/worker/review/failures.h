@@ -1,15 +1,15 @@
 // What fails with a reviewed commit, as findings. There is no author who could fix it.
 #pragma once
 
-#include "checks/examination.h"
-#include "checks/project_steps.h"
+#include "checks/compare/project_steps.h"
+#include "checks/trials/judged_work.h"
 
 namespace ez::agents {
 
 // One for each test that the change makes fail, or else one for the check. Empty: `before` is no better.
 [[nodiscard]] std::vector<checks::Finding> findings_of_check(const Workplace& place,
                                                              const checks::WorkChanges& changes,
-                                                             const checks::Examination& failed,
+                                                             const checks::JudgedWork& failed,
                                                              const checks::CheckRun& before);
 
 [[nodiscard]] std::vector<checks::Finding> findings_of_steps(const Git& git,

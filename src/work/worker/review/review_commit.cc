@@ -1,23 +1,22 @@
 #include "worker/review/review_commit.h"
 
-#include "checks/colleagues.h"
-#include "checks/gaps.h"
+#include "checks/judge/merged_check.h"
 #include "checks/judge/report.h"
-#include "checks/merged_check.h"
+#include "checks/plan/colleagues.h"
 #include "checks/probes/probe_review.h"
-#include "checks/tree_runs.h"
-#include "orchestration/review_job.h"
+#include "checks/trials/gaps.h"
+#include "checks/trials/tree_runs.h"
 #include "worker/attempt/reviewer.h"
 #include "worker/review/failures.h"
 #include "worker/steps/dependency_remarks.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
 namespace {
 
 std::string why_no_reviewer(const protocol::WorkItem& item) {
-  if (!orchestration::review_variable(item, orchestration::kWithoutReviewer).empty())
-    return "--no-review was given";
-  return orchestration::is_of_stranger(item)
+  if (std::get<protocol::ReviewTask>(item.task_kind).without_reviewer) return "--no-review was given";
+  return is_of_stranger(item)
              ? "a fork needs a reviewer with an API key, such as ANTHROPIC_API_KEY"
              : "to get a reviewer, sign in to Claude Code or Codex, or set an API key such as "
                "ANTHROPIC_API_KEY";
@@ -31,19 +30,19 @@ class CommitReview {
   Status run(const std::string& commit) {
     EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, commit));
     EZ_ASSIGN(const checks::StepReport steps, checks::judge_work_steps(place_.job(), git_, base_, commit));
-    EZ_ASSIGN(examined_, checks::examine(place_, rules_, base_, changes));
+    EZ_ASSIGN(checked_, checks::judge_work(place_, rules_, base_, changes));
     EZ_ASSIGN(std::vector<checks::Finding> failures, take_check(changes));
-    checks::add_steps(steps, examined_);
+    checks::add_steps(steps, checked_);
     if (!steps.failure.empty())
       std::ranges::move(findings_of_steps(git_, changes, steps), std::back_inserter(failures));
-    if (!examined_.failure && checks::has_check(place_.item()))
+    if (!checked_.failure && checks::has_check(place_.item()))
       std::ignore =
-          checks::find_gaps(place_, rules_, changes, {}, examined_);  // nobody is asked to close them
+          checks::find_gaps(place_, rules_, changes, {}, checked_);  // nobody is asked to close them
     EZ_ASSIGN(const std::optional<checks::ReviewRecord> review, probe(changes));
-    examined_.doubts.insert(examined_.doubts.begin(), failures.begin(), failures.end());
-    examined_.evidence.set("commit", commit);
-    examined_.evidence.set("author", Value());
-    checks::report_examination(examined_, review ? &*review : nullptr, result_);
+    checked_.flags.insert(checked_.flags.begin(), failures.begin(), failures.end());
+    checked_.evidence.commit = commit;
+    checked_.evidence.author.clear();
+    checks::report_judged_work(checked_, review ? &*review : nullptr, result_);
     std::ranges::move(remarks_on_dependencies(git_, base_, commit), std::back_inserter(result_.remarks));
     result_.remarks.resize(std::min(result_.remarks.size(), protocol::kMaxRemarks));
     result_.base = base_;
@@ -54,26 +53,26 @@ class CommitReview {
  private:
   // Records it as the check of a merge is recorded, and gives the failures that are due to the change.
   Result<std::vector<checks::Finding>> take_check(const checks::WorkChanges& changes) {
-    const checks::CheckRun& work = examined_.work;
-    Value ran = Value::Map{{"commit", changes.work()}, {"passed", !examined_.failure}};
+    const checks::CheckRun& work = checked_.work;
+    Value ran = Value::Map{{"commit", changes.work()}, {"passed", !checked_.failure}};
     checks::MergedCheck{work, {}}.add_facts(ran);
     std::vector<checks::Finding> failures;
-    if (examined_.failure) {
+    if (checked_.failure) {
       checks::CheckOptions options;
       options.reuse = checks::Reuse::kAny;
       options.excused = work.excused;
       EZ_ASSIGN(checks::CheckRun before, checks::run_clean_check(place_.job(), base_, options));
       if (work.refused) before.demand_tests();
-      failures = findings_of_check(place_, changes, examined_, before);
+      failures = findings_of_check(place_, changes, checked_, before);
     }
-    if (examined_.failure && failures.empty()) {
+    if (checked_.failure && failures.empty()) {
       ran.set("failed_before", true);
-      examined_.remarks.push_back({"check_broken",
-                                   "the check cannot pass here: " + last_words_of(examined_.details) +
-                                       "\n--verify names another, and `ez env setup` sets the project up",
-                                   {}});
+      checked_.remarks.push_back({"check_broken",
+                                  "the check cannot pass here: " + last_words_of(checked_.details) +
+                                      "\n--verify names another, and `ez env setup` sets the project up",
+                                  {}});
     }
-    examined_.evidence.set("check", std::move(ran));
+    checked_.evidence.check = verdict::read_check(ran);
     return failures;
   }
 
@@ -85,7 +84,7 @@ class CommitReview {
     }
     protocol::TaskResult shares;
     checks::ProbeReview probes(place_, reviewer_of(request_), *rules_.review, paths_, shares);
-    const Status judged = probes.judge(changes, examined_);
+    const Status judged = probes.judge(changes, checked_);
     probes.store_probes();
     checks::add_share(result_, shares, "");
     EZ_TRY(judged);
@@ -99,7 +98,7 @@ class CommitReview {
   const std::string base_ = place_.workspace().start();
   const orchestration::CheckRules rules_ = orchestration::check_rules_of(place_.item().checks);
   const checks::ProtectedPaths paths_ = checks::protected_paths_of(place_.item());
-  checks::Examination examined_;
+  checks::JudgedWork checked_;
 };
 
 // Every check has a tree of its own, so the place from which they start needs none.
@@ -109,7 +108,7 @@ Status review_without_checkout(const AttemptRequest& request, protocol::TaskResu
   tree.mode = WorkspaceMode::kNone;
   EZ_ASSIGN(tree.git, Git::open(tree.repository));
   EZ_ASSIGN(tree.commit, tree.git->start_of(job.item.workspace.base));
-  const std::string named(orchestration::review_variable(job.item, orchestration::kReviewedCommit));
+  const std::string& named = std::get<protocol::ReviewTask>(job.item.task_kind).commit;
   EZ_ASSIGN(const std::string commit, tree.git->commit_of(named));
   if (commit.empty() || tree.commit.empty())
     return Error(Code::RepositoryInvalid, "the repository lacks the commit " + named + " or its base");

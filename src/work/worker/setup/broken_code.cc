@@ -5,8 +5,8 @@
 #include <set>
 
 #include "checks/hunks/program_text.h"
+#include "checks/plan/step_plan.h"
 #include "checks/probes/control_trees.h"
-#include "checks/steps/step_plan.h"
 #include "languages/syntax/syntax.h"
 
 namespace ez::agents {

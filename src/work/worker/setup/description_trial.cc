@@ -4,11 +4,11 @@
 #include <set>
 
 #include "base/name_list.h"
-#include "checks/clean_check.h"
-#include "checks/colleagues.h"
-#include "checks/steps/commit_files.h"
-#include "checks/steps/diagnostics.h"
-#include "checks/steps/step_plan.h"
+#include "checks/compare/diagnostics.h"
+#include "checks/plan/colleagues.h"
+#include "checks/plan/commit_files.h"
+#include "checks/plan/step_plan.h"
+#include "checks/run/clean_check.h"
 #include "languages/syntax/syntax.h"
 #include "project/description.h"
 #include "prompts/prompts.h"

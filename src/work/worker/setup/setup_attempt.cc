@@ -191,11 +191,6 @@ std::string setup_brief(const SetupStart& start) {
 
 }  // namespace
 
-bool is_setup_task(const protocol::WorkItem& item) {
-  return item.workflow == orchestration::kSetupWorkflow && item.task == orchestration::kSetupTask &&
-         item.workspace.mode == "read";
-}
-
 protocol::TaskResult run_setup_task(const AttemptRequest& request, std::unique_ptr<Runner> agent) {
   const Job& job = request.job;
   const Result<SetupStart> start = try_present_description(job);

@@ -6,7 +6,6 @@
 
 namespace ez::agents {
 
-[[nodiscard]] bool is_setup_task(const protocol::WorkItem& item);
 [[nodiscard]] protocol::TaskResult run_setup_task(const AttemptRequest& request,
                                                   std::unique_ptr<Runner> agent);
 

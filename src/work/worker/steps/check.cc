@@ -1,6 +1,6 @@
 #include "worker/steps/check.h"
 
-#include "checks/tree_runs.h"
+#include "checks/trials/tree_runs.h"
 
 namespace ez::agents {
 

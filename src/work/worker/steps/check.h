@@ -2,8 +2,8 @@
 // work is then checked again.
 #pragma once
 
+#include "checks/judge/plain_check.h"
 #include "checks/judge/work_judge.h"
-#include "checks/plain_check.h"
 
 namespace ez::agents {
 

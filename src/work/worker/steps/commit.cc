@@ -48,17 +48,17 @@ void note_largest(const Workspace& workspace, LogSpool& log) {
 
 std::string message_for(const Job& job, const CommitRequest& request, bool succeeded) {
   const protocol::WorkItem& item = job.item;
-  const Value& planned = member_at(item.goal, "message");
-  if (succeeded && (!item.prompt.empty() || !planned.is_null())) {
+  const protocol::PlannedMessage planned =
+      item.goal->message.value_or(protocol::PlannedMessage{"", item.prompt, ""});
+  if (succeeded && (!item.prompt.empty() || item.goal->message)) {
     const auto subjects =
         request.workspace.git()->text({"log", "--no-merges", "--max-count=30", "--format=%<(100,trunc)%s",
                                        request.workspace.start(), "--"});
-    std::string message = commit_message({job.secrets.masked(planned.string_or("label", item.prompt)),
-                                          job.secrets.masked(request.summary),
-                                          subjects.ok() ? split_lines(*subjects) : std::vector<std::string>(),
-                                          job.secrets.masked(planned.string_or("title", "")),
-                                          job.secrets.masked(planned.string_or("requirements", ""))});
-    if (!message.empty()) return planned.is_null() ? message : message + std::string(kSquashMark);
+    std::string message =
+        commit_message({job.secrets.masked(planned.label), job.secrets.masked(request.summary),
+                        subjects.ok() ? split_lines(*subjects) : std::vector<std::string>(),
+                        job.secrets.masked(planned.title), job.secrets.masked(planned.requirements)});
+    if (!message.empty()) return !item.goal->message ? message : message + std::string(kSquashMark);
   }
   return item.task + (succeeded ? ": work of " : ": unfinished work of ") + item.run;
 }
@@ -92,7 +92,7 @@ std::vector<protocol::Remark> remarks_on_work(const protocol::WorkItem& item, co
   std::vector<protocol::Remark> remarks;
   if (!item.prompt.empty() || request.check_is_protected)
     remarks = remarks_on_dependencies(*request.workspace.git(), before, after);
-  if (!item.goal.is_null()) {
+  if (item.goal) {
     if (auto added = remark_on_added_access(*request.workspace.git(), before, after))
       remarks.push_back(std::move(*added));
   }
@@ -115,7 +115,7 @@ CommitResponse commit_work(const Job& job, CommitRequest request) {
   const bool succeeded = request.succeeded && clean.ok();
   if (request.over_disk) note_largest(workspace, job.log);
   const bool may_commit = clean.ok() || clean.error().code() == Code::SecretInWork;
-  const bool is_in_output = succeeded && job.item.goal.string_or("role", "") == "tests";
+  const bool is_in_output = succeeded && job.item.goal->role == protocol::GoalRole::kTests;
   if (workspace.request().mode == WorkspaceMode::kWrite && may_commit && !is_in_output) {
     const std::string before = workspace.start();
     const auto commit = retry_on_full_disk<Commit>(job, [&] {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
-#include "checks/changed_programs.h"
+#include "checks/trials/changed_programs.h"
 
 namespace ez::agents {
 namespace {

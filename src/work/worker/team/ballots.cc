@@ -1,8 +1,8 @@
 #include "worker/team/ballots.h"
 
-#include "checks/clean_check.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/work_changes.h"
+#include "checks/run/clean_check.h"
 #include "runners/llm/transcript.h"
 
 namespace ez::agents {

@@ -4,8 +4,8 @@
 #include <thread>
 #include <tuple>
 
-#include "checks/clean_check.h"
 #include "checks/reading/work_changes.h"
+#include "checks/run/clean_check.h"
 #include "git/workspace/git_clean.h"
 #include "sandbox/timed_step.h"
 #include "worker/attempt/colleagues.h"

@@ -3,7 +3,7 @@
 #include "base/as_text.h"
 #include "base/json.h"
 #include "base/shortened.h"
-#include "checks/colleagues.h"
+#include "checks/plan/colleagues.h"
 #include "checks/reading/check_text.h"
 #include "prompts/prompts.h"
 #include "sandbox/timed_step.h"

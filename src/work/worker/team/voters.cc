@@ -4,7 +4,7 @@
 
 #include <thread>
 
-#include "checks/colleagues.h"
+#include "checks/plan/colleagues.h"
 #include "sandbox/timed_step.h"
 
 namespace ez::agents {

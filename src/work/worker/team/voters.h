@@ -1,5 +1,5 @@
-// The voters of one attempt at work: colleagues (checks/colleagues.h) that cannot see each other. They share
-// a repository, so nothing is checked or committed before the last one has stopped working.
+// The voters of one attempt at work: colleagues (checks/plan/colleagues.h) that cannot see each other. They
+// share a repository, so nothing is checked or committed before the last one has stopped working.
 #pragma once
 
 #include "orchestration/collaboration/vote.h"

@@ -6,7 +6,6 @@
 
 #include "base/json.h"
 #include "orchestration/job_workflow.h"
-#include "orchestration/review_job.h"
 #include "project/commit_tree.h"
 #include "project/runnable.h"
 
@@ -87,7 +86,7 @@ bool is_described_anew(const protocol::WorkItem& item, const Git& git, const std
     return described.ok() && project::test_script(*described).empty();
   };
   // The item may have said `parts: none`.
-  return item.workflow != orchestration::kJobWorkflow && !orchestration::is_of_review(item) &&
+  return item.workflow != orchestration::kJobWorkflow && !item.is<protocol::ReviewTask>() &&
          lacks_tests(item.environment) && lacks_tests(Value::Map{{"from", "repository"}});
 }
 
@@ -130,7 +129,7 @@ Result<orchestration::Environment> described_at_base(const protocol::WorkItem& i
 Result<orchestration::Environment> described_for(const protocol::WorkItem& item, const Git& git) {
   EZ_ASSIGN(orchestration::Environment first, base_description(item, [&] { return git; }));
   if (!learns_from_repository(item)) return first;
-  if (item.goal.is_null() || item.workspace.run_head.empty() || !first.parts) return first;
+  if (!item.goal || item.workspace.run_head.empty() || !first.parts) return first;
   if (const auto later = description_at(git, item.workspace.run_head, item.environment);
       later.ok() && later->parts)
     gain_parts(*first.parts, *later->parts);
@@ -142,7 +141,7 @@ Result<orchestration::Environment> environment_at(const protocol::WorkItem& item
   EZ_ASSIGN(std::string start, commit_of_description(item, git));
   if (start.empty()) start = commit;
   EZ_ASSIGN(orchestration::Environment first, description_at(git, start, item.environment));
-  if (commit == start || orchestration::is_of_review(item)) return first;
+  if (commit == start || item.is<protocol::ReviewTask>()) return first;
   if (is_described_anew(item, git, start)) return description_at(git, commit, item.environment);
   EZ_ASSIGN(const std::string file, project::environment_file_at(git, commit));
   EZ_ASSIGN(const Value said, project::written_description(file, item.environment));

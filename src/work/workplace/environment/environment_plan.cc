@@ -17,12 +17,12 @@
 #include "languages/ecosystem.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/services.h"
-#include "orchestration/review_job.h"
 #include "project/commit_tree.h"
 #include "project/setup_guess.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_versions.h"
 #include "workplace/environment/described.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
 namespace {
@@ -63,7 +63,7 @@ Result<std::vector<TreeEntry>> list_tree(const Git& git, const std::string& comm
 
 std::string commands_of(const protocol::WorkItem& item) {
   std::string text = item.run_command + "\n" + item.verify + "\n" + item.merge.verify;
-  if (orchestration::is_of_review(item)) return text;  // its variables hold prose
+  if (item.is<protocol::ReviewTask>()) return text;  // its variables hold prose
   for (const auto& variable : item.env) text += "\n" + variable.second;
   return text;
 }
@@ -157,7 +157,7 @@ class EnvironmentPlanner {
   // The agent of a goal's skeleton needs them before any commit names them. No script of theirs exists yet.
   Status add_planned_services(DeclaredEnvironment& declared) const {
     const protocol::WorkItem& item = from_.item;
-    const std::string_view text = item.goal.string_or("environment", "");
+    const std::string_view text = item.goal->environment;
     if (text.empty() || !from_.is_written_in ||
         (!item.environment.is_null() && !learns_from_repository(item)))
       return {};
@@ -317,7 +317,8 @@ class EnvironmentPlanner {
     for (const orchestration::SetupSecret& secret : wish.secrets)
       parts.services += "secret " + (name_space.empty() ? "default" : name_space) + "/" + secret.name + "\n";
     // What a stranger's install scripts have touched serves no other commit.
-    parts.services += orchestration::review_variable(from_.item, orchestration::kUntrustedCommit);
+    if (is_of_stranger(from_.item))
+      parts.services += std::get<protocol::ReviewTask>(from_.item.task_kind).commit;
     std::vector<TreeEntry> files;
     std::copy_if(top_.begin(), top_.end(), std::back_inserter(files), [&](const TreeEntry& entry) {
       return entry.is_file && std::count(wish.key.begin(), wish.key.end(), entry.path) > 0;

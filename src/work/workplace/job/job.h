@@ -21,6 +21,7 @@ class Environments;
 class LeaseWaits;
 namespace checks {
 class IdleSlots;
+class RunningBaselines;
 class VerdictCache;
 }  // namespace checks
 
@@ -28,10 +29,11 @@ class VerdictCache;
 struct Host {
   const Sandbox& sandbox;
   WorkspaceManager& workspaces;
-  Environments* environments = nullptr;      // null: workspaces hold the repository alone
-  checks::VerdictCache* verdicts = nullptr;  // null: every check runs
-  checks::IdleSlots* slots = nullptr;        // null: a job has only its own
-  DiskWatch* disk = nullptr;                 // set by run_job()
+  Environments* environments = nullptr;           // null: workspaces hold the repository alone
+  checks::VerdictCache* verdicts = nullptr;       // null: every check runs
+  checks::IdleSlots* slots = nullptr;             // null: a job has only its own
+  checks::RunningBaselines* baselines = nullptr;  // null: agents wait for the whole baseline
+  DiskWatch* disk = nullptr;                      // set by run_job()
 };
 
 struct Job {

@@ -10,7 +10,6 @@
 #include "base/shortened.h"
 #include "config/text.h"
 #include "environments/place.h"
-#include "orchestration/preview.h"
 #include "sandbox/sandbox_image.h"
 #include "workplace/job/attempt_secrets.h"
 #include "workplace/job/log_spool.h"
@@ -78,7 +77,7 @@ RunningProduct::~RunningProduct() {
 
 Result<SandboxOutcome> RunningProduct::run(const SandboxSpec& spec, const Cancellation& cancel) {
   const auto keep_end = [this](std::string_view bytes) {
-    if (job_.item.workflow == orchestration::kPreviewWorkflow) job_.log.append(bytes);  // all that it runs
+    if (job_.item.is<protocol::PreviewTask>()) job_.log.append(bytes);  // all that it runs
     const std::lock_guard lock(mutex_);
     output_.append(bytes);
     if (output_.size() > kMaxProductOutput) output_.erase(0, output_.size() - kMaxProductOutput);

@@ -49,6 +49,7 @@ Status start_services(const Job& job, const ServicesRequest& request, ServicesRe
   if (has_services || !sandbox.hosts.empty()) EZ_TRY(open_network(job, request.make_spec(), response));
   if (!has_services) return {};
   response.wish = &request.plan->wish;
+  if (request.only_variables) return {};
   std::vector<orchestration::Service> wanted = response.wish->services;
   std::erase_if(wanted, [&](const auto& service) { return response.lacks(service.name); });
   if (has_machine_ports(sandbox)) {

@@ -11,6 +11,7 @@ namespace ez::agents {
 struct ServicesRequest {
   const EnvironmentPlan* plan;   // null: there is no prepared environment
   Services::MakeSpec make_spec;  // the sandbox of a command, joined to the response so far
+  bool only_variables = false;   // commands get their addresses, but no service starts
 };
 
 // They run until it is reset or destroyed.

@@ -1,0 +1,28 @@
+// Which steps a work item's project has, and which files they cover. All as of the run's base commit.
+//
+// Threads: any.
+#pragma once
+
+#include "checks/plan/step.h"
+#include "git/workspace/git.h"
+#include "protocol/work_item.h"
+
+namespace ez::agents::checks {
+
+struct StepPlan {
+  std::string base;
+  orchestration::Environment project;
+  std::vector<ProjectStep> steps;  // in the order in which they run
+};
+
+// False: its plan is empty. This needs no repository.
+[[nodiscard]] bool may_have_steps(const protocol::WorkItem& item);
+// The errors of described_for().
+[[nodiscard]] Result<StepPlan> plan_steps(const protocol::WorkItem& item, const Git& git);
+
+[[nodiscard]] std::string_view kind_name(const ProjectStep& step);
+[[nodiscard]] bool touches_part(const orchestration::ProjectPart& part, std::string_view path);
+// Whether it is source in no part, or lies in a part that has at most a formatter.
+[[nodiscard]] bool is_uncovered(const std::vector<orchestration::ProjectPart>& parts, std::string_view path);
+
+}  // namespace ez::agents::checks

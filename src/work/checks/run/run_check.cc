@@ -1,0 +1,256 @@
+#include "checks/run/run_check.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "base/plain_output.h"
+#include "base/sha256.h"
+#include "checks/judge/kept_tests.h"
+#include "checks/plan/check_time.h"
+#include "checks/run/build_cache.h"
+#include "checks/run/skeleton_check.h"
+#include "checks/run/test_watch.h"
+#include "checks/run/verdict_turn.h"
+#include "config/text.h"
+#include "orchestration/goal/check_sequence.h"
+#include "sandbox/timed_step.h"
+#include "workplace/job/disk_watch.h"
+#include "workplace/product/product_use.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxNamedPaths = 5;
+constexpr std::int64_t kSlowCheckMs = 5'000;
+
+std::string names_of(const std::vector<std::string>& paths) {
+  std::string out;
+  for (std::size_t i = 0; i < paths.size() && i < kMaxNamedPaths; ++i) out += (i == 0 ? "" : ", ") + paths[i];
+  if (paths.size() > kMaxNamedPaths) out += " and " + std::to_string(paths.size() - kMaxNamedPaths) + " more";
+  return out;
+}
+
+// Files cannot be taken from under a running product, so a check that fails after others gets a new one.
+CheckRun run_sequence(const Job& job, std::string_view script,
+                      const std::function<CheckRun(const Job&)>& visit) {
+  namespace goals = orchestration::goals;
+  protocol::WorkItem item = job.item;
+  item.env.emplace_back(product_use_of(script).address ? goals::kSequenceFrom : goals::kSequenceTidies, "1");
+  for (int from = 1;;) {
+    CheckRun run = visit(job.of(item));
+    const int failed = goals::check_to_resume_at(run.process.exit_code);
+    if (failed <= from || !run.ran.ok() || run.process.stopped) return run;
+    from = failed;
+    item.env.back().second = std::to_string(from);
+    job.log.note("check " + std::to_string(from) + " failed after others, and is repeated on a new product");
+  }
+}
+
+}  // namespace
+
+Status CheckRun::verdict(const std::string& what) const {
+  if (!ran.ok()) return ran;
+  if (refused) return Error(Code::VerifyFailed, what + ": " + shortfall);
+  if (hides_failure) {
+    return Error(Code::VerifyFailed,
+                 what + ", although its status is 0: " +
+                     (first_failure.empty() ? "tests did not build or load" : first_failure));
+  }
+  Status status = end_of(process, Code::VerifyFailed, what).status;
+  if (status.ok() || first_failure.empty()) return status;
+  return Error(Code::VerifyFailed, status.error().message() + ": " + first_failure);
+}
+
+bool CheckRun::is_slow() const {
+  const char* given = std::getenv("EZ_SLOW_CHECK");  // NOLINT(concurrency-mt-unsafe): nobody sets it
+  return process.duration.count() >=
+         config::parse_duration_ms(given == nullptr ? "" : given).value_or(kSlowCheckMs);
+}
+
+bool CheckRun::did_not_build() const {
+  return failed_with && first_failure.empty() && ((tests && tests->broken) || tells_of_build_failure(text));
+}
+
+void CheckRun::demand_tests() {
+  if (!passed() || shortfall.empty()) return;
+  refused = true;
+  text.insert(0,
+              "The check ended with status 0, but " + shortfall + ". It passes only if its tests run.\n\n");
+}
+
+void CheckRun::name_failures(const TestList& old) {
+  if (!tests || !failed_with) return;
+  TestList failed = tests->with(TestOutcome::kFailed);
+  std::erase_if(failed, [this](const TestResult& test) { return lists_test(excused, test); });
+  if (failed.empty()) return;
+  for (TestResult& test :
+       std::ranges::stable_partition(failed, [&](const TestResult& one) { return !lists_test(old, one); }))
+    test.message += " (it failed before the change, too)";
+  first_failure = failed.front().id() + (failed.front().message.empty() ? "" : ": ") + failed.front().message;
+  const std::string named = failures_text(failed) + "\n";
+  const std::size_t kept = std::min(text.size() - named_bytes, kMaxCheckText - named.size());
+  text.replace(0, text.size() - kept, named);
+  named_bytes = named.size();
+}
+
+bool fails_beyond(const CheckRun& run, const CheckRun& work) {
+  if (run.passed()) return false;
+  if (!run.tests || run.tests->broken || run.first_failure.empty()) return true;
+  return std::ranges::any_of(run.tests->with(TestOutcome::kFailed), [&](const TestResult& test) {
+    const TestResult* same = work.tests ? work.tests->find(test) : nullptr;
+    return !lists_test(work.excused, test) && (same == nullptr || same->outcome != TestOutcome::kFailed);
+  });
+}
+
+namespace {
+
+CheckRun run_check_once(Workplace& place, const CheckCommand& command) {
+  CheckRun run;
+  Sha256 digest;
+  PlainOutput plain;
+  const auto keep_end = [&run](std::size_t slack) {
+    if (run.text.size() > kMaxCheckText + slack) run.text.erase(0, run.text.size() - kMaxCheckText);
+  };
+  const auto show = [&](std::string_view bytes) {
+    if (command.logged && !bytes.empty()) place.log().append(bytes);
+    digest.update(bytes);
+    run.text.append(plain.feed(bytes));
+    keep_end(kMaxCheckText);
+  };
+  if (const std::string failure = place.migrate_for_check(); !failure.empty()) {
+    show(failure + "\n");
+    run.output_sha256 = digest.finish_hex();
+    run.failed_with = run.process.exit_code = 1;
+    return run;
+  }
+  const bool has_own_limit = command.timeout.count() > 0;
+  TestWatch watch(place, command.script, command.only, command.excused);
+  auto outcome = place.run_shell(
+      watch.script(), has_own_limit ? command.timeout : check_timeout(place),
+      [&](std::string_view bytes) { show(watch.read(bytes)); }, true, nullptr,
+      [&](SandboxSpec& spec) { watch.show_in(spec); });
+  show(watch.end_output());
+  run.text = place.job().secrets.masked(run.text + plain.flush());
+  keep_end(0);
+  run.output_sha256 = digest.finish_hex();
+  if (const WorkspaceGround* ground = place.workspace().ground()) run.environment = ground->key();
+  if (!outcome.ok()) {
+    run.ran = outcome.error();
+    return run;
+  }
+  run.process = std::move(outcome->process);
+  if (auto& stopped = run.process.stopped;
+      stopped && stopped->code() == Code::CommandTimeout && !has_own_limit) {
+    stopped = Error(
+        Code::CommandTimeout,
+        "the check was stopped by `limits.check_timeout` of .ez/environment.yaml: " + stopped->message());
+  }
+  if (run.process.stopped) return run;
+  TestWatch::Seen seen = watch.finish();
+  run.tests = std::move(seen.tests);
+  run.report_notes = std::move(seen.notes);
+  run.shortfall = std::move(seen.shortfall);
+  run.excused = command.excused;
+  // A runner's status was dropped, so its report has to account for it.
+  if (!command.excused.empty() && !seen.only_excused && run.process.exit_code == 0) run.process.exit_code = 1;
+  run.hides_failure = run.process.succeeded() && run.tests && command.excused.empty() &&
+                      (run.tests->broken || run.tests->count(TestOutcome::kFailed) > 0);
+  if (run.process.exit_code != 0 || run.hides_failure) run.failed_with = run.process.exit_code;
+  run.name_failures();
+  for (const std::string& note : run.report_notes) {
+    if (command.logged) place.log().note(note);
+  }
+  return run;
+}
+
+}  // namespace
+
+CheckRun run_check(Workplace& place, const CheckCommand& command) {
+  if (is_skeleton_check(command.script)) return run_skeleton_check(place, command);
+  CheckRun run;
+  const Status status = retry_on_full_disk(place.job(), [&] {
+    run = run_check_once(place, command);
+    return run.verdict();
+  });
+  if (status.ok() || status.error().code() == run.verdict().error().code()) return run;
+  CheckRun no_verdict;
+  no_verdict.ran = status;
+  return no_verdict;
+}
+
+CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& command, const RunInPlace& check) {
+  CheckRun run;
+  if (!tree.environment)
+    run.ran = provide_environment(job, {tree.tree, tree.certain}, tree.environment.emplace());
+  if (run.ran.ok() && !tree.tree.git) {
+    Result<Git> git = Git::open(tree.tree.repository);
+    if (git.ok()) tree.tree.git = std::move(*git);
+    if (!git.ok()) run.ran = git.error();
+  }
+  const EnvironmentResponse& environment = *tree.environment;
+  run.tree_breaks_setup = environment.tree_breaks_setup;
+  if (!run.ran.ok()) return run;
+  const bool provisional = environment.plan && environment.plan->fit != EnvironmentFit::kHolds;
+  VerdictTurn turn(job,
+                   {*tree.tree.git, tree.tree.commit, environment.ground ? &*environment.ground : nullptr,
+                    environment.plan.get(), !environment.failure.empty()},
+                   command, tree.quiet);
+  const Git git = *tree.tree.git;
+  const std::string commit = tree.tree.commit;
+  if (turn.known()) {
+    run = *turn.known();
+  } else {
+    const RunInPlace plain = [&](Workplace& place) { return run_check(place, command); };
+    const auto run_in_new_place = [&](const Job& visitor) {
+      CheckRun ran;
+      // A second visit gets its environment anew.
+      VisitRequest request{tree.tree, tree.certain, std::exchange(tree.environment, std::nullopt),
+                           tree.mounts, tree.quiet};
+      VisitResponse visit = visit_tree(visitor, std::move(request), [&](Workplace& place) {
+        bring_build_cache(place, command.script);
+        ran = turn.run(place, check ? check : plain);
+        return ran.ran;
+      });
+      ran.ran = visit.status;
+      ran.environment = std::move(visit.environment);
+      if (visit.exit_code) ran.failed_with = visit.exit_code;
+      return ran;
+    };
+    run = orchestration::goals::is_check_sequence(command.script)
+              ? run_sequence(job, command.script, run_in_new_place)
+              : run_in_new_place(job);
+  }
+  run.provisional = provisional;
+  run.only = command.only;
+  run.store_key = turn.store_key();
+  if (command.only.empty()) remember_tests(job, git, commit, command.script, run);
+  return run;
+}
+
+CheckRun run_check_beside(Workplace& place, const CheckCommand& command,
+                          const std::vector<std::string>& brought) {
+  if (!brought.empty()) place.log().note("left by an earlier check of this run: " + names_of(brought));
+  TimedStep step("verify");
+  CheckRun run = run_check(place, command);
+  run.clean = brought.empty();
+  (void)step.ends_with(run.verdict());
+  return run;
+}
+
+CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command,
+                                const std::vector<std::string>& brought, bool& repeated) {
+  CheckRun run = run_check_beside(place, command, brought);
+  if (run.failed_with && !brought.empty()) {
+    repeated = true;
+    place.log().note(kWithoutOutputsNote);
+    place.job().host.workspaces.put_ignored_back(place.workspace());
+    if (CheckRun clean = run_check(place, command); !clean.failed_with) run = std::move(clean);
+  }
+  return run;
+}
+
+std::string check_name(std::string_view script) {
+  return std::string(script.substr(0, std::min<std::size_t>(script.find('\n'), 200)));
+}
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,122 @@
+#include "checks/trials/narrow_trials.h"
+
+#include <algorithm>
+
+#include "checks/run/excuses.h"
+#include "checks/trials/concerned_tests.h"
+
+namespace ez::agents::checks {
+namespace {
+
+std::nullopt_t run_all_tests(const TreeRuns& trees, const std::string& why) {
+  trees.place().log().note("all tests have to run: " + why);
+  return std::nullopt;
+}
+
+// Nullopt: all.
+std::optional<TestList> select_tests(TreeRuns& trees, Result<ConcernedTests> (*find)(const ConcernRequest&)) {
+  const CheckRun& work = trees.work();
+  if (!work.is_slow() || trees.rules().strong || !trees.has_time() || trees.is_known_red())
+    return std::nullopt;
+  if (!work.lists_all_tests()) return run_all_tests(trees, "the runner does not list them");
+  const Result<CheckRun> before = trees.list_earlier_tests();
+  if (!before.ok() || !before->lists_all_tests())
+    return run_all_tests(trees, "those before the change are not known");
+  const ProtectedPaths paths = protected_paths_of(trees.place().item());
+  Result<ConcernedTests> found =
+      find({*trees.place().workspace().git(), paths, trees.changes(), *before->tests, *work.tests});
+  if (!found.ok()) return run_all_tests(trees, found.error().message());
+  if (!found->why_all.empty()) return run_all_tests(trees, found->why_all);
+  return std::move(found->tests);
+}
+
+// Whether it ran each of these that was not skipped.
+bool has_run_tests(const CheckRun& run, const TestList& tests) {
+  return run.tests && std::ranges::all_of(tests, [&](const TestResult& test) {
+           const TestResult* same = run.tests->find(test);
+           return test.outcome == TestOutcome::kSkipped ||
+                  (same != nullptr && same->outcome != TestOutcome::kSkipped);
+         });
+}
+
+bool passes_selection(const CheckRun& run) {
+  return run.passed() && has_run_tests(run, run.only) && !run.tests->ran_none();
+}
+
+// Those of its selection that passed on the work, and failed here. A subtest, or the set-up of a class, fails
+// under a name of its own, and its tests are then not listed.
+TestList red_in_selection(const CheckRun& run, const CheckRun& work) {
+  const bool fails_unlisted =
+      run.did_not_build() ||
+      (run.tests && std::ranges::any_of(run.tests->with(TestOutcome::kFailed), [&](const TestResult& test) {
+         return work.tests->find(test) == nullptr;
+       }));
+  TestList red;
+  for (const TestResult& test : run.only) {
+    const TestResult *here = run.tests ? run.tests->find(test) : nullptr, *there = work.tests->find(test);
+    if (there != nullptr && there->outcome == TestOutcome::kPassed &&
+        (here == nullptr ? fails_unlisted : here->outcome == TestOutcome::kFailed))
+      red.push_back(*there);
+  }
+  return red;
+}
+
+// A test may need those before it, so its failure counts only if it passes alone with the work.
+bool passes_alone_on_work(TreeRuns& trees, const TestList& only) {
+  const Result<CheckRun> ran = trees.run_trial("work", trees.changes().work(), only);
+  return ran.ok() && passes_selection(*ran);
+}
+
+bool fails_for_lack_of_work(TreeRuns& trees, const CheckRun& without) {
+  const TestList red = red_in_selection(without, trees.work());
+  return !red.empty() && (passes_alone_on_work(trees, red) ||
+                          (red.size() < without.only.size() && passes_alone_on_work(trees, without.only)));
+}
+
+// Neither by chance nor through the selection.
+bool fails_for_earlier_files(TreeRuns& trees, const std::string& commit, const CheckRun& earlier) {
+  TestList red = red_in_selection(earlier, trees.work());
+  std::erase_if(red, [&](const TestResult& test) { return is_known_flaky(trees.place().job(), test); });
+  if (earlier.passed() || red.empty() || !passes_alone_on_work(trees, red)) return false;
+  const Result<CheckRun> again = trees.run_trial("protected", commit, red, 1);
+  return again.ok() && !red_in_selection(*again, trees.work()).empty();
+}
+
+// Their text shows that the work has changed them, which is a flag anyway.
+bool fails_in_changed_tests(const CheckRun& run, const TestChanges& read) {
+  return run.tests && std::ranges::any_of(run.tests->with(TestOutcome::kFailed), [&](const TestResult& test) {
+           return !lists_test(run.excused, test) && is_among_titles(read.weakened, test);
+         });
+}
+
+}  // namespace
+
+Result<CheckRun> run_earlier_tests(TreeRuns& trees, const std::string& commit) {
+  if (const std::optional<TestList> only = select_tests(trees, earlier_tests_concerned)) {
+    if (only->empty()) {
+      trees.place().log().note(
+          "the earlier tests are not run again: the new test files concern none of them");
+      return trees.work();
+    }
+    EZ_ASSIGN(CheckRun ran, trees.run_trial("protected", commit, *only));
+    if (passes_selection(ran) || fails_in_changed_tests(ran, trees.changes().tests()) ||
+        fails_for_earlier_files(trees, commit, ran))
+      return ran;
+    run_all_tests(trees, "the selected ones do not decide");
+  }
+  CheckOptions options;
+  options.reuse = Reuse::kAny;
+  return trees.run_settled("protected", commit, options);
+}
+
+Result<CheckRun> run_new_tests(TreeRuns& trees, const std::string& commit) {
+  if (const std::optional<TestList> only = select_tests(trees, new_tests_concerned); only && !only->empty()) {
+    EZ_ASSIGN(CheckRun ran, trees.run_trial("new_tests", commit, *only));
+    const bool ran_all = !ran.first_failure.empty() && has_run_tests(ran, trees.work().tests->tests);
+    if (ran_all || passes_selection(ran) || fails_for_lack_of_work(trees, ran)) return ran;
+    run_all_tests(trees, "the selected ones do not decide");
+  }
+  return trees.run_trial("new_tests", commit);
+}
+
+}  // namespace ez::agents::checks

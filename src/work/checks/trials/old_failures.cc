@@ -1,0 +1,176 @@
+#include "checks/trials/old_failures.h"
+
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/clock.h"
+#include "base/re2_text.h"
+#include "checks/reading/check_text.h"
+#include "checks/results/test_comparison.h"
+#include "checks/trials/narrow_trials.h"
+#include "checks/trials/red_before.h"
+#include "checks/trials/test_calls.h"
+#include "languages/syntax/syntax.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::ptrdiff_t kMaxReadGreenTests = 200;
+constexpr std::size_t kMaxChangedFunctionsBytes = 64 << 20;
+
+// "tests/test_cart.py" and "tests.test_cart.Totals" give test_cart; empty: the runner names no file.
+std::string_view test_module_of(const TestResult& test) {
+  const std::string_view file = file_name(test.suite);
+  if (contains(file, ".test.") || contains(file, ".spec.")) return file_stem(file);
+  for (const std::string_view part : words_of(file, ".")) {
+    if (contains_ignoring_case(part, "test") && part != "test" && part != "tests") return part;
+  }
+  return {};
+}
+
+std::string why_files_count(const protocol::WorkItem& item, const TestList& old) {
+  static const RE2 kSelects(R"(test\b[^;&|\n]*\s(?:-k|-run|--test-name-pattern|--testNamePattern)[ =](\S+))");
+  std::string selection;
+  RE2::PartialMatch(re2_text(item.verify), kSelects, &selection);
+  const std::vector<std::string_view> parts = words_of(selection, "'\"^$|().*");
+  for (const TestResult& test : old) {
+    const auto selects = [&](std::string_view part) {
+      return part != "not" && contains(lower(test.name), lower(part));
+    };
+    if (has_whole_word(item.verify, test_module_of(test)) || std::ranges::any_of(parts, selects))
+      return "`verify` selects " + test.id();
+  }
+  return "";
+}
+
+Result<std::string> why_calls_count(const Git& git, const WorkChanges& changes, const TestList& old,
+                                    const TestList& green) {
+  const TestList read(green.begin(), green.begin() + std::min(std::ssize(green), kMaxReadGreenTests));
+  EZ_ASSIGN(const std::set<std::string> of_green, calls_of_tests(git, changes.work(), read));
+  EZ_ASSIGN(const std::set<std::string> calls, calls_of_tests(git, changes.work(), old));
+  GitCall diff;
+  diff.arguments = {"diff-tree", "-r", "-U0", "--function-context", changes.base(), changes.work()};
+  diff.max_output_bytes = kMaxChangedFunctionsBytes;
+  EZ_ASSIGN(const std::string all, git.text(diff));
+  const std::vector<std::string> sources =
+      changes.paths([](const WorkFile& file) { return file.role == FileRole::kSource; });
+  std::string changed;
+  bool in_source = false;
+  for (const std::string_view line : lines_of(all)) {
+    if (line.starts_with("+++ "))
+      in_source = line.starts_with("+++ b/") && std::ranges::count(sources, strip(line.substr(6))) > 0;
+    if (in_source && !line.starts_with("@@") && !contains(line, "class ")) changed.append(line) += '\n';
+  }
+  for (const std::string& name : calls) {
+    if (of_green.contains(name) && RE2::PartialMatch(changed, RE2(definition_pattern(name))))
+      return "they call " + name + ", which the work has changed";
+  }
+  return std::string();
+}
+
+// Red tests that an earlier task has written are there to be made green.
+Result<std::string> why_run_counts(const Workplace& place, const std::string& base, const CheckRun& work) {
+  const std::string trailer = "Ez-Run-Created: " + format_time(place.item().workspace.run_created_ms);
+  EZ_ASSIGN(const std::string first,
+            place.workspace().git()->text({"rev-list", "--first-parent", "--max-count=1", "--invert-grep",
+                                           "--fixed-strings", "--grep=" + trailer, base, "--"}));
+  if (first == base) return std::string();
+  CheckOptions options = limited_by(work.process.duration);
+  options.excused = work.excused;
+  CheckRun then;
+  if (!first.empty()) {
+    if (work.is_slow()) options.only = work.old_failures;
+    EZ_ASSIGN(then, run_clean_check(place.job(), first, options));
+    if (!options.only.empty() && !std::ranges::all_of(options.only, [&](const TestResult& test) {
+          const TestResult* same = then.tests ? then.tests->find(test) : nullptr;
+          return same != nullptr && fails_alike(test, *same);
+        })) {
+      options.only.clear();
+      EZ_ASSIGN(then, run_clean_check(place.job(), first, options));
+    }
+  }
+  for (const TestResult& test : work.old_failures) {
+    const TestResult* same = then.tests ? then.tests->find(test) : nullptr;
+    if (same == nullptr || same->outcome != TestOutcome::kFailed)
+      return test.id() + " did not fail when the run began";
+  }
+  return std::string();
+}
+
+// Of work that turns no test green: it may be a failed attempt at any test that can depend on it.
+Result<std::string> why_reach_counts(const Git& git, const WorkChanges& changes, const TestList& old) {
+  const std::vector<std::string> changed = changes.paths([](const WorkFile& file) {
+    return file.role != FileRole::kTest && (!languages::is_prose(file.path) || file.path.ends_with(".txt"));
+  });
+  EZ_ASSIGN(const bool reaches, may_depend_on(git, changes.work(), old, changed));
+  return std::string(reaches ? "they may depend on the changed files, and no test shows that the change works"
+                             : "");
+}
+
+// Why the old failures of `work` may be what the task was meant to fix; empty: nothing says so.
+Result<std::string> why_failures_count(TreeRuns& trees, const CheckRun& work) {
+  const Workplace& place = trees.place();
+  const WorkChanges& changes = trees.changes();
+  const Git& git = *place.workspace().git();
+  if (changes.paths([](const WorkFile&) { return true; }).empty()) return std::string("nothing was changed");
+  EZ_ASSIGN(const std::string commit, changes.base_with_new_tests());
+  EZ_ASSIGN(const CheckRun without,
+            commit == changes.base() ? trees.list_earlier_tests() : run_new_tests(trees, commit));
+  TestList green = turned_green(without, work, changes.tests());
+  std::erase_if(green, [&](const TestResult& test) { return is_known_flaky(place.job(), test); });
+  const auto is_own = [&](const TestResult& test) { return is_among_titles(changes.tests().added, test); };
+  std::string why =
+      std::ranges::all_of(green, is_own) ? why_files_count(place.item(), work.old_failures) : "";
+  // An author cannot provide a server. A fixture may be what it was to fix, unless a test shows other work.
+  TestList old = work.old_failures;
+  std::erase_if(old, [&](const TestResult& test) {
+    return test.kind == FailureKind::kNoServer || (test.kind == FailureKind::kSetup && !green.empty());
+  });
+  if (why.empty() && !old.empty()) {
+    EZ_ASSIGN(
+        why, green.empty() ? why_reach_counts(git, changes, old) : why_calls_count(git, changes, old, green));
+  }
+  if (!why.empty()) return why;
+  return why_run_counts(place, changes.base(), work);
+}
+
+TestList changed_failures(TreeRuns& trees, TestList old) {
+  const Result<CheckRun> earlier = trees.list_earlier_tests();
+  if (!earlier.ok() || !earlier->tests) return old;
+  std::erase_if(old, [&](const TestResult& test) {
+    const TestResult* before = earlier->tests->find(test);
+    return before != nullptr && fails_alike(test, *before);
+  });
+  return old;
+}
+
+}  // namespace
+
+TestList excuse_work(TreeRuns& trees, const CheckOptions& options, CheckRun& work) {
+  const Workplace& place = trees.place();
+  const protocol::WorkItem& item = place.item();
+  const std::string& commit = trees.changes().work();
+  const CheckRun first = work;
+  // A written test and a goal's requirement are red before the work on purpose, and so is a tree to repair.
+  const bool repairs = item.checks.find("test_terms") != nullptr;
+  // Nobody was told to fix the old failures of a reviewed commit.
+  const bool is_review = item.is<protocol::ReviewTask>();
+  const bool may = !repairs && trees.changes().base() == place.workspace().start() && !item.goal &&
+                   trees.rules().old_failures != orchestration::OldFailures::kRefuse &&
+                   (trees.accepts_changes() || !item.prompt.empty() || is_review);
+  work = trees.settle("work", commit, options, first, [&](const TestResult& test) {
+    return is_agreed_failure(place.job(), test) || (may && !names_test(item.verify, test));
+  });
+  if (work.old_failures.empty()) return {};
+  if (trees.accepts_changes()) return changed_failures(trees, work.old_failures);
+  if (repairs || is_review) return {};
+  const Result<std::string> why = why_failures_count(trees, work);
+  if (why.ok() && why->empty()) return {};
+  const std::string note = "the old failures count: " + (why.ok() ? *why : why.error().message());
+  place.log().note(note + " (`old_failures: accept` allows them)");
+  work = trees.settle("work", commit, options, first, {});
+  if (!work.passed()) work.text.insert(work.named_bytes, note + "\n\n");
+  return {};
+}
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,182 @@
+#include "checks/trials/tree_runs.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/ascii.h"
+#include "checks/run/baseline.h"
+#include "orchestration/file/scenarios.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxListedRuns = 16;         // evidence has little room
+constexpr std::chrono::seconds kTimeToFinish{30};  // an attempt, after its last trial
+
+std::string trial_subject(std::string_view tree) {
+  if (tree == "before") return "the tree before the change";
+  if (tree == "new_tests") return "the new tests without the change";
+  if (tree == "edited_tests")
+    return "the change with its edited tests, and all other protected files as they were";
+  return tree == "protected" ? "the change with the earlier tests" : "the moved tests";
+}
+
+// A failure without the work is good news, and must not read like one of the work.
+std::string trial_text(std::string_view tree, const CheckRun& ran, const TestChanges& read, bool repeated) {
+  const std::string verify = repeated ? "verify again" : "verify";
+  if (tree == "new_tests" && !ran.passed()) {
+    const auto is_new = [&](const TestResult& test) { return is_among_titles(read.added, test); };
+    const bool seen = ran.tests && std::ranges::any_of(ran.tests->with(TestOutcome::kFailed), is_new);
+    return verify + " without the work: " +
+           (seen ? "the new tests fail, as they should" : "the check fails, as it should");
+  }
+  if (tree == "before") return verify + " before the work: " + (ran.passed() ? "passed" : "failed");
+  return verify + " on the tree `" + std::string(tree) + "`: " + (ran.passed() ? "passes" : "fails");
+}
+
+// False where a failure has ended the runner or the script early.
+bool has_reached_all_tests(const CheckRun& before, const CheckRun& work, const TestChanges& read) {
+  return before.lists_all_tests() && work.lists_all_tests() &&
+         std::ranges::all_of(work.tests->tests, [&](const TestResult& test) {
+           return before.tests->find(test) != nullptr || is_among_titles(read.added, test);
+         });
+}
+
+}  // namespace
+
+bool has_check(const protocol::WorkItem& item) { return strip(item.verify) != orchestration::kNoOwnCheck; }
+
+bool lacks_environment(const Result<CheckRun>& ran) {
+  return !ran.ok() &&
+         (ran.error().code() == Code::EnvironmentFailed || ran.error().code() == Code::RequestInvalid);
+}
+
+Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
+                               const CheckOptions& options) {
+  // On the work, even `true` shows that its environment can be prepared; scenarios show that too.
+  if (!has_check(place_.item()) && (tree != "work" || !rules_.scenarios.empty())) {
+    CheckRun passed;
+    passed.process.exit_code = 0;
+    return passed;
+  }
+  const bool is_plain_before =
+      tree == "before" && options.only.empty() && options.excused.empty() && options.repetition == 0;
+  if (is_plain_before && plain_before_) {
+    if (!std::exchange(recorded_before_, true)) record(tree, *plain_before_, options);
+    return *plain_before_;
+  }
+  if (tree != "work") place_.log().note("checking " + trial_subject(tree));
+  EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, options));
+  if (is_plain_before && ran.is_slow()) {
+    plain_before_ = ran;
+    recorded_before_ = true;
+  }
+  if (options.only.empty() && has_check(place_.item())) record(tree, ran, options);
+  return ran;
+}
+
+void TreeRuns::record(std::string_view tree, const CheckRun& ran, const CheckOptions& options) {
+  if (tree != "work" && tree != "moved_tests" && ran.tests)
+    elsewhere_[std::string(tree) + (ran.only.empty() ? "" : ", in part")] = ran.tests;
+  if (!options.of_work) place_.log().note(trial_text(tree, ran, changes_.tests(), options.repetition > 0));
+  if (runs_.size() == kMaxListedRuns) runs_.erase(runs_.begin() + 1);
+  runs_.push_back({std::string(tree), ran.passed(), ran.process.exit_code, ran.process.duration.count(),
+                   ran.output_sha256, ran.environment, std::ssize(ran.excused), std::ssize(ran.only),
+                   ran.cached});
+}
+
+Result<CheckRun> TreeRuns::run_trial(std::string_view tree, const std::string& commit, const TestList& only,
+                                     int repetition) {
+  CheckOptions options = limited_by(work_.process.duration);
+  options.repetition = repetition;
+  options.only = only;
+  options.excused = work_.excused;
+  const auto left = place_.job().time_left();
+  const bool is_cut = left && !rules_.red_green && has_time() && *left - kTimeToFinish < options.timeout;
+  if (is_cut) options.timeout = *left - kTimeToFinish;
+  EZ_ASSIGN(CheckRun ran, run(tree, commit, options));
+  if (is_cut && ran.process.stopped && ran.process.stopped->code() == Code::CommandTimeout)
+    return place_.job().timed_out();
+  if (!only.empty() && tree != "work") record(tree, ran, options);
+  return ran;
+}
+
+CheckRun TreeRuns::settle(std::string_view tree, const std::string& commit, const CheckOptions& options,
+                          const CheckRun& first, decltype(Excuses::may_stay) may_stay) {
+  const auto again = [&](const ExtraRun& extra) {
+    CheckOptions other = extra.before || !extra.only.empty() ? limited_by(first.process.duration) : options;
+    if (!extra.before) other.reuse = Reuse::kNever;
+    other.only = extra.only;
+    other.excused = extra.excused;
+    other.repetition = extra.repetition;
+    return extra.before ? run("before", changes_.base(), other) : run(tree, commit, other);
+  };
+  return settle_check(
+      place_.job(), first,
+      {again, true, true, std::move(may_stay), accepts_changes(), options.of_work != nullptr});
+}
+
+Result<CheckRun> TreeRuns::run_settled(std::string_view tree, const std::string& commit,
+                                       CheckOptions options) {
+  options.excused = work_.excused;
+  EZ_ASSIGN(const CheckRun first, run(tree, commit, options));
+  CheckRun ran = settle(tree, commit, options, first,
+                        [this](const TestResult& test) { return lists_test(work_.old_failures, test); });
+  for (const TestResult& test : ran.flaky) {
+    if (!lists_test(work_.flaky, test)) work_.flaky.push_back(test);
+  }
+  return ran;
+}
+
+Status TreeRuns::run_before() {
+  if (ran_before_) return {};
+  // Going on past the old failures would not make it pass.
+  if (plain_before_ && has_reached_all_tests(*plain_before_, work_, changes_.tests()) &&
+      fails_beyond(*plain_before_, work_)) {
+    EZ_ASSIGN(before_, run("before", changes_.base(), {}));
+  } else {
+    EZ_ASSIGN(before_, run_trial("before", changes_.base()));
+  }
+  ran_before_ = true;
+  return {};
+}
+
+Result<CheckRun> TreeRuns::list_earlier_tests() {
+  if (plain_before_ && has_reached_all_tests(*plain_before_, work_, changes_.tests()))
+    return run("before", changes_.base(), {});
+  EZ_TRY(run_before());
+  return before_;
+}
+
+TestList TreeRuns::failures_of_baseline() {
+  const protocol::WorkItem& item = place_.item();
+  if (!baseline_verdict(item, changes_.base()).value_or(true)) {
+    CheckOptions options;
+    options.reuse = Reuse::kAny;
+    const Result<CheckRun> before = run_clean_check(place_.job(), changes_.base(), options);
+    if (before.ok()) foresee_failures(place_.job(), item.verify, plain_before_.emplace(*before));
+  }
+  return foreseen_failures(place_.job(), item.verify);
+}
+
+bool TreeRuns::has_time() const {
+  const auto left = place_.job().time_left();
+  return rules_.red_green || !left || *left > 2 * (work_.process.duration + kTimeToFinish);
+}
+
+// `new_tests` shows what the work's code makes vanish, and `protected` what its tests and settings do.
+bool TreeRuns::lacks_earlier_tests() const {
+  const auto known = elsewhere_.find("new_tests");
+  return rules_.protect && !is_known_red() && work_.tests && !work_.tests->partial &&
+         (known == elsewhere_.end() || known->second->broken || known->second->unfinished);
+}
+
+bool TreeRuns::is_known_red() const {
+  return !rules_.red_green && work_.is_slow() && place_.item().goal->red_on == place_.workspace().start();
+}
+
+bool TreeRuns::accepts_changes() const {
+  return rules_.old_failures == orchestration::OldFailures::kAccept || is_change_agreed(place_.job());
+}
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,15 @@
+// Decodes what a work item is for from the marks that released workflows use. Pure.
+#pragma once
+
+#include "protocol/work_item.h"
+
+namespace ez::agents {
+
+[[nodiscard]] protocol::TaskKind decode_task_kind(const protocol::WorkItem& item);
+
+// Of a review of a fork's commit.
+[[nodiscard]] bool is_of_stranger(const protocol::WorkItem& item);
+// Of `ez do`, `ez review` or `ez apply`. They and goals make only the runs that decide something.
+[[nodiscard]] bool is_of_job(const protocol::WorkItem& item);
+
+}  // namespace ez::agents
