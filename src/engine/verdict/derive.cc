@@ -56,7 +56,8 @@ class Deriver {
       // A goal plans other work in the place of a task that failed.
       const std::string why = run_.goal ? "" : why_stopped(task);
       if (!why.empty() && &task != named_)
-        out_.findings.push_back({"not_merged", Severity::kWarning, "", why});
+        out_.findings.push_back(
+            {"not_merged", Severity::kWarning, "", why + (task.item.empty() ? "" : " (" + task.item + ")")});
     }
     for (NamedStep& check : checks_) out_.steps.push_back(std::move(check.step));
     out_.steps.insert(out_.steps.end(), project_.steps.begin(), project_.steps.end());
@@ -90,8 +91,26 @@ class Deriver {
     items.resize(count);
   }
 
-  // Tasks with the same check share a step, which says the worst that is known.
+  // Each suite is a check of its own, unless the whole has failed for another reason.
   void take_check(const CheckFacts& check, const std::string& task, const Evidence& evidence) {
+    const CheckRecord& whole = check.last_run;
+    const std::vector<SuiteRecord> suites = whole.tests ? whole.tests->suites : std::vector<SuiteRecord>();
+    const bool fails =
+        std::ranges::any_of(suites, [](const SuiteRecord& one) { return !one.passed && !one.failed_before; });
+    if (suites.empty() || (!whole.passed.value_or(false) && !whole.failed_before && !fails))
+      return take_suite(check, task, evidence);
+    for (const SuiteRecord& suite : suites) {
+      CheckFacts one{suite.command.empty() ? check.command : suite.command, whole, suite.name, check.kind};
+      one.last_run.passed = suite.passed;
+      one.last_run.failed_before = suite.failed_before;
+      one.last_run.tests = {suite.tests.value_or(Counts{.partial = true})};
+      one.last_run.old_failures = suite.old_failures;
+      take_suite(one, task, evidence);
+    }
+  }
+
+  // Tasks with the same check share a step, which says the worst that is known.
+  void take_suite(const CheckFacts& check, const std::string& task, const Evidence& evidence) {
     Step step = step_on(run_.commit, check, evidence);
     if (!run_.is_settled && step.commit != run_.commit) return;
     if (!check.last_run.superseded_by.empty()) {
@@ -219,6 +238,13 @@ class Deriver {
     if (decision.first != Outcome::kChecked) return decision;
     const auto stopped = decide_by(
         {{Progress::kBlocked, Outcome::kPartlyChecked}, {Progress::kCancelled, Outcome::kPartlyChecked}});
+    std::vector<std::string> left;
+    for (const TaskFacts& task : run_.tasks) {
+      if (!task.item.empty() && !why_stopped(task).empty()) left.push_back(task.item);
+    }
+    if (!stopped && !left.empty())
+      return {Outcome::kPartlyChecked,
+              decision.second + ", but " + first_names(left) + (left.size() == 1 ? " is left" : " are left")};
     return stopped ? Decision(stopped->first, decision.second + ", but " + stopped->second) : decision;
   }
 

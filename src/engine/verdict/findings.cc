@@ -4,6 +4,7 @@
 #include <charconv>
 #include <set>
 
+#include "base/name_list.h"
 #include "base/split.h"
 #include "verdict/labels.h"
 
@@ -37,6 +38,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"check_changed", Severity::kNote},
                                        {"check_green_before", Severity::kNote},
                                        {"lines_not_covered", Severity::kNote},
+                                       {"tests_not_listed", Severity::kNote},
                                        {"tests_not_parsed", Severity::kNote},
                                        {"tests_renamed", Severity::kNote},
                                        {"code_renamed", Severity::kNote},
@@ -88,7 +90,7 @@ std::vector<Location> places_of(const Finding& finding, const Evidence& evidence
       place.end_line = place.line;
       if (place.line > 0) places.push_back(std::move(place));
     }
-  } else if (finding.kind == "tests_without_assertion") {
+  } else if (finding.kind == "tests_without_assertion" || finding.kind == "tests_not_run") {
     for (const std::string& test : finding.tests) places.push_back({test.substr(0, test.find("::"))});
   }
   return places;
@@ -123,6 +125,12 @@ bool covers_remark(std::string_view kind) { return remark_kind(kind) != nullptr;
 
 std::vector<Finding> findings_of(const TaskFacts& task) {
   std::vector<Finding> out = flags_of(task.evidence);
+  if (const std::vector<std::string>& tests = task.evidence.tests_not_run; !tests.empty()) {
+    out.push_back({.kind = "tests_not_run",
+                   .severity = Severity::kWarning,
+                   .text = "no test command runs the new " + name_list(tests),
+                   .tests = tests});
+  }
   add_remarks(task, out);
   // A remark on untested hunks has all counts.
   const HunksEvidence hunks = task.evidence.hunks.value_or(HunksEvidence());

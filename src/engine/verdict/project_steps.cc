@@ -60,6 +60,10 @@ ProjectSteps project_steps_of(const RunFacts& run) {
     if (out.shortfall.empty())
       out.shortfall = "no step covers " + (uncovered.size() == 1 ? files : "some changed files");
   }
+  for (const TaskFacts& task : run.tasks) {
+    if (out.shortfall.empty() && task.progress == Progress::kMerged && !task.evidence.tests_not_run.empty())
+      out.shortfall = "the new " + first_names(task.evidence.tests_not_run) + " did not run";
+  }
   const auto lacked_service = [](const TaskFacts& task) {
     return task.progress == Progress::kMerged &&
            std::ranges::count(task.remarks, "service_absent", &Finding::kind) > 0;
@@ -69,6 +73,7 @@ ProjectSteps project_steps_of(const RunFacts& run) {
   for (const SkippedCommand& entry : last.not_run) {
     Step step{.command = entry.command, .reason = entry.reason};
     step.text = name_of({step.command}) + "; " + step.reason;
+    if (entry.decides && out.shortfall.empty()) out.shortfall = name_of({step.command}) + " did not run";
     out.has_untried = true;
     out.steps.push_back(std::move(step));
   }

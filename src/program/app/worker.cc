@@ -12,6 +12,7 @@
 #include "app/managed_worker.h"
 #include "base/stop_signals.h"
 #include "checks/hunks/idle_slots.h"
+#include "checks/run/running_baselines.h"
 #include "checks/run/verdict_cache.h"
 #include "cli/agent_types_file.h"
 #include "config/sandbox_choice.h"
@@ -263,6 +264,7 @@ Status work(const config::AgentOptions& given) {
   environments.store().sweep();
   agents::checks::VerdictCache verdicts;
   agents::checks::IdleSlots slots(options.capacity);
+  agents::checks::RunningBaselines baselines;
   const auto web =
       std::make_unique<http::Web>("ez-agent/" + options.version,
                                   static_cast<std::size_t>(options.capacity) * options.types.size() * 2 + 8);
@@ -283,8 +285,11 @@ Status work(const config::AgentOptions& given) {
   std::vector<std::unique_ptr<agents::Worker>> workers;
   std::list<agents::A2aBidder> bidders;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
-    const agents::WorkerPorts ports{
-        {sandbox, workspaces, &environments, &verdicts, &slots}, *planes[i], runners, &server, &client};
+    const agents::WorkerPorts ports{{sandbox, workspaces, &environments, &verdicts, &slots, &baselines},
+                                    *planes[i],
+                                    runners,
+                                    &server,
+                                    &client};
     agents::Worker::Runner run = [ports, &slots](auto&&... arguments) {
       const agents::checks::IdleSlots::Use use(slots);
       return agents::run_item(ports, arguments...);

@@ -148,7 +148,7 @@ TestResults TestCollector::finish() {
       number = 1;
       continue;
     }
-    TestResult twin{tests[i].suite, ""};
+    TestResult twin{.suite = tests[i].suite, .name = "", .step = tests[i].step};
     do {  // another test may have such a name of its own
       twin.name = tests[i].name + " (" + std::to_string(++number) + ")";
     } while (results.find(twin) != nullptr);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <set>
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/value_members.h"
@@ -64,6 +65,8 @@ std::string chained_step(const orchestration::ProjectPart& part, const orchestra
   if (!variables.empty()) script += "&& ";
   const std::string command(strip(step.command));
   const bool is_list = command.find_first_of("\n;#") != command.npos || command.find("||") != command.npos;
+  // Bash reads two opening brackets as arithmetic.
+  if (script.empty() && !is_list && command.starts_with('(')) script = " ";
   return "(" + script + (is_list ? "bash -eo pipefail -c " + as_shell_word(command) : command) + ")";
 }
 
@@ -104,20 +107,26 @@ std::string step_script(const orchestration::ProjectPart& part, const orchestrat
                                                  : chained_step(part, step);
 }
 
-std::string test_script(const orchestration::Environment& environment) {
-  if (!environment.parts) return "";
-  std::vector<std::string> alone;
-  std::string chain;
+std::vector<Suite> suites_of(const orchestration::Environment& environment) {
+  std::vector<Suite> suites;
+  if (!environment.parts) return suites;
+  std::set<std::string> scripts;
   for (const orchestration::ProjectPart& part : *environment.parts) {
     for (const orchestration::PartStep& step : part.steps) {
-      if (step.kind != orchestration::StepKind::kTest ||
-          std::ranges::count(alone, step_script(part, step)) > 0)
-        continue;
-      alone.push_back(step_script(part, step));
-      chain += (chain.empty() ? "" : " && ") + chained_step(part, step);
+      if (step.kind == orchestration::StepKind::kTest && scripts.insert(step_script(part, step)).second)
+        suites.push_back({{part.name, part.folder, part.paths, part.env}, step});
     }
   }
-  return alone.size() == 1 ? alone[0] : chain;
+  return suites;
+}
+
+std::string test_script(const orchestration::Environment& environment) {
+  const std::vector<Suite> suites = suites_of(environment);
+  if (suites.size() == 1) return step_script(suites[0].part, suites[0].step);
+  std::string chain;
+  for (const Suite& suite : suites)
+    chain += (chain.empty() ? "" : " && ") + chained_step(suite.part, suite.step);
+  return chain;
 }
 
 }  // namespace ez::project

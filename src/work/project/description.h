@@ -14,7 +14,16 @@ namespace ez::project {
 // What the text of the file and `given` say together, for parse_environment().
 [[nodiscard]] Result<Value> written_description(std::string_view file, const Value& given);
 
-// The `test` steps of all parts as one && list, for the top of the tree. Empty: there is none.
+// A `test` step. Each runs by itself, and has a result of its own.
+struct Suite {
+  orchestration::ProjectPart part;  // with its folder and variables, and without its steps
+  orchestration::PartStep step;
+};
+
+// Of all parts, each once.
+[[nodiscard]] std::vector<Suite> suites_of(const orchestration::Environment& environment);
+// All of them as one script, for a workflow's `verify`, for people and for older workers. Empty: there is
+// none.
 [[nodiscard]] std::string test_script(const orchestration::Environment& environment);
 // One step with the folder and the variables of its part, for the top of the tree.
 [[nodiscard]] std::string step_script(const orchestration::ProjectPart& part,

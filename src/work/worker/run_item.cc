@@ -1,6 +1,7 @@
 #include "worker/run_item.h"
 
 #include "base/json.h"
+#include "checks/judge/apply_check.h"
 #include "checks/judge/final_check.h"
 #include "config/sandbox_choice.h"
 #include "worker/calls/server_calls.h"
@@ -90,6 +91,7 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
     if (*runner != nullptr && job.item.is<protocol::ReviewTask>())
       return review_commit({job, ports.agents, server, nullptr});
+    if (*runner != nullptr && job.item.is<protocol::ApplyTask>()) return checks::check_apply(job);
     AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge, item.goal->looks_at};
     if (*runner != nullptr && job.item.is<protocol::SetupTask>())

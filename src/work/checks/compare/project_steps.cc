@@ -7,13 +7,11 @@
 #include "base/json.h"
 #include "base/shortened.h"
 #include "checks/compare/step_comparison.h"
-#include "checks/plan/commit_files.h"
 #include "checks/plan/step_sources.h"
 #include "checks/reading/check_text.h"
-#include "checks/reading/work_changes.h"
-#include "checks/run/clean_check.h"
 #include "git/workspace/changes.h"
 #include "languages/syntax/syntax.h"
+#include "protocol/task_result.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -28,22 +26,21 @@ std::string step_text(std::string_view text) {
   return std::string(utf8_prefix(printable(text), kMaxStepText));
 }
 
-class StepJudge {
+class ProjectSteps {
  public:
-  StepJudge(const Job& job, const Git& git, const StepPlan& plan, const std::string& before,
-            const std::string& commit)
-      : job_(job), git_(git), plan_(plan), before_(before), commit_(commit) {}
+  ProjectSteps(Runs& runs, const Trees& trees, const StepPlan& plan, const std::string& before,
+               const std::string& commit)
+      : runs_(runs), trees_(trees), plan_(plan), before_(before), commit_(commit) {}
 
-  Result<StepReport> of_work() {
-    EZ_TRY(judge_since(before_, false));
+  Result<StepReport> of_work(std::size_t room) {
+    EZ_TRY(judge_since(before_));
     EZ_TRY(try_earlier_settings(true));
     if (!results_.empty()) EZ_TRY(remark_on_silencing());
-    // No merge follows a review.
-    return report(job_.item.is<protocol::ReviewTask>() ? kStepBytesOfMerge : kStepBytesOfWork);
+    return report(room);
   }
 
   Result<StepReport> of_merge() {
-    EZ_TRY(judge_since(plan_.base, true));
+    EZ_TRY(judge_since(plan_.base));
     if (before_ != plan_.base) EZ_TRY(judge_last_merge());
     EZ_TRY(try_earlier_settings(false));
     return report(kStepBytesOfMerge);
@@ -63,13 +60,13 @@ class StepJudge {
     return places;
   }
 
-  Status judge_since(const std::string& start, bool all) {
-    EZ_ASSIGN(changed_, diff_trees(git_, start, commit_));
+  Status judge_since(const std::string& start) {
+    EZ_ASSIGN(changed_, trees_.diff(start, commit_));
     std::set<std::size_t> wanted;
     for (std::size_t i = 0; i < plan_.steps.size(); ++i) {
-      if (all || is_touched(plan_.steps[i])) wanted.insert(i);
+      if (is_due(plan_.steps[i], changed_)) wanted.insert(i);
     }
-    EZ_ASSIGN(results_, compare_steps(job_, git_, plan_, wanted, {start, commit_, start}));
+    EZ_ASSIGN(results_, compare_steps(runs_, trees_, plan_, wanted, {start, commit_, start}));
     return {};
   }
 
@@ -80,7 +77,7 @@ class StepJudge {
   }
 
   Status remark_on_silencing() {
-    EZ_ASSIGN(const Changes changes, read_changes(git_, before_, commit_));
+    EZ_ASSIGN(const Changes changes, trees_.patches(before_, commit_));
     std::vector<std::string> files;
     for (const FileChange& file : changes.files) {
       if (!file.patch || !languages::is_program(file.path)) continue;
@@ -98,7 +95,8 @@ class StepJudge {
   Status judge_last_merge() {
     std::set<std::size_t> red = with(StepState::kWorse);
     red.merge(with(StepState::kUndecided));
-    EZ_ASSIGN(const StepResults since, compare_steps(job_, git_, plan_, red, {before_, commit_, plan_.base}));
+    EZ_ASSIGN(const StepResults since,
+              compare_steps(runs_, trees_, plan_, red, {before_, commit_, plan_.base}));
     for (const auto& [index, result] : since) {
       StepResult& whole = results_[index];
       // A hook may see other files staged on the two trees.
@@ -118,26 +116,22 @@ class StepJudge {
     std::set<std::size_t> wanted;
     for (const auto& [index, result] : results_) {
       if (result.state == StepState::kWorse && result.names_files) return {};  // the author fixes that first
+      if (plan_.steps[index].checks_lock) continue;
       if (also_passed || result.state == StepState::kWorse) wanted.insert(index);
     }
     if (wanted.empty()) return {};
-    EZ_ASSIGN(const languages::FileTree files, files_in_commit(git_, before_));
+    EZ_ASSIGN(const languages::FileTree files, trees_.files(before_));
     std::set<std::string> scripts;
     for (const std::size_t index : wanted) scripts.merge(sources_of_step(plan_.steps[index], files).files);
-    const ProtectedPaths paths = protected_paths_of(job_.item);
-    const auto is_setting = [&](const WorkFile& file) {
-      if (paths.is_freed(file.path) || file.path.starts_with(".ez/")) return false;
-      return scripts.contains(file.path) || is_tool_setting(file.path) ||
-             (file.guarded && file.role != FileRole::kSource && file.role != FileRole::kTest);
-    };
-    EZ_ASSIGN(const WorkChanges changes, WorkChanges::read(git_, paths, before_, commit_));
-    const std::vector<std::string> settings = changes.paths(is_setting);
+    EZ_ASSIGN(const EarlierSettings trial, trees_.with_earlier_settings(before_, commit_, scripts));
+    const std::vector<std::string>& settings = trial.files;
     if (settings.empty()) return {};
-    job_.log.note("the steps once more, with these files as they were: " + name_list(settings));
-    EZ_ASSIGN(const std::string trial, changes.onto(before_, std::not_fn(is_setting)));
-    EZ_ASSIGN(const StepResults earlier, compare_steps(job_, git_, plan_, wanted, {before_, trial, before_}));
+    runs_.note("the steps once more, with these files as they were: " + name_list(settings));
+
+    EZ_ASSIGN(const StepResults earlier,
+              compare_steps(runs_, trees_, plan_, wanted, {before_, trial.commit, before_}));
     for (const auto& [index, result] : earlier) flag_settings(index, result, settings);
-    for (Finding& flag : out_.flags) flag.locations[0].line = changes.first_changed_line(flag.place().file);
+    for (Finding& flag : out_.flags) flag.locations[0].line = trial.line;
     if (out_.flags.empty())
       remark("step_settings_changed", "it changed files that may configure steps: ", settings);
     return {};
@@ -178,7 +172,8 @@ class StepJudge {
 
   [[nodiscard]] bool decides(const ProjectStep& step, const StepResult& result) const {
     return result.state <= StepState::kTolerated ||
-           (is_touched(step) && !(step.is_optional && result.state == StepState::kNotTried));
+           (is_touched(step) && !(step.checks_lock && result.state >= StepState::kAsBefore) &&
+            !(step.is_optional && result.state == StepState::kNotTried));
   }
 
   [[nodiscard]] std::optional<verdict::StepsEvidence> evidence(std::size_t room) const {
@@ -196,9 +191,11 @@ class StepJudge {
       if (uncovered.size() < kMaxListedGaps && is_uncovered(*plan_.project.parts, file.path))
         uncovered.emplace_back(step_text(file.path));
     }
-    for (const orchestration::SkippedStep& step : plan_.project.not_run) {
+    std::vector<orchestration::SkippedStep> skipped = plan_.project.not_run;
+    std::ranges::stable_partition(skipped, &orchestration::SkippedStep::decides);
+    for (const orchestration::SkippedStep& step : skipped) {
       if (room == kStepBytesOfMerge && not_run.size() < kMaxListedGaps)
-        not_run.push_back({step_text(step.command), step_text(step.reason)});
+        not_run.push_back({step_text(step.command), step_text(step.reason), step.decides});
     }
     if (const std::size_t more = plan_.project.not_run.size() - not_run.size(); more > 0 && !not_run.empty())
       not_run.back().reason += " (`ez env show` lists " + std::to_string(more) + " more)";
@@ -212,21 +209,22 @@ class StepJudge {
     std::vector<std::string> names;
     for (const auto& [index, result] : results_) {
       const std::string& name = plan_.steps[index].name;
-      if (!result.reason.empty()) job_.log.note(name + ": " + result.reason);
+      if (!result.reason.empty()) runs_.note(name + ": " + result.reason);
       if (!failed.contains(index)) continue;
-      if (result.slot) result.slot->forget();  // it may be flaky
+      out_.failed_commands.push_back(plan_.steps[index].command);
+      if (result.forget) result.forget();  // it may be flaky
       names.push_back(name);
       out_.details += name + " fails:\n" + shortened(result.text, kMaxCheckText / 2 / failed.size()) + "\n";
     }
     if (!names.empty()) out_.failure = name_list(names) + (names.size() == 1 ? " fails" : " fail");
-    if (!out_.details.empty()) job_.log.append(out_.details);
+    if (!out_.details.empty()) runs_.print(out_.details);
     out_.evidence = evidence(room);
 
     return std::move(out_);
   }
 
-  const Job& job_;
-  const Git& git_;
+  Runs& runs_;
+  const Trees& trees_;
   const StepPlan& plan_;
   const std::string& before_;
   const std::string& commit_;
@@ -247,17 +245,15 @@ CheckRun StepReport::as_failed_run() const {
   return run;
 }
 
-Result<StepReport> judge_work_steps(const Job& job, const Git& git, const std::string& before,
-                                    const std::string& work) {
-  EZ_ASSIGN(const StepPlan plan, plan_steps(job.item, git));
-  return plan.project.parts ? StepJudge(job, git, plan, before, work).of_work() : StepReport();
-}
-
-Result<StepReport> judge_merged_steps(const Job& job, const std::string& before, const std::string& commit) {
-  if (!may_have_steps(job.item)) return StepReport();
-  EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
-  EZ_ASSIGN(const StepPlan plan, plan_steps(job.item, git));
-  return plan.project.parts ? StepJudge(job, git, plan, before, commit).of_merge() : StepReport();
+Result<StepReport> compare_project_steps(Runs& runs, const Trees& trees, const std::string& base,
+                                         const std::string& tip, Occasion occasion) {
+  EZ_ASSIGN(const StepPlan plan, runs.plan());
+  if (!plan.project.parts) return StepReport();
+  ProjectSteps steps(runs, trees, plan, base, tip);
+  // No merge follows a review, so its own evidence has to hold all.
+  return occasion == Occasion::kMerge
+             ? steps.of_merge()
+             : steps.of_work(occasion == Occasion::kReview ? kStepBytesOfMerge : kStepBytesOfWork);
 }
 
 }  // namespace ez::agents::checks

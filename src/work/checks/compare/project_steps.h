@@ -1,15 +1,21 @@
 // Judges a change by the project's format, lint, hook, type and build steps (docs/workflows/verdict.md).
 //
-// Errors: those of plan_steps() and run_steps(). Threads: any number at once.
+// Errors: those of Runs and Trees. Threads: any number at once.
 #pragma once
 
 #include "checks/compare/findings.h"
-#include "checks/run/run_check.h"
+#include "checks/compare/runs.h"
+#include "protocol/remark.h"
 
 namespace ez::agents::checks {
 
+// Work is also tried with its tools' settings as they were. The evidence of a merge compares it with the
+// run's first commit, and only what its own base lacks blocks it.
+enum class Occasion { kWork, kReview, kMerge };
+
 struct StepReport {
-  std::string failure;         // "`ruff check` fails"; empty: nothing blocks the change
+  std::string failure;  // "`ruff check` fails"; empty: nothing blocks the change
+  std::vector<std::string> failed_commands;
   std::vector<Finding> flags;  // for a reviewer or a person
   std::string details;         // of either, for the author
   std::vector<protocol::Remark> remarks;
@@ -19,11 +25,9 @@ struct StepReport {
   [[nodiscard]] CheckRun as_failed_run() const;
 };
 
-// The steps of the parts that an author's work touches, also with their settings as they were.
-[[nodiscard]] Result<StepReport> judge_work_steps(const Job& job, const Git& git, const std::string& before,
-                                                  const std::string& work);
-// All steps. The evidence compares `commit` with the run's base; only what `before` lacks blocks it.
-[[nodiscard]] Result<StepReport> judge_merged_steps(const Job& job, const std::string& before,
-                                                    const std::string& commit);
+// All steps run, since a part may depend on one that is touched.
+[[nodiscard]] Result<StepReport> compare_project_steps(Runs& runs, const Trees& trees,
+                                                       const std::string& base, const std::string& tip,
+                                                       Occasion occasion);
 
 }  // namespace ez::agents::checks

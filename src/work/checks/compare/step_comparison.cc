@@ -4,10 +4,8 @@
 
 #include "base/ascii.h"
 #include "checks/compare/diagnostics.h"
-#include "checks/plan/commit_files.h"
 #include "checks/plan/pre_commit.h"
 #include "checks/plan/step_sources.h"
-#include "checks/run/clean_check.h"
 #include "git/workspace/changes.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/goal.h"
@@ -22,12 +20,12 @@ bool is_about_file_of_ez(const Diagnostic& one) {
 
 class StepComparison {
  public:
-  StepComparison(const Job& job, const Git& git, const StepPlan& plan, const ComparedCommits& commits)
-      : job_(job), git_(git), plan_(plan), commits_(commits), roles_(protected_paths_of(job.item)) {}
+  StepComparison(Runs& runs, const Trees& trees, const StepPlan& plan, const ComparedCommits& commits)
+      : runs_(runs), trees_(trees), plan_(plan), commits_(commits) {}
 
   Result<StepResults> compare(const std::set<std::size_t>& wanted) {
-    EZ_ASSIGN(StepRuns now, run_steps(job_, git_, plan_, wanted, {commits_.after, commits_.staged_from}));
-    EZ_ASSIGN(std::vector<Change> changes, diff_trees(git_, commits_.before, commits_.after));
+    EZ_ASSIGN(StepRuns now, runs_.run_steps(plan_, wanted, {commits_.after, commits_.staged_from}));
+    EZ_ASSIGN(std::vector<Change> changes, trees_.diff(commits_.before, commits_.after));
     for (const Change& file : changes) changed_.insert(file.path);
     StepResults results;
     std::set<std::size_t> red;
@@ -35,7 +33,7 @@ class StepComparison {
       const StepRun& run = now[index];
       if (run.status == 0 && strip(run.output).ends_with(kHookHasNoFiles)) continue;
       StepResult& result = results[index];
-      result.slot = run.slot;
+      result.forget = run.forget;
       for (const auto& [path, diff] : run.rewrites) result.rewritten.push_back(path);
       result.text = complaint(plan_.steps[index], run);
       result.reason = run.stopped;
@@ -46,8 +44,7 @@ class StepComparison {
     }
     if (red.empty()) return results;
     if (commits_.before != commits_.staged_from) changes.clear();
-    EZ_ASSIGN(StepRuns then,
-              run_steps(job_, git_, plan_, red, {commits_.before, commits_.staged_from, changes}));
+    EZ_ASSIGN(StepRuns then, runs_.run_steps(plan_, red, {commits_.before, commits_.staged_from, changes}));
     EZ_TRY(read_trees());
     for (const std::size_t index : red) judge(plan_.steps[index], then[index], now[index], results[index]);
     return results;
@@ -59,21 +56,21 @@ class StepComparison {
     std::string diffs;
     for (const auto& [path, diff] : run.rewrites) {
       if (step.kind < orchestration::StepKind::kTypes && changed_.contains(path) &&
-          roles_.role_of(path) != FileRole::kLock)
+          !trees_.is_lock_file(path))
         diffs += (diff.empty() ? path : diff) + "\n";
     }
     return (run.status == 0 ? "" : run.output + "\n") + (diffs.empty() ? "" : "It rewrites files:\n" + diffs);
   }
 
   Status read_trees() {
-    EZ_ASSIGN(files_, files_in_commit(git_, commits_.after));
-    EZ_ASSIGN(const std::vector<std::string> earlier, paths_in_commit(git_, commits_.before));
-    EZ_ASSIGN(const Changes changes, read_changes(git_, commits_.before, commits_.after));
+    EZ_ASSIGN(files_, trees_.files(commits_.after));
+    EZ_ASSIGN(const languages::FileTree earlier, trees_.files(commits_.before));
+    EZ_ASSIGN(const Changes changes, trees_.patches(commits_.before, commits_.after));
     std::map<std::string, std::string> renamed;
     for (const FileChange& file : changes.files) {
       if (file.status == 'R') renamed[file.old_path] = file.path;
     }
-    paths_before_.emplace(earlier, std::move(renamed));
+    paths_before_.emplace(earlier.files(), std::move(renamed));
     paths_after_.emplace(files_->files());
     return {};
   }
@@ -112,17 +109,19 @@ class StepComparison {
     // Before the change, a hook may have had no file for which to start its program.
     const bool is_excused =
         step.kind == orchestration::StepKind::kHooks ? !obstacle.empty() : obstacle == kNeedsNetwork;
-    if (result.names_files || (was_green && !is_excused)) return conclude(StepState::kWorse);
+    // A lock file that fits its manifest is checked without the network.
+    if (result.names_files || (was_green && (!is_excused || step.checks_lock)))
+      return conclude(StepState::kWorse);
     if (!obstacle.empty()) return conclude(StepState::kNotTried, obstacle);
     if (change.is_certain) return conclude(StepState::kAsBefore);
     conclude(StepState::kUndecided, "it also fails without the change, which may hide new failures");
   }
 
-  const Job& job_;
-  const Git& git_;
+  Runs& runs_;
+  const Trees& trees_;
   const StepPlan& plan_;
   const ComparedCommits& commits_;
-  const ProtectedPaths roles_;
+
   std::set<std::string> changed_;
   std::optional<languages::FileTree> files_;  // these three are read when a step fails
   std::optional<PrintedPaths> paths_before_;
@@ -131,9 +130,9 @@ class StepComparison {
 
 }  // namespace
 
-Result<StepResults> compare_steps(const Job& job, const Git& git, const StepPlan& plan,
+Result<StepResults> compare_steps(Runs& runs, const Trees& trees, const StepPlan& plan,
                                   const std::set<std::size_t>& wanted, const ComparedCommits& commits) {
-  return wanted.empty() ? StepResults() : StepComparison(job, git, plan, commits).compare(wanted);
+  return wanted.empty() ? StepResults() : StepComparison(runs, trees, plan, commits).compare(wanted);
 }
 
 }  // namespace ez::agents::checks

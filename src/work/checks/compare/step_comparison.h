@@ -2,8 +2,7 @@
 //
 // Threads: any number at once.
 #pragma once
-
-#include "checks/run/step_runs.h"
+#include "checks/compare/runs.h"
 
 namespace ez::agents::checks {
 
@@ -23,7 +22,7 @@ struct StepResult {
   std::string text;          // what is new in its output
   bool names_files = false;  // that text does
   std::vector<std::string> rewritten;
-  std::shared_ptr<VerdictSlot> slot;  // as in StepRun
+  std::function<void()> forget;  // as in StepRun
 };
 
 using StepResults = std::map<std::size_t, StepResult>;  // by place in the plan
@@ -35,7 +34,7 @@ struct ComparedCommits {
 };
 
 // Hooks that have no files to check get no result.
-[[nodiscard]] Result<StepResults> compare_steps(const Job& job, const Git& git, const StepPlan& plan,
+[[nodiscard]] Result<StepResults> compare_steps(Runs& runs, const Trees& trees, const StepPlan& plan,
                                                 const std::set<std::size_t>& wanted,
                                                 const ComparedCommits& commits);
 

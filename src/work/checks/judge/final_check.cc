@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "base/shortened.h"
-#include "checks/compare/project_steps.h"
 #include "checks/judge/merged_check.h"
 #include "checks/run/bisection.h"
 #include "checks/run/excuses.h"
+#include "checks/run/sandbox_runs.h"
 #include "git/workspace/run_merges.h"
 
 namespace ez::agents {
@@ -96,7 +96,7 @@ class FinalTree {
   // A run that has merged anything has their results from its last merge.
   void add_steps(const std::string& commit, protocol::TaskResult& result) const {
     if (!item_.workspace.run_head.empty()) return;
-    const auto steps = checks::judge_merged_steps(job_.restarted(), commit, commit);
+    const auto steps = checks::judge_steps(job_.restarted(), commit, commit, checks::Occasion::kMerge);
     if (!steps.ok()) return conclude(job_, steps.error(), result);
     if (steps->evidence) result.evidence.set("steps", evidence_value(*steps->evidence));
   }

@@ -9,6 +9,7 @@
 #include "checks/results/runner_commands.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/clean_check.h"
+#include "checks/run/known_tests.h"
 #include "git/workspace/squash.h"
 
 namespace ez::agents::checks {
@@ -16,15 +17,6 @@ namespace {
 
 constexpr int kMaxComparisonRuns = 6;  // on trees whose tests this worker has not seen
 constexpr std::size_t kMaxComparedMerges = 256;
-
-std::shared_ptr<VerdictSlot> slot_of_tests(const Job& job, const Git& git, const std::string& commit,
-                                           std::string_view script) {
-  const auto tree = git.text({"rev-parse", commit + "^{tree}"});
-  if (job.host.verdicts == nullptr || !tree.ok()) return nullptr;
-  std::string key = run_key(job) + " " + *tree + std::string(script);
-  for (const auto& [name, value] : job.item.env) key.append(1, '\0').append(name).append("=").append(value);
-  return job.host.verdicts->slot(sha256_hex(key), "");
-}
 
 bool passes_in(const TestResults& results, const TestResult& test) {
   const TestResult* same = results.find(test);
@@ -92,8 +84,8 @@ class KeptTests {
   // Null: they are not known.
   std::shared_ptr<const TestResults> tests_on(const std::string& commit, bool may_run) {
     if (const auto seen = seen_.find(commit); seen != seen_.end()) return seen->second;
-    const auto slot = slot_of_tests(job_, git_, commit, request_.script);
-    if (auto known = slot ? slot->tests() : nullptr) return seen_[commit] = std::move(known);
+    if (auto known = remembered_tests(job_, git_, commit, request_.script))
+      return seen_[commit] = std::move(known);
     if (!may_run) return nullptr;
     const auto left = job_.time_left();
     if (++runs_ <= kMaxComparisonRuns && (!left || *left > 3 * check_.run.process.duration)) {
@@ -164,14 +156,6 @@ class KeptTests {
 };
 
 }  // namespace
-
-void remember_tests(const Job& job, const Git& git, const std::string& commit, std::string_view script,
-                    const CheckRun& run) {
-  const auto slot = run.passed() && run.tests ? slot_of_tests(job, git, commit, script) : nullptr;
-  if (!slot || slot->tests() == run.tests) return;
-  job.host.verdicts->make_room(slot, run.tests->bytes);
-  slot->keep_tests(run.tests);
-}
 
 void compare_kept_tests(const Job& job, const MergedRequest& request, MergedCheck& check) {
   if (request.agent_work == nullptr || request.before.empty() || request.before == request.commit) return;

@@ -7,10 +7,6 @@
 
 namespace ez::agents::checks {
 
-// Keeps the tests of a run that passed, so that no comparison has to repeat it.
-void remember_tests(const Job& job, const Git& git, const std::string& commit, std::string_view script,
-                    const CheckRun& run);
-
 // Of a check that has passed. It fails if tests are gone that no single change removed. Tests that an agent
 // removed without a protected check seeing it are only listed.
 void compare_kept_tests(const Job& job, const MergedRequest& request, MergedCheck& check);

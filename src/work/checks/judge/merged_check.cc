@@ -2,10 +2,10 @@
 
 #include "base/name_list.h"
 #include "base/sha256.h"
-#include "checks/compare/project_steps.h"
 #include "checks/judge/kept_tests.h"
 #include "checks/run/excuses.h"
 #include "checks/run/hidden_failures.h"
+#include "checks/run/sandbox_runs.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -64,64 +64,58 @@ CheckRun run_on_merged(const Job& job, const MergedRequest& request, CheckComman
 
 }  // namespace
 
-Value test_counts(const TestResults& tests) {
-  const auto count = [&](TestOutcome outcome) { return static_cast<std::int64_t>(tests.count(outcome)); };
-  return Value::Map{{"passed", count(TestOutcome::kPassed)},
-                    {"failed", count(TestOutcome::kFailed)},
-                    {"skipped", count(TestOutcome::kSkipped)},
-                    {"partial", tests.partial}};
-}
-
 void MergedCheck::add_facts(Value& evidence) const {
   evidence.set("clean", run.clean && evidence.bool_or("clean", true));
   if (!lost.empty()) evidence.set("lost_tests", name_values(ids_of(lost)));
   if (!compared) evidence.set("tests_compared", false);
-  if (!run.tests) return;
-  Value counts = test_counts(*run.tests);
-  const auto weight = [](const Value& one) {
-    return std::pair(one.int_or("failed", 0), one.int_or("passed", 0));
-  };
+  std::optional<verdict::CheckCounts> own = check_record(run, more_suites).tests,
+                                      other = verdict::read_check(evidence).tests;
+  if (!own) return;
   // A task's check and the gate mostly share tests, so the counts are those of the worse or the larger one.
-  const Value* other = evidence.find("tests");
-  if (other != nullptr && weight(*other) > weight(counts)) return;
-  evidence.set("tests", std::move(counts));
+  const bool is_less = other && std::pair(other->failed, other->passed) > std::pair(own->failed, own->passed);
+  if (is_less) std::swap(own, other);
+  if (other && own->suites.empty()) own->suites = other->suites;
+  evidence.set("tests", evidence_value(*own));
+  if (is_less) return;
   evidence.set("old_failures", std::int64_t{std::ssize(run.old_failures)});
 }
 
 MergedCheck check_merged(const Job& job, const MergedRequest& request) {
-  const CheckOnCommit run_on = [&](const std::string& at, const CheckCommand& what) {
-    if (at == request.commit && what.only.empty()) return run_on_merged(job, request, what);
-    return check_tree(job, {view_of(job.item, at), request.certain}, what);
+  const verdict::TestTerms agreed = agreed_terms(job);
+  Terms terms{.occasion = Occasion::kMerge, .with_steps = false};
+  terms.excuses = {.has_before = !request.before.empty(),
+                   .of_change = request.of_change,
+                   .may_stay = request.may_stay,
+                   .may_change = agreed.may_change,
+                   .agreed = agreed};
+  if (!request.may_stay && !agreed.old_failures.empty())
+    terms.excuses.may_stay = [&job](const TestResult& test) { return is_agreed_failure(job, test); };
+  terms.foreseen = foreseen_failures(job, request.script);
+  const auto run = [&](const TestRequest& asked) -> Result<CheckRun> {
+    // A run with a suite that is left out has failed as a whole.
+    const bool takes_failure = request.of_change && !agreed.left_out.empty() && !asked.suite;
+    const CheckCommand command =
+        command_for(request.script, asked, takes_failure ? Reuse::kAny : request.reuse);
+    const std::string& commit = asked.on_base ? request.before : request.commit;
+    if (commit == request.commit && asked.only.empty()) return run_on_merged(job, request, command);
+    return check_tree(job, {view_of(job.item, commit), request.certain}, command);
   };
-  CheckCommand command{request.script};
-  command.reuse = request.reuse;
+  Result<Judgement> judgement =
+      judge_commits(job, request.before, request.commit, terms, request.script, run);
   MergedCheck check;
-  check.run = check_as_agreed(job, command, request.commit, request.before, request.of_change, run_on);
-  if (check.run.passed()) compare_kept_tests(job, request, check);
+  if (!judgement.ok()) {
+    check.run.ran = judgement.error();
+    return check;
+  }
+  check.run = std::move(judgement->tests).value_or(CheckRun());
+  check.more_suites = std::move(judgement->more_suites);
+  if (agreed.ran && request.script == std::string_view(job.item.verify)) check.run.demand_tests();
+  if (check.run.passed() && !judgement->needs_own_settings) compare_kept_tests(job, request, check);
   if (!check.run.refused || check.run.clean || !request.with_outputs) return check;
   // A build tool may have taken tests for up to date.
   MergedRequest clean = request;
   clean.with_outputs = false;
   return check_merged(job, clean);
-}
-
-Result<CheckRun> check_applied(const Job& job, const Git& git, const std::string& commit) {
-  const std::string& script = job.item.verify;
-  EZ_ASSIGN(const std::string ours, git.text({"rev-parse", commit + "^1"}));
-  EZ_ASSIGN(const std::string work, git.text({"rev-parse", commit + "^2"}));
-  protocol::WorkItem from_ours = job.item;
-  from_ours.workspace.base = ours;
-  EZ_ASSIGN(const StepReport steps, judge_merged_steps(job.of(from_ours), ours, commit));
-  if (!steps.failure.empty()) return steps.as_failed_run();
-  MergedCheck check;
-  check.run = check_tree(job, {view_of(job.item, commit), true}, {script});
-  if (!check.run.passed()) return std::move(check.run);
-  const Value agent_work(Value::Map{{work, Value::Map{{"protected", true}, {"check", sha256_hex(script)}}}});
-  MergedRequest request{commit, ours, script};
-  request.agent_work = &agent_work;
-  compare_kept_tests(job, request, check);
-  if (check.run.tests && check.run.tests->unfinished) check.run.demand_tests();
-  return std::move(check.run);
 }
 
 }  // namespace ez::agents::checks

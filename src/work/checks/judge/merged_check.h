@@ -4,6 +4,7 @@
 // Threads: any number at once.
 #pragma once
 
+#include "checks/compare/old_and_flaky.h"
 #include "checks/run/verdict_cache.h"
 
 namespace ez::agents::checks {
@@ -17,23 +18,20 @@ struct MergedRequest {
   bool certain = false;       // as in VisitRequest
   bool shared = true;         // the script is also the check of work that `before` has
   Reuse reuse = Reuse::kPassed;
-  const Value* agent_work = nullptr;  // of the lease's `checks`; null: no tests are compared
+  const Value* agent_work = nullptr;          // of the lease's `checks`; null: no tests are compared
+  decltype(Excuses::may_stay) may_stay = {};  // empty: the old failures that the attempt has agreed on
 };
 
 struct MergedCheck {
   CheckRun run;
-  TestList lost;         // passed earlier, and nobody has accepted that they no longer run
-  bool compared = true;  // false: the tests of an earlier tree could not be had
+  TestList lost;                           // passed earlier, and nobody has accepted that they no longer run
+  bool compared = true;                    // false: the tests of an earlier tree could not be had
+  std::vector<CheckRun> more_suites = {};  // as in Judgement
 
   // Adds to what other checks of the same tree have put there (docs/formats/proof.md).
   void add_facts(Value& evidence) const;
 };
 
-// The member `tests` of that evidence.
-[[nodiscard]] Value test_counts(const TestResults& tests);
-
 [[nodiscard]] MergedCheck check_merged(const Job& job, const MergedRequest& request);
-// Of a person's branch, the first parent of `commit`, with the checked work of a run.
-[[nodiscard]] Result<CheckRun> check_applied(const Job& job, const Git& git, const std::string& commit);
 
 }  // namespace ez::agents::checks

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checks/judge/merged_check.h"
 #include "checks/run/excuses.h"
 #include "checks/run/hidden_failures.h"
+#include "checks/run/sandbox_runs.h"
 #include "checks/run/verdict_turn.h"
 #include "checks/run/workspace_state.h"
 #include "environments/key.h"
@@ -45,12 +45,8 @@ PlainCheck::Verdict PlainCheck::run() {
   }
   place_.log().note("verify: " + check_name(place_.item().verify));
   const Workspace& workspace = place_.workspace();
-  if (place_.item().is<protocol::ApplyTask>() && workspace.git() != nullptr) {
-    const Result<CheckRun> ran = check_applied(place_.job(), *workspace.git(), workspace.start());
-    return ran.ok() ? Verdict{ran->verdict(), ran->text, ran->failed_with} : Verdict{ran.error(), "", {}};
-  }
   // There is no tree to compare with, so only tests that are known as flaky are retried.
-  const auto again = [this](const ExtraRun& extra) -> Result<CheckRun> {
+  const auto again = [this](const TestRequest& extra) -> Result<CheckRun> {
     CheckCommand command{place_.item().verify};
     command.only = extra.only;
     command.excused = extra.excused;
@@ -58,7 +54,8 @@ PlainCheck::Verdict PlainCheck::run() {
   };
   CheckRun first = run_in_place();
   tolerate_hidden_failures(place_.job(), place_.item().verify, workspace.start(), first);
-  first = settle_check(place_.job(), std::move(first), {again, false, true});
+  SandboxRuns runs(place_.job(), place_.item().verify, again);
+  first = settle_tests(runs, std::move(first), {.of_change = true});
   allow_mere_build(place_, first);
   first.demand_tests();
   if (VerdictCache* verdicts = place_.job().host.verdicts)

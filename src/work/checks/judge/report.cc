@@ -8,13 +8,6 @@
 
 namespace ez::agents::checks {
 
-void add_steps(const StepReport& steps, JudgedWork& judged) {
-  judged.evidence.steps = steps.evidence;
-  judged.flags.insert(judged.flags.end(), steps.flags.begin(), steps.flags.end());
-  judged.remarks.insert(judged.remarks.end(), steps.remarks.begin(), steps.remarks.end());
-  judged.details += steps.details;
-}
-
 void report_judged_work(const JudgedWork& judged, const ReviewRecord* review, protocol::TaskResult& result) {
   protocol::TaskResult of_check;
   of_check.artifacts = judged.work.artifacts;

@@ -1,13 +1,11 @@
 // From what was found about a piece of work to a task's evidence and remarks. Pure.
 #pragma once
 
-#include "checks/compare/project_steps.h"
 #include "checks/probes/review_record.h"
 #include "checks/trials/judged_work.h"
 
 namespace ez::agents::checks {
 
-void add_steps(const StepReport& steps, JudgedWork& judged);
 // `review` may be null.
 void report_judged_work(const JudgedWork& judged, const ReviewRecord* review, protocol::TaskResult& result);
 

@@ -73,7 +73,9 @@ Status WorkJudge::check_tools() {
 
 Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code, bool answered) {
   const std::optional<bool> passed = checks::baseline_verdict(place_.item(), base_);
-  baseline_suffices_ = passed && (*passed || answered) && !rules_.red_green && rules_.scenarios.empty();
+  baseline_suffices_ =
+      (passed ? *passed || answered : answered && checks::is_baseline_running(place_.item())) &&
+      !rules_.red_green && rules_.scenarios.empty();
   bool gave_up = false;
   // Work that passes does not fail because its author cannot answer flags, but what the author has changed
   // before it stopped is judged anew.
@@ -163,17 +165,9 @@ Status WorkJudge::check_unless_unchanged(const checks::WorkChanges& changes, con
 }
 
 Status WorkJudge::check(const checks::WorkChanges& changes) {
-  EZ_ASSIGN(const checks::StepReport steps, checks::judge_work_steps(place_.job(), git_, base_, judged_));
-  if (!steps.failure.empty()) {
-    checked_ = {};
-    checked_.work = steps.as_failed_run();
-    checked_.failure = checked_.work.verdict().error();
-    checked_.details = steps.details;
-    return {};
-  }
   EZ_ASSIGN(checked_, checks::judge_work(place_, rules_, base_, changes));
   if (checked_.failure) return {};
-  checks::add_steps(steps, checked_);
+
   if (rules_.strong) gaps_ = checks::find_gaps(place_, rules_, changes, gaps_, checked_);
   EZ_TRY(acceptance_.judge(base_, judged_, checked_, shares_));
   return checked_.failure ? Status() : checks::flag_changed_scripts(changes, checked_);

@@ -1,4 +1,4 @@
-// A check of a project other than its tests (docs/workflows/verdict.md).
+// One check of a project (docs/workflows/verdict.md).
 #pragma once
 
 #include "orchestration/file/environment.h"
@@ -13,6 +13,7 @@ struct ProjectStep {
   orchestration::ProjectPart part{};  // without its steps
   std::string hook_file = "";         // tracked; it is used as the run's base has it
   bool is_optional = false;           // where it cannot run, it is only named
+  bool checks_lock = false;           // it runs only when a manifest or a lock file has changed
 };
 
 }  // namespace ez::agents::checks

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 
+#include <map>
+#include <ranges>
 #include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/shell_word.h"
 #include "checks/plan/commit_files.h"
 #include "checks/plan/git_hooks.h"
 #include "checks/plan/step_sources.h"
+#include "checks/reading/check_text.h"
 #include "checks/reading/protected_paths.h"
 #include "languages/ecosystem.h"
 #include "languages/syntax/syntax.h"
@@ -15,6 +18,7 @@
 #include "orchestration/job_workflow.h"
 #include "project/description.h"
 #include "workplace/environment/described.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::checks {
 std::string_view staging_script();  // staged.sh
@@ -51,7 +55,7 @@ ProjectStep step_of_part(const orchestration::ProjectPart& part, const orchestra
               (part.folder.empty() ? "" : " in " + part.folder),
           step.command,
           project::step_script(part, step),
-          {part.name, part.folder, part.paths}};
+          {part.name, part.folder, part.paths, part.env}};
 }
 
 // CI installs packages outside the tree, so its linters need not exclude them. They pass over a folder that
@@ -76,6 +80,28 @@ if chmod u-r "$ez_packages" 2> /dev/null; then trap 'chmod u+r "$ez_packages"' E
 )sh";
       step.script.insert(0, hide);
     }
+  }
+  return {};
+}
+
+Status add_lock_checks(const Git& git, StepPlan& plan) {
+  std::map<std::string, ProjectStep> by_file;
+  for (const orchestration::ProjectPart& part : *plan.project.parts) {
+    for (const auto& [file, command] : languages::list_of_all(&languages::Ecosystem::lock_checks)) {
+      for (const std::string& folder : {part.folder, std::string()}) {
+        ProjectStep step =
+            step_of_part({part.name, folder}, {orchestration::StepKind::kLint, std::string(command)});
+        step.checks_lock = step.is_optional = true;
+        by_file.try_emplace((folder.empty() ? "" : folder + "/") + std::string(file), std::move(step));
+      }
+    }
+  }
+  if (by_file.empty() || plan.base.empty()) return {};
+  const auto files = std::views::keys(by_file);
+  EZ_ASSIGN(const std::vector<std::string> present,
+            paths_in_commit(git, plan.base, std::vector<std::string>(files.begin(), files.end())));
+  for (const auto& [file, step] : by_file) {
+    if (std::ranges::count(present, file) > 0) plan.steps.push_back(step);
   }
   return {};
 }
@@ -133,8 +159,34 @@ Result<StepPlan> plan_steps(const protocol::WorkItem& item, const Git& git) {
     if (step.kind == kHooks) step.script.insert(0, ez::checks::staging_script());
   }
   EZ_TRY(hide_packages_from_linters(git, plan));
+  if (is_of_job(item) || item.goal) EZ_TRY(add_lock_checks(git, plan));
   std::ranges::stable_sort(plan.steps, {}, &ProjectStep::kind);
   return plan;
+}
+
+std::vector<ProjectStep> plan_suites(const orchestration::Environment& project) {
+  std::vector<ProjectStep> suites;
+  for (const project::Suite& suite : project::suites_of(project))
+    suites.push_back(step_of_part(suite.part, suite.step));
+  return suites;
+}
+
+std::vector<ProjectStep> plan_suites(const protocol::WorkItem& item, const Git& git,
+                                     std::string_view script) {
+  if (item.environment.find("found_check") == nullptr) return {};
+  const auto described = described_for(item, git);
+  if (!described.ok() || project::test_script(*described) != strip(script)) return {};
+  return plan_suites(*described);
+}
+
+bool is_due(const ProjectStep& step, const std::vector<Change>& changed) {
+  return !step.checks_lock || std::ranges::any_of(changed, [&](const Change& file) {
+    const auto is_read_by = [&](const languages::Ecosystem& one) {
+      return !one.lock_checks.empty() && (languages::is_listed(one.manifests, file_name(file.path)) ||
+                                          languages::is_listed(one.lock_files, file_name(file.path)));
+    };
+    return lies_in_part(step.part, file.path) && std::ranges::any_of(languages::all_ecosystems(), is_read_by);
+  });
 }
 
 std::string_view kind_name(const ProjectStep& step) {

@@ -5,6 +5,7 @@
 
 #include "checks/plan/step.h"
 #include "git/workspace/git.h"
+#include "git/workspace/git_diff.h"
 #include "protocol/work_item.h"
 
 namespace ez::agents::checks {
@@ -12,7 +13,7 @@ namespace ez::agents::checks {
 struct StepPlan {
   std::string base;
   orchestration::Environment project;
-  std::vector<ProjectStep> steps;  // in the order in which they run
+  std::vector<ProjectStep> steps;  // in the order in which they run; without the suites
 };
 
 // False: its plan is empty. This needs no repository.
@@ -20,7 +21,13 @@ struct StepPlan {
 // The errors of described_for().
 [[nodiscard]] Result<StepPlan> plan_steps(const protocol::WorkItem& item, const Git& git);
 
+[[nodiscard]] std::vector<ProjectStep> plan_suites(const orchestration::Environment& project);
+// Those that a job's `script` stands for. Empty: it is a script of its own.
+[[nodiscard]] std::vector<ProjectStep> plan_suites(const protocol::WorkItem& item, const Git& git,
+                                                   std::string_view script);
+
 [[nodiscard]] std::string_view kind_name(const ProjectStep& step);
+[[nodiscard]] bool is_due(const ProjectStep& step, const std::vector<Change>& changed);
 [[nodiscard]] bool touches_part(const orchestration::ProjectPart& part, std::string_view path);
 // Whether it is source in no part, or lies in a part that has at most a formatter.
 [[nodiscard]] bool is_uncovered(const std::vector<orchestration::ProjectPart>& parts, std::string_view path);

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "base/sha256.h"
+#include "base/shortened.h"
 #include "checks/plan/colleagues.h"
 #include "checks/run/baseline_store.h"
 #include "checks/run/build_cache.h"
@@ -18,11 +20,9 @@ std::string_view baseline_script();  // baseline.sh
 namespace ez::agents::checks {
 namespace {
 
-struct BaselineRun {
-  Result<SandboxOutcome> outcome;
-  std::shared_ptr<const TestResults> tests = nullptr;
-  bool failed_without_tests = false;
-};
+constexpr const char* kFailsBeforeNote =
+    "The check fails before your change, too. Failures that your task is not about may stay as they are. "
+    "Give a change of code its own test. ";
 
 // $REACHED of baseline.sh.
 const char* tests_reached(const TestResults* results) {
@@ -51,13 +51,15 @@ bool still_fails(const Job& job, const std::string& commit, const CheckRun& stor
          });
 }
 
-CheckRun check_untouched(const Job& job, const std::string& commit) {
+CheckRun check_untouched(const Job& job, const std::string& commit,
+                         const std::function<void(const Workplace&)>& on_start) {
   const CheckCommand command{
       job.item.verify, {}, true, job.item.attempt > 1 ? Reuse::kNever : Reuse::kBaseline};
   const auto check = [&] {
     VisitRequest tree{workspace_of(job.item, commit)};
     tree.quiet = true;
     return check_tree(job, std::move(tree), command, [&](Workplace& place) {
+      on_start(place);
       CheckRun ran = run_check(place, command);
       if (ran.is_slow() && !ran.process.stopped) keep_build_cache(place, command.script);
       return ran;
@@ -74,72 +76,61 @@ CheckRun check_untouched(const Job& job, const std::string& commit) {
 }
 
 // For the tasks of this run. Later runs get a failure only if it can be tried again by its tests.
-void store_baseline(const Job& job, const CheckRun& ran) {
+void store_baseline(const Job& job, const CheckRun& ran, bool all_start) {
   const std::optional<BaselineStore> store = BaselineStore::of(job);
   if (!store || ran.store_key.empty()) return;
   Status kept = store->keep(ran.store_key + run_key(job), ran);
-  if (kept.ok() && !ran.cached && (ran.passed() || (!ran.first_failure.empty() && ran.lists_all_tests())))
+  if (kept.ok() && all_start && !ran.cached &&
+      (ran.passed() || (!ran.first_failure.empty() && ran.lists_all_tests())))
     kept = store->keep(ran.store_key, ran);
   if (!kept.ok()) job.log.note("the verdict is not kept: " + kept.error().message());
 }
 
-// Failed tests of one part end the script, which would hide a later part that cannot start.
-std::optional<CheckRun> failure_of_later_part(const Job& job, const std::string& commit,
-                                              const CheckRun& first) {
-  if (first.cached || first.passed() || !first.tests || job.item.verify.find(") && (") == std::string::npos)
-    return std::nullopt;
-  CheckCommand command{job.item.verify};
-  command.excused = first.tests->with(TestOutcome::kFailed);
-  if (command.excused.size() > kMaxExcusedTests ||
-      std::ranges::all_of(command.excused, &TestResult::checked_nothing))
-    return std::nullopt;
-  job.log.note("checking the other parts, past the tests that failed");
-  CheckRun rest = check_tree(job, {workspace_of(job.item, commit)}, command);
-  return rest.failed_with ? std::optional(std::move(rest)) : std::nullopt;
+// COMMAND_FAILED when every test lacks a server, which no work can change.
+Status name_setup_failures(const TestResults* tests, std::vector<protocol::Remark>& remarks) {
+  if (tests == nullptr) return {};
+  TestList failed = tests->with(TestOutcome::kFailed);
+  const bool all_lack_server =
+      !tests->partial && tests->count(TestOutcome::kPassed) == 0 &&
+      std::ranges::count(failed, FailureKind::kNoServer, &TestResult::kind) == std::ssize(failed);
+  std::erase_if(failed, [](const TestResult& test) { return !test.checked_nothing(); });
+  if (failed.empty()) return {};
+  const protocol::Remark remark = setup_remark(failed);
+  if (all_lack_server) return Error(Code::CommandFailed, remark.text);
+  remarks.push_back({remark.kind, "on the untouched tree, " + remark.text, {}});
+  return {};
 }
 
-// The check runs just as a task would run it on the tree before its work, which then takes this verdict.
-BaselineRun check_and_diagnose(Workplace& place, const std::string& check) {
-  protocol::WorkItem item = side_item(place.item());
-  std::erase_if(item.env, [](const auto& one) { return one.first == "CHECK" || one.first == "ASKED"; });
-  item.verify = check;
-  const std::string& commit = place.workspace().start();
-  const CheckRun ran = check_untouched(place.job().of(item), commit);
-  if (!ran.ran.ok()) return {ran.ran.error()};
-  if (ran.process.stopped) return {*ran.process.stopped};
-  const std::optional<CheckRun> later = failure_of_later_part(place.job().of(item), commit, ran);
-  const CheckRun& last = later ? *later : ran;
+// Fails if the output shows that the suite cannot start here. The log gets the cause and the way out.
+ScriptEnd diagnose(Workplace& place, const CheckRun& suite, const std::string& asked, std::string& said) {
   const auto show_result = [&](SandboxSpec& spec) {
-    spec.files.emplace_back("/ez/check.log", last.text);
-    spec.environment.emplace_back("REACHED", later ? "some" : tests_reached(ran.tests.get()));
-    spec.environment.emplace_back("STATUS", std::to_string(last.process.exit_code));
-    spec.environment.emplace_back("SUBJECT", ran.hides_failure ? "" : baseline_subject(check, commit));
+    spec.files.emplace_back("/ez/check.log", suite.text);
+    spec.environment.insert(spec.environment.end(), {{"ASKED", asked},
+                                                     {"REACHED", tests_reached(suite.tests.get())},
+                                                     {"STATUS", std::to_string(suite.process.exit_code)}});
   };
-  const auto print = [&](std::string_view bytes) { place.log().append(bytes); };
-  auto outcome =
-      place.run_shell(std::string(ez::checks::baseline_script()), {}, print, true, nullptr, show_result);
-  // What is missing may be installed next.
-  if (outcome.ok() && outcome->process.succeeded() && place.absent_services().empty())
-    store_baseline(place.job(), ran);
-  return {std::move(outcome), ran.tests, !ran.passed() && (!ran.tests || ran.tests->tests.empty())};
+  const auto outcome = place.run_shell(
+      std::string(ez::checks::baseline_script()), {}, [&](std::string_view bytes) { said += bytes; }, true,
+      nullptr, show_result);
+  place.log().append(said);
+  return outcome.ok() ? end_of(outcome->process, Code::CommandFailed, "the command failed")
+                      : ScriptEnd{outcome.error()};
 }
 
-// A workflow of an older version has a script that runs the check.
-BaselineRun run_written_baseline(Workplace& place, const std::string& check) {
-  const TestList none;
-  TestWatch watch(place, check, none, none);
-  const auto show = [&](const std::string& text) {
-    if (!text.empty()) place.log().append(text);
-  };
-  BaselineRun ran{place.run_shell(
-      place.item().run_command, {}, [&](std::string_view bytes) { show(watch.read(bytes)); }, true, nullptr,
-      [&](SandboxSpec& spec) {
-        watch.show_in(spec);
-        spec.environment.emplace_back("CHECK", watch.script());
-      })};
-  show(watch.end_output());
-  if (ran.outcome.ok() && ran.outcome->process.succeeded()) ran.tests = watch.finish().tests;
-  return ran;
+// One suite that can start is enough. False: not all can.
+bool diagnose_suites(Workplace& place, const CheckRun& ran, const std::string& asked, Baseline& out) {
+  const std::vector<CheckRun> suites = ran.suites.empty() ? std::vector{ran} : ran.suites;
+  std::vector<protocol::Remark> broken;
+  for (const CheckRun& suite : suites) {
+    std::string said;
+    const ScriptEnd end = suite.process.exit_code == 0 ? ScriptEnd() : diagnose(place, suite, asked, said);
+    if (end.status.ok()) continue;
+    out.cause = shortened(strip(said), protocol::kMaxRemarkBytes / 2);
+    broken.push_back({"setup_failures", suite.name + " is left out. " + out.cause, {}});
+    if (broken.size() == suites.size() || end.status.error().code() != Code::CommandFailed) out.end = end;
+  }
+  if (out.end.status.ok() && !broken.empty()) out.remarks.push_back(broken.front());
+  return broken.empty();
 }
 
 }  // namespace
@@ -153,34 +144,81 @@ std::optional<bool> baseline_verdict(const protocol::WorkItem& item, const std::
   return std::nullopt;
 }
 
-ScriptEnd run_baseline(Workplace& place, std::vector<protocol::Remark>& remarks) {
-  std::string check;
-  for (const auto& [name, value] : place.item().env) {
-    if (name == "CHECK") check = value;
+bool is_baseline_running(const protocol::WorkItem& item) {
+  const auto found = item.dependencies.find(std::string(orchestration::kBaselineTask));
+  return item.is<protocol::ChangeTask>() && found != item.dependencies.end() &&
+         found->second.output == running_baseline_output();
+}
+
+Value running_baseline_output() { return Value::Map{{"passed", Value()}, {"note", ""}, {"subject", ""}}; }
+
+// The check runs just as a task would run it on the tree before its work, which then takes this verdict.
+Baseline run_baseline(const Job& of_task, const protocol::BaselineTask& task, const std::string& commit,
+                      const std::function<void()>& on_start) {
+  protocol::WorkItem item = side_item(of_task.item);
+  std::erase_if(item.env, [](const auto& one) { return one.first == "CHECK" || one.first == "ASKED"; });
+  item.verify = task.check;
+  const Job job = of_task.of(item);
+  job.log.note("checking the untouched tree: " + check_name(task.check));
+  std::string absent;
+  const CheckRun ran = check_untouched(job, commit, [&](const Workplace& place) {
+    absent = place.absent_services();
+    if (!absent.empty()) job.log.note(absent);
+    if (on_start) on_start();
+  });
+  if (!ran.ran.ok()) return {{ran.ran.error()}};
+  if (ran.process.stopped) return {{*ran.process.stopped}};
+
+  Baseline out{{{}, 0}};
+  const bool passed = ran.process.exit_code == 0;
+  bool starts = passed;
+  if (!passed) {
+    const VisitResponse visit = visit_tree(
+        job, {.tree = workspace_of(item, commit), .quiet = true, .defers_services = absent.empty()},
+        [&](Workplace& place) {
+          starts = diagnose_suites(place, ran, task.asked, out);
+          return Status();
+        });
+    if (!visit.status.ok()) out.end = {visit.status};
   }
+  if (!out.end.status.ok()) return out;
+  // What is missing may be installed next.
+  if (absent.empty()) store_baseline(job, ran, starts);
+  out.output = Value::Map{{"passed", passed},
+                          {"note", passed ? "" : kFailsBeforeNote},
+                          {"subject", ran.hides_failure ? "" : baseline_subject(task.check, commit)}};
+  if (!ran.passed() && (!ran.tests || ran.tests->tests.empty()) &&
+      item.environment.find("found_check") != nullptr) {
+    out.remarks.push_back(
+        {"setup_failures",
+         "on the untouched tree, the check fails and reports no test. If your request is not "
+         "about that, stop the run and use `ez env setup`",
+         {}});
+  }
+  if (const Status named = name_setup_failures(ran.tests.get(), out.remarks); !named.ok()) out.end = {named};
+  return out;
+}
+
+Baseline run_written_baseline(Workplace& place, const std::string& check) {
   place.log().note("checking the untouched tree: " + check_name(check));
-  const bool is_written = std::string_view(place.item().run_command) != orchestration::kBaselineMark;
-  const auto [outcome, tests, failed_without_tests] =
-      is_written ? run_written_baseline(place, check) : check_and_diagnose(place, check);
-  if (!outcome.ok()) return {outcome.error()};
-  ScriptEnd end = end_of(outcome->process, Code::CommandFailed, "the command failed");
-  if (end.status.ok() && failed_without_tests && place.item().environment.find("found_check") != nullptr) {
-    remarks.push_back({"setup_failures",
-                       "on the untouched tree, the check fails and reports no test. If your request is not "
-                       "about that, stop the run and use `ez env setup`",
-                       {}});
-  }
-  if (!end.status.ok() || !tests) return end;
-  TestList failed = tests->with(TestOutcome::kFailed);
-  const bool all_lack_server =
-      !tests->partial && tests->count(TestOutcome::kPassed) == 0 &&
-      std::ranges::count(failed, FailureKind::kNoServer, &TestResult::kind) == std::ssize(failed);
-  std::erase_if(failed, [](const TestResult& test) { return !test.checked_nothing(); });
-  if (failed.empty()) return end;
-  const protocol::Remark remark = setup_remark(failed);
-  if (all_lack_server) return {Error(Code::CommandFailed, remark.text)};
-  remarks.push_back({remark.kind, "on the untouched tree, " + remark.text, {}});
-  return end;
+  const TestList none;
+  TestWatch watch(place, check, none, none);
+  const auto show = [&](const std::string& text) {
+    if (!text.empty()) place.log().append(text);
+  };
+  const auto outcome = place.run_shell(
+      place.item().run_command, {}, [&](std::string_view bytes) { show(watch.read(bytes)); }, true, nullptr,
+      [&](SandboxSpec& spec) {
+        watch.show_in(spec);
+        spec.environment.emplace_back("CHECK", watch.script());
+      });
+  show(watch.end_output());
+  if (!outcome.ok()) return {{outcome.error()}};
+  Baseline out{end_of(outcome->process, Code::CommandFailed, "the command failed")};
+  if (!out.end.status.ok()) return out;
+  if (const Status named = name_setup_failures(watch.finish().tests.get(), out.remarks); !named.ok())
+    out.end = {named};
+  return out;
 }
 
 }  // namespace ez::agents::checks

@@ -7,8 +7,22 @@
 
 namespace ez::agents::checks {
 
-// Runs the item's command. COMMAND_FAILED also when every test lacks a server, which no work can change.
-[[nodiscard]] ScriptEnd run_baseline(Workplace& place, std::vector<protocol::Remark>& remarks);
+struct Baseline {
+  ScriptEnd end;           // COMMAND_FAILED: no suite can start, or every test lacks a server
+  std::string cause = "";  // why a suite cannot start, and the way out
+  std::optional<Value> output = {};
+  std::vector<protocol::Remark> remarks = {};
+};
+
+// `on_start`: when its workplace is ready.
+[[nodiscard]] Baseline run_baseline(const Job& of_task, const protocol::BaselineTask& task,
+                                    const std::string& commit, const std::function<void()>& on_start = {});
+// A workflow of an older version has a script that runs the check.
+[[nodiscard]] Baseline run_written_baseline(Workplace& place, const std::string& check);
+
+// Of a baseline task that has ended before its check (running_baselines.h).
+[[nodiscard]] Value running_baseline_output();
+[[nodiscard]] bool is_baseline_running(const protocol::WorkItem& item);
 // Whether the item's check passed on that commit in the baseline that it depends on. Nullopt: not known.
 [[nodiscard]] std::optional<bool> baseline_verdict(const protocol::WorkItem& item, const std::string& commit);
 

@@ -1,13 +1,11 @@
 #!/usr/bin/env bash
-# Judges the output and $STATUS of the check on the untouched tree, and fails only if it could not start.
-# $ASKED is the text of the request; $SUBJECT identifies the check and the tree.
+# Judges the output and $STATUS of a suite that fails on the untouched tree, and fails if it could not start.
+# $ASKED is the text of the request.
 # $REACHED is `none` if no test came to its assertions, `some` if the check broke off after those that did.
 # Status 126 and 127 are the shell's for a program that cannot be run. A missing module is the setup's fault
 # unless the repository has a file of that name, or the task is to write it.
 # shellcheck disable=SC2016  # the backticks are for people
 log=/ez/check.log status=${STATUS:?}
-report() { printf '{"passed": %s, "note": "%s", "subject": "%s"}\n' "$1" "${*:2}" "$SUBJECT" > "$EZ_OUTPUT"; }
-if [ "$status" = 0 ]; then report true; exit 0; fi
 cannot_start() {
   printf '\nThe check cannot start: %s\n%s\n' "$1" "${EZ_SERVICES_FAILED:+$EZ_SERVICES_FAILED$'\n'}$2"
   exit 1
@@ -78,5 +76,3 @@ if [ "${REACHED:-all}" != all ]; then
   tail -n "$lines" "$log" | sed -E '/^[ >]*[0-9]+ *\|/d; /^[ >].*\b(raise|throw) /d' > "$messages"
   log=$messages lacks_something
 fi
-report false 'The check fails before your change, too. Failures that your task' \
-  'is not about may stay as they are. Give a change of code its own test. '

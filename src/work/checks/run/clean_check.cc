@@ -62,7 +62,8 @@ Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, cons
   const bool of_work = options.of_work != nullptr;
   const CheckCommand command{job.item.verify, options.timeout,    of_work,
                              options.reuse,   options.repetition, of_work ? options.of_work->ez_dir() : "",
-                             options.only,    options.excused};
+                             options.only,    options.excused,    true,
+                             options.suite};
   const auto look = [&](Workplace& place, CheckRun& ran) -> Status {
     TimedStep step("verify", item.agent_type);
     EZ_TRY(step.ends_with(check_in(place, command, options, ran)));

@@ -20,9 +20,10 @@ struct CheckOptions {
   const Workplace* of_work = nullptr;
   bool leaves_cache = false;    // its build outputs serve later checks, once this tree has landed
   Reuse reuse = Reuse::kNever;  // a reused verdict has no coverage and no artifacts
-  int repetition = 0;           // as in CheckCommand, like the next two
+  int repetition = 0;           // as in CheckCommand, like the next three
   TestList only = {};
   TestList excused = {};
+  std::optional<std::size_t> suite = {};
 };
 
 // A limit that stops the check is in `process`; errors are those of the place, the attempt's time and its

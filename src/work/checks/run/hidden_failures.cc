@@ -12,7 +12,8 @@ TestList lasting_failures(const TestResults& results, std::string_view script) {
   TestList failed = results.with(TestOutcome::kFailed);
   if (script.find("||") == std::string_view::npos) return failed;
   std::erase_if(failed, [&](const TestResult& test) {
-    const TestResult* second = results.find({test.suite, test.name + " (2)"});
+    const TestResult* second =
+        results.find({.suite = test.suite, .name = test.name + " (2)", .step = test.step});
     return second != nullptr && second->outcome == TestOutcome::kPassed;
   });
   return failed;
@@ -45,9 +46,13 @@ void tolerate_hidden_failures(const Job& job, std::string_view script, const std
       is_worse_than(job, script, before, *run.tests))
     return;
   job.log.note("the check ended with status 0, and tolerates its failed tests");
-  run.hides_failure = false;
-  run.failed_with.reset();
-  run.first_failure.clear();
+  const auto tolerate = [](CheckRun& one) {
+    one.hides_failure = false;
+    one.failed_with.reset();
+    one.first_failure.clear();
+  };
+  tolerate(run);
+  std::ranges::for_each(run.suites, tolerate);
 }
 
 }  // namespace ez::agents::checks

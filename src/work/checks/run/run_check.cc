@@ -5,13 +5,13 @@
 
 #include "base/plain_output.h"
 #include "base/sha256.h"
-#include "checks/judge/kept_tests.h"
 #include "checks/plan/check_time.h"
+#include "checks/plan/step_plan.h"
 #include "checks/run/build_cache.h"
+#include "checks/run/known_tests.h"
 #include "checks/run/skeleton_check.h"
 #include "checks/run/test_watch.h"
 #include "checks/run/verdict_turn.h"
-#include "config/text.h"
 #include "orchestration/goal/check_sequence.h"
 #include "sandbox/timed_step.h"
 #include "workplace/job/disk_watch.h"
@@ -21,7 +21,6 @@ namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxNamedPaths = 5;
-constexpr std::int64_t kSlowCheckMs = 5'000;
 
 std::string names_of(const std::vector<std::string>& paths) {
   std::string out;
@@ -48,64 +47,11 @@ CheckRun run_sequence(const Job& job, std::string_view script,
 
 }  // namespace
 
-Status CheckRun::verdict(const std::string& what) const {
-  if (!ran.ok()) return ran;
-  if (refused) return Error(Code::VerifyFailed, what + ": " + shortfall);
-  if (hides_failure) {
-    return Error(Code::VerifyFailed,
-                 what + ", although its status is 0: " +
-                     (first_failure.empty() ? "tests did not build or load" : first_failure));
-  }
-  Status status = end_of(process, Code::VerifyFailed, what).status;
-  if (status.ok() || first_failure.empty()) return status;
-  return Error(Code::VerifyFailed, status.error().message() + ": " + first_failure);
-}
-
-bool CheckRun::is_slow() const {
-  const char* given = std::getenv("EZ_SLOW_CHECK");  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  return process.duration.count() >=
-         config::parse_duration_ms(given == nullptr ? "" : given).value_or(kSlowCheckMs);
-}
-
-bool CheckRun::did_not_build() const {
-  return failed_with && first_failure.empty() && ((tests && tests->broken) || tells_of_build_failure(text));
-}
-
-void CheckRun::demand_tests() {
-  if (!passed() || shortfall.empty()) return;
-  refused = true;
-  text.insert(0,
-              "The check ended with status 0, but " + shortfall + ". It passes only if its tests run.\n\n");
-}
-
-void CheckRun::name_failures(const TestList& old) {
-  if (!tests || !failed_with) return;
-  TestList failed = tests->with(TestOutcome::kFailed);
-  std::erase_if(failed, [this](const TestResult& test) { return lists_test(excused, test); });
-  if (failed.empty()) return;
-  for (TestResult& test :
-       std::ranges::stable_partition(failed, [&](const TestResult& one) { return !lists_test(old, one); }))
-    test.message += " (it failed before the change, too)";
-  first_failure = failed.front().id() + (failed.front().message.empty() ? "" : ": ") + failed.front().message;
-  const std::string named = failures_text(failed) + "\n";
-  const std::size_t kept = std::min(text.size() - named_bytes, kMaxCheckText - named.size());
-  text.replace(0, text.size() - kept, named);
-  named_bytes = named.size();
-}
-
-bool fails_beyond(const CheckRun& run, const CheckRun& work) {
-  if (run.passed()) return false;
-  if (!run.tests || run.tests->broken || run.first_failure.empty()) return true;
-  return std::ranges::any_of(run.tests->with(TestOutcome::kFailed), [&](const TestResult& test) {
-    const TestResult* same = work.tests ? work.tests->find(test) : nullptr;
-    return !lists_test(work.excused, test) && (same == nullptr || same->outcome != TestOutcome::kFailed);
-  });
-}
-
 namespace {
 
-CheckRun run_check_once(Workplace& place, const CheckCommand& command) {
+CheckRun run_check_once(Workplace& place, const CheckCommand& command, std::size_t step = 0) {
   CheckRun run;
+  run.step = step;
   Sha256 digest;
   PlainOutput plain;
   const auto keep_end = [&run](std::size_t slack) {
@@ -146,7 +92,7 @@ CheckRun run_check_once(Workplace& place, const CheckCommand& command) {
         "the check was stopped by `limits.check_timeout` of .ez/environment.yaml: " + stopped->message());
   }
   if (run.process.stopped) return run;
-  TestWatch::Seen seen = watch.finish();
+  TestWatch::Seen seen = watch.finish(step);
   run.tests = std::move(seen.tests);
   run.report_notes = std::move(seen.notes);
   run.shortfall = std::move(seen.shortfall);
@@ -163,13 +109,41 @@ CheckRun run_check_once(Workplace& place, const CheckCommand& command) {
   return run;
 }
 
+// In one workspace, each whatever the others have said. One may need what earlier ones of its part have
+// built.
+CheckRun run_suites(Workplace& place, const CheckCommand& command, const std::vector<ProjectStep>& suites) {
+  CheckRun all;
+  for (std::size_t step = 0; step < suites.size(); ++step) {
+    CheckCommand own = command;
+    own.script = suites[step].script;
+    for (TestList* tests : {&own.only, &own.excused}) {
+      std::erase_if(*tests, [&](const TestResult& test) { return test.step != step; });
+    }
+    const std::size_t last = std::min(command.suite.value_or(step), suites.size() - 1);
+    if (step > last || suites[step].part.name != suites[last].part.name ||
+        own.only.empty() != command.only.empty())
+      continue;
+    if (command.logged) place.log().note("checking test: " + suites[step].name);
+    CheckRun& ran = all.suites.emplace_back(run_check_once(place, own, step));
+    ran.name = suites[step].name;
+    ran.script = suites[step].script;
+    all.environment = ran.environment;
+    if (!ran.ran.ok() || ran.process.stopped) break;
+  }
+  all.add_up_suites();
+  return all;
+}
+
 }  // namespace
 
 CheckRun run_check(Workplace& place, const CheckCommand& command) {
   if (is_skeleton_check(command.script)) return run_skeleton_check(place, command);
+  const Git* git = place.workspace().git();
+  const std::vector<ProjectStep> suites =
+      git == nullptr ? std::vector<ProjectStep>() : plan_suites(place.item(), *git, command.script);
   CheckRun run;
   const Status status = retry_on_full_disk(place.job(), [&] {
-    run = run_check_once(place, command);
+    run = suites.size() > 1 ? run_suites(place, command, suites) : run_check_once(place, command);
     return run.verdict();
   });
   if (status.ok() || status.error().code() == run.verdict().error().code()) return run;
@@ -223,7 +197,7 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
   run.provisional = provisional;
   run.only = command.only;
   run.store_key = turn.store_key();
-  if (command.only.empty()) remember_tests(job, git, commit, command.script, run);
+  if (command.only.empty() && !command.suite) remember_tests(job, git, commit, command.script, run);
   return run;
 }
 

@@ -43,8 +43,8 @@ Result<std::set<std::string>> rewritten_files(const Workspace& workspace) {
 }
 
 // The cache holds a CheckRun; its notes are each rewritten path and its diff.
-void remember_step(const Job& job, const StepRun& run) {
-  if (!run.slot || run.is_cut) return;
+void remember_step(const Job& job, const std::shared_ptr<VerdictSlot>& slot, const StepRun& run) {
+  if (!slot || run.is_cut) return;
   CheckRun kept;
   kept.process.exit_code = run.status;
   kept.text = run.output;
@@ -54,19 +54,19 @@ void remember_step(const Job& job, const StepRun& run) {
     kept.report_notes.insert(kept.report_notes.end(), {path, diff});
     bytes += path.size() + diff.size();
   }
-  job.host.verdicts->make_room(run.slot, bytes);
+  job.host.verdicts->make_room(slot, bytes);
   std::string by;
-  (void)run.slot->begin([](const KnownVerdict&) { return false; }, [] { return false; }, by);
-  run.slot->end(KnownVerdict{std::move(kept), "", "", std::chrono::steady_clock::now()});
+  (void)slot->begin([](const KnownVerdict&) { return false; }, [] { return false; }, by);
+  slot->end(KnownVerdict{std::move(kept), "", "", std::chrono::steady_clock::now()});
 }
 
-bool recall_step(StepRun& run) {
-  if (!run.slot) return false;
+bool recall_step(const std::shared_ptr<VerdictSlot>& slot, StepRun& run) {
+  if (!slot) return false;
   std::string by;
   std::optional<CheckRun> kept =
-      run.slot->begin([](const KnownVerdict&) { return true; }, [] { return false; }, by);
+      slot->begin([](const KnownVerdict&) { return true; }, [] { return false; }, by);
   if (!kept) {
-    run.slot->end(std::nullopt);
+    slot->end(std::nullopt);
     return false;
   }
   run.status = kept->process.exit_code;
@@ -101,12 +101,21 @@ class StepRunner {
     EZ_TRY(provide_environment(job_, {request.tree}, request.environment.emplace()));
     const std::set<std::size_t> due = recall(wanted, *request.environment);
     if (due.empty()) return {};
+    // A build or a hook may take long, and may well use a database.
+    request.defers_services = std::ranges::none_of(due, [&](std::size_t index) {
+      return plan_.steps[index].kind == orchestration::StepKind::kBuild ||
+             plan_.steps[index].kind == orchestration::StepKind::kHooks;
+    });
     const auto run_due = [&](Workplace& place) -> Status {
       EZ_ASSIGN(of_setup_, rewritten_files(place.workspace()));
       for (const std::size_t index : due) {
-        EZ_TRY(run_step(place, plan_.steps[index], runs_[index]));
-        EZ_TRY(undo_rewrites(place.workspace(), plan_.steps[index], runs_[index]));
-        remember_step(job_, runs_[index]);
+        for (bool runs = true; runs;) {
+          EZ_TRY(run_step(place, plan_.steps[index], runs_[index]));
+          EZ_TRY(undo_rewrites(place.workspace(), plan_.steps[index], runs_[index]));
+          if (runs_[index].status == 0) break;
+          EZ_ASSIGN(runs, place.start_deferred_services());  // it may have failed for lack of them
+        }
+        remember_step(job_, slots_[index], runs_[index]);
       }
       return {};
     };
@@ -126,10 +135,12 @@ class StepRunner {
       const ProjectStep& step = plan_.steps[index];
       const std::string staged =
           step.kind == orchestration::StepKind::kHooks ? tree_.staged_from + entries_ : "";
-      if (key)
-        runs_[index].slot =
+      if (key) {
+        slots_[index] =
             job_.host.verdicts->slot(sha256_hex(key->content + run_key(job_) + step.script + staged), "");
-      if (recall_step(runs_[index])) continue;
+        runs_[index].forget = [slot = slots_[index]] { slot->forget(); };
+      }
+      if (recall_step(slots_[index], runs_[index])) continue;
       due.insert(index);
       for (std::size_t i = 0; i < index; ++i) {
         if (prepares_step(plan_.steps[i], step)) due.insert(i);
@@ -197,6 +208,7 @@ class StepRunner {
   const std::string entries_;
   std::set<std::string> of_setup_;  // tracked files that differed before any step
   StepRuns runs_;
+  std::map<std::size_t, std::shared_ptr<VerdictSlot>> slots_;
 };
 
 }  // namespace

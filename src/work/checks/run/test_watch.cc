@@ -160,7 +160,7 @@ void TestWatch::read_files(TestCollector& all, Seen& seen) const {
   all.take(filed);
 }
 
-TestWatch::Seen TestWatch::finish() {
+TestWatch::Seen TestWatch::finish(std::size_t step) {
   Seen seen;
   if (began_ns_ < 0) return seen;
   TestCollector all(mask_);
@@ -182,6 +182,7 @@ TestWatch::Seen TestWatch::finish() {
   if (all.is_full()) seen.notes.emplace_back("the test reports are ignored: they hold too many tests");
   if (all.is_full() || !all.reported) return seen;
   if (hooks->open > 0) all.results.unfinished = true;
+  for (TestResult& test : all.results.tests) test.step = step;
   if (!only_.empty()) {
     static const RE2 kFile(languages::pattern_of_all(&languages::Ecosystem::test_is_file));
     std::erase_if(all.results.tests, [this](const TestResult& test) {

@@ -28,8 +28,8 @@ class TestWatch {
     bool only_excused = false;                 // it is certain that nothing else failed in a runner
     std::string shortfall;                     // why a status of 0 would say nothing; empty: it counts
   };
-  // Once, after end_output().
-  [[nodiscard]] Seen finish();
+  // Once, after end_output(). `step`: as in TestResult.
+  [[nodiscard]] Seen finish(std::size_t step = 0);
 
  private:
   [[nodiscard]] std::string shown(std::string text) const;

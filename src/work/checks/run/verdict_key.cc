@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "base/sha256.h"
+#include "checks/plan/step_plan.h"
 #include "checks/reading/check_text.h"
 #include "checks/run/workspace_state.h"
 #include "environments/key.h"
@@ -140,8 +141,10 @@ std::optional<VerdictKey> verdict_key(const Job& job, const CheckedTree& tree, c
   const std::string_view script = command.script.substr(0, command.script.find_last_not_of('\n') + 1);
   key.add(item.namespace_name, item.workspace.repository, *top,
           orchestration::goals::without_check_label(script), *outside, command.repetition);
-  for (const TestResult& test : command.only) key.add("only", test.id());
-  for (const TestResult& test : command.excused) key.add("excused", test.id());
+  for (const TestResult& test : command.only) key.add("only", test.step, test.id());
+  for (const TestResult& test : command.excused) key.add("excused", test.step, test.id());
+  if (command.suite) key.add("suite", *command.suite);
+  if (plan_suites(item, tree.git, command.script).size() > 1) key.add("each suite by itself");
   const protocol::SandboxLimits& limits = item.sandbox;
   key.add(limits.memory_mb, limits.processes, limits.output_mb, limits.disk_mb, limits.cpu_s);
   for (const auto& [name, value] : item.env) {

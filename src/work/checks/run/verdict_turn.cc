@@ -107,6 +107,7 @@ CheckRun VerdictTurn::run(Workplace& place, const RunInPlace& check) {
   kept.output_sha256 = ran.output_sha256;
   kept.environment = ran.environment;
   kept.tests = ran.tests;
+  kept.suites = ran.suites;
   kept.excused = ran.excused;
   kept.shortfall = ran.shortfall;
   kept.first_failure = ran.first_failure;

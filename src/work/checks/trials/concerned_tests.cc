@@ -171,15 +171,17 @@ void add_possible_tests(const ConcernRequest& request, TestList& tests) {
   for (const TestResult& test : request.work.tests) {
     if (request.before.find(test) == nullptr &&
         (mends || !is_among_titles(request.changes.tests().added, test)))
-      tests.push_back({test.suite, test.name, TestOutcome::kSkipped});
+      tests.push_back(
+          {.suite = test.suite, .name = test.name, .outcome = TestOutcome::kSkipped, .step = test.step});
   }
-  std::set<std::pair<std::string, std::string>> possible;
+  std::set<std::tuple<std::size_t, std::string, std::string>> possible;
   for (const TestResult& test : tests) {
     const std::size_t parameters = test.name.find('[');
     if (parameters != std::string::npos && parameters > 0 && test.name.ends_with(']'))
-      possible.emplace(test.suite, test.name.substr(0, parameters));
+      possible.emplace(test.step, test.suite, test.name.substr(0, parameters));
   }
-  for (const auto& [suite, name] : possible) tests.push_back({suite, name, TestOutcome::kSkipped});
+  for (const auto& [step, suite, name] : possible)
+    tests.push_back({.suite = suite, .name = name, .outcome = TestOutcome::kSkipped, .step = step});
 }
 
 bool is_imported_name(const std::string& name, std::string_view text) {

@@ -12,12 +12,12 @@
 #include "checks/trials/changed_programs.h"
 #include "checks/trials/hunk_trials.h"
 #include "languages/ecosystem.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents::checks {
 namespace {
 
-constexpr int kHunkBudgetFactor = 3;                 // times the check's own time
-constexpr std::chrono::seconds kGoalHunkBudget{10};  // a goal has many tasks, with many hunks each
+constexpr int kHunkBudgetFactor = 3;  // times the check's own time
 constexpr int kStrongBudgetFactor = 50;
 constexpr std::chrono::minutes kLeastStrongBudget{5};
 // Of making and removing the check's workspace; the setup of an environment is not the check's own time.
@@ -53,7 +53,6 @@ class GapFinder {
         budget_(strong ? std::max<std::chrono::milliseconds>(kStrongBudgetFactor * check_time_,
                                                              kLeastStrongBudget)
                        : kHunkBudgetFactor * check_time_) {
-    if (!strong && place.item().goal) budget_ = std::min<std::chrono::milliseconds>(budget_, kGoalHunkBudget);
     if (const auto left = place.job().time_left()) budget_ = std::clamp(*left / 2, {}, budget_);
   }
 
@@ -63,7 +62,8 @@ class GapFinder {
     // Only results by test tell a failing test from a formatter that objects to the stub.
     if (checked_.work.tests) hunks.stub_new_functions();
     gaps_.hunks = hunks.hunks().size() + unread_;
-    if (gaps_.hunks > 0) report(hunks, judge(hunks, earlier));
+    const bool undoes_hunks = strong_ || (!is_of_job(place_.item()) && !place_.item().goal);
+    if (gaps_.hunks > 0 && undoes_hunks) report(hunks, judge(hunks, earlier));
     read_mutants(hunks);
     name_tests_without_assertion();
     gaps_.details = shortened(gaps_.details, kMaxGapDetailBytes);

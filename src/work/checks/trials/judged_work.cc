@@ -14,12 +14,15 @@
 #include "checks/reading/merged_tests.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/excuses.h"
+#include "checks/run/sandbox_runs.h"
 #include "checks/trials/edited_tests.h"
 #include "checks/trials/old_failures.h"
 #include "checks/trials/protected_tree.h"
 #include "checks/trials/red_before.h"
+#include "languages/syntax/syntax.h"
 #include "orchestration/file/scenarios.h"
 #include "prompts/attached.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -62,15 +65,19 @@ class WorkTrials {
         trees_(place, rules, changes, out_.work) {}
 
   Result<JudgedWork> judge_work() {
-    for (const auto step : {&WorkTrials::check_work, &WorkTrials::name_lost_tests,
-                            &WorkTrials::check_protected, &WorkTrials::check_moved, &WorkTrials::check_red,
-                            &WorkTrials::find_vanished, &WorkTrials::read_work, &WorkTrials::demand_tests,
-                            &WorkTrials::raise_flags, &WorkTrials::measure_coverage}) {
-      // A reviewed commit is not fixed and judged again, so its tests are read in any case.
+    EZ_TRY(check_work());
+    for (const auto step :
+         {&WorkTrials::name_lost_tests, &WorkTrials::check_protected, &WorkTrials::check_moved,
+          &WorkTrials::check_red, &WorkTrials::find_vanished, &WorkTrials::read_work,
+          &WorkTrials::demand_tests, &WorkTrials::raise_flags, &WorkTrials::measure_coverage}) {
+      // A reviewed commit is not fixed and judged again, so its tests are read in any case. With the base's
+      // settings, no other tree says anything of work that needs its own.
       const bool reads = step == &WorkTrials::name_lost_tests || step == &WorkTrials::read_work;
-      if (!out_.failure || (reads && place_.item().is<protocol::ReviewTask>())) EZ_TRY((this->*step)());
+      if (reads ? !out_.failure || is_review() : !out_.failure && !needs_own_settings_)
+        EZ_TRY((this->*step)());
     }
     report_tests();
+    if (!out_.failure || is_review()) report_steps();
     out_.evidence.author = place_.item().agent_type;
     out_.evidence.checks_as_of = place_.workspace().start();
     out_.evidence.is_protected = rules_.protect;
@@ -80,6 +87,7 @@ class WorkTrials {
   }
 
  private:
+  [[nodiscard]] bool is_review() const { return place_.item().is<protocol::ReviewTask>(); }
   [[nodiscard]] bool is_held() const { return !out_.flags.empty() && !is_reviewed_; }
 
   std::vector<std::string> unaccepted(std::vector<std::string> titles) {
@@ -92,8 +100,56 @@ class WorkTrials {
     for (const std::string& title : titles) parts.push_back(edited_.at(flag_at(kind, lead + title), title));
   }
 
+  Result<Judgement> judge_tip(const CheckOptions& options) {
+    const protocol::WorkItem& item = place_.item();
+    Terms terms{is_review() ? Occasion::kReview : Occasion::kWork};
+    terms.excuses =
+        trees_.excuses([this](const TestResult& test) { return may_go_on_failing(trees_, test); });
+    terms.excuses.blames = is_review();
+    terms.foreseen = options.excused;
+    terms.follows_added_tests = is_of_job(item);
+    const RunTests run = trees_.runs_on("work", changes_.work(), options);
+    return judge_commits(
+        place_.job(), base_, changes_.work(), terms, item.verify, [&](const TestRequest& request) {
+          if (out_.work_time.count() > 0) return run(request);
+          if (has_check(item)) place_.log().note("verify: " + check_name(item.verify));
+          const auto began = std::chrono::steady_clock::now();
+          Result<CheckRun> ran = run(request);
+          out_.work_time =
+              std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
+          return ran;
+        });
+  }
+
+  void report_added_tests(const Judgement& judgement) {
+    const bool has_none = judgement.lists_no_tests && !has_check(place_.item());
+    out_.evidence.tests_not_run = listed_names(has_none ? tests_.added : judgement.tests_not_run);
+    if (judgement.lists_no_tests && !has_none)
+      out_.remarks.push_back(
+          {"tests_not_listed", "the runner lists no tests, so it is not known whether the new ones ran", {}});
+  }
+
+  void flag_own_settings() {
+    std::vector<std::string> files = changes_.paths([](const WorkFile& file) {
+      return !file.new_mode.empty() && !languages::is_program(file.path) && !languages::is_prose(file.path);
+    });
+    const std::string first = files.empty() ? "" : files.front();
+    out_.flags.push_back(
+        flag_at("step_changed",
+                "the checks pass only with the commands or variables that the change itself sets" +
+                    (files.empty() ? "" : ": " + name_list(files)),
+                first, changes_.first_changed_line(first)));
+  }
+
+  void report_steps() {
+    const StepReport& steps = out_.steps;
+    out_.evidence.steps = steps.evidence;
+    out_.flags.insert(out_.flags.end(), steps.flags.begin(), steps.flags.end());
+    out_.remarks.insert(out_.remarks.end(), steps.remarks.begin(), steps.remarks.end());
+    if (!out_.failure) out_.details += steps.details;
+  }
+
   Status check_work() {
-    if (has_check(place_.item())) place_.log().note("verify: " + check_name(place_.item().verify));
     CheckOptions options;
     options.of_work = &place_;
     options.leaves_cache =
@@ -103,18 +159,25 @@ class WorkTrials {
             })
             .empty();
     options.excused = trees_.failures_of_baseline();
-    const auto began = std::chrono::steady_clock::now();
-    Result<CheckRun> ran = trees_.run("work", changes_.work(), options);
-    out_.work_time = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
-    if (lacks_environment(ran)) {  // for the author to mend: it has begun in one that worked
+    Result<Judgement> ran = judge_tip(options);
+    if (!ran.ok() &&
+        lacks_environment(ran.error())) {  // for the author to mend: it has begun in one that worked
       out_.failure = Error(Code::VerifyFailed, "the check failed: the work's environment cannot be prepared");
       out_.details = ran.error().message();
       return {};
     }
-    EZ_ASSIGN(out_.work, std::move(ran));
+    EZ_ASSIGN(Judgement judgement, std::move(ran));
+    out_.steps = std::move(judgement.steps);
+    out_.work = judgement.tests ? std::move(*judgement.tests) : out_.steps.as_failed_run();
+    out_.more_suites = std::move(judgement.more_suites);
+    report_added_tests(judgement);
     if (out_.work.process.stopped) return *out_.work.process.stopped;
-    if (!out_.work.passed() || !options.excused.empty())
-      changed_failures_ = excuse_work(trees_, options, out_.work);
+    needs_own_settings_ = judgement.needs_own_settings;
+    if (needs_own_settings_) {
+      flag_own_settings();
+    } else {
+      changed_failures_ = confirm_old_failures(trees_, options, judgement.first, out_.work);
+    }
     for (const Value& own : list_at(place_.item().goal->test_files, "own"))
       demand_named_tests(out_.work, own);
     if (out_.work.passed()) return {};
@@ -216,6 +279,8 @@ class WorkTrials {
       // Some runners say nothing unless a test fails.
       if (!out_.work.tests && (earlier->partial || earlier->count(TestOutcome::kPassed) == 0)) continue;
       LostTests lost = lost_tests(*earlier, out_.work.tests ? *out_.work.tests : none, tests_);
+      for (TestList* tests : {&lost.vanished, &lost.skipped})
+        std::erase_if(*tests, [this](const TestResult& test) { return out_.work.leaves_out(test.step); });
       if (lost.vanished.size() + lost.skipped.size() > lost_.vanished.size() + lost_.skipped.size()) {
         lost_ = std::move(lost);
         source = earlier.get();
@@ -382,6 +447,7 @@ class WorkTrials {
   TestList changed_failures_;
   LostTests lost_;
   std::set<std::string> retired_files_;
+  bool needs_own_settings_ = false;
   bool needs_changes_ = false;  // to protected files, to pass
   JudgedWork out_;
   TreeRuns trees_;

@@ -1,4 +1,5 @@
-// What the checks say of one state of the work (docs/workflows/checks.md). `verify` runs on these trees:
+// The judgement of one state of the work (compare/judgement.h), and the trials of its tests
+// (docs/workflows/checks.md). `verify` runs on these trees:
 //
 //   work        as the agent left it                                 has to pass
 //   protected   the work, with the protected files as they were      a failure is a flag
@@ -11,8 +12,8 @@
 // of `new_tests`, that happens only while the check has run fewer than three times. Verdicts of all trees but
 // `work` may come from the cache, so the tasks of a run share those of `before`.
 // Of a slow check, `protected` and `new_tests` run only the tests concerned (narrow_trials.h).
-// Where runners report their tests, old and flaky failures may be excused (excuses.h), and tests that ran on
-// another tree have to run on `work`.
+// Where runners report their tests, old and flaky failures may be excused (compare/old_and_flaky.h), and
+// tests that ran on another tree have to run on `work`.
 //
 // Threads: of the Workplace.
 #pragma once
@@ -23,6 +24,7 @@
 #include <vector>
 
 #include "checks/compare/findings.h"
+#include "checks/compare/project_steps.h"
 #include "checks/reading/work_changes.h"
 #include "checks/run/clean_check.h"
 
@@ -32,7 +34,9 @@ struct JudgedWork {
   std::optional<Error> failure;  // VERIFY_FAILED: the author has to fix it
   std::vector<Finding> flags;    // a reviewer or a person has to decide
   std::string details;           // of either: what a check printed, diffs
+  StepReport steps;
   CheckRun work;
+  std::vector<CheckRun> more_suites;       // as in Judgement
   std::chrono::milliseconds work_time{0};  // of that run, with its workspace
   std::optional<CheckRun> without_work;  // on `new_tests`, or on `before` where the work changed only sources
   TestList red_tests;                    // fail without the work, and pass with it

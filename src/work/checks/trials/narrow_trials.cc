@@ -16,7 +16,8 @@ std::nullopt_t run_all_tests(const TreeRuns& trees, const std::string& why) {
 // Nullopt: all.
 std::optional<TestList> select_tests(TreeRuns& trees, Result<ConcernedTests> (*find)(const ConcernRequest&)) {
   const CheckRun& work = trees.work();
-  if (!work.is_slow() || trees.rules().strong || !trees.has_time() || trees.is_known_red())
+  if (!(trees.is_lean() ? work.is_large() : work.is_slow()) || trees.rules().strong || !trees.has_time() ||
+      trees.is_known_red())
     return std::nullopt;
   if (!work.lists_all_tests()) return run_all_tests(trees, "the runner does not list them");
   const Result<CheckRun> before = trees.list_earlier_tests();
@@ -69,6 +70,17 @@ bool passes_alone_on_work(TreeRuns& trees, const TestList& only) {
 
 bool fails_for_lack_of_work(TreeRuns& trees, const CheckRun& without) {
   const TestList red = red_in_selection(without, trees.work());
+  // The earlier tests of these files have just run without the other files.
+  const auto has_run_alone = [](const verdict::RunRecord& run) {
+    return run.tree == "protected" && run.selected > 0 && run.passed;
+  };
+  const bool is_among_earlier = std::ranges::all_of(red, [&](const TestResult& test) {
+    return without.tests &&
+           std::ranges::count(without.tests->with(TestOutcome::kPassed), test.suite, &TestResult::suite) > 0;
+  });
+  if (trees.is_lean() && !red.empty() && (is_among_earlier || without.did_not_build()) &&
+      std::ranges::any_of(trees.listed(), has_run_alone))
+    return true;
   return !red.empty() && (passes_alone_on_work(trees, red) ||
                           (red.size() < without.only.size() && passes_alone_on_work(trees, without.only)));
 }

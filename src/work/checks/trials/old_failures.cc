@@ -146,11 +146,10 @@ TestList changed_failures(TreeRuns& trees, TestList old) {
 
 }  // namespace
 
-TestList excuse_work(TreeRuns& trees, const CheckOptions& options, CheckRun& work) {
+bool may_go_on_failing(const TreeRuns& trees, const TestResult& test) {
   const Workplace& place = trees.place();
   const protocol::WorkItem& item = place.item();
-  const std::string& commit = trees.changes().work();
-  const CheckRun first = work;
+
   // A written test and a goal's requirement are red before the work on purpose, and so is a tree to repair.
   const bool repairs = item.checks.find("test_terms") != nullptr;
   // Nobody was told to fix the old failures of a reviewed commit.
@@ -158,17 +157,21 @@ TestList excuse_work(TreeRuns& trees, const CheckOptions& options, CheckRun& wor
   const bool may = !repairs && trees.changes().base() == place.workspace().start() && !item.goal &&
                    trees.rules().old_failures != orchestration::OldFailures::kRefuse &&
                    (trees.accepts_changes() || !item.prompt.empty() || is_review);
-  work = trees.settle("work", commit, options, first, [&](const TestResult& test) {
-    return is_agreed_failure(place.job(), test) || (may && !names_test(item.verify, test));
-  });
-  if (work.old_failures.empty()) return {};
+
+  return is_agreed_failure(place.job(), test) || (may && !names_test(item.verify, test));
+}
+
+TestList confirm_old_failures(TreeRuns& trees, const CheckOptions& options, const CheckRun& first,
+                              CheckRun& work) {
+  const Workplace& place = trees.place();
+  if (!work.passed() || work.old_failures.empty()) return {};
   if (trees.accepts_changes()) return changed_failures(trees, work.old_failures);
-  if (repairs || is_review) return {};
+  if (place.item().checks.find("test_terms") != nullptr || place.item().is<protocol::ReviewTask>()) return {};
   const Result<std::string> why = why_failures_count(trees, work);
   if (why.ok() && why->empty()) return {};
   const std::string note = "the old failures count: " + (why.ok() ? *why : why.error().message());
   place.log().note(note + " (`old_failures: accept` allows them)");
-  work = trees.settle("work", commit, options, first, {});
+  work = trees.settle("work", trees.changes().work(), options, first, {});
   if (!work.passed()) work.text.insert(work.named_bytes, note + "\n\n");
   return {};
 }

@@ -9,8 +9,11 @@
 
 namespace ez::agents::checks {
 
-// Replaces `work`, which has failed with `options`, by the run that decides. Gives the old failures that
-// `old_failures: accept` has let fail in another way.
-[[nodiscard]] TestList excuse_work(TreeRuns& trees, const CheckOptions& options, CheckRun& work);
+// For Excuses::may_stay.
+[[nodiscard]] bool may_go_on_failing(const TreeRuns& trees, const TestResult& test);
+// Of `work`, which was settled from `first`: takes its excuses back where they may cover what the task was to
+// fix. Gives the old failures that `old_failures: accept` has let fail in another way.
+[[nodiscard]] TestList confirm_old_failures(TreeRuns& trees, const CheckOptions& options,
+                                            const CheckRun& first, CheckRun& work);
 
 }  // namespace ez::agents::checks

@@ -138,6 +138,7 @@ class RedTrial {
   [[nodiscard]] int repeats_of_red(const CheckRun& red, const std::vector<std::string>& test_files) const {
     const bool is_suspect = has_been_flaky(place_.job()) ||
                             blames_other_tests(red.text, tests_.added.empty() ? test_files : tests_.added);
+    if (trees_.is_lean() && !is_suspect) return 0;
     return rules_.red_green || is_suspect ? kRepeats : kUsualRuns - static_cast<int>(trees_.listed().size());
   }
 

@@ -5,7 +5,9 @@
 
 #include "base/ascii.h"
 #include "checks/run/baseline.h"
+#include "checks/run/sandbox_runs.h"
 #include "orchestration/file/scenarios.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -62,12 +64,14 @@ Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
   const bool is_plain_before =
       tree == "before" && options.only.empty() && options.excused.empty() && options.repetition == 0;
   if (is_plain_before && plain_before_) {
+    plain_before_->leave_out_like(work_);
     if (!std::exchange(recorded_before_, true)) record(tree, *plain_before_, options);
     return *plain_before_;
   }
   if (tree != "work") place_.log().note("checking " + trial_subject(tree));
   EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, options));
-  if (is_plain_before && ran.is_slow()) {
+  if (!options.suite) ran.leave_out_like(work_);
+  if (is_plain_before && (ran.is_slow() || is_of_job(place_.item()))) {
     plain_before_ = ran;
     recorded_before_ = true;
   }
@@ -77,7 +81,7 @@ Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
 
 void TreeRuns::record(std::string_view tree, const CheckRun& ran, const CheckOptions& options) {
   if (tree != "work" && tree != "moved_tests" && ran.tests)
-    elsewhere_[std::string(tree) + (ran.only.empty() ? "" : ", in part")] = ran.tests;
+    elsewhere_[std::string(tree) + (ran.only.empty() && !options.suite ? "" : ", in part")] = ran.tests;
   if (!options.of_work) place_.log().note(trial_text(tree, ran, changes_.tests(), options.repetition > 0));
   if (runs_.size() == kMaxListedRuns) runs_.erase(runs_.begin() + 1);
   runs_.push_back({std::string(tree), ran.passed(), ran.process.exit_code, ran.process.duration.count(),
@@ -101,19 +105,34 @@ Result<CheckRun> TreeRuns::run_trial(std::string_view tree, const std::string& c
   return ran;
 }
 
+RunTests TreeRuns::runs_on(std::string_view tree, const std::string& commit, const CheckOptions& options) {
+  return [this, tree, commit, options](const TestRequest& request) {
+    CheckOptions other = request.on_base || !request.only.empty() ? limited_by(request.usual) : options;
+    if (!request.on_base) other.reuse = Reuse::kNever;
+    other.only = request.only;
+    other.excused = request.excused;
+    other.repetition = request.repetition;
+    other.suite = request.suite;
+    return request.on_base ? run("before", changes_.base(), other) : run(tree, commit, other);
+  };
+}
+
+Excuses TreeRuns::excuses(decltype(Excuses::may_stay) may_stay) const {
+  return {.has_before = true,
+          .of_change = true,
+          .may_stay = std::move(may_stay),
+          .may_change = accepts_changes(),
+          .agreed = agreed_terms(place_.job()),
+          .added_tests = changes_.tests().added};
+}
+
 CheckRun TreeRuns::settle(std::string_view tree, const std::string& commit, const CheckOptions& options,
                           const CheckRun& first, decltype(Excuses::may_stay) may_stay) {
-  const auto again = [&](const ExtraRun& extra) {
-    CheckOptions other = extra.before || !extra.only.empty() ? limited_by(first.process.duration) : options;
-    if (!extra.before) other.reuse = Reuse::kNever;
-    other.only = extra.only;
-    other.excused = extra.excused;
-    other.repetition = extra.repetition;
-    return extra.before ? run("before", changes_.base(), other) : run(tree, commit, other);
-  };
-  return settle_check(
-      place_.job(), first,
-      {again, true, true, std::move(may_stay), accepts_changes(), options.of_work != nullptr});
+  if (first.passed() && options.of_work == nullptr) return first;
+  SandboxRuns runs(place_.job(), place_.item().verify, runs_on(tree, commit, options));
+  Excuses allowed = excuses(std::move(may_stay));
+  allowed.foreseen = options.of_work != nullptr;
+  return settle_tests(runs, first, allowed);
 }
 
 Result<CheckRun> TreeRuns::run_settled(std::string_view tree, const std::string& commit,
@@ -131,6 +150,7 @@ Result<CheckRun> TreeRuns::run_settled(std::string_view tree, const std::string&
 Status TreeRuns::run_before() {
   if (ran_before_) return {};
   // Going on past the old failures would not make it pass.
+  if (plain_before_) plain_before_->leave_out_like(work_);
   if (plain_before_ && has_reached_all_tests(*plain_before_, work_, changes_.tests()) &&
       fails_beyond(*plain_before_, work_)) {
     EZ_ASSIGN(before_, run("before", changes_.base(), {}));
@@ -159,6 +179,8 @@ TestList TreeRuns::failures_of_baseline() {
   return foreseen_failures(place_.job(), item.verify);
 }
 
+bool TreeRuns::is_lean() const { return !rules_.red_green && !rules_.strong && is_of_job(place_.item()); }
+
 bool TreeRuns::has_time() const {
   const auto left = place_.job().time_left();
   return rules_.red_green || !left || *left > 2 * (work_.process.duration + kTimeToFinish);
@@ -176,7 +198,7 @@ bool TreeRuns::is_known_red() const {
 }
 
 bool TreeRuns::accepts_changes() const {
-  return rules_.old_failures == orchestration::OldFailures::kAccept || is_change_agreed(place_.job());
+  return rules_.old_failures == orchestration::OldFailures::kAccept || agreed_terms(place_.job()).may_change;
 }
 
 }  // namespace ez::agents::checks

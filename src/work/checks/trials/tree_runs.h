@@ -26,6 +26,10 @@ class TreeRuns {
   // Goes on past the work's old failures. COMMAND_TIMEOUT: it was ended to leave the attempt time to finish.
   [[nodiscard]] Result<CheckRun> run_trial(std::string_view tree, const std::string& commit,
                                            const TestList& only = {}, int repetition = 0);
+  // For a judgement of that tree, whose whole runs have `options`.
+  [[nodiscard]] RunTests runs_on(std::string_view tree, const std::string& commit,
+                                 const CheckOptions& options);
+  [[nodiscard]] Excuses excuses(decltype(Excuses::may_stay) may_stay) const;
   // `first` has run with `options`.
   [[nodiscard]] CheckRun settle(std::string_view tree, const std::string& commit, const CheckOptions& options,
                                 const CheckRun& first, decltype(Excuses::may_stay) may_stay);
@@ -39,6 +43,8 @@ class TreeRuns {
   // Before the run on the work: foreseen_failures(), as the run's baseline has shown them.
   [[nodiscard]] TestList failures_of_baseline();
 
+  // Only runs that decide something are made.
+  [[nodiscard]] bool is_lean() const;
   // For one more run: what is only measured must not cost good work its time.
   [[nodiscard]] bool has_time() const;
   // Whether only `before` can still show which tests have vanished.

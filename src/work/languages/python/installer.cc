@@ -169,6 +169,7 @@ void add_installer(Ecosystem& out) {
   out.without_installer = "Pipfile.lock pdm.lock environment.yml";
   out.needs_network = R"(uv sync|[ \t]tox|\tnox)";
   out.lock_tools = {{"uv.lock", "uv lock"}};
+  out.lock_checks = {{"uv.lock", "uv lock --locked --offline"}};
   out.few_retries = {{"PIP_RETRIES", "1"}};
   out.authority_variables = "REQUESTS_CA_BUNDLE PIP_CERT";
   out.installed = ".venv venv __pycache__ *.egg-info";

@@ -93,6 +93,7 @@ Result<std::vector<checks::ProjectStep>> steps_for_agent(const Workplace& place)
   if (place.item().workspace.mode != "write" || place.workspace().git() == nullptr)
     return std::vector<checks::ProjectStep>();
   EZ_ASSIGN(checks::StepPlan plan, checks::plan_steps(place.item(), *place.workspace().git()));
+  std::erase_if(plan.steps, [](const checks::ProjectStep& step) { return step.checks_lock; });
   return std::move(plan.steps);
 }
 

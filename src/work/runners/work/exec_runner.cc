@@ -1,14 +1,16 @@
 #include "runners/work/exec_runner.h"
 
-#include "checks/run/baseline.h"
+#include "checks/run/running_baselines.h"
 
 namespace ez::agents {
 
 Status ExecRunner::work(const RunnerRequest& request, RunnerResponse& response) {
   if (request.place.item().is<protocol::BaselineTask>()) {
-    const ScriptEnd end = checks::run_baseline(request.place, response.remarks);
-    response.exit_code = end.exit_code;
-    return end.status;
+    checks::Baseline baseline = checks::start_baseline(request.place);
+    response.exit_code = baseline.end.exit_code;
+    response.output = std::move(baseline.output);
+    response.remarks = std::move(baseline.remarks);
+    return baseline.end.status;
   }
   const std::string& command = request.place.item().run_command;
   return command.empty() ? Status() : run_work_script(request.place, command, "the command failed", response);

@@ -3,6 +3,8 @@
 #include "base/display_text.h"
 #include "base/shortened.h"
 #include "checks/plan/check_time.h"
+#include "checks/run/build_cache.h"
+#include "checks/run/running_baselines.h"
 #include "orchestration/file/shell_place.h"
 #include "worker/attempt/colleagues.h"
 #include "worker/attempt/reviewer.h"
@@ -25,8 +27,8 @@ namespace {
 // Hands each step's response to the steps after it, and to the result.
 class Attempt {
  public:
-  Attempt(const AttemptRequest& request, Runner& runner)
-      : request_(request), job_(request.job), runner_(runner) {}
+  Attempt(const AttemptRequest& request, Runner& runner, checks::BesideBaseline* baseline = nullptr)
+      : request_(request), job_(request.job), runner_(runner), baseline_(baseline) {}
 
   protocol::TaskResult run() {
     using Step = Status (Attempt::*)();
@@ -40,7 +42,8 @@ class Attempt {
       wait_for_disk(job_);
     }
     if (!status.ok() && status.error().code() == Code::AgentBlocked) keep_artifacts_of_blocked();
-    conclude(job_, status, result_);
+    const Status broken = baseline_ == nullptr || status.ok() ? Status() : baseline_->failure();
+    conclude(job_, broken.ok() ? status : broken, result_);
     // These follow however it went, once there is a workspace.
     if (place_) {
       finish_work();
@@ -51,6 +54,7 @@ class Attempt {
         report_refused_hosts(job_, *network, runner_.keeps_session(), result_);
       if (!job_.item.prompt.empty()) free_session_name(result_.artifacts);
     }
+    result_.final = result_.final || !broken.ok();
     if (result_.outcome == protocol::Outcome::kFailed) findings();
     return std::move(result_);
   }
@@ -71,6 +75,9 @@ class Attempt {
     workspace_.emplace(std::move(*created));
     result_.base = workspace_->start();
     PlaceOptions options = options_for(environment);
+    // Its check has a workplace of its own.
+    const auto* baseline = std::get_if<protocol::BaselineTask>(&job_.item.task_kind);
+    options.defers_services = baseline != nullptr && !baseline->has_script;
     const Status connected = AgentNetwork::provide(job_, *workspace_, options);
     place_.emplace(job_, *workspace_, std::move(options));
     work_.emplace(runner_, request_.work_in(*place_));
@@ -85,6 +92,9 @@ class Attempt {
     work_->response.exit_code = prepared.exit_code;
     if (prepared.remark) result_.remarks.push_back(*prepared.remark);
     EZ_TRY(prepared.status);
+    // A copy, so that nothing which the agent builds reaches a check.
+    if (!job_.item.prompt.empty())
+      checks::bring_build_cache(*place_, job_.item.environment.string_or("found_check", job_.item.verify));
     const Status tools = check_->check_tools();
     work_->response.final = !tools.ok() && tools.error().code() == Code::AcceptanceUntried;
     return tools;
@@ -108,7 +118,9 @@ class Attempt {
   Status output() { return take_output({*place_, work_->response.output}, output_); }
 
   Status check() {
-    return check_->run(work_->response.exit_code, output_.output.string_or("outcome", "") == "answered");
+    const bool answered = output_.output.string_or("outcome", "") == "answered";
+    if (baseline_ != nullptr && !answered) EZ_TRY(baseline_->wait());
+    return check_->run(work_->response.exit_code, answered);
   }
 
   Result<bool> fix(const Error& failure, const std::string& text) {
@@ -210,6 +222,7 @@ class Attempt {
   const AttemptRequest& request_;
   const Job& job_;
   Runner& runner_;
+  checks::BesideBaseline* const baseline_;  // null: none is running
   checks::AgentClock clock_{job_.item};
   protocol::TaskResult result_ = unfinished_result(job_);
   std::optional<Workspace> workspace_;  // these four come together
@@ -231,7 +244,11 @@ RunnerRequest AttemptRequest::work_in(Workplace& place) const {
 }
 
 protocol::TaskResult run_attempt(const AttemptRequest& request, Runner& runner) {
-  return Attempt(request, runner).run();
+  if (request.job.host.baselines == nullptr || request.job.item.verify.empty() ||
+      !checks::is_baseline_running(request.job.item))
+    return Attempt(request, runner).run();
+  checks::BesideBaseline baseline(request.job);
+  return Attempt(request.of(baseline.job()), runner, &baseline).run();
 }
 
 }  // namespace ez::agents

@@ -7,6 +7,8 @@
 #include "base/shortened.h"
 #include "base/value_members.h"
 #include "checks/compare/named_tests.h"
+#include "checks/compare/regression.h"
+#include "checks/compare/test_report.h"
 #include "checks/judge/merged_check.h"
 #include "checks/plan/check_time.h"
 #include "checks/reading/work_changes.h"
@@ -28,41 +30,7 @@ constexpr int kSharesOfMergeTime = 3;  // tests that hang are run on two trees
 // What earlier releases proposed for a folder of shell scripts without tests.
 bool only_parses_scripts(std::string_view command) { return command.ends_with(" bash -n"); }
 
-checks::TestList failures_in(const checks::CheckRun& run) {
-  return run.tests ? run.tests->with(checks::TestOutcome::kFailed) : checks::TestList();
-}
-
-bool is_all_green(const checks::CheckRun& run) { return run.passed() && failures_in(run).empty(); }
-
-// A test that it does not list as failed did not fail.
-bool lists_all_failures(const checks::CheckRun& run) {
-  return run.passed() || (!failures_in(run).empty() && !run.tests->broken && !run.tests->unfinished);
-}
-
-// `then` may have stopped at a failure that is fixed now, and so have hidden other old ones.
-bool may_get_further(const checks::CheckRun& then, const checks::CheckRun& now) {
-  return !then.passed() && now.tests && std::ranges::any_of(failures_in(then), [&](const auto& test) {
-    const checks::TestResult* same = now.tests->find(test);
-    return same != nullptr && same->outcome == checks::TestOutcome::kPassed;
-  });
-}
-
-// How `now`, which is not green, is worse than `then`; empty: it is not.
-std::string regression_since(const checks::CheckRun& then, const checks::CheckRun& now) {
-  const bool is_known = lists_all_failures(then) && !may_get_further(then, now);
-  checks::TestList worse = failures_in(now);
-  std::erase_if(worse, [&](const checks::TestResult& test) {
-    const checks::TestResult* same = then.tests ? then.tests->find(test) : nullptr;
-    return same == nullptr ? !is_known : same->outcome == checks::TestOutcome::kFailed;
-  });
-  if (!worse.empty()) return "has new failures: " + name_list(checks::ids_of(worse));
-  if (now.passed()) return "";
-  if (then.passed() || (is_known && !lists_all_failures(now))) return "fails with this change";
-  if (!then.tests || lists_all_failures(now)) return "";
-  worse = then.tests->with(checks::TestOutcome::kPassed);
-  std::erase_if(worse, [&](const auto& test) { return now.tests && now.tests->find(test) != nullptr; });
-  return worse.empty() ? "" : "no longer reaches " + name_list(checks::ids_of(worse));
-}
+bool is_all_green(const checks::CheckRun& run) { return run.passed() && run.failures().empty(); }
 
 bool has_all_tests_of(const checks::CheckRun& run, const checks::CheckRun& other) {
   if (!run.tests || !other.tests || other.tests->partial) return false;
@@ -133,7 +101,7 @@ class ProjectTestGuard {
                            const checks::CheckRun& of_found) {
     if (now.passed()) return has_all_tests_of(of_found, now);
     EZ_ASSIGN(const std::string last, command_at(before_));
-    return command == last && failures_in(now).empty() && !(now.tests && now.tests->broken);
+    return command == last && now.failures().empty() && !(now.tests && now.tests->broken);
   }
 
   Status judge(const std::string& command, const checks::CheckRun& now) {
@@ -148,7 +116,7 @@ class ProjectTestGuard {
     if (!green) {
       job_.log.append(now.text);
       EZ_ASSIGN(const checks::CheckRun then, run_before(command));
-      if (const std::string why = regression_since(then, now); !why.empty()) {
+      if (const std::string why = checks::regression_since(then, now).text; !why.empty()) {
         out_.run.refused = true;
         out_.run.shortfall = name + " " + why;
         out_.run.text = out_.run.shortfall + "\n" + now.text;
@@ -166,7 +134,7 @@ class ProjectTestGuard {
   // since the gate may have run the tests in between.
   Status describe_tests(const std::string& command, const checks::CheckRun& now, Value& entry) {
     if (!now.tests || now.tests->partial || !now.passed()) return {};
-    entry.set("tests", checks::test_counts(*now.tests));
+    entry.set("tests", evidence_value(verdict::CheckCounts{checks::counts_of(*now.tests)}));
     const std::string& earlier = is_final_ ? start_ : before_;
     EZ_ASSIGN(const checks::CheckRun then,
               run_once(earlier, command, now.excused, is_all_green(now) && job_.item.attempt > 1));
@@ -216,7 +184,7 @@ class ProjectTestGuard {
 
   // A goal may make a red test green in several steps, so one that fails differently is only reported.
   Status describe_old_failures(const std::string& command, const checks::CheckRun& now, Value& entry) const {
-    checks::TestList failed = failures_in(now);
+    checks::TestList failed = now.failures();
     entry.set("complete", now.passed() && std::ranges::none_of(failed, &checks::TestResult::checked_nothing));
     if (failed.empty()) return {};
     EZ_ASSIGN(const checks::CheckRun first, run_once(start_, command, now.excused));
@@ -235,7 +203,7 @@ class ProjectTestGuard {
   Result<checks::CheckRun> run_to_the_end(const std::string& commit, const std::string& command) const {
     EZ_ASSIGN(checks::CheckRun run, run_once(commit, command, {}));
     for (int round = 0; round < kMaxRunsPastFailures && !run.passed(); ++round) {
-      const checks::TestList failed = failures_in(run);
+      const checks::TestList failed = run.failures();
       if (failed.size() <= run.excused.size() || failed.size() > checks::kMaxExcusedTests ||
           run.tests->broken)
         break;

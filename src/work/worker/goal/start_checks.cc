@@ -2,10 +2,8 @@
 
 #include "base/name_list.h"
 #include "base/shortened.h"
-#include "checks/plan/colleagues.h"
 #include "checks/run/baseline.h"
 #include "checks/trials/given_tests.h"
-#include "orchestration/baseline.h"
 #include "project/description.h"
 #include "worker/goal/check_group.h"
 #include "worker/goal/roles.h"
@@ -56,13 +54,13 @@ std::optional<protocol::TaskResult> refuse_without_check(const Job& job) {
   const auto described = described_at_base(job.item);
   const std::string check = described.ok() ? project::test_script(*described) : "";
   if (check.empty()) return std::nullopt;
-  protocol::WorkItem item = checks::side_item(job.item);
-  item.run_command = std::string(orchestration::kBaselineMark);
-  item.env.emplace_back("CHECK", check);
-  item.env.emplace_back("ASKED", shortened(asked, kMaxAskedBytes));
+  const auto git = Git::open(job.item.workspace.repository);
+  const auto start = git.ok() ? WorkspaceManager::start_of(*git, workspace_of(job.item)) : git.error();
+  if (!start.ok()) return std::nullopt;
+  checks::Baseline baseline = checks::run_baseline(job, {check, shortened(asked, kMaxAskedBytes)}, *start);
   protocol::TaskResult result = unfinished_result(job);
-  const auto look = [&](Workplace& place) { return checks::run_baseline(place, result.remarks).status; };
-  const Status works = visit_tree(job.of(item), {workspace_of(item)}, look).status;
+  result.remarks = std::move(baseline.remarks);
+  const Status& works = baseline.end.status;
   // Other failures are the attempt's own to report, and a goal may be there to repair tests that hang.
   if (works.ok() || works.error().code() != Code::CommandFailed) return std::nullopt;
   conclude(job, works.error().in("no agent was started, because the project's tests cannot work here"),

@@ -9,8 +9,8 @@
 #include "base/shortened.h"
 #include "base/value_members.h"
 #include "checks/compare/named_tests.h"
-#include "checks/compare/project_steps.h"
 #include "checks/run/clean_check.h"
+#include "checks/run/sandbox_runs.h"
 #include "checks/trials/given_tests.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/test_brief.h"
@@ -218,7 +218,7 @@ class TestSorting {
     };
     EZ_ASSIGN(const std::string commit, changes_.onto(changes_.base(), can_pass));
     EZ_ASSIGN(const checks::StepReport steps,
-              checks::judge_work_steps(place_.job(), *place_.workspace().git(), changes_.base(), commit));
+              checks::judge_steps(place_.job(), changes_.base(), commit, checks::Occasion::kWork));
     if (steps.failure.empty()) return {};
     out_.problems.push_back(steps.failure);
     out_.details += steps.details;

@@ -5,8 +5,8 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/split.h"
-#include "checks/compare/project_steps.h"
 #include "checks/run/excuses.h"
+#include "checks/run/sandbox_runs.h"
 #include "git/remote/repository_client.h"
 #include "worker/calls/server_calls.h"
 #include "worker/goal/project_tests.h"
@@ -195,7 +195,8 @@ void MergeChecks::run_while_cheap(const std::string& commit, const std::string& 
 }
 
 MergeVerdict MergeChecks::run_project_steps(const std::string& commit) {
-  const Result<checks::StepReport> steps = checks::judge_merged_steps(job_, before_, commit);
+  const Result<checks::StepReport> steps =
+      checks::judge_steps(job_, before_, commit, checks::Occasion::kMerge);
   steps_ = steps.ok() && steps->evidence ? evidence_value(*steps->evidence) : Value();
   if (!steps.ok()) return {steps.error()};
   if (steps->failure.empty()) return {};

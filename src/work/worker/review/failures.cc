@@ -7,6 +7,7 @@
 #include "base/shortened.h"
 #include "base/split.h"
 #include "checks/compare/diagnostics.h"
+#include "checks/compare/test_report.h"
 #include "checks/plan/commit_files.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
@@ -16,7 +17,6 @@ namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxFailureFindings = 8;
-constexpr std::size_t kMaxFailureWords = 250;
 
 // The lines of an output that name a line of a file, each place once.
 std::vector<checks::Finding> places_in_output(const Git& git, const std::string& commit, const char* kind,
@@ -50,38 +50,15 @@ checks::Finding at_likely_place(const Git& git, const checks::WorkChanges& chang
                                 [&](const std::string& path) { return checks::contains(output, path); });
   checks::Finding finding =
       places.empty() ? checks::flag_at(kind, "", changed.empty() ? "" : changed[0]) : places[0];
-  finding.text = what + (strip(output).empty() ? "" : ":\n" + last_words_of(output));
+  finding.text = what + (strip(output).empty() ? "" : ":\n" + checks::last_words_of(output));
   return finding;
-}
-
-std::size_t passed_tests_of(const checks::CheckRun& run) {
-  return run.tests ? run.tests->count(checks::TestOutcome::kPassed) : 0;
-}
-
-checks::TestList newly_failed(const checks::CheckRun& work, const checks::CheckRun& before) {
-  checks::TestList failed = work.tests ? work.tests->with(checks::TestOutcome::kFailed) : checks::TestList();
-  std::erase_if(failed, [&](const checks::TestResult& test) {
-    const checks::TestResult* same = before.tests ? before.tests->find(test) : nullptr;
-    return lists_test(work.excused, test) ||
-           (same != nullptr && same->outcome == checks::TestOutcome::kFailed &&
-            checks::fails_alike(test, *same));
-  });
-  return failed;
 }
 
 }  // namespace
 
-std::string last_words_of(std::string_view output) {
-  std::string_view end = strip(output);
-  while (end.size() > kMaxFailureWords && checks::contains(end, "\n")) end.remove_prefix(end.find('\n') + 1);
-  return shortened(end, kMaxFailureWords);
-}
-
 std::vector<checks::Finding> findings_of_check(const Workplace& place, const checks::WorkChanges& changes,
-                                               const checks::JudgedWork& failed,
-                                               const checks::CheckRun& before) {
-  const checks::TestList tests = newly_failed(failed.work, before);
-  if (tests.empty() && !before.passed() && passed_tests_of(before) <= passed_tests_of(failed.work)) return {};
+                                               const checks::JudgedWork& failed) {
+  const checks::TestList& tests = failed.work.new_failures;
   const checks::Finding whole = at_likely_place(*place.workspace().git(), changes, "check_failed",
                                                 failed.failure->message(), failed.details);
   const checks::EditedTests sources(place, changes);

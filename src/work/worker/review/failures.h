@@ -6,17 +6,13 @@
 
 namespace ez::agents {
 
-// One for each test that the change makes fail, or else one for the check. Empty: `before` is no better.
+// One for each test that the change makes fail, or else one for the check.
 [[nodiscard]] std::vector<checks::Finding> findings_of_check(const Workplace& place,
                                                              const checks::WorkChanges& changes,
-                                                             const checks::JudgedWork& failed,
-                                                             const checks::CheckRun& before);
+                                                             const checks::JudgedWork& failed);
 
 [[nodiscard]] std::vector<checks::Finding> findings_of_steps(const Git& git,
                                                              const checks::WorkChanges& changes,
                                                              const checks::StepReport& failed);
-
-// The end of an output, for a finding.
-[[nodiscard]] std::string last_words_of(std::string_view output);
 
 }  // namespace ez::agents

@@ -1,6 +1,7 @@
 #include "worker/review/review_commit.h"
 
-#include "checks/judge/merged_check.h"
+#include "checks/compare/regression.h"
+#include "checks/compare/test_report.h"
 #include "checks/judge/report.h"
 #include "checks/plan/colleagues.h"
 #include "checks/probes/probe_review.h"
@@ -29,12 +30,11 @@ class CommitReview {
 
   Status run(const std::string& commit) {
     EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, commit));
-    EZ_ASSIGN(const checks::StepReport steps, checks::judge_work_steps(place_.job(), git_, base_, commit));
+
     EZ_ASSIGN(checked_, checks::judge_work(place_, rules_, base_, changes));
     EZ_ASSIGN(std::vector<checks::Finding> failures, take_check(changes));
-    checks::add_steps(steps, checked_);
-    if (!steps.failure.empty())
-      std::ranges::move(findings_of_steps(git_, changes, steps), std::back_inserter(failures));
+    if (!checked_.steps.failure.empty())
+      std::ranges::move(findings_of_steps(git_, changes, checked_.steps), std::back_inserter(failures));
     if (!checked_.failure && checks::has_check(place_.item()))
       std::ignore =
           checks::find_gaps(place_, rules_, changes, {}, checked_);  // nobody is asked to close them
@@ -54,25 +54,25 @@ class CommitReview {
   // Records it as the check of a merge is recorded, and gives the failures that are due to the change.
   Result<std::vector<checks::Finding>> take_check(const checks::WorkChanges& changes) {
     const checks::CheckRun& work = checked_.work;
-    Value ran = Value::Map{{"commit", changes.work()}, {"passed", !checked_.failure}};
-    checks::MergedCheck{work, {}}.add_facts(ran);
-    std::vector<checks::Finding> failures;
-    if (checked_.failure) {
-      checks::CheckOptions options;
-      options.reuse = checks::Reuse::kAny;
-      options.excused = work.excused;
-      EZ_ASSIGN(checks::CheckRun before, checks::run_clean_check(place_.job(), base_, options));
+    verdict::CheckRecord ran = checks::check_record(work, checked_.more_suites);
+    ran.commit = changes.work();
+    ran.passed = !checked_.failure;
+    if (checked_.failure && !work.failed_with) {  // it has no environment, or ran no tests
+      EZ_ASSIGN(checks::CheckRun before,
+                checks::run_clean_check(place_.job(), base_,
+                                        {.reuse = checks::Reuse::kAny, .excused = work.excused}));
       if (work.refused) before.demand_tests();
-      failures = findings_of_check(place_, changes, checked_, before);
+      ran.failed_before = checks::regression_since(before, work).text.empty() && !before.passed();
     }
-    if (checked_.failure && failures.empty()) {
-      ran.set("failed_before", true);
+    std::vector<checks::Finding> failures;
+    if (checked_.failure && !ran.failed_before) failures = findings_of_check(place_, changes, checked_);
+    if (ran.failed_before) {
       checked_.remarks.push_back({"check_broken",
-                                  "the check cannot pass here: " + last_words_of(checked_.details) +
+                                  "the check cannot pass here: " + checks::last_words_of(checked_.details) +
                                       "\n--verify names another, and `ez env setup` sets the project up",
                                   {}});
     }
-    checked_.evidence.check = verdict::read_check(ran);
+    checked_.evidence.check = std::move(ran);
     return failures;
   }
 

@@ -80,6 +80,20 @@ Result<orchestration::Environment> base_description(const protocol::WorkItem& it
   return description_at(git, start, item.environment);
 }
 
+// The setup, its hosts, the image and the limits are never a change's to choose in this way.
+Status take_own_settings(const protocol::WorkItem& item, const Git& git, orchestration::Environment& into) {
+  if (item.settings_from.empty()) return {};
+  EZ_ASSIGN(orchestration::Environment own, description_at(git, item.settings_from, item.environment));
+  into.parts = std::move(own.parts);
+  into.parts_learned = own.parts_learned;
+  into.not_run = std::move(own.not_run);
+  into.env = std::move(own.env);
+  into.kept_env = std::move(own.kept_env);
+  into.files = std::move(own.files);
+  into.services = std::move(own.services);
+  return {};
+}
+
 bool is_described_anew(const protocol::WorkItem& item, const Git& git, const std::string& start) {
   const auto lacks_tests = [&](const Value& given) {
     const auto described = description_at(git, start, given);
@@ -129,6 +143,7 @@ Result<orchestration::Environment> described_at_base(const protocol::WorkItem& i
 Result<orchestration::Environment> described_for(const protocol::WorkItem& item, const Git& git) {
   EZ_ASSIGN(orchestration::Environment first, base_description(item, [&] { return git; }));
   if (!learns_from_repository(item)) return first;
+  EZ_TRY(take_own_settings(item, git, first));
   if (!item.goal || item.workspace.run_head.empty() || !first.parts) return first;
   if (const auto later = description_at(git, item.workspace.run_head, item.environment);
       later.ok() && later->parts)
@@ -141,7 +156,8 @@ Result<orchestration::Environment> environment_at(const protocol::WorkItem& item
   EZ_ASSIGN(std::string start, commit_of_description(item, git));
   if (start.empty()) start = commit;
   EZ_ASSIGN(orchestration::Environment first, description_at(git, start, item.environment));
-  if (commit == start || item.is<protocol::ReviewTask>()) return first;
+  EZ_TRY(take_own_settings(item, git, first));
+  if (commit == start || (item.is<protocol::ReviewTask>() && item.settings_from.empty())) return first;
   if (is_described_anew(item, git, start)) return description_at(git, commit, item.environment);
   EZ_ASSIGN(const std::string file, project::environment_file_at(git, commit));
   EZ_ASSIGN(const Value said, project::written_description(file, item.environment));
@@ -169,7 +185,7 @@ std::string tests_of_tree(const protocol::WorkItem& item, const project::FileTre
 
 Result<std::string> commit_of_examples(const protocol::WorkItem& item, const Git& git,
                                        const std::string& commit) {
-  if (!learns_from_repository(item)) return commit;
+  if (!learns_from_repository(item) || !item.settings_from.empty()) return commit;
   EZ_ASSIGN(const std::string start, commit_of_description(item, git));
   return start.empty() || is_described_anew(item, git, start) ? commit : start;
 }
