@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/display_text.h"
+#include "base/field_rules.h"
 #include "base/json.h"
 #include "base/name_list.h"
 #include "base/shortened.h"
@@ -14,6 +16,7 @@
 #include "core/held_work.h"
 #include "core/merge_line.h"
 #include "core/run_digest.h"
+#include "core/variables.h"
 #include "core/view_queue.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/exploration.h"
@@ -25,6 +28,7 @@
 namespace ez::core {
 namespace {
 
+constexpr std::size_t kMaxShownItemWidth = 80;
 constexpr std::size_t kMaxShownCommandBytes = 1'000;
 
 verdict::Progress progress_of(const Task& task) {
@@ -194,6 +198,10 @@ verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
   const Task& task = run_.tasks[index];
   verdict::TaskFacts facts{run_.key_of(task), progress_of(task), checks_of(index),
                            verdict::read_evidence(parsed_or_null(task.get().evidence))};
+  if (task.instance != kNoInstance && task.state != TaskState::kSucceeded && is_terminal(task.state)) {
+    const Value item = item_of(run_, task);
+    facts.item = clipped(printable(item.is_string() ? item.as_string() : to_json(item)), kMaxShownItemWidth);
+  }
   facts.error_code = task.get().error.code;
   facts.only_reviews = orchestration::is_review_task(run_.definition_of(task));
   // An older worker judges the work, and ignores that probes were asked for.

@@ -22,11 +22,9 @@ repository: ${{ inputs.repo }}        # the one that its tasks work on
 )";
 
 constexpr std::string_view kGate =
-    R"(# Work is merged only when the whole suite passes with it. The guide changes no code, so it is kept
-# even when the tests fail; remove the gate's first line once you have merged the guide.
-gate: |
-  test "$EZ_TASK" != guide || exit 0
-  )";
+    R"(# With a gate, work is merged only when the whole suite passes with it. Turn it on once your tests pass.
+# gate: |
+#   )";
 
 constexpr std::string_view kGuide = R"(
   - id: guide                         # a task has a name of its own
@@ -114,7 +112,7 @@ std::string first_workflow_text(const FirstWorkflow& about) {
       replaced(std::string(kGuide), "TESTED",
                tested ? "        echo 'The tests: `" + project.test_name + "`.'\n        echo\n" : "");
   return replaced(std::string(kHead), "FILE", about.file) +
-         (tested ? std::string(kGate) + replaced(project.verify, "\n", "\n  ") + "\n\n" : "") +
+         (tested ? std::string(kGate) + replaced(project.verify, "\n", "\n#   ") + "\n\n" : "") +
          "tasks:" + replaced(guide, "GUIDE", about.guide) + (tested ? test_task(project) : "") +
          agent_task(project);
 }

@@ -6,12 +6,16 @@
 #include "base/name_list.h"
 #include "base/split.h"
 #include "git/workspace/git_changes.h"
+#include "git/workspace/git_diff.h"
+#include "languages/syntax/syntax.h"
 #include "project/commit_tree.h"
 
 namespace ez::jobs {
 namespace {
 
 constexpr std::size_t kTargetDigits = 8;
+constexpr int kReviewedModuleDepth = 8;
+constexpr std::string_view kUnknownFork = "; where the branch began is not known (name BASE..HEAD)";
 constexpr std::string_view kWholeHistory =
     "`git fetch --unshallow` gets the history; in GitHub Actions, check out with `fetch-depth: 0`.";
 
@@ -35,7 +39,8 @@ class TargetFinder {
       return Error(Code::RepositoryInvalid, "the working tree has unresolved conflicts",
                    "Resolve and `git add` the files that `git status` lists, or name a commit or a branch.");
     }
-    EZ_ASSIGN(const std::string commit, agents::commit_changes(git_.top(), head, "", outputs));
+    EZ_ASSIGN(const std::string commit,
+              agents::commit_changes(git_.top(), head, "", outputs, kReviewedModuleDepth));
     EZ_ASSIGN(const std::string merged, git_.commit_of("MERGE_HEAD"));
     if (merged.empty()) return described({head, commit, ""}, "the uncommitted changes");
     return described({head, commit, messages(head + ".." + merged)}, "the merge in progress, against HEAD");
@@ -43,8 +48,21 @@ class TargetFinder {
 
   [[nodiscard]] Result<ReviewTarget> current(const std::vector<std::string>& outputs) const {
     EZ_ASSIGN(ReviewTarget changes, uncommitted(outputs));
-    if (!changes.is_empty) return changes;
-    return branch(ask({"rev-parse", "--symbolic-full-name", "HEAD"}), changes.review.base);
+    const std::string head = changes.review.base, ref = ask({"rev-parse", "--symbolic-full-name", "HEAD"});
+    if (changes.is_empty) return branch(ref, head);
+    EZ_ASSIGN(const std::string merged, git_.commit_of("MERGE_HEAD"));
+    if (!merged.empty()) return changes;
+    const Result<Fork> fork = fork_of(ref, head);
+    const bool has_commits = fork.ok() && !fork->base.empty() && fork->base != head;
+    EZ_ASSIGN(const bool is_stray, only_adds_notes(head, changes.review.commit));
+    if (Result<ReviewTarget> whole = branch(ref, head); whole.ok() && (has_commits || is_stray)) {
+      whole->review.commit = changes.review.commit;
+      EZ_ASSIGN(ReviewTarget target, described(whole->review, whole->text + ", and the uncommitted changes"));
+      if (!whole->is_empty) target.repository = whole->repository;
+      return target;
+    }
+    if (!fork.ok() || !fork->is_known) changes.text += kUnknownFork;
+    return changes;
   }
 
   [[nodiscard]] Result<ReviewTarget> named(const std::string& name) const {
@@ -57,6 +75,19 @@ class TargetFinder {
   }
 
  private:
+  struct Fork {
+    std::string base;  // empty: there is no other branch to compare with
+    std::string against;
+    bool is_known = true;  // false: the repository has no default branch
+  };
+
+  [[nodiscard]] Result<bool> only_adds_notes(const std::string& head, const std::string& commit) const {
+    EZ_ASSIGN(const std::vector<agents::Change> changed, agents::diff_trees(git_, head, commit));
+    return std::ranges::all_of(changed, [](const agents::Change& file) {
+      return file.old_mode.empty() && languages::is_prose(file.path);
+    });
+  }
+
   // Empty also when git refuses.
   [[nodiscard]] std::string ask(std::vector<std::string> arguments) const {
     agents::GitCall call;
@@ -136,34 +167,57 @@ class TargetFinder {
     return between(common.empty() ? from : common, to, name);
   }
 
-  // The default branch, here and at the usual remotes.
-  [[nodiscard]] std::vector<std::string> default_branches() const {
+  // Those from which others start, each here and at the usual remotes. The default branch comes first.
+  [[nodiscard]] std::vector<std::vector<std::string>> main_branches() const {
     constexpr std::string_view kOrigin = "refs/remotes/origin/";
-    std::vector<std::string> names{"main", "master", "trunk", "develop"};
+    std::vector<std::string> names{"main", "master", "trunk", "develop", "development", "dev"};
     if (const std::string head = ask({"symbolic-ref", "refs/remotes/origin/HEAD"}); head.starts_with(kOrigin))
       names.insert(names.begin(), head.substr(kOrigin.size()));
+    const std::vector<std::string> all = split_between(
+        ask({"for-each-ref", "--format=%(refname)", "refs/heads/*", "refs/remotes/origin/*",
+             "refs/remotes/upstream/*", "refs/heads/" + names[0], "refs/remotes/*/" + names[0]}),
+        '\n');
+    std::vector<std::vector<std::string>> found;
     for (const std::string& name : names) {
-      auto refs =
-          existing({"refs/remotes/upstream/" + name, std::string(kOrigin) + name, "refs/heads/" + name});
-      if (!refs.empty()) return refs;
+      std::vector<std::string> refs{"refs/remotes/upstream/" + name, std::string(kOrigin) + name,
+                                    "refs/heads/" + name};
+      std::erase_if(refs, [&](const std::string& ref) { return std::ranges::count(all, ref) == 0; });
+      if (!refs.empty()) found.push_back(std::move(refs));
     }
-    return {};
+    return found;
+  }
+
+  // The latest commit that it shares with one of those.
+  [[nodiscard]] Result<Fork> fork_of(const std::string& ref, const std::string& commit) const {
+    const std::vector<std::vector<std::string>> branches = main_branches();
+    Fork fork{"", "", !branches.empty()};
+    std::string unrelated;
+    for (const std::vector<std::string>& refs : branches) {
+      const bool is_default = &refs == branches.data(), is_own = std::ranges::count(refs, ref) > 0;
+      for (const std::string& other : refs) {
+        if (other == ref || (is_own && !is_default)) continue;
+        const std::string common = ask({"merge-base", other, commit});
+        if (common.empty() && unrelated.empty()) unrelated = other;
+        // A branch that is merged only into `develop` is still new to the default one.
+        if (common.empty() || common == fork.base ||
+            (!is_default && common == commit && ask({"rev-parse", other}) != commit))
+          continue;
+        if (fork.base.empty() || ask({"merge-base", fork.base, common}) == fork.base) fork = {common, other};
+      }
+      if (is_own) break;
+    }
+    if (fork.base.empty() && !unrelated.empty())
+      return no_common_commit(short_name(ref) + " and " + short_name(unrelated));
+    return fork;
   }
 
   [[nodiscard]] Result<ReviewTarget> branch(const std::string& ref, const std::string& commit) const {
-    std::vector<std::string> others = default_branches();
-    std::erase(others, ref);
-    std::string base, against;
-    for (const std::string& other : others) {
-      const std::string common = ask({"merge-base", other, commit});
-      if (common.empty() || common == base) continue;
-      if (base.empty() || ask({"merge-base", base, common}) == base)
-        std::tie(base, against) = std::tie(common, other);
-    }
-    if (base.empty() && !others.empty())
-      return no_common_commit(short_name(ref) + " and " + short_name(others[0]));
-    if (base.empty() || base == commit) return single(commit, "the last commit of " + short_name(ref) + ", ");
-    return between(base, commit, short_name(ref) + " against " + short_name(against));
+    EZ_ASSIGN(const Fork fork, fork_of(ref, commit));
+    if (!fork.base.empty() && fork.base != commit)
+      return between(fork.base, commit, short_name(ref) + " against " + short_name(fork.against));
+    EZ_ASSIGN(ReviewTarget last, single(commit, "the last commit of " + short_name(ref) + ", "));
+    if (!fork.is_known) last.text += kUnknownFork;
+    return last;
   }
 
   [[nodiscard]] Result<ReviewTarget> single(const std::string& commit, const std::string& lead) const {

@@ -13,8 +13,8 @@ struct ReviewTarget {
   bool is_empty = false;  // no file differs, so there is nothing to review
 };
 
-// `name`: a branch, a commit, A..B or A...B. Empty: what is not committed, or else the branch against its
-// base, or else the last commit. `outputs`: absolute paths that the caller writes, which are no part of the
+// `name`: a branch, a commit, A..B or A...B. Empty: from the fork point of the branch to the working
+// tree, or else the last commit. `outputs`: absolute paths that the caller writes, which are no part of the
 // change. INVALID_ARGUMENT, REPOSITORY_INVALID and GIT_FAILED, with the way out.
 [[nodiscard]] Result<ReviewTarget> find_review_target(const std::string& folder, const std::string& name,
                                                       const std::vector<std::string>& outputs = {});

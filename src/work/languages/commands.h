@@ -96,6 +96,8 @@ struct CommandRules {
   // The command so that it finds the installed packages.
   std::string (*with_packages)(const FileTree& top, const std::string& folder,
                                const std::string& command) = nullptr;
+  // The type check and the build of a project that has no tests.
+  std::vector<std::string> (*compilers)(const FileTree& folder) = nullptr;
 };
 
 #define EZ_LANGUAGE(name)                     \

@@ -66,6 +66,9 @@ class PartLearner {
       if (is_project && (!is_known || !has_test("", nullptr))) add_declared_tasks(folder, is_known);
     }
     if (checks_.uses_containers) add_builds_of_images();
+    if (!has_test("", nullptr)) {
+      for (const PartPlace& place : places_) add_compilers(place);
+    }
     for (const TracedCall& call : checks_.taken) {
       std::erase_if(checks_.not_run, [&](const auto& one) { return one.command == command_from("", call); });
       add_step(call);
@@ -247,6 +250,22 @@ class PartLearner {
         return only_tests || std::ranges::any_of(checks_.taken, [&](const TracedCall& one) {
                  return one.role == call.role && one.ecosystem == call.ecosystem && one.folder == call.folder;
                });
+      });
+      checks_.add(calls);
+    }
+  }
+
+  // Without tests, only its type check and its build can show that a change breaks a project.
+  void add_compilers(const PartPlace& place) {
+    const auto compilers = place.ecosystem->commands.compilers;
+    if (compilers == nullptr) return;
+    for (const std::string& command : compilers(tree_.in(place.folder))) {
+      TracedCalls calls = tracer_.trace(command, place.folder, {});
+      if (std::ranges::count(calls, ToolRole::kPublish, &TracedCall::role) > 0) continue;
+      std::erase_if(calls, [&](const TracedCall& call) {
+        return std::ranges::any_of(checks_.taken, [&](const TracedCall& one) {
+          return one.role == call.role && one.folder == call.folder;
+        });
       });
       checks_.add(calls);
     }

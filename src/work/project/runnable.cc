@@ -72,6 +72,7 @@ class RunnableTests {
 
   void keep_in(orchestration::ProjectPart& part) {
     const FileTree folder = tree_.in(part.folder.empty() ? "" : part.folder + "/");
+    const std::size_t first = environment_.not_run.size();
     const auto removed = std::erase_if(part.steps, [&](const orchestration::PartStep& step) {
       const std::string program =
           step.kind == orchestration::StepKind::kTest ? missing_in(folder, step.command) : "";
@@ -85,6 +86,7 @@ class RunnableTests {
         part.steps.push_back({orchestration::StepKind::kTest, command});
       return;
     }
+    for (std::size_t i = first; i < environment_.not_run.size(); ++i) environment_.not_run[i].decides = true;
   }
 
  private:
@@ -112,8 +114,10 @@ void keep_runnable_tests(const FileTree& tree, const std::function<bool(const st
   RunnableTests tests(tree, has_program, environment);
   for (orchestration::ProjectPart& part : *environment.parts) tests.keep_in(part);
   if (!test_script(environment).empty()) return;
-  if (const std::string usual = look_at_project(tree).check(); !usual.empty())
+  if (const std::string usual = look_at_project(tree).check(); !usual.empty()) {
     environment.parts->push_back({.name = "whole", .steps = {{orchestration::StepKind::kTest, usual}}});
+    for (orchestration::SkippedStep& skipped : environment.not_run) skipped.decides = false;
+  }
 }
 
 Result<orchestration::Environment> describe_here(const FileTree& tree, const Value& given) {

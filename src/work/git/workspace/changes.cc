@@ -22,6 +22,8 @@ GitCall diff_call(std::vector<std::string> options, const std::string& from, con
                     "--no-color",
                     "--no-ext-diff",
                     "--no-textconv",
+                    "--ignore-submodules=none",
+                    "--submodule=short",
                     "--find-renames"};
   call.arguments.insert(call.arguments.end(), options.begin(), options.end());
   call.arguments.insert(call.arguments.end(), {from, to});

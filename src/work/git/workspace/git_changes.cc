@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "git/workspace/git.h"
+#include "git/workspace/git_diff.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -20,10 +21,31 @@ GitCall owners_call(const Git& git, std::vector<std::string> arguments) {
   return call;
 }
 
+// Into the index of `call`. Another working tree of the same repository is no part of this one.
+Status add_edits_of_modules(const Git& git, GitCall call, const std::vector<std::string>& except, int depth) {
+  call.arguments = {"ls-files", "--stage", "-z"};
+  EZ_ASSIGN(const std::string entries, git.text(call));
+  for (const std::string& entry : split_zero(entries)) {  // "160000 <id> 0\t<path>"
+    if (!entry.starts_with(kModuleMode)) continue;
+    const std::string path = entry.substr(entry.find('\t') + 1), folder = git.top() + "/" + path;
+    if (::access((folder + "/.git").c_str(), F_OK) != 0) continue;  // it is not checked out
+    EZ_ASSIGN(const Git module, Git::open(folder));
+    call.arguments = {"update-index", "--force-remove", "--", path};
+    if (module.common_dir() != git.common_dir()) {
+      EZ_ASSIGN(const std::string head, module.commit_of("HEAD"));
+      EZ_ASSIGN(const std::string edited, commit_changes(folder, head, "", except, depth));
+      call.arguments = {"update-index", "--cacheinfo", std::string(kModuleMode), edited, path};
+    }
+    EZ_TRY(git.text(call));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::string> commit_changes(const std::string& path, const std::string& start,
-                                   const std::string& branch, const std::vector<std::string>& except) {
+                                   const std::string& branch, const std::vector<std::string>& except,
+                                   int module_depth) {
   EZ_ASSIGN(const Git git, Git::open(path));
   EZ_ASSIGN(const std::string head, git.commit_of("HEAD"));
   if (head != start) {
@@ -60,6 +82,7 @@ Result<std::string> commit_changes(const std::string& path, const std::string& s
     call.arguments = {"reset", "--quiet", head, "--", ":(top,literal)" + file.substr(git.top().size() + 1)};
     EZ_TRY(git.text(call));
   }
+  if (module_depth > 0) EZ_TRY(add_edits_of_modules(git, call, except, module_depth - 1));
   call.arguments = {"write-tree"};
   EZ_ASSIGN(const std::string tree, git.text(call));
   EZ_ASSIGN(const std::string before, git.text({"rev-parse", "--verify", head + "^{tree}"}));

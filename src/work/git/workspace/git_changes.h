@@ -14,9 +14,11 @@ namespace ez::agents {
 // on no branch; `start` itself when nothing was changed. A run that begins with it has the changes on its own
 // branch, and nothing of the person's moves. INVALID_ARGUMENT when the run would not begin there: `start` is
 // not what is checked out, or the run's `branch` (may be empty) exists already. REPOSITORY_INVALID,
-// GIT_FAILED. `except`: absolute paths that stay as they are in `start`.
+// GIT_FAILED. `except`: absolute paths that stay as they are in `start`. `module_depth`: so many levels of
+// submodules get such a commit too, which only this clone has.
 [[nodiscard]] Result<std::string> commit_changes(const std::string& path, const std::string& start,
                                                  const std::string& branch,
-                                                 const std::vector<std::string>& except = {});
+                                                 const std::vector<std::string>& except = {},
+                                                 int module_depth = 0);
 
 }  // namespace ez::agents

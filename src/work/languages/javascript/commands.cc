@@ -1,5 +1,6 @@
 // The tools of Node.js, Bun and Deno.
 #include "languages/commands.h"
+#include "base/value_members.h"
 #include "languages/javascript/scripts.h"
 #include "languages/text.h"
 
@@ -14,6 +15,17 @@ std::string with_node_packages(const FileTree& top, const std::string& folder, c
   const std::string manager = package_manager(top, folder);
   if (manager == "npm") return "npx --no-install " + command;
   return manager + (manager == "pnpm" ? " exec " : " run ") + command;
+}
+
+std::vector<std::string> node_compilers(const FileTree& folder) {
+  std::vector<std::string> commands;
+  // With references, tsc alone would check no file.
+  if (folder.has("tsconfig.json") && folder.says("package.json", R"("typescript"\s*:)") &&
+      !folder.says("tsconfig.json", R"("references"\s*:)"))
+    commands.emplace_back("tsc --noEmit");
+  if (member_at(folder.document("package.json"), "scripts").find("build") != nullptr)
+    commands.push_back(package_manager(folder, "") + " run build");
+  return commands;
 }
 
 }  // namespace
@@ -88,6 +100,7 @@ CommandRules command_rules() {
                  {"reviewdog/action-eslint", "npx eslint ${{ inputs.eslint_flags || '.' }}"},
                  {"borales/actions-yarn", "yarn ${{ inputs.cmd }}"}};
   out.runners = script_runners();
+  out.compilers = node_compilers;
   out.with_packages = with_node_packages;
   return out;
 }

@@ -37,9 +37,10 @@ CommandRules command_rules() {
                    R"(|-p) \S+| -\S+)* )",
                    ""},
                   {R"(\S*(?:env|ENV\}?)/bin/)", ""},
-                  {R"((?:python3? -I?m )?coverage run(?: --(?:source|omit|include|rcfile|data-file) \S+)"
+                  {R"((?:python3?((?: -[WX] \S+| -[^m ]\S*)*?) -[A-Za-z]*m ?)?coverage run)"
+                   R"((?: --(?:source|omit|include|rcfile|data-file|concurrency|context) \S+)"
                    R"(| --\S+| -[ap])* )",
-                   "python "},
+                   R"(python\2 )"},
                   {R"(python3\.\d+ )", "python3 "}};
   out.launchers = R"(python3?(?: -[WX] \S+| -\S+)* )";
   out.tools = {

@@ -1,4 +1,5 @@
 // How uv, Poetry and pip install the packages of a folder.
+#include <re2/re2.h>
 #include <algorithm>
 #include "languages/python/packages.h"
 #include "languages/python/parts.h"
@@ -160,6 +161,17 @@ std::optional<Installer> python_installer(const InstallPlace& place) {
   return is_set_up_for("uv") ? by_uv() : pip_installer(place, packages, tools);
 }
 
+// Linters and test runners name folders in their tables, which no installer looks for.
+std::string without_tool_tables(std::string_view name, std::string text) {
+  static const RE2 kOfCheck(
+      R"((?m)^\[+tool\.(?:ruff|black|isort|mypy|pyright|basedpyright|ty|pytest|coverage|pylint|flake8)"
+      R"(|bandit|codespell|deptry|vulture|djlint|tox)[.\]].*\n(?:(?:[^\[\n].*)?\n)*)",
+      RE2::Latin1);
+  text += '\n';
+  if (name == "pyproject.toml") RE2::GlobalReplace(&text, kOfCheck, "");
+  return text;
+}
+
 }  // namespace
 
 void add_installer(Ecosystem& out) {
@@ -170,6 +182,7 @@ void add_installer(Ecosystem& out) {
   out.needs_network = R"(uv sync|[ \t]tox|\tnox)";
   out.lock_tools = {{"uv.lock", "uv lock"}};
   out.lock_checks = {{"uv.lock", "uv lock --locked --offline"}};
+  out.installer_text = without_tool_tables;
   out.few_retries = {{"PIP_RETRIES", "1"}};
   out.authority_variables = "REQUESTS_CA_BUNDLE PIP_CERT";
   out.installed = ".venv venv __pycache__ *.egg-info";

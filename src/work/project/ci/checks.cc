@@ -60,6 +60,17 @@ bool has_role(const TracedCalls& calls, ToolRole role) {
   return std::ranges::count(calls, role, &TracedCall::role) > 0;
 }
 
+// "A=b ": what tells a step from an earlier one with the same command.
+std::string own_variables(const CiCommand& command) {
+  static const RE2 kName(R"([A-Za-z_]\w*)");
+  std::string text;
+  for (const auto& [name, value] : command.env) {
+    if (RE2::FullMatch(name, kName) && !has_unknown_value(value))
+      text += name + "=" + pasteable_word(value) + " ";
+  }
+  return text;
+}
+
 TracedCalls calls_of_job(const languages::FileTree& tree, CommandTracer& tracer, const CiJob& job) {
   TracedCalls calls;
   const bool compares = std::ranges::any_of(job.commands, [](const CiCommand& one) {
@@ -81,6 +92,11 @@ TracedCalls calls_of_job(const languages::FileTree& tree, CommandTracer& tracer,
       const bool only_reads = call.role == ToolRole::kLint || call.role == ToolRole::kFormat ||
                               call.role == ToolRole::kTypes || call.role == ToolRole::kGenerate;
       call.has_secret = call.has_secret || (has_secret && !only_reads);
+      const auto is_same = [&](const TracedCall& one) {
+        return one.folder == call.folder && one.command == call.command;
+      };
+      if (call.role == ToolRole::kTest && std::ranges::any_of(calls, is_same))
+        call.command.insert(0, own_variables(command));
       if (call.folder.empty() || tree.has(call.folder)) calls.push_back(std::move(call));
     }
   }
@@ -116,7 +132,7 @@ std::string command_from(const std::string& folder, const TracedCall& call) {
   return "(cd " + pasteable_word(strip(way, "/")) + " && " + call.command + ")";
 }
 
-void ChosenChecks::skip(const TracedCall& call, std::string reason) {
+void ChosenChecks::skip(const TracedCall& call, std::string reason, bool decides) {
   static const RE2 kMark(R"(\$EZ_CI_(?:UNKNOWN|SECRET))"), kLong("^(.{160}).+");
   std::string command = command_from("", call);
   std::ranges::replace(command, '\n', ' ');
@@ -124,26 +140,42 @@ void ChosenChecks::skip(const TracedCall& call, std::string reason) {
   RE2::Replace(&command, kLong, R"(\1…)");
   if (std::ranges::count(not_run, command, &orchestration::SkippedStep::command) > 0) return;
   if (not_run.size() == kMaxSkippedChecks) not_run.push_back({"more commands of the CI", "too many to list"});
-  if (not_run.size() < kMaxSkippedChecks) not_run.push_back({command, std::move(reason)});
+  if (not_run.size() < kMaxSkippedChecks) not_run.push_back({command, std::move(reason), decides});
 }
 
 void ChosenChecks::add(const TracedCalls& calls) {
   std::set<std::string> known, before_tests;  // the tests of a job run in one tree
   for (const TracedCall& one : taken) known.insert(one.identities.begin(), one.identities.end());
+  const auto is_known = [&](const TracedCall& call) {
+    return !call.identities.empty() && !call.has_secret && std::ranges::includes(known, call.identities);
+  };
+  // Of a job that is chosen for a test, all test commands count. Other jobs mostly repeat them on other
+  // versions.
+  bool is_chosen = false;
+  for (auto call = calls.begin(); call != calls.end() && !is_chosen; ++call)
+    is_chosen = call->role == ToolRole::kTest && !is_known(*call) && obstacle_of(*call).empty() &&
+                obstacle_before(calls, call).empty();
+  const auto is_taken = [&](const TracedCall& call) {
+    return std::ranges::any_of(taken, [&](const TracedCall& one) {
+      return one.folder == call.folder &&
+             (one.command == call.command || one.command.ends_with(" && " + call.command));
+    });
+  };
   for (auto call = calls.begin(); call != calls.end(); ++call) {
+    const bool counts = is_chosen && (call->role == ToolRole::kTest || call->role == ToolRole::kNeedsBrowser);
     used.insert(call->ecosystem);
     uses_containers = uses_containers || call->role == ToolRole::kNeedsDocker;
-    if (!call->identities.empty() && !call->has_secret && std::ranges::includes(known, call->identities)) {
+    if (is_known(*call) && (!counts || is_taken(*call))) {
       variants.push_back(*call);
       continue;
     }
     if (const std::string obstacle = obstacle_of(*call); !obstacle.empty()) {
-      skip(*call, obstacle);
+      skip(*call, obstacle, counts);
     } else if (const std::string lack = is_check(call->role) ? obstacle_before(calls, call) : "";
                !lack.empty()) {
-      skip(*call, lack);
+      skip(*call, lack, counts);
     } else if (is_check(call->role) && taken.size() == kMaxChosenChecks) {
-      skip(*call, "the project has too many steps");
+      skip(*call, "the project has too many steps", counts);
     } else if (is_check(call->role)) {
       std::string before;
       for (auto earlier = calls.begin(); earlier != call; ++earlier) {

@@ -16,7 +16,7 @@ struct ChosenChecks {
 
   // The calls of one job, in their order.
   void add(const TracedCalls& calls);
-  void skip(const TracedCall& call, std::string reason);
+  void skip(const TracedCall& call, std::string reason, bool decides = false);
 };
 
 [[nodiscard]] ChosenChecks checks_of_ci(const languages::FileTree& tree, const std::vector<CiJob>& jobs);

@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "environments/read_watch.h"
+#include "languages/ecosystem.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 
@@ -52,8 +53,12 @@ void append_contents(std::string& text, const std::string& tree, const std::set<
     if (text.size() >= kMaxInputsText || size > static_cast<off_t>(kMaxTextOfFile)) return;
     const auto file = open_beneath(tree, path);
     if (!file.ok()) continue;
-    const auto bytes = read_all(file->get(), kMaxTextOfFile);
-    if (bytes.ok() && bytes->find('\0') == std::string::npos) text += *bytes + "\n";
+    auto bytes = read_all(file->get(), kMaxTextOfFile);
+    if (!bytes.ok() || bytes->find('\0') != std::string::npos) continue;
+    for (const languages::Ecosystem& one : languages::all_ecosystems()) {
+      if (one.installer_text != nullptr) *bytes = one.installer_text(last_part(path), std::move(*bytes));
+    }
+    text += *bytes + "\n";
   }
 }
 

@@ -89,7 +89,12 @@ SetupInputs SetupWatch::finish(LogSpool& log) {
   shift_index_time(place_, -kIndexShift);
   const std::string scripts = scripts_of(plan_);
   if (scripts.empty()) return SetupInputs::observed({}, place_.tree(), "", true);
-  if (reads.incomplete.empty() && reads.marker_read) reads.incomplete = "it used git";
+  // A package manager asks git for a version, for what is ignored, or to install hooks. It reads the files
+  // itself.
+  const bool is_package_manager =
+      !plan_.title.empty() &&
+      std::ranges::none_of(plan_.wish.services, [](const auto& one) { return !one.setup.empty(); });
+  if (reads.incomplete.empty() && reads.marker_read && !is_package_manager) reads.incomplete = "it used git";
   if (reads.incomplete.empty() && plan_.build_leaves_programs) reads.incomplete = "it built the project";
   std::string names;
   std::size_t count = 0;
