@@ -2,6 +2,7 @@
 
 #include "base/sha256.h"
 #include "checks/run/verdict_cache.h"
+#include "git/workspace/object_cache.h"
 
 namespace ez::agents::checks {
 
@@ -9,7 +10,7 @@ namespace {
 
 std::shared_ptr<VerdictSlot> slot_of_tests(const Job& job, const Git& git, const std::string& commit,
                                            std::string_view script) {
-  const auto tree = git.text({"rev-parse", commit + "^{tree}"});
+  const auto tree = top_entries(git, commit);
   if (job.host.verdicts == nullptr || !tree.ok()) return nullptr;
   std::string key = run_key(job) + " " + *tree + std::string(script);
   for (const auto& [name, value] : job.item.env) key.append(1, '\0').append(name).append("=").append(value);

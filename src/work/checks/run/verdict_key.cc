@@ -9,6 +9,7 @@
 #include "checks/run/workspace_state.h"
 #include "environments/key.h"
 #include "git/workspace/git_diff.h"
+#include "git/workspace/object_cache.h"
 #include "orchestration/goal/check_sequence.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_chains.h"
@@ -17,7 +18,6 @@
 namespace ez::agents::checks {
 namespace {
 
-constexpr std::size_t kMaxTopListing = 64 << 20;
 constexpr std::size_t kMaxShownEntries = 20'000;
 constexpr std::string_view kCandidateVariable = "EZ_CANDIDATE";
 constexpr std::string_view kTaskWords =
@@ -131,10 +131,7 @@ std::optional<VerdictKey> verdict_key(const Job& job, const CheckedTree& tree, c
   const std::optional<std::string> results = stamp_of_results(command.results);
   if (!outside || !results) return std::nullopt;
   // The entries at the top stand for the tree, and tell which version files it has.
-  GitCall list;
-  list.arguments = {"ls-tree", "-z", "--full-tree", tree.commit};
-  list.max_output_bytes = kMaxTopListing;
-  const Result<std::string> top = tree.git.text(list);
+  const Result<std::string> top = top_entries(tree.git, tree.commit);
   if (!top.ok()) return std::nullopt;
 
   KeyDigest key;

@@ -222,7 +222,7 @@ bool is_object_id(std::string_view text) {
          text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
-Result<Git> Git::open(const std::string& repository) {
+Result<Git> Git::find(const std::string& repository) {
   Git git;
   EZ_ASSIGN(git.program_, usable_git());
   if (repository.empty() || repository[0] != '/') {
@@ -274,6 +274,7 @@ Result<Git> Git::open(const std::string& repository) {
   }
   if (!git.common_dir_.starts_with('/') || !git.own_dir_.starts_with('/'))
     return Error(Code::RepositoryInvalid, repository + ": git names no directory of it");
+  git.stamp_ = git.stamp_for(repository);
   EZ_TRY(git.read_settings());
   return git;
 }
@@ -315,6 +316,7 @@ Status Git::read_settings() {
 void Git::take_setting(const std::string& key, const std::string& value) {
   if (std::find(std::begin(kKnownSettings), std::end(kKnownSettings), key) != std::end(kKnownSettings))
     settings_[key] = value;
+  has_includes_ = has_includes_ || key.starts_with("include");
   partial_ = partial_ || key == "extensions.partialclone" ||
              (key.starts_with("remote.") && key.ends_with(".promisor") && value != "false");
   if (key.starts_with("filter.")) {
@@ -425,14 +427,6 @@ Result<std::string> Git::text(std::initializer_list<std::string> arguments) cons
   GitCall call;
   call.arguments = arguments;
   return text(call);
-}
-
-Result<std::string> Git::commit_of(const std::string& name) const {
-  GitCall call;
-  call.git_dir = own_dir_;
-  call.arguments = {"rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}"};
-  EZ_ASSIGN(const ProcessOutcome outcome, run(call));
-  return outcome.exit_code == 0 ? trimmed(outcome.out) : std::string();
 }
 
 Result<std::string> Git::start_of(const std::string& base) const {

@@ -107,6 +107,9 @@ class Git {
 
  private:
   Git() = default;
+  [[nodiscard]] static Result<Git> find(const std::string& repository);
+  // Of all on the disk that open() has depended on; empty: that cannot be told.
+  [[nodiscard]] std::string stamp_for(const std::string& repository) const;
   [[nodiscard]] Result<ProcessOutcome> run_once(const GitCall& call, const Cancellation* cancel) const;
   [[nodiscard]] Status read_settings();
   void take_setting(const std::string& key, const std::string& value);
@@ -115,6 +118,8 @@ class Git {
   std::string own_dir_;
   std::string top_;
   bool partial_ = false;
+  bool has_includes_ = false;  // in its configuration
+  std::string stamp_;          // from before that was read
   std::map<std::string, std::string, std::less<>> settings_;
   std::vector<std::pair<std::string, std::string>> overrides_;  // configuration
 };

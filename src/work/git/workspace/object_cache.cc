@@ -30,4 +30,11 @@ Result<std::string> text_about_objects(const Git& git, const GitCall& call,
   return answer;
 }
 
+Result<std::string> top_entries(const Git& git, const std::string& commit) {
+  GitCall call;
+  call.arguments = {"ls-tree", "-z", "--full-tree", commit};
+  call.max_output_bytes = std::size_t{64} << 20;
+  return text_about_objects(git, call, {commit});
+}
+
 }  // namespace ez::agents

@@ -19,4 +19,7 @@ inline constexpr std::size_t kMaxObjectCacheBytes = 8 * 1024 * 1024;
 [[nodiscard]] Result<std::string> text_about_objects(const Git& git, const GitCall& call,
                                                      std::initializer_list<std::string_view> objects);
 
+// `git ls-tree -z` of the top of a commit, which stands for its whole tree.
+[[nodiscard]] Result<std::string> top_entries(const Git& git, const std::string& commit);
+
 }  // namespace ez::agents

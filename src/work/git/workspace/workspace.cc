@@ -15,6 +15,7 @@
 
 #include "base/random.h"
 #include "base/read_integer.h"
+#include "git/workspace/detached_head.h"
 #include "git/workspace/file_lock.h"
 #include "git/workspace/moved_record.h"
 #include "git/workspace/secret_mark.h"
@@ -238,9 +239,10 @@ Status WorkspaceManager::add_worktree(Workspace& workspace, bool reused) {
   } else {
     add.arguments = adding;
     add.arguments.insert(add.arguments.end(), {"--detach", workspace.tree_, workspace.start_});
-    if (reused) add.arguments = {"update-ref", "--no-deref", "HEAD", workspace.start_};
   }
   workspace.begin_ = workspace.start_;
+  if (reused && request.mode != WorkspaceMode::kWrite)
+    return detach_head(git, workspace.git_dir_, workspace.start_, &*lock);
   if (reused) add.git_dir = workspace.git_dir_;
   EZ_ASSIGN([[maybe_unused]] const std::string said, git.text(add));
   if (reused) return {};

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 
+#include "git/workspace/detached_head.h"
 #include "git/workspace/file_lock.h"
 #include "git/workspace/workspace.h"
 #include "git/workspace/workspace_parts.h"
@@ -129,7 +130,7 @@ Status WorkspaceManager::fill_used(const Workspace& workspace) const {
   const bool is_recent = std::chrono::steady_clock::now() - workspace.idle_since_ < kTrustedIdleTime;
   const GitCall move =
       workspace.git_call({"read-tree", "-m", "-u", workspace.idle_commit_, workspace.start_});
-  if (is_recent && workspace.git_->text(move).ok()) return {};
+  if (is_recent && (workspace.idle_commit_ == workspace.start_ || workspace.git_->text(move).ok())) return {};
   return fill(workspace);
 }
 
@@ -160,10 +161,7 @@ Status WorkspaceManager::restore(Workspace& workspace, bool is_settled) const {
     EZ_ASSIGN(const TreeSurvey survey, survey_tree(workspace.tree_));
     if (!survey.is_plain) return Error(Code::GitFailed, "an unusual tree");
   }
-  GitCall detach;
-  detach.git_dir = workspace.git_dir_;
-  detach.arguments = {"update-ref", "--no-deref", "HEAD", workspace.start_};
-  EZ_ASSIGN([[maybe_unused]] const std::string said, git.text(detach));
+  EZ_TRY(detach_head(git, workspace.git_dir_, workspace.start_));
   for (const char* name : {"/home", "/tmp", "/ez", "/before", "/before.index", "/links"})
     EZ_TRY(remove_tree(workspace.root_ + name));
   return {};
