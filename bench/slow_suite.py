@@ -42,9 +42,11 @@ def tests_counted(reader: int) -> int:
 def timed_do(box: Sandbox, repository: Path, sentence: str) -> tuple[float, float]:
     """Seconds until the baseline has ended, and after that. Each call has a server of its own."""
     began, baseline, said = time.monotonic(), 0.0, ""
+    # The agent waits for the whole baseline, so that the two times can be told apart.
+    variables = {**os.environ, "EZ_DATA": str(box.data), "HOME": str(box.root / "home"), "EZ_BASELINE_START": "1h"}
     with subprocess.Popen([EZ, "do", sentence, "--plain", "--show", str(box.root / "shown")], cwd=repository,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          stdin=subprocess.DEVNULL, env={**os.environ, "EZ_DATA": str(box.data), "HOME": str(box.root / "home")}) as process:
+                          stdin=subprocess.DEVNULL, env=variables) as process:
         for line in process.stdout or ():
             said += line
             if "baseline succeeded" in line:
@@ -71,8 +73,8 @@ def measure(files: int, seconds: float, old_failure: bool) -> dict[str, float]:
         second = timed_do(box, repository, "Explain the total")[0]
         run = json.loads(ez("show", "r1", "--json", data=box.data).stdout)
         evidence = next(task["evidence"] for task in run["tasks"] if task["id"] == "change")
-        found = (run["state"], evidence["red_before"], evidence["hunks"]["tested"], evidence["tests"]["old_failure_count"])
-        if found != ("succeeded", True, 1, int(old_failure)) or "protected" not in [one["tree"] for one in evidence["runs"]]:
+        found = (run["state"], evidence["red_before"], evidence["tests"]["old_failure_count"])
+        if found != ("succeeded", True, int(old_failure)) or "protected" not in [one["tree"] for one in evidence["runs"]]:
             sys.exit(f"evidence is missing: {run}")
         return {"suites_after_baseline": round(suites, 2), "after_baseline_s": round(after, 1),
                 "second_baseline_tests": tests_counted(reader), "second_baseline_s": round(second, 1)}

@@ -58,7 +58,8 @@ class OldFailuresTest(SlowChecks, DoCase):
     def test_the_build_cache_serves_the_next_check_but_holds_no_results(self):
         self.commit({".ez/environment.yaml": "setup: 'true'\n", "go.mod": "module shop\n", "Makefile": "test:\n\tgo test -vet=off -x ./...\n", "shop_test.go":
                      'package shop\nimport "testing"\nfunc TestShop(t *testing.T) {}\n'})
-        self.ez("do", "Write by: echo a > a.md", "--verify", "make test", PATH=shutil.which("go").removesuffix("/go") + ":/usr/bin:/bin")
+        self.ez("do", "Write by: echo a > a.md", "--verify", "make test", EZ_BASELINE_START="1h",
+                PATH=shutil.which("go").removesuffix("/go") + ":/usr/bin:/bin")
         self.assertIn("/compile ", self.ez("logs", "r1", "baseline"))
         self.assertNotRegex(self.ez("logs", "r1", "change"), r"/compile |\(cached\)")
 

@@ -43,7 +43,9 @@ class TrueStatus(unittest.TestCase):
         git(repository, "add", "-A")
         git(repository, "commit", "-qm", "tests")
         self.ez("init", cwd=repository)
-        with open(repository / "ez.yaml", "a") as file:
+        first = repository / "ez.yaml"
+        first.write_text(first.read_text().replace("# gate: |\n# ", "gate: |\n"))
+        with open(first, "a") as file:
             file.write("  - {id: breaks, dependencies: [test], run: rm README.md, on_failure: fail, retry: {max_attempts: 1}}\n")
         self.assertIn("breaks failed: VERIFY_FAILED", self.ez("run", "ez.yaml", "--follow", status=1, cwd=repository))
         self.assertIn("README.md", git(repository, "ls-tree", "--name-only", "ez/r1"))

@@ -9,7 +9,7 @@ namespace ez::sim {
 void GoalWorld::find_new_commits(Job& job) {
   Value output = Value::Map{};
   Value::List contained;
-  for (const Value& source : list_at(job.item->goal, "sources")) {
+  for (const Value& source : job.item->goal->sources) {
     const std::string name(source.string_or("name", ""));
     const std::string& commit = product_.people[name];
     if (commit.empty() || product_.contains(job.base, commit)) {
@@ -97,7 +97,7 @@ void GoalWorld::merge(Job& job) {
     return result.set_findings(order.hand_back ? "It conflicts." : "");
   }
   if (!order.changes.empty()) ++tally_[order.trial ? "trials" : "batches"];
-  if (job.item->goal.bool_or("forced", false)) {
+  if (job.item->goal->forced) {
     ++tally_["forced merges"];
     before = head;
   }

@@ -177,7 +177,7 @@ class GoalWorld::Planner {
 };
 
 void GoalWorld::plan(Job& job) {
-  const auto state = goals::goal_of(*job.item->goal.find("state"));
+  const auto state = goals::goal_of(job.item->goal->state);
   if (!state.ok()) return expect(false, "the planner cannot read the goal");
   Planner planner(*this, *state, job.lease.task);
   planner.plan_well();

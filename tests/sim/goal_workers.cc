@@ -122,8 +122,8 @@ void GoalWorld::pay(Job& job) {
 
 // As worker/goal/check_role.cc.
 void GoalWorld::write_check(Job& job) {
-  const Value& asked = job.item->goal;
-  std::string script(asked.string_or("script", ""));
+  const protocol::GoalWork& asked = *job.item->goal;
+  std::string script = asked.script;
   const bool given = !script.empty();
   if (!given) script = job.goal->requirements[job.step().requirements[0]].text;
   if (!given && is_wrong(job)) {
@@ -131,10 +131,9 @@ void GoalWorld::write_check(Job& job) {
     ++tally_["empty checks"];
     script = troubled(5) ? "never<0>" : "true";
   }
-  const bool passes = product_.passes(script, std::string(asked.string_or("commit", "")));
+  const bool passes = product_.passes(script, asked.commit);
   const bool can_fail = script != "true";
-  if (!asked.bool_or("optional", false) && (!can_fail || (passes && !asked.bool_or("may_hold", false))) &&
-      !troubled(4))
+  if (!asked.optional && (!can_fail || (passes && !asked.may_hold)) && !troubled(4))
     return fail_attempt(job.result, "CHECK_REFUSED", given);
   job.result.set_output(
       to_json(Value(Value::Map{{"script", script}, {"passes", passes}, {"seen_to_fail", can_fail}})));
@@ -179,9 +178,9 @@ void GoalWorld::implement(Job& job) {
 
 // As worker/goal/verifier_role.cc.
 void GoalWorld::verify(Job& job) {
-  const std::string commit(job.item->goal.string_or("commit", ""));
+  const std::string& commit = job.item->goal->commit;
   Value::Map verdicts;
-  for (const Value& check : job.item->goal.find("checks")->as_list()) {
+  for (const Value& check : job.item->goal->checks) {
     const std::string_view script = check.string_or("script", "");
     const bool passed = product_.passes(script, commit);
     Value verdict = Value::Map{{"passed", passed}};

@@ -1,2 +1,2 @@
-ez_module(core DEPS base config expression protocol orchestration verdict
+ez_module(core DEPS base config expression orchestration verdict
           LIBS protobuf::libprotobuf-lite PROTO command.proto merge_queue.proto selection.proto snapshot.proto)

@@ -11,13 +11,13 @@
 
 #include "base/cow.h"
 #include "base/ids.h"
+#include "base/remark.h"
 #include "base/value.h"
 #include "core/cost.h"
 #include "core/signals.h"
 #include "core/transitions.h"
 #include "orchestration/file/definition.h"
 #include "orchestration/labels.h"
-#include "protocol/remark.h"
 
 namespace ez::orchestration::goals {
 struct Goal;
@@ -76,9 +76,6 @@ struct TaskError {
   std::string message;
   bool final = false;  // no retry mends it; kept of the error of a run only
 };
-
-// What a person should know of a task besides its state.
-using protocol::Remark;
 
 struct AttemptRecord {
   std::uint32_t number = 0;

@@ -51,8 +51,8 @@ void set_text(std::string& text, Set set) {
 }
 
 template <typename Message>
-void add_remarks(Message& out, std::vector<protocol::Remark>& remarks) {
-  for (protocol::Remark& remark : remarks) {
+void add_remarks(Message& out, std::vector<Remark>& remarks) {
+  for (Remark& remark : remarks) {
     core::pb::Remark& slot = *out.add_remarks();
     slot.set_kind(std::move(remark.kind));
     slot.set_text(std::move(remark.text));

@@ -55,9 +55,10 @@ class Deriver {
     for (const TaskFacts& task : run_.tasks) {
       // A goal plans other work in the place of a task that failed.
       const std::string why = run_.goal ? "" : why_stopped(task);
-      if (!why.empty() && &task != named_)
-        out_.findings.push_back(
-            {"not_merged", Severity::kWarning, "", why + (task.item.empty() ? "" : " (" + task.item + ")")});
+      if (why.empty()) continue;
+      if (&task != named_) out_.findings.push_back({"not_merged", Severity::kWarning, "", why});
+      if (!task.item.empty())
+        out_.findings.push_back({"item_left", Severity::kWarning, task.id, task.item + " is left"});
     }
     for (NamedStep& check : checks_) out_.steps.push_back(std::move(check.step));
     out_.steps.insert(out_.steps.end(), project_.steps.begin(), project_.steps.end());
@@ -240,7 +241,7 @@ class Deriver {
         {{Progress::kBlocked, Outcome::kPartlyChecked}, {Progress::kCancelled, Outcome::kPartlyChecked}});
     std::vector<std::string> left;
     for (const TaskFacts& task : run_.tasks) {
-      if (!task.item.empty() && !why_stopped(task).empty()) left.push_back(task.item);
+      if (!task.item.empty() && !why_stopped(task).empty()) left.push_back(task.id);
     }
     if (!stopped && !left.empty())
       return {Outcome::kPartlyChecked,

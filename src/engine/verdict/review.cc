@@ -79,7 +79,7 @@ Value without_quotes(const Value& verdict) {
   if (!read) return verdict;
   for (Finding& finding : read->findings) {
     finding.probe.reset();
-    if (!quotes_reviewer(finding)) continue;
+    if (!quotes_reviewer(finding) && finding.kind != "item_left") continue;
     finding.text = finding.label;
     finding.command.clear();
     label_finding(finding);

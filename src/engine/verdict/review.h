@@ -15,8 +15,8 @@ struct ReviewStep {
 
 [[nodiscard]] bool quotes_reviewer(const Finding& finding);
 
-// A verdict's value without the words of reviewers and the outputs of probes, which may not travel in a
-// proof.
+// A verdict's value without the words of reviewers, the outputs of probes and the values of items, which may
+// not travel in a proof.
 [[nodiscard]] Value without_quotes(const Value& verdict);
 
 }  // namespace ez::verdict

@@ -92,6 +92,11 @@ Step step_on(const std::string& commit, const CheckFacts& check, const Evidence&
 std::optional<Step> step_before_merge(const TaskFacts& task) {
   if (task.progress != Progress::kFlagged || task.checks.empty() || task.evidence.runs.empty())
     return std::nullopt;
+  // It may pass only with its own settings.
+  const auto has_passed = [](const RunRecord& run) { return run.tree == "work" && run.passed; };
+  if (std::ranges::count(task.evidence.flags, "step_changed", &Finding::kind) > 0 &&
+      std::ranges::none_of(task.evidence.runs, has_passed))
+    return std::nullopt;
   const CheckFacts& check = task.checks[0];
   Step step{check.kind, StepResult::kPassed, name_of(check) + " with the work of " + task.id, check.command};
   step.tasks = {task.id};

@@ -12,9 +12,9 @@
 
 #include "base/ids.h"
 #include "base/outage.h"
+#include "base/remark.h"
 #include "base/result.h"
 #include "base/value.h"
-#include "protocol/remark.h"
 #include "protocol/work_item.h"
 
 namespace ez::protocol {

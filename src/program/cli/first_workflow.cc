@@ -22,7 +22,7 @@ repository: ${{ inputs.repo }}        # the one that its tasks work on
 )";
 
 constexpr std::string_view kGate =
-    R"(# With a gate, work is merged only when the whole suite passes with it. Turn it on once your tests pass.
+    R"(# With a gate, work is merged only when all tests pass with it. Turn it on once they pass.
 # gate: |
 #   )";
 

@@ -66,10 +66,16 @@ constexpr const char* kNotIntoSubmodules = "--ignore-submodules=dirty";
 }  // namespace
 
 std::string repository_of(const std::string& folder) {
+  // Commands ask several times, mostly at the top of their repository.
+  thread_local std::string last;
+  std::error_code failed;
+  if (!last.empty() && std::filesystem::canonical(folder, failed) == last &&
+      std::filesystem::exists(last + "/.git", failed))
+    return last;
   auto top = ask_git(folder, {"rev-parse", "--show-toplevel"});
   if (!top) return {};
   while (!top->empty() && top->back() == '\n') top->pop_back();
-  return *top;
+  return last = *top;
 }
 
 std::vector<std::string> remote_addresses(const std::string& repository) {

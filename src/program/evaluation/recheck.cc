@@ -179,7 +179,7 @@ Status recheck(const RecheckPorts& ports, const Place& place, Check& check) {
   check.duration_ms = result.duration_ms;
   check.exit_code = result.exit_code;
   check.output = log.end();
-  for (const protocol::Remark& remark : result.remarks) check.notes.emplace_back(remark.text);
+  for (const Remark& remark : result.remarks) check.notes.emplace_back(remark.text);
   if (result.outcome == protocol::Outcome::kSucceeded) {
     check.verdict = "passed";
     return {};

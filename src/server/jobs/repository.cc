@@ -55,6 +55,7 @@ Repository look_at_repository(const std::string& folder, bool with_changes) {
   if (!repository.described.ok() && !repository.note.empty())
     repository.described =
         Error(Code::RequestInvalid, repository.described.error().message(), repository.note + ".");
+  if (!with_changes && !tree->has(".ez/")) return repository;
   const std::string path(orchestration::goals::kRequirementsPath);
   if (const auto recorded = git->text({"cat-file", "blob", "HEAD:" + path}); recorded.ok())
     repository.requirements = *recorded + "\n";

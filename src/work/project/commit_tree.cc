@@ -19,10 +19,12 @@ std::string text_in_commit(const agents::Git& git, const std::string& commit, co
   call.arguments = {"cat-file", "--batch=%(objecttype)", "--follow-symlinks"};
   call.input = commit + ":" + path + "\n";
   constexpr std::string_view kOfFile = "blob\n";
-  const auto read = git.run(call);
-  if (!read.ok() || !read->out.starts_with(kOfFile)) return "";
-  return read->out.substr(kOfFile.size(),
-                          std::min(read->out.size() - kOfFile.size() - 1, kMaxProjectFileBytes));
+  Result<std::string> read = agents::text_about_objects(git, call, {commit});
+  if (!read.ok()) {  // of a very large file, its start
+    const auto cut = git.run(call);
+    if (cut.ok()) read = cut->out;
+  }
+  return read.ok() && read->starts_with(kOfFile) ? read->substr(kOfFile.size(), kMaxProjectFileBytes) : "";
 }
 
 Result<FileTree> commit_tree(const agents::Git& git, const std::string& commit, TreeScope scope) {

@@ -137,7 +137,7 @@ TEST_F(ResolverTest, ATestOfSquashedWorkThatVanishesInTheMergeFailsIt) {
   const std::string suite =
       "echo ok 1 - old; if [ -e new -a ! -e hide ]; then echo ok 2 - new; echo 1..2; else echo 1..1; fi";
   protocol::WorkItem adds = item("b", "touch new");
-  adds.goal.set("message", Value::Map{{"title", "Add a test"}, {"label", "Add a test"}});
+  adds.goal = protocol::GoalOfItem({.message = protocol::PlannedMessage{"Add a test", "Add a test", ""}});
   const protocol::TaskResult hidden = run(item("a", "touch hide")), added = run(adds);
   ASSERT_TRUE(run(merge_item(hidden, "")).merged) << log_.text();
   protocol::WorkItem of_person = merge_item(added, suite);

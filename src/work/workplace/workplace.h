@@ -46,7 +46,7 @@ class Workplace {
   struct Prepared {
     Status status;
     std::optional<std::int64_t> exit_code;  // of a start script that failed
-    std::optional<protocol::Remark> remark;
+    std::optional<Remark> remark;
   };
   // Runs the steps inputs, tools and services, then the environment's start script. Once, before any command.
   [[nodiscard]] Prepared prepare();

@@ -121,32 +121,31 @@ Result<int> run_review(Session& session, const Arguments& given) {
 }  // namespace
 
 Command review_command() {
-  return {
-      "review",
-      "Check anybody's change, and show the findings first",
-      "  ez review\n"
-      "  ez review feature -m 'Round totals once'\n"
-      "  ez review origin/main...HEAD --no-review --sarif ez.sarif\n"
-      "  ez review 482\n"
-      "  ez review r12\n",
-      {{"-m,--message", "TEXT", "what the change is meant to do, in place of its commit messages"},
-       {"--uncommitted", "", "only the uncommitted changes, even if there are none"},
-       {"--verify", "COMMAND", "the check, in place of the tests that are found"},
-       {"--reviewer", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
-       {"--no-review", "", "only the checks, without an agent"},
-       {"--budget", "USD", "the most that the reviewer may cost (3)"},
-       {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
-        true},
-       {"--sarif", "FILE", "also write the findings there, as SARIF 2.1.0"},
-       {"--plain", "", "text instead of the screen"},
-       {"--json", "", "the review as JSON"}},
-      {{"CHANGE",
-        "a run, branch, commit, range or pull request; without it, the uncommitted changes, a waiting run "
-        "or the branch",
-        false}},
-      true,
-      run_review,
-      WhenIdle::kRead};
+  return {"review",
+          "Check anybody's change, and show the findings first",
+          "  ez review\n"
+          "  ez review feature -m 'Round totals once'\n"
+          "  ez review origin/main...HEAD --no-review --sarif ez.sarif\n"
+          "  ez review 482\n"
+          "  ez review r12\n",
+          {{"-m,--message", "TEXT", "what the change is meant to do, in place of its commit messages"},
+           {"--uncommitted", "", "only the uncommitted changes, even if there are none"},
+           {"--verify", "COMMAND", "the check, in place of the tests that are found"},
+           {"--reviewer", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+           {"--no-review", "", "only the checks, without an agent"},
+           {"--budget", "USD", "the most that the reviewer may cost (3)"},
+           {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
+            true},
+           {"--sarif", "FILE", "also write the findings there, as SARIF 2.1.0"},
+           {"--plain", "", "text instead of the screen"},
+           {"--json", "", "the review as JSON"}},
+          {{"CHANGE",
+            "a run, branch, commit, range or pull request; without it, a waiting run, or the branch "
+            "with its uncommitted changes",
+            false}},
+          true,
+          run_review,
+          WhenIdle::kRead};
 }
 
 }  // namespace ez::cli

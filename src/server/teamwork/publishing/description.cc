@@ -180,7 +180,7 @@ std::string task_story(const core::Run& run, std::uint32_t index) {
       add("Ran", definition.run->source());
   }
   if (task.state == TaskState::kFailed) add("Failed", task.get().error.message);
-  for (const core::Remark& remark : task.get().remarks) {
+  for (const Remark& remark : task.get().remarks) {
     // What was not given is no matter for reviewers.
     if (remark.kind != "not_given" && !verdict::covers_remark(remark.kind)) add("Worth a look", remark.text);
   }

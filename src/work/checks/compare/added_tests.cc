@@ -2,8 +2,10 @@
 
 #include <map>
 #include <set>
+#include "base/ascii.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
+#include "languages/text.h"
 
 namespace ez::agents::checks {
 
@@ -18,18 +20,57 @@ std::vector<std::string_view> names_of_title(std::string_view title) {
   return names;
 }
 
+std::string_view path_of_title(std::string_view title) { return title.substr(0, title.find("::")); }
+
+// What escapes and the runners' spellings leave alone.
+std::string letters_of_name(std::string_view name) {
+  std::string letters = lower(name);
+  std::erase_if(letters, [](char byte) { return byte == '_' || !is_word_byte(byte); });
+  return letters;
+}
+
+bool names_file_of(std::string_view title, const TestResult& test) {
+  return has_whole_word(test.id(), file_stem(path_of_title(title)));
+}
+
+bool may_stand_for(const std::string& title, const TestResult& test) {
+  if (names_file_of(title, test)) return true;
+  const bool is_computed = title.find_first_of("%${+\\`", title.find("::")) != std::string::npos;
+  return may_share_file(title, test) &&
+         (is_computed || contains(letters_of_name(test.id()), letters_of_name(names_of_title(title).back())));
+}
+
+// The new results that no title accounts for, by id, since two suites may run one test.
+std::map<std::string, const TestResult*> untitled_results(const std::set<std::string_view>& titled,
+                                                          const TestList& base, const TestList& tip) {
+  std::map<std::string, const TestResult*> results;
+  for (const TestResult& test : tip) {
+    if (!titled.contains(bare_test_name(test.name))) results.emplace(test.id(), &test);
+  }
+  std::multiset<std::string_view> moved;
+  for (const TestResult& test : base) {
+    if (results.erase(test.id()) == 0) moved.insert(test.name);
+  }
+  std::erase_if(results, [&](const auto& one) { return !moved.extract(one.second->name).empty(); });
+  return results;
+}
+
 }  // namespace
+
+bool may_share_file(std::string_view title, const TestResult& test) {
+  return names_file_of(title, test) || !contains(file_name(test.suite), ".") || contains(test.suite, " ");
+}
 
 std::vector<std::string> tests_without_result(std::vector<std::string> added, const CheckRun& base,
                                               const TestList& tip) {
-  std::set<std::string> seen;  // by id alone, since two suites may run one test
-  if (base.tests) {
-    for (const TestResult& test : base.tests->tests) seen.insert(test.id());
-  }
   std::map<std::string_view, std::size_t> appeared;
+  bool all_are_skipped = true;
   for (const TestResult& test : tip) {
-    if (seen.insert(test.id()).second) ++appeared[bare_test_name(test.name)];
+    if (base.tests && base.tests->find(test) != nullptr) continue;
+    ++appeared[bare_test_name(test.name)];
+    if (test.outcome != TestOutcome::kSkipped) all_are_skipped = false;
   }
+  if (!appeared.empty() && all_are_skipped) return added;
   std::set<std::string_view> titled;
   std::erase_if(added, [&](const std::string& title) {
     for (const std::string_view name : names_of_title(title)) {
@@ -44,10 +85,15 @@ std::vector<std::string> tests_without_result(std::vector<std::string> added, co
   // What a suite lists now, after it did not load, is not new.
   const auto is_listed = [](const CheckRun& run) { return run.passed() || run.lists_all_tests(); };
   const bool knows_base = is_listed(base) && std::ranges::all_of(base.suites, is_listed);
-  std::size_t untitled = 0;
-  for (const auto& [name, count] : appeared) untitled += titled.contains(name) ? 0 : count;
-  if (knows_base && untitled >= added.size()) added.clear();
-  if (knows_base) return added;
+  if (knows_base) {
+    auto untitled = untitled_results(titled, base.tests ? base.tests->tests : TestList(), tip);
+    std::erase_if(added, [&](const std::string& title) {
+      const auto found =
+          std::ranges::find_if(untitled, [&](const auto& one) { return may_stand_for(title, *one.second); });
+      return found != untitled.end() && !untitled.extract(found).empty();
+    });
+    return added;
+  }
   std::string ids;
   for (const TestResult& test : tip) ids += test.id() + "\n";
   std::erase_if(added, [&](const std::string& title) {

@@ -2,9 +2,13 @@
 
 #include <algorithm>
 #include <span>
+#include "base/name_list.h"
+#include "base/split.h"
 #include "checks/compare/added_tests.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
+#include "languages/syntax/syntax.h"
+#include "languages/text.h"
 #include "project/description.h"
 
 namespace ez::agents::checks {
@@ -41,6 +45,17 @@ void add_own_steps(const std::optional<verdict::StepsEvidence>& own,
     if (std::ranges::count(into->not_run, skipped.command, &verdict::SkippedCommand::command) == 0)
       into->not_run.push_back(skipped);
   }
+}
+
+bool removes_word(const Changes& changes, std::string_view word) {
+  std::int64_t balance = 0;
+  for (const FileChange& file : changes.files) {
+    if (!file.patch || !languages::is_program(file.path) || !contains(*file.patch, word)) continue;
+    for (const std::string_view line : words_of(*file.patch, "\n")) {
+      if (has_whole_word(line, word)) balance += line[0] == '+' ? 1 : line[0] == '-' ? -1 : 0;
+    }
+  }
+  return balance < 0;
 }
 
 class ChangeJudge {
@@ -83,20 +98,54 @@ class ChangeJudge {
     terms.excuses.may_stay = [](const TestResult&) { return true; };
     terms.excuses.blames = true;
     EZ_ASSIGN(Judgement second, run_all(own, terms));
+    EZ_ASSIGN(const StepPlan plan, runs_.plan());
+    const std::vector<ProjectStep> known = plan_suites(plan.project);
+    if (second.tests) EZ_TRY(blame_new_files(*second.tests, known));
     if (!second.steps.failure.empty() || (!second.passed() && !second.tests->failed_before)) {
       out_ = std::move(second);
       return {};
     }
     add_own_steps(second.steps.evidence, out_.steps.evidence);
+    EZ_ASSIGN(const StepPlan changed, own.plan());
+    flag_dropped(plan.steps, changed.steps);
+    flag_dropped(known, plan_suites(changed.project));
     if (!second.tests || !out_.tests) return {};
-    EZ_ASSIGN(const StepPlan plan, runs_.plan());
-    const std::vector<ProjectStep> known = plan_suites(plan.project);
     for (const CheckRun& suite : suites_in(*second.tests)) {
       if (!suite.script.empty() &&
           (!suite.passed() || std::ranges::count(known, suite.script, &ProjectStep::script) == 0))
         out_.more_suites.push_back(suite);
     }
     return {};
+  }
+
+  // A new suite fails on the base for lack of its files, which excuses no failure in them.
+  Status blame_new_files(CheckRun& run, const std::vector<ProjectStep>& known) const {
+    EZ_ASSIGN(const std::vector<Change> changed, trees_.diff(base_, tip_));
+    for (CheckRun& suite : run.suites) {
+      const auto is_named = [&](const Change& file) {
+        return file.old_mode.empty() && languages::is_program(file.path) &&
+               has_whole_word(suite.text, file_name(file.path));
+      };
+      const auto needs_server = [](const TestResult& test) { return test.kind == FailureKind::kNoServer; };
+      if (!suite.failed_before || !suite.tests ||
+          std::ranges::count(known, suite.script, &ProjectStep::script) > 0 ||
+          std::ranges::none_of(changed, is_named) || std::ranges::any_of(suite.failures(), needs_server))
+        continue;
+      suite.failed_before = suite.left_out = false;
+      suite.new_failures = suite.failures();
+      run.add_up_suites();
+    }
+    return {};
+  }
+
+  void flag_dropped(const std::vector<ProjectStep>& had, const std::vector<ProjectStep>& has) {
+    std::vector<std::string> names;
+    for (const ProjectStep& step : had) {
+      if (std::ranges::count(has, step.script, &ProjectStep::script) == 0) names.push_back(step.name);
+    }
+    if (has.size() < had.size() && !names.empty())
+      out_.steps.flags.push_back(
+          flag_at("step_changed", "with its settings, later changes are not checked by " + name_list(names)));
   }
 
   // It may have moved a part, or brought a variable that its code needs.
@@ -136,8 +185,13 @@ class ChangeJudge {
     for (const TestResult& test : own.tests->tests) {
       if (test.outcome != TestOutcome::kSkipped) ran.insert(bare_test_name(test.name));
     }
+    EZ_ASSIGN(const Changes changes, trees_.patches(base_, tip_));
+    const TestList failing = out_.tests ? out_.tests->failures() : TestList();
     return std::ranges::all_of(base.tests->tests, [&](const TestResult& test) {
-      return test.outcome == TestOutcome::kSkipped || !ran.extract(bare_test_name(test.name)).empty();
+      const std::string_view name = bare_test_name(test.name);
+      // A test that is deleted or renamed is for those who read the tests' text.
+      return test.outcome == TestOutcome::kSkipped || !ran.extract(name).empty() ||
+             (!lists_test(failing, test) && removes_word(changes, name));
     });
   }
 

@@ -1,7 +1,7 @@
 // The tests of a goal's requirement are those with its id in their names. Pure.
 #pragma once
 
-#include "checks/run/run_check.h"
+#include "checks/compare/check_run.h"
 
 namespace ez::agents::checks {
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "base/name_list.h"
+#include "checks/compare/added_tests.h"
 #include "checks/compare/regression.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
@@ -71,15 +72,33 @@ class Settler {
   }
 
  private:
+  // Other files and parts may have tests of the same name.
+  [[nodiscard]] bool is_added(const TestResult& test, const std::vector<ProjectStep>& suites) const {
+    return std::ranges::any_of(excuses_.added_tests, [&](const std::string& title) {
+      return names_test(title, test) && may_share_file(title, test) &&
+             (test.step >= suites.size() || title.starts_with(suites[test.step].part.folder));
+    });
+  }
+
   void blame() {
     const std::optional<CheckRun> then = before_ && excused_.empty() ? before_ : extra({true, {}, excused_});
     if (!then) return;
-    const auto counts = [this](const TestResult& now, const TestResult* before) {
-      if (before == nullptr) return is_among_titles(excuses_.added_tests, now);
+    const Result<StepPlan> plan = runs_.plan();
+    const std::vector<ProjectStep> suites =
+        plan.ok() ? plan_suites(plan->project) : std::vector<ProjectStep>();
+    const auto counts = [&](const TestResult& now, const TestResult* before) {
+      if (before == nullptr) return is_added(now, suites);
       return !excuses_.may_change && !lists_test(excused_, now) && !fails_alike(now, *before) &&
              !(now.checked_nothing() && before->checked_nothing());
     };
     Regression found = regression_since(*then, run_, counts);
+    // A test that the change has fixed may have hidden the rest of the base's run.
+    if (const TestList old = then->failures();
+        found.text.empty() && then->lists_all_tests() && old.size() > then->excused.size() &&
+        old.size() <= kMaxExcusedTests && run_.failures().size() <= excused_.size()) {
+      if (const std::optional<CheckRun> rest = extra({true, {}, old}); rest && rest->passed())
+        found = regression_since(*rest, run_, counts);
+    }
     run_.failed_before = found.text.empty();
     run_.new_failures = std::move(found.tests);
   }

@@ -171,9 +171,14 @@ class ProjectSteps {
   }
 
   [[nodiscard]] bool decides(const ProjectStep& step, const StepResult& result) const {
-    return result.state <= StepState::kTolerated ||
-           (is_touched(step) && !(step.checks_lock && result.state >= StepState::kAsBefore) &&
-            !(step.is_optional && result.state == StepState::kNotTried));
+    if (result.state <= StepState::kTolerated) return true;
+    const bool passed = result.state >= StepState::kAsBefore;
+    if (passed ? step.checks_lock : step.is_optional && result.state == StepState::kNotTried) return false;
+    // A compiler also reads the code of other parts.
+    const bool compiles =
+        step.kind == orchestration::StepKind::kTypes || step.kind == orchestration::StepKind::kBuild;
+    return is_touched(step) ||
+           (compiles && !passed && std::ranges::any_of(changed_, languages::is_program, &Change::path));
   }
 
   [[nodiscard]] std::optional<verdict::StepsEvidence> evidence(std::size_t room) const {

@@ -3,9 +3,9 @@
 // Errors: those of Runs and Trees. Threads: any number at once.
 #pragma once
 
+#include "base/remark.h"
 #include "checks/compare/findings.h"
 #include "checks/compare/runs.h"
-#include "protocol/remark.h"
 
 namespace ez::agents::checks {
 
@@ -18,7 +18,7 @@ struct StepReport {
   std::vector<std::string> failed_commands;
   std::vector<Finding> flags;  // for a reviewer or a person
   std::string details;         // of either, for the author
-  std::vector<protocol::Remark> remarks;
+  std::vector<Remark> remarks;
   std::optional<verdict::StepsEvidence> evidence;  // nullopt: there is nothing to say
 
   // With a failure: as a check that has failed.

@@ -94,7 +94,7 @@ verdict::TestsEvidence test_evidence(const CheckRun& run, const TestList& red_be
   return out;
 }
 
-protocol::Remark setup_remark(const TestList& tests) {
+Remark setup_remark(const TestList& tests) {
   const TestResult& first = *std::ranges::max_element(tests, {}, &TestResult::kind);
   std::string text =
       tests.size() == 1
@@ -107,8 +107,15 @@ protocol::Remark setup_remark(const TestList& tests) {
   return {"setup_failures", text, {}};
 }
 
-std::vector<protocol::Remark> test_remarks(const CheckRun& run) {
-  std::vector<protocol::Remark> remarks;
+Remark broken_suite_remark(const CheckRun& suite) {
+  return {"check_broken",
+          suite.name + " cannot pass here: " +
+              last_words_of(suite.first_failure.empty() ? suite.text : suite.first_failure),
+          {}};
+}
+
+std::vector<Remark> test_remarks(const CheckRun& run) {
+  std::vector<Remark> remarks;
   if (const TestList tests = old_failures_of(run, true); !tests.empty())
     remarks.push_back(setup_remark(tests));
   if (const TestList tests = old_failures_of(run, false); !tests.empty()) {
@@ -118,10 +125,7 @@ std::vector<protocol::Remark> test_remarks(const CheckRun& run) {
                        {}});
   }
   if (const auto suite = std::ranges::find_if(run.suites, &CheckRun::left_out); suite != run.suites.end())
-    remarks.push_back({"check_broken",
-                       suite->name + " cannot pass here: " +
-                           last_words_of(suite->first_failure.empty() ? suite->text : suite->first_failure),
-                       {}});
+    remarks.push_back(broken_suite_remark(*suite));
   if (!run.flaky.empty())
     remarks.push_back(
         {"tests_flaky", "flaky tests failed, and passed when retried: " + name_list(ids_of(run.flaky)), {}});

@@ -1,9 +1,9 @@
 // What a run of the tests adds to evidence and remarks (docs/formats/proof.md). Pure.
 #pragma once
 
+#include "base/remark.h"
 #include "checks/compare/check_run.h"
 #include "checks/results/test_comparison.h"
-#include "protocol/remark.h"
 #include "verdict/evidence.h"
 
 namespace ez::agents::checks {
@@ -17,9 +17,10 @@ namespace ez::agents::checks {
                                                    const LostTests& lost, const TestList& changed);
 
 // For people: tests that failed before their own assertions; there is at least one.
-[[nodiscard]] protocol::Remark setup_remark(const TestList& tests);
+[[nodiscard]] Remark setup_remark(const TestList& tests);
 // For people: what was excused or left out, and which reports were ignored.
-[[nodiscard]] std::vector<protocol::Remark> test_remarks(const CheckRun& run);
+[[nodiscard]] std::vector<Remark> test_remarks(const CheckRun& run);
+[[nodiscard]] Remark broken_suite_remark(const CheckRun& suite);
 // The end of an output, for a finding.
 [[nodiscard]] std::string last_words_of(std::string_view output);
 

@@ -10,6 +10,7 @@
 #include "checks/results/test_comparison.h"
 #include "checks/run/clean_check.h"
 #include "checks/run/known_tests.h"
+#include "git/workspace/object_cache.h"
 #include "git/workspace/squash.h"
 
 namespace ez::agents::checks {
@@ -70,7 +71,7 @@ class KeptTests {
       const auto ids = words_of(line, " ");
       if (ids.size() < 2) continue;
       Side side{std::string(ids[ids.size() > 2 ? 2 : 0]), ""};
-      EZ_ASSIGN(side.base, git_.text({"merge-base", std::string(ids[1]), side.work}));
+      EZ_ASSIGN(side.base, merge_base_of(git_, std::string(ids[1]), side.work));
       if (const Value* told = request_.agent_work->find(side.work)) {
         side.by_agent = true;
         side.guarded = told->bool_or("protected", false);

@@ -19,7 +19,7 @@ class PlainCheck {
     std::string text;                       // the end of what it printed
     std::optional<std::int64_t> exit_code;  // nullopt: that of the work stands
     std::chrono::milliseconds took{0};
-    std::vector<protocol::Remark> remarks = {};
+    std::vector<Remark> remarks = {};
   };
   // Of the work as it is now; any number of times. A failure stands until something has changed.
   [[nodiscard]] Verdict run();

@@ -193,9 +193,10 @@ Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const 
   last_.details = review_.findings + last_.details;
   if (!review_.silent.empty())
     last_.flags.push_back(
-        flag_at("review_missing", "reviewers gave no verdict: " + name_list(review_.silent)));
+        checks::flag_at("review_missing", "reviewers gave no verdict: " + name_list(review_.silent)));
   if (review_.objecting.empty()) return false;
-  last_.flags.push_back(flag_at("review_objection", "reviewers object: " + name_list(review_.objecting)));
+  last_.flags.push_back(
+      checks::flag_at("review_objection", "reviewers object: " + name_list(review_.objecting)));
   if (rounds_ >= rules_.review->rounds) return false;
   return mend(Error(Code::CheckRefused, "it passes, but reviewers object; their findings follow"),
               review_.findings);

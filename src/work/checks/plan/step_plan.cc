@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include <map>
-#include <ranges>
 #include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/shell_word.h"
@@ -16,6 +15,7 @@
 #include "languages/syntax/syntax.h"
 #include "languages/text.h"
 #include "orchestration/job_workflow.h"
+#include "project/commit_tree.h"
 #include "project/description.h"
 #include "workplace/environment/described.h"
 #include "workplace/job/task_kinds.h"
@@ -97,11 +97,9 @@ Status add_lock_checks(const Git& git, StepPlan& plan) {
     }
   }
   if (by_file.empty() || plan.base.empty()) return {};
-  const auto files = std::views::keys(by_file);
-  EZ_ASSIGN(const std::vector<std::string> present,
-            paths_in_commit(git, plan.base, std::vector<std::string>(files.begin(), files.end())));
+  EZ_ASSIGN(const project::FileTree files, project::commit_tree(git, plan.base));
   for (const auto& [file, step] : by_file) {
-    if (std::ranges::count(present, file) > 0) plan.steps.push_back(step);
+    if (files.has(file)) plan.steps.push_back(step);
   }
   return {};
 }

@@ -44,13 +44,11 @@ bool add_to_parts(std::vector<ReviewPart>& parts, const FileChange& file, std::s
   return true;
 }
 
-std::set<std::string> changed_functions(const Git& git, const WorkChanges& changes,
-                                        const std::vector<FileChange>& files) {
+std::set<std::string> changed_functions(const Git& git, const std::vector<FileChange>& files) {
   std::vector<ChangedProgram> programs;
   for (const FileChange& file : files) {
     if (programs.size() == kMaxSearchedNames) break;
-    if (auto program = read_changed_program(git, changes.base(), changes.work(), file))
-      programs.push_back(std::move(*program));
+    if (auto program = read_changed_program(git, file)) programs.push_back(std::move(*program));
   }
   const HunkSet set(std::move(programs));
   std::set<std::string> names;
@@ -119,7 +117,7 @@ Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, co
     std::ranges::copy_if(all.files, std::back_inserter(programs), [&](const FileChange& file) {
       return file.status != 'A' && std::ranges::count(part.files, file.path) > 0 && rank(file) == 0;
     });
-    for (const std::string& name : changed_functions(git, changes, programs))
+    for (const std::string& name : changed_functions(git, programs))
       part.callers += lines_that_use(git, paths, changes.work(), name);
     part.callers = shortened(part.callers, kMaxCallersBytes);
   }

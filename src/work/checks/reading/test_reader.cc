@@ -7,6 +7,7 @@
 #include <map>
 
 #include "checks/reading/check_text.h"
+#include "git/workspace/object_cache.h"
 #include "languages/syntax/tree.h"
 
 namespace ez::agents::checks {
@@ -86,6 +87,7 @@ Result<std::optional<BlobTexts>> read_blob_texts(const Git& git, const std::vect
     at += blob.size() + 1;
     if (at + size > read.out.size()) return Error(Code::GitFailed, "git cat-file --batch: " + read.err);
     texts[blob] = read.out.substr(at, size);
+    remember_blob(git, blob, texts[blob]);
     at += size + 1;
   }
   return std::optional(std::move(texts));

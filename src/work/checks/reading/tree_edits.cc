@@ -1,6 +1,7 @@
 #include "checks/reading/tree_edits.h"
 
 #include "git/workspace/git_diff.h"
+#include "git/workspace/object_cache.h"
 #include "sandbox/files.h"
 
 namespace ez::agents::checks {
@@ -8,11 +9,7 @@ namespace ez::agents::checks {
 Result<std::string> blob_text(const Git& git, const std::string& mode, const std::string& blob) {
   constexpr std::size_t kMaxReadBlob = 4 << 20;
   if (!is_file_mode(mode)) return std::string();
-  GitCall call;
-  call.arguments = {"cat-file", "blob", blob};
-  call.max_output_bytes = kMaxReadBlob;
-  auto said = git.run(call);
-  if (said.ok() && said->exit_code == 0 && !said->cut) return std::move(said->out);
+  if (auto text = read_blob(git, blob, kMaxReadBlob)) return std::move(*text);
   EZ_TRY(git.text({"cat-file", "-e", blob}));
   return blob;
 }

@@ -77,7 +77,7 @@ Result<WorkChanges> WorkChanges::read(const Git& git, const ProtectedPaths& path
     }
     out.files_.push_back(std::move(file));
   }
-  EZ_TRY(out.read_tests());
+  EZ_TRY(out.compare_test_files());
   EZ_TRY(out.free_project_files());
   return out;
 }
@@ -138,7 +138,7 @@ Status WorkChanges::split_source(WorkFile& file, const TestFile& before, const T
   return {};
 }
 
-Status WorkChanges::read_tests() {
+Status WorkChanges::compare_test_files() {
   std::vector<WorkFile*> holders;
   std::vector<FileVersions> versions;
   for (WorkFile& file : files_) {

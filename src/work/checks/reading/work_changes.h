@@ -85,7 +85,7 @@ class WorkChanges {
   };
   WorkChanges(const Git& git, const ProtectedPaths& paths) : git_(&git), paths_(&paths) {}
   [[nodiscard]] Status free_project_files();
-  [[nodiscard]] Status read_tests();
+  [[nodiscard]] Status compare_test_files();
   [[nodiscard]] Status split_source(WorkFile& file, const TestFile& before, const TestFile& after) const;
   [[nodiscard]] Result<Texts> texts_of(const WorkFile& file) const;
   [[nodiscard]] Result<std::string> test_that_asks(const SpecialCase& special) const;

@@ -87,7 +87,7 @@ void store_baseline(const Job& job, const CheckRun& ran, bool all_start) {
 }
 
 // COMMAND_FAILED when every test lacks a server, which no work can change.
-Status name_setup_failures(const TestResults* tests, std::vector<protocol::Remark>& remarks) {
+Status name_setup_failures(const TestResults* tests, std::vector<Remark>& remarks) {
   if (tests == nullptr) return {};
   TestList failed = tests->with(TestOutcome::kFailed);
   const bool all_lack_server =
@@ -95,7 +95,7 @@ Status name_setup_failures(const TestResults* tests, std::vector<protocol::Remar
       std::ranges::count(failed, FailureKind::kNoServer, &TestResult::kind) == std::ssize(failed);
   std::erase_if(failed, [](const TestResult& test) { return !test.checked_nothing(); });
   if (failed.empty()) return {};
-  const protocol::Remark remark = setup_remark(failed);
+  const Remark remark = setup_remark(failed);
   if (all_lack_server) return Error(Code::CommandFailed, remark.text);
   remarks.push_back({remark.kind, "on the untouched tree, " + remark.text, {}});
   return {};
@@ -117,18 +117,26 @@ ScriptEnd diagnose(Workplace& place, const CheckRun& suite, const std::string& a
                       : ScriptEnd{outcome.error()};
 }
 
-// One suite that can start is enough. False: not all can.
+// One suite that works is enough. False: not all can.
 bool diagnose_suites(Workplace& place, const CheckRun& ran, const std::string& asked, Baseline& out) {
   const std::vector<CheckRun> suites = ran.suites.empty() ? std::vector{ran} : ran.suites;
-  std::vector<protocol::Remark> broken;
+  std::vector<Remark> broken;
+  ScriptEnd last;
+  bool any_works = false;
   for (const CheckRun& suite : suites) {
     std::string said;
     const ScriptEnd end = suite.process.exit_code == 0 ? ScriptEnd() : diagnose(place, suite, asked, said);
-    if (end.status.ok()) continue;
+    if (end.status.ok()) {
+      any_works =
+          any_works || suite.passed() || (suite.tests && suite.tests->count(TestOutcome::kPassed) > 0);
+      continue;
+    }
+    last = end;
     out.cause = shortened(strip(said), protocol::kMaxRemarkBytes / 2);
     broken.push_back({"setup_failures", suite.name + " is left out. " + out.cause, {}});
-    if (broken.size() == suites.size() || end.status.error().code() != Code::CommandFailed) out.end = end;
+    if (end.status.error().code() != Code::CommandFailed) out.end = end;
   }
+  if (!any_works && !broken.empty() && out.end.status.ok()) out.end = last;
   if (out.end.status.ok() && !broken.empty()) out.remarks.push_back(broken.front());
   return broken.empty();
 }

@@ -8,10 +8,10 @@
 namespace ez::agents::checks {
 
 struct Baseline {
-  ScriptEnd end;           // COMMAND_FAILED: no suite can start, or every test lacks a server
+  ScriptEnd end;  // COMMAND_FAILED: a suite cannot start and none works, or every test lacks a server
   std::string cause = "";  // why a suite cannot start, and the way out
   std::optional<Value> output = {};
-  std::vector<protocol::Remark> remarks = {};
+  std::vector<Remark> remarks = {};
 };
 
 // `on_start`: when its workplace is ready.

@@ -43,7 +43,8 @@ VerdictTurn::VerdictTurn(const Job& job, const CheckedTree& tree, const CheckCom
   is_storable_ = command.reuse == Reuse::kBaseline && !tree_names_task(tree);
   slot_ = job.host.verdicts->slot(key->content, key->task);
   // Only now is the search of the tree worth its time.
-  if (slot_->task() != key->task && tree_names_task(tree))
+  known_ = stored_verdict(command);  // only trees that name no task are stored
+  if (!known_ && slot_->task() != key->task && tree_names_task(tree))
     slot_ = job.host.verdicts->slot(key->content + key->task, key->task);
   const auto began = std::chrono::steady_clock::now();
   const auto may_wait = [&] {
@@ -53,7 +54,6 @@ VerdictTurn::VerdictTurn(const Job& job, const CheckedTree& tree, const CheckCom
            (command.timeout.count() == 0 || waited < command.timeout);
   };
   std::string by = (command.reuse == Reuse::kBaseline ? "an earlier " : job.item.run + "/") + "baseline";
-  known_ = stored_verdict(command);
   if (!known_)
     known_ = slot_->begin([&](const KnownVerdict& known) { return verdict_serves(known, job.item, command); },
                           may_wait, by);

@@ -7,8 +7,6 @@
 namespace ez::agents::checks {
 
 // Nullopt: it is binary or too large, or git fails.
-[[nodiscard]] std::optional<ChangedProgram> read_changed_program(const Git& git, const std::string& from,
-                                                                 const std::string& to,
-                                                                 const FileChange& file);
+[[nodiscard]] std::optional<ChangedProgram> read_changed_program(const Git& git, const FileChange& file);
 
 }  // namespace ez::agents::checks

@@ -14,6 +14,7 @@ namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxConcernedFiles = 100;
+constexpr std::size_t kMaxSearchedTestBytes = 256 << 10;  // once for each changed line
 
 std::string_view folder_of_test(std::string_view path) {
   return path.substr(0, path.size() - file_name(path).size());
@@ -24,6 +25,19 @@ std::vector<std::string> names_of_test_file(std::string_view path) {
   const std::string stem(file_stem(path)), folder(file_name(strip(folder_of_test(path), "/")));
   if (stem != "test" && stem != "tests") return {stem};
   return {folder + "." + stem, "./" + stem, "from ." + stem, "from " + stem, folder + " import " + stem};
+}
+
+// Whether a line of Go assigns to anything but variables that `edits` declare within a function.
+bool assigns_undeclared(const std::string& line, std::string_view edits) {
+  static const RE2 kTargets(R"(\s*(?:if |for )?([\w, ]+?) ?[-+]?=[^=](?:[^=]|[=!<>]=)*)");
+  if (!languages::has_match(line, R"([\w\]] ?[-+]?=[^=])")) return false;
+  std::string targets;
+  if (!RE2::FullMatch(line, kTargets, &targets)) return true;
+  return std::ranges::any_of(words_of(targets, ", "), [&](std::string_view target) {
+    const std::string name(target);
+    return name != "_" && !languages::has_match(edits, R"(^\+[ \t]+(?:var )" + name + R"(\b|(?:\w+, )*)" +
+                                                           name + R"((?:, \w+)* :=))");
+  });
 }
 
 class ConcernSearch {
@@ -132,20 +146,44 @@ class ConcernSearch {
     return {};
   }
 
+  // Of the work's version. Empty: it cannot be told.
+  [[nodiscard]] std::string text_outside_cases(const std::string& path) const {
+    Result<std::string> text = text_at(changes_.work(), path);
+    if (!text.ok() || text->size() > kMaxSearchedTestBytes) return "";
+    const TestOutline outline = outline_of(path, *text, TestHost::kTestFile, false);
+    if (!outline.problem.empty()) return "";
+    for (const TestCase& one : outline.cases) {
+      // Its first and last lines may hold other code too.
+      const std::size_t begin = text->find('\n', one.span.begin), end = text->rfind('\n', one.span.end - 1);
+      if (one.kind == TestKind::kCase && begin < end && end != std::string::npos)
+        text->replace(begin, end - begin, end - begin, '\n');
+    }
+    return "\n" + *text + "\n";
+  }
+
   Result<std::string> read_edits(const std::string& path, const std::string& text) {
     static const RE2 kSharesFolder(languages::pattern_of_all(&languages::Ecosystem::tests_share_folder));
     EZ_ASSIGN(const std::string diff, request_.git.text({"diff-tree", "-r", "-a", "-U0", changes_.base(),
                                                          changes_.work(), "--", ":(literal)" + path}));
     const std::string_view edits = std::string_view(diff).substr(std::min(diff.find("\n@@"), diff.size()));
     const std::string with_imports = text + std::string(edits);
-    for (const std::string_view line : words_of(edits, "\n")) {
-      if (line[0] != '@' && changes_shared_state(line.substr(1), with_imports))
+    const std::string outside = text_outside_cases(path);
+    bool shares_folder = false;
+    for (const std::string_view edit : words_of(edits, "\n")) {
+      if (edit[0] == '@' || edit[0] == '\\' || strip(edit.substr(1)).empty()) continue;
+      // Within a case, a line without indentation belongs to a text.
+      const bool is_in_case =
+          edit[0] == '+' && !outside.empty() && !contains(outside, "\n" + std::string(edit.substr(1)) + "\n");
+      const std::string line = (is_in_case ? " " : "") + std::string(edit.substr(1));
+      if (changes_shared_state(line, with_imports))
         return std::string("changes state that other tests may see");
+      shares_folder = shares_folder || (is_in_case ? assigns_undeclared(line, edits)
+                                                   : languages::has_match(edit, R"(^-|[\w\]] ?[-+]?=[^=])"));
     }
     // An edit that begins within a function may be one of a helper, which the files beside it use unnamed.
     // An assignment may be to a variable of their package.
     if (RE2::FullMatch(path, kSharesFolder) &&
-        languages::has_match(edits, R"(^-|^@@.*\n\+[ \t]+[^"\s]|^\+.*[\w\]] ?[-+]?=[^=])")) {
+        (shares_folder || languages::has_match(edits, R"(^@@.*\n\+[ \t]+[^"\s])"))) {
       EZ_ASSIGN(const std::string beside, request_.git.text({"ls-tree", "-z", "--name-only", commit_, "--",
                                                              "./" + std::string(folder_of_test(path))}));
       for (const std::string& other : split_zero(beside)) {

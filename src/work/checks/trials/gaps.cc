@@ -57,12 +57,16 @@ class GapFinder {
   }
 
   Result<Gaps> find(const Gaps& earlier) {
-    EZ_ASSIGN(std::vector<ChangedProgram> programs, read_programs());
+    const bool undoes_hunks = strong_ || (!is_of_job(place_.item()) && !place_.item().goal);
+    std::vector<ChangedProgram> programs;
+    if (undoes_hunks || !checked_.work.mutation_reports.empty()) {
+      EZ_ASSIGN(programs, read_programs());
+    }
     HunkSet hunks(std::move(programs));
     // Only results by test tell a failing test from a formatter that objects to the stub.
     if (checked_.work.tests) hunks.stub_new_functions();
     gaps_.hunks = hunks.hunks().size() + unread_;
-    const bool undoes_hunks = strong_ || (!is_of_job(place_.item()) && !place_.item().goal);
+
     if (gaps_.hunks > 0 && undoes_hunks) report(hunks, judge(hunks, earlier));
     read_mutants(hunks);
     name_tests_without_assertion();
@@ -99,7 +103,7 @@ class GapFinder {
       if (file.binary ? !languages::is_program(file.path) : file.added + file.removed == 0) continue;
       std::optional<ChangedProgram> program;
       if (programs.size() < kMaxHunkFiles && spent() < std::max(budget_, kLeastReadingTime))
-        program = read_changed_program(*place_.workspace().git(), changes_.base(), changes_.work(), file);
+        program = read_changed_program(*place_.workspace().git(), file);
       if (!program) {
         unread_ += file.status == 'D' ? 0 : 1;
       } else if (contains(file_name(file.path), ".") || program->after.text({0, 1}).starts_with("#!")) {
@@ -118,8 +122,7 @@ class GapFinder {
     };
     const std::optional<CheckRun>& without = checked_.without_work;
     // Only the work's own check sees the task's output, so it would fail on any other tree.
-    if (hunks.hunks().empty() ||
-        std::ranges::count(checked_.remarks, "check_flaky", &protocol::Remark::kind) > 0 ||
+    if (hunks.hunks().empty() || std::ranges::count(checked_.remarks, "check_flaky", &Remark::kind) > 0 ||
         contains(place_.item().verify, "EZ_OUTPUT"))
       return all(HunkVerdict::kUntried);
     bool passes_without_all = false;

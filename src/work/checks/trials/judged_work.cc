@@ -8,13 +8,13 @@
 #include "base/value_members.h"
 #include "checks/compare/named_tests.h"
 #include "checks/plan/request_words.h"
-#include "checks/probes/asked_changes.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/coverage.h"
 #include "checks/reading/merged_tests.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/excuses.h"
 #include "checks/run/sandbox_runs.h"
+#include "checks/trials/asked_changes.h"
 #include "checks/trials/edited_tests.h"
 #include "checks/trials/old_failures.h"
 #include "checks/trials/protected_tree.h"
@@ -317,7 +317,10 @@ class WorkTrials {
 
   void report_tests() {
     const CheckRun& work = out_.work;
-    for (protocol::Remark& remark : test_remarks(work)) out_.remarks.push_back(std::move(remark));
+    for (Remark& remark : test_remarks(work)) out_.remarks.push_back(std::move(remark));
+    for (const CheckRun& suite : out_.more_suites) {
+      if (!suite.passed() && !work.leaves_out(suite.step)) out_.remarks.push_back(broken_suite_remark(suite));
+    }
     if (const std::vector<std::string> titles = edited_.noted(); !titles.empty())
       out_.remarks.push_back({"change_accepted",
                               "changes to tests that were accepted in an earlier round: " + name_list(titles),

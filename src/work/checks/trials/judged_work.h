@@ -41,7 +41,7 @@ struct JudgedWork {
   std::optional<CheckRun> without_work;  // on `new_tests`, or on `before` where the work changed only sources
   TestList red_tests;                    // fail without the work, and pass with it
 
-  std::vector<protocol::Remark> remarks;
+  std::vector<Remark> remarks;
   verdict::Evidence evidence;
 
   // For asked_changes.h; empty unless the rules have a reviewer with probes.

@@ -101,7 +101,7 @@ Result<CheckRun> TreeRuns::run_trial(std::string_view tree, const std::string& c
   EZ_ASSIGN(CheckRun ran, run(tree, commit, options));
   if (is_cut && ran.process.stopped && ran.process.stopped->code() == Code::CommandTimeout)
     return place_.job().timed_out();
-  if (!only.empty() && tree != "work") record(tree, ran, options);
+  if (!only.empty()) record(tree, ran, options);
   return ran;
 }
 

@@ -39,8 +39,9 @@ std::vector<FileChange> files_of(std::string_view text) {
     const std::string head(take_until(text, '\0'));
     FileChange file;
     file.status = head[head.rfind(' ') + 1];
-    if (const auto words = split_between(head, ' '); file.status != 'D' && words.size() > 3)
-      file.blob = words[3];
+    const auto words = split_between(head, ' ');
+    if (file.status != 'A' && words.size() > 3) file.old_blob = words[2];
+    if (file.status != 'D' && words.size() > 3) file.blob = words[3];
     file.path = take_until(text, '\0');
     if (file.status == 'R' || file.status == 'C')
       file.old_path = std::exchange(file.path, take_until(text, '\0'));

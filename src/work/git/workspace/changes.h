@@ -26,6 +26,7 @@ struct FileChange {
   std::int64_t added = 0, removed = 0;  // lines
   std::optional<std::string> patch;     // its hunks as git writes them; absent when it is too large
   std::string blob = "";                // the id of its new content; empty when it was deleted
+  std::string old_blob = "";            // likewise; empty when it was added
 };
 
 struct Changes {

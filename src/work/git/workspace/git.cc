@@ -3,6 +3,7 @@
 #include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "git/workspace/git_lookup.h"
 #ifndef EZ_PORTABLE
 #include <sys/vfs.h>
 #endif
@@ -420,6 +421,7 @@ Result<std::string> Git::text(const GitCall& call, const Cancellation* cancel) c
   if (outcome.exit_code != 0) return failed(call, first_lines(outcome));
   if (outcome.cut) return failed(call, "more output than expected");
   if (!outcome.out.empty() && outcome.out.back() == '\n') outcome.out.pop_back();
+  if (!call.arguments.empty() && call.arguments.front() == "commit-tree") remember_commit(*this, outcome.out);
   return std::move(outcome.out);
 }
 

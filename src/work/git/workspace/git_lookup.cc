@@ -1,5 +1,6 @@
 // Repositories and commits that this process has looked up. A look at the disk tells whether the answer still
 // holds, which costs far less than starting git.
+#include "git/workspace/git_lookup.h"
 #include <sys/stat.h>
 #include <unistd.h>
 #include <filesystem>
@@ -49,7 +50,18 @@ std::string place_of_object(const std::string& common_dir, const std::string& id
   return place.size() > kMaxStampedConfig ? "" : place;
 }
 
+// By their places.
+RememberedLookups<bool>& known_commits() {
+  static RememberedLookups<bool> commits;
+  return commits;
+}
+
 }  // namespace
+
+void remember_commit(const Git& git, const std::string& id) {
+  const std::string place = is_object_id(id) ? place_of_object(git.common_dir(), id) : "";
+  if (!place.empty()) known_commits().keep(place, true);
+}
 
 std::string Git::stamp_for(const std::string& repository) const {
   if (repository != top_ && repository != common_dir_) return "";  // a repository may appear in between
@@ -82,17 +94,14 @@ Result<Git> Git::open(const std::string& repository) {
 }
 
 Result<std::string> Git::commit_of(const std::string& name) const {
-  static RememberedLookups<bool> commits;
   const std::string place = is_object_id(name) ? place_of_object(common_dir_, name) : "";
-  if (commits.find(place)) return name;
+  if (known_commits().find(place)) return name;
   GitCall call;
   call.git_dir = own_dir_;
   call.arguments = {"rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}"};
   EZ_ASSIGN(const ProcessOutcome outcome, run(call));
   std::string commit(outcome.exit_code == 0 ? strip(outcome.out) : "");
-  if (!commit.empty()) {
-    if (const std::string at = place_of_object(common_dir_, commit); !at.empty()) commits.keep(at, true);
-  }
+  remember_commit(*this, commit);
   return commit;
 }
 

@@ -30,6 +30,10 @@ Result<Refs> read_refs(const Git& git, const std::vector<std::string>& names) {
   call.arguments = {"for-each-ref", "--format=%(objectname) %(refname)"};
   // The branch `ez` alone. For this pattern git looks at all branches below it too.
   if (may_have_ref(git, "refs/heads/ez")) call.arguments.emplace_back("refs/heads/e[z]");
+  const auto may_exist = [&](const std::string& name) {
+    return may_have_refs_at(git, std::string(kHeads) + name);
+  };
+  if (call.arguments.size() == 2 && std::ranges::none_of(names, may_exist)) return Refs();
   for (const std::string& name : names) call.arguments.push_back(std::string(kHeads) + name);
   call.max_output_bytes = 64 * 1024 * 1024;
   EZ_ASSIGN(const std::string text, git.text(call));

@@ -165,6 +165,15 @@ bool may_have_ref(const Git& git, const std::string& name) {
   return ::access((git.common_dir() + "/reftable").c_str(), F_OK) == 0 || !stored_ref(git, name).empty();
 }
 
+bool may_have_refs_at(const Git& git, const std::string& name) {
+  // The loose files first: git packs a reference before it removes its file.
+  if (::access((git.common_dir() + "/" + name).c_str(), F_OK) == 0 || may_have_ref(git, name)) return true;
+  const PackedRefsText packed(git);
+  const std::string below = " " + name + "/";
+  return !packed.text().empty() &&
+         ::memmem(packed.text().data(), packed.text().size(), below.data(), below.size()) != nullptr;
+}
+
 Status pack_run_refs(const Git& git, const AskUse& ask) {
   if (list_files(git.common_dir() + "/refs", kMaxLooseRefs - 1).complete) return {};
   EZ_ASSIGN(const RepositoryUse use, ask());

@@ -21,6 +21,9 @@ inline constexpr std::size_t kMaxLooseRefs = 64;
 // False only when it is absent.
 [[nodiscard]] bool may_have_ref(const Git& git, const std::string& name);
 
+// Likewise for it and all below it.
+[[nodiscard]] bool may_have_refs_at(const Git& git, const std::string& name);
+
 // A git directory that shares objects and references with that mirror, but lacks the packed branches of runs:
 // a fetch walks all that it sees. Null: there are none, or it cannot be made. Not for removing references.
 [[nodiscard]] std::unique_ptr<TemporaryFolder> view_without_run_branches(const Git& git);

@@ -134,14 +134,15 @@ Result<GitCall> attribute_view(const Git& git, const std::string& commit, const 
   GitCall view;
   view.index_file = scratch.home() + "/index";
   view.work_tree = scratch.tree();
-  view.arguments = {"read-tree", commit};
-  EZ_ASSIGN(std::string said, git.text(view));
-  view.arguments = {"ls-files", "-z", "--", ":(glob)**/.gitattributes"};
+
+  view.arguments = {"ls-files", "-z", "--with-tree=" + commit, "--", ":(glob)**/.gitattributes"};
   EZ_ASSIGN(const std::string names, git.text(view));
   if (!names.empty()) {
+    view.arguments = {"read-tree", commit};
+    EZ_TRY(git.text(view));
     view.arguments = {"checkout-index", "-z", "--stdin", "--quiet"};
     view.input = names;
-    EZ_ASSIGN(said, git.text(view));
+    EZ_TRY(git.text(view));
     view.input.clear();
   }
   return view;

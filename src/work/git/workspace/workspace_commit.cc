@@ -472,8 +472,8 @@ Result<Commit> WorkspaceManager::snapshot(const Workspace& workspace) const {
   if (::rename(kept.c_str(), index.c_str()) != 0)
     return system_error(Code::IoFailed, Code::DiskFull, "rename of " + kept, errno);
   if (!tree.ok()) return tree.error();
-  EZ_ASSIGN(const std::string before, git.text({"rev-parse", workspace.start_ + "^{tree}"}));
-  if (*tree == before) return commit;
+  EZ_ASSIGN(const std::vector<Change> changed, diff_trees(git, workspace.start_, *tree));
+  if (changed.empty()) return commit;
   EZ_ASSIGN(commit.id, git.text({"commit-tree", *tree, "-p", workspace.start_, "-m", "the work so far"}));
   return commit;
 }

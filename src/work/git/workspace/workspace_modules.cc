@@ -21,6 +21,9 @@ namespace {
 
 // The commits that a tree names as submodules: path → commit. Folders are listed, files are not.
 Result<std::map<std::string, std::string>> links_of(const Git& git, const std::string& commit) {
+  EZ_ASSIGN(const std::string top, top_entries(git, commit));
+  if (top.find(" tree ") == top.npos && top.find(" commit ") == top.npos)
+    return std::map<std::string, std::string>();
   GitCall call;
   call.arguments = {"ls-tree", "-r", "-d", "-z", "--full-tree", commit};
   call.max_output_bytes = 256 * 1024 * 1024;

@@ -24,7 +24,7 @@ void RunnerResponse::remark_on_question(const std::string& question) {
 }
 
 void RunnerResponse::remark_on_price(const std::string& note) {
-  const protocol::Remark remark{"price_assumed", shortened(note, protocol::kMaxRemarkBytes - 200), {}};
+  const Remark remark{"price_assumed", shortened(note, protocol::kMaxRemarkBytes - 200), {}};
   if (!note.empty() && std::ranges::count(remarks, remark) == 0) remarks.push_back(remark);
 }
 

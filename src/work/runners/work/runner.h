@@ -34,7 +34,7 @@ struct RunnerResponse {
   std::optional<Value> output;  // in place of $EZ_OUTPUT
   // Reported also when the attempt fails. One whose name the task has taken gets a prefix.
   std::vector<protocol::ArtifactRef> artifacts;
-  std::vector<protocol::Remark> remarks;
+  std::vector<Remark> remarks;
   std::optional<std::int64_t> exit_code;
   std::int64_t cost_microusd = 0;  // as the agent claims; counted when the gateway metered nothing
   std::int64_t heard = 0;          // the number of the last message of people that has reached the agent

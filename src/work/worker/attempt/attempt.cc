@@ -215,7 +215,7 @@ class Attempt {
     }
   }
 
-  void add_remarks(const std::vector<protocol::Remark>& remarks) {
+  void add_remarks(const std::vector<Remark>& remarks) {
     result_.remarks.insert(result_.remarks.end(), remarks.begin(), remarks.end());
   }
 

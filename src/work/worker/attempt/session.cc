@@ -38,8 +38,7 @@ constexpr std::string_view kNoChangesAreThere =
 constexpr std::size_t kMaxAcceptedSessionBytes = 8 * 1024 * 1024;
 
 bool is_dispute(const protocol::TaskResult& result) {
-  return std::ranges::count(result.remarks, orchestration::goals::kDisputeRemark, &protocol::Remark::kind) !=
-         0;
+  return std::ranges::count(result.remarks, orchestration::goals::kDisputeRemark, &Remark::kind) != 0;
 }
 
 // What an end says of going on: nothing was wrong with the work; it can be mended; or it is better begun

@@ -27,7 +27,7 @@ class PlannerRole final : public AgentRole {
     const goals::Index step = goal.find_step(place.item().task);
     const goals::Authority authority = goals::authority_of(goal, step);
     draft_.emplace(std::move(goal), step, kMaxDraftBytes);
-    EZ_TRY(show_file(place, "goal.json", to_json(*state)));
+    EZ_TRY(show_file(place, "goal.json", to_json(place.item().goal->state)));
     EZ_TRY(show_file(place, "plan-edits.json", to_json(Value(goals::edit_schemas(authority)))));
     EZ_ASSIGN(const auto draft, handed_in(place, kDraftFile));
     const std::string lines = draft.value_or("");

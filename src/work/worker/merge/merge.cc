@@ -4,7 +4,7 @@
 
 #include "base/shortened.h"
 #include "base/value_members.h"
-#include "checks/examination.h"
+#include "checks/trials/judged_work.h"
 #include "git/workspace/squash.h"
 #include "prompts/prompts.h"
 #include "worker/merge/conflict_brief.h"
@@ -151,8 +151,7 @@ class Merge {
       result_.evidence.set("tree", merged.tree);
       result_.evidence.set("commit", merged.commit);
     }
-    for (protocol::Remark& remark :
-         remarks_on_merge(git, merged.before, item_.merge.commit, checks_.has_check(name_)))
+    for (Remark& remark : remarks_on_merge(git, merged.before, item_.merge.commit, checks_.has_check(name_)))
       result_.remarks.push_back(std::move(remark));
     checks_.add_remarks(name_, result_.remarks);
     if (merged.settled) note_settlement(*merged.settled, result_.evidence, result_.remarks);

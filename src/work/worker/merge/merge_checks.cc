@@ -257,10 +257,10 @@ Value MergeChecks::evidence(const std::string& change) const {
   return evidence;
 }
 
-void MergeChecks::add_remarks(const std::string& change, std::vector<protocol::Remark>& remarks) const {
+void MergeChecks::add_remarks(const std::string& change, std::vector<Remark>& remarks) const {
   for (const auto& [index, ran] : ran_) {
     if (!is_of(checks_[index], change)) continue;
-    for (const protocol::Remark& remark : checks::test_remarks(ran.run)) {
+    for (const Remark& remark : checks::test_remarks(ran.run)) {
       if (remark.kind == "tests_flaky")
         remarks.push_back({remark.kind, "on the merged tree, " + remark.text, {}});
     }
@@ -296,7 +296,7 @@ MergeRequest merge_request(const AttemptRequest& attempt) {
   return request;
 }
 
-void note_settlement(const Settlement& settled, Value& evidence, std::vector<protocol::Remark>& remarks) {
+void note_settlement(const Settlement& settled, Value& evidence, std::vector<Remark>& remarks) {
   std::vector<std::string> files = settled.files;
   files.resize(std::min(files.size(), protocol::kMaxRemarkFiles));
   evidence.set("settled", settled.how);

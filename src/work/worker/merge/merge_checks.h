@@ -45,7 +45,7 @@ class MergeChecks {
   // What the last run() says about that change (docs/formats/proof.md); null: it has no check.
   [[nodiscard]] Value evidence(const std::string& change) const;
   // Of the flaky tests in it.
-  void add_remarks(const std::string& change, std::vector<protocol::Remark>& remarks) const;
+  void add_remarks(const std::string& change, std::vector<Remark>& remarks) const;
 
  private:
   [[nodiscard]] bool is_only_gate(const protocol::MergeCheck& check) const;
@@ -75,6 +75,6 @@ class MergeChecks {
 // Where the item's changes go, and how.
 [[nodiscard]] MergeRequest merge_request(const AttemptRequest& attempt);
 // Adds how it was settled to the evidence and the remarks of a change.
-void note_settlement(const Settlement& settled, Value& evidence, std::vector<protocol::Remark>& remarks);
+void note_settlement(const Settlement& settled, Value& evidence, std::vector<Remark>& remarks);
 
 }  // namespace ez::agents

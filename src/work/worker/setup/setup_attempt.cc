@@ -63,7 +63,7 @@ Value setup_lines(const std::vector<std::string>& lines) {
 
 Value setup_output(const std::string& file, const orchestration::Environment& description,
                    DescriptionTrial trial) {
-  for (const auto& [command, reason] : description.not_run)
+  for (const auto& [command, reason, decides] : description.not_run)
     trial.gaps.push_back("not run: `" + checks::check_name(command) + "` (" + reason + ")");
   return Value::Map{{"file", file}, {"shown", setup_lines(trial.shown)}, {"gaps", setup_lines(trial.gaps)}};
 }

@@ -13,7 +13,7 @@ struct ArtifactsRequest {
 
 struct ArtifactsResponse {
   std::vector<protocol::ArtifactRef> artifacts;
-  std::vector<protocol::Remark> remarks;
+  std::vector<Remark> remarks;
 };
 
 // After a check that passed: $EZ_ARTIFACTS, and what the task's patterns name.

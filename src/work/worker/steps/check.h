@@ -40,7 +40,7 @@ class CheckStep {
   const WorkJudge::Mend fix_;
   std::optional<WorkJudge> judge_;  // one of the two, or neither without a `verify`
   std::optional<checks::PlainCheck> plain_;
-  std::vector<protocol::Remark> remarks_;  // of the plain check
+  std::vector<Remark> remarks_;  // of the plain check
   std::string findings_;
   std::chrono::milliseconds took_{0};  // by the last plain check
 };

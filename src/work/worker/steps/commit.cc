@@ -85,11 +85,11 @@ Error submodule_changed(const std::vector<std::string>& paths, const std::string
 }
 
 // `after`: the tree of the work; empty: nothing has changed.
-std::vector<protocol::Remark> remarks_on_work(const protocol::WorkItem& item, const CommitRequest& request,
-                                              const std::string& before, const std::string& after) {
+std::vector<Remark> remarks_on_work(const protocol::WorkItem& item, const CommitRequest& request,
+                                    const std::string& before, const std::string& after) {
   if (item.verify.empty() && item.prompt.empty()) return {};  // a command may well have nothing to change
   if (after.empty()) return {{"nothing_changed", "no files were changed", {}}};
-  std::vector<protocol::Remark> remarks;
+  std::vector<Remark> remarks;
   if (!item.prompt.empty() || request.check_is_protected)
     remarks = remarks_on_dependencies(*request.workspace.git(), before, after);
   if (item.goal) {

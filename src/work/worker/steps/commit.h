@@ -20,7 +20,7 @@ struct CommitResponse {
   std::string branch;  // empty, like the next, when nothing has changed
   std::string commit;
   std::int64_t changed_files = 0;
-  std::vector<protocol::Remark> remarks;
+  std::vector<Remark> remarks;
 };
 
 [[nodiscard]] CommitResponse commit_work(const Job& job, CommitRequest request);

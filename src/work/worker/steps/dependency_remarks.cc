@@ -30,7 +30,7 @@ struct NamedPackages {
     if (files.size() < protocol::kMaxRemarkFiles) files.insert(file);
   }
 
-  void report(const char* kind, const char* title, std::vector<protocol::Remark>& out) const {
+  void report(const char* kind, const char* title, std::vector<Remark>& out) const {
     if (packages.empty()) return;
     const std::string text = title + name_list({packages.begin(), packages.end()});
     out.push_back({kind, shortened(text, protocol::kMaxRemarkBytes - 100), {files.begin(), files.end()}});
@@ -39,8 +39,8 @@ struct NamedPackages {
 
 }  // namespace
 
-std::vector<protocol::Remark> remarks_on_dependencies(const Git& git, const std::string& before,
-                                                      const std::string& after) {
+std::vector<Remark> remarks_on_dependencies(const Git& git, const std::string& before,
+                                            const std::string& after) {
   auto changes = diff_trees(git, before, after);
   if (!changes.ok()) return {};
   std::erase_if(*changes, [](const Change& change) { return !languages::lists_dependencies(change.path); });
@@ -65,7 +65,7 @@ std::vector<protocol::Remark> remarks_on_dependencies(const Git& git, const std:
       }
     }
   }
-  std::vector<protocol::Remark> out;
+  std::vector<Remark> out;
   added.report("dependencies_added", "new dependencies: ", out);
   changed.report("dependencies_changed", "changed dependencies: ", out);
   return out;

@@ -7,7 +7,7 @@
 namespace ez::agents {
 
 // `before` and `after` are trees or commits. Nothing where git cannot tell.
-[[nodiscard]] std::vector<protocol::Remark> remarks_on_dependencies(const Git& git, const std::string& before,
-                                                                    const std::string& after);
+[[nodiscard]] std::vector<Remark> remarks_on_dependencies(const Git& git, const std::string& before,
+                                                          const std::string& after);
 
 }  // namespace ez::agents

@@ -44,7 +44,7 @@ Result<Value::List> outline_work(const std::string& repository, const std::strin
   for (const FileChange& file : changes.files) {
     std::vector<std::string> symbols;
     if (const auto program = languages::syntax_of(file.path) != nullptr
-                                 ? checks::read_changed_program(git, from, to, file)
+                                 ? checks::read_changed_program(git, file)
                                  : std::nullopt) {
       symbols = changed_symbols(*program);
       const std::string shown = mask(program->before.text({0, program->before.size()})) +

@@ -6,6 +6,7 @@
 #include <map>
 #include "base/ascii.h"
 #include "git/workspace/git_diff.h"
+#include "git/workspace/object_cache.h"
 #include "languages/ecosystem.h"
 #include "languages/text.h"
 
@@ -104,8 +105,8 @@ std::vector<ChangedFile> changes_of_check(const std::vector<ChangedFile>& change
   return out;
 }
 
-protocol::Remark remark_on_check(const std::vector<ChangedFile>& changes) {
-  protocol::Remark remark{"check_changed", "changed tests or test settings: ", {}};
+Remark remark_on_check(const std::vector<ChangedFile>& changes) {
+  Remark remark{"check_changed", "changed tests or test settings: ", {}};
   for (const ChangedFile& change : changes) {
     if (remark.files.size() == kMaxFilesNamed) break;
     if (!remark.files.empty()) remark.text += ", ";
@@ -140,14 +141,14 @@ std::vector<SameNumber> same_numbers(const std::vector<ChangedFile>& mine,
   return out;
 }
 
-std::vector<protocol::Remark> remarks_on_merge(const Git& git, const std::string& head,
-                                               const std::string& commit, bool checked) {
-  const auto from = git.text({"merge-base", head, commit});
+std::vector<Remark> remarks_on_merge(const Git& git, const std::string& head, const std::string& commit,
+                                     bool checked) {
+  const auto from = merge_base_of(git, head, commit);
   if (!from.ok() || *from == head) return {};  // nobody merged in between
   const auto mine = changes_between(git, *from, commit);
   const auto others = changes_between(git, *from, head);
   if (!mine.ok() || !others.ok()) return {};
-  std::vector<protocol::Remark> remarks;
+  std::vector<Remark> remarks;
   for (const SameNumber& pair : same_numbers(*mine, *others)) {
     if (remarks.size() == 3) break;
     remarks.push_back({"same_number",

@@ -25,7 +25,7 @@ inline constexpr std::size_t kMaxRemarkedChanges = 20'000;
 // and settings of common tools, and tests. New tests are none.
 [[nodiscard]] std::vector<ChangedFile> changes_of_check(const std::vector<ChangedFile>& changes,
                                                         std::string_view verify);
-[[nodiscard]] protocol::Remark remark_on_check(const std::vector<ChangedFile>& changes);
+[[nodiscard]] Remark remark_on_check(const std::vector<ChangedFile>& changes);
 
 // New files of a folder that begin with the same number as another task's new one: two migrations 0025.
 struct SameNumber {
@@ -38,7 +38,7 @@ struct SameNumber {
 
 // Of a merge that was made: `head` is the run's branch before, `commit` the work. Nothing when git cannot
 // tell.
-[[nodiscard]] std::vector<protocol::Remark> remarks_on_merge(const Git& git, const std::string& head,
-                                                             const std::string& commit, bool checked);
+[[nodiscard]] std::vector<Remark> remarks_on_merge(const Git& git, const std::string& head,
+                                                   const std::string& commit, bool checked);
 
 }  // namespace ez::agents

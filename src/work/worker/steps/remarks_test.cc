@@ -20,7 +20,7 @@ TEST(Remarks, ACheckIsWhatItNamesItsSettingsAndOldTests) {
   EXPECT_EQ(paths(changes_of_check(changes, "make test && ./ci/run.sh")),
             (Paths{"Makefile", "test.sh", "tests/old.c", "ci/run.sh", "src/money_test.go", "docs/tests.md"}));
   EXPECT_EQ(paths(changes_of_check({{'M', "src/latest.c"}, {'M', "contest/a.c"}}, "make")), Paths{});
-  const protocol::Remark remark = remark_on_check({{'M', "Makefile"}, {'D', "test.sh"}});
+  const Remark remark = remark_on_check({{'M', "Makefile"}, {'D', "test.sh"}});
   EXPECT_EQ(remark.text, "changed tests or test settings: Makefile, test.sh (removed)");
   EXPECT_EQ(remark.files, (Paths{"Makefile", "test.sh"}));
 }

@@ -11,7 +11,7 @@
 namespace ez::agents {
 namespace {
 
-protocol::Remark bounded_remark(const char* kind, const std::string& text, std::vector<std::string> files) {
+Remark bounded_remark(const char* kind, const std::string& text, std::vector<std::string> files) {
   files.resize(std::min(files.size(), protocol::kMaxRemarkFiles));
   return {kind, shortened(printable(text), protocol::kMaxRemarkBytes - 100), std::move(files)};
 }
@@ -24,8 +24,8 @@ Value access_entries(const Git& git, std::string_view mode, const std::string& b
 
 }  // namespace
 
-std::optional<protocol::Remark> remark_on_added_access(const Git& git, const std::string& before,
-                                                       const std::string& after) {
+std::optional<Remark> remark_on_added_access(const Git& git, const std::string& before,
+                                             const std::string& after) {
   const std::string folder = "tests/access/added/";
   const auto changes = diff_trees(git, before, after);
   if (!changes.ok()) return std::nullopt;
@@ -51,7 +51,7 @@ std::optional<protocol::Remark> remark_on_added_access(const Git& git, const std
                         "added access rules in " + folder + ": " + name_list(rules), std::move(files));
 }
 
-std::optional<protocol::Remark> remark_on_fixtures(const std::vector<std::string>& changed) {
+std::optional<Remark> remark_on_fixtures(const std::vector<std::string>& changed) {
   if (changed.empty()) return std::nullopt;
   return bounded_remark(orchestration::goals::kChangedFixturesRemark,
                         "changed existing fixtures or test settings: " + name_list(changed), changed);

@@ -9,9 +9,8 @@
 namespace ez::agents {
 
 // The entries of tests/access/added/ that are new or different in the tree `after`.
-[[nodiscard]] std::optional<protocol::Remark> remark_on_added_access(const Git& git,
-                                                                     const std::string& before,
-                                                                     const std::string& after);
-[[nodiscard]] std::optional<protocol::Remark> remark_on_fixtures(const std::vector<std::string>& changed);
+[[nodiscard]] std::optional<Remark> remark_on_added_access(const Git& git, const std::string& before,
+                                                           const std::string& after);
+[[nodiscard]] std::optional<Remark> remark_on_fixtures(const std::vector<std::string>& changed);
 
 }  // namespace ez::agents

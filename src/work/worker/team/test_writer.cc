@@ -4,8 +4,8 @@
 
 #include "base/json.h"
 #include "base/shortened.h"
-#include "checks/examination.h"
 #include "checks/reading/check_text.h"
+#include "checks/trials/judged_work.h"
 #include "prompts/prompts.h"
 #include "worker/attempt/colleagues.h"
 

@@ -232,7 +232,7 @@ void AttemptSecrets::cut_from(protocol::TaskResult& result) const {
   for (std::string* text : {&result.error_message, &result.findings, &result.conflict}) cut(*text);
   for (protocol::ResolverTry& each : result.resolver_tries) cut(each.error_message);
   const auto cut_findings = [&](auto& said) {
-    for (protocol::Remark& remark : said.remarks) {
+    for (Remark& remark : said.remarks) {
       cut(remark.text);
       std::for_each(remark.files.begin(), remark.files.end(), cut);
     }

@@ -18,7 +18,7 @@ ToolsResponse choose_tools(const Job& job, const ToolsRequest& request) {
     unmet += (unmet.empty() ? "" : ". ") + text;
   }
   if (!unmet.empty())
-    response.remark = protocol::Remark{"tool_version", shortened(unmet, protocol::kMaxRemarkBytes - 200), {}};
+    response.remark = Remark{"tool_version", shortened(unmet, protocol::kMaxRemarkBytes - 200), {}};
   return response;
 }
 

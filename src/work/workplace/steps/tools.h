@@ -14,7 +14,7 @@ struct ToolsRequest {
 
 struct ToolsResponse {
   std::shared_ptr<const ToolView> view;
-  std::optional<protocol::Remark> remark;  // a version that was asked for is not installed
+  std::optional<Remark> remark;  // a version that was asked for is not installed
 };
 
 [[nodiscard]] ToolsResponse choose_tools(const Job& job, const ToolsRequest& request);

@@ -1,4 +1,4 @@
-#include "checks/probes/asked_changes.h"
+#include "checks/trials/asked_changes.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-namespace ez::protocol {
+namespace ez {
 
 // What a person should know of a task besides its outcome (docs/agents/workspaces.md lists the kinds).
 struct Remark {
@@ -14,4 +14,4 @@ struct Remark {
   friend bool operator==(const Remark&, const Remark&) = default;
 };
 
-}  // namespace ez::protocol
+}  // namespace ez

@@ -1,4 +1,4 @@
-#include "checks/probes/asked_changes.h"
+#include "checks/trials/asked_changes.h"
 
 #include <algorithm>
 
@@ -125,7 +125,7 @@ std::vector<Finding> settle_flags(const protocol::WorkItem& item, const Value& a
     judged.details.erase(at, shown.size());
   std::vector<Finding> raised = std::exchange(judged.excused_by_words, {});
   for (const Finding& open : raised)
-    std::erase_if(judged.remarks, [&](const protocol::Remark& remark) { return remark.kind == open.kind; });
+    std::erase_if(judged.remarks, [&](const Remark& remark) { return remark.kind == open.kind; });
   std::ranges::move(judged.flags, std::back_inserter(raised));
   judged.flags.clear();
   for (Finding& open : raised) {
