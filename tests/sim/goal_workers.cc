@@ -133,7 +133,7 @@ void GoalWorld::write_check(Job& job) {
   }
   const bool passes = product_.passes(script, asked.commit);
   const bool can_fail = script != "true";
-  if (!asked.optional && (!can_fail || (passes && !asked.may_hold)) && !troubled(4))
+  if (!asked.is_optional && (!can_fail || (passes && !asked.may_hold)) && !troubled(4))
     return fail_attempt(job.result, "CHECK_REFUSED", given);
   job.result.set_output(
       to_json(Value(Value::Map{{"script", script}, {"passes", passes}, {"seen_to_fail", can_fail}})));

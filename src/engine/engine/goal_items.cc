@@ -55,7 +55,7 @@ protocol::GoalWork check_request(const goals::Goal& goal, const goals::Step& ste
           .script = step.agent.empty() ? requirement.check : "",
           .may_hold = requirement.guard,
           .has_held = requirement.has_held && step.agent.empty(),
-          .optional = requirement.is_optional,
+          .is_optional = requirement.is_optional,
           .test = demanded_tests(requirement)};
 }
 

@@ -38,7 +38,7 @@ void goal_work_fields(auto& io, auto& it) {
   io.or_null("script", it.script, role == kCheck || role == kDispute);
   io("may_hold", it.may_hold, role == kCheck || role == kDispute);
   io("has_held", it.has_held, role == kCheck);
-  io("optional", it.optional, role == kCheck);
+  io("optional", it.is_optional, role == kCheck);
   io("test", it.test, role == kCheck);
   io("relayed", it.relayed);
   io("check", it.check, role == kDispute);

@@ -88,7 +88,7 @@ struct GoalWork {
   std::string script{};
   bool may_hold = false;  // the check may pass before the work
   bool has_held = false;
-  bool optional = false;
+  bool is_optional = false;
   Value test{};     // the tests that the check has to run
   Value relayed{};  // a test writer's verdict, which is only handed on
 

@@ -4,6 +4,7 @@
 #include <set>
 #include "base/ascii.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/word_set.h"
 #include "checks/results/test_comparison.h"
 #include "languages/text.h"
 

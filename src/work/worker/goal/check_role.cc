@@ -184,7 +184,7 @@ class GivenCheckRole final : public Runner {
 
 Result<Value> try_requirement_check(Workplace& place, const std::string& given) {
   const protocol::GoalWork& asked = *place.item().goal;
-  const bool optional = asked.optional;
+  const bool optional = asked.is_optional;
   const std::string script = plain_script(given);
   // An earlier run has seen it fail and then pass, which says more than any probe.
   const bool proven = asked.has_held && !looks_at_nothing(script);
