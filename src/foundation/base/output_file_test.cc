@@ -8,6 +8,8 @@
 #include <filesystem>
 #include <fstream>
 #include <sstream>
+#include <thread>
+#include "base/replace_file.h"
 
 namespace ez {
 namespace {
@@ -120,6 +122,23 @@ TEST_F(OutputFileTest, WhatCannotBeWrittenIsNamed) {
   EXPECT_EQ(write(in("no/such/folder"), "x"), "IO_FAILED");
   const auto file = OutputFile::create(in("no/such/folder"));
   EXPECT_NE(file.error().message().find(in("no/such/folder")), std::string::npos);
+}
+
+TEST_F(OutputFileTest, WritersThatReplaceOneFileAtOnceAllSucceed) {
+  std::vector<std::jthread> writers;
+  for (const char letter : {'a', 'b', 'c', 'd'}) {
+    writers.emplace_back([this, letter] {
+      for (int round = 0; round < 200; ++round) {
+        ASSERT_TRUE(replace_file(in("note"), std::string(5000, letter), 0644, Durability::kUntilCrash).ok());
+        const std::string seen = text("note");
+        ASSERT_EQ(seen, std::string(5000, seen[0]));
+      }
+    });
+  }
+  writers.clear();
+  fs::create_directory(in("folder"));
+  EXPECT_FALSE(replace_file(in("folder"), "", 0644, Durability::kSynced).ok());
+  EXPECT_EQ(entries(), 2U);
 }
 
 }  // namespace

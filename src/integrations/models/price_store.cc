@@ -10,6 +10,7 @@
 #include "base/file_replica.h"
 #include "base/input_file.h"
 #include "base/json.h"
+#include "base/replace_file.h"
 #include "base/rfc3339.h"
 
 namespace ez::models {
@@ -27,12 +28,6 @@ Result<std::shared_ptr<const PriceTable>> read(const std::string& folder, const 
   Result<PriceTable> table = PriceTable::parse(text);
   if (!table.ok()) return table.error().in(path);
   return std::make_shared<const PriceTable>(std::move(table).value());
-}
-
-Status write_whole(int fd, std::string_view text) {
-  EZ_TRY(write_all(fd, text, "prices"));
-  if (::fsync(fd) != 0) return system_error(Code::IoFailed, Code::DiskFull, "sync prices", errno);
-  return {};
 }
 
 }  // namespace
@@ -65,17 +60,10 @@ void PriceStore::combine() {
 
 Status PriceStore::keep(const char* name, const PriceTable& table) const {
   if (folder_.empty()) return {};
-  const std::string path = folder_ + "/" + name, aside = path + ".new";
+  const std::string path = folder_ + "/" + name;
   const std::string text = to_json(table.to_value()) + "\n";
   if (const auto replica = file_replica_of(path)) EZ_TRY(replica->keep(path, text));
-  const int fd = ::open(aside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-  if (fd < 0) return system_error(Code::IoFailed, Code::DiskFull, "open " + aside, errno);
-  const Status written = write_whole(fd, text);
-  ::close(fd);
-  EZ_TRY(written);
-  if (std::rename(aside.c_str(), path.c_str()) != 0)
-    return system_error(Code::IoFailed, Code::DiskFull, "rename " + aside, errno);
-  return {};
+  return replace_file(path, text, 0600, Durability::kSynced);
 }
 
 Status PriceStore::update(std::string_view json, bool even_older) {

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "base/json.h"
+#include "base/replace_file.h"
 
 namespace ez::cli {
 namespace {
@@ -43,20 +44,7 @@ std::string process_start(std::int64_t pid) {
 }
 
 Status write_private_file(const std::string& path, std::string_view text) {
-  const std::string aside = path + "." + std::to_string(::getpid());
-  const int fd = ::open(aside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-  if (fd < 0) return system_error(Code::IoFailed, Code::DiskFull, "open " + aside, errno);
-  const ssize_t written = ::write(fd, text.data(), text.size());
-  const int write_errno = errno;
-  ::close(fd);
-  if (written != static_cast<ssize_t>(text.size())) {
-    ::unlink(aside.c_str());
-    return system_error(Code::IoFailed, Code::DiskFull, "write " + aside, written < 0 ? write_errno : ENOSPC);
-  }
-  if (::rename(aside.c_str(), path.c_str()) != 0) {
-    return system_error(Code::IoFailed, Code::DiskFull, "rename " + aside, errno);
-  }
-  return {};
+  return replace_file(path, text, 0600, Durability::kUntilCrash);
 }
 
 Status write_server_file(const std::string& data, const ServerFile& file) {

@@ -15,6 +15,7 @@
 #include <memory>
 
 #include "base/file_io.h"
+#include "base/replace_file.h"
 
 namespace ez::agents {
 namespace {
@@ -186,15 +187,7 @@ Result<std::string> read_file(const std::string& path, std::size_t max_bytes) {
 }
 
 Status write_file(const std::string& path, std::string_view bytes, unsigned mode) {
-  const std::string aside = path + ".new";
-  ::unlink(aside.c_str());
-  {
-    const UniqueFd file(::open(aside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode));
-    if (!file.valid()) return io_error("creation of " + aside);
-    EZ_TRY(write_all(file.get(), bytes, aside));
-  }
-  if (::rename(aside.c_str(), path.c_str()) != 0) return io_error("rename to " + path);
-  return {};
+  return replace_file(path, bytes, mode, Durability::kUntilCrash);
 }
 
 Status make_folders(const std::string& path) {

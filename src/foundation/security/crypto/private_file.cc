@@ -10,6 +10,7 @@
 
 #include "base/file_io.h"
 #include "base/file_replica.h"
+#include "base/replace_file.h"
 #include "base/unique_fd.h"
 
 namespace ez::security {
@@ -33,26 +34,12 @@ Status make_folder_above(const std::string& path) {
   return sync_folder_above(folder);
 }
 
-Status fill_and_rename(int fd, std::string_view bytes, const std::string& aside, const std::string& path) {
-  if (!write_fully(fd, bytes)) return private_file_error("write", path);
-  if (::fsync(fd) != 0) return private_file_error("sync", path);
-  if (::rename(aside.c_str(), path.c_str()) != 0) return private_file_error("replace", path);
-  return {};
-}
-
 }  // namespace
 
 Status replace_private_file(const std::string& path, std::string_view bytes) {
   if (const auto replica = file_replica_of(path)) EZ_TRY(replica->keep(path, bytes));
   EZ_TRY(make_folder_above(path));
-  std::string aside = path + ".new-XXXXXX";
-  const UniqueFd file(::mkostemp(aside.data(), O_CLOEXEC));
-  if (!file.valid()) return private_file_error("create", path);
-  if (Status filled = fill_and_rename(file.get(), bytes, aside, path); !filled.ok()) {
-    ::unlink(aside.c_str());
-    return filled;
-  }
-  return sync_folder_above(path);
+  return replace_file(path, bytes, 0600, Durability::kSynced);
 }
 
 Result<std::string> read_private_file(const std::string& path, std::size_t max_bytes) {

@@ -13,6 +13,7 @@
 
 #include "base/ascii.h"
 #include "base/file_io.h"
+#include "base/replace_file.h"
 #include "base/sha256.h"
 #include "queue/manager/inlet.h"
 
@@ -30,24 +31,6 @@ void add_text(std::string& out, std::string_view text) {
 
 std::string_view bytes_of(const Digest& digest) {
   return {reinterpret_cast<const char*>(digest.data()), digest.size()};
-}
-
-Error file_failed(const char* what, const std::string& path) {
-  return Error(Code::IoFailed, std::string(what) + " " + path + ": " + std::strerror(errno));
-}
-
-Status write_durably(const std::string& path, std::string_view bytes) {
-  const std::string temporary = path + ".new";
-  const int file = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (file < 0) return file_failed("open", temporary);
-  if (Status written = write_all(file, bytes, temporary); !written.ok()) {
-    ::close(file);
-    return written;
-  }
-  const bool synced = ::fsync(file) == 0;
-  if (::close(file) != 0 || !synced) return file_failed("sync", temporary);
-  if (::rename(temporary.c_str(), path.c_str()) != 0) return file_failed("rename", temporary);
-  return sync_folder_above(path);
 }
 
 }  // namespace
@@ -140,7 +123,7 @@ Status Manifest::write(const std::string& path) const {
   bytes.reserve(bytes.size() + digests.size() * sizeof(Digest) + kSealBytes);
   for (const Digest& one : digests) bytes += bytes_of(one);
   bytes += sha256_hex(bytes);
-  return write_durably(path, bytes);
+  return replace_file(path, bytes, 0600, Durability::kSynced);
 }
 
 Result<Manifest> Manifest::read(const std::string& path) {
