@@ -194,7 +194,7 @@ TEST(KafkaErrors, TopicsWhoseNamesKafkaTakesForTheSame) {
 TEST(KafkaGroups, TwoHandlesShareAGroup) {
   auto one = test::open_kafka(Variant::kPlain);
   auto two = test::open_kafka(Variant::kPlain);
-  const std::string topic = "groups.share";
+  const std::string topic = "groups.share" + std::to_string(system_clock().monotonic_us());
   auto first = (*one)->subscribe({topic, "g", 1000, 30'000}, milliseconds(20'000));
   ASSERT_TRUE(first.ok()) << first.error().to_string();
   auto second = (*two)->subscribe({topic, "g", 1000, 30'000}, milliseconds(20'000));
@@ -230,6 +230,19 @@ TEST(KafkaGroups, TwoHandlesShareAGroup) {
     read(**second, of_second);
   }
   EXPECT_EQ(seen.size(), static_cast<std::size_t>(published));
+}
+
+TEST(KafkaGroups, ALateMemberGetsMessagesWithKeys) {
+  auto one = test::open_kafka(Variant::kPlain);
+  auto two = test::open_kafka(Variant::kPlain);
+  const std::string topic = "groups.late" + std::to_string(system_clock().monotonic_us());
+  auto first = (*one)->subscribe({topic, "g", 1, 30'000}, milliseconds(20'000));
+  ASSERT_TRUE(first.ok()) << first.error().to_string();
+  for (int i = 0; i < 10; ++i) ASSERT_TRUE(publish_one(**one, topic, "x", "key-" + std::to_string(i)).ok());
+  ASSERT_EQ(take_and_wait(**first, 1, milliseconds(30'000)).value().size(), 1U);
+  auto second = (*two)->subscribe({topic, "g", 1, 30'000}, milliseconds(20'000));
+  ASSERT_TRUE(second.ok()) << second.error().to_string();
+  EXPECT_EQ(take_and_wait(**second, 1, milliseconds(30'000)).value().size(), 1U);
 }
 
 kafka::KafkaOptions quick(kafka::KafkaOptions options) {

@@ -52,6 +52,10 @@ int urgency(int partition, int count) {
   return partition >= kFixedLanes ? 2 : partition < 2 ? partition : partition + 1;
 }
 
+bool is_keyed_lane(int partition, int count) {
+  return has_lanes(count) && partition >= kFixedLanes + (count - kFixedLanes) / 2;
+}
+
 int place_of(const Message& message, int count, std::uint64_t turn) {
   if (!has_lanes(count)) {
     const std::uint64_t which = message.key.empty() ? turn : hash_of(message.key);

@@ -43,6 +43,7 @@ struct Names {
 
 // How urgent a partition is: 0 first. `count`: of the topic.
 [[nodiscard]] int urgency(int partition, int count);
+[[nodiscard]] bool is_keyed_lane(int partition, int count);
 // Where a message goes; `turn` chooses among those for messages without a key.
 [[nodiscard]] int place_of(const Message& message, int count, std::uint64_t turn);
 

@@ -29,7 +29,7 @@ using broker::TopicQueue;
 constexpr std::int64_t kGatherUs = 3'000'000;
 constexpr std::int64_t kExpectUs = 50'000;
 constexpr int kServeMs = 100;  // how late a rebalance is noticed
-constexpr std::size_t kPiece = 256;
+constexpr std::int64_t kReshareEveryUs = 2'000'000;
 
 std::int64_t read_now_us() { return system_clock().monotonic_us(); }
 
@@ -81,6 +81,7 @@ class KafkaRead final : public broker::ReadSession, private Told {
     std::string topic;
     int partition = 0;
     int urgency = 0;
+    bool is_keyed = false;
     Queue queue;
     Window window;
     queue::kafka::Fetched first;  // taken from the queue by serve(), and not given out yet
@@ -91,6 +92,7 @@ class KafkaRead final : public broker::ReadSession, private Told {
 
   void assigned(rd_kafka_topic_partition_list_s* list) override;
   void revoked(rd_kafka_topic_partition_list_s* list) override;
+  void reshare();
   void add_part(const rd_kafka_topic_partition_s& one, int count);
   [[nodiscard]] Status serve();  // rebalances, errors
   void take_record(Part& part, const rd_kafka_message_s& record, Fetched& out);
@@ -121,6 +123,9 @@ class KafkaRead final : public broker::ReadSession, private Told {
   Wake news_;  // librdkafka writes into it when a queue has something
   std::vector<TopicQueue> sources_;
   std::map<std::string, std::uint32_t> by_name_;  // at Kafka: the source; also of those that are gone
+  std::vector<std::string> subscribed_;
+  bool resharing_ = false;
+  std::int64_t next_reshare_us_ = 0;
   std::uint64_t purges_seen_ = 0;
   std::map<PartKey, Part> parts_;
   std::vector<LostLane> lost_;
@@ -178,6 +183,7 @@ Status KafkaRead::set_sources(const std::vector<TopicQueue>& sources) {
   if (!client_) EZ_TRY(open_client(*any));
   // It may hear of a topic before its publisher has made it.
   EZ_TRY(client_->make_topics(wanted));
+  subscribed_ = names;
   return client_->subscribe(names);
 }
 
@@ -218,6 +224,7 @@ void KafkaRead::add_part(const rd_kafka_topic_partition_s& one, int count) {
   part.purged = shared_.purged(part.topic, one.partition);
   part.partition = one.partition;
   part.urgency = urgency(one.partition, count);
+  part.is_keyed = is_keyed_lane(one.partition, count);
   std::string_view text;
   if (one.metadata != nullptr) text = {static_cast<const char*>(one.metadata), one.metadata_size};
   part.window = Window(one.offset, text);
@@ -235,18 +242,35 @@ void KafkaRead::add_part(const rd_kafka_topic_partition_s& one, int count) {
 }
 
 void KafkaRead::revoked(rd_kafka_topic_partition_list_s* list) {
+  std::set<std::uint32_t> shared;
+  bool gives_keys = false;
   for (int i = 0; i < list->cnt; ++i) {
     const Part* part = find(list->elems[i].topic, list->elems[i].partition);
     if (part == nullptr) continue;
+    shared.insert(part->source);
+    gives_keys = gives_keys || part->is_keyed;
     lost_.push_back({part->source, static_cast<std::uint8_t>(part->partition)});
     parts_.erase({part->source, part->partition});
   }
+  const auto keeps_keys = [&](const auto& one) {
+    return one.second.is_keyed && shared.contains(one.second.source);
+  };
+  if (!gives_keys && std::ranges::count_if(parts_, keeps_keys) > 1) reshare();
+}
+
+// The sticky assignor gives a new member the lowest partitions, which are the lanes of rare priorities. Those
+// that nobody holds it deals out in turn, so this member gives up all; serve() then joins again.
+void KafkaRead::reshare() {
+  if (read_now_us() < next_reshare_us_) return;
+  next_reshare_us_ = read_now_us() + kReshareEveryUs;
+  resharing_ = client_->subscribe({}).ok();
 }
 
 Status KafkaRead::serve() {
   if (!client_) return {};
   while (const queue::kafka::Fetched record{::rd_kafka_consumer_poll(client_->get(), 0)})
     EZ_TRY(refusal_in(*record));
+  if (parts_.empty() && std::exchange(resharing_, false)) EZ_TRY(client_->subscribe(subscribed_));
   // A queue's length also counts librdkafka's own entries, so only a record shows that a partition answered.
   for (auto& [key, part] : parts_) {
     rd_kafka_message_t* record = nullptr;
@@ -294,15 +318,11 @@ void KafkaRead::drain(Part& part, std::size_t want, Fetched& out) {
       take_record(part, *record, out);
       continue;
     }
-    const auto room = static_cast<std::size_t>(kWindow - part.window.span());
-    rd_kafka_message_t* records[kPiece];
-    const std::size_t most = std::min({want - out.entries.size(), room, kPiece});
-    const ssize_t got = ::rd_kafka_consume_batch_queue(part.queue.get(), 0, records, most);
-    if (got <= 0) return;
-    for (ssize_t i = 0; i < got; ++i) {
-      take_record(part, *records[i], out);
-      ::rd_kafka_message_destroy(records[i]);
-    }
+    // One at a time: librdkafka before 2.1 drops the start of a batch that a rebalance interrupts, and goes
+    // on behind it.
+    rd_kafka_message_t* record = nullptr;
+    if (::rd_kafka_consume_batch_queue(part.queue.get(), 0, &record, 1) != 1) return;
+    part.first.reset(record);
   }
 }
 
