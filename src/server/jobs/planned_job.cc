@@ -69,6 +69,10 @@ Result<PlannedJob> plan_job(planning::PlanRequest wanted, const std::vector<std:
 
   job.planner = wanted.model;
   EZ_ASSIGN(job.plan, planner(wanted));
+  if (const std::optional<planning::RecordedPlan>& recorded = job.plan.recorded) {
+    return PlannedJob{job.planner,      job.plan, planning::estimate_plan(*recorded, wanted.types, prices),
+                      recorded->source, {},       *recorded->workflow};
+  }
   goal.plan = job.plan.edits;
   EZ_TRY(write_planned(request, repository, Code::PlanInvalid, job));
   job.estimate = planning::estimate_plan(job.goal, wanted.types, prices, wanted.review);

@@ -54,9 +54,7 @@ std::int64_t count_unplanned(const goals::Goal& goal, const std::vector<bool>& l
 }
 
 // With enough agents.
-std::int64_t longest_chain_ms(const goals::Goal& goal, std::vector<std::int64_t> ends) {
-  std::vector<orchestration::Task> graph(goal.steps.size());
-  for (std::size_t i = 0; i < graph.size(); ++i) graph[i].dependencies = goals::needs_of(goal, goal.steps[i]);
+std::int64_t longest_chain_ms(const std::vector<orchestration::Task>& graph, std::vector<std::int64_t> ends) {
   std::int64_t longest = 0;
   for (const std::uint32_t index : orchestration::topological_order(graph)) {
     std::int64_t start = 0;
@@ -64,6 +62,25 @@ std::int64_t longest_chain_ms(const goals::Goal& goal, std::vector<std::int64_t>
     longest = std::max(longest, ends[index] += start);
   }
   return longest;
+}
+
+std::int64_t longest_chain_ms(const goals::Goal& goal, std::vector<std::int64_t> ends) {
+  std::vector<orchestration::Task> graph(goal.steps.size());
+  for (std::size_t i = 0; i < graph.size(); ++i) graph[i].dependencies = goals::needs_of(goal, goal.steps[i]);
+  return longest_chain_ms(graph, std::move(ends));
+}
+
+// Returns its duration in milliseconds.
+std::int64_t add_planned_step(const goals::Step& step, const std::vector<orchestration::AgentType>& types,
+                              const models::PriceTable& prices, bool reviewed, Estimate& out) {
+  const auto type = std::ranges::find(types, step.agent, &orchestration::AgentType::name);
+  const std::string model = type == types.end() || type->models.empty() ? "" : type->models.front();
+  const Result<models::Price> price = prices.find("", model);
+  const TaskEstimate& task = out.tasks.emplace_back(
+      estimate_step(step, price.ok() ? std::optional(*price) : std::nullopt, reviewed));
+  out.cost_microusd += task.cost_microusd;
+  out.minutes_alone += task.minutes * task.instances;
+  return task.minutes * 60'000;
 }
 
 // What finished steps of one role and agent took, beside what is usual for their sizes.
@@ -184,17 +201,27 @@ Estimate estimate_plan(const goals::Goal& goal, const std::vector<orchestration:
   for (goals::Index i = 0; i < goal.steps.size(); ++i) {
     const goals::Step& step = goal.steps[i];
     if (!live[i] || (step.agent.empty() && step.role != goals::Role::kWork)) continue;
-    const auto type = std::ranges::find(types, step.agent, &orchestration::AgentType::name);
-    const std::string model = type == types.end() || type->models.empty() ? "" : type->models.front();
-    const Result<models::Price> price = prices.find("", model);
-    const TaskEstimate& task = out.tasks.emplace_back(
-        estimate_step(step, price.ok() ? std::optional(*price) : std::nullopt, reviewed));
-    out.cost_microusd += task.cost_microusd;
-    out.minutes_alone += task.minutes * task.instances;
-    durations[i] = task.minutes * 60'000;
+
+    durations[i] = add_planned_step(step, types, prices, reviewed, out);
   }
   out.minutes = longest_chain_ms(goal, std::move(durations)) / 60'000;
   out.unplanned = count_unplanned(goal, live);
+  return out;
+}
+
+Estimate estimate_plan(const RecordedPlan& plan, const std::vector<orchestration::AgentType>& types,
+                       const models::PriceTable& prices) {
+  std::vector<std::int64_t> durations;
+  Estimate out;
+  for (const orchestration::Task& task : plan.workflow->tasks) {
+    goals::Step step;
+    step.id = task.id;
+    step.role = goals::Role::kWork;
+    if (task.prompt) step.agent = task.automatic ? types.front().name : task.agent.type;
+    if (plan.sizes.contains(task.id)) step.size = plan.sizes.at(task.id);
+    durations.push_back(add_planned_step(step, types, prices, false, out));
+  }
+  out.minutes = longest_chain_ms(plan.workflow->tasks, std::move(durations)) / 60'000;
   return out;
 }
 

@@ -10,6 +10,7 @@
 #include "orchestration/agent_types/agent_types.h"
 #include "orchestration/goal/goal.h"
 #include "planning/estimate.h"
+#include "planning/recorded_plan.h"
 
 namespace ez::planning {
 
@@ -49,6 +50,10 @@ struct Estimate {
 [[nodiscard]] Estimate estimate_plan(const orchestration::goals::Goal& goal,
                                      const std::vector<orchestration::AgentType>& types,
                                      const models::PriceTable& prices, bool reviewed);
+
+[[nodiscard]] Estimate estimate_plan(const RecordedPlan& plan,
+                                     const std::vector<orchestration::AgentType>& types,
+                                     const models::PriceTable& prices);
 
 // Of "type" or "type/model". Nullopt: it works on a subscription, or no price is known.
 [[nodiscard]] std::optional<models::Price> price_of_agent(const std::string& agent,

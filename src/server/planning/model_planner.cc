@@ -72,6 +72,15 @@ class ModelPlanner {
       for (const Value& block : list_at(reply, "content")) {
         if (block.string_or("type", "") == "tool_use") unsent_.push_back(result_of(block));
       }
+      for (const Value& block : list_at(reply, "content")) {
+        if (block.string_or("name", "") != kRecordedPlanTool || !request_.has_recording ||
+            model_.spent_microusd() > 0)
+          continue;
+        const Value& input = member_at(block, "input");
+        EZ_ASSIGN(RecordedPlan recorded, read_recorded_plan(input));
+        return Plan{
+            {}, shortened(input.string_or("summary", ""), kMaxPlannedSummary), 0, 0, std::move(recorded)};
+      }
       if (!unsent_.empty()) continue;
       if (reply.string_or("stop_reason", "") == "max_tokens")
         return Error(Code::PlanInvalid, "the answer was cut off");
@@ -108,7 +117,8 @@ class ModelPlanner {
         request_.repository.tools, [&](const Value& tool) { return tool.string_or("name", "") == name; });
     const Value& input = member_at(call, "input");
     const Result<std::string> result = reads ? read(name, input) : edit(name, input);
-    if (!reads && !result.ok()) progress_("an edit was refused: " + result.error().message() + "\n");
+    if (!reads && !result.ok() && name != kRecordedPlanTool)
+      progress_("an edit was refused: " + result.error().message() + "\n");
     return Value::Map{{"type", "tool_result"},
                       {"tool_use_id", call.string_or("id", "")},
                       {"is_error", !result.ok()},

@@ -15,6 +15,7 @@
 #include "base/value.h"
 #include "models/prices.h"
 #include "orchestration/agent_types/agent_types.h"
+#include "planning/recorded_plan.h"
 
 namespace ez::planning {
 
@@ -54,6 +55,7 @@ struct PlanRequest {
   PlanRepository repository;
   std::set<std::string> taken_ids;  // of requirements and milestones that the goal has besides
   bool review = true;               // of the planned tasks
+  bool has_recording = false;
 };
 
 struct Plan {
@@ -61,6 +63,7 @@ struct Plan {
   std::string summary;
   std::uint32_t answers = 0;  // how often it was handed in
   std::int64_t spent_microusd = 0;
+  std::optional<RecordedPlan> recorded{};  // instead of edits
 };
 
 // What it is about to do or found out, for people: "asking claude-opus-5-5".

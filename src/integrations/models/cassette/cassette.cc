@@ -37,6 +37,7 @@ class MemoryCassette final : public Cassette {
       const std::lock_guard<std::mutex> lock(mutex_);
       auto found = by_hash_.find(hash);
       if (found == by_hash_.end()) found = by_hash_.find(turn_key(path, body, PromptWording::kCurrent));
+      if (found == by_hash_.end()) found = by_hash_.find(plan_key(path, body, PromptWording::kCurrent));
       if (found == by_hash_.end() && rules_.by_task()) {
         return Error(Code::CassetteMiss, "the cassette has no answer for the task \"" + request.task +
                                              "\" at " + std::string(path));
@@ -150,6 +151,9 @@ class MemoryCassette final : public Cassette {
     by_hash_[entry.hash].push_back(entries_.size());
     if (const std::string key = turn_key(entry.path, entry.body, PromptWording::kEarlier); !key.empty())
       by_hash_[key].push_back(entries_.size());
+    // The last answer has the plan.
+    if (const std::string key = plan_key(entry.path, entry.body, PromptWording::kEarlier); !key.empty())
+      by_hash_[key] = {entries_.size()};
     entries_.push_back(std::move(entry));
     return {};
   }

@@ -63,6 +63,8 @@ struct CassetteEntry {
 // prompts of earlier releases are found by it. Empty: the request has no prompt in that wording.
 enum class PromptWording { kEarlier, kCurrent };
 [[nodiscard]] std::string turn_key(std::string_view path, const Value& body, PromptWording wording);
+// The same for `ez new`: of the first request now, and of any request of the planner that wrote whole files.
+[[nodiscard]] std::string plan_key(std::string_view path, const Value& body, PromptWording wording);
 // The path without its query.
 [[nodiscard]] std::string_view plain_path(std::string_view path);
 

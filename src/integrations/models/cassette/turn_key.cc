@@ -64,6 +64,22 @@ Value task_and_goal(std::string_view prompt) {
 
 }  // namespace
 
+std::string plan_key(std::string_view path, const Value& body, PromptWording wording) {
+  constexpr std::string_view kTemplate = "\n\nThe product is software as a service. Beyond";
+  const Value::List& messages = list_at(body, "messages");
+  const bool is_earlier = wording == PromptWording::kEarlier;
+  if (messages.empty() || (!is_earlier && messages.size() > 1)) return "";
+  const std::string_view heading = is_earlier ? "# Description\n\n" : kGoalHeading;
+  const auto text = text_before(
+      messages[0], is_earlier ? "\n\n# Agent types\n\n- exec: " : "\n\n## This plan\n\nThe plan is saved");
+  if (!text || text->find(heading) == std::string::npos) return "";
+  const std::string description = text->substr(text->find(heading) + heading.size());
+  return request_hash(
+      "plan", path,
+      Value::List{member_at(body, "model"), description.substr(0, description.find(kTemplate)),
+                  text_before(messages[0], kTemplate).has_value()});
+}
+
 std::string turn_key(std::string_view path, const Value& body, PromptWording wording) {
   for (const std::string_view name : {"messages", "input", "contents"}) {
     auto task = text_before(member_at(body, name),

@@ -130,9 +130,10 @@ void print_estimate(std::ostream& out, const jobs::PlannedJob& job, const std::s
   out << "About " << money_text(estimate.cost_microusd) << " (" << money_text(low) << " to "
       << money_text(high) << "), about " << minutes_text(estimate.minutes) << " with enough agents, "
       << minutes_text(estimate.minutes_alone) << " with one.\n";
-  out << "A guess from the usual size of such tasks and prices of " << prices_dated
-      << "; the run may spend at most " << money_text(job.workflow.budget_microusd)
-      << ".\nReviews, retries and later plans cost extra.\n";
+  out << "A guess from the usual size of such tasks and prices of " << prices_dated;
+  if (job.workflow.budget_microusd > 0)
+    out << "; the run may spend at most " << money_text(job.workflow.budget_microusd);
+  out << ".\nReviews, retries and later plans cost extra.\n";
   if (estimate.unplanned > 0)
     out << "Requirements that get their tasks later are not in it: " << estimate.unplanned << ".\n";
   if (!std::ranges::all_of(estimate.tasks, &planning::TaskEstimate::priced))
@@ -154,6 +155,7 @@ void print_plan(Session& session, const jobs::PlannedJob& job) {
   session.out << "\n";
   for (const auto& requirement : job.goal.requirements)
     session.out << requirement.id << ": " << printable(requirement.text) << "\n";
+  if (!job.workflow.publish.is_null()) session.out << "The run pushes its branch and opens a pull request.\n";
   if (!job.plan.summary.empty()) {
     session.out << "\n";
     std::istringstream lines(job.plan.summary);
@@ -270,6 +272,7 @@ struct Planned {
 Result<Planned> plan_from(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(planning::PlanRequest request, plan_request_of(arguments));
   request.review = !arguments.has("no-review");
+  request.has_recording = arguments.has("cassette");
   PlanningFolder folder;
   EZ_ASSIGN(const auto model, open_planner(session, arguments, request.limit_microusd));
   EZ_ASSIGN(const std::optional<PlanningAgent> agent, choose_planning_agent(arguments, *model, request));
