@@ -1,7 +1,7 @@
 # The front door. `make demo` and `make test` are all that a newcomer needs; both install what is missing.
 SHELL := /bin/bash
 PREFIX ?= /usr/local
-.PHONY: client install package prompts reference screenshots help setup dev build asan demo test lint bench live soak mutate clean sim
+.PHONY: client install package prompts reference screenshots help setup dev build asan demo test check lint bench live soak mutate clean sim
 help:          ## This list
 	@grep -E '^[a-z]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*##/\t/' | expand -t 12
 setup:         ## Install missing Debian packages
@@ -33,6 +33,10 @@ test: setup    ## Build, and run every test but the long ones
 	@scripts/setup scripts/packages.test
 	@scripts/setup scripts/packages.lint
 	@scripts/test
+check: setup   ## Build, lint, and test what the uncommitted and unpushed changes concern
+	@scripts/setup scripts/packages.test
+	@scripts/setup scripts/packages.lint
+	@scripts/test --changed
 screenshots: build ## Every page of the console as PNG, in build/screenshots; refreshes the README's picture
 	@scripts/setup scripts/packages.test
 	@EZ_BINARY=build/release/bin/ez tests/console/screenshots.py build/screenshots

@@ -35,7 +35,7 @@ set_tests_properties(example_tests e2e_tests.client e2e_tests.guide PROPERTIES P
 ez_python_tests(conformance_tests tests/conformance test_*.py 60)
 # The console in a browser, and its assets.
 ez_python_tests(console_tests tests/console test_*.py 1000)
-set_tests_properties(console_tests PROPERTIES RUN_SERIAL ON)  # it holds pages to times, so it runs first and alone
+set_tests_properties(console_tests PROPERTIES PROCESSORS 2)
 # Signing in at real OpenID providers, and with passkeys in a browser.
 ez_python_tests(signin_tests tests/signin test_*.py 60)
 # Real command-line agents over the real binary.

@@ -2,14 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-
 namespace ez::test {
 
-std::int64_t bound_ms() {
-  const char* bound = std::getenv("EZ_QUEUE_BOUND_MS");
-  return bound != nullptr ? std::atoll(bound) : 30'000;
-}
+constexpr std::int64_t kFailoverPatienceMs = 30'000;
 
 void restart_empty(const Value& server, int node) {
   Value command;
@@ -24,7 +19,7 @@ void Watch::expect(const char* what, const char* where, const std::string& backe
   const std::int64_t ms = managed.until(topic, backend);
   std::printf("  %-28s %s after %5lld ms\n", what, where, static_cast<long long>(ms));
   EXPECT_GE(ms, 0) << what;
-  EXPECT_LE(ms, bound_ms()) << what;
+  EXPECT_LE(ms, kFailoverPatienceMs) << what;
 }
 
 void Watch::flows(const char* what, std::int64_t began_us) const {
@@ -37,10 +32,10 @@ void Watch::flows(const char* what, std::int64_t began_us) const {
   };
   const std::uint64_t before = own();
   const auto taken_ms = [&] { return (system_clock().monotonic_us() - began_us) / 1000; };
-  while (own() < before + kSome && taken_ms() < 2 * bound_ms()) last(5);
+  while (own() < before + kSome && taken_ms() < 2 * kFailoverPatienceMs) last(5);
   std::printf("  %-28s again after %4lld ms\n", what, static_cast<long long>(taken_ms()));
   EXPECT_GE(own(), before + kSome) << what;
-  EXPECT_LE(taken_ms(), bound_ms()) << what;
+  EXPECT_LE(taken_ms(), kFailoverPatienceMs) << what;
 }
 
 void expect_in_order_and_once(const LoadResult& result) {

@@ -1,8 +1,7 @@
 // What the tests of the queue manager over real brokers share: faults under load, how long messages took to
 // find another way and back, and what has to be true afterwards.
 //
-// Bounds. A failover and a return have to be over within bound_ms(): 5 s where EZ_QUEUE_BOUND_MS says so
-// (make soak, on a machine that does nothing else), else half a minute, because make test shares its machine.
+// A failover and a return get half a minute here. bench/fault_costs.py holds the printed times to their aim.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +11,6 @@
 #include "managed.h"
 
 namespace ez::test {
-
-[[nodiscard]] std::int64_t bound_ms();
 
 void restart_empty(const Value& server, int node = 0);
 

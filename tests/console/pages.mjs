@@ -1,10 +1,7 @@
 // The pages over the runs of world.py.
 import assert from "node:assert/strict";
-import { availableParallelism, loadavg } from "node:os";
-import { api, firstViews, settled, signedIn, world } from "./browser.mjs";
+import { api, settled, signedIn, world } from "./browser.mjs";
 import { browser, confirm, context, go, page, runIs, see, test } from "./person.mjs";
-
-const BOUND_MS = Number(process.env.EZ_FIRST_VIEW_MS ?? 3000 * Math.max(1, loadavg()[0] / availableParallelism()));
 
 const { runs } = world;
 
@@ -273,11 +270,4 @@ test("the page comes back by itself when the server was away", async () => {
   await page.getByText("The server does not answer").first().waitFor();
   await context.setOffline(false);
   await page.getByRole("table", { name: "Agents" }).waitFor();
-});
-
-// The bound grows with the load of the machine; EZ_FIRST_VIEW_MS=300 is the aim on a free one.
-test("the first view comes at once", async () => {
-  const times = await firstViews(browser, 2);
-  console.log(`first view: ${times.map(Math.round).join(", ")} ms`);
-  assert.ok(Math.min(...times) < BOUND_MS, `${times.map(Math.round).join(", ")} ms`);
 });

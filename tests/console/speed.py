@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the console under weight: speed.py [RUNS-IN-HISTORY [SECONDS-OF-LIVE-UPDATES]].
+"""Measures the console under weight: speed.py [RUNS-IN-HISTORY [SECONDS-OF-LIVE-UPDATES [--no-bounds]]].
 
 The status is 1 when a figure misses its bound; speed.mjs has the bounds.
 """
@@ -23,7 +23,7 @@ def wide() -> str:
         for n in range(TASKS))
 
 
-def main(history: str = "100000", seconds: str = "3600") -> int:
+def main(history: str = "100000", seconds: str = "3600", *options: str) -> int:
     with World(agents=0) as world:
         subprocess.run([EZ, "bench", "flow", "--data", str(world.server.data), "--workflows", history], check=True,
                        stdout=subprocess.DEVNULL, timeout=1800)
@@ -32,9 +32,9 @@ def main(history: str = "100000", seconds: str = "3600") -> int:
         world.server.start()
         runs = {"loud": world.run(LOUD), "wide": world.run(wide())}
         world.server.wait_for_run(runs["loud"], 300)
-        return subprocess.run(["node", str(Path(__file__).with_name("speed.mjs")), seconds], env=environment(world, runs),
+        return subprocess.run(["node", str(Path(__file__).with_name("speed.mjs")), seconds, *options], env=environment(world, runs),
                               timeout=int(seconds) + 600).returncode
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:3]))
+    sys.exit(main(*sys.argv[1:]))

@@ -12,6 +12,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tests/e2e")]
+import affected  # noqa: E402
 import soak_list  # noqa: E402
 from harness import git  # noqa: E402
 
@@ -93,6 +94,42 @@ class Soak(InARepository):
         self.assertIn("ran kills 100", self.call("scripts/soak").stdout)
         self.commit()
         self.assertIn("ran kills 12", self.call("scripts/soak", SMALL="1").stdout)
+        status = self.call("scripts/soak", "--status").stdout
+        self.assertRegex(status, rf"(?m)^kills +{git(self.root, 'rev-parse', 'HEAD')[:12]} .* small passed")
+        self.assertRegex(status, r"(?m)^api +has not passed")
+
+    def test_parts_run_side_by_side_and_can_be_interrupted(self) -> None:
+        self.copy("scripts/soak")
+        for name in ("setup", "build"):
+            self.write(f"scripts/{name}", "#!/bin/sh\n")
+        os.mkfifo(self.root / "meeting")
+        self.write("scripts/test", '#!/bin/sh\nsh -c \'kill -INT $$\' && exit 1\n'
+                                   'case $EZ_SOAK in api) timeout 60 cat meeting;; *) echo met | timeout 60 tee meeting;; esac\n')
+        self.assertIn("2 parts passed", self.call("scripts/soak", "kills", "api").stdout)
+
+
+class Affected(InARepository):
+    def test_changes_are_unpushed_uncommitted_or_untracked(self) -> None:
+        for name in ("same", "edited"):
+            self.write(name, "")
+        self.commit()
+        git(self.root, "update-ref", "refs/remotes/origin/main", "HEAD")
+        self.write("committed", "")
+        self.commit()
+        self.write("edited", "more")
+        self.write("new é", "")
+        self.assertEqual(affected.changed_files(self.root), ["committed", "edited", "new é"])
+
+    def test_a_file_chooses_its_programs_and_an_unknown_one_all(self) -> None:
+        for path, names in (("src/work/checks/run/a_test.cc", "checks_tests"), ("docs/adr/build.md", ""), ("cmake/EzCost.cmake", "*"),
+                            ("src/server/healing/a.cc", "healing_tests e2e_tests.healing"), ("tests/e2e/test_top.py", "e2e_tests.top script_tests")):
+            self.assertEqual(affected.programs_of_file(path), set(names.split()), path)
+        self.assertIn("e2e_tests.new", affected.programs_of_file("tests/e2e/planner_cassette.py"))
+
+    def test_the_table_names_only_what_exists(self) -> None:
+        for path, *names in affected.RULES:
+            for pattern in (path, *(f"tests/e2e/test_{name[1:]}.py" for name in names if name.startswith("."))):
+                self.assertTrue(any(ROOT.glob(pattern)), pattern)
 
 
 class Bench(unittest.TestCase):

@@ -3844,7 +3844,7 @@ export type StartJobBody = {
   change?: {
     /** What the change is meant to do; absent: its commit messages. */
     request?: string;
-    /** A branch, a commit or a range; absent: what is not committed, or else the current branch. */
+    /** A branch, a commit or a range; absent: the current branch with its uncommitted changes. */
     target?: string;
   };
   /** Dollars. */
