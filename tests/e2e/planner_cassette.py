@@ -26,15 +26,15 @@ def answer(turn: list | str) -> dict:
                 {"type": "tool_use", "id": f"call_{n}", "name": name, "input": arguments} for n, (name, arguments) in enumerate(turn)]}
 
 
-def write(path: Path, turns: list) -> Path:
-    body = {"model": MODEL}
+def entry(body: dict, turn: list | str) -> str:
     text = json.dumps(body, sort_keys=True, separators=(",", ":"))
     digest = hashlib.sha256(f"POST /v1/messages\n{text}".encode()).hexdigest()
-    lines = [json.dumps(HEADER)]
-    for turn in turns:
-        lines.append(json.dumps({
-            "request": {"method": "POST", "path": "/v1/messages", "hash": digest, "body": body},
-            "answer": {"status": 200, "headers": {"content-type": "application/json"}, "stream": False,
-                       "chunks": [json.dumps(answer(turn))]}}))
-    path.write_text("\n".join(lines) + "\n")
+    return json.dumps({
+        "request": {"method": "POST", "path": "/v1/messages", "hash": digest, "body": body},
+        "answer": {"status": 200, "headers": {"content-type": "application/json"}, "stream": False,
+                   "chunks": [json.dumps(answer(turn))]}}) + "\n"
+
+
+def write(path: Path, turns: list) -> Path:
+    path.write_text(json.dumps(HEADER) + "\n" + "".join(entry({"model": MODEL}, turn) for turn in turns))
     return path

@@ -184,6 +184,27 @@ class NewTest(unittest.TestCase):
         self.assertIn("page: its `verify` cannot fail", done.stderr)
         self.assertEqual(git(self.here, "show", "ez/r1:page.txt"), "page\n")
 
+    def test_recordings_of_the_planner_that_wrote_whole_files_replay(self):
+        def proposal(file):
+            return [("propose_workflow", {"file": file, "summary": SUMMARY, "sizes": [{"task": "a", "size": "small"}]})]
+
+        file = "name: shop\ninputs: {repo: {type: git}}\nrepository: ${{ inputs.repo }}\ntasks: [{id: a, agent: {type: claude}, prompt: Look}]\n"
+        question = "# Description\n\na shop\n\n# Agent types\n\n- exec: runs the shell script of `run`\n"
+        messages = [{"role": "user", "content": [{"type": "text", "text": question}]}]
+        cassette = self.box.root / "earlier.jsonl"
+        cassette.write_text('{"ez_cassette": 1}\n' + "".join(
+            planner_cassette.entry({"model": planner_cassette.MODEL, "messages": messages * count}, turn)
+            for count, turn in ((1, [("list_files", {})]), (3, proposal("tasks: [")), (5, proposal(file)))))
+        replay = ("--cassette", str(cassette), "--cassette-mode", "strict")
+        done = self.new("a shop", *replay)
+        self.assertRegex(done.stdout, r"a +claude +small", done.stderr)
+        self.assertEqual((self.here / "shop.yaml").read_text(), file)
+        for other in (("a farm",), ("a shop", "--template", "saas")):
+            self.assertIn("CASSETTE_MISS", self.new(*other, *replay).stderr)
+        by_order = self.new("a shop", turns=[proposal(file + "branch: main\n"), proposal(file)])
+        self.assertIn("only a person may add", by_order.stderr)
+        self.assertEqual((self.here / "shop-2.yaml").read_text(), file)
+
     def test_the_model_reads_the_last_commit(self):
         self.here = make_repository(self.here / "repo")
         (self.here / "AGENTS.md").write_text("Prices are integers.\n")
