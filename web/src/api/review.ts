@@ -11,6 +11,7 @@ export interface ProbeRun {
   output: string;
 }
 export interface WorkFinding {
+  kind: string;
   severity: "review" | "warning" | "note";
   task: string | null;
   text: string;
