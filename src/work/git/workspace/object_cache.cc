@@ -48,7 +48,7 @@ ObjectAnswers& object_answers() {
 // No other call has this form, since text_about_objects() keeps answers without their last line end.
 GitCall blob_call(const std::string& id) {
   GitCall call;
-  call.arguments = {"cat-file", "blob", id + "^{blob}"};
+  call.arguments = {"cat-file", "blob", is_object_id(id) ? id + "^{blob}" : id};
   return call;
 }
 
@@ -65,7 +65,8 @@ Result<std::string> text_about_objects(const Git& git, const GitCall& call,
 
 std::optional<std::string> read_blob(const Git& git, const std::string& id, std::size_t max_bytes) {
   GitCall call = blob_call(id);
-  if (auto known = object_answers().find(git, call)) return known->size() <= max_bytes ? known : std::nullopt;
+  if (auto known = object_answers().find(git, call); known && is_object_id(id))
+    return known->size() <= max_bytes ? known : std::nullopt;
   call.max_output_bytes = max_bytes;
   auto said = git.run(call);
   if (!said.ok() || said->exit_code != 0 || said->cut) return std::nullopt;
@@ -74,7 +75,8 @@ std::optional<std::string> read_blob(const Git& git, const std::string& id, std:
 }
 
 void remember_blob(const Git& git, const std::string& id, const std::string& bytes) {
-  if (bytes.size() <= kMaxObjectCacheBytes / 64) object_answers().keep(git, blob_call(id), bytes);
+  if (is_object_id(id) && bytes.size() <= kMaxObjectCacheBytes / 64)
+    object_answers().keep(git, blob_call(id), bytes);
 }
 
 Result<std::string> merge_base_of(const Git& git, const std::string& one, const std::string& other) {
