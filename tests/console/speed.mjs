@@ -13,7 +13,7 @@ const { browser, context, page } = await open();
 function hold(what, figure, bound, unit) {
   if (figure < bound) return;
   console.log(`MISSED ${what}: ${figure.toFixed(1)} ${unit}, the bound is ${bound.toFixed(1)} ${unit}`);
-  if (!process.argv.includes("--no-bounds")) process.exitCode = 1;
+  if (unit !== "ms" || !process.argv.includes("--no-time-bounds")) process.exitCode = 1;
 }
 
 // `share` of the times have to be below `bound`.

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the console under weight: speed.py [RUNS-IN-HISTORY [SECONDS-OF-LIVE-UPDATES [--no-bounds]]].
+"""Measures the console under weight: speed.py [RUNS-IN-HISTORY [SECONDS-OF-LIVE-UPDATES [--no-time-bounds]]].
 
 The status is 1 when a figure misses its bound; speed.mjs has the bounds.
 """
