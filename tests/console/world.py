@@ -41,7 +41,7 @@ tasks:
     verify: python3 -m py_compile boards.py && echo "1 file compiled" && rm -rf __pycache__
   - id: docs
     name: Describe it
-    dependencies: [schema]
+    dependencies: [api]  # side by side they may merge as a batch, and then the check of api prints in another log
     for_each: ${{ inputs.languages }}
     run: mkdir -p docs && echo Archived boards are hidden. > docs/boards-${{ item }}.md
   - id: notes
