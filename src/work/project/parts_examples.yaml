@@ -85,6 +85,13 @@ GitLab:
   expect: |
     api lint: uv run --no-sync ruff check
     api test: uv run --no-sync pytest
+coverage thresholds:
+  files: {requirements.txt: pytest, tests/test_a.py: ""}
+  ci: [pytest --cov=app --cov-fail-under=90, coverage report --fail-under 95]
+  expect: |
+    python test: python3 -m pytest
+    has a coverage threshold: pytest --cov=app --cov-fail-under=90
+    has a coverage threshold: coverage report --fail-under 95
 prerequisites of make:
   files:
     requirements.txt:

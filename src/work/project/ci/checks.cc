@@ -165,6 +165,8 @@ void ChosenChecks::add(const TracedCalls& calls) {
     const bool counts = is_chosen && (call->role == ToolRole::kTest || call->role == ToolRole::kNeedsBrowser);
     used.insert(call->ecosystem);
     uses_containers = uses_containers || call->role == ToolRole::kNeedsDocker;
+    if (!call->with_threshold.empty())
+      skip({call->role, call->ecosystem, call->folder, call->with_threshold}, "has a coverage threshold");
     if (is_known(*call) && (!counts || is_taken(*call))) {
       variants.push_back(*call);
       continue;

@@ -265,7 +265,12 @@ void CommandTracer::read_line(const std::string& text, const std::string& input,
     }
   }
   if (!expansion) {
+    static const RE2 kThreshold(R"( --(?:cov-)?fail-under\b| --min[ =]\d)");
+    const std::string written = line.tool;
     const KnownTool tool = identify_tool(line);
+    const bool loses_threshold = tool.role == ToolRole::kLeftOut ||
+                                 (tool.role == ToolRole::kTest && !RE2::PartialMatch(line.tool, kThreshold));
+    if (loses_threshold && RE2::PartialMatch(written, kThreshold)) call.with_threshold = written;
     call.role = uses_system_browser(tool, line, tree_, inner.folder) ? ToolRole::kTest : tool.role;
     call.ecosystem = tool.ecosystem;
     if (call.role == ToolRole::kUnknown) expansion = script_file(line, inner);

@@ -24,6 +24,7 @@ struct TracedCall {
   bool has_secret = false;
   bool rewrites = false;  // it also formats the sources
   bool in_background = false;
+  std::string with_threshold{};  // the command as written, if it demands a coverage that ez does not measure
 };
 using TracedCalls = std::vector<TracedCall>;
 
