@@ -12,6 +12,8 @@ namespace ez::agents::checks {
 
 namespace {
 
+constexpr std::size_t kMaxMissingTests = 50;  // each costs a search of all new results
+
 // "path::Group.name" may be listed as "Group.name" or as "name".
 std::vector<std::string_view> names_of_title(std::string_view title) {
   title.remove_prefix(title.find("::") + 2);
@@ -88,12 +90,17 @@ std::vector<std::string> tests_without_result(std::vector<std::string> added, co
   const bool knows_base = is_listed(base) && std::ranges::all_of(base.suites, is_listed);
   if (knows_base) {
     auto untitled = untitled_results(titled, base.tests ? base.tests->tests : TestList(), tip);
-    std::erase_if(added, [&](const std::string& title) {
+    std::vector<std::string> missing;
+    for (auto title = added.begin(); title != added.end() && missing.size() < kMaxMissingTests; ++title) {
       const auto found =
-          std::ranges::find_if(untitled, [&](const auto& one) { return may_stand_for(title, *one.second); });
-      return found != untitled.end() && !untitled.extract(found).empty();
-    });
-    return added;
+          std::ranges::find_if(untitled, [&](const auto& one) { return may_stand_for(*title, *one.second); });
+      if (found == untitled.end()) {
+        missing.push_back(std::move(*title));
+      } else {
+        untitled.erase(found);
+      }
+    }
+    return missing;
   }
   std::string ids;
   for (const TestResult& test : tip) ids += test.id() + "\n";

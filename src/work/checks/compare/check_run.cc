@@ -119,7 +119,7 @@ void CheckRun::add_up_suites() {
   const auto failing = static_cast<std::size_t>(std::ranges::count_if(suites, fails));
   process = {};
   process.exit_code = 0;
-  text = first_failure = output_sha256 = "";
+  text = first_failure = regression = output_sha256 = "";
   named_bytes = 0;
   report_notes.clear();
   excused = old_failures = flaky = new_failures = {};
@@ -132,6 +132,7 @@ void CheckRun::add_up_suites() {
     if (one.process.stopped) process.stopped = one.process.stopped;
     if (process.exit_code == 0) process.exit_code = one.process.exit_code;
     if (first_failure.empty()) first_failure = one.first_failure;
+    if (regression.empty()) regression = one.regression;
     if (fails(one) && !one.failed_before) failed_before = false;
     if (fails(one) || failing == 0)
       text += one.name + ":\n" +

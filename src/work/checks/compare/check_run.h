@@ -50,6 +50,7 @@ struct CheckRun {
   bool failed_before = false;  // it fails, and is no better without the change
   bool left_out = false;       // a suite of that kind, without which the others decide
   TestList new_failures;
+  std::string regression;  // how it is worse than without the change, as in Regression
 
   [[nodiscard]] bool passed() const { return ran.ok() && process.succeeded() && !refused && !hides_failure; }
   [[nodiscard]] bool is_slow() const;

@@ -1,5 +1,5 @@
 // The one judgement of a change: are the project's steps and tests worse on its tip than on its base?
-// Attempts, reviews, merges and `ez apply` differ only in their Terms. It runs and reads nothing itself.
+// Attempts, reviews, merges, goals and `ez apply` differ only in their Terms. It runs and reads nothing.
 //
 // Errors: those of Runs and Trees.
 #pragma once

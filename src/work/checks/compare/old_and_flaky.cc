@@ -74,9 +74,10 @@ class Settler {
  private:
   // Other files and parts may have tests of the same name.
   [[nodiscard]] bool is_added(const TestResult& test, const std::vector<ProjectStep>& suites) const {
+    const std::string folder = test.step < suites.size() ? suites[test.step].part.folder : "";
     return std::ranges::any_of(excuses_.added_tests, [&](const std::string& title) {
       return names_test(title, test) && may_share_file(title, test) &&
-             (test.step >= suites.size() || title.starts_with(suites[test.step].part.folder));
+             (folder.empty() || title.starts_with(folder + "/"));
     });
   }
 
@@ -100,6 +101,7 @@ class Settler {
         found = regression_since(*rest, run_, counts);
     }
     run_.failed_before = found.text.empty();
+    run_.regression = std::move(found.text);
     run_.new_failures = std::move(found.tests);
   }
 

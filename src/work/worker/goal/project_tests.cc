@@ -9,19 +9,17 @@
 #include "checks/compare/named_tests.h"
 #include "checks/compare/regression.h"
 #include "checks/compare/test_report.h"
-#include "checks/judge/merged_check.h"
 #include "checks/plan/check_time.h"
 #include "checks/reading/work_changes.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/clean_check.h"
-#include "checks/run/excuses.h"
+#include "checks/run/sandbox_runs.h"
 #include "project/commit_tree.h"
 #include "workplace/environment/described.h"
 
 namespace ez::agents {
 namespace {
 
-constexpr int kMaxRunsPastFailures = 4;  // each may reach one more step of the command
 constexpr std::size_t kMaxEarlierCommands = 3;
 constexpr std::size_t kMaxNamedTests = 3;
 constexpr std::size_t kMaxGivenCommandText = 500;
@@ -58,8 +56,8 @@ class ProjectTestGuard {
  private:
   Status check_commands() {
     if (!given_.empty() && (is_final_ || !job_.item.goal->suite.in_gate)) {
-      EZ_ASSIGN(const checks::CheckRun now, run_to_the_end(commit_, given_));
-      EZ_TRY(judge(given_, now));
+      EZ_ASSIGN(const checks::CheckRun now, judge(given_));
+      EZ_TRY(report(given_, now));
     }
     if (!out_.run.passed()) return {};
     EZ_ASSIGN(const std::string found, command_at(commit_));
@@ -71,8 +69,8 @@ class ProjectTestGuard {
     }
     checks::CheckRun now;
     if (!found.empty()) {
-      EZ_ASSIGN(now, run_to_the_end(commit_, found));
-      EZ_TRY(judge(found, now));
+      EZ_ASSIGN(now, judge(found));
+      EZ_TRY(report(found, now));
     }
     return check_earlier_commands(found, now);
   }
@@ -86,12 +84,12 @@ class ProjectTestGuard {
     }
     for (const std::string& command : commands) {
       if (!out_.run.passed() || command.empty() || command == found || command == given_) continue;
-      EZ_ASSIGN(const checks::CheckRun now, run_to_the_end(commit_, command));
+      EZ_ASSIGN(const checks::CheckRun now, judge(command));
       if (!found.empty()) {
         EZ_ASSIGN(const bool replaced, is_replaced(command, now, of_found));
         if (replaced) continue;
       }
-      EZ_TRY(judge(command, now));
+      EZ_TRY(report(command, now));
     }
     return {};
   }
@@ -104,8 +102,35 @@ class ProjectTestGuard {
     return command == last && now.failures().empty() && !(now.tests && now.tests->broken);
   }
 
-  Status judge(const std::string& command, const checks::CheckRun& now) {
-    const bool green = is_all_green(now);
+  // A goal may make a red test green in several steps, so any old failure may stay, and may change.
+  Result<checks::CheckRun> judge(const std::string& command) {
+    checks::Terms terms{.occasion = checks::Occasion::kMerge, .with_steps = false};
+    terms.excuses = {.has_before = true,
+                     .of_change = commit_ != before_,
+                     .may_stay = [](const checks::TestResult&) { return true; },
+                     .may_change = true,
+                     .blames = true};
+    Status place;  // a run that could not be made must not count against the change
+    const auto run = [&](const checks::TestRequest& request) {
+      Result<checks::CheckRun> ran =
+          request.on_base ? run_before(command, request) : run_once(commit_, command, request);
+      if (!ran.ok()) place = ran.error();
+      return ran;
+    };
+    EZ_ASSIGN(checks::Judgement judgement,
+              checks::judge_commits(job_, before_, commit_, terms, command, run));
+    EZ_TRY(place);
+    checks::CheckRun now = std::move(judgement.tests).value_or(checks::CheckRun());
+    if (now.process.stopped) {  // it may have hung before, too
+      EZ_ASSIGN(const checks::CheckRun then, run_before(command, {.on_base = true}));
+      now.regression = checks::regression_since(then, now).text;
+      now.failed_before = now.regression.empty();
+    }
+    return now;
+  }
+
+  Status report(const std::string& command, const checks::CheckRun& now) {
+    const bool green = is_all_green(now) && std::ranges::none_of(now.suites, &checks::CheckRun::left_out);
     const std::string name = "`" + checks::check_name(command) + "`";
     job_.log.note("the project's tests, " + name + (green ? ": passed" : ": failed"));
     out_.run.process.duration += now.process.duration;
@@ -115,10 +140,9 @@ class ProjectTestGuard {
                    {"passed", green}};
     if (!green) {
       job_.log.append(now.text);
-      EZ_ASSIGN(const checks::CheckRun then, run_before(command));
-      if (const std::string why = checks::regression_since(then, now).text; !why.empty()) {
+      if (!now.passed() && !now.failed_before) {
         out_.run.refused = true;
-        out_.run.shortfall = name + " " + why;
+        out_.run.shortfall = name + " " + (now.regression.empty() ? "fails" : now.regression);
         out_.run.text = out_.run.shortfall + "\n" + now.text;
         return {};
       }
@@ -137,7 +161,8 @@ class ProjectTestGuard {
     entry.set("tests", evidence_value(verdict::CheckCounts{checks::counts_of(*now.tests)}));
     const std::string& earlier = is_final_ ? start_ : before_;
     EZ_ASSIGN(const checks::CheckRun then,
-              run_once(earlier, command, now.excused, is_all_green(now) && job_.item.attempt > 1));
+              run_once(earlier, command, {.on_base = true, .excused = now.excused},
+                       is_all_green(now) && job_.item.attempt > 1));
     if (!then.tests) return {};
     const auto lost_despite = [&](const checks::TestChanges& read) {
       checks::LostTests lost = checks::lost_tests(*then.tests, *now.tests, read);
@@ -170,24 +195,25 @@ class ProjectTestGuard {
   }
 
   // Tests that the change brings have no old failures.
-  Result<checks::CheckRun> run_before(const std::string& command) {
-    EZ_ASSIGN(checks::CheckRun then, run_to_the_end(before_, command));
+  Result<checks::CheckRun> run_before(const std::string& command, const checks::TestRequest& request) {
+    EZ_ASSIGN(checks::CheckRun then, run_once(before_, command, request));
     if (then.passed() || (then.tests && (!then.tests->tests.empty() || then.tests->broken))) return then;
     EZ_ASSIGN(const std::string last, command_at(before_));
     EZ_ASSIGN(const std::string found, command_at(commit_));
     if (last == found || last == command) return then;
-    if (!last.empty()) return command == found ? run_to_the_end(before_, last) : then;
+    if (!last.empty()) return command == found ? run_once(before_, last, request) : then;
     checks::CheckRun none;
     none.process.exit_code = 0;
     return none;
   }
 
-  // A goal may make a red test green in several steps, so one that fails differently is only reported.
   Status describe_old_failures(const std::string& command, const checks::CheckRun& now, Value& entry) const {
     checks::TestList failed = now.failures();
-    entry.set("complete", now.passed() && std::ranges::none_of(failed, &checks::TestResult::checked_nothing));
+    entry.set("complete", now.passed() && std::ranges::none_of(now.suites, &checks::CheckRun::left_out) &&
+                              std::ranges::none_of(failed, &checks::TestResult::checked_nothing));
     if (failed.empty()) return {};
-    EZ_ASSIGN(const checks::CheckRun first, run_once(start_, command, now.excused));
+    EZ_ASSIGN(const checks::CheckRun first,
+              run_once(start_, command, {.on_base = true, .excused = now.excused}));
     const auto has_changed = [&](const checks::TestResult& test) {
       const checks::TestResult* same = first.tests ? first.tests->find(test) : nullptr;
       return same == nullptr || same->outcome != test.outcome || !checks::fails_alike(test, *same);
@@ -199,35 +225,17 @@ class ProjectTestGuard {
     return {};
   }
 
-  // Failed tests must not hide the steps that follow them.
-  Result<checks::CheckRun> run_to_the_end(const std::string& commit, const std::string& command) const {
-    EZ_ASSIGN(checks::CheckRun run, run_once(commit, command, {}));
-    for (int round = 0; round < kMaxRunsPastFailures && !run.passed(); ++round) {
-      const checks::TestList failed = run.failures();
-      if (failed.size() <= run.excused.size() || failed.size() > checks::kMaxExcusedTests ||
-          run.tests->broken)
-        break;
-      if (commit == commit_ && run.is_slow()) {
-        EZ_ASSIGN(const checks::CheckRun then, run_once(before_, command, {}));
-        if (is_all_green(then)) break;  // the merge is refused in any case
-      }
-      EZ_ASSIGN(run, run_once(commit, command, failed));
-    }
-    return run;
-  }
-
   // `only_lists`: only the names of its tests count, so a pass in any attempt serves.
   Result<checks::CheckRun> run_once(const std::string& commit, const std::string& script,
-                                    const checks::TestList& excused, bool only_lists = false) const {
+                                    const checks::TestRequest& request, bool only_lists = false) const {
     protocol::WorkItem item = job_.item;
     item.goal = {};
     item.verify = item.merge.verify = script;
-    checks::CheckCommand command{script};
+    checks::CheckCommand command = checks::command_for(script, request, checks::Reuse::kPassed);
     if (!checks::agent_time_ms(item))
       command.timeout = std::chrono::milliseconds(item.start_to_close_ms / kSharesOfMergeTime);
     command.logged = false;
-    command.reuse = commit == commit_ || only_lists ? checks::Reuse::kPassed : checks::Reuse::kAny;
-    command.excused = excused;
+    if (only_lists) command.reuse = checks::Reuse::kPassed;
     checks::CheckRun run = checks::check_tree(job_.of(item), {view_of(item, commit)}, command);
     if (job_.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled during the project's tests");
     if (commit == commit_ || !run.tree_breaks_setup) EZ_TRY(run.ran);
