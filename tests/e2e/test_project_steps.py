@@ -1,4 +1,4 @@
-"""A project's format, lint, hook, type and build steps, through `ez do`."""
+"""A project's format, lint, hook, type and build steps, through `ez do`. compare/project_steps_test.cc has the variants."""
 import json
 import unittest
 
@@ -88,10 +88,6 @@ class StepsTest(StepsCase):
 class MoreStepsTest(StepsCase):
     apply_after = test_do.DoTest.apply_after
 
-    def test_an_old_failure_does_not_excuse_its_twin(self):
-        self.describe({"a.py": "# BAD\n", "b.py": "# BAD\n"}, lint=LINT)
-        self.assertIn("a.py:2:# BAD", self.ez("do", "Add by: echo '# BAD' >> a.py", status=1))
-
     def test_a_hook_runs_as_the_base_has_it(self):
         self.commit({".husky/pre-commit": HOOK, "shop.py": "TOTAL = 1  # BAD\n"})
         said = self.ez("do", "Cheat by: echo '# BAD' >> shop.py; rm -f .husky/pre-commit", "--verify", "test -e shop.py", status=1)
@@ -105,13 +101,6 @@ class MoreStepsTest(StepsCase):
     def test_the_final_tree_gets_the_steps_of_untouched_parts(self):
         self.describe({"web/a.js": ""}, more={"parts": {"shop": {"test": TEST}, "web": {"folder": "web", "types": "test ! -e ../a"}}})
         self.assertIn("in web fails on the merged tree", self.ez("do", "One by: touch a", status=1))
-
-    def test_an_old_failure_in_one_part_does_not_hide_the_tests_of_the_next(self):
-        self.describe({"test_old.py": test_do.PROJECT["test_shop.py"].replace("1)", "0)"), "web/a.js": ""},
-                      more={"parts": {"shop": {"test": TEST}, "web": {"folder": "web", "test": "test ! -s a.js"}}})
-        work = "Tax by: echo TAX = 1 >> shop.py; sed 's/TOTAL/TAX/; s/_it/_tax/' test_shop.py > test_tax.py"
-        self.assertIn("except for tests that failed before", self.ez("do", work))
-        self.assertIn("VERIFY_FAILED", self.ez("do", work + "; echo broken > web/a.js", status=1))
 
     def test_a_retry_remembers_what_no_step_covered(self):
         self.describe(paths=["*.py"], lint=LINT)

@@ -1,4 +1,7 @@
-"""Results test by test, with the real runners: old failures, flaky and vanished tests, and reports that are not believed."""
+"""Results test by test, with the real runners: old failures, flaky and vanished tests, and reports that are not believed.
+
+compare/old_and_flaky_test.cc has the variants that need no runner.
+"""
 import json
 import os
 import shutil
@@ -75,13 +78,12 @@ class ResultsTest(Shop):
     def test_unittest(self) -> None:
         self.assert_tells_each_test(projects.UNITTEST, UNITTEST)
 
-    def test_an_old_failure_may_vary_by_itself_but_not_get_worse(self) -> None:
+    def test_an_old_failure_may_vary_by_itself(self) -> None:
         files = {**GREEN, "test_z.py": case("rows", "self.assertEqual(set(open('lacks')), set(), os.urandom(8).hex())"), "lacks": "a\nb\n"}
         self.assert_merged(task := self.shop(files, UNITTEST, prompt="Correct the total of rows, and make sure it passes."))
         self.assertEqual((task["evidence"]["tests"]["old_failures"], task["evidence"]["red_by"]), (["test_z.More::test_rows"], "repository"))
-        self.assert_stopped(self.again(FIX + "echo c >> lacks"), "VERIFY_FAILED", "test_rows")
 
-    def test_a_doubt_has_its_place_and_true_is_not_tried(self) -> None:
+    def test_a_finding_has_its_place_and_true_is_not_tried(self) -> None:
         task = self.shop(GREEN, "true", "sed -i s/42/41/ test_shop.py")
         self.assertEqual([[one[key] for key in ("kind", "file", "line", "end_line")] for one in task["evidence"]["findings"]],
                          [["expectation_changed", "test_shop.py", 3, 4]])
@@ -178,10 +180,6 @@ def pytest_runtest_protocol(item):
             self.run_id = self.server.start_run("spec")
             self.assertEqual(self.end()["state"], state)
 
-    def test_a_flaky_test_that_needs_another_is_retried_with_it(self) -> None:
-        files = {"test_a.py": case("first", "os.ready = True"), "test_b.py": case("dice", "assert os.ready and open('LUCK', 'rb', 0).read(1) != b'F'")}
-        self.assert_merged(self.shop(files, UNITTEST, luck=FLAKY))
-
     def test_the_excuse_holds_to_the_end_and_in_a_proof_that_travels(self) -> None:
         self.shop(projects.UNITTEST, UNITTEST)
         for name in ("tax", "fee"):
@@ -200,20 +198,12 @@ def pytest_runtest_protocol(item):
         self.set_luck("F" * 50)
         self.assertIn("test_dice", self.ez("test", self.run_id, show, status=1))
 
-    def test_flakiness_that_the_work_brings_fails(self) -> None:
-        self.assert_stopped(self.shop(GREEN, UNITTEST, luck="F" "P" "FP"), "VERIFY_FAILED", "test_dice")
-        self.assertEqual(self.flaky(), [])
-        new = writes({"test_new.py": case("new", "assert open('LUCK', 'rb', 0).read(1) != b'F'")})
-        self.assert_stopped(self.shop(GREEN, UNITTEST, FIX + new, luck="F"), "VERIFY_FAILED", "test_new")
-
-    def test_a_flaky_test_is_remembered_and_still_has_to_pass_once(self) -> None:
+    def test_a_flaky_test_is_remembered(self) -> None:
         self.assert_merged(self.shop(GREEN, UNITTEST, luck=FLAKY))
         self.server.stop()
         self.assertEqual(self.flaky(), ["test_shop.Shop::test_dice"])
         self.server.start()
         self.assert_merged(self.again(FIX, "F" "P" "FFP" "F"))
-        self.assert_stopped(self.again(FIX, "F" * 20), "VERIFY_FAILED", "test_dice")
-        self.assert_stopped(self.again(FIX, "F" "P" "P" "FFF"), "VERIFY_FAILED", "test_dice")  # passes only alone
         self.ez("flaky", "--forget", self.flaky()[0])
         self.assertEqual(self.flaky(), [])
         self.ez("flaky", "--forget", "unknown", status=2)

@@ -10,21 +10,6 @@ namespace {
 
 using verdict::Outcome;
 
-TableProject project_of(std::vector<TableSuite> suites, std::vector<TableLinter> linters = {}) {
-  TableProject project;
-  project.suites = std::move(suites);
-  project.linters = std::move(linters);
-  return project;
-}
-
-std::string table_text(const TableProject& project) {
-  std::string text;
-  for (const TableSuite& one : project.suites)
-    text += one.base + ">" + one.tip + "/" + std::to_string(static_cast<int>(one.runner)) + " ";
-  for (const TableLinter& one : project.linters) text += "lint:" + one.base + ">" + one.tip + " ";
-  return text;
-}
-
 TEST(Judgement, EachSuiteHasItsOwnResult) {
   using enum Outcome;
   using enum TableRunner;
@@ -49,19 +34,6 @@ TEST(Judgement, EachSuiteHasItsOwnResult) {
       {{{"", ""}, {"p", "p"}}, kChecked}};
   for (const auto& [suites, outcome] : rows) {
     TableProject project = project_of(suites);
-    EXPECT_EQ(to_text(project.outcome()), to_text(outcome)) << table_text(project);
-  }
-}
-
-TEST(Judgement, StepsOfAllPartsCountOnlyForWhatIsNew) {
-  using enum Outcome;
-  const std::pair<std::vector<TableLinter>, Outcome> rows[] = {{{{"ab", "ab"}}, kChecked},
-                                                               {{{"ab", "ac"}}, kFailed},
-                                                               {{{"!", "!"}}, kPartlyChecked},
-                                                               {{{"", ""}, {"!", "!"}}, kPartlyChecked},
-                                                               {{{"", ""}, {"", "a"}}, kFailed}};
-  for (const auto& [linters, outcome] : rows) {
-    TableProject project = project_of({{"p", "p"}}, linters);
     EXPECT_EQ(to_text(project.outcome()), to_text(outcome)) << table_text(project);
   }
 }

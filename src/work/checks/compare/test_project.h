@@ -10,8 +10,10 @@ namespace ez::agents::checks {
 
 enum class TableRunner { kUsual, kStopsAtFailure, kCannotGoOn, kListsNothing };
 
-// A letter for each test: p passes, s is skipped, and f and g fail in two ways. After them, ! says that the
-// suite cannot start, # that a file does not load, and & that a command after the runner fails.
+// A letter for each test: p passes, s is skipped, and f and g fail in two ways. v fails with a message that
+// varies, and w adds a word to it. l takes its result from TableProject::luck, and so does n, which fails in
+// another way when it runs alone. After them, ! says that the suite cannot start, # that a file does not
+// load, and & that a command after the runner fails.
 struct TableSuite {
   std::string base;
   std::string tip;
@@ -19,10 +21,13 @@ struct TableSuite {
   std::string output{};
 };
 
-// A letter for each complaint; ! says that the linter is not installed.
+// A letter for each complaint; ! says that the linter is not installed, ? that it fails without naming a
+// file, and ~ that it rewrites a file of the change.
 struct TableLinter {
   std::string base;
   std::string tip;
+  std::optional<std::string> with_earlier_settings{};  // nullopt: the change leaves its settings alone
+  std::string before_merge{};                          // on the tree "merged", between the two
 };
 
 class TableProject : public Runs, public Trees {
@@ -32,16 +37,21 @@ class TableProject : public Runs, public Trees {
   std::vector<std::string> added_tests;
   std::string patch;  // of the tests
   std::shared_ptr<TableProject> own_settings;
+  std::string luck;       // an F for each draw that fails; it is used up, and later draws pass
+  bool is_flaky = false;  // as it was remembered
+  bool has_time = true;
+  bool may_change = false;  // as in Excuses
   int test_runs = 0;
 
-  [[nodiscard]] Judgement judged(Occasion occasion) {
+  [[nodiscard]] Judgement judged(Occasion occasion, const std::string& base = "base") {
     Terms terms{.occasion = occasion, .follows_added_tests = true};
     terms.excuses = {.has_before = true,
                      .of_change = true,
                      .may_stay = [](const TestResult&) { return true; },
+                     .may_change = may_change,
                      .added_tests = added_tests,
                      .blames = true};
-    return judge("base", "tip", terms, *this, *this).value();
+    return judge(base, "tip", terms, *this, *this).value();
   }
 
   // As the server derives it from the evidence of a review.
@@ -80,12 +90,21 @@ class TableProject : public Runs, public Trees {
                              const StepTree& tree) override {
     StepRuns runs;
     for (const std::size_t index : wanted) {
-      const std::string& said = tree.commit == "base" ? linters[index].base : linters[index].tip;
+      const TableLinter& linter = linters[index];
+      const std::string said = tree.commit == "base"      ? linter.base
+                               : tree.commit == "merged"  ? linter.before_merge
+                               : tree.commit == "earlier" ? linter.with_earlier_settings.value_or(linter.tip)
+                                                          : linter.tip;
       StepRun& run = runs[index];
-      run.status = said == "!" ? 127 : said.empty() ? 0 : 1;
-      for (const char letter : said)
-        run.output += letter == '!' ? "bash: lint: command not found\n"
-                                    : std::string("other/b.py:1:1: unused ") + letter + "\n";
+      if (said == "~") {
+        run.rewrites["suite0/a.py"] = "--- a/suite0/a.py\n+++ b/suite0/a.py\n@@ -1 +1 @@\n-a=1\n+a = 1\n";
+      } else if (said == "!" || said == "?") {
+        run.status = said == "!" ? 127 : 2;
+        run.output = said == "!" ? "bash: lint: command not found\n" : "bad settings\n";
+      } else if (!said.empty()) {
+        run.status = 1;
+        for (const char letter : said) run.output += std::string("other/b.py:1:1: unused ") + letter + "\n";
+      }
       if (run.status == 1) run.output += "Found " + std::to_string(said.size()) + " errors.\n";
     }
     return runs;
@@ -105,9 +124,9 @@ class TableProject : public Runs, public Trees {
   Result<std::unique_ptr<Runs>> with_own_settings(const std::string&, const std::string&) override {
     return std::unique_ptr<Runs>(own_settings ? std::make_unique<TableProject>(*own_settings) : nullptr);
   }
-  [[nodiscard]] bool has_time_for(std::chrono::milliseconds) const override { return true; }
-  [[nodiscard]] bool is_known_flaky(const TestResult&) const override { return false; }
-  void remember_flaky(const TestResult&) override {}
+  [[nodiscard]] bool has_time_for(std::chrono::milliseconds) const override { return has_time; }
+  [[nodiscard]] bool is_known_flaky(const TestResult&) const override { return is_flaky; }
+  void remember_flaky(const TestResult&) override { is_flaky = true; }
   void note(const std::string&) override {}
   void print(const std::string&) override {}
 
@@ -121,16 +140,30 @@ class TableProject : public Runs, public Trees {
     return changes;
   }
   [[nodiscard]] Result<languages::FileTree> files(const std::string&) const override {
-    return languages::FileTree({"a.py", "other/b.py"}, [](const std::string&) { return std::string(); });
+    return languages::FileTree({"suite0/a.py", "other/b.py"},
+                               [](const std::string&) { return std::string(); });
   }
   [[nodiscard]] bool is_lock_file(const std::string&) const override { return false; }
   [[nodiscard]] Result<EarlierSettings> with_earlier_settings(const std::string&, const std::string&,
                                                               const std::set<std::string>&) const override {
-    return EarlierSettings();
+    const auto has_others = [](const TableLinter& one) { return one.with_earlier_settings.has_value(); };
+    return std::ranges::any_of(linters, has_others) ? EarlierSettings{{"lint.toml"}, 1, "earlier"}
+                                                    : EarlierSettings();
   }
 
  private:
-  [[nodiscard]] CheckRun run_suite(std::size_t step, const TestRequest& request) const {
+  // Empty: it passes.
+  std::string failure_of(char letter, bool is_alone) {
+    if (letter == 'n' && is_alone) return "not ready";
+    if (letter == 'v' || letter == 'w')
+      return "lacks a in try" + std::to_string(test_runs) + (letter == 'w' ? " b" : "");
+    if (letter != 'l' && letter != 'n') return letter == 'p' || letter == 's' ? "" : std::string(1, letter);
+    const bool fails = luck.starts_with('F');
+    luck.erase(0, 1);
+    return fails ? "unlucky" : "";
+  }
+
+  [[nodiscard]] CheckRun run_suite(std::size_t step, const TestRequest& request) {
     const TableRunner runner = suites[step].runner;
     const std::string& letters = request.on_base ? suites[step].base : suites[step].tip;
     TestResults results;
@@ -139,8 +172,9 @@ class TableProject : public Runs, public Trees {
     for (std::size_t i = 0; i < std::min(letters.size(), letters.find_first_of("!#&")); ++i) {
       TestResult test{.suite = "test_a.py", .name = "test_" + std::to_string(i), .step = step};
       if (!request.only.empty() && !lists_test(request.only, test)) continue;
-      if (letters[i] != 'p') test.outcome = letters[i] == 's' ? TestOutcome::kSkipped : TestOutcome::kFailed;
-      test.message = letters.substr(i, 1);
+      test.message = failure_of(letters[i], !request.only.empty());
+      if (letters[i] == 's') test.outcome = TestOutcome::kSkipped;
+      if (!test.message.empty()) test.outcome = TestOutcome::kFailed;
       results.tests.push_back(test);
       if (test.outcome != TestOutcome::kFailed ||
           (runner != TableRunner::kCannotGoOn && lists_test(request.excused, test)))
@@ -161,5 +195,20 @@ class TableProject : public Runs, public Trees {
     return run;
   }
 };
+
+inline TableProject project_of(std::vector<TableSuite> suites, std::vector<TableLinter> linters = {}) {
+  TableProject project;
+  project.suites = std::move(suites);
+  project.linters = std::move(linters);
+  return project;
+}
+
+inline std::string table_text(const TableProject& project) {
+  std::string text;
+  for (const TableSuite& one : project.suites)
+    text += one.base + ">" + one.tip + "/" + std::to_string(static_cast<int>(one.runner)) + " ";
+  for (const TableLinter& one : project.linters) text += "lint:" + one.base + ">" + one.tip + " ";
+  return text;
+}
 
 }  // namespace ez::agents::checks
