@@ -130,7 +130,8 @@ Sector read_sector(std::uint32_t seed, std::uint64_t number, std::string_view by
   EZ_CHECK(bytes.size() == kSectorBytes, "a sector has 512 bytes");
   const auto mark = static_cast<unsigned char>(bytes[kMarkAt]);
   if (mark == 0) {
-    const bool blank = std::all_of(bytes.begin(), bytes.end(), [](char byte) { return byte == 0; });
+    static constexpr char kZeros[kSectorBytes] = {};
+    const bool blank = std::memcmp(bytes.data(), kZeros, kSectorBytes) == 0;
     return {blank ? SectorState::kBlank : SectorState::kTorn, false, false, 0, {}};
   }
   const bool valid = (mark & ~(kFirst | kLast)) == kMark &&

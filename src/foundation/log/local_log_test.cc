@@ -43,6 +43,31 @@ class LocalLogTest : public testing::Test {
   std::uint64_t ticket_ = 0;
 };
 
+TEST_F(LocalLogTest, ANewLogIsSmallAndItsSegmentsGrow) {
+  LocalLogOptions chosen = options();
+  chosen.segment_bytes = 12 << 20;
+  chosen.max_batch_bytes = 1 << 20;
+  lead(chosen);
+  const auto mebibytes_of = [&](const char* name) {
+    const auto file = disk_.open(std::string("/data/log/") + name, false);
+    return file.ok() ? (*file)->size().value() >> 20 : 0;
+  };
+  const auto write = [&](int halves) {
+    for (int i = 0; i < halves; ++i) {
+      ASSERT_TRUE(append(std::string(1 << 19, 'c')).ok());
+      log_->poll(microseconds(0));
+    }
+  };
+  EXPECT_EQ(mebibytes_of("log-0000000001.seg"), 2U);
+  write(4);
+  EXPECT_EQ(mebibytes_of("log-0000000002.seg"), 8U);
+  lead(chosen);
+  write(16);
+  EXPECT_EQ(mebibytes_of("log-0000000003.seg"), 12U);
+  lead(chosen);
+  EXPECT_EQ(listener_->records.size(), 20U);
+}
+
 TEST_F(LocalLogTest, EverythingAppendedTogetherCostsOneWriteAndOneSync) {
   LocalLogOptions chosen = options();
   chosen.segment_bytes = 1 << 20;

@@ -14,7 +14,9 @@ using format::kSectorBytes;
 
 constexpr std::uint64_t kZeroChunkBytes = 1024 * 1024;
 constexpr std::uint64_t kZeroSyncBytes = 4 * 1024 * 1024;  // small enough not to hold up the log's own syncs
-constexpr std::size_t kRecycledBytes = 8 * 1024 * 1024;    // larger buffers are given back to the system
+constexpr std::uint64_t kFirstSegmentBytes = 2 * 1024 * 1024;  // a start zeroes or reads all of the last one
+constexpr std::uint64_t kSegmentGrowth = 4;
+constexpr std::size_t kRecycledBytes = 8 * 1024 * 1024;  // larger buffers are given back to the system
 
 Status fill(File& file, std::uint64_t bytes, bool zero_fill, const std::atomic<bool>& stop) {
   EZ_TRY(file.preallocate(bytes));
@@ -104,7 +106,7 @@ void SegmentWriter::drop(Spare spare) {
 
 Status SegmentWriter::create(std::uint64_t log_id) {
   place_.header.log_id = log_id;
-  EZ_TRY(ensure_spare(0, options_.segment_bytes));
+  EZ_TRY(ensure_spare(0, 0));
   Spare spare = std::move(spares_.front());
   spares_.pop_front();
   return install(std::move(spare), {log_id, 1, 1, 1, 0, 0, 0});
@@ -125,7 +127,7 @@ Status SegmentWriter::install(Spare spare, format::SegmentHeader header) {
 }
 
 Status SegmentWriter::roll(std::uint64_t first_index) {
-  EZ_TRY(ensure_spare(0, options_.segment_bytes));
+  EZ_TRY(ensure_spare(0, 0));
   Spare spare = std::move(spares_.front());
   spares_.pop_front();
   const Place old = std::move(place_);
@@ -162,6 +164,11 @@ std::uint64_t SegmentWriter::capacity(std::uint64_t slot) const {
   return bytes / kSectorBytes - 1;
 }
 
+std::uint64_t SegmentWriter::next_segment_bytes() const {
+  const std::uint64_t last = spares_.empty() ? place_.header.allocated_bytes : spares_.back().bytes;
+  return std::min(options_.segment_bytes, std::max(kFirstSegmentBytes, last * kSegmentGrowth));
+}
+
 Status SegmentWriter::ensure_spare(std::size_t position, std::uint64_t bytes) {
   if (auto made = preparer_->take()) {
     // A failed preparation in the background says nothing yet: it is tried again below, where it matters.
@@ -177,7 +184,7 @@ Status SegmentWriter::ensure_spare(std::size_t position, std::uint64_t bytes) {
   // Here somebody waits, so no zeros are written unless everything happens in this thread by choice.
   const bool zero_fill = options_.zero_fill && (!options_.background || place_.file == nullptr);
   EZ_ASSIGN(Spare spare,
-            make_spare(disk_, path, std::max(bytes, options_.segment_bytes), zero_fill, kNeverStop));
+            make_spare(disk_, path, std::max(bytes, next_segment_bytes()), zero_fill, kNeverStop));
   spares_.push_back(std::move(spare));
   return {};
 }
@@ -263,7 +270,7 @@ Status SegmentWriter::prepare_ahead() {
   const bool early = place_.sector * kSectorBytes * 2 < place_.header.allocated_bytes;
   if (early || preparer_->busy() || !spares_.empty() || ahead_refused_slot_ == slot_) return {};
   preparer_->start(disk_, directory_ + "/spare-" + std::to_string(++spares_made_) + ".tmp",
-                   options_.segment_bytes, options_.zero_fill);
+                   next_segment_bytes(), options_.zero_fill);
   return {};
 }
 

@@ -48,7 +48,7 @@ struct Spare {
 class SegmentWriter {
  public:
   struct Options {
-    std::uint64_t segment_bytes = 0;
+    std::uint64_t segment_bytes = 0;  // the first segments of a log are smaller
     std::uint64_t max_batch_bytes = 0;
     bool zero_fill = true;   // write zeros ahead: overwriting is twice as fast as first writing
     bool background = true;  // prepare the next segment in a thread
@@ -106,6 +106,7 @@ class SegmentWriter {
     std::uint64_t sector;
   };
   Result<Fit> find_place(std::uint64_t sectors);
+  [[nodiscard]] std::uint64_t next_segment_bytes() const;
   Status ensure_spare(std::size_t position, std::uint64_t bytes);
   [[nodiscard]] std::uint64_t capacity(std::uint64_t slot) const;
   Status install(Spare spare, format::SegmentHeader header);

@@ -256,7 +256,8 @@ int run_command_line(const std::vector<std::string>& typed, const Ports& ports, 
   const auto is_meant = [&](const Command& command) {
     return command.path.substr(0, command.path.find(' ')) == given.front();
   };
-  const bool known = std::ranges::any_of(all_commands(), is_meant);
+  const bool known =
+      given == std::vector<std::string>{"--version"} || std::ranges::any_of(all_commands(), is_meant);
   for (const Command& command : all_commands()) {
     if (!known || is_meant(command)) commands.push_back(bind_command(root, groups, command));
   }
