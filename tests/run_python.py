@@ -63,6 +63,8 @@ def is_text(character: str) -> bool:
 def main() -> int:
     folder, pattern, report = sys.argv[1:4]
     sys.path.insert(0, folder)
+    # Each program would compile the same helpers again. The tree stays free of bytecode.
+    sys.pycache_prefix, sys.dont_write_bytecode = str(Path(__file__).resolve().parents[1] / "build/bytecode"), False
     names = []
     chosen = unittest.TestSuite()
     for test in flatten(unittest.defaultTestLoader.discover(folder, pattern=pattern, top_level_dir=folder)):

@@ -180,7 +180,7 @@ def ez(*arguments: str, data: Path | None = None, cwd: Path | None = None, timeo
 
 def git(repository: Path, *arguments: str) -> str:
     return subprocess.run(["git", "-C", str(repository), "-c", "user.name=Test", "-c", "user.email=test@localhost",
-                           *arguments], check=True, text=True, capture_output=True).stdout
+                           "-c", "maintenance.auto=false", *arguments], check=True, text=True, capture_output=True).stdout
 
 
 def make_repository(folder: Path) -> Path:
