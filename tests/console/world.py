@@ -34,14 +34,14 @@ tasks:
     verify: grep -c archived schema.sql
   - id: api
     name: Filter archived boards
-    dependencies: [schema]
+    dependencies: [docs]  # a live run shows this check only if it ran last, and in no batch
     run: |
       for n in 1 2 3; do echo "reading boards.py, pass $n"; done
       sed -i 's/return boards/# Archived boards are kept, not shown.\\n    return [board for board in boards if not board.archived]/' boards.py
     verify: python3 -m py_compile boards.py && echo "1 file compiled" && rm -rf __pycache__
   - id: docs
     name: Describe it
-    dependencies: [api]  # side by side they may merge as a batch, and then the check of api prints in another log
+    dependencies: [schema]
     for_each: ${{ inputs.languages }}
     run: mkdir -p docs && echo Archived boards are hidden. > docs/boards-${{ item }}.md
   - id: notes
