@@ -47,6 +47,14 @@ void add_own_steps(const std::optional<verdict::StepsEvidence>& own,
   }
 }
 
+std::multiset<std::string_view> names_that_ran(const TestResults& results) {
+  std::multiset<std::string_view> names;
+  for (const TestResult& test : results.tests) {
+    if (test.outcome != TestOutcome::kSkipped) names.insert(bare_test_name(test.name));
+  }
+  return names;
+}
+
 bool removes_word(const Changes& changes, std::string_view word) {
   std::int64_t balance = 0;
   for (const FileChange& file : changes.files) {
@@ -108,8 +116,9 @@ class ChangeJudge {
     add_own_steps(second.steps.evidence, out_.steps.evidence);
     EZ_ASSIGN(const StepPlan changed, own.plan());
     flag_dropped(plan.steps, changed.steps);
-    flag_dropped(known, plan_suites(changed.project));
+    const bool drops_suite = flag_dropped(known, plan_suites(changed.project));
     if (!second.tests || !out_.tests) return {};
+    if (!drops_suite) flag_left_out(*out_.tests, *second.tests);
     for (const CheckRun& suite : suites_in(*second.tests)) {
       if (!suite.script.empty() &&
           (!suite.passed() || std::ranges::count(known, suite.script, &ProjectStep::script) == 0))
@@ -138,14 +147,34 @@ class ChangeJudge {
     return {};
   }
 
-  void flag_dropped(const std::vector<ProjectStep>& had, const std::vector<ProjectStep>& has) {
+  void flag_narrowed(const std::vector<std::string>& names) {
+    out_.steps.flags.push_back(
+        flag_at("step_changed", "its settings leave these out of later checks: " + name_list(names)));
+  }
+
+  bool flag_dropped(const std::vector<ProjectStep>& had, const std::vector<ProjectStep>& has) {
     std::vector<std::string> names;
     for (const ProjectStep& step : had) {
       if (std::ranges::count(has, step.script, &ProjectStep::script) == 0) names.push_back(step.name);
     }
-    if (has.size() < had.size() && !names.empty())
-      out_.steps.flags.push_back(
-          flag_at("step_changed", "with its settings, later changes are not checked by " + name_list(names)));
+    const bool drops = has.size() < had.size() && !names.empty();
+    if (drops) flag_narrowed(names);
+    return drops;
+  }
+
+  // Both ran on the tip, so only the settings can have taken a test away.
+  void flag_left_out(const CheckRun& usual, const CheckRun& own) {
+    const auto is_whole = [](const CheckRun& suite) { return suite.passed() && suite.lists_all_tests(); };
+    if (!usual.tests || !std::ranges::all_of(suites_in(own), is_whole)) return;
+    std::multiset<std::string_view> ran = names_that_ran(*own.tests);
+    std::set<std::string> ids;  // two suites may run one test
+    std::vector<std::string> missing;
+    for (const TestResult& test : usual.tests->tests) {
+      if (test.outcome != TestOutcome::kSkipped && ids.insert(test.id()).second &&
+          ran.extract(bare_test_name(test.name)).empty())
+        missing.push_back(test.id());
+    }
+    if (!missing.empty()) flag_narrowed(missing);
   }
 
   // It may have moved a part, or brought a variable that its code needs.
@@ -181,10 +210,7 @@ class ChangeJudge {
     if (!terms_.excuses.has_before) return true;
     EZ_ASSIGN(const CheckRun base, run_base(own));
     if (!base.tests) return true;
-    std::multiset<std::string_view> ran;
-    for (const TestResult& test : own.tests->tests) {
-      if (test.outcome != TestOutcome::kSkipped) ran.insert(bare_test_name(test.name));
-    }
+    std::multiset<std::string_view> ran = names_that_ran(*own.tests);
     EZ_ASSIGN(const Changes changes, trees_.patches(base_, tip_));
     const TestList failing = out_.tests ? out_.tests->failures() : TestList();
     return std::ranges::all_of(base.tests->tests, [&](const TestResult& test) {

@@ -75,6 +75,10 @@ TEST(Judgement, AChangePassesItsOwnSettingsToo) {
       {{"pp", "pp"}, {{"pp", "pp"}, {"!", "!"}}, kPartlyChecked},
       {{"pp", "pp"}, {{"pp", "pp"}, {"!", "#", TableRunner::kUsual, "new.py:1: no module"}}, kFailed},
       {{"pf", "pf!"}, {{"pf!", "pf"}}, kNeedsReview},
+      {{"pp", "pp"}, {{"p", "p"}}, kNeedsReview},  // as many suites, but fewer tests
+      {{"pp", "pp"}, {{"ps", "ps"}}, kNeedsReview},
+      {{"pp", "pp"}, {{"p", "p", TableRunner::kListsNothing}}, kChecked},
+      {{"ps", "ps"}, {{"p", "p"}}, kChecked},
       {{"pp", "pf"}, {{"p", "p"}}, kFailed},
       {{"pp", "pf"}, {{"ps", "ps"}}, kFailed}};
   for (const auto& [usual, own, outcome] : rows) {
