@@ -92,6 +92,24 @@ coverage thresholds:
     python test: python3 -m pytest
     has a coverage threshold: pytest --cov=app --cov-fail-under=90
     has a coverage threshold: coverage report --fail-under 95
+tox away from the sources:
+  files:
+    pyproject.toml:
+    src/shop/__init__.py:
+    tests/test_a.py:
+    tox.ini: |
+      [testenv]
+      changedir = .tox
+      commands = pytest --doctest-modules {env_site_packages_dir}/shop {tox_root}/tests {posargs}
+  ci: [tox -e py312]
+  expect: |
+    python test: python3 -m pytest --doctest-modules ./src/shop ./tests
+tests in a folder that the CI makes:
+  files: {requirements.txt: pytest, tests/test_a.py: ""}
+  ci: [mkdir away && cd away && pytest --pyargs shop]
+  expect: |
+    python test: python3 -m pytest
+    runs in a folder that the CI makes: (cd away && python3 -m pytest --pyargs shop)
 prerequisites of make:
   files:
     requirements.txt:

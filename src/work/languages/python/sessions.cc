@@ -48,17 +48,32 @@ std::vector<std::string> tox_lines(const std::string& ini, const std::string& na
   return lines;
 }
 
-TaskScript tox_ini_script(const std::string& ini, const std::string& name, const std::string& arguments) {
+// The installed package is the one in the tree. `top` leads there from the folder of the command.
+std::string with_tox_folders(std::string text, const FileTree& files, const std::string& top) {
+  static const RE2 kRoot(R"(\{(?:toxinidir|tox_root)\})"), kPackages(R"(\{env_?site_?packages_?dir\})");
+  RE2::GlobalReplace(&text, kRoot, top);
+  RE2::GlobalReplace(&text, kPackages, files.has("src/") ? top + "/src" : top);
+  return text;
+}
+
+TaskScript tox_ini_script(const FileTree& files, const std::string& ini, const std::string& name,
+                          const std::string& arguments) {
   TaskScript out;
+  for (const std::string& line : tox_lines(ini, name, "change_?dir"))
+    out.folder = folder_after("", with_placeholders(line, ""));
+  // A folder that tox makes only keeps the sources from being imported in place of the installed package.
+  if (!files.has(out.folder)) out.folder.clear();
+  std::string top = out.folder.empty() ? "." : "..";
+  for (auto depth = std::ranges::count(out.folder, '/'); depth > 1; --depth) top += "/..";
+  const auto filled = [&](std::string_view text, const std::string& given) {
+    return with_placeholders(with_tox_folders(std::string(text), files, top), given);
+  };
   for (const std::string& line : tox_lines(ini, name, "set_?env")) {
     const std::size_t equals = line.find('=');
-    out.text += export_line(std::string(strip(line.substr(0, equals))),
-                            with_placeholders(std::string(strip(line.substr(equals + 1))), ""));
+    out.text +=
+        export_line(std::string(strip(line.substr(0, equals))), filled(strip(line.substr(equals + 1)), ""));
   }
-  for (const std::string& line : tox_lines(ini, name, "commands"))
-    out.text += with_placeholders(line, arguments) + "\n";
-  for (const std::string& line : tox_lines(ini, name, "change_?dir"))
-    out.folder = with_placeholders(line, "");
+  for (const std::string& line : tox_lines(ini, name, "commands")) out.text += filled(line, arguments) + "\n";
   return out;
 }
 
@@ -103,8 +118,9 @@ std::optional<Expansion> tox_commands(Invocation call) {
   for (const std::string& list : lists) {
     for (const std::string_view name : words_of(list, "=, \t\r\n")) {
       if (out.scripts.size() == kMaxToxEnvironments) return out;
-      out.scripts.push_back(contains(ini, "[testenv") ? tox_ini_script(ini, std::string(name), arguments)
-                                                      : tox_toml_script(toml, std::string(name), arguments));
+      out.scripts.push_back(contains(ini, "[testenv")
+                                ? tox_ini_script(files, ini, std::string(name), arguments)
+                                : tox_toml_script(toml, std::string(name), arguments));
       out.scripts.back().folder = folder_after(call.folder, out.scripts.back().folder);
     }
   }

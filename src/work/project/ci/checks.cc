@@ -97,7 +97,16 @@ TracedCalls calls_of_job(const languages::FileTree& tree, CommandTracer& tracer,
       };
       if (call.role == ToolRole::kTest && std::ranges::any_of(calls, is_same))
         call.command.insert(0, own_variables(command));
-      if (call.folder.empty() || tree.has(call.folder)) calls.push_back(std::move(call));
+      if (call.folder.empty() || tree.has(call.folder)) {
+        calls.push_back(std::move(call));
+      } else if (call.role == ToolRole::kTest) {
+        calls.push_back({.role = ToolRole::kLeftOut,
+                         .ecosystem = call.ecosystem,
+                         .folder = call.folder,
+                         .command = "",
+                         .not_run = call.command,
+                         .why_not_run = "runs in a folder that the CI makes"});
+      }
     }
   }
   // What else such a job does is a part of the release.
@@ -165,8 +174,8 @@ void ChosenChecks::add(const TracedCalls& calls) {
     const bool counts = is_chosen && (call->role == ToolRole::kTest || call->role == ToolRole::kNeedsBrowser);
     used.insert(call->ecosystem);
     uses_containers = uses_containers || call->role == ToolRole::kNeedsDocker;
-    if (!call->with_threshold.empty())
-      skip({call->role, call->ecosystem, call->folder, call->with_threshold}, "has a coverage threshold");
+    if (!call->not_run.empty())
+      skip({call->role, call->ecosystem, call->folder, call->not_run}, call->why_not_run);
     if (is_known(*call) && (!counts || is_taken(*call))) {
       variants.push_back(*call);
       continue;

@@ -270,7 +270,10 @@ void CommandTracer::read_line(const std::string& text, const std::string& input,
     const KnownTool tool = identify_tool(line);
     const bool loses_threshold = tool.role == ToolRole::kLeftOut ||
                                  (tool.role == ToolRole::kTest && !RE2::PartialMatch(line.tool, kThreshold));
-    if (loses_threshold && RE2::PartialMatch(written, kThreshold)) call.with_threshold = written;
+    if (loses_threshold && RE2::PartialMatch(written, kThreshold)) {
+      call.not_run = written;
+      call.why_not_run = "has a coverage threshold";
+    }
     call.role = uses_system_browser(tool, line, tree_, inner.folder) ? ToolRole::kTest : tool.role;
     call.ecosystem = tool.ecosystem;
     if (call.role == ToolRole::kUnknown) expansion = script_file(line, inner);

@@ -24,7 +24,8 @@ struct TracedCall {
   bool has_secret = false;
   bool rewrites = false;  // it also formats the sources
   bool in_background = false;
-  std::string with_threshold{};  // the command as written, if it demands a coverage that ez does not measure
+  std::string not_run{};  // what the CI has in place of `command`, where that checks more
+  std::string why_not_run{};
 };
 using TracedCalls = std::vector<TracedCall>;
 
