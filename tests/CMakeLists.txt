@@ -1,8 +1,7 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # Python tests (unittest) of one folder, as one ctest test that leaves a report beside those of googletest. ctest begins
-# with those that take longest (COST, in seconds), so that none is left to run alone at the end. A test that keeps both
-# cores busy counts as two of the jobs that run at a time (PROCESSORS).
+# with those that take longest (COST, in seconds), so that none is left to run alone at the end.
 function(ez_python_tests name folder pattern cost)
   add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/tests/run_python.py
            ${CMAKE_SOURCE_DIR}/${folder} ${pattern} ${CMAKE_BINARY_DIR}/reports/${name}.xml)
@@ -29,13 +28,11 @@ foreach(name addresses cheating_agents cluster cluster_stores conversations cras
   set_tests_properties(e2e_tests.${name} PROPERTIES COST 50)
 endforeach()
 set_tests_properties(e2e_tests.client PROPERTIES COST 200)  # it compiles the client, twice
-set_tests_properties(e2e_tests.guide PROPERTIES COST 120)  # before the single jobs, which would never leave it two places
-set_tests_properties(example_tests e2e_tests.client e2e_tests.guide PROPERTIES PROCESSORS 2)
+set_tests_properties(e2e_tests.gitea e2e_tests.judgement e2e_tests.packages PROPERTIES COST 60)
 # The official SDKs of model vendors as clients of the gateway.
 ez_python_tests(conformance_tests tests/conformance test_*.py 60)
 # The console in a browser, and its assets.
 ez_python_tests(console_tests tests/console test_*.py 1000)
-set_tests_properties(console_tests PROPERTIES PROCESSORS 2)
 # Signing in at real OpenID providers, and with passkeys in a browser.
 ez_python_tests(signin_tests tests/signin test_*.py 60)
 # Real command-line agents over the real binary.

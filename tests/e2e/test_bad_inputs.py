@@ -112,9 +112,9 @@ class BadInputs(unittest.TestCase):
     def test_a_full_disk_refuses_work_and_keeps_what_it_has(self):
         if subprocess.run(["unshare", "-Urm", "true"], capture_output=True).returncode != 0:
             self.skipTest("the kernel refuses user namespaces, so no small file system can be mounted")
-        # A file system of 24 MiB leaves no room for the log's reserve.
+        # A file system of 2 MiB has no room for the log's first segment.
         self.box.data.mkdir()
-        command = f"mount -t tmpfs -o size=24m none {self.box.data} && exec {EZ} up --data {self.box.data}/d " \
+        command = f"mount -t tmpfs -o size=2m none {self.box.data} && exec {EZ} up --data {self.box.data}/d " \
                   "--listen 127.0.0.1:0 --agents 0"
         done = subprocess.run(["unshare", "-Urm", "sh", "-c", command], capture_output=True, text=True, timeout=60)
         self.assertEqual(done.returncode, 7, done.stdout + done.stderr)
