@@ -92,5 +92,12 @@ TEST(OldFailures, WhereTheyMayChangeOnlyWhatWorkedHasToGoOnWorking) {
   }
 }
 
+TEST(OldFailures, OneSuiteThatFailedBeforeDoesNotExcuseAnother) {
+  TableProject project = project_of({{"p!", "p!"}, {"p", "f"}});
+  const CheckRun tests = project.judged(Occasion::kMerge).tests.value_or(CheckRun());
+  EXPECT_FALSE(tests.failed_before);
+  EXPECT_EQ(tests.regression, "has new failures: test_a.py::test_0");
+}
+
 }  // namespace
 }  // namespace ez::agents::checks
