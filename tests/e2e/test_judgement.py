@@ -119,11 +119,12 @@ class AgreementTest(JudgementCase):
         files[".ez/environment.yaml"] = json.dumps({"parts": parts})
         return files, f"{touched}/shop.py", edit, "failed" if fails else "partly_checked" if stuck else "checked"
 
-    def outcomes(self, files, path, edit, status):
+    def outcomes(self, files, path, edit, outcome):
+        status = int(outcome == "failed")
         self.commit(files)
         git(self.repository, "checkout", "-qb", "by-hand")
         self.commit({path: f"TOTAL = 1\n{edit}\n"})
-        reviewed = self.review("--no-review", status=status)["verdict"]["outcome"]
+        reviewed = self.review("--no-review", status=3 if outcome == "partly_checked" else status)["verdict"]["outcome"]
         git(self.repository, "checkout", "-q", "main")
         self.ez("do", f"Edit it by: printf 'TOTAL = 1\\n{edit}\\n' > {path}", "--no-review", status=status)
         # Work that has failed cannot be applied, so here the edit takes effect only with the person's next commit.
@@ -136,11 +137,11 @@ class AgreementTest(JudgementCase):
 
     def test_the_three_commands_agree_on_generated_changes(self):
         seen = collections.Counter()
-        first = int(os.environ.get("EZ_SIM_FIRST", 1))
+        first = int(os.environ.get("EZ_SIM_FIRST", 5))  # it and the next two have one outcome each
         for seed in range(first, first + int(os.environ.get("EZ_AGREEING_CHANGES", 3))):
             files, path, edit, outcome = self.generate(seed)
             with self.subTest(seed=seed):
-                self.assertEqual(self.outcomes(files, path, edit, int(outcome == "failed")), (outcome, outcome))
+                self.assertEqual(self.outcomes(files, path, edit, outcome), (outcome, outcome))
             seen[outcome] += 1
             self.doCleanups()
             self.setUp()

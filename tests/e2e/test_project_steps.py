@@ -98,9 +98,9 @@ class MoreStepsTest(StepsCase):
         said = self.apply_after("touch mine; git add mine; git commit -qm Mine", "One by: touch a", status=1)
         self.assertRegex(said, r"(?s)Checked: .* passes \(no tests were run\).*does not pass with your new commits")
 
-    def test_the_final_tree_gets_the_steps_of_untouched_parts(self):
+    def test_the_work_gets_the_steps_of_untouched_parts(self):
         self.describe({"web/a.js": ""}, more={"parts": {"shop": {"test": TEST}, "web": {"folder": "web", "types": "test ! -e ../a"}}})
-        self.assertIn("in web fails on the merged tree", self.ez("do", "One by: touch a", status=1))
+        self.assertIn("`test ! -e ../a` in web fails", self.ez("do", "One by: touch a", status=1))
 
     def test_a_retry_remembers_what_no_step_covered(self):
         self.describe(paths=["*.py"], lint=LINT)

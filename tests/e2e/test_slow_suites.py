@@ -123,7 +123,7 @@ class RunnersTest(SlowChecks, results.NodeRunners):
                  "export_test.go": 'package shop\nimport ("os/exec"; "testing")\n'
                                    f'func TestExport(t *testing.T) {{ if exec.Command("sh", "-c", "{UNLESS_MIXED}").Run() != nil {{ t.Fail() }} }}\n'}
         # An assignment to a variable of its own concerns no other file of the package.
-        new = writes({"shop_test.go": "func TestTax(t *testing.T) {\n\tvar want int\n\twant = 7\n\tif Tax != want { t.Fail() }\n}\n"}, ">>")
+        new = writes({"shop_test.go": "func TestTax(t *testing.T) {\n\tvar tax int\n\ttax = 7\n\tif Tax != tax { t.Fail() }\n}\n"}, ">>")
         self.assert_selects(files, "sed -i s/0/7/ shop.go\n" + new, "PATH=$PATH:/usr/local/go/bin make test")
 
     def test_javascript(self):
