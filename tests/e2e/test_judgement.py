@@ -116,7 +116,7 @@ class AgreementTest(JudgementCase):
                 stuck.append(name)
         touched, edit = draw.choice(names), draw.choice(["TAX = 2", "TAX = 2", "TAX = 2", "TOTAL = 2", "DEBUG = 1", "TOTAL = ("])
         fails = edit == "DEBUG = 1" or (edit.startswith("TOTAL") and touched not in stuck)
-        files[".ez/environment.yaml"] = json.dumps({"parts": parts})
+        files[".ez/environment.yaml"] = json.dumps({"setup": "true", "parts": parts})
         return files, f"{touched}/shop.py", edit, "failed" if fails else "partly_checked" if stuck else "checked"
 
     def outcomes(self, files, path, edit, outcome):
