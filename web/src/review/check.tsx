@@ -14,13 +14,15 @@ const MOST_CHECKS = 200;
 
 async function printedLast(log: LogSource, signal: AbortSignal): Promise<string> {
   const tail = new TextDecoder().decode(await log.read(Math.max(0, (await log.size(signal)) - TAIL), TAIL, signal));
-  const printed = tail.split(/\[ez\] verify(?: on the merged tree)?: .*\n/).at(-1) ?? "";
-  return printed.replace(/\[ez\] merged .*\n$/, "").trimEnd().split("\n").map((row) => pieces(row).map((piece) => piece.text).join("")).join("\n");
+  const runs = tail.split(/\[ez\] verify(?: on the merged tree)?: .*\n/);
+  // A merge that reuses the verdict of the work has printed nothing itself.
+  const printed = runs.slice(1).filter((one) => !/^(\[ez\] .*\n)*\[ez\] verdict reused: /.test(one)).at(-1) ?? runs.at(-1) ?? "";
+  return printed.replace(/(\[ez\] (merged |usage: |\d+ changed files ).*\n)+$/, "").trimEnd().split("\n").map((row) => pieces(row).map((piece) => piece.text).join("")).join("\n");
 }
 
 function Printed({ log }: { log: LogSource }) {
   const { data, problem } = useLive(log.target, (signal) => printedLast(log, signal));
-  return data ? <><p class="soft">The log ends with</p><pre tabIndex={0}>{data}</pre></> : <Trouble problem={problem} />;
+  return data ? <><p class="soft">Its output ends with</p><pre tabIndex={0}>{data}</pre></> : <Trouble problem={problem} />;
 }
 
 // `earlier`: the attempt that is shown, unless it is the newest. The verdict is about the newest.
