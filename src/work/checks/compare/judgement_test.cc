@@ -29,6 +29,7 @@ TEST(Judgement, EachSuiteHasItsOwnResult) {
       {{{"p!", "p!"}, {"p", "f"}}, kFailed},
       {{{"p!", "p!"}, {"p!", "p!"}}, kNotChecked},
       {{{"p#", "f#"}, {"p", "p"}}, kFailed},
+      {{{"ff", "fp#"}, {"p", "p"}}, kFailed},  // a mended test does not excuse a file that no longer loads
       {{{"f", "f", kListsNothing}, {"pf", "pf"}}, kPartlyChecked},
       {{{"pf", "pp"}, {"pp", "pf"}}, kFailed},  // their tests have the same names
       {{{"", ""}, {"p", "p"}}, kChecked}};

@@ -93,10 +93,11 @@ class Settler {
              !(now.checked_nothing() && before->checked_nothing());
     };
     Regression found = regression_since(*then, run_, counts);
+    const bool fails_otherwise = run_.failures().size() <= excused_.size() || run_.tests->broken;
     // A test that the change has fixed may have hidden the rest of the base's run.
-    if (const TestList old = then->failures();
-        found.text.empty() && then->lists_all_tests() && old.size() > then->excused.size() &&
-        old.size() <= kMaxExcusedTests && run_.failures().size() <= excused_.size()) {
+    if (const TestList old = then->failures(); found.text.empty() && then->lists_all_tests() &&
+                                               old.size() > then->excused.size() &&
+                                               old.size() <= kMaxExcusedTests && fails_otherwise) {
       if (const std::optional<CheckRun> rest = extra({true, {}, old}); rest && rest->passed())
         found = regression_since(*rest, run_, counts);
     }
