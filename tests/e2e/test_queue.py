@@ -135,7 +135,11 @@ class QueueTest(unittest.TestCase):
         runs = self.server.call("GET", "/v1/runs?workflow=ship")["items"]
         self.assertEqual(len(runs), 1)
         self.assertEqual(self.server.run(runs[0]["id"])["inputs"], {"order": 7})
-        letters = self.server.call("GET", "/v1/dead-letters?group=trigger-orders")["items"]
+
+        def both_letters():
+            items = self.server.call("GET", "/v1/dead-letters?group=trigger-orders")["items"]
+            return items if len(items) >= 2 else None
+        letters = wait_until(both_letters, "the dead letters, which are stored after they are counted")
         self.assertEqual({letter["message"]["id"] for letter in letters}, {"m3", "m4"})
         self.assertTrue(any("INPUT_INVALID" in letter["reason"] for letter in letters), letters)
         self.assertRegex(self.cli("trigger", "list"), r"orders +orders\.\* +ship +1 +0 +1 +2 +(INPUT_INVALID|inputs\.order)")
