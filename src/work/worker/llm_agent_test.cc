@@ -179,7 +179,7 @@ TEST_F(LlmAgentTest, CancelEndsItWhileTheModelSpeaks) {
 }
 
 TEST_F(LlmAgentTest, CancelEndsItWhileACommandRunsAndKeepsTheWork) {
-  ScriptedModel model({shell("echo some > some.txt; echo ready; exec sleep 600")});
+  ScriptedModel model({shell("echo some > some.txt; echo rea''dy; exec sleep 600")});  // it is logged too
   std::thread canceller([this] {
     while (log_.text().find("ready") == std::string::npos) std::this_thread::yield();
     cancel_.cancel();
