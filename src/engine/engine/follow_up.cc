@@ -142,9 +142,13 @@ std::vector<std::string> tasks_to_follow_up(const core::Run& run) {
 EarlierWork earlier_work_of(const core::Run& run, const core::Task& task) {
   const core::Seed* seed = core::follow_up_seed(run, task);
   const Value record = seed == nullptr ? Value() : parsed_or_null(seed->output);
-  return {std::string(record.string_or("commit", "")), std::string(record.string_or("parent", "")),
-          std::string(record.string_or("conflicting", "")), record.bool_or("new_commits", false),
-          record.int_or("since_ms", run.created_ms)};
+  return {std::string(record.string_or("commit", "")),
+          std::string(record.string_or("parent", "")),
+          std::string(record.string_or("conflicting", "")),
+          record.bool_or("new_commits", false),
+          record.bool_or("taken", false),
+          texts_at(record, "conflicts"),
+          std::string(record.string_or("original", ""))};
 }
 
 void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core::Task& task,
@@ -159,15 +163,18 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
   add_network_entries(allowed, follow_up.network);
   core::pb::SeedTask& seed = seed_of(command, run.key_of(task));
   seed.set_comment(follow_up.text);
-  seed.set_output(to_json(Value(Value::Map{{"commit", work.commit},
-                                           {"parent", work.parent},
-                                           {"conflicting", work.conflicting},
-                                           {"new_commits", work.has_new_commits},
-                                           {"since_ms", work.since_ms},
-                                           {"findings", has_finding ? task.get().findings : ""},
-                                           {"open_probes", open_probes_of(run, task)},
-                                           {"network", list_at(allowed, "network")},
-                                           {"requests", std::move(rounds.requests)}})));
+  seed.set_output(
+      to_json(Value(Value::Map{{"commit", work.commit},
+                               {"parent", work.parent},
+                               {"conflicting", work.conflicting},
+                               {"new_commits", work.has_new_commits},
+                               {"taken", work.is_taken},
+                               {"conflicts", Value::List(work.conflicts.begin(), work.conflicts.end())},
+                               {"original", work.original},
+                               {"findings", has_finding ? task.get().findings : ""},
+                               {"open_probes", open_probes_of(run, task)},
+                               {"network", list_at(allowed, "network")},
+                               {"requests", std::move(rounds.requests)}})));
   seed.clear_artifacts();
   add_seed_artifacts(seed, rounds.files);
 }

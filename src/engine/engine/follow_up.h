@@ -15,11 +15,13 @@ struct FollowUp {
 
 // Commits, each of which may be empty.
 struct EarlierWork {
-  std::string commit;            // its changes are put into the workspace
-  std::string parent;            // of the new commit: the part of that work that was merged
-  std::string conflicting;       // unmerged work that does not fit `parent`
-  bool has_new_commits = false;  // of people
-  std::int64_t since_ms = 0;     // when the first round began
+  std::string commit{};                  // its changes are put into the workspace
+  std::string parent{};                  // of the new commit: the part of that work that was merged
+  std::string conflicting{};             // unmerged work that does not fit `parent`
+  bool has_new_commits = false;          // of people
+  bool is_taken = false;                 // the person has the merged work, as they want it
+  std::vector<std::string> conflicts{};  // files in which it does not fit the person's code
+  std::string original{};                // the work as it was before that
 };
 
 [[nodiscard]] bool is_job(const core::Run& run);

@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "base/json.h"
-#include "core/run_digest.h"
+#include "core/run_job_facts.h"
 #include "core/snapshot.h"
 
 namespace ez::engine {
@@ -43,7 +43,7 @@ storage::HistoryRow history_row(const core::Run& run) {
   row.tasks.skipped = count(core::TaskState::kSkipped);
   row.tasks.cancelled = count(core::TaskState::kCancelled);
   row.record = core::encode_run(run);
-  row.digest = to_json(core::run_digest(run));
+  row.digest = to_json(core::stored_digest(run));
   return row;
 }
 

@@ -7,5 +7,9 @@ namespace ez::orchestration {
 
 // The whole `run` of that task. To an older worker it is a comment, and `verify` runs as usual.
 inline constexpr std::string_view kApplyMark = "# ez: check this merge commit";
+// The message of each merge that is to be checked. Below the first of them is the person's commit.
+inline constexpr std::string_view kMergeToCheck = "Merge checked work, to check both together";
+// A label of that run: the runs whose work it checks, with blanks between them.
+inline constexpr std::string_view kAppliesLabel = "applies";
 
 }  // namespace ez::orchestration

@@ -6,5 +6,8 @@
 namespace ez::orchestration {
 
 inline constexpr std::string_view kJobWorkflow = "do";
+inline constexpr std::string_view kMergeCheckWorkflow = "do-check";
+// The branch that the person was on when the job began. It is no part of their request.
+inline constexpr std::string_view kBranchLabel = "ez/branch";
 
 }  // namespace ez::orchestration

@@ -27,6 +27,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"hunks_untested", Severity::kWarning},
                                        {"mutants_survived", Severity::kWarning},
                                        {"check_flaky", Severity::kWarning},
+                                       {"conflict_resolved", Severity::kWarning},
                                        {"same_number", Severity::kWarning},
                                        {"check_broken", Severity::kWarning},
                                        {"no_tests", Severity::kWarning},

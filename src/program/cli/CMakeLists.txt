@@ -1,4 +1,4 @@
-ez_module(cli DEPS base languages config expression protocol orchestration fleet telemetry security log storage
+ez_module(cli DEPS base prompts languages config expression protocol orchestration fleet telemetry security log storage
           http queue environments models loadgen evaluation project planning kube sandbox git workplace checks runners forge mcp
           verdict jobs personal)
 

@@ -1,5 +1,7 @@
 #include "cli/command_line.h"
 
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <iostream>
@@ -9,6 +11,8 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/help.h"
+#include "cli/repository.h"
+#include "cli/terminal.h"
 #include "cli/text.h"
 #include "config/text.h"
 
@@ -204,10 +208,15 @@ std::string meant_option(const CLI::App& command, const std::vector<std::string>
   return {};
 }
 
+bool shows_jobs() {
+  return is_live_terminal() && ::isatty(STDIN_FILENO) == 1 && jobs_command().run != nullptr &&
+         !repository_of(".").empty();
+}
+
 // `ez`, `ez help`, `ez help run` and `ez run help` as everybody means them.
 std::vector<std::string> with_help(std::vector<std::string> given) {
   if (!given.empty() && given.front() == "ez") given.erase(given.begin());  // pasted behind an `ez`
-  if (given.empty()) return {"--help"};
+  if (given.empty()) return {shows_jobs() ? "jobs" : "--help"};
   if (given.front() != "help") return given;
   given.erase(given.begin());
   if (given.size() == 1 && (given[0] == "--all" || given[0] == "-a" || given[0] == "all"))

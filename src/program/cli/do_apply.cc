@@ -1,111 +1,254 @@
 #include "cli/do_apply.h"
 
 #include <algorithm>
+#include <map>
 #include <sstream>
 
-#include "cli/do_job.h"
-#include "cli/repository.h"
+#include "base/name_list.h"
+#include "base/own_program.h"
+#include "base/split.h"
+#include "base/value_members.h"
+#include "cli/commands/commands.h"
+#include "cli/do_apply_check.h"
+#include "cli/job_rows.h"
 #include "cli/text.h"
-#include "forge/forges.h"
-#include "forge/rulesets.h"
-#include "forge/stored_tokens.h"
+#include "config/repository_source.h"
+#include "git/workspace/git_changes.h"
+#include "jobs/own_git.h"
+#include "prompts/prompts.h"
 
 namespace ez::cli {
 namespace {
 
-// A run of its own.
-Status check_merge_commit(Session& session, const Arguments& given, const jobs::Request& request,
-                          const std::string& top, const std::string& commit) {
-  std::ostringstream unprinted;  // --json prints one run
-  Session inner(session.ports, given.has("json") ? unprinted : session.out, session.err);
-  inner.out << "\nYour branch has new commits, so the work is checked together with them." << std::endl;
-  Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json"});
-  arguments.add("input", "commit=" + commit);
-  EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, jobs::look_at_repository(top)));
-  EZ_ASSIGN(std::string source, job_source(arguments, job));
-  MadeRun made = made_run_of("ez do", std::move(source));
-  made.sum_up = [](Api& api, const std::string& run) -> Result<int> {
-    EZ_ASSIGN(const Value view, api.get(run_target(run)));
-    if (view.string_or("state", "") == "succeeded") return kExitOk;
-    return Error(Code::VerifyFailed,
-                 "the check does not pass with your new commits; `ez logs " + run + " check` says why");
+constexpr int kMaxContinuedRuns = 50;
+constexpr std::size_t kMaxAppliedAtOnce = 100;
+
+using Fate = jobs::Applied::Fate;
+
+// The person's commit on which the work began. A retry or a changed goal begins on the work of an earlier
+// run.
+Result<std::string> base_of_applied_run(Api& api, Value run, const std::string& top) {
+  std::string base;
+  const auto is_within = [&](std::string_view commit) {
+    return jobs::own_git_line(top, {"merge-base", "--is-ancestor", "--", base, std::string(commit)}).ok();
   };
-  EZ_ASSIGN(const auto server, session.connect_if_running(given));
-  arguments.add("verify", request.verify.value_or(""));
-  EZ_ASSIGN(const int status, run_job(inner, arguments, made, top, server && !server->has_own_shell()));
-  return status == kExitOk ? Status() : Error(Code::CallCancelled, "the check was interrupted");
-}
-
-Status heed_rule(Session& session, bool refuses, const std::string& text, const std::string& advice) {
-  if (refuses) return Error(Code::ForgeRefused, "--pr: " + printable(text), printable(advice));
-  session.err << "note: " << printable(text + ". " + advice) << "\n";
-  return {};
-}
-
-// An older server, or one that does not let this person check forges, holds no work back.
-Status heed_rulesets_of_server(Session& session, Api& server, const std::string& address) {
-  if (address.empty()) return {};
-  const auto report =
-      server.post("/v1/forges/check", Value::Map{{"repository", address}, {"purpose", "push"}});
-  if (!report.ok()) return {};
-  for (const Value& finding : forge::list_at(*report, "findings")) {
-    if (forge::text_at(finding, "subject") != "rules") continue;
-    EZ_TRY(heed_rule(session, forge::text_at(finding, "verdict") == "bad", forge::text_at(finding, "text"),
-                     forge::text_at(finding, "advice")));
+  for (int i = 0; i < kMaxContinuedRuns; ++i) {
+    if (base.empty() || is_within(run.string_or("head", ""))) {
+      EZ_ASSIGN(const Value review, api.get(run_target(run.string_or("id", ""), "/review")));
+      base = std::string(review.string_or("base", base));
+    }
+    const std::string earlier(run.string_or("resumed_from", ""));
+    if (earlier.empty() || is_within("HEAD")) break;
+    EZ_ASSIGN(run, api.get(run_target(earlier, "?tasks=false")));
   }
-  return {};
+  return base;
 }
 
-Status heed_rulesets(Session& session, const std::vector<forge::ForgeSettings>& settings,
-                     const std::string& address) {
-  const Cancellation never;
-  const auto project = forge::Forges(settings, {}, never).project("default", address);
-  if (!project.ok()) return {};
-  for (const forge::RuleConflict& conflict : forge::ruleset_conflicts(**project, {})) {
-    EZ_TRY(heed_rule(session, conflict.effect == forge::RuleConflict::Effect::kRefusesPush, conflict.text,
-                     conflict.advice));
-  }
-  return {};
+Arguments server_options(const Arguments& given) {
+  return given.only({"server", "token-file", "ca-file", "data", "namespace"});
 }
+
+Status fetch_work(Session& session, const Arguments& given, const std::string& run) {
+  std::ostringstream unprinted;
+  Session fetcher(session.ports, unprinted, session.err);
+  fetcher.when_idle = WhenIdle::kStart;
+  Arguments arguments = server_options(given);
+  arguments.add("RUN", run);
+  const Result<int> fetched = fetch_command().run(fetcher, arguments);
+  fetcher.end_started(arguments);
+  return fetched.ok() ? Status() : fetched.error();
+}
+
+struct OfferedRun {
+  jobs::Offer offer;
+  Value view;
+  Result<std::vector<std::string>> checks =
+      std::vector<std::string>();  // an error counts once they are needed
+};
+
+class RunApplier {
+ public:
+  RunApplier(Session& session, const Arguments& given, const jobs::Applying& applying, bool is_single)
+      : session_(session), given_(given), applying_(applying), is_single_(is_single) {}
+
+  Result<AppliedRuns> apply(const std::vector<std::string>& runs) {
+    std::vector<jobs::Offer> offers;
+    {
+      Session reader(session_.ports, session_.out, session_.err);
+      reader.when_idle = WhenIdle::kRead;
+      EZ_ASSIGN(auto api, reader.connect(given_));
+      for (const std::string& run : runs) {
+        Result<OfferedRun> one = read_offer(*api, run);
+        if (!one.ok()) {
+          EZ_TRY(refuse(run, one.error()));
+          continue;
+        }
+        offers.push_back(one->offer);
+        offered_.emplace(run, std::move(*one));
+      }
+    }
+    EZ_ASSIGN(const std::vector<jobs::Applied> answers,
+              jobs::apply_offers(applying_, offers, std::bind_front(&RunApplier::check, this)));
+    for (std::size_t i = 0; i < offers.size(); ++i) EZ_TRY(report(offered_.at(offers[i].run), answers[i]));
+    return std::move(result_);
+  }
+
+ private:
+  Result<OfferedRun> read_offer(Api& api, const std::string& run) {
+    OfferedRun one;
+    EZ_ASSIGN(one.view, api.get(run_target(run)));
+    const std::string head(one.view.string_or("head", ""));
+    Value review;
+    if (one.view.string_or("state", "") == "succeeded" && !head.empty()) {
+      if (config::is_mirrored(std::string(one.view.string_or("repository", ""))) &&
+          !jobs::is_applied(applying_.repository, head))
+        EZ_TRY(fetch_work(session_, given_, run));
+      EZ_ASSIGN(review, api.get(run_target(run, "/review")));
+      if (review.string_or("kind", "") != "job") {
+        EZ_ASSIGN(const std::string base, base_of_applied_run(api, one.view, applying_.repository));
+        review.set("base", base);
+      }
+      one.checks = checks_of_run(api, one.view);
+    }
+    jobs::Applying rules = applying_;
+    rules.allows_unchecked = rules.allows_unchecked || (one.checks.ok() && !one.checks->empty());
+    EZ_ASSIGN(one.offer, jobs::offer_of(rules, one.view, review));
+    return one;
+  }
+
+  Status check(const std::string& commit, const std::vector<std::string>& runs) {
+    std::vector<std::string> checks;
+    for (const std::string& run : runs) {
+      EZ_ASSIGN(const std::vector<std::string> own, offered_.at(run).checks);
+      for (const std::string& one : own) {
+        if (std::ranges::count(checks, one) == 0) checks.push_back(one);
+      }
+    }
+    return check_merge_commit(session_, given_, applying_.repository, commit, runs, checks);
+  }
+
+  void say(const std::string& run, const std::string& text) {
+    result_.text += "  " + (is_single_ ? "" : run + ": ") + printable(text) + "\n";
+  }
+
+  Status refuse(const std::string& run, const Error& error) {
+    if (is_single_)
+      return Error(error.code(), error.message(),
+                   join_texts({"Nothing was applied.", std::string(error.hint())}, " "));
+    say(run, "Not applied: " + error.message() + ". " + std::string(error.hint()));
+    result_.items.emplace_back(Value::Map{{"run", run}, {"applied", false}, {"problem", error.message()}});
+    result_.status = kExitNegative;
+    return {};
+  }
+
+  Status report(const OfferedRun& one, const jobs::Applied& answer) {
+    const std::string& run = one.offer.run;
+    if (answer.fate == Fate::kRefused) return refuse(run, answer.refusal.error());
+    if (answer.fate == Fate::kConflicts) return resolve(one, answer.conflicts);
+    const std::string undo = is_single_ ? " `ez apply --undo` takes it back." : "";
+    if (answer.fate == Fate::kPresent) {
+      say(run, "Your branch already has the work of " + run + ".");
+    } else if (answer.fate == Fate::kUncommitted) {
+      say(run, "It is in your working tree, and not committed." + undo);
+    } else if (one.offer.is_job || applying_.squash) {
+      say(run, "It is committed on your branch as " + answer.commit.substr(0, 8) + "." + undo);
+    } else {
+      say(run, "It is merged into your branch." + undo);
+    }
+    for (const std::string& note : answer.notes) say(run, note);
+    result_.items.emplace_back(
+        Value::Map{{"run", run},
+                   {"head", one.offer.work.head},
+                   {"applied", true},
+                   {"already_applied", answer.fate == Fate::kPresent},
+                   {"commit", answer.commit.empty() ? Value() : Value(answer.commit)}});
+    return {};
+  }
+
+  // By a follow-up, which applies its own result.
+  Status resolve(const OfferedRun& one, const std::vector<std::string>& files) {
+    const std::string& run = one.offer.run;
+    const auto refuse_with = [&](const std::string& hint) {
+      return refuse(run, Error(Code::RepositoryInvalid,
+                               "the work conflicts with your new commits in " + name_list(files), hint));
+    };
+    if (!one.offer.is_job) return refuse_with("`git merge " + one.offer.branch + "` lets you resolve that.");
+    if (given_.has("resolves")) return refuse_with("`ez apply " + run + "` tries again.");
+    EZ_ASSIGN(const agents::Git git, agents::Git::open(applying_.repository));
+    EZ_ASSIGN(const bool began_uncommitted, agents::is_snapshot(git, one.offer.work.base));
+    if (began_uncommitted && applying_.squash)
+      return refuse_with(
+          "It builds on changes that you had not committed. Commit them first, or leave --squash out.");
+    Arguments arguments = given_.only({"server", "token-file", "ca-file", "data", "namespace", "plain",
+                                       "json", "squash", "signoff", "no-commit", "unchecked"});
+    if (const std::int64_t budget = one.view.int_or("budget_microusd", 0); budget > 0) {
+      const std::int64_t left = budget - one.view.int_or("cost_microusd", 0);
+      if (left <= 0)
+        return refuse_with("Its budget is used up. `ez do --run " + run +
+                           " --budget USD --apply 'Resolve the conflicts'` goes on.");
+      arguments.add("budget", std::to_string(static_cast<double>(left) / 1e6));
+    }
+    for (const char* flag : {"apply", "resolves"}) arguments.add(flag, "");
+    arguments.add("run", run);
+    arguments.add("SENTENCE", prompts::text("follow-up/only-resolve"));
+    std::ostringstream unprinted;  // --json prints one answer
+    Session inner(session_.ports, given_.has("json") ? unprinted : session_.out, session_.err);
+    inner.out << "\n" << run << " conflicts with your code, so its agent gets it back." << std::endl;
+    const Result<int> status = do_command().run(inner, arguments);
+    if (status.ok() && *status == kExitInterrupted)
+      return Error(Code::CallCancelled, "interrupted; the agent goes on");
+    if (!status.ok()) return is_single_ ? Status(status.error()) : refuse(run, status.error());
+    if (*status != kExitOk)
+      return refuse_with("Its agent has not resolved that; `ez review` shows where it stands.");
+    say(run, "Its agent has resolved a conflict in " + name_list(files) + ", and the result is applied.");
+    result_.items.emplace_back(Value::Map{
+        {"run", run}, {"head", one.offer.work.head}, {"applied", true}, {"already_applied", false}});
+    return {};
+  }
+
+  Session& session_;
+  const Arguments& given_;
+  const jobs::Applying& applying_;
+  const bool is_single_;
+  std::map<std::string, OfferedRun> offered_;
+  AppliedRuns result_;
+};
 
 }  // namespace
 
-Status apply_work(Session& session, const Arguments& given, jobs::Applying applying, const Value& run,
-                  const Result<std::string>& check, const std::vector<std::string>& network) {
-  jobs::Request request;
-  request.work = jobs::MergeCheck{};
-  request.network = network;
-  if (check.ok() && !check->empty()) applying.allows_unchecked = true;
-  EZ_TRY(jobs::apply_run(applying, run, [&](const std::string& commit) -> Status {
-    if (!check.ok()) return check.error();
-    request.verify = *check;
-    return check_merge_commit(session, given, request, applying.repository, commit);
-  }));
-  if (!given.has("json"))
-    session.out << "  It is " << (applying.squash ? "committed on" : "merged into") << " your branch.\n";
-  return {};
+jobs::Applying applying_of(const Arguments& given, const std::string& top) {
+  jobs::Applying applying{top, given.has("squash") || given.has("signoff"), given.has("signoff")};
+  applying.commits = !given.has("no-commit");
+  applying.allows_unchecked = applying.allows_failed_setups = given.has("unchecked");
+  if (const Result<std::string> program = own_program(); program.ok()) applying.program = *program;
+  return applying;
 }
 
-Status prepare_pull_request(Session& session, const std::string& repository, Api* server,
-                            const std::string& data) {
-  const auto origin = jobs::own_git_line(repository, {"config", "--get", "remote.origin.url"});
-  if (!origin.ok()) {
-    return Error(Code::ForgeUnknown, "--pr: this repository has no remote named origin",
-                 "Add it with `git remote add origin ADDRESS`, or leave --pr out.");
-  }
-  if (server != nullptr)
-    return heed_rulesets_of_server(session, *server, remote_address(repository, "origin"));
-  const std::string file = data + "/forges.yaml";
-  EZ_ASSIGN(const auto forges, forge::forges_of_directory(data));
-  const auto has_origin = [&](const auto& one) { return !forge::repository_on(one, *origin).empty(); };
-  if (std::ranges::any_of(forges, has_origin)) return heed_rulesets(session, forges, *origin);
-  // What stands before an @ may be a password.
-  return Error(
-      Code::ForgeUnknown,
-      "--pr: no forge is set up for " + clipped(printable(origin->substr(origin->rfind('@') + 1)), 200),
-      "Export GH_TOKEN (`gh auth token` prints one), GITLAB_TOKEN or CODEBERG_TOKEN, run `ez forge add URL`, "
-      "or name the forge in " +
-          file + ".");
+Result<AppliedRuns> apply_runs(Session& session, const Arguments& given, const jobs::Applying& applying,
+                               const std::vector<std::string>& runs) {
+  return RunApplier(session, given, applying, runs.size() == 1).apply(runs);
+}
+
+Result<AppliedRuns> apply_ready_jobs(Session& session, const Arguments& given,
+                                     const jobs::Applying& applying) {
+  Session reader(session.ports, session.out, session.err);
+  reader.when_idle = WhenIdle::kRead;
+  EZ_ASSIGN(auto api, reader.connect(given));
+  EZ_ASSIGN(std::vector<JobRow> ready,
+            list_jobs(*api, "&status=open&repository=" + encode(applying.repository)));
+  api.reset();
+  // Those of another working tree are meant for its branch.
+  std::erase_if(ready, [&](const JobRow& job) {
+    return job.status != "ready" || job.kind != "change" || job.repository != applying.repository;
+  });
+  if (ready.empty()) return AppliedRuns{kExitOk, "No job is ready.\n", {}};
+  std::ranges::stable_sort(ready, {}, &JobRow::created_ms);
+  std::vector<std::string> runs;
+  for (std::size_t i = 0; i < std::min(ready.size(), kMaxAppliedAtOnce); ++i) runs.push_back(ready[i].run);
+  EZ_ASSIGN(AppliedRuns applied, RunApplier(session, given, applying, false).apply(runs));
+  if (ready.size() > runs.size())
+    applied.text += "  " + std::to_string(ready.size() - runs.size()) + " more are ready.\n";
+  return applied;
 }
 
 }  // namespace ez::cli

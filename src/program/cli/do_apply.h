@@ -6,12 +6,23 @@
 
 namespace ez::cli {
 
-// Applies the run of that view, and says so. When the person's branch has moved, a run of `check` (empty:
-// there is none), which reaches `network`, tries the merge first.
-// An error in its place counts only then.
-[[nodiscard]] Status apply_work(Session& session, const Arguments& given, jobs::Applying applying,
-                                const Value& run, const Result<std::string>& check,
-                                const std::vector<std::string>& network);
+// From --squash, --signoff, --no-commit and --unchecked.
+[[nodiscard]] jobs::Applying applying_of(const Arguments& given, const std::string& top);
+
+struct AppliedRuns {
+  int status = kExitOk;
+  std::string text;   // for the person, in lines
+  Value::List items;  // for --json, one for each run
+};
+
+// Applies those finished runs. Where the result is a new tree, a run of their checks tries it first. A
+// conflict goes to the job's agent, unless `given` has `resolves`. What keeps a single run out is an error.
+[[nodiscard]] Result<AppliedRuns> apply_runs(Session& session, const Arguments& given,
+                                             const jobs::Applying& applying,
+                                             const std::vector<std::string>& runs);
+// The same for the changes that are ready in that repository, the oldest first.
+[[nodiscard]] Result<AppliedRuns> apply_ready_jobs(Session& session, const Arguments& given,
+                                                   const jobs::Applying& applying);
 
 // Before anything is spent on --pr. `server` is null when one will be started on `data`.
 // FORGE_UNKNOWN, or FORGE_REFUSED for a ruleset, with the way out.

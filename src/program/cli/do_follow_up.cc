@@ -43,8 +43,9 @@ Status check_same_review(const Arguments& given, const orchestration::Task& task
 
 class FollowUpCall {
  public:
-  FollowUpCall(Session& session, const Arguments& given, const EarlierJob& job, const DoMessage& message)
-      : session_(session), given_(given), job_(job), message_(message) {}
+  FollowUpCall(Session& session, const Arguments& given, const EarlierJob& job, const DoMessage& message,
+               const std::string& top)
+      : session_(session), given_(given), job_(job), message_(message), top_(top) {}
 
   // The run to follow: the earlier one while that still works.
   Result<std::string> start(Api& api) {
@@ -53,6 +54,9 @@ class FollowUpCall {
       EZ_TRY(tell_agents(api, run));
       if (!told_.empty()) say("run " + job_.run + "  (its agent gets your message at its next turn)");
       if (!told_.empty()) return job_.run;
+      if (!job_stands(run) && given_.has("detach"))
+        return Error(Code::WrongState, job_.run + " is still working, and no agent of it listens now",
+                     "Send the message when it has ended.");
       if (!job_stands(run)) {
         say("run " + job_.run + "  (is still working; your message follows when it is done)");
         return job_.run;
@@ -68,10 +72,8 @@ class FollowUpCall {
         if (said.int_or("number", 0) == number && said.bool_or("heard", false)) return true;
       }
     }
-    return !base_.empty();
+    return has_new_run_;
   }
-
-  [[nodiscard]] const std::string& base() const { return base_; }
 
  private:
   [[nodiscard]] const std::string& text() const { return message_.changes.front().sentence; }
@@ -80,7 +82,7 @@ class FollowUpCall {
     if (!given_.has("json")) session_.out << printable(line) << std::endl;
   }
 
-  // Files, hosts, a budget or another agent need a new run, and so does --apply, which has to know the base.
+  // Files, hosts, a budget or another agent need a new run, and so does --apply, which names the checkout.
   Status tell_agents(Api& api, const Value& run) {
     const auto is_given = [&](std::string_view name) { return given_.has(name); };
     if (!message_.attachments.empty() || run.string_or("state", "") != "running" ||
@@ -136,11 +138,14 @@ class FollowUpCall {
     if (given_.text("agent", job_.agent) != job_.agent) body.set("agent", given_.text("agent"));
     if (const auto hosts = given_.list("network"); !hosts.empty())
       body.set("network", Value::List(hosts.begin(), hosts.end()));
+    if (given_.has("apply") || given_.has("squash") || given_.has("signoff")) body.set("checkout", top_);
     EZ_TRY(add_run_terms(given_, body));
     EZ_ASSIGN(const Value answer, api.post(run_target(job_.run, "/follow-ups"), body));
-    base_ = answer.string_or("base", "");
+    has_new_run_ = true;
     std::string run(answer.string_or("run", ""));
     say("run " + run + "  (continues " + job_.run + ")");
+    for (const std::string& note : texts_at(answer, "notes"))
+      session_.err << "note: " << printable(note) << std::endl;
     return run;
   }
 
@@ -148,9 +153,10 @@ class FollowUpCall {
   const Arguments& given_;
   const EarlierJob& job_;
   const DoMessage& message_;
+  const std::string& top_;
   bool has_waited_ = false;
   std::vector<std::pair<std::string, std::int64_t>> told_;  // tasks, and the number of the message in each
-  std::string base_;
+  bool has_new_run_ = false;
 };
 
 }  // namespace
@@ -212,14 +218,18 @@ Result<int> follow_up_job(Session& session, const Arguments& given, const Earlie
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
   Arguments arguments = given;
   arguments.add("verify", job.check);
-  FollowUpCall call(session, given, job, message);
+  FollowUpCall call(session, given, job, message, top);
   bool is_pending = false;
   MadeRun made = made_run_of("ez do", job.source);
-  made.start = [&](Api& api) { return call.start(api); };
+  made.start = [&](Api& api) {
+    Result<std::string> run = call.start(api);
+    if (run.ok() && given.has("detach") && given.has("json")) session.print_json(Value::Map{{"run", *run}});
+    return run;
+  };
   made.sum_up = [&](Api& api, const std::string& run) -> Result<int> {
     EZ_ASSIGN(const bool has_arrived, call.has_arrived(api));
     is_pending = run == job.run && !has_arrived;
-    return is_pending ? Result<int>(kExitOk) : ending(api, run, call.base());
+    return is_pending ? Result<int>(kExitOk) : ending(api, run);
   };
   while (true) {
     std::ostringstream json;  // only that of the last run is printed

@@ -19,11 +19,10 @@ struct EarlierJob {
 // INVALID_ARGUMENT for options that only a new job takes.
 [[nodiscard]] Result<EarlierJob> find_earlier_job(const Session& session, const Arguments& given);
 
-// `base`: the commit against which that run is judged; empty when it is the earlier run itself.
-using FollowUpEnding = std::function<Result<int>(Api& api, const std::string& run, const std::string& base)>;
+using FollowUpEnding = std::function<Result<int>(Api& api, const std::string& run)>;
 
 // An agent that is at work, or has asked, gets the message at once. Otherwise, and when it ends before it has
-// heard, a new run continues the job. Follows the run either way.
+// heard, a new run continues the job. Follows the run either way, unless `given` has `detach`.
 [[nodiscard]] Result<int> follow_up_job(Session& session, const Arguments& given, const EarlierJob& job,
                                         const DoMessage& message, const std::string& top,
                                         const FollowUpEnding& ending);

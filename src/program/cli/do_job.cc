@@ -53,8 +53,8 @@ Result<std::string> job_source(const Arguments& given, const jobs::Job& job) {
 Result<int> run_job(Session& session, const Arguments& given, const MadeRun& made, const std::string& top,
                     bool has_server) {
   Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json",
-                                    "show", "with-changes", "input"});
-  arguments.add("follow", "");
+                                    "show", "with-changes", "input", "label"});
+  if (!given.has("detach")) arguments.add("follow", "");
   arguments.add("input", "repo=" + top);
   if (!has_server) {
     for (const std::string& path : files_of_check(given.text("verify"))) arguments.add("show", path);

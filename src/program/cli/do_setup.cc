@@ -8,7 +8,7 @@
 #include "cli/run_picture.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
-#include "jobs/apply.h"
+#include "jobs/own_git.h"
 #include "orchestration/baseline.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/setup_job.h"

@@ -166,7 +166,10 @@ class Drawing {
   std::string head() const {
     const bool waits = run_.state == "running" && std::ranges::any_of(run_.tasks, needs_review);
     std::string text = run_.id + "  " + printable(run_.workflow) + "  " +
-                       (waits ? "needs review" : run_.state) + "  " +
+                       (!run_.status.empty() ? run_.status
+                        : waits              ? "needs review"
+                                             : run_.state) +
+                       "  " +
                        duration_text((run_.finished_ms != 0 ? run_.finished_ms : now_ms_) - run_.created_ms);
     if (run_.cost_microusd != 0 || !run_.cost_note.empty() || run_.budget_microusd != 0)
       text += "  " + money_text(run_.cost_microusd) + run_.cost_note;
@@ -419,22 +422,28 @@ std::string remarks_text(const RunPicture& run) {
 
 std::string taking_over_text(const RunPicture& run) {
   if (run.head.empty()) return "";
-  if (run.is_applied) return "  Your branch has this work.\n";
+  if (run.is_applied) return "  This work is applied.\n";
   const std::string review = "  ez review " + run.id + "   shows the findings and the changes\n";
-  if (run.state != "succeeded")
-    return (std::ranges::any_of(run.tasks, needs_review) ? "" : review) + "  git merge " +
-           printable(run.branch) + "   takes the part that is merged so far\n";
+  if (run.state != "succeeded") {
+    const bool is_red = run.error_code == "VERIFY_FAILED";
+    return (std::ranges::any_of(run.tasks, needs_review) ? "" : review) +
+           (is_red ? ""
+                   : "  git merge " + printable(run.branch) + "   takes the part that is merged so far\n");
+  }
   const bool is_unchecked = run.verdict && run.verdict->outcome == verdict::Outcome::kNotChecked;
-  return review + "  ez apply " + run.id + (is_unchecked ? " --unchecked" : " ") + "   merges " +
-         printable(run.branch) + " into your branch\n";
+  return review + "  ez apply " + run.id + (is_unchecked ? " --unchecked" : " ") +
+         "   brings it into your branch\n";
 }
 
 std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
   const Counts counts = counts_of(run);
-  std::string out = symbol(run.state, limits) + " run " + run.id + " (" + printable(run.workflow) + ") " +
-                    run.state + " in " + duration_text(run.finished_ms - run.created_ms) + ": " +
-                    std::to_string(counts.succeeded) + " of " + std::to_string(counts.total) +
-                    " tasks succeeded";
+  const std::string took = duration_text(run.finished_ms - run.created_ms);
+  std::string out =
+      symbol(run.status == "failed" ? run.status : run.state, limits) + " run " + run.id + " (" +
+      printable(run.workflow) + ") " +
+      (run.status.empty() ? run.state + " in " + took + ": " + std::to_string(counts.succeeded) + " of " +
+                                std::to_string(counts.total) + " tasks succeeded"
+                          : run.status + "; took " + took);
   if (counts.failed > 0) out += ", " + std::to_string(counts.failed) + " failed";
   if (counts.skipped > 0) out += ", " + std::to_string(counts.skipped) + " skipped";
   if (run.cost_microusd != 0 || !run.cost_note.empty())

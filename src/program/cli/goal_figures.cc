@@ -68,9 +68,12 @@ std::string earlier_cost_text(const Value& view) {
 }
 
 std::string to_go_text(const Value& estimate, const Value::List& waiting_for) {
-  if (estimate.int_or("tasks", 0) == 0) return "";
-  return amounts_to_go_text(estimate, waiting_for) +
-         (not_estimated_text(estimate).empty() ? "" : "; more is to be planned");
+  const std::int64_t tasks = estimate.int_or("tasks", 0);
+  if (tasks == 0) return "";
+  const bool is_backed =
+      estimate.bool_or("from_this_goal", false) || estimate.string_or("basis", "") == "history";
+  if (!not_estimated_text(estimate).empty()) return counted(tasks, "agent task") + "; more is to be planned";
+  return is_backed ? amounts_to_go_text(estimate, waiting_for) : counted(tasks, "agent task");
 }
 
 std::string estimate_text(const Value& estimate, const Value::List& waiting_for) {

@@ -19,7 +19,8 @@ namespace ez::cli {
 // Of the view of a goal: ", after $20.00 in earlier runs". May be empty.
 [[nodiscard]] std::string earlier_cost_text(const Value& view);
 
-// Of an estimate. The short form is "about $3.10 and 1h20m", and empty when no task is open.
+// Of an estimate. The short form is "about $3.10 and 1h20m" where finished tasks back that, otherwise the
+// number of open tasks; empty when there is none.
 [[nodiscard]] std::string to_go_text(const Value& estimate, const Value::List& waiting_for);
 [[nodiscard]] std::string estimate_text(const Value& estimate, const Value::List& waiting_for);
 

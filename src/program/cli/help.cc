@@ -64,9 +64,10 @@ std::string_view short_help() {
 Usage: ez COMMAND [OPTIONS]; ez --help; ez --version
 
   do        Make a change, or ask a question: ez do 'Fix the rounding bug'
+  jobs      What waits in this repository; in a terminal, just `ez`
   goal      Build a product or a large change: ez goal @SPEC.md
   review    Review a run, a branch or your own changes, findings first
-  apply     Merge the work of a run into your branch
+  apply     Bring the work of a run into your branch
   run       Run a workflow file
   init      Write a first workflow for this repository
   ps        List runs

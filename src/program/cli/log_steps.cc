@@ -17,8 +17,9 @@ constexpr std::string_view kWorkspacePrefix = "/workspace/";
 constexpr std::size_t kMaxStepLineBytes = 2'000;
 constexpr std::size_t kMaxStepWordLines = 12;
 
-// Tools of the built-in agent, Claude Code, Codex and Gemini CLI. Others keep their names.
-std::string_view verb_of_tool(std::string_view tool) {
+// Tools of the built-in agent, Claude Code, Codex and Gemini CLI. The names of others become words:
+// "mcp__ez__add_requirement" is "Add requirement".
+std::string verb_of_tool(std::string_view tool) {
   static const std::map<std::string_view, std::string_view> verbs{
       {"run_command", "Run"},       {"Bash", "Run"},         {"run", "Run"},
       {"run_shell_command", "Run"}, {"read_file", "Read"},   {"write_file", "Write"},
@@ -26,7 +27,13 @@ std::string_view verb_of_tool(std::string_view tool) {
       {"replace", "Edit"},          {"search", "Search"},    {"Grep", "Search"},
       {"list_files", "List"},       {"Glob", "List"},        {"list_directory", "List"}};
   const auto found = verbs.find(tool);
-  return found == verbs.end() ? tool : found->second;
+  if (found != verbs.end()) return std::string(found->second);
+  const std::size_t server = tool.rfind("__");
+  std::string words(tool.substr(server == std::string_view::npos ? 0 : server + 2));
+  std::ranges::replace(words, '_', ' ');
+  if (!words.empty() && words[0] >= 'a' && words[0] <= 'z')
+    words[0] = static_cast<char>(words[0] - 'a' + 'A');
+  return words;
 }
 
 // The log cuts long arguments off, so they cannot be parsed.
@@ -55,8 +62,8 @@ std::string_view without_shell_call(std::string_view command) {
 
 std::string subject_of_call(std::string_view input) {
   if (!input.starts_with('{') && !input.starts_with("[{")) return std::string(without_shell_call(input));
-  for (const char* key :
-       {"command", "pattern", "file_path", "path", "folder", "query", "url", "description"}) {
+  for (const char* key : {"command", "pattern", "file_path", "path", "folder", "query", "url", "description",
+                          "title", "text"}) {
     std::string text(strip(string_in_cut_json(input, key)));
     if (text.starts_with(kWorkspacePrefix)) text.erase(0, kWorkspacePrefix.size());
     const std::size_t end = text.find('\n');
@@ -73,6 +80,7 @@ std::string check_of_note(std::string_view note) {
   constexpr std::pair<std::string_view, std::string_view> kStarts[] = {
       {"verify: # ", "Check: "},
       {"verify: ", "Check: "},
+      {"verify on the merged tree: # ", "Check the merged tree: "},
       {"verify on the merged tree", "Check the merged tree"},
       {"checking ", "Check "},
       {"acceptance, by an agent: ", "Try: "},
@@ -119,8 +127,8 @@ void StepReader::take_note(std::string_view note, std::int64_t now_ms, std::vect
     note.remove_prefix(2);
     const std::string_view tool = take_until(note, ' ');
     for (const std::string& line : words) steps.push_back({LogStep::Kind::kWords, line});
-    const std::string_view verb = verb_of_tool(tool);
-    const std::string text = printable(strip(std::string(verb) + " " + subject_of_call(note)));
+    const std::string verb = verb_of_tool(tool);
+    const std::string text = printable(strip(verb + " " + subject_of_call(note)));
     if (!tool.ends_with("ask_person")) steps.push_back({LogStep::Kind::kCall, text});
     activity_ = {verb == "Run" ? text : "Working", now_ms};
     in_output_ = tool == "run_command" || tool == "run";

@@ -27,6 +27,7 @@ Command forge_watch_command() { return on_linux("forge watch"); }
 Command tracker_watch_command() { return on_linux("tracker watch"); }
 Command goal_start_command() { return on_linux("goal start"); }
 Command apply_command() { return on_linux("apply"); }
+Command jobs_command() { return on_linux("jobs"); }
 Command new_command() { return on_linux("new"); }
 Command test_command() { return on_linux("test"); }
 Command validate_command() { return on_linux("validate"); }

@@ -10,7 +10,7 @@
 #include "config/repository_source.h"
 #include "forge/forges.h"
 #include "forge/stored_tokens.h"
-#include "jobs/apply.h"
+#include "jobs/own_git.h"
 
 namespace ez::cli {
 namespace {

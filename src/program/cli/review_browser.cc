@@ -17,29 +17,6 @@ constexpr std::size_t kMaxOverviewTextRows = 2;  // of the headline, and of the 
 constexpr std::size_t kMaxFindingPartLines = 200;
 constexpr std::size_t kMaxTypedKeys = 4;  // in one read; more were pasted
 
-// The start of the text that fits, which is removed from it.
-std::string_view take_columns(std::string_view& text, std::size_t width, bool between_words) {
-  std::size_t end = 0, used = 0;
-  for (std::string_view rest = text; !rest.empty();) {
-    used += most_columns_of(take_code_point(rest));
-    if (used > width) break;
-    end = text.size() - rest.size();
-  }
-  const std::size_t blank = text.substr(0, end).rfind(' ');
-  if (between_words && end < text.size() && blank != text.npos && blank > end / 2) end = blank + 1;
-  return std::exchange(text, text.substr(end)).substr(0, end);
-}
-
-void add_key_hints(std::vector<std::string>& rows, const std::vector<std::string>& hints, std::size_t width) {
-  for (const std::string& hint : hints) {
-    if (&hint == hints.data() || rows.back().size() + 2 + hint.size() > width) {
-      rows.push_back(clipped(hint, width));
-    } else {
-      rows.back() += "  " + hint;
-    }
-  }
-}
-
 }  // namespace
 
 ReviewBrowser::ReviewBrowser(const ReviewContent& review, ReviewMarks& marks, const FrameLimits& limits)

@@ -125,7 +125,7 @@ std::string review_commands_text(const ReviewContent& review) {
   const std::string when = review.waiting.empty() ? "" : ", once it is accepted";
   const bool is_unchecked = review.verdict.outcome == verdict::Outcome::kNotChecked;
   if (review.offers("apply"))
-    add("ez apply " + run + (is_unchecked ? " --unchecked" : ""), "merges it into your branch" + when);
+    add("ez apply " + run + (is_unchecked ? " --unchecked" : ""), "brings it into your branch" + when);
   if (review.offers("pull_request")) add("ez pr " + run, "opens a pull request" + when);
   if (review.offers("send_back") && review.waiting.empty() && !review.authors.empty()) {
     add(review.kind == "goal"  ? "ez goal change " + run + " TEXT"

@@ -50,6 +50,12 @@ Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& mar
 
 }  // namespace
 
+Result<bool> has_review_screen(Session& session, const Arguments& arguments, const std::string& run) {
+  EZ_ASSIGN(const auto api, session.connect(arguments));
+  EZ_ASSIGN(const ReviewContent review, load_review(*api, run));
+  return !review.files.empty();
+}
+
 Result<int> show_review(Session& session, const Arguments& arguments, const std::string& run) {
   Session reader(session.ports, session.out, session.err);
   reader.when_idle = WhenIdle::kRead;

@@ -98,7 +98,7 @@ const TaskPicture* RunPicture::find(std::string_view task) const {
 }
 
 void RunPicture::take_figures(const Value& view) {
-  cost_microusd = view.int_or("cost_microusd", cost_microusd);
+  if (view.find("cost_microusd") != nullptr) cost_microusd = confirmed_cost(view);
   cost_note = subscription_note(view);
   budget_microusd = view.int_or("budget_microusd", 0);
   const Value& goal = member_at(view, "goal");

@@ -102,6 +102,7 @@ struct RunPicture {
   std::optional<verdict::Verdict> verdict;
   bool chooses_agents = false;
   bool is_goal = false;
+  std::string status;       // of its job, where that was asked for; headings show it in place of `state`
   bool is_applied = false;  // the person's branch is known to have its work
   std::int64_t requirements = 0;
   std::int64_t holding = 0;  // of them

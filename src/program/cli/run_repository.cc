@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "base/name_list.h"
 #include "cli/repository.h"
 #include "cli/text.h"
 
@@ -25,8 +26,8 @@ void choose_repositories(const orchestration::Workflow& workflow, Value& inputs,
   }
 }
 
-void say_what_is_left_out(const orchestration::Workflow& workflow, const Value& inputs,
-                          const std::string& file, std::ostream& say) {
+void say_what_is_uncommitted(const orchestration::Workflow& workflow, const Value& inputs,
+                             const std::string& file, bool is_taken, std::ostream& say) {
   // Of a workflow that is started by name, only the inputs are known.
   if (!workflow.repository && !file.empty()) return;
   std::error_code failed;
@@ -37,6 +38,11 @@ void say_what_is_left_out(const orchestration::Workflow& workflow, const Value& 
     const std::string top = repository_of(path);
     const auto changes = top.empty() ? std::nullopt : changes_in(top, own);
     if (!changes || changes->empty()) continue;
+    if (is_taken) {
+      say << "Uncommitted files that are part of this run, and of its branch: "
+          << printable(name_list(*changes)) << "\n";
+      continue;
+    }
     const bool one = changes->size() == 1;
     say << changes->size() << (changes->size() == kMaxChanges ? " or more" : "")
         << (one ? " changed file is" : " changed files are")

@@ -13,7 +13,7 @@ void choose_repositories(const orchestration::Workflow& workflow, Value& inputs,
 
 // Says what is not committed, because a run works on the last commit. `file`: the workflow's own, which does
 // not count.
-void say_what_is_left_out(const orchestration::Workflow& workflow, const Value& inputs,
-                          const std::string& file, std::ostream& say);
+void say_what_is_uncommitted(const orchestration::Workflow& workflow, const Value& inputs,
+                             const std::string& file, bool is_taken, std::ostream& say);
 
 }  // namespace ez::cli

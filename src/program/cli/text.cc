@@ -43,6 +43,34 @@ std::size_t most_columns_of(std::uint32_t point) {
   return point < 0x1100 || (point >= 0x1160 && point < 0x2300) ? 1 : 2;
 }
 
+std::size_t columns_of(std::string_view text) {
+  std::size_t columns = 0;
+  while (!text.empty()) columns += most_columns_of(take_code_point(text));
+  return columns;
+}
+
+std::string_view take_columns(std::string_view& text, std::size_t width, bool between_words) {
+  std::size_t end = 0, used = 0;
+  for (std::string_view rest = text; !rest.empty();) {
+    used += most_columns_of(take_code_point(rest));
+    if (used > width) break;
+    end = text.size() - rest.size();
+  }
+  const std::size_t blank = text.substr(0, end).rfind(' ');
+  if (between_words && end < text.size() && blank != text.npos && blank > end / 2) end = blank + 1;
+  return std::exchange(text, text.substr(end)).substr(0, end);
+}
+
+void add_key_hints(std::vector<std::string>& rows, const std::vector<std::string>& hints, std::size_t width) {
+  for (const std::string& hint : hints) {
+    if (&hint == hints.data() || rows.back().size() + 2 + hint.size() > width) {
+      rows.push_back(clipped(hint, width));
+    } else {
+      rows.back() += "  " + hint;
+    }
+  }
+}
+
 std::string indented_lines(std::string_view text, const std::string& indent, std::size_t most) {
   std::string out;
   for (std::string_view line : split_ended<std::string_view>(strip(text), '\n')) {

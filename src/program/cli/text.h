@@ -21,6 +21,12 @@ namespace ez::cli {
 // East Asian scripts and emoji take two columns. Too many only break a row early.
 [[nodiscard]] std::size_t most_columns_of(std::uint32_t point);
 
+[[nodiscard]] std::size_t columns_of(std::string_view text);
+// The start of the text that fits, which is removed from it.
+std::string_view take_columns(std::string_view& text, std::size_t width, bool between_words);
+// In new rows, as many in each as fit.
+void add_key_hints(std::vector<std::string>& rows, const std::vector<std::string>& hints, std::size_t width);
+
 // Its first `most` lines, printable and ended.
 [[nodiscard]] std::string indented_lines(std::string_view text, const std::string& indent,
                                          std::size_t most = SIZE_MAX);

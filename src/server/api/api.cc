@@ -93,6 +93,7 @@ void Api::add_routes(Router& router) {
   add_migrate_routes(router, context);
   add_goal_routes(router, context);
   add_job_routes(router, context);
+  add_job_list_routes(router, context);
   add_follow_up_routes(router, context);
   add_schedule_routes(router, context);
   add_pause_routes(router, context);

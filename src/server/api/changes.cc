@@ -7,6 +7,7 @@
 #include <array>
 
 #include "api/context.h"
+#include "api/job_work.h"
 #include "api/repositories.h"
 #include "api/task_control.h"
 #include "config/repository_source.h"
@@ -74,7 +75,7 @@ Result<Value> changes_view(const Services& services, const core::Run& run, std::
       EZ_ASSIGN(range, range_of_task(git, run, one,
                                      attempt == 0 ? one.attempt : static_cast<std::uint32_t>(attempt)));
     } else {
-      EZ_ASSIGN(range, range_of_run(git, run));
+      EZ_ASSIGN(range, range_of_run(services, git, run));
     }
     if (!range.to.empty()) {
       EZ_ASSIGN(changes, agents::read_changes(git, range.from, range.to, file));
@@ -143,8 +144,16 @@ Result<CommitRange> range_of_task(const Git& git, const core::Run& run, const co
   return CommitRange{from, work, false};
 }
 
-Result<CommitRange> range_of_run(const Git& git, const core::Run& run) {
+Result<CommitRange> range_of_run(const Services& services, const Git& git, const core::Run& run) {
   if (core::takes_over(run)) return range_of_whole_goal(git, run);
+  if (!is_one_change(run)) return range_of_merges(git, run);
+  EZ_ASSIGN(const std::string head, run.head.empty() ? run.head : git.commit_of(run.head));
+  if (head.empty()) return CommitRange{};
+  EZ_ASSIGN(jobs::Work work, work_of_job(services, git, run));
+  return CommitRange{work.base, head, true, std::move(work.earlier)};
+}
+
+Result<CommitRange> range_of_merges(const Git& git, const core::Run& run) {
   std::vector<agents::MergedTask> merged;
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const core::Task& task = run.tasks[i];

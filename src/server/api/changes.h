@@ -13,10 +13,14 @@ struct Services;
 struct CommitRange {
   std::string from, to;  // commits; empty: nothing was changed
   bool merged = false;
+  std::vector<std::string> includes = {};  // as jobs::Work::earlier
 };
 
+// What an apply brings. Of a job or a goal, that has the work of its earlier runs too.
+[[nodiscard]] Result<CommitRange> range_of_run(const Services& services, const agents::Git& git,
+                                               const core::Run& run);
 // From before its first merge to after its last one.
-[[nodiscard]] Result<CommitRange> range_of_run(const agents::Git& git, const core::Run& run);
+[[nodiscard]] Result<CommitRange> range_of_merges(const agents::Git& git, const core::Run& run);
 [[nodiscard]] Result<CommitRange> range_of_task(const agents::Git& git, const core::Run& run,
                                                 const core::Task& task, std::uint32_t attempt);
 [[nodiscard]] Value changed_file_view(const agents::FileChange& file);

@@ -227,6 +227,7 @@ void add_collaboration_routes(Router& router, Context& context);
 void add_pause_routes(Router& router, Context& context);
 void add_goal_routes(Router& router, Context& context);
 void add_job_routes(Router& router, Context& context);
+void add_job_list_routes(Router& router, Context& context);
 void add_migrate_routes(Router& router, Context& context);
 void add_schedule_routes(Router& router, Context& context);
 void add_namespace_routes(Router& router, Context& context);

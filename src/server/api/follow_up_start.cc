@@ -2,65 +2,59 @@
 
 #include <algorithm>
 
-#include "api/changes.h"
+#include "api/job_work.h"
+#include "base/name_list.h"
 #include "config/repository_source.h"
 #include "core/follow_up_seed.h"
-#include "git/workspace/continued_work.h"
+#include "jobs/continuation.h"
 #include "orchestration/baseline.h"
+#include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
 #include "security/confinement.h"
 
 namespace ez::api {
 namespace {
 
-Result<agents::Git> open_for_follow_up(const Services& services, const core::Run& run) {
+// By the working tree `checkout`, if one is named.
+Result<agents::Git> open_for_follow_up(const Services& services, const core::Run& run,
+                                       const std::string& checkout) {
   EZ_TRY(security::confine_repository(run.repository, services.repository_roots));
-  return open_repository_of(services, run);
+  EZ_ASSIGN(agents::Git git, open_repository_of(services, run));
+  if (checkout.empty() || config::is_mirrored(run.repository)) return git;
+  EZ_TRY(security::confine_repository(checkout, services.repository_roots));
+  auto named = agents::Git::open(checkout);
+  if (named.ok() && named->common_dir() == git.common_dir()) return named;
+  return Error(Code::RepositoryInvalid, "checkout: is no working tree of " + run.repository);
 }
 
 // The merged work of all rounds. A follow-up that has failed leaves that of the round before.
-Result<engine::EarlierWork> merged_work_of_job(const agents::Git& git, const core::Run& run) {
-  engine::EarlierWork work{"", run.head, "", false, run.created_ms};
-  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
-    if (core::follow_up_seed(run, run.tasks[i]) == nullptr) continue;
-    const engine::EarlierWork before = engine::earlier_work_of(run, run.tasks[i]);
-    work.since_ms = before.since_ms;
-    if (run.head.empty() && run.tasks[i].state != core::TaskState::kSucceeded) work.parent = before.parent;
+Result<std::string> merged_tip_of_job(const agents::Git& git, const core::Run& run) {
+  std::string tip;
+  for (std::uint32_t i = 0; i < run.tasks.size() && run.head.empty(); ++i) {
+    if (core::follow_up_seed(run, run.tasks[i]) != nullptr &&
+        run.tasks[i].state != core::TaskState::kSucceeded)
+      tip = engine::earlier_work_of(run, run.tasks[i]).parent;
   }
-  if (run.head.empty()) return work;
+  if (run.head.empty()) return tip;
   EZ_ASSIGN(const std::string branch, git.commit_of("refs/heads/" + run.branch));
-  EZ_ASSIGN(work.parent, git.commit_of(branch.empty() ? run.head : branch));
-  if (work.parent.empty()) {
-    return Error(Code::RepositoryInvalid, "the branch " + run.branch + " and its commits are gone",
-                 "Start a new job with `ez do`.");
-  }
-  work.has_new_commits = work.parent != run.head;
-  return work;
+  EZ_ASSIGN(tip, git.commit_of(branch.empty() ? run.head : branch));
+  if (!tip.empty()) return tip;
+  return Error(Code::RepositoryInvalid, "the branch " + run.branch + " and its commits are gone",
+               "Start a new job with `ez do`.");
 }
 
-// The new run starts before all of the job's work that the person has not taken, so its verdict covers that
-// too.
-Result<engine::EarlierWork> start_before_job(const agents::Git& git, const core::Run& run,
-                                             core::pb::StartRun& start) {
-  EZ_ASSIGN(engine::EarlierWork work, merged_work_of_job(git, run));
-  EZ_ASSIGN(const std::string began, git.start_of(run.start_commit.empty() ? run.base : run.start_commit));
-  if (began.empty())
+Result<jobs::Continuation> continuation_of(const Services& services, const agents::Git& git,
+                                           const core::Run& run, bool follows_checkout) {
+  EZ_ASSIGN(jobs::Work work, work_of_job(services, git, run));
+  EZ_ASSIGN(work.base, git.commit_of(work.base));
+  if (work.base.empty())
     return Error(Code::RepositoryInvalid, "the commit on which " + to_text(run.id) + " began is gone",
                  "Start a new job with `ez do`.");
-  agents::ContinuedWork now{began, work.parent};
-  if (!config::is_mirrored(run.repository) && !run.definition().base) {
-    EZ_ASSIGN(now, agents::on_newest_base(git, now, work.since_ms));
-  }
-  start.set_resume_base(now.base);
-  start.set_start_commit(now.base);
-  work.commit = work.parent = now.tip;
-  if (now.base == began) return work;
-  work.has_new_commits = true;
-  // What the baseline found is about another tree.
-  for (core::pb::SeedTask& seed : *start.mutable_seeds()) {
-    if (seed.task() == orchestration::kBaselineTask) seed.clear_output();
-  }
-  return work;
+  EZ_ASSIGN(work.tip, merged_tip_of_job(git, run));
+  if (config::is_mirrored(run.repository) || run.definition().base || git.top().empty())
+    return jobs::Continuation{work, work.base, work.base};
+  const std::string* home = orchestration::find_label(run.get_labels(), orchestration::kBranchLabel);
+  return jobs::continue_job(git, work, home == nullptr || follows_checkout ? "" : "refs/heads/" + *home);
 }
 
 // In other workflows, each task continues only its own change.
@@ -76,8 +70,7 @@ Result<engine::EarlierWork> merged_work_of_task(const agents::Git& git, const co
     if (is_kept) work.parent.clear();
   }
   // A commit for several repositories is split along its parent.
-  return engine::EarlierWork{work.parent, run.definition().repositories.empty() ? work.parent : "", "", false,
-                             work.since_ms};
+  return engine::EarlierWork{work.parent, run.definition().repositories.empty() ? work.parent : ""};
 }
 
 Status add_unmerged_work(const Services& services, const agents::Git& git, const core::Run& run,
@@ -97,40 +90,88 @@ Status add_unmerged_work(const Services& services, const agents::Git& git, const
   return {};
 }
 
+Result<engine::EarlierWork> work_for_task_of_job(const Services& services, const agents::Git& git,
+                                                 const core::Run& run, const core::Task& task,
+                                                 const jobs::Continuation& continuation) {
+  const jobs::Work& of_job = continuation.work;
+  engine::EarlierWork work{of_job.tip};
+  EZ_TRY(add_unmerged_work(services, git, run, task, work));
+  EZ_ASSIGN(const jobs::BroughtWork merged, jobs::bring_work(git, continuation, of_job.tip));
+  EZ_ASSIGN(const jobs::BroughtWork all,
+            work.commit == of_job.tip ? merged : jobs::bring_work(git, continuation, work.commit));
+  work.commit = all.commit;
+  work.parent = all.commit.empty() ? "" : merged.clean;
+  work.has_new_commits = continuation.onto != of_job.base || (!run.head.empty() && of_job.tip != run.head);
+  work.is_taken = continuation.is_taken;
+  work.conflicts = all.conflicts;
+  work.original = all.original;
+  // A round that has failed may have left markers.
+  if (const engine::EarlierWork before = engine::earlier_work_of(run, task);
+      task.state != core::TaskState::kSucceeded && !before.conflicts.empty()) {
+    for (const std::string& path : before.conflicts) {
+      if (std::ranges::count(work.conflicts, path) == 0) work.conflicts.push_back(path);
+    }
+    if (work.original.empty()) work.original = before.original;
+  }
+  return work;
+}
+
+// The new run starts before all of the job's work that the person has not taken, so its verdict covers that
+// too.
+void start_on(const jobs::Continuation& continuation, const core::Run& run, FollowUpStart& start) {
+  start.command.set_resume_base(continuation.onto);
+  start.command.set_start_commit(continuation.onto);
+  if (!continuation.left_out.empty()) {
+    start.notes.push_back("You have taken work of " + to_text(run.id) + ". The rest of it stays out, in " +
+                          name_list(continuation.left_out) + "; ask for it if you want it.");
+  }
+  if (continuation.onto == continuation.work.base) return;
+  // What the baseline found is about another tree.
+  for (core::pb::SeedTask& seed : *start.command.mutable_seeds()) {
+    if (seed.task() == orchestration::kBaselineTask) seed.clear_output();
+  }
+}
+
 }  // namespace
 
-Result<core::pb::StartRun> follow_up_command(const Services& services, const core::Run& run,
-                                             const std::vector<std::string>& tasks, bool redo,
-                                             const engine::FollowUp& follow_up) {
+Result<FollowUpStart> follow_up_command(const Services& services, const core::Run& run,
+                                        const std::vector<std::string>& tasks, bool redo,
+                                        const engine::FollowUp& follow_up, const std::string& checkout) {
   const bool is_job =
       engine::is_job(run) && std::ranges::all_of(tasks, [&](const std::string& key) {
         return run.find(key) != UINT32_MAX && engine::can_follow_up(run, run.tasks[run.find(key)]);
       });
+  FollowUpStart start;
   // The work of a job's other tasks comes along, so only its pull request has to be made again.
-  EZ_ASSIGN(core::pb::StartRun start,
+  EZ_ASSIGN(start.command,
             engine::restart_command(run, tasks, is_job ? !run.definition().publish.is_null() : redo));
   std::map<std::string, engine::FollowUp> messages;
   for (const std::string& key : tasks) {
     const core::Task& task = run.tasks[run.find(key)];
-    engine::seed_of(start, run.key_of(task)).set_comment(follow_up.text);
+    engine::seed_of(start.command, run.key_of(task)).set_comment(follow_up.text);
     if (engine::can_follow_up(run, task)) messages[key] = follow_up;
   }
   if (messages.empty()) return start;
-  const auto git = open_for_follow_up(services, run);
+  const auto git = open_for_follow_up(services, run, checkout);
   if (!git.ok() && !is_job) return start;  // a path that only the workers have
   EZ_TRY(git);
-  engine::EarlierWork of_job;
+  jobs::Continuation continuation;
   if (is_job) {
-    EZ_ASSIGN(of_job, start_before_job(*git, run, start));
+    EZ_ASSIGN(continuation, continuation_of(services, *git, run, !checkout.empty()));
+    start_on(continuation, run, start);
     for (const std::string& key : engine::unfinished_tasks(run))
       messages.try_emplace(key, engine::FollowUp{prompts::text("follow-up/go-on"), {}, follow_up.network});
   }
   for (const auto& [key, message] : messages) {
     const core::Task& task = run.tasks[run.find(key)];
-    EZ_ASSIGN(engine::EarlierWork work, is_job ? Result<engine::EarlierWork>(of_job)
-                                               : merged_work_of_task(*git, run, task, start.resume_base()));
-    EZ_TRY(add_unmerged_work(services, *git, run, task, work));
-    engine::add_follow_up(start, run, task, message, work);
+    EZ_ASSIGN(engine::EarlierWork work,
+              is_job ? work_for_task_of_job(services, *git, run, task, continuation)
+                     : merged_work_of_task(*git, run, task, start.command.resume_base()));
+    if (!is_job) EZ_TRY(add_unmerged_work(services, *git, run, task, work));
+    const std::string note = "The earlier work conflicts with yours in " + name_list(work.conflicts) +
+                             "; the agent resolves that.";
+    if (!work.conflicts.empty() && std::ranges::count(start.notes, note) == 0) start.notes.push_back(note);
+    engine::add_follow_up(start.command, run, task, message, work);
   }
   return start;
 }

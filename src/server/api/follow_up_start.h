@@ -6,10 +6,17 @@
 
 namespace ez::api {
 
+struct FollowUpStart {
+  core::pb::StartRun command;
+  std::vector<std::string> notes;  // for the person: earlier work that stays out, or conflicts
+};
+
 // As engine::restart_command(), but the tasks get the message and continue their work. Reads the repository.
+// `checkout`: the working tree on which a job goes on, whatever its branch; empty: the job's branch.
 // Errors: WRONG_STATE, TASK_NOT_FOUND, REPOSITORY_INVALID, GIT_FAILED.
-[[nodiscard]] Result<core::pb::StartRun> follow_up_command(const Services& services, const core::Run& run,
-                                                           const std::vector<std::string>& tasks, bool redo,
-                                                           const engine::FollowUp& follow_up);
+[[nodiscard]] Result<FollowUpStart> follow_up_command(const Services& services, const core::Run& run,
+                                                      const std::vector<std::string>& tasks, bool redo,
+                                                      const engine::FollowUp& follow_up,
+                                                      const std::string& checkout = "");
 
 }  // namespace ez::api

@@ -23,11 +23,13 @@ constexpr std::size_t kMaxFollowUpBytes = 64 * 1024;
 constexpr std::size_t kMaxAttachedFiles = 20;
 constexpr std::size_t kMaxAttachedName = 200;
 constexpr std::size_t kMaxFollowUpHostBytes = 300;
+constexpr std::size_t kMaxCheckoutBytes = 4'096;
 constexpr std::uint64_t kMaxFollowUpBody = 1 << 20;
 
 struct FollowUpOrder {
   engine::FollowUp follow_up;
   std::string task;  // empty: engine::tasks_to_follow_up()
+  std::string checkout;
   core::pb::RunTerms terms;
   std::string digest;  // of the request
 };
@@ -38,6 +40,7 @@ Result<FollowUpOrder> read_follow_up(const Value& body) {
   order.follow_up.text = strip(fields.text("text", kMaxFollowUpBytes));
   if (order.follow_up.text.empty()) fields.fail("text", "is empty");
   order.task = fields.line("task", 128);
+  order.checkout = fields.line("checkout", kMaxCheckoutBytes);
   for (const Value& file : fields.list("files", kMaxAttachedFiles)) {
     if (!file.is_map()) return Error(Code::RequestInvalid, "files: must be a list of objects");
     Fields of_file(file, "files");
@@ -116,8 +119,8 @@ void mark_as_of_client(core::pb::StartRun& start, const std::string& digest) {
   }
 }
 
-Result<core::pb::StartRun> permitted_follow_up(const Services& services, const Deferred& caller,
-                                               const core::Run& run, FollowUpOrder order) {
+Result<FollowUpStart> permitted_follow_up(const Services& services, const Deferred& caller,
+                                          const core::Run& run, FollowUpOrder order) {
   const std::string& name_space = run.workflow->namespace_name;
   const security::Object object{object_of(run).workflow, caller.principal()};
   EZ_TRY(caller.permit(Permission::kRunStart, name_space, object));
@@ -137,28 +140,32 @@ Result<core::pb::StartRun> permitted_follow_up(const Services& services, const D
   *asked.mutable_terms() = order.terms;
   if (raises_budget(asked, run.definition()))
     EZ_TRY(caller.permit(Permission::kBudgetRaise, name_space, object));
-  EZ_ASSIGN(core::pb::StartRun start, follow_up_command(services, run, tasks, true, order.follow_up));
+  EZ_ASSIGN(FollowUpStart made,
+            follow_up_command(services, run, tasks, true, order.follow_up, order.checkout));
+  core::pb::StartRun& start = made.command;
   if (run.budget_microusd != 0) start.mutable_terms()->set_budget_microusd(run.granted_microusd());
   start.mutable_terms()->MergeFrom(order.terms);
   start.set_principal(caller.principal());
   start.set_client(caller.caller().client);
   if (!start.client().empty()) mark_as_of_client(start, order.digest);
-  return start;
+  return made;
 }
 
 // The earlier run ends only once the new one exists.
-void replace_by_follow_up(Context& context, const DeferredPtr& answer, const core::pb::StartRun& start,
+void replace_by_follow_up(Context& context, const DeferredPtr& answer, const FollowUpStart& made,
                           bool is_live) {
+  const core::pb::StartRun& start = made.command;
   core::pb::Command command;
   *command.mutable_start_run() = start;
   propose(context, answer, std::move(command),
-          [&context, answer, is_live, earlier = start.resumed_from(),
-           base = start.start_commit()](const core::Reply& reply) {
+          [&context, answer, is_live, earlier = start.resumed_from(), base = start.start_commit(),
+           notes = Value::List(made.notes.begin(), made.notes.end())](const core::Reply& reply) {
             if (reply.created) answer->bind_to_shell(reply.run);
-            const auto respond = [answer, base, run = to_text(reply.run), created = reply.created] {
+            const auto respond = [answer, base, notes, run = to_text(reply.run), created = reply.created] {
               answer->responder().header("Location", "/v1/runs/" + run);
-              answer->json(created ? 201 : 200,
-                           Value(Value::Map{{"run", run}, {"created", created}, {"base", base}}));
+              answer->json(
+                  created ? 201 : 200,
+                  Value(Value::Map{{"run", run}, {"created", created}, {"base", base}, {"notes", notes}}));
             };
             if (!is_live) return respond();
             core::pb::Command cancel;
@@ -179,9 +186,10 @@ void begin_follow_up(Context& context, const DeferredPtr& answer, const core::Ru
   if (!start.ok()) return answer->problem(start.error());
   context.services.engine.read(
       [&context, answer, start, is_live = !core::is_terminal(run.state)](const core::State& state) {
-        if (!start->client().empty() && context.mcp_calls) {
+        const core::pb::StartRun& command = start->command;
+        if (!command.client().empty() && context.mcp_calls) {
           const Status room = context.mcp_calls->starts().admit(
-              state, {start->principal(), start->namespace_() + "/" + start->idempotency_key(), answer});
+              state, {command.principal(), command.namespace_() + "/" + command.idempotency_key(), answer});
           if (!room.ok()) return answer->problem(room.error());
         }
         replace_by_follow_up(context, answer, *start, is_live);

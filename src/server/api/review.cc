@@ -5,6 +5,7 @@
 #include "api/actions.h"
 #include "api/review_view.h"
 #include "base/fields.h"
+#include "base/own_program.h"
 #include "base/value_members.h"
 #include "config/repository_source.h"
 #include "core/goal_sync.h"
@@ -85,7 +86,7 @@ Value::List review_actions(const Services& services, const Actions& actions, con
 
 Result<Value> review_for_caller(const Services& services, const Actions& actions, const Deferred& caller,
                                 const core::Run& run, const agents::Git& git, const ReviewQuery& query) {
-  EZ_ASSIGN(Value view, review_view(git, run, query));
+  EZ_ASSIGN(Value view, review_view(services, git, run, query));
   EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));
   const bool has_result = core::is_terminal(run.state) && !run.head.empty();
   view.set("applied", has_result && !git.top().empty() && jobs::is_applied(git.top(), run.head));
@@ -108,15 +109,20 @@ Result<Value> apply_for_caller(const Services& services, const Deferred& caller,
   jobs::Applying applying;
   applying.repository = git.top();
   applying.allows_unchecked = true;
-  // Their branch must have the base, or it would get commits that the review did not show.
-  EZ_ASSIGN(const CommitRange range, range_of_run(git, run));
-  applying.commit = run.start_commit.empty() || core::takes_over(run) || !core::merged_base_of(run).empty()
-                        ? range.from
-                        : run.start_commit;
-  const Status applied = jobs::apply_run(applying, core::run_view(run), [&](const std::string&) -> Status {
-    return Error(Code::WrongState, branch + " has new commits, with which the work has to be checked first");
-  });
-  if (!applied.ok()) return Error(Code::WrongState, applied.error().message(), by_hand);
+  applying.ref = "refs/heads/" + branch;
+  if (const Result<std::string> program = own_program(); program.ok()) applying.program = *program;
+  const auto apply = [&]() -> Status {
+    EZ_ASSIGN(const Value review, review_view(services, git, run, {}));
+    EZ_ASSIGN(const jobs::Offer offer, jobs::offer_of(applying, core::run_view(run), review));
+    const Error moved(Code::WrongState,
+                      branch + " has new commits, with which the work has to be checked first");
+    EZ_ASSIGN(
+        const std::vector<jobs::Applied> applied,
+        jobs::apply_offers(applying, {offer}, [&](const auto&, const auto&) -> Status { return moved; }));
+    return applied[0].conflicts.empty() ? applied[0].refusal : moved;
+  };
+  if (const Status applied = apply(); !applied.ok())
+    return Error(Code::WrongState, applied.error().message(), by_hand);
   return Value(Value::Map{{"run", id}, {"branch", branch}, {"commit", run.head}});
 }
 

@@ -74,10 +74,10 @@ Result<ReviewedWork> judged_commit(const core::Run& run) {
   return ReviewedWork{{{range, ""}}, {&run.tasks[0]}, {}};
 }
 
-Result<ReviewedWork> reviewed_work(const agents::Git& git, const core::Run& run) {
+Result<ReviewedWork> reviewed_work(const Services& services, const agents::Git& git, const core::Run& run) {
   if (judges_commit(run)) return judged_commit(run);
   ReviewedWork work;
-  EZ_ASSIGN(const CommitRange whole, range_of_run(git, run));
+  EZ_ASSIGN(const CommitRange whole, range_of_run(services, git, run));
   if (!whole.to.empty()) work.diffs.push_back({whole, ""});
   std::vector<const core::Task*> unmerged, merged;
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
@@ -243,8 +243,9 @@ std::string_view reviewed_kind(const core::Run& run) {
 
 }  // namespace
 
-Result<Value> review_view(const agents::Git& git, const core::Run& run, const ReviewQuery& query) {
-  EZ_ASSIGN(const ReviewedWork work, reviewed_work(git, run));
+Result<Value> review_view(const Services& services, const agents::Git& git, const core::Run& run,
+                          const ReviewQuery& query) {
+  EZ_ASSIGN(const ReviewedWork work, reviewed_work(services, git, run));
   const CommitRange range = work.diffs.empty() ? CommitRange() : work.diffs[0].range;
   EZ_ASSIGN(const bool has_since, is_earlier_look(git, run, range.to.empty() ? "" : query.since, range.to));
   const std::string since = has_since ? query.since : "";
@@ -261,6 +262,7 @@ Result<Value> review_view(const agents::Git& git, const core::Run& run, const Re
                         {"verdict", verdict},
                         {"base", or_null(range.from)},
                         {"head", or_null(range.to)},
+                        {"includes", Value::List(range.includes.begin(), range.includes.end())},
                         {"since", or_null(since)},
                         {"waiting", work.waiting},
                         {"findings", std::move(findings)}});

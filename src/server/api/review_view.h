@@ -12,7 +12,7 @@ struct ReviewQuery {
 };
 
 // The schema `Review` of the API, without what depends on the caller.
-[[nodiscard]] Result<Value> review_view(const agents::Git& git, const core::Run& run,
-                                        const ReviewQuery& query);
+[[nodiscard]] Result<Value> review_view(const Services& services, const agents::Git& git,
+                                        const core::Run& run, const ReviewQuery& query);
 
 }  // namespace ez::api

@@ -16,6 +16,7 @@
 #include "core/view.h"
 #include "engine/resume.h"
 #include "models/gateway/gateway.h"
+#include "orchestration/job_workflow.h"
 #include "orchestration/own_workflows.h"
 #include "orchestration/publishing.h"
 
@@ -55,6 +56,18 @@ Status read_start_labels(Fields& fields, core::pb::StartRun& start) {
     label->set_value(value);
   }
   return {};
+}
+
+// For the follow-ups of a job, where there is room for it.
+void note_branch(const orchestration::Workflow& workflow, const std::string& branch,
+                 core::pb::StartRun& start) {
+  if (workflow.name != orchestration::kJobWorkflow || workflow.base ||
+      !orchestration::is_label_value(branch) ||
+      workflow.labels.size() + static_cast<std::size_t>(start.labels_size()) >= orchestration::kMaxLabels)
+    return;
+  core::pb::Label* label = start.add_labels();
+  label->set_name(std::string(orchestration::kBranchLabel));
+  label->set_value(branch);
 }
 
 void propose_start(Context& context, const StartOutcome& started, core::pb::StartRun start) {
@@ -165,6 +178,7 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
           shared->set_start_commit(point->commit);
           if (!workflow->definition->goal.is_null())
             shared->set_goal_sources(to_json(Value(Value::Map{{"base", point->base}})));
+          note_branch(*workflow->definition, point->base, *shared);
           // A run that takes this one up begins with the same changes.
           if (point->with_changes) shared->set_resume_base(point->commit);
           propose_start(context, started, std::move(*shared));
@@ -270,7 +284,9 @@ Result<core::pb::StartRun> retry_start(const Context& context, const Deferred& c
   if (!core::is_terminal(run.state))
     return Error(Code::WrongState, to_text(run.id) + " is still live", "Retry its tasks one by one.");
   if (retry.comment.empty()) return engine::restart_command(run, retry.tasks, retry.redo);
-  return follow_up_command(context.services, run, retry.tasks, retry.redo, {retry.comment, {}, {}});
+  EZ_ASSIGN(FollowUpStart start,
+            follow_up_command(context.services, run, retry.tasks, retry.redo, {retry.comment, {}, {}}));
+  return std::move(start.command);
 }
 
 Status permit_limits(const Deferred& caller, const core::Run& run, const core::pb::StartRun& asked) {

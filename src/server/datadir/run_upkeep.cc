@@ -1,9 +1,8 @@
 #include "datadir/run_upkeep.h"
 
-#include <future>
-
 #include "base/json.h"
-#include "core/run_digest.h"
+#include "core/run_job_facts.h"
+#include "engine/found_run.h"
 #include "telemetry/log.h"
 
 namespace ez::datadir {
@@ -13,15 +12,6 @@ constexpr std::size_t kDigestsPerStep = 2'000;
 constexpr std::int64_t kDigestStepUs = 200'000;  // the caller's thread also watches the leadership
 constexpr std::size_t kCommentedRunsPerStep = 200;
 constexpr std::chrono::seconds kUpkeepPatience{2};
-
-Result<Cow<core::Run>> wait_for_run(engine::Engine& engine, RunId id) {
-  const auto found = std::make_shared<std::promise<Result<Cow<core::Run>>>>();
-  auto answer = found->get_future();
-  engine.find_run(id, [found](Result<Cow<core::Run>> run) { found->set_value(std::move(run)); });
-  if (answer.wait_for(kUpkeepPatience) != std::future_status::ready)
-    return Error(Code::Overloaded, "the engine is busy");
-  return answer.get();
-}
 
 }  // namespace
 
@@ -42,10 +32,10 @@ Status RunUpkeep::add_digests() {
   const std::int64_t end_us = system_clock().monotonic_us() + kDigestStepUs;
   RunId last;
   for (const RunId id : ids) {
-    const auto run = wait_for_run(engine_, id);
+    const auto run = engine::wait_for_run(engine_, id, kUpkeepPatience);
     if (!run.ok() && run.error().retry()) return run.error();
     // A damaged record must not hold up the others; reading that run reports it.
-    if (run.ok()) digests.emplace_back(id, to_json(core::run_digest(**run)));
+    if (run.ok()) digests.emplace_back(id, to_json(core::stored_digest(**run)));
     last = id;
     if (system_clock().monotonic_us() > end_us) break;
   }
@@ -59,7 +49,7 @@ Status RunUpkeep::remove_comments() {
   std::vector<RunId> gone;
   for (const RunId id : ids) {
     if (history_.get(id).ok()) continue;
-    const auto run = wait_for_run(engine_, id);
+    const auto run = engine::wait_for_run(engine_, id, kUpkeepPatience);
     if (run.ok()) continue;
     if (run.error().retry()) return run.error();
     if (run.error().code() == Code::RunNotFound) gone.push_back(id);

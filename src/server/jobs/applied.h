@@ -1,11 +1,40 @@
-// Whether a person's branch already has the work of a run. Runs no hook, filter or driver of the repository.
+// What ez has applied in a repository: one reference below refs/ez/applied/ for each run, named after the
+// run's last commit (docs/formats/results.md). Runs no hook, filter or driver of the repository.
+//
+// Errors: GIT_FAILED.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <vector>
+
+#include "git/workspace/git.h"
 
 namespace ez::jobs {
 
-// The checked-out commit has `head`, merged or squashed. False where that cannot be told.
+inline constexpr std::string_view kAppliedRefs = "refs/ez/applied/";
+
+struct ApplyRecord {
+  std::string run;
+  std::string base, tip;    // of the work
+  std::string before;       // the person's commit, or a snapshot of their working tree
+  std::string commit;       // that has the work; empty: it was left uncommitted
+  std::string checkout;     // the person's branch as a full name, or HEAD
+  std::string branch = "";  // the run's, if it was moved to `commit`
+  // Of a stored record:
+  std::string id = "";    // a commit with the tree that came of it
+  std::string head = "";  // of the run whose reference this is; a follow-up's record has several
+};
+
+[[nodiscard]] Result<std::optional<ApplyRecord>> find_apply(const agents::Git& git, const std::string& head);
+// The latest first; 0: all.
+[[nodiscard]] Result<std::vector<ApplyRecord>> list_applies(const agents::Git& git, std::size_t most = 0);
+// `heads`: of all runs whose work it has.
+[[nodiscard]] Status record_apply(const agents::Git& git, const ApplyRecord& record, const std::string& tree,
+                                  const std::vector<std::string>& heads);
+[[nodiscard]] Status forget_apply(const agents::Git& git, const ApplyRecord& record);
+
+// It is recorded, or the checked-out commit has `head`, merged or squashed. False where that cannot be told.
 [[nodiscard]] bool is_applied(const std::string& repository, const std::string& head);
 
 }  // namespace ez::jobs

@@ -1,248 +1,295 @@
 #include "jobs/apply.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <cstdlib>
+#include <span>
 
-#include "base/ascii.h"
-#include "base/display_text.h"
 #include "base/name_list.h"
 #include "base/split.h"
-#include "base/value_members.h"
-#include "git/workspace/goal_branch.h"
+#include "git/workspace/git_changes.h"
+#include "jobs/checkout_update.h"
 #include "jobs/hook_files.h"
-#include "sandbox/process.h"
-#include "sandbox/system_program.h"
+#include "jobs/own_git.h"
+#include "orchestration/applied_check.h"
 
 namespace ez::jobs {
 namespace {
 
-constexpr std::chrono::minutes kHookPatience{30};  // a pre-commit hook may run the tests
 constexpr int kMaxMergeChecks = 3;
-constexpr std::size_t kMaxOwnGitBytes = 256 << 20;  // the names of all files
 
-Result<std::string> own_git(const std::string& repository, const std::vector<std::string>& arguments,
-                            const std::string& input = "") {
-  const char* path = std::getenv("PATH");
-  agents::ProcessSpec spec;
-  spec.argv = {agents::find_program("git", path == nullptr ? "/usr/bin" : path)};
-  // The person's git may be too old for merge-tree, which runs no hook.
-  if (spec.argv[0].empty() || arguments[0] == "merge-tree") {
-    EZ_ASSIGN(spec.argv[0], agents::usable_git());
-  }
-  spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
-  for (char** variable = environ; *variable != nullptr; ++variable) spec.environment.emplace_back(*variable);
-  spec.directory = repository;
-  spec.input = input;
-  spec.timeout = kHookPatience;
-  spec.max_capture_bytes = kMaxOwnGitBytes;
-  EZ_ASSIGN(agents::ProcessOutcome ended, agents::run_process(spec));
-  if (ended.succeeded() && !ended.cut) return std::move(ended.out);
-  return Error(Code::GitFailed,
-               "git " + arguments[0] + ": " + clipped(printable(strip(ended.err + ended.out)), 600));
-}
-
-bool is_ancestor_in(const std::string& repository, const std::string& older, const std::string& newer) {
-  return own_git(repository, {"merge-base", "--is-ancestor", older, newer}).ok();
-}
-
-// The person's commit now, if it continues the one at which the run began.
-Result<std::string> continued_head(const Applying& began) {
-  Applying now = began;
-  EZ_TRY(prepare_applying(now));
-  if (now.ref != began.ref) return Error(Code::RepositoryInvalid, "you have switched branches meanwhile");
-  if (!is_ancestor_in(began.repository, began.commit, now.commit))
-    return Error(Code::RepositoryInvalid, "the commit on which the work is based has left your branch");
-  return now.commit;
-}
-
-// The tree of the person's branch with the work, once it has passed the check.
-Result<std::string> checked_merge_tree(const Applying& applying, const std::string& ref,
-                                       const CommitCheck& check) {
-  const std::string& repository = applying.repository;
-  EZ_ASSIGN(std::string head, continued_head(applying));
-  if (is_ancestor_in(repository, head, ref)) return own_git_line(repository, {"rev-parse", ref + "^{tree}"});
-  for (int round = 0; round < kMaxMergeChecks; ++round) {
-    auto tree = own_git_line(repository, {"merge-tree", "--write-tree", head, ref});
-    if (!tree.ok()) return Error(Code::RepositoryInvalid, "the work conflicts with your new commits");
-    EZ_ASSIGN(const std::string merge,
-              own_git_line(repository, {"commit-tree", "--no-gpg-sign", "-p", head, "-p", ref, "-m",
-                                        "Merge " + ref + " to check it", *tree}));
-    EZ_TRY(check(merge));
-    EZ_ASSIGN(std::string now, continued_head(applying));
-    if (now == head) return tree;
-    head = std::move(now);
-  }
-  return Error(Code::RepositoryInvalid, "your branch has moved during each check");
-}
-
-// The person's git runs outside of the sandbox, and nobody has read the work yet.
-Status refuse_hooks_of_work(const std::string& repository, const std::string& tree, bool commits) {
+// The person's git runs outside of the sandbox, and nobody may have read the work yet.
+Result<std::vector<std::string>> hook_files_of(const std::string& top, const CheckoutUpdate& update,
+                                               bool commits) {
   const auto listed = [&](const std::vector<std::string>& arguments) -> Result<std::vector<std::string>> {
-    EZ_ASSIGN(const std::string out, own_git(repository, arguments));
+    EZ_ASSIGN(const std::string out, own_git(top, {.arguments = arguments, .runs_hooks = true}));
     return split_ended(out, '\0');
   };
   HookSetting setting;
-  setting.top = repository;
+  setting.top = top;
   setting.commits = commits;
-  EZ_ASSIGN(setting.hooks, own_git_line(repository, {"rev-parse", "--git-path", "hooks"}));
+  EZ_ASSIGN(setting.hooks, own_git_line(top, {"rev-parse", "--git-path", "hooks"}));
   EZ_ASSIGN(setting.config, listed({"config", "--null", "--list"}));
   EZ_ASSIGN(setting.tracked, listed({"ls-files", "-z"}));
   EZ_ASSIGN(const auto changed,
-            listed({"diff-tree", "-r", "-z", "--name-only", "--no-renames", "HEAD", tree, "--"}));
-  const std::vector<std::string> run = files_run_by_git(setting, changed);
-  if (run.empty()) return {};
-  return Error(Code::RepositoryInvalid,
-               "the work changes what your git hooks or filters may run outside the sandbox. Read "
-               "it first: " +
-                   clipped(printable(name_list(run)), 600));
+            listed({"diff-tree", "-r", "-z", "--name-only", "--no-renames", update.from, update.to, "--"}));
+  return files_run_by_git(setting, changed);
 }
 
-// Git protects untracked files from a merge, but overwrites ignored ones such as .env.
-Status refuse_ignored_files(const std::string& repository, const std::string& tree) {
-  EZ_ASSIGN(const std::string added,
-            own_git(repository, {"diff-tree", "-r", "-z", "--name-only", "--no-renames", "--diff-filter=A",
-                                 "HEAD", tree, "--"}));
-  std::string present;
-  for (const std::string& path : split_ended(added, '\0')) {
-    if (::access(join_texts({repository, path}, "/").c_str(), F_OK) == 0) present += path + '\0';
-  }
-  if (present.empty()) return {};
-  const auto ignored = own_git(repository, {"check-ignore", "-z", "--stdin"}, present);
-  if (!ignored.ok()) return {};  // none of them
-  return Error(Code::RepositoryInvalid, "a merge would overwrite your ignored files. Move them away first: " +
-                                            clipped(printable(name_list(split_ended(*ignored, '\0'))), 600));
+// Runs no hook, and brings none of the commits below the work.
+std::string by_hand(const Work& work) {
+  return "`git diff --binary " + work.base.substr(0, 12) + " " + work.tip.substr(0, 12) +
+         " | git apply --3way`";
 }
 
-// The messages of the work, oldest first, without the trailers that name run and task.
-Result<std::string> squashed_message(const std::string& repository, const std::string& branch) {
-  EZ_ASSIGN(const std::string all,
-            own_git(repository, {"log", "--no-merges", "--no-show-signature", "--reverse", "--format=%B",
-                                 "HEAD.." + branch, "--"}));
-  std::string message;
-  for (const std::string& line : split_between(all, '\n')) {
-    if (!line.starts_with("Ez-")) message += line + "\n";
-  }
-  return message;
-}
+struct Step {
+  std::size_t offer;
+  PlannedCommit commit;
+};
 
-std::string merge_advice(std::string_view ref) {
-  constexpr std::string_view kBranches = "refs/heads/";
-  if (ref.starts_with(kBranches)) ref.remove_prefix(kBranches.size());
-  return "`git merge " + std::string(ref) + "` takes it over.";
-}
+// What some offers make of the checkout as it is now.
+struct Plan {
+  CheckoutUpdate update;
+  std::vector<Step> steps;
+  std::string merge;  // of them all, for the check
+  bool is_checked = false;
+};
 
-// A goal leaves its branch behind while that is checked out.
-std::string ref_of_work(const std::string& repository, const std::string& branch) {
-  const std::string ref = "refs/heads/" + branch, ahead = agents::ahead_ref(branch);
-  return is_ancestor_in(repository, ref, ahead) ? ahead : ref;
-}
+class Applier {
+ public:
+  Applier(const agents::Git& git, const Applying& applying, const std::vector<Offer>& offers,
+          const CommitCheck& check)
+      : git_(git), applying_(applying), offers_(offers), check_(check), answers_(offers.size()) {}
 
-Status apply_branch(const Applying& applying, const std::string& branch, const std::string& ref,
-                    const CommitCheck& check) {
-  const std::string& repository = applying.repository;
-  std::string message;  // of the commit that is still to be made
-  const auto merge = [&]() -> Status {
-    EZ_ASSIGN(const std::string checked, checked_merge_tree(applying, ref, check));
-    const bool forward = !applying.squash && is_ancestor_in(repository, "HEAD", ref);
-    EZ_ASSIGN(const std::string present, own_git_line(repository, {"rev-parse", "HEAD^{tree}"}));
-    if (!forward && present == checked) return {};
-    EZ_TRY(refuse_hooks_of_work(repository, checked, !forward));
-    EZ_TRY(refuse_ignored_files(repository, checked));
-    if (applying.squash) {
-      EZ_ASSIGN(message, squashed_message(repository, ref));
-    } else if (!forward) {
-      message = "Merge branch '" + branch + "'\n";
+  Result<std::vector<Applied>> run() {
+    std::vector<std::size_t> together, alone;
+    for (std::size_t i = 0; i < offers_.size(); ++i) {
+      EZ_ASSIGN(const bool is_uncommitted, ends_uncommitted(offers_[i]));
+      uncommitted_.push_back(is_uncommitted);
+      (offers_[i].is_job && !is_uncommitted ? together : alone).push_back(i);
     }
-    EZ_TRY(own_git(repository, {"merge", forward ? "--ff-only" : "--ff", "--no-commit", "--no-autostash",
-                                applying.squash ? "--squash" : "--no-squash", ref}));
-    EZ_ASSIGN(const std::string staged, own_git_line(repository, {"write-tree"}));
-    if (forward || staged == checked) return {};
-    EZ_TRY(own_git(repository, {"reset", "--quiet", "--merge"}));
-    return Error(Code::RepositoryInvalid, "your git merges into other files than those that were checked");
-  };
-  if (const Status merged = merge(); !merged.ok())
-    return Error(merged.error().code(), merged.error().message(),
-                 "Nothing was applied; " + merge_advice(ref));
-  if (message.empty()) return {};
-  const auto made =
-      own_git(repository, {"commit", "--quiet", applying.signoff ? "--signoff" : "--no-signoff", "--file=-"},
-              message);
-  return made.ok()
-             ? Status()
-             : Error(Code::GitFailed, made.error().message(), "The work is staged; `git commit` commits it.");
-}
+    if (!together.empty()) EZ_TRY(land(together));
+    for (const std::size_t& one : alone) EZ_TRY(land({&one, 1}));
+    return std::move(answers_);
+  }
 
-bool has_setup_failures(const Value& task) {
-  return !list_at(member_at(member_at(task, "evidence"), "tests"), "setup_failures").empty();
-}
+ private:
+  using Group = std::span<const std::size_t>;
 
-Status refuse_unfinished(const Value& run) {
-  const std::string id(run.string_or("id", "")), state(run.string_or("state", ""));
-  const std::string hint = "Nothing was applied. `ez review " + id + "` shows its work and what you can do.";
-  if (member_at(run, "verdict").string_or("outcome", "") == "needs_review")
-    return Error(Code::WrongState, id + " needs review", hint);
-  if (state != "succeeded")
-    return Error(Code::WrongState, id + " has not succeeded: its state is " + state, hint);
-  if (run.string_or("head", "").empty())
-    return Error(Code::WrongState, id + " changed nothing", "There is nothing to apply.");
-  return {};
-}
+  Result<bool> ends_uncommitted(const Offer& offer) const {
+    if (applying_.squash || !applying_.commits) return !applying_.squash;
+    EZ_ASSIGN(const auto record, find_apply(git_, offer.work.head));
+    return record ? Result<bool>(record->commit.empty()) : agents::is_snapshot(git_, offer.work.base);
+  }
+
+  Status land(Group group) {
+    const Status landed = land_together(group);
+    if (landed.ok() || landed.error().code() == Code::CallCancelled) return landed;
+    if (group.size() == 1) {
+      answers_[group[0]] = {.fate = Applied::Fate::kRefused, .refusal = landed};
+      return {};
+    }
+    EZ_TRY(land(group.first(group.size() / 2)));
+    return land(group.subspan(group.size() / 2));
+  }
+
+  Status land_together(Group group) {
+    const bool commits = !uncommitted_[group[0]];
+    for (int round = 0; round < kMaxMergeChecks; ++round) {
+      EZ_ASSIGN(Plan plan, make_plan(group, commits));
+      if (plan.steps.empty()) return {};
+      EZ_TRY(heed_hooks(plan));
+      if (!plan.is_checked) {
+        EZ_TRY(check_update(git_, plan.update));
+        std::vector<std::string> runs;
+        for (const Step& step : plan.steps) runs.push_back(offers_[step.offer].run);
+        EZ_TRY(check_(plan.merge, runs));
+        EZ_ASSIGN(const Checkout now, checkout_of(git_));
+        if (now.ref != plan.update.at.ref) return switched();
+        if (commits && now != plan.update.at) continue;
+      }
+      return carry_out(plan);
+    }
+    return Error(Code::RepositoryInvalid, "your branch has moved during each check");
+  }
+
+  [[nodiscard]] static Error switched() {
+    return Error(Code::RepositoryInvalid, "you have switched branches meanwhile",
+                 "`ez apply` applies it to the branch that you are on.");
+  }
+
+  Result<Plan> make_plan(Group group, bool commits) {
+    Plan plan;
+    CheckoutUpdate& update = plan.update;
+    EZ_ASSIGN(update.at, checkout_of(git_));
+    if (update.at.commit.empty()) return Error(Code::RepositoryInvalid, "your branch has no commit yet");
+    if (!applying_.ref.empty() && applying_.ref != update.at.ref) return switched();
+    if (commits) EZ_TRY(refuse_stopped_operation(git_));
+    EZ_ASSIGN(update.from,
+              commits ? update.at.commit : agents::commit_changes(git_.top(), update.at.commit, ""));
+    plan.merge = update.from;
+    for (const std::size_t index : group) EZ_TRY(add_step(plan, index));
+    if (plan.steps.empty()) return plan;
+    update.to = plan.steps.back().commit.tree;
+    update.signoff = applying_.signoff;
+    update.program = applying_.program;
+    for (const Step& step : plan.steps) {
+      if (commits) update.commits.push_back(step.commit);
+    }
+    EZ_ASSIGN(const std::string checked, agents::tree_of(git_, offers_[plan.steps.back().offer].work.head));
+    plan.is_checked = update.to == checked;
+    return plan;
+  }
+
+  // They have got it before, and what they have made of it since is their matter.
+  Result<bool> has_got(const Plan& plan, const Work& work) const {
+    EZ_ASSIGN(const auto record, find_apply(git_, work.head));
+    EZ_ASSIGN(const bool is_merged, git_.is_ancestor(work.tip, plan.update.at.commit));
+    return record || is_merged ? has_taken(git_, plan.update.from, work) : Result<bool>(false);
+  }
+
+  Status add_step(Plan& plan, std::size_t index) {
+    const Offer& offer = offers_[index];
+    const Work& work = offer.work;
+    Applied& answer = answers_[index] = {};
+    const Checkout& at = plan.update.at;
+    EZ_ASSIGN(const bool is_there, has_got(plan, work));
+    if (is_there) return {};
+    EZ_ASSIGN(const std::string base, base_of_rest(git_, plan.update.from, at.ref, work));
+    EZ_ASSIGN(const MergedWork merged, merge_work(git_, {base, plan.merge, work.tip}));
+    if (!merged.conflicts.empty()) {
+      answer = {.fate = Applied::Fate::kConflicts, .conflicts = merged.conflicting_paths()};
+      return {};
+    }
+    EZ_ASSIGN(PlannedCommit commit, commit_for(index, at, merged.tree));
+    EZ_ASSIGN(const std::string present, agents::tree_of(git_, plan.merge));
+    if (merged.tree == present && commit.existing.empty()) {
+      if (!plan.steps.empty()) return {};
+      return record_apply(
+          git_, {offer.run, work.base, work.tip, at.commit, uncommitted_[index] ? "" : at.commit, at.ref},
+          at.commit + "^{tree}", {work.head});
+    }
+    if (!merged.settled.empty())
+      answer.notes.push_back("Both sides add lines at one place in " + name_list(merged.settled) +
+                             "; all are kept.");
+    if (work.tip != work.head) answer.notes.push_back("It includes your commits on " + offer.branch + ".");
+    EZ_ASSIGN(plan.merge, agents::write_commit(git_, merged.tree, {plan.merge, work.tip},
+                                               std::string(orchestration::kMergeToCheck)));
+    plan.steps.push_back({index, std::move(commit)});
+    return {};
+  }
+
+  Result<PlannedCommit> commit_for(std::size_t index, const Checkout& at, const std::string& tree) const {
+    const Offer& offer = offers_[index];
+    const Work& work = offer.work;
+    if (uncommitted_[index]) return PlannedCommit{tree, ""};
+    if (!offer.is_job && !applying_.squash) {
+      EZ_ASSIGN(const bool has_base, git_.is_ancestor(work.base, at.commit));
+      EZ_ASSIGN(const bool had_work, git_.is_ancestor(work.tip, at.commit));
+      EZ_ASSIGN(const bool is_behind, git_.is_ancestor(at.commit, work.tip));
+      if (has_base && !had_work)
+        return PlannedCommit{tree, "Merge branch '" + offer.branch + "'", work.tip,
+                             is_behind ? work.tip : ""};
+    }
+    EZ_ASSIGN(std::string message, message_of_work(git_, work));
+    return PlannedCommit{tree, std::move(message)};
+  }
+
+  Status heed_hooks(Plan& plan) {
+    CheckoutUpdate& update = plan.update;
+    const bool commits = !update.commits.empty() && update.commits[0].existing.empty();
+    EZ_ASSIGN(const std::vector<std::string> files, hook_files_of(git_.top(), update, commits));
+    if (files.empty()) return {};
+    if (commits && !applying_.squash && plan.steps.size() == 1) {
+      EZ_ASSIGN(const std::vector<std::string> of_others, hook_files_of(git_.top(), update, false));
+      update.runs_hooks = !of_others.empty();
+    }
+    if (!update.runs_hooks) {
+      answers_[plan.steps[0].offer].notes.push_back("Your commit hooks did not run, since it changes " +
+                                                    name_list(files) + ". They will at your next commit.");
+      return {};
+    }
+    return Error(
+        Code::RepositoryInvalid,
+        "the work changes what your git hooks or filters may run outside the sandbox. Read it first: " +
+            name_list(files),
+        by_hand(offers_[plan.steps[0].offer].work) + " then takes it over.");
+  }
+
+  Status carry_out(const Plan& plan) {
+    const CheckoutUpdate& update = plan.update;
+    const Result<UpdatedCheckout> updated = update_checkout(git_, update);
+    if (!updated.ok()) {
+      const Error& error = updated.error();
+      if (!error.message().starts_with("git commit")) return error;
+      return Error(
+          error.code(), error.message(),
+          join_texts({std::string(error.hint()), "`ez apply --no-commit " + offers_[plan.steps[0].offer].run +
+                                                     "` changes only your files."},
+                     " "));
+    }
+    std::string before = update.from;
+    for (std::size_t i = 0; i < plan.steps.size(); ++i) {
+      Applied& answer = answers_[plan.steps[i].offer];
+      answer.commit = update.commits.empty() ? "" : updated->commits[i];
+      answer.fate = answer.commit.empty() ? Applied::Fate::kUncommitted : Applied::Fate::kCommitted;
+      if (const Status recorded = record(plan.steps[i], before, update.at.ref); !recorded.ok())
+        answer.notes.push_back("It is not recorded, so `ez apply --undo` does not know it: " +
+                               recorded.error().message());
+      before = answer.commit;
+    }
+    if (!updated->changed_by_hooks.empty()) {
+      answers_[plan.steps.back().offer].notes.push_back("After the check, your hooks changed " +
+                                                        name_list(updated->changed_by_hooks) + ".");
+    }
+    if (!update.commits.empty())
+      (void)own_git_line(
+          git_.top(), {"hook", "run", "--ignore-missing", "post-merge", "--", applying_.squash ? "1" : "0"});
+    return {};
+  }
+
+  // The run's branch moves to the person's commit, so that git knows it as merged.
+  Status record(const Step& step, const std::string& before, const std::string& ref) const {
+    const Offer& offer = offers_[step.offer];
+    const Work& work = offer.work;
+    const std::string& commit = answers_[step.offer].commit;
+    const bool moves = offer.is_job && !commit.empty() && !applying_.squash;
+    std::vector<std::string> heads{work.head};
+    for (const std::string& head : work.earlier) {
+      EZ_ASSIGN(const auto known, find_apply(git_, head));
+      if (!known && std::ranges::count(heads, head) == 0) heads.push_back(head);
+    }
+    EZ_TRY(record_apply(git_,
+                        {offer.run, work.base, work.tip, before, commit, ref, moves ? offer.branch : ""},
+                        commit.empty() ? step.commit.tree : commit + "^{tree}", heads));
+    return moves ? move_free_branch(git_, offer.branch, commit) : Status();
+  }
+
+  const agents::Git& git_;
+  const Applying& applying_;
+  const std::vector<Offer>& offers_;
+  const CommitCheck& check_;
+  std::vector<Applied> answers_;
+  std::vector<bool> uncommitted_;
+};
 
 }  // namespace
 
-Result<std::string> own_git_line(const std::string& repository, const std::vector<std::string>& arguments) {
-  EZ_ASSIGN(const std::string out, own_git(repository, arguments));
-  return std::string(strip(out));
-}
-
 Status prepare_applying(Applying& applying) {
-  const std::string& repository = applying.repository;
-  if (!own_git(repository, {"diff", "--cached", "--quiet"}).ok() ||
-      own_git(repository, {"rev-parse", "--quiet", "--verify", "MERGE_HEAD"}).ok()) {
-    return Error(Code::RepositoryInvalid, "changes are staged, or a merge is under way",
-                 "Commit them first, or take them back.");
-  }
-  if (applying.squash && !own_git(repository, {"var", "GIT_COMMITTER_IDENT"}).ok()) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
+  if (applying.commits) EZ_TRY(refuse_stopped_operation(git));
+  if (applying.squash && !own_git(applying.repository, {{"var", "GIT_COMMITTER_IDENT"}}).ok()) {
     return Error(Code::RepositoryInvalid, "--squash: git does not know who commits",
                  "Set user.name and user.email with `git config`.");
   }
-  EZ_ASSIGN(applying.commit, own_git_line(repository, {"rev-parse", "HEAD"}));
-  EZ_ASSIGN(applying.ref, own_git_line(repository, {"rev-parse", "--symbolic-full-name", "HEAD"}));
+  EZ_ASSIGN(const Checkout now, checkout_of(git));
+  applying.ref = now.ref;
   return {};
 }
 
-Status apply_run(Applying applying, const Value& run, const CommitCheck& check) {
-  EZ_TRY(refuse_unfinished(run));
-  const std::string id(run.string_or("id", "")), branch(run.string_or("branch", "")),
-      head(run.string_or("head", ""));
-  const std::string ref = ref_of_work(applying.repository, branch);
-  const auto tip = own_git_line(applying.repository, {"rev-parse", "--verify", ref});
-  if (!tip.ok() || *tip != head) {
-    if (is_applied(applying.repository, head)) return {};
-    return Error(Code::RepositoryInvalid,
-                 tip.ok() ? "the branch " + branch + " is not at the commit that " + id + " checked"
-                          : "this repository has no branch " + branch,
-                 "Nothing was applied. The work of " + id + " is the commit " + head.substr(0, 12) + " of " +
-                     std::string(run.string_or("repository", "")) + ".");
-  }
-  if (std::ranges::any_of(list_at(run, "tasks"), has_setup_failures)) {
-    return Error(Code::VerifyFailed,
-                 "some tests failed before their assertions, so they did not check the change",
-                 "Nothing was applied. Run those tests on the branch yourself; " + merge_advice(ref));
-  }
-  if (!applying.allows_unchecked && member_at(run, "verdict").string_or("outcome", "") == "not_checked") {
-    return Error(Code::VerifyFailed, "there are no tests, and no other step has checked the change",
-                 "Nothing was applied; " + merge_advice(ref));
-  }
-  if (applying.ref.empty()) {
-    if (is_applied(applying.repository, head)) return {};
-    const std::string base = applying.commit;
-    EZ_TRY(prepare_applying(applying));
-    if (!base.empty()) applying.commit = base;
-  }
-  return apply_branch(applying, branch, ref, check);
+Result<std::vector<Applied>> apply_offers(const Applying& applying, const std::vector<Offer>& offers,
+                                          const CommitCheck& check) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
+  EZ_TRY(recover_checkout(git));
+  return Applier(git, applying, offers, check).run();
 }
 
 }  // namespace ez::jobs

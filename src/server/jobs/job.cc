@@ -110,7 +110,7 @@ std::string workflow_name(const Request& request) {
   if (std::holds_alternative<Review>(request.work)) return std::string(orchestration::kReviewWorkflow);
   if (std::holds_alternative<Setup>(request.work)) return std::string(orchestration::kSetupWorkflow);
   return std::string(std::holds_alternative<Changes>(request.work) ? orchestration::kJobWorkflow
-                                                                   : "do-check");
+                                                                   : orchestration::kMergeCheckWorkflow);
 }
 
 std::string check_of(const Request& request, const Repository& repository) {

@@ -228,6 +228,11 @@ Result<Report> report_run(const Exchange& exchange, std::string_view id, Detail 
   }
   for (const Value& request : list_at(run, "pull_requests"))
     data += field_line("pull request", request.string_or("url", ""));
+  if (is_do_run(run) && has_ended(run)) {
+    const Result<Value> jobs = backend.get("/v1/jobs?run=" + http::percent_encode(id));
+    for (const Value& job : jobs.ok() ? list_at(*jobs, "items") : Value::List())
+      data += "job: " + job_status_text(job) + ", in run " + printable(job.string_or("run", "")) + "\n";
+  }
   return Report{
       run_headline(run) +
           (is_judged && only_task.empty() ? " " + std::string(title_of(verdict->outcome)) + "." : "") + "\n" +
@@ -256,6 +261,12 @@ std::string run_headline(const Value& run) {
                                      std::to_string(goal.int_or("requirements", 0)) + " requirements hold";
   return "Run " + std::string(run.string_or("id", "")) + " " + how + ": " + done + ", cost " +
          cost_in_words(run) + (budget == 0 ? "" : " of " + money_text(budget)) + ".";
+}
+
+std::string job_status_text(const Value& job) {
+  std::string text = printable(job.string_or("status", ""));
+  std::ranges::replace(text, '_', ' ');
+  return text;
 }
 
 bool needs_attention(const Value& run) { return has_ended(run) || has_question(run) || needs_person(run); }

@@ -21,6 +21,8 @@ enum class Detail { kStatus, kEvidence };
 // As much of a run's view as the next two need.
 [[nodiscard]] Result<Value> poll_run(Backend& backend, std::string_view id);
 [[nodiscard]] std::string run_headline(const Value& run);
+// "needs you"
+[[nodiscard]] std::string job_status_text(const Value& job);
 // It has ended, has a question, or cannot go on without a person.
 [[nodiscard]] bool needs_attention(const Value& run);
 

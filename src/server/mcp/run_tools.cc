@@ -1,7 +1,9 @@
 // status, wait, reply and cancel.
 #include <algorithm>
+#include <set>
 
 #include "base/display_text.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "mcp/run_report.h"
 #include "mcp/tools.h"
@@ -51,8 +53,18 @@ Result<std::string> status_text(const Exchange& exchange, const std::string& run
 
 Result<std::string> recent_runs(Backend& backend) {
   EZ_ASSIGN(const Value page, backend.get("/v1/runs?limit=10"));
+  const Result<Value> jobs = backend.get("/v1/jobs?limit=20");  // an older server has none
+  std::set<std::string> of_jobs;
   std::string data;
+  for (const Value& job : jobs.ok() ? list_at(*jobs, "items") : Value::List()) {
+    for (const char* key : {"runs", "checks"}) {
+      for (std::string& run : texts_at(job, key)) of_jobs.insert(std::move(run));
+    }
+    data += printable(job.string_or("run", "")) + " " + job_status_text(job) + ": " +
+            printable(job.string_or("title", job.string_or("kind", ""))) + "\n";
+  }
   for (const Value& run : list_at(page, "items")) {
+    if (of_jobs.contains(std::string(run.string_or("id", "")))) continue;
     data += printable(run.string_or("id", "")) + " " + printable(run.string_or("state", "")) +
             (run.int_or("waiting_for_person", 0) > 0 ? ", needs attention: " : ": ") +
             printable(run.string_or("title", run.string_or("workflow", ""))) + "\n";
@@ -91,7 +103,8 @@ Result<std::string> start_follow_up(const Exchange& exchange, const Value& run, 
   EZ_ASSIGN(const Value answer, exchange.backend->post(run_path(earlier, "/follow-ups"), body));
   const std::string started = printable(answer.string_or("run", ""));
   return "Run " + started + " continues the work and the session of " + earlier +
-         "; its branch will have the whole change. It approves nothing.\nNext: Call wait with run " +
+         "; its branch will have the whole change. It approves nothing.\n" +
+         as_data(join_texts(texts_at(answer, "notes"), "\n"), "notes") + "Next: Call wait with run " +
          started + ".";
 }
 

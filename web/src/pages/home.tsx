@@ -8,6 +8,7 @@ import { useFollowed } from "../lib/followed";
 import { count, money } from "../lib/text";
 import { startOfToday } from "../lib/time";
 import { useTitle } from "../lib/title";
+import { JobRows, useJobs } from "../run/jobs";
 import { Empty, Figure, Section, Trouble } from "../ui/basics";
 import { InReview } from "./pull-requests";
 import { anyLive, RunRows } from "./rows";
@@ -15,6 +16,7 @@ import { StartBox } from "./start-box";
 import { Decision, useFresh, type Waits } from "./waiting";
 
 const SHOWN = 8;
+const SHOWN_READY = 20;
 const MOST_ADDED = 2000; // runs of today
 
 interface Today {
@@ -44,9 +46,15 @@ export function Home({ waiting }: { waiting: Waits }) {
   const busy = live.data !== undefined && anyLive(live.data);
   const agents = useFollowed("agents", (signal) => get<Page<Agent>>("/v1/agents", { limit: 500 }, signal), () => busy);
   useEffect(() => { if (busy) agents.again(); }, [busy]);
+  const jobs = useJobs(true).data ?? [];
+  const ready = jobs.filter((job) => job.status === "ready");
+  // Those that are live have a decision above.
+  const stuck = jobs.filter((job) => job.status === "needs_you" && !waiting.data?.items.some((item) => item.run === job.run) && !live.data?.items.some((run) => run.id === job.run));
+  const checks = new Set(jobs.flatMap((job) => job.checks));
   const asked = waiting.data?.items ?? [];
   const runs = live.data?.items.filter((run) => !run.waiting_for_review) ?? [];
-  const broken = failed.data?.items ?? [];
+  const broken = failed.data?.items.filter((run) => !checks.has(run.id)) ?? [];
+  const waits = asked.length + stuck.length + ready.length;
   const seats = agents.data?.items.reduce((sum, agent) => sum + agent.capacity, 0) ?? 0;
   const working = agents.data?.items.reduce((sum, agent) => sum + agent.running, 0) ?? 0;
   const number = (page: Page<unknown> | undefined): string => (page ? `${page.items.length}${page.next_cursor ? "+" : ""}` : "–");
@@ -55,10 +63,10 @@ export function Home({ waiting }: { waiting: Waits }) {
       <h1 class="unseen">Home</h1>
       <Permitted to="run.start"><StartBox /></Permitted>
       <div class="figures">
-        <Figure name="Waits for you" value={number(waiting.data)} href="/waiting" tone={asked.length > 0 ? "ask" : undefined}
-                note={asked.length > 0 ? "decide below" : "nothing to decide"} />
+        <Figure name="Waits for you" value={waiting.data ? `${waits}${waiting.data.next_cursor ? "+" : ""}` : "–"} href={asked.length < waits ? "#jobs" : "/waiting"} tone={waits > 0 ? "ask" : undefined}
+                note={waits > 0 ? "decide below" : "nothing to decide"} />
         <Figure name="Under way" value={number(live.data && { ...live.data, items: runs })} href="/runs?state=live" note={`${working} of ${count(seats, "place")} busy`} />
-        <Figure name="Failed today" value={number(failed.data)} href="/runs?state=failed" tone={broken.length > 0 ? "bad" : undefined}
+        <Figure name="Failed today" value={number(failed.data && { ...failed.data, items: broken })} href="/runs?state=failed" tone={broken.length > 0 ? "bad" : undefined}
                 note={money_today.data ? `of ${money_today.data.more ? "over " : ""}${count(money_today.data.runs, "run")} started today` : ""} />
         <Figure name="Spent today" value={money_today.data ? `${money_today.data.more ? "≥ " : ""}${money(money_today.data.cost)}` : "–"} href="/costs"
                 note="by runs that started today" />
@@ -70,6 +78,14 @@ export function Home({ waiting }: { waiting: Waits }) {
           <div class="decisions">{asked.slice(0, SHOWN).map((item) => <Decision key={`${item.run}/${item.task}`} item={item} />)}</div>
         </Section>
       )}
+      <div id="jobs" tabIndex={-1}>
+        {stuck.length > 0 && <Section title="Needs you" count={stuck.length}><JobRows jobs={stuck.slice(0, SHOWN)} label="Jobs that need you" /></Section>}
+        {ready.length > 0 && (
+          <Section title="Ready to apply" count={ready.length} aside={ready.length > SHOWN_READY ? <a href="/runs?workflow=do">All of them</a> : undefined}>
+            <JobRows jobs={ready.slice(0, SHOWN_READY)} label="Jobs that are ready to apply" />
+          </Section>
+        )}
+      </div>
       <InReview most={SHOWN} />
       <Section title="Under way" aside={runs.length > SHOWN ? <a href="/runs?state=live">All of them</a> : undefined}>
         {runs.length > 0 && <RunRows runs={runs.slice(0, SHOWN)} label="Runs under way" />}

@@ -3,6 +3,7 @@ import { currentNamespace } from "../api/client";
 import type { Page, Run } from "../api/types";
 import { count, line, person } from "../lib/text";
 import { isOver } from "../run/actions";
+import { isOfJob, useJobs } from "../run/jobs";
 import { addressOf, ForgeLinks, lookAtForge, Standing, titleOf } from "../run/standing";
 import { WaitLines } from "../run/waits";
 import { Lasted, Spent, Time, Unconfirmed } from "../ui/basics";
@@ -36,6 +37,7 @@ export function Labels({ run }: { run: Run }) {
 }
 
 export function RunRows({ runs, label }: { runs: Run[]; label: string }) {
+  const jobs = useJobs(runs.some(isOfJob)).data;
   return (
     <div class="scroll">
       <table class="rows runs" aria-label={label}>
@@ -46,7 +48,7 @@ export function RunRows({ runs, label }: { runs: Run[]; label: string }) {
           {runs.map((run) => (
             <tr key={run.id}>
               <td><div class="main-cell">
-                <Standing run={run} bare />
+                <Standing run={run} jobs={jobs} bare />
                 <a class="row-link" href={addressOf(run, run.needs_review && !run.goal ? "/changes" : "")}>
                   <b>{line(titleOf(run), 70)}</b> <span class="id">{run.id}</span>
                 </a>

@@ -15,6 +15,7 @@ import { RunReview } from "../review/review";
 import { VerdictHeadline } from "../review/verdict";
 import { Graph } from "../run/graph";
 import { failedItsCheck, FailedTests } from "../run/headline";
+import { isOfJob, useJobOf } from "../run/jobs";
 import { labelOf } from "../run/labels";
 import { MergeQueue } from "../run/merge-queue";
 import { PreviewButton, PreviewEntrance } from "../run/preview";
@@ -73,6 +74,7 @@ function About({ run }: { run: FullRun }) {
 // `brief`: a task is open, for which a phone needs the room; likewise `reviewing`.
 function Head({ run, brief, reviewing }: { run: FullRun; brief: boolean; reviewing: boolean }) {
   const may = useRunRights(run.id);
+  const jobs = useJobOf(run).data;
   const actions = runActions(run).filter(({ needs }) => may(needs));
   const red = brief || run.error?.code !== "VERIFY_FAILED" ? undefined : run.tasks.find(failedItsCheck);
   useOffer(run.id, actions);
@@ -80,7 +82,7 @@ function Head({ run, brief, reviewing }: { run: FullRun; brief: boolean; reviewi
   return (
     <header class={brief ? "of-run brief" : reviewing ? "of-run brief reviewing" : "of-run"}>
       <div class="title">
-        <Standing run={run} />
+        <Standing run={run} jobs={jobs} />
         <h1>{titleOf(run)} <span class="id">{run.id}</span></h1>
         <span class="grow" />
         <div class="buttons">
@@ -96,7 +98,7 @@ function Head({ run, brief, reviewing }: { run: FullRun; brief: boolean; reviewi
         <span>{isOver(run.state) ? "took" : "for"} <Lasted from={run.created_at} to={run.finished_at} /></span>
         <Spent cost={run.cost_microusd} included={run.subscription_microusd} budget={run.budget_microusd} />
         <Unconfirmed amount={run.unconfirmed_microusd} />
-        {run.branch && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
+        {run.branch && (run.head || !isOver(run.state)) && run.workflow !== "ez-review" && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
         <Labels run={run} />
       </p>
       {!brief && run.verdict && run.verdict.outcome !== "pending" && <p><a href={path`/runs/${run.id}/changes`}><VerdictHeadline verdict={run.verdict} /></a></p>}
@@ -113,7 +115,8 @@ export function RunPage({ id, view: wanted, task, waiting }: { id: string; view:
   if (!run) return problem ? <Trouble problem={problem} /> : <p class="soft loading">Loading {plain(id)} …</p>;
   const chosen = run.tasks.find((one) => one.id === task);
   const used = withoutUnused(run);
-  const first = run.goal ? "goal" : "tasks";
+  const hasResult = isOfJob(run) && run.state === "succeeded" && (run.workflow === "ez-review" || Boolean(run.head));
+  const first = run.goal ? "goal" : hasResult ? "changes" : "tasks";
   const view = wanted === "" ? first : wanted;
   const tabs = [
     ...(run.goal ? [{ name: "Goal", key: "goal" }, { name: "Plan", key: "plan" }] : []),

@@ -11,6 +11,7 @@ import { FindingCard } from "./findings";
 import { useViewed } from "./looks";
 import type { Commenting } from "./patch";
 import { pinsOf } from "./pins";
+import { FileTree } from "./tree";
 
 // A change up to this size is drawn whole, so that the browser's search finds all of it.
 const WHOLE_FILES = 60;
@@ -25,7 +26,7 @@ function Contents({ files }: { files: ReviewFile[] }) {
   return (
     <details class="contents" onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>{groups.map((group) => `${groupName(group)} ${files.filter((file) => file.group === group).length}`).join(" · ") || "Files"}</summary>
-      {open && <ul>{files.map((file, index) => <li key={index}><a href={`#file-${index}`}><code>{line(file.path, 120)}</code></a><Counts added={file.added} removed={file.removed} /></li>)}</ul>}
+      {open && <FileTree files={files} />}
     </details>
   );
 }

@@ -7,6 +7,7 @@ import { colourer } from "./colours";
 import { pairsOf, rowsOf, type Row } from "./diff";
 import { FindingCard } from "./findings";
 import { rowsAt, type Pin } from "./pins";
+import { changesOfRows, withChanges, type Range } from "./words";
 
 const SIGNS = { added: "+", removed: "−", same: " ", hunk: "", note: "" } as const;
 
@@ -20,8 +21,15 @@ export interface Commenting {
   below: (at: DiffLine) => VNode | null;
 }
 
-function Code({ row, colour }: { row: Row; colour: ReturnType<typeof colourer> }) {
-  return useMemo(() => <>{colour(row.text).map((token, index) => (token.kind === "" ? plain(token.text) : <span key={index} class={`t-${token.kind}`}>{plain(token.text)}</span>))}</>, [row, colour]);
+function Code({ row, colour, changes }: { row: Row; colour: ReturnType<typeof colourer>; changes: Map<Row, Range[]> }) {
+  return useMemo(() => (
+    <>
+      {withChanges(colour(row.text), changes.get(row) ?? []).map(({ text, kind, changed }, index) => {
+        if (changed) return <mark key={index}>{plain(text)}</mark>;
+        return kind === "" ? plain(text) : <span key={index} class={`t-${kind}`}>{plain(text)}</span>;
+      })}
+    </>
+  ), [row, colour, changes]);
 }
 
 function Number({ row, side, file, comment }: { row: Row | null; side: "old" | "new"; file: string; comment: Commenting | undefined }) {
@@ -37,6 +45,7 @@ function Number({ row, side, file, comment }: { row: Row | null; side: "old" | "
 
 export function Patch({ file, patch, pins, split, comment }: { file: FileChange; patch: string; pins: Pin[]; split: boolean; comment: Commenting | undefined }) {
   const rows = useMemo(() => rowsOf(patch), [patch]);
+  const changes = useMemo(() => changesOfRows(rows), [rows]);
   const colour = useMemo(() => colourer(file.path), [file.path]);
   const hunk = (row: Row, index: number, columns: number) => <tr key={index} class={row.kind}><td colSpan={columns}>{row.kind === "hunk" ? `⋯ ${plain(row.text)}` : plain(row.text)}</td></tr>;
   const placed = pins.map((pin) => ({ pin, at: rowsAt(pin, rows) }));
@@ -58,9 +67,9 @@ export function Patch({ file, patch, pins, split, comment }: { file: FileChange;
             return withNotes(left, right, index,
               <tr>
                 <Number row={left} side="old" file={file.path} comment={undefined} />
-                <td class={`code ${left?.kind ?? "none"}${mark(left)}`}>{left && <Code row={left} colour={colour} />}</td>
+                <td class={`code ${left?.kind ?? "none"}${mark(left)}`}>{left && <Code row={left} colour={colour} changes={changes} />}</td>
                 <Number row={right} side="new" file={file.path} comment={comment} />
-                <td class={`code ${right?.kind ?? "none"}${mark(right)}`}>{right && <Code row={right} colour={colour} />}</td>
+                <td class={`code ${right?.kind ?? "none"}${mark(right)}`}>{right && <Code row={right} colour={colour} changes={changes} />}</td>
               </tr>
             );
           })}
@@ -77,7 +86,7 @@ export function Patch({ file, patch, pins, split, comment }: { file: FileChange;
             <Number row={row} side="old" file={file.path} comment={undefined} />
             <Number row={row} side="new" file={file.path} comment={comment} />
             <td class="sign">{SIGNS[row.kind]}</td>
-            <td class={`code${mark(row)}`}><Code row={row} colour={colour} /></td>
+            <td class={`code${mark(row)}`}><Code row={row} colour={colour} changes={changes} /></td>
           </tr>
         )))}
       </tbody>

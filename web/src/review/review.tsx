@@ -14,7 +14,9 @@ import type { Jump } from "./file";
 import { recordLook } from "./looks";
 import { Overview } from "./overview";
 import { useRemarks } from "./remarks";
+import { FileTree } from "./tree";
 
+const MOST_BESIDE = 200; // files; a larger tree is drawn when it is asked for
 const MOST_ASKED = 24; // tasks whose changes are read to find who changed a file
 
 // The tasks that may have changed the file, the last one first.
@@ -71,7 +73,10 @@ export function RunReview({ run }: { run: FullRun }) {
             {since ? <Button onClick={() => compareWith()}>All changes</Button> : review.earlier && <Button onClick={() => compareWith(review.earlier)}>Since my last look</Button>}
           </ChangesView>
         ) : <Loading problem={problem} />}
-        <div class="beside"><Acceptance scenarios={lastScenarios(run.tasks)} run={run.id} /><RunChecks run={run} /></div>
+        <div class="beside">
+          {review && review.files.length > 1 && review.files.length <= MOST_BESIDE && <FileTree files={review.files} />}
+          <Acceptance scenarios={lastScenarios(run.tasks)} run={run.id} /><RunChecks run={run} />
+        </div>
       </div>
     </>
   );

@@ -4,14 +4,9 @@ import type { FullRun, PullRequest, Run } from "../api/types";
 import { line } from "../lib/text";
 import { Icon } from "../ui/icons";
 import { Outside } from "../ui/markdown";
-import { Mark, Marked, State, type Shape, type Tone } from "../ui/state";
+import { Mark, Marked, State } from "../ui/state";
+import { isOfJob, lookInJob, type Job, type Look } from "./jobs";
 import { toneOfWait } from "./waits";
-
-interface Look {
-  tone: Tone;
-  shape: Shape;
-  word: string;
-}
 
 const IN_REVIEW: Look = { tone: "ask", shape: "review", word: "waits for review" };
 const PULL_REQUESTS: Record<PullRequest["state"], Look> = {
@@ -36,10 +31,12 @@ export function lookAtForge(run: Run): Look | undefined {
   return run.state === "succeeded" && states.length > 0 && states.every((state) => state === "merged") ? PULL_REQUESTS.merged : undefined;
 }
 
-export function Standing({ run, bare = false }: { run: Run; bare?: boolean }) {
-  const look = lookAtForge(run);
+export function Standing({ run, jobs, bare = false }: { run: Run; jobs?: Job[] | undefined; bare?: boolean }) {
+  const look = lookAtForge(run) ?? lookInJob(run, jobs);
   const wait = run.state === "running" ? run.waiting_for?.[0] : undefined;
   if (wait) return <Marked tone={toneOfWait(wait)} word="waits" bare={bare} />;
+  // Its state would only flash by: a review "succeeds" whatever it finds.
+  if (!look && !jobs && isOfJob(run) && run.state === "succeeded") return <Marked tone="idle" word="ended" bare={bare} />;
   return look ? <Marked {...look} bare={bare} /> : <State state={run.needs_review && run.state === "running" ? "needs_review" : run.state} bare={bare} />;
 }
 

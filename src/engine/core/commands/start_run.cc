@@ -12,6 +12,7 @@
 #include "core/take_over.h"
 #include "core/variables.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/job_workflow.h"
 
 namespace ez::core {
 namespace {
@@ -19,7 +20,9 @@ namespace {
 // What must be equal for two requests with one idempotency key to be the same request.
 std::string request_hash(const pb::StartRun& command) {
   std::string labels;
-  for (const pb::Label& label : command.labels()) labels += "\n" + label.name() + "=" + label.value();
+  for (const pb::Label& label : command.labels()) {
+    if (label.name() != orchestration::kBranchLabel) labels += "\n" + label.name() + "=" + label.value();
+  }
   const std::string terms = command.has_terms() ? "\n" + command.terms().SerializeAsString() : "";
   return sha256_hex(command.workflow() + "\n" + std::to_string(command.version()) + "\n" + command.inputs() +
                     "\n" + std::to_string(command.priority()) + "\n" +

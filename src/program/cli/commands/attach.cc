@@ -161,7 +161,8 @@ Command attach_command() {
           {},
           {{"RUN", "the run, for example r12"}, {"TASK", "a task with a prompt"}},
           true,
-          run_attach};
+          run_attach,
+          WhenIdle::kStart};
 }
 
 }  // namespace ez::cli

@@ -127,7 +127,8 @@ Command batch_command() {
                               {"--json", "", "the preview, or with --yes the batch at its end, as JSON"}}),
           {{"ACTION", "cancel, pause, resume, retry or signal"}},
           true,
-          run_batch};
+          run_batch,
+          WhenIdle::kStart};
 }
 
 }  // namespace ez::cli

@@ -1,6 +1,7 @@
 // ez do: from a sentence to a checked branch, in the repository here. It is an ordinary run.
 #include <filesystem>
 
+#include "base/name_list.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
 #include "cli/do_follow_up.h"
@@ -11,6 +12,7 @@
 #include "cli/project_tools.h"
 #include "cli/repository.h"
 #include "cli/text.h"
+#include "jobs/checkout.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -50,7 +52,8 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
     session.out.flush();
   }
   if (!applies) return succeeded ? kExitOk : kExitNegative;
-  EZ_TRY(apply_work(session, arguments, *apply, view, about.check, about.request.network));
+  EZ_ASSIGN(const AppliedRuns applied, apply_runs(session, arguments, *apply, {run}));
+  if (!arguments.has("json")) session.out << applied.text;
   return kExitOk;
 }
 
@@ -73,6 +76,23 @@ Result<MadeRun> made_with_attachments(const Arguments& given, jobs::Job job, con
   return made;
 }
 
+// The last commit has none of what the person is in the middle of.
+Status heed_stopped_operation(Session& session, const Arguments& given, const std::string& top) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(top));
+  const std::string operation(jobs::stopped_operation(git));
+  if (operation.empty()) return {};
+  EZ_ASSIGN(const std::vector<std::string> unmerged, jobs::conflicting_files(git));
+  if (unmerged.empty() || given.has("with-changes")) {
+    session.err << "note: a " << operation << " is under way; `git " << operation
+                << " --continue` is left to you.\n";
+    return {};
+  }
+  return Error(
+      Code::RepositoryInvalid, "a " + operation + " has stopped at conflicts in " + name_list(unmerged),
+      "With --with-changes an agent gets these files as they are, and can resolve them. Or end the " +
+          operation + " first.");
+}
+
 Result<int> run_do(Session& session, const Arguments& given) {
   DoJob about;
   EZ_ASSIGN(const std::string top, repository_here());
@@ -89,11 +109,11 @@ Result<int> run_do(Session& session, const Arguments& given) {
     return Error(Code::InvalidArgument, "--task goes with --continue");
   }
   std::optional<jobs::Applying> apply;
-  if (given.has("apply") || given.has("squash") || given.has("signoff"))
-    apply = jobs::Applying{top, given.has("squash") || given.has("signoff"), given.has("signoff")};
-  if (apply && (about.request.pull_request || given.has("with-changes")))
-    return Error(Code::InvalidArgument, "--apply goes together with neither --pr nor --with-changes");
-  if (apply) EZ_TRY(prepare_applying(*apply));
+  if (given.has("apply") || given.has("squash") || given.has("signoff")) apply = applying_of(given, top);
+  if (apply && (about.request.pull_request || given.has("detach")))
+    return Error(Code::InvalidArgument, "--apply goes together with neither --pr nor --detach");
+  if (!earlier) EZ_TRY(heed_stopped_operation(session, given, top));
+  if (apply && !given.has("with-changes")) EZ_TRY(prepare_applying(*apply));
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
   const auto say = [&](std::string_view title, const std::string& text) {
     if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
@@ -104,7 +124,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
     EZ_TRY(about.repository.described);
     if (!about.repository.note.empty()) session.err << "note: " << about.repository.note << "\n";
     about.check = jobs::check_of(about.request, about.repository);
-    if (apply && about.check.empty() && !about.repository.has_only_steps) {
+    if (apply && !apply->allows_unchecked && about.check.empty() && !about.repository.has_only_steps) {
       return Error(Code::InvalidArgument, "--apply needs a check, and no tests were found",
                    "Name one with --verify; `--verify true` applies the work unchecked.");
     }
@@ -128,8 +148,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
   about.request.agent = job_agent_name(agent);
 
   if (earlier) {
-    const auto ending = [&](Api& api, const std::string& run, const std::string& base) {
-      if (apply) apply->commit = base;
+    const auto ending = [&](Api& api, const std::string& run) {
       return sum_up(session, given, api, run, about, apply);
     };
     return follow_up_job(session, given, *earlier, message, top, ending);
@@ -168,7 +187,7 @@ Command do_command() {
       "  pytest 2>&1 | ez do 'Fix this failure' -\n"
       "  ez do 'Make the header look like @mockup.png'\n"
       "  ez do 'Add a --quiet flag' 'Update the README' --budget 5\n"
-      "  ez do 'Fix the flaky upload test' --verify 'pytest tests/test_upload.py' --squash\n",
+      "  ez do 'Fix the flaky upload test' --verify 'pytest tests/test_upload.py' --apply\n",
       {{"-c,--continue", "", "continue this repository's latest job: its branch and its agent's session"},
        {"--run", "RUN", "continue that job"},
        {"--task", "TASK", "with --continue: the task whose agent gets the message"},
@@ -180,13 +199,14 @@ Command do_command() {
        {"--network", "A,B", "hosts that agents reach besides the package registries; `none`: not even those",
         true},
        {"--pr", "", "push the branch and open a pull request"},
-       {"--apply", "", "merge the branch into yours when its check has passed"},
-       {"--squash", "", "apply it as one commit of yours"},
+       {"--apply", "", "apply the work when its check has passed"},
+       {"--squash", "", "as --apply, and commit it even if it began uncommitted"},
        {"--signoff", "", "as --squash, with your Signed-off-by"},
        {"--save", "FILE", "write the workflow there, for `ez run`"},
        {"--with-changes", "", "work on what is not committed too"},
        {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
         true},
+       {"-d,--detach", "", "start it, and return at once"},
        {"--plain", "", "one line a change instead of the live view"},
        {"--json", "", "the run at its end, as JSON"}},
       {{"SENTENCE", "what is to be done; several run side by side. @FILE attaches a file, - standard input",

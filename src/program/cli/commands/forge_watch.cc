@@ -11,7 +11,7 @@
 #include "cli/text.h"
 #include "config/repository_source.h"
 #include "forge/settings.h"
-#include "jobs/apply.h"
+#include "jobs/own_git.h"
 #include "jobs/watched_review.h"
 #include "orchestration/agent_types/reviewers.h"
 #include "sandbox/files.h"

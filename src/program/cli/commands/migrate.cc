@@ -108,7 +108,8 @@ Command migrate_command() {
            {"--json", "", "as JSON"}},
           {{"RUN", "the run, for example r12", false}},
           true,
-          run_migrate};
+          run_migrate,
+          WhenIdle::kStart};
 }
 
 }  // namespace ez::cli

@@ -1,10 +1,14 @@
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "base/clock.h"
 #include "base/cost_text.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "cli/agent_advice.h"
 #include "cli/commands/commands.h"
+#include "cli/job_rows.h"
 #include "cli/run_filter.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
@@ -20,7 +24,7 @@ bool is_held(const Value& view) {
 }
 
 std::string state_of_listed(const Value& view) {
-  std::string state(view.string_or("state", ""));
+  std::string state(view.string_or("status", view.string_or("state", "")));
   const Value::List& requests = list_at(view, "pull_requests");
   const auto count = [&](std::string_view wanted) {
     return std::ranges::count(requests, wanted, [](const Value& one) { return one.string_or("state", ""); });
@@ -29,7 +33,7 @@ std::string state_of_listed(const Value& view) {
   if (view.find("waiting_for") != nullptr) return state + " (waits)";
   if (state == "running" && view.bool_or("needs_review", false)) return "needs review";
   if (view.bool_or("waiting_for_review", false)) return state + " (in review)";
-  if (state == "cancelled" && count("closed") > 0) return state + " (closed unmerged)";
+  if (view.string_or("state", "") == "cancelled" && count("closed") > 0) return state + " (closed unmerged)";
   if (!requests.empty() && count("merged") == std::ssize(requests)) return state + " (merged)";
   return state;
 }
@@ -98,6 +102,49 @@ void say_who_cannot(Session& session, Api& api, const Value::List& runs) {
   }
 }
 
+// A job has one row, that of its latest run. With `adds_waiting`, also when that has ended.
+Status show_as_jobs(Api& api, bool folds, bool adds_waiting, std::size_t most, Value::List& runs) {
+  const auto jobs = list_jobs(api);
+  if (!jobs.ok()) return {};  // an older server
+  std::map<std::string, const JobRow*, std::less<>> job_of;
+  std::set<std::string, std::less<>> listed;
+  for (const Value& view : runs) listed.emplace(view.string_or("id", ""));
+  for (const JobRow& job : *jobs) {
+    for (const auto* ids : {&job.runs, &job.checks}) {
+      for (const std::string& id : *ids) job_of[id] = &job;
+    }
+    if (!adds_waiting || !job.is_open() || listed.contains(job.run) || runs.size() >= most) continue;
+    EZ_ASSIGN(Value view, api.get(run_target(job.run, "?tasks=false")));
+    listed.insert(job.run);
+    runs.push_back(std::move(view));
+  }
+  std::erase_if(runs, [&](const Value& view) {
+    const auto found = job_of.find(view.string_or("id", ""));
+    return folds && found != job_of.end() && found->first != found->second->run &&
+           listed.contains(found->second->run);
+  });
+  for (Value& view : runs) {
+    const auto found = job_of.find(view.string_or("id", ""));
+    if (found == job_of.end() || found->first != found->second->run) continue;
+    const JobRow& job = *found->second;
+    view.set("status", job.status_text());
+    view.set("repository", job.repository);
+    if (!folds || job.runs.size() == 1) continue;
+    view.set("title", job.title);
+    view.set("runs", join_texts(job.runs, ","));
+    view.set("cost_microusd", job.cost_microusd);
+    view.set("subscription_microusd", job.subscription_microusd);
+  }
+  return {};
+}
+
+std::string runs_of_listed(const Value& view) { return clipped(printable(view.string_or("runs", "")), 30); }
+
+std::string repository_of_listed(const Value& view) {
+  const std::string_view path = view.string_or("repository", "");
+  return view.find("status") == nullptr ? "" : printable(path.substr(path.rfind('/') + 1));
+}
+
 Result<int> run_ps(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::int64_t most, arguments.number("limit", 100, 1, 100'000));
   EZ_ASSIGN(const auto api, session.connect(arguments));
@@ -106,10 +153,13 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
       arguments.has("finished-from") || arguments.has("finished-before") || arguments.has("error");
   EZ_ASSIGN(const Value filter, read_run_filter(arguments));
   std::string target = "/v1/runs" + run_filter_query(filter);
+  const bool is_unfiltered = target == "/v1/runs";
   if (!arguments.has("all") && !arguments.has("state") && !finished)
-    target += std::string(target == "/v1/runs" ? "?" : "&") + "state=live";
-  EZ_ASSIGN(const Value::List runs, list_all(*api, target, static_cast<std::size_t>(most)));
+    target += std::string(is_unfiltered ? "?" : "&") + "state=live";
+  EZ_ASSIGN(Value::List runs, list_all(*api, target, static_cast<std::size_t>(most)));
   if (arguments.has("json")) return session.print_items(runs);
+  EZ_TRY(show_as_jobs(*api, is_unfiltered, is_unfiltered && !arguments.has("all"),
+                      static_cast<std::size_t>(most), runs));
   if (runs.empty()) {
     session.out << (arguments.has("all") ? "No runs.\n"
                                          : "No live runs; `ez ps --all` lists finished ones too.\n");
@@ -137,6 +187,10 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
   add_run_column(rows, runs, "BY", starter_of_listed);
   add_run_column(rows, runs, "ISSUE", issue_of_listed);
   add_run_column(rows, runs, "PR", pull_requests_of_listed);
+  add_run_column(rows, runs, "RUNS", runs_of_listed);
+  std::set<std::string> repositories{""};
+  for (const Value& view : runs) repositories.insert(repository_of_listed(view));
+  if (repositories.size() > 2) add_run_column(rows, runs, "REPOSITORY", repository_of_listed);
   add_run_column(rows, runs, "TITLE", title_of_listed);
   session.out << table_text(rows);
   for (const Value& view : runs) {
@@ -154,7 +208,7 @@ Result<int> run_ps(Session& session, const Arguments& arguments) {
 
 Command ps_command() {
   return {"ps",
-          "List runs",
+          "List the runs that are live, and the jobs that wait",
           "  ez ps\n  ez ps --all --workflow nightly --label team=storage\n"
           "  ez ps --state failed --finished-from 2026-11-22 --json\n  ez ps --all --text VERIFY\n",
           run_filter_options({{"-a,--all", "", "finished runs too"},

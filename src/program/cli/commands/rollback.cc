@@ -11,6 +11,7 @@
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "git/workspace/undo_run.h"
+#include "jobs/applied.h"
 
 namespace ez::cli {
 namespace {
@@ -72,6 +73,11 @@ Result<agents::UndoRequest> undo_request(Session& session, const Value& view, co
   if (request.repository.empty() || request.tasks.empty())
     return Error(Code::RollbackRefused, request.run + " merged no work: there is nothing to undo",
                  "`ez show " + request.run + "` says what it did.");
+  if (const auto git = agents::Git::open(request.repository); git.ok()) {
+    EZ_ASSIGN(const auto record, jobs::find_apply(*git, std::string(view.string_or("head", ""))));
+    if (record && !record->branch.empty())
+      request.applied_as = {request.tasks[0].task, record->commit, record->before, ""};
+  }
   return request;
 }
 
@@ -148,7 +154,8 @@ Command rollback_command() {
            {"--json", "", "as JSON"}},
           {{"RUN", "the run, for example r12"}},
           true,
-          rollback};
+          rollback,
+          WhenIdle::kRead};
 }
 
 }  // namespace ez::cli

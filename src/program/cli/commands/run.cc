@@ -59,9 +59,9 @@ Result<Value> gather_inputs(Session& session, const orchestration::Workflow& wor
                             const std::string& path, const Arguments& arguments) {
   EZ_ASSIGN(Value inputs, read_inputs(workflow, arguments.all("input"), session.err));
   choose_repositories(workflow, inputs, session.err);
-  if (!arguments.has("json") && !arguments.has("with-changes") &&
-      workflow.name != orchestration::kReviewWorkflow)
-    say_what_is_left_out(workflow, inputs, path, session.err);
+  if (!arguments.has("json") && workflow.name != orchestration::kReviewWorkflow &&
+      workflow.name != orchestration::kMergeCheckWorkflow)
+    say_what_is_uncommitted(workflow, inputs, path, arguments.has("with-changes"), session.err);
   EZ_TRY(orchestration::bind_inputs(workflow, inputs));
   return inputs;
 }
@@ -86,8 +86,9 @@ Result<std::string> start_run(Session& session, Api& api, const Startable& what,
   if (!arguments.has("json")) {
     session.out << "run " << run << "  (" << registered.string_or("name", "");
     // Each job is a version of its own.
-    if (const auto name = registered.string_or("name", "");
-        name != orchestration::kJobWorkflow && name != orchestration::kReviewWorkflow)
+    if (const auto name = registered.string_or("name", ""); name != orchestration::kJobWorkflow &&
+                                                            name != orchestration::kReviewWorkflow &&
+                                                            name != orchestration::kMergeCheckWorkflow)
       session.out << " version " << registered.int_or("version", 0);
     session.out << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
     if (arguments.has("optimizer") || chooses_agents(*what.workflow))

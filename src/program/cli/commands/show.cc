@@ -7,6 +7,7 @@
 #include "cli/conflict_text.h"
 #include "cli/frame.h"
 #include "cli/goal_ending.h"
+#include "cli/job_rows.h"
 #include "cli/latest_run.h"
 #include "cli/queue_text.h"
 #include "cli/repository.h"
@@ -93,6 +94,7 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
   if (arguments.has("json")) return session.print_json(view);
   RunPicture picture;
   picture.take_run(view);
+  if (picture.is_job() && !picture.is_goal) picture.status = job_status_of(*api, picture.id);
   Value goal;
   if (picture.is_goal) {
     EZ_ASSIGN(goal, api->get(run_target(picture.id, "/goal")));

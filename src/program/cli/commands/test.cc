@@ -186,7 +186,8 @@ Command test_command() {
           std::move(options),
           {{"WHAT", "a workflow, a test file, a folder with test files (.), or a run", false}},
           true,
-          run_test};
+          run_test,
+          WhenIdle::kRead};
 }
 
 }  // namespace ez::cli

@@ -206,8 +206,8 @@ Value snapshot_value(const TopData& data) {
 
 Result<int> top(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::int64_t interval_ms, arguments.number("interval-ms", 1'000, 100, 3'600'000));
+  EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const config::Endpoint endpoint, Session::endpoint(arguments));
-  EZ_ASSIGN(const auto api, session.connect(endpoint));
   const bool json = arguments.has("json");
   const bool live = is_live_terminal() && ::isatty(STDIN_FILENO) == 1;
   if (live && !json && !arguments.has("once")) return watch(*api, endpoint.url, milliseconds(interval_ms));
@@ -233,7 +233,8 @@ Command top_command() {
            {"--json", "", "the snapshot as JSON"}},
           {},
           true,
-          top};
+          top,
+          WhenIdle::kStart};
 }
 
 }  // namespace ez::cli

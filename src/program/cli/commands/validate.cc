@@ -26,7 +26,8 @@ Command validate_command() {
           std::move(options),
           {{"RUN", "the run, for example r12"}},
           true,
-          validate};
+          validate,
+          WhenIdle::kRead};
 }
 
 }  // namespace ez::cli

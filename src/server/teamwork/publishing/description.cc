@@ -393,7 +393,7 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_story(run, i); });
   out += preview_link(ports, run, layer.commit);
   out += "[Run " + to_text(run.id) + "](" + ports.link_to(run) + ") of " + code_span(run.definition().name) +
-         " cost " + core::dollars(run.cost_microusd) +
+         " cost " + core::dollars(run.cost_microusd - core::unconfirmed_cost(run)) +
          subscription_note(run.subscription_microusd, run.extra_usage_microusd, core::unconfirmed_cost(run));
   if (run.budget_microusd != 0) out += " of " + core::dollars(run.granted_microusd());
   if (run.resumed_from.valid()) out += " since it took over from " + to_text(run.resumed_from);

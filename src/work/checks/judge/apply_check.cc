@@ -1,21 +1,48 @@
 #include "checks/judge/apply_check.h"
 
+#include <algorithm>
+#include <map>
+
 #include "base/sha256.h"
 #include "base/shortened.h"
+#include "base/split.h"
 #include "checks/compare/test_report.h"
 #include "checks/judge/merged_check.h"
 #include "checks/run/sandbox_runs.h"
+#include "orchestration/applied_check.h"
 #include "workplace/environment/described_item.h"
 
 namespace ez::agents::checks {
 
 namespace {
 
+constexpr int kMaxAppliedTogether = 256;
+
+struct AppliedWork {
+  std::string head;                // the person's commit
+  std::vector<std::string> works;  // that are merged onto it
+};
+
+Result<AppliedWork> read_applied_work(const Git& git, const std::string& merge) {
+  EZ_ASSIGN(const std::string log,
+            git.text({"log", "--first-parent", "--format=%P %s",
+                      "--max-count=" + std::to_string(kMaxAppliedTogether), merge, "--"}));
+  AppliedWork applied;
+  for (std::string_view line : split_ended<std::string_view>(log, '\n')) {
+    const std::string_view first = take_until(line, ' '), second = take_until(line, ' ');
+    if (!is_object_id(second) || (!applied.works.empty() && line != orchestration::kMergeToCheck)) break;
+    applied.head = first;
+    applied.works.emplace_back(second);
+  }
+  if (applied.works.empty()) return Error(Code::GitFailed, merge + " is no merge");
+  return applied;
+}
+
 Result<CheckRun> check_merge_commit(const Job& of_merge) {
   EZ_ASSIGN(const Git git, Git::open(of_merge.item.workspace.repository));
   EZ_ASSIGN(const std::string merge, git.start_of(of_merge.item.workspace.base));
-  EZ_ASSIGN(const std::string head, git.text({"rev-parse", merge + "^1"}));
-  EZ_ASSIGN(const std::string work, git.text({"rev-parse", merge + "^2"}));
+  EZ_ASSIGN(const AppliedWork applied, read_applied_work(git, merge));
+  const std::string& head = applied.head;
   protocol::WorkItem from_head = of_merge.item;
   from_head.workspace.base = head;
   from_head = described_item(from_head).item;
@@ -25,7 +52,9 @@ Result<CheckRun> check_merge_commit(const Job& of_merge) {
   EZ_ASSIGN(const StepReport steps, judge_steps(job, head, merge, Occasion::kMerge));
   if (!steps.failure.empty()) return steps.as_failed_run();
 
-  const Value agent_work(Value::Map{{work, Value::Map{{"protected", true}, {"check", sha256_hex(script)}}}});
+  Value agent_work;
+  for (const std::string& work : applied.works)
+    agent_work.set(work, Value::Map{{"protected", true}, {"check", sha256_hex(script)}});
   MergedRequest request{.commit = merge,
                         .before = head,
                         .script = script,
@@ -33,16 +62,23 @@ Result<CheckRun> check_merge_commit(const Job& of_merge) {
                         .certain = true,
                         .agent_work = &agent_work};
   // A test that the work has fixed may not fail again.
-  std::optional<CheckRun> of_work, of_fork;
+  std::map<std::string, CheckRun> runs;
+  const auto run_on = [&](const std::string& commit) -> const CheckRun& {
+    if (!runs.contains(commit))
+      runs.emplace(commit, check_tree(job, {view_of(job.item, commit)}, {script, {}, false, Reuse::kAny}));
+    return runs.at(commit);
+  };
+  const auto passes_on = [&](const std::string& commit, const TestResult& test) {
+    const CheckRun& run = run_on(commit);
+    const TestResult* there = run.tests ? run.tests->find(test) : nullptr;
+    return there != nullptr && there->outcome == TestOutcome::kPassed;
+  };
   request.may_stay = [&](const TestResult& test) {
-    if (!of_work) of_work = check_tree(job, {view_of(job.item, work)}, {script, {}, false, Reuse::kAny});
-    const TestResult* there = of_work->tests ? of_work->tests->find(test) : nullptr;
-    if (there == nullptr || there->outcome != TestOutcome::kPassed) return of_work->ran.ok();
-    const Result<std::string> fork = git.text({"merge-base", head, work});
-    if (!fork.ok()) return false;
-    if (!of_fork) of_fork = check_tree(job, {view_of(job.item, *fork)}, {script, {}, false, Reuse::kAny});
-    const TestResult* at_fork = of_fork->tests ? of_fork->tests->find(test) : nullptr;
-    return at_fork != nullptr && at_fork->outcome == TestOutcome::kPassed;
+    return std::ranges::all_of(applied.works, [&](const std::string& work) {
+      if (!passes_on(work, test)) return run_on(work).ran.ok();
+      const Result<std::string> fork = git.text({"merge-base", head, work});
+      return fork.ok() && passes_on(*fork, test);
+    });
   };
   CheckRun run = check_merged(job, request).run;
   if (run.tests && run.tests->unfinished) run.demand_tests();

@@ -11,6 +11,8 @@
 namespace ez::agents {
 namespace {
 
+constexpr std::string_view kSnapshotMessage = "Changes that were not committed when the run was started";
+
 GitCall owners_call(const Git& git, std::vector<std::string> arguments) {
   GitCall call;
   call.as_owner = true;
@@ -67,13 +69,7 @@ Result<std::string> commit_changes(const std::string& path, const std::string& s
   const TemporaryFolder place("changes");
   if (place.path().empty()) return Error(Code::IoFailed, "no place for a folder in /tmp");
   const std::string index = place.path() + "/index";
-  std::error_code failed;
-  if (::access((git.own_dir() + "/index").c_str(), F_OK) == 0 &&
-      !std::filesystem::copy_file(git.own_dir() + "/index", index, failed))
-    return Error(Code::IoFailed, "copy of " + git.own_dir() + "/index: " + failed.message());
-  // Git distrusts what it knows of files that are as new as the index.
-  if (const auto written = std::filesystem::last_write_time(git.own_dir() + "/index", failed); !failed)
-    std::filesystem::last_write_time(index, written, failed);
+  EZ_TRY(copy_index_file(git.own_dir() + "/index", index));
   GitCall call = owners_call(git, {"add", "--all", "--", "."});
   call.index_file = index;
   EZ_ASSIGN(std::string said, git.text(call));
@@ -89,8 +85,26 @@ Result<std::string> commit_changes(const std::string& path, const std::string& s
   if (tree == before) return head;
   GitCall write;
   write.arguments = {"commit-tree", tree, "-p", head, "-F", "-"};
-  write.input = "Changes that were not committed when the run was started\n";
+  write.input = std::string(kSnapshotMessage) + "\n";
   return git.text(write);
+}
+
+Result<bool> is_snapshot(const Git& git, const std::string& commit) {
+  EZ_ASSIGN(const std::string made,
+            git.text({"log", "-1", "--format=%ce %s", "--end-of-options", commit, "--"}));
+  return made == std::string(kGitEmail) + " " + std::string(kSnapshotMessage);
+}
+
+Status copy_index_file(const std::string& from, const std::string& to) {
+  namespace fs = std::filesystem;
+  std::error_code failed;
+  // Git distrusts what it knows of files that are as new as the index.
+  const auto written = fs::last_write_time(from, failed);
+  if (failed) return {};
+  if (!fs::copy_file(from, to, fs::copy_options::overwrite_existing, failed))
+    return system_error(Code::IoFailed, Code::DiskFull, "copy of " + from, failed.value());
+  fs::last_write_time(to, written, failed);
+  return {};
 }
 
 }  // namespace ez::agents

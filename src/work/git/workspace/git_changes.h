@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
+#include "git/workspace/git.h"
 
 namespace ez::agents {
 
@@ -20,5 +20,10 @@ namespace ez::agents {
                                                  const std::string& branch,
                                                  const std::vector<std::string>& except = {},
                                                  int module_depth = 0);
+// Whether commit_changes() has made it.
+[[nodiscard]] Result<bool> is_snapshot(const Git& git, const std::string& commit);
+
+// An absent one is not copied. IO_FAILED, DISK_FULL.
+[[nodiscard]] Status copy_index_file(const std::string& from, const std::string& to);
 
 }  // namespace ez::agents

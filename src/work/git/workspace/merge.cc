@@ -36,7 +36,7 @@ Result<MergeProblem> WorkspaceManager::merge_trees(const Git& git, const MergeRe
   EZ_ASSIGN(Workspace scratch, create(WorkspaceRequest{WorkspaceMode::kNone, request.run, request.task,
                                                        request.attempt, "", "", "", "", ""}));
   const auto merge = [&]() -> Result<MergeProblem> {
-    TreeMerger merger(git, scratch);
+    TreeMerger merger(git, scratch.home(), scratch.tree());
     EZ_ASSIGN(MergeProblem problem, merger.merge(base, request.commit));
     if (problem.text.empty()) return problem;
     EZ_TRY(merger.add_hunks(problem));

@@ -117,7 +117,7 @@ Result<MergeChain> WorkspaceManager::build_chain(const Git& git, const MergeRequ
   if (!lease.of_goal) EZ_TRY(check_free(git, chain.branch));
   EZ_ASSIGN(Workspace scratch, create(WorkspaceRequest{WorkspaceMode::kNone, lease.run, lease.task,
                                                        lease.attempt, "", "", "", "", ""}));
-  TreeMerger merger(git, scratch);
+  TreeMerger merger(git, scratch.home(), scratch.tree());
   const Status added = add_links(git, merger, lease, changes, chain);
   EZ_TRY(remove(std::move(scratch)));
   EZ_TRY(added);

@@ -130,10 +130,11 @@ MergeProblem problem_of(const std::string& output) {
 
 // The .gitattributes files of a commit, and nothing else, laid out in an empty folder: they say how paths
 // merge (binary, union).
-Result<GitCall> attribute_view(const Git& git, const std::string& commit, const Workspace& scratch) {
+Result<GitCall> attribute_view(const Git& git, const std::string& commit, const std::string& home,
+                               const std::string& tree) {
   GitCall view;
-  view.index_file = scratch.home() + "/index";
-  view.work_tree = scratch.tree();
+  view.index_file = home + "/index";
+  view.work_tree = tree;
 
   view.arguments = {"ls-files", "-z", "--with-tree=" + commit, "--", ":(glob)**/.gitattributes"};
   EZ_ASSIGN(const std::string names, git.text(view));
@@ -175,7 +176,7 @@ std::string merge_subject(const Git& git, const MergeRequest& change) {
 
 Result<MergeProblem> TreeMerger::merge(const std::string& ours, const std::string& theirs) {
   if (!view_) {
-    EZ_ASSIGN(view_, attribute_view(git_, ours, scratch_));
+    EZ_ASSIGN(view_, attribute_view(git_, ours, home_, tree_));
   }
   GitCall call = *view_;
   call.arguments = {"-c", kPlainTrees, "merge-tree", "--write-tree", "--messages", "-z", ours, theirs};
@@ -208,8 +209,8 @@ Status TreeMerger::add_hunks(MergeProblem& problem) {
 Status TreeMerger::forget_attributes() {
   if (!view_) return {};
   view_.reset();
-  EZ_TRY(remove_tree(scratch_.tree()));
-  return make_folders(scratch_.tree());
+  EZ_TRY(remove_tree(tree_));
+  return make_folders(tree_);
 }
 
 Result<std::string> commit_merge(const Git& git, const MergeRequest& change, const std::string& before,

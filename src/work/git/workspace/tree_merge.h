@@ -10,8 +10,9 @@ namespace ez::agents {
 
 class TreeMerger {
  public:
-  // `scratch` has an empty tree. Both outlive it.
-  TreeMerger(const Git& git, const Workspace& scratch) : git_(git), scratch_(scratch) {}
+  // `git` outlives it. It keeps an index in the folder `home`; the folder `tree` is empty.
+  TreeMerger(const Git& git, std::string home, std::string tree)
+      : git_(git), home_(std::move(home)), tree_(std::move(tree)) {}
 
   // The merged tree; with `text` where it conflicts. It follows the .gitattributes of the first `ours`.
   [[nodiscard]] Result<MergeProblem> merge(const std::string& ours, const std::string& theirs);
@@ -22,7 +23,7 @@ class TreeMerger {
 
  private:
   const Git& git_;
-  const Workspace& scratch_;
+  const std::string home_, tree_;
   std::optional<GitCall> view_;
 };
 

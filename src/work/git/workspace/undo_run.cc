@@ -6,8 +6,8 @@
 
 #include "base/split.h"
 #include "git/workspace/file_lock.h"
+#include "git/workspace/three_way.h"
 #include "git/workspace/workspace.h"
-#include "sandbox/files.h"
 
 namespace ez::agents {
 namespace {
@@ -23,7 +23,6 @@ class Undoing {
   Undoing(const UndoRequest& request, const Git& git) : request_(request), git_(git) {}
 
   Result<UndoResult> undo() {
-    if (place_.path().empty()) return Error(Code::IoFailed, "no place for a folder in /tmp");
     EZ_TRY(find());
     EZ_TRY(build());
     EZ_TRY(compare());
@@ -44,6 +43,13 @@ class Undoing {
                      "Name the branch that has the run's work with --branch.");
     }
     result_.after = result_.before;
+    if (!request_.applied_as.commit.empty()) {
+      EZ_ASSIGN(const bool is_there, git_.is_ancestor(request_.applied_as.commit, result_.before));
+      if (is_there) {
+        merges_ = {request_.applied_as};
+        return find_undone();
+      }
+    }
     EZ_ASSIGN(RunMerges found, find_run_merges(git_, request_.run, request_.tasks, request_.since_s));
     if (!found.missing.empty()) {
       std::string names;
@@ -94,24 +100,10 @@ class Undoing {
     return {};
   }
 
-  // What comes of undoing one merge on a commit. The state before the merge, as a child of the merge, makes
-  // the merge the base of the three: git-merge-tree(1) of git 2.39 takes no other base.
+  // What comes of undoing one merge on a commit.
   Result<Merged> without(const std::string& head, const RunMerge& merge) const {
-    GitCall child;
-    child.arguments = {"commit-tree", merge.before + "^{tree}", "-p", merge.commit, "-m", "before the merge"};
-    EZ_ASSIGN(const std::string undone, git_.text(child));
-    GitCall call;
-    call.work_tree = place_.path();
-    call.index_file = place_.path() + "/index";
-    call.arguments = {"merge-tree", "--write-tree", "--no-messages", "-z", "--name-only", head, undone};
-    EZ_ASSIGN(const ProcessOutcome outcome, git_.run(call));
-    std::vector<std::string> parts = split_ended(outcome.out, '\0');
-    if (outcome.exit_code > 1 || parts.empty())
-      return Error(Code::GitFailed, "git merge-tree " + head + " " + undone + ": " + outcome.err);
-    if (outcome.exit_code == 0) return Merged{parts[0], {}};
-    parts.erase(parts.begin());
-    parts.erase(std::remove(parts.begin(), parts.end(), ""), parts.end());
-    return Merged{"", std::move(parts)};
+    EZ_ASSIGN(const MergeProblem undone, merge_three_way(git_, {merge.commit, head, merge.before}));
+    return undone.text.empty() ? Merged{undone.tree, {}} : Merged{"", undone.allowed};
   }
 
   Result<std::string> commit(const std::string& tree, const std::string& head, const RunMerge& merge) const {
@@ -124,10 +116,6 @@ class Undoing {
     return git_.text(call);
   }
 
-  Result<std::string> tree_of(const std::string& commit) const {
-    return git_.text({"rev-parse", "--verify", "--end-of-options", commit + "^{tree}"});
-  }
-
   Status build() {
     for (std::size_t i = 0; i < merges_.size(); ++i) {
       const RunMerge& merge = merges_[i];
@@ -138,7 +126,7 @@ class Undoing {
       }
       EZ_ASSIGN(const Merged merged, without(result_.after, merge));
       if (merged.tree.empty()) return explain(i, merged.files);
-      EZ_ASSIGN(const std::string now, tree_of(result_.after));
+      EZ_ASSIGN(const std::string now, tree_of(git_, result_.after));
       if (merged.tree != now) {
         GitCall changed;
         changed.arguments = {"diff-tree", "-r", "--no-renames", "--name-only", "-z", now, merged.tree};
@@ -221,8 +209,8 @@ class Undoing {
     std::sort(own.begin(), own.end());
     std::sort(all.begin(), all.end());
     if (own != all) return {};
-    EZ_ASSIGN(const std::string was, tree_of(begin));
-    EZ_ASSIGN(const std::string is, tree_of(result_.after));
+    EZ_ASSIGN(const std::string was, tree_of(git_, begin));
+    EZ_ASSIGN(const std::string is, tree_of(git_, result_.after));
     if (was != is) {
       return Error(Code::GitFailed, "undoing " + request_.run + " gives the tree " + is +
                                         ", but before the run it was " + was + "; nothing was changed");
@@ -255,7 +243,6 @@ class Undoing {
 
   const UndoRequest& request_;
   const Git& git_;
-  TemporaryFolder place_{"undo"};  // without an index: git then believes no attributes but its own
   std::vector<RunMerge> merges_;
   std::map<std::string, std::string> undone_;  // merge → the commit that undid it
   UndoResult result_;

@@ -33,6 +33,7 @@ struct UndoRequest {
   std::int64_t since_s = 0;                // when the run began, seconds since 1970
   bool dry_run = false;                    // moves no branch
   std::chrono::milliseconds wait{60'000};  // for merges into the branch that are under way
+  RunMerge applied_as{};                   // the person's one commit that stands for all merges, if any
 };
 
 struct UndoStep {

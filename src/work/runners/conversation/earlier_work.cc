@@ -1,21 +1,17 @@
 #include "runners/conversation/earlier_work.h"
 
 #include <algorithm>
-#include <array>
-#include <map>
 
 #include "base/shortened.h"
-#include "base/split.h"
 #include "checks/trials/given_tests.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/squash.h"
-#include "sandbox/files.h"
+#include "git/workspace/three_way.h"
 
 namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxEarlierDiff = 12 * 1024;
-constexpr std::size_t kMaxConflictingFiles = 100;
 
 // Empty for what is no name of an object.
 std::string object_in(const Value& work, std::string_view key) {
@@ -32,68 +28,15 @@ Status drop_branch_aside(const Workspace& workspace, const std::string& commit) 
   return {};
 }
 
-// Of a conflicting file: the base, the workspace's side and the earlier work's. An empty mode: it is absent.
-struct StagedBlob {
-  std::string mode, object;
-};
-using ConflictStages = std::array<StagedBlob, 3>;
-
-// The blob with the changes of the earlier work that do not conflict. `folder`: for temporary files.
-Result<std::string> blob_without_conflicts(const Git& git, const ConflictStages& stages,
-                                           const std::string& folder) {
-  const std::string& ours = stages[1].object;
-  for (std::size_t i = 0; i < stages.size(); ++i) {
-    if (!stages[i].mode.starts_with("100")) return ours;
-    GitCall read;
-    read.arguments = {"cat-file", "blob", stages[i].object};
-    EZ_ASSIGN(const ProcessOutcome blob, git.run(read));
-    if (blob.exit_code != 0 || blob.cut) return ours;
-    EZ_TRY(write_file(folder + "/" + std::to_string(i), blob.out, 0600));
-  }
-  GitCall merge;
-  merge.arguments = {"merge-file", "--ours", folder + "/1", folder + "/0", folder + "/2"};
-  EZ_ASSIGN(const ProcessOutcome merged, git.run(merge));
-  if (merged.exit_code != 0) return ours;  // it is binary
-  return git.text({"hash-object", "-w", "--no-filters", folder + "/1"});
-}
-
-Result<std::string> tree_without_conflicts(const Git& git, const std::string& tree,
-                                           const std::map<std::string, ConflictStages>& conflicts) {
-  const TemporaryFolder folder("earlier-work");
-  if (folder.path().empty()) return Error(Code::IoFailed, "there is no temporary folder");
-  std::string entries;
-  for (const auto& [path, stages] : conflicts) {
-    if (stages[1].mode.empty()) {
-      entries += "0 " + std::string(tree.size(), '0');
-    } else {
-      EZ_ASSIGN(const std::string blob, blob_without_conflicts(git, stages, folder.path()));
-      entries += stages[1].mode + " " + blob;
-    }
-    entries += "\t" + path + '\0';
-  }
-  GitCall call;
-  call.work_tree = folder.path();
-  call.index_file = folder.path() + "/index";
-  call.arguments = {"read-tree", tree};
-  EZ_TRY(git.text(call));
-  call.arguments = {"update-index", "-z", "--index-info"};
-  call.input = std::move(entries);
-  EZ_TRY(git.text(call));
-  call.arguments = {"write-tree"};
-  call.input.clear();
-  return git.text(call);
-}
-
 // Of the files that ez has put into the fresh tree, those that are staged stay.
 Status lay_tree(const Workspace& workspace, std::string tree) {
   const Git& git = *workspace.git();
   EZ_ASSIGN(const std::string staged, git.text(workspace.git_call({"write-tree"})));
   EZ_ASSIGN(const std::vector<Change> given, diff_trees(git, workspace.start(), staged));
-  std::map<std::string, ConflictStages> kept;
-  for (const Change& change : given) kept[change.path][1] = {change.new_mode, change.new_blob};
-  if (!kept.empty()) {
-    EZ_ASSIGN(tree, tree_without_conflicts(git, tree, kept));
-  }
+  std::vector<MergeFile> kept;
+  for (const Change& change : given)
+    kept.push_back({change.path, {{{}, {change.new_mode, change.new_blob}, {}}}});
+  EZ_ASSIGN(tree, tree_with_conflicts(git, tree, kept, ConflictsAre::kOurs));
   EZ_TRY(git.run(workspace.git_call({"update-index", "-q", "--refresh"})));
   EZ_TRY(git.text(workspace.git_call({"read-tree", "--reset", "-u", staged, tree})));
   EZ_TRY(git.text(workspace.git_call({"read-tree", "--reset", workspace.start()})));
@@ -117,33 +60,13 @@ Result<std::vector<std::string>> restore_what_applies(const Workspace& workspace
   std::vector<std::string> files;
   if (commit.empty() || workspace.request().mode != WorkspaceMode::kWrite) return files;
   const Git& git = *workspace.git();
-  GitCall call;
-  call.arguments = {"merge-tree", "--write-tree", "--no-messages", "-z", workspace.start(), commit};
-  EZ_ASSIGN(const ProcessOutcome merged, git.run(call));
-  // The tree, then "MODE OBJECT STAGE\tPATH" for each side of a conflict.
-  const std::vector<std::string> parts = split_ended(merged.out, '\0');
-  if (merged.exit_code > 1 || merged.cut || parts.empty())
-    return Error(Code::GitFailed, "git merge-tree: " + merged.err);
-  std::map<std::string, ConflictStages> conflicts;
-  for (std::size_t i = 1; i < parts.size() && !parts[i].empty(); ++i) {
-    const std::size_t tab = parts[i].find('\t');
-    const std::vector<std::string> words = split_between(parts[i].substr(0, tab), ' ');
-    if (tab == std::string::npos || words.size() != 3 || words[2] < "1" || words[2] > "3")
-      return Error(Code::GitFailed, "git merge-tree lists a conflict in an unknown form");
-    const std::string path = parts[i].substr(tab + 1);
-    // git has moved a file of the workspace aside for a folder or a link.
-    if (path.ends_with("~" + workspace.start()))
-      return Error(Code::GitFailed, "a file has become a folder or a link");
-    conflicts[path][static_cast<std::size_t>(words[2][0] - '1')] = {words[0], words[1]};
-  }
-  if (conflicts.size() > kMaxConflictingFiles || (merged.exit_code == 1 && conflicts.empty()))
-    return Error(Code::GitFailed, "too much of it conflicts");
-  std::string tree = parts[0];
-  if (!conflicts.empty()) {
-    EZ_ASSIGN(tree, tree_without_conflicts(git, parts[0], conflicts));
-  }
+  EZ_ASSIGN(const std::string base, git.text({"merge-base", workspace.start(), commit}));
+  EZ_ASSIGN(const MergeProblem merged, merge_three_way(git, {base, workspace.start(), commit}));
+  if (!merged.text.empty() && !can_show_conflicts(merged.files))
+    return Error(Code::GitFailed, "too much of it conflicts, or a file has become a folder or a link");
+  EZ_ASSIGN(const std::string tree, tree_with_conflicts(git, merged.tree, merged.files, ConflictsAre::kOurs));
   EZ_TRY(lay_tree(workspace, tree));
-  for (const auto& [path, stages] : conflicts) files.push_back(path);
+  for (const MergeFile& file : merged.files) files.push_back(file.path);
   return files;
 }
 

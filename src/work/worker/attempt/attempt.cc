@@ -12,10 +12,12 @@
 #include "worker/steps/check.h"
 #include "worker/steps/commit.h"
 #include "worker/steps/findings.h"
+#include "worker/steps/follow_up.h"
 #include "worker/steps/knowledge.h"
 #include "worker/steps/output.h"
 #include "worker/steps/overlap_watch.h"
 #include "worker/steps/refused_hosts.h"
+#include "worker/steps/resolved_conflicts.h"
 #include "worker/steps/work.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/steps/inputs.h"
@@ -120,7 +122,17 @@ class Attempt {
   Status check() {
     const bool answered = output_.output.string_or("outcome", "") == "answered";
     if (baseline_ != nullptr && !answered) EZ_TRY(baseline_->wait());
+    EZ_TRY(resolve_conflicts());
     return check_->run(work_->response.exit_code, answered);
+  }
+
+  Status resolve_conflicts() {
+    while (true) {
+      const Status resolved = refuse_conflict_markers(*workspace_, follow_up_of(job_.item));
+      if (resolved.ok()) return {};
+      EZ_ASSIGN(const bool again, fix(resolved.error(), resolved.error().message()));
+      if (!again) return resolved;
+    }
   }
 
   Result<bool> fix(const Error& failure, const std::string& text) {

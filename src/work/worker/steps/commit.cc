@@ -13,6 +13,7 @@
 #include "worker/steps/dependency_remarks.h"
 #include "worker/steps/follow_up.h"
 #include "worker/steps/remarks.h"
+#include "worker/steps/resolved_conflicts.h"
 #include "worker/steps/unapproved_remarks.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/job/tree_secrets.h"
@@ -141,6 +142,9 @@ CommitResponse commit_work(const Job& job, CommitRequest request) {
       response.status = submodule_changed(commit->in_modules, workspace.branch());
     } else if (succeeded) {
       response.remarks = remarks_on_work(job.item, request, before, commit->id.empty() ? "" : commit->tree);
+      for (Remark& remark : remarks_on_conflicts(*workspace.git(), follow_up_of(job.item),
+                                                 commit->id.empty() ? before : commit->tree))
+        response.remarks.push_back(std::move(remark));
     }
     const Git git = *workspace.git();
     remove_workspace(job, std::move(workspace), &*commit);

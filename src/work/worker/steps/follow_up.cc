@@ -18,9 +18,18 @@ Result<std::string> lay_earlier_work(const Workspace& workspace, const Value& fo
   const std::string_view commit = follow_up.string_or("commit", "").substr(0, 12);
   std::vector<std::string> words;
   if (!commit.empty()) words.push_back(prompts::text("follow-up/work-is-there"));
-  if (!commit.empty() && member_at(follow_up, "parent") == member_at(follow_up, "commit"))
+  if (!follow_up.string_or("parent", "").empty() &&
+      (member_at(follow_up, "parent") == member_at(follow_up, "commit") ||
+       !list_at(follow_up, "conflicts").empty()))
     words.push_back(prompts::text("follow-up/summary"));
   if (follow_up.bool_or("new_commits", false)) words.push_back(prompts::text("follow-up/new-commits"));
+  if (follow_up.bool_or("taken", false)) words.push_back(prompts::text("follow-up/taken"));
+  if (const std::vector<std::string> marked = texts_at(follow_up, "conflicts"); !marked.empty()) {
+    const std::string_view original = follow_up.string_or("original", "").substr(0, 12);
+    words.push_back(commit.empty() ? prompts::text("follow-up/not-there", {{"commit", original}})
+                                   : prompts::text("follow-up/resolve",
+                                                   {{"files", name_list(marked)}, {"commit", original}}));
+  }
   if (!conflicts->empty())
     words.push_back(
         prompts::text("follow-up/conflicts", {{"files", name_list(*conflicts)}, {"commit", commit}}));

@@ -1,0 +1,22 @@
+// What a list of jobs needs of one run. History keeps it in the run's digest. Pure.
+#pragma once
+
+#include <string>
+
+#include "base/value.h"
+
+namespace ez::orchestration {
+
+struct JobFacts {
+  std::string kind;  // change, goal or review; check: of an apply; empty: the run belongs to no job
+  std::string repository{}, branch{}, head{};
+  std::string continues{};            // the run before it in its job
+  std::string applies{};              // of a check: the value of kAppliesLabel
+  std::string outcome{}, headline{};  // of its verdict, once it has ended
+  std::string waits_for{};            // what a person has to do, while it is live
+};
+
+[[nodiscard]] Value to_value(const JobFacts& facts);
+[[nodiscard]] JobFacts read_job_facts(const Value& value);
+
+}  // namespace ez::orchestration

@@ -1,0 +1,59 @@
+// The screen of a bare `ez`: a repository's jobs by what they need, and a line that starts another. Pure.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "cli/frame.h"
+#include "cli/job_rows.h"
+#include "cli/line_editor.h"
+
+namespace ez::cli {
+
+struct JobWish {
+  enum class Kind { kQuit, kStart, kOpen, kApply, kApplyAll, kSendBack, kDiscard };
+  Kind kind = Kind::kQuit;
+  JobRow job = {};
+  std::string text = "";
+};
+
+class JobBoard {
+ public:
+  // `place`: the repository and its branch, for the heading.
+  void set_place(std::string place) { place_ = std::move(place); }
+  // The selection stays on its job. True: one has come to need the person, to be ready or to fail.
+  bool set_jobs(std::vector<JobRow> jobs);
+  void select(const std::string& run);
+  // Shown until the next key.
+  void say(std::string message) { message_ = std::move(message); }
+  // Of a wish that has failed.
+  void restore_text() { editor_.press({Key::kUp}); }
+
+  [[nodiscard]] std::optional<JobWish> press(const KeyPress& key);
+  [[nodiscard]] std::vector<std::string> draw(const FrameLimits& limits, std::int64_t now_ms) const;
+
+ private:
+  enum class Asking { kNothing, kMessage, kDiscard, kApplyAll };
+
+  [[nodiscard]] const JobRow* selected() const;
+  [[nodiscard]] std::size_t count_ready() const;
+  void move(std::ptrdiff_t rows);
+  [[nodiscard]] std::optional<JobWish> press_in_list(const KeyPress& key);
+  [[nodiscard]] std::optional<JobWish> press_control(char letter);
+  [[nodiscard]] std::vector<std::string> list_lines(const FrameLimits& limits, std::int64_t now_ms,
+                                                    std::size_t height) const;
+  [[nodiscard]] std::vector<std::string> foot_lines(const FrameLimits& limits) const;
+  [[nodiscard]] std::vector<std::string> key_hints() const;
+
+  std::string place_;
+  std::vector<JobRow> jobs_;                                    // as they are shown
+  std::string selected_;                                        // the first run of that job
+  std::optional<std::map<std::string, std::string>> statuses_;  // as last seen, by first run
+  LineEditor editor_;
+  Asking asking_ = Asking::kNothing;
+  JobRow asked_about_;
+  bool is_pasting_ = false;
+  std::string message_;
+};
+
+}  // namespace ez::cli

@@ -1,0 +1,101 @@
+#include "cli/job_board.h"
+
+#include <gtest/gtest.h>
+
+#include "base/split.h"
+#include "cli/text.h"
+
+namespace ez::cli {
+namespace {
+
+using Wish = JobWish::Kind;
+
+JobRow board_job(const std::string& run, const std::string& status, const std::string& title,
+                 const std::string& detail = "", const std::string& outcome = "") {
+  return {run, {run}, {}, "change", title, "/shop", status, detail, outcome, 120'000, 0, 0, 60'000};
+}
+
+class JobBoardTest : public testing::Test {
+ protected:
+  JobBoardTest() {
+    board.set_place("shop on main");
+    board.set_jobs(jobs);
+  }
+
+  std::optional<JobWish> type(const std::string& bytes) {
+    KeyReader reader;
+    std::vector<KeyPress> keys = reader.take(bytes);
+    for (const KeyPress& key : reader.flush()) keys.push_back(key);
+    std::optional<JobWish> wish;
+    for (const KeyPress& key : keys) wish = board.press(key);
+    return wish;
+  }
+
+  std::string screen(std::size_t height) {
+    std::string text = "\n";
+    for (const std::string& line : board.draw({80, height, false, true}, 300'000)) {
+      EXPECT_LT(columns_of(line), 80U) << line;
+      text += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
+    }
+    return text;
+  }
+
+  std::vector<JobRow> jobs{
+      board_job("r5", "working", "Add refunds"),
+      board_job("r4", "ready", "Round totals once, and say so in the changelog",
+                "Checked: `make test` passes", "checked"),
+      board_job("r3", "needs_you", "\x1b[2JChoose a currency", "has a question"),
+      board_job("r2", "ready", "日本語の説明を追加して、それをテストしてください",
+                "Partly checked: no linter", "partly_checked"),
+      board_job("r1", "applied", "Add coupons", "Checked: `make test` passes", "checked")};
+  JobBoard board;
+};
+
+TEST_F(JobBoardTest, JobsStandByWhatTheyNeed) {
+  type("\x1b[B");
+  EXPECT_EQ(screen(19), R"(
+SNAP1)");
+}
+
+TEST_F(JobBoardTest, ALowScreenFollowsTheSelection) {
+  type("\x1b[B\x1b[B\x12Use decimals");
+  EXPECT_EQ(screen(10), R"(
+SNAP2)");
+}
+
+TEST_F(JobBoardTest, TypingAlwaysStartsAJob) {
+  const std::optional<JobWish> wish = type(
+      "\x1b[Bdd a\x01"
+      "a\x05 tax \x1b[200~of\r19\x1b[201~\r");
+  ASSERT_TRUE(wish);
+  EXPECT_EQ(wish->kind, Wish::kStart);
+  EXPECT_EQ(wish->text, "add a tax of\n19");
+}
+
+TEST_F(JobBoardTest, KeysActOnTheJobThatWasSelectedHoweverTheListChanges) {
+  EXPECT_FALSE(type("\x01"));  // it is not ready
+  type("\x1b[B");
+  jobs[0].status = "ready";
+  board.set_jobs(jobs);
+  EXPECT_EQ(type("\x01")->job.run, "r4");
+  EXPECT_FALSE(type("\x18n"));
+  EXPECT_EQ(type("\x18y")->kind, Wish::kDiscard);
+  EXPECT_EQ(type("\x05y")->kind, Wish::kApplyAll);
+  type("\x12More");
+  jobs.erase(jobs.begin() + 1);
+  board.set_jobs(jobs);
+  EXPECT_EQ(type("\r")->job.run, "r4");
+  EXPECT_EQ(type("\x1b")->kind, Wish::kQuit);
+}
+
+TEST_F(JobBoardTest, ItRingsOnceWhenAJobComesToNeedThePerson) {
+  EXPECT_FALSE(JobBoard().set_jobs(jobs));
+  jobs[1].status = "applied";
+  EXPECT_FALSE(board.set_jobs(jobs));
+  jobs[0].status = "needs_you";
+  EXPECT_TRUE(board.set_jobs(jobs));
+  EXPECT_FALSE(board.set_jobs(jobs));
+}
+
+}  // namespace
+}  // namespace ez::cli

@@ -1,0 +1,29 @@
+// Jobs as the server lists them (GET /v1/jobs). All their texts are untrusted.
+#pragma once
+
+#include "cli/session.h"
+
+namespace ez::cli {
+
+struct JobRow {
+  std::string run;  // to act on
+  std::vector<std::string> runs, checks;
+  std::string kind, title, repository, status, detail, outcome;
+  std::int64_t cost_microusd = 0, subscription_microusd = 0;
+  std::int64_t created_ms = 0, changed_ms = 0;
+
+  // "needs you"
+  [[nodiscard]] std::string status_text() const;
+  [[nodiscard]] bool is_open() const {
+    return status == "working" || status == "needs_you" || status == "ready";
+  }
+};
+
+// `query`: more parameters, each behind a `&`.
+[[nodiscard]] Result<std::vector<JobRow>> list_jobs(Api& api, const std::string& query = "");
+
+// What stands for the state of that run in a heading: the status of its job, or "continued by r5". Empty: it
+// is no job, or the server is older.
+[[nodiscard]] std::string job_status_of(Api& api, const std::string& run);
+
+}  // namespace ez::cli

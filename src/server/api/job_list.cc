@@ -1,0 +1,191 @@
+// GET /v1/jobs: live and recent runs as jobs (jobs/status.h).
+#include <algorithm>
+#include <map>
+
+#include "api/changes.h"
+#include "api/context.h"
+#include "base/json.h"
+#include "base/value_members.h"
+#include "config/repository_source.h"
+#include "core/run_digest.h"
+#include "core/run_job_facts.h"
+#include "engine/found_run.h"
+#include "jobs/places.h"
+#include "orchestration/job_workflow.h"
+#include "orchestration/own_workflows.h"
+#include "orchestration/review_job.h"
+#include "security/confinement.h"
+
+namespace ez::api {
+namespace {
+
+constexpr std::size_t kMaxLiveJobRuns = 1'000;
+constexpr std::size_t kMaxEndedJobRuns = 2'000;  // of each kind
+constexpr std::size_t kMaxDecodedJobRuns = 200;  // whose digests are older than jobs
+constexpr std::size_t kMaxJobRepositories = 50;
+constexpr std::chrono::seconds kJobRunPatience{10};
+
+struct JobQuery {
+  std::string repository;  // empty: all
+  RunId run;               // not valid: all
+  bool only_open = false;
+  std::size_t limit = 0;
+};
+
+class JobList {
+ public:
+  JobList(const Services& services, const Deferred& caller, const JobQuery& query)
+      : services_(services), caller_(caller), query_(query) {}
+
+  Result<Value::List> read(const std::vector<Cow<core::Run>>& live) {
+    if (!query_.repository.empty()) {
+      tops_ = {query_.repository};
+      if (const auto git = open(query_.repository); git.ok()) {
+        EZ_ASSIGN(tops_, jobs::working_trees(*git));
+      }
+    }
+    if (query_.run.valid()) {
+      const auto run = engine::wait_for_run(services_.engine, query_.run, kJobRunPatience);
+      if (!run.ok() || !core::belongs_to_job(**run)) return Value::List();
+      tops_ = {(*run)->repository};
+      add_run(**run);
+    }
+    // In this order, a run that moves meanwhile is found at its new place.
+    for (const Cow<core::Run>& run : live) add_run(*run);
+    for (const Cow<core::Run>& run : services_.engine.projector().recent(engine::Projector::kMaxQueued))
+      add_run(*run);
+    for (const std::string_view workflow : {orchestration::kJobWorkflow, orchestration::kMergeCheckWorkflow,
+                                            orchestration::kReviewWorkflow, std::string_view("goal")})
+      EZ_TRY(add_history(std::string(workflow), {}));
+    EZ_TRY(add_history(
+        "", {{std::string(orchestration::kDerivedFromLabel), std::string(orchestration::kJobWorkflow)}}));
+    return derive();
+  }
+
+ private:
+  [[nodiscard]] Result<agents::Git> open(const std::string& repository) const {
+    if (config::is_mirrored(repository)) return Error(Code::RepositoryInvalid, "it has no working tree here");
+    EZ_TRY(security::confine_repository(repository, services_.repository_roots));
+    return agents::Git::open(repository);
+  }
+
+  [[nodiscard]] bool may_list(std::string_view name_space, security::Object object) const {
+    return (caller_.name_space() == "*" || caller_.name_space() == name_space) &&
+           caller_.may(security::Permission::kRunRead, name_space, object);
+  }
+
+  void add(RunId id, jobs::JobRun run, const Value& digest) {
+    if (run.facts.kind.empty() || (!tops_.empty() && std::ranges::count(tops_, run.facts.repository) == 0))
+      return;
+    run.id = to_text(id);
+    run.title = digest.string_or("title", "");
+    run.subscription_microusd = digest.int_or("subscription_microusd", 0);
+    if (const Value::List& requests = list_at(digest, "pull_requests"); !requests.empty())
+      run.pull_request = requests[0].string_or("url", "");
+    runs_[id] = std::move(run);
+  }
+
+  void add_run(const core::Run& run) {
+    if (!core::belongs_to_job(run) || !may_list(run.workflow->namespace_name, object_of(run))) return;
+    jobs::JobRun one{
+        "", std::string(to_text(run.state)), "", run.created_ms, run.finished_ms, run.cost_microusd};
+    one.facts = core::job_facts(run);
+    add(run.id, std::move(one), core::run_digest(run));
+  }
+
+  void add_row(const storage::HistoryRow& row) {
+    if (!may_list(row.namespace_name, {row.workflow, row.started_by})) return;
+    const Value digest = parsed_or_null(row.digest);
+    if (const Value* facts = digest.find("job")) {
+      jobs::JobRun one{"", row.state, "", row.created_ms, row.finished_ms, row.cost_microusd};
+      one.facts = orchestration::read_job_facts(*facts);
+      add(row.id, std::move(one), digest);
+    } else if (++decoded_ <= kMaxDecodedJobRuns) {
+      if (const auto run = engine::wait_for_run(services_.engine, row.id, kJobRunPatience); run.ok())
+        add_run(**run);
+    }
+  }
+
+  Status add_history(const std::string& workflow, storage::HistoryRow::Labels labels) {
+    storage::HistoryFilter filter;
+    if (caller_.name_space() != "*") filter.namespace_name = caller_.name_space();
+    filter.workflow = workflow;
+    filter.labels = std::move(labels);
+    std::string cursor;
+    for (std::size_t read = 0; read < kMaxEndedJobRuns; read += storage::kMaxListLimit) {
+      EZ_ASSIGN(const storage::HistoryPage page,
+                services_.history.list(filter, storage::kMaxListLimit, cursor));
+      for (const storage::HistoryRow& row : page.rows) add_row(row);
+      cursor = page.next_cursor;
+      if (cursor.empty()) break;
+    }
+    return {};
+  }
+
+  Value::List derive() {
+    std::map<std::string, std::vector<jobs::JobRun*>> by_repository;
+    for (auto at = runs_.rbegin(); at != runs_.rend(); ++at) {
+      const orchestration::JobFacts& facts = at->second.facts;
+      if (facts.head.empty() || facts.kind == "review" || facts.kind == "check") continue;
+      if (by_repository.size() < kMaxJobRepositories || by_repository.contains(facts.repository))
+        by_repository[facts.repository].push_back(&at->second);
+    }
+    // Nothing waits in a repository that is gone.
+    for (const auto& [repository, runs] : by_repository) {
+      if (const auto git = open(repository); git.ok()) (void)jobs::find_places(*git, runs);
+    }
+    std::vector<jobs::JobRun> all;
+    for (auto& [id, run] : runs_) all.push_back(std::move(run));
+    Value::List views = jobs::derive_jobs(all);
+    const Value named(to_text(query_.run));
+    std::erase_if(views, [&](const Value& job) {
+      return (query_.only_open && !jobs::is_open_job(job)) ||
+             (query_.run.valid() && std::ranges::count(list_at(job, "runs"), named) == 0);
+    });
+    std::ranges::stable_partition(views, jobs::is_open_job);
+    views.resize(std::min(views.size(), query_.limit));
+    return views;
+  }
+
+  const Services& services_;
+  const Deferred& caller_;
+  const JobQuery& query_;
+  std::vector<std::string> tops_;  // of the repository that is asked for
+  std::map<RunId, jobs::JobRun> runs_;
+  std::size_t decoded_ = 0;
+};
+
+Status list_jobs(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace", "repository", "run", "status", "limit"}));
+  JobQuery query;
+  EZ_ASSIGN(const std::int64_t limit, request.query.number("limit", kDefaultListLimit, 1, kMaxEndedJobRuns));
+  query.limit = static_cast<std::size_t>(limit);
+  if (const std::string* repository = request.query.find("repository")) query.repository = *repository;
+  if (const std::string* status = request.query.find("status")) {
+    if (*status != "open") return Error(Code::RequestInvalid, "status: must be open, or absent");
+    query.only_open = true;
+  }
+  if (const std::string* run = request.query.find("run")) {
+    query.run = parse_run_id(*run).value_or(RunId());
+    if (!query.run.valid()) return Error(Code::RequestInvalid, "run: is no id of a run");
+  }
+  scan_live(context, RunId(), kMaxLiveJobRuns, core::belongs_to_job,
+            [&context, answer, query](const std::vector<Cow<core::Run>>& live) {
+              transfer(context, answer, [&context, answer, query, live] {
+                const Result<Value::List> items = JobList(context.services, *answer, query).read(live);
+                if (!items.ok()) return answer->problem(items.error());
+                answer->json(200, Value(Value::Map{{"items", *items}}));
+              });
+            });
+  return {};
+}
+
+}  // namespace
+
+void add_job_list_routes(Router& router, Context& context) {
+  add_route(
+      router, context,
+      {Method::kGet, "/v1/jobs", security::Permission::kRunRead, "List jobs with their status", list_jobs});
+}
+
+}  // namespace ez::api

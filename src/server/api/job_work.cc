@@ -1,0 +1,62 @@
+#include "api/job_work.h"
+
+#include "api/api.h"
+#include "core/follow_up_seed.h"
+#include "engine/follow_up.h"
+#include "engine/found_run.h"
+
+namespace ez::api {
+namespace {
+
+constexpr int kMaxRoundsOfJob = 100;
+constexpr std::chrono::seconds kRoundPatience{20};
+
+template <typename Test>
+bool has_task_that(const core::Run& run, const Test& holds) {
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (holds(run.tasks[i])) return true;
+  }
+  return false;
+}
+
+Result<std::string> own_start(const agents::Git& git, const core::Run& run) {
+  if (!run.start_commit.empty()) return run.start_commit;
+  if (agents::is_object_id(run.base)) return run.base;
+  EZ_ASSIGN(const CommitRange range, range_of_merges(git, run));
+  return range.from.empty() ? git.start_of(run.base) : range.from;
+}
+
+}  // namespace
+
+bool is_one_change(const core::Run& run) { return engine::is_job(run) && !run.definition().branch; }
+
+Result<jobs::Work> work_of_job(const Services& services, const agents::Git& git, const core::Run& run) {
+  jobs::Work work{"", run.head, run.head};
+  EZ_ASSIGN(work.base, own_start(git, run));
+  Cow<core::Run> held;
+  const core::Run* later = &run;
+  for (int round = 0; round < kMaxRoundsOfJob && later->resumed_from.valid(); ++round) {
+    auto found = engine::wait_for_run(services.engine, later->resumed_from, kRoundPatience);
+    if (!found.ok() && found.error().code() == Code::RunNotFound) break;
+    EZ_TRY(found);
+    const core::Run& earlier = **found;
+    // A retry begins at the last merge that it keeps; a follow-up begins before the work that it continues.
+    const bool is_retry = later->start_commit.empty();
+    const bool keeps_merges = is_retry && has_task_that(earlier, [&](const core::Task& task) {
+                                return !task.get().head.empty() && task.get().head == work.base;
+                              });
+    if (keeps_merges) {
+      EZ_ASSIGN(work.base, own_start(git, earlier));
+    }
+    const bool continues = !is_retry && has_task_that(*later, [&](const core::Task& task) {
+      return !engine::earlier_work_of(*later, task).parent.empty();
+    });
+    if (!is_retry && !continues) break;
+    if ((keeps_merges || continues) && !earlier.head.empty()) work.earlier.push_back(earlier.head);
+    held = std::move(*found);
+    later = &*held;
+  }
+  return work;
+}
+
+}  // namespace ez::api

@@ -1,0 +1,42 @@
+// Brings a change into a person's files, index and branch: all of it or nothing (ADR 274). What they have
+// not committed stays, also in the same file. The commits are made by their own git.
+#pragma once
+
+#include "git/workspace/git.h"
+#include "jobs/checkout.h"
+
+namespace ez::jobs {
+
+struct PlannedCommit {
+  std::string tree;
+  std::string message;
+  std::string merges = "";    // its second parent
+  std::string existing = "";  // the branch moves to this commit, and none is made
+};
+
+struct CheckoutUpdate {
+  Checkout at;
+  std::string from, to;                // commits or trees; with commits, `from` is that of `at`
+  std::vector<PlannedCommit> commits;  // the last has the tree `to`; none: only files change
+  bool signoff = false;
+  bool runs_hooks = true;
+  // Started with `apply --abort` if this process dies halfway. Empty: the next update takes it back.
+  std::string program = "";
+};
+
+struct UpdatedCheckout {
+  std::vector<std::string> commits;
+  std::vector<std::string> changed_by_hooks;  // files that were committed otherwise than planned
+};
+
+// REPOSITORY_INVALID: uncommitted changes conflict with it, or files are in its way. REPOSITORY_BUSY.
+// GIT_FAILED, also for a hook that refuses. IO_FAILED, DISK_FULL.
+[[nodiscard]] Result<UpdatedCheckout> update_checkout(const agents::Git& git, const CheckoutUpdate& update);
+// Only whether their files conflict with it.
+[[nodiscard]] Status check_update(const agents::Git& git, const CheckoutUpdate& update);
+
+// Takes back an update that was cut short, or completes it if its commits exist. Gives what it did, for
+// people; empty: there was none.
+[[nodiscard]] Result<std::string> recover_checkout(const agents::Git& git);
+
+}  // namespace ez::jobs

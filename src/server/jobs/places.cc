@@ -1,0 +1,71 @@
+#include "jobs/places.h"
+
+#include <set>
+
+#include "base/split.h"
+#include "jobs/applied.h"
+
+namespace ez::jobs {
+namespace {
+
+constexpr std::size_t kMaxPlaceListBytes = 64 << 20;
+
+Result<std::set<std::string>> listed_by_git(const agents::Git& git, std::vector<std::string> arguments,
+                                            std::string input = "") {
+  agents::GitCall call;
+  call.git_dir = git.own_dir();
+  call.arguments = std::move(arguments);
+  call.input = std::move(input);
+  call.max_output_bytes = kMaxPlaceListBytes;
+  EZ_ASSIGN(const std::string text, git.text(call));
+  const std::vector<std::string> lines = split_ended(text, '\n');
+  return std::set<std::string>(lines.begin(), lines.end());
+}
+
+}  // namespace
+
+Status find_places(const agents::Git& git, const std::vector<JobRun*>& runs) {
+  EZ_ASSIGN(const auto refs, listed_by_git(git, {"for-each-ref", "--format=%(refname)", "refs/heads/",
+                                                 std::string(kAppliedRefs)}));
+  std::vector<JobRun*> unrecorded;
+  std::string heads;
+  for (JobRun* run : runs) {
+    if (refs.contains(std::string(kAppliedRefs) + run->facts.head)) {
+      run->place = Place::kApplied;
+    } else if (agents::is_object_id(run->facts.head)) {
+      unrecorded.push_back(run);
+      heads += run->facts.head + "\n";
+    }
+  }
+  if (unrecorded.empty()) return {};
+  // The person may have merged it themselves.
+  EZ_ASSIGN(const auto present, listed_by_git(git, {"cat-file", "--batch-check=%(objectname)"}, heads));
+  EZ_ASSIGN(const auto unmerged,
+            listed_by_git(git, {"rev-list", "--ignore-missing", "--stdin"}, heads + "^HEAD\n"));
+  agents::GitCall call;
+  call.git_dir = git.own_dir();
+  call.arguments = {"branch", "--show-current"};
+  EZ_ASSIGN(const std::string current, git.text(call));
+  for (JobRun* run : unrecorded) {
+    const orchestration::JobFacts& facts = run->facts;
+    const bool only_looks = current == facts.branch && facts.kind != "goal";
+    if (present.contains(facts.head) && !unmerged.contains(facts.head) && !only_looks) {
+      run->place = Place::kApplied;
+    } else {
+      run->place = refs.contains("refs/heads/" + facts.branch) ? Place::kWaits : Place::kGone;
+    }
+  }
+  return {};
+}
+
+Result<std::vector<std::string>> working_trees(const agents::Git& git) {
+  constexpr std::string_view kTop = "worktree ";
+  EZ_ASSIGN(const std::string listed, git.text({"worktree", "list", "--porcelain", "-z"}));
+  std::vector<std::string> tops{git.top()};
+  for (const std::string_view line : split_ended<std::string_view>(listed, '\0')) {
+    if (line.starts_with(kTop)) tops.emplace_back(line.substr(kTop.size()));
+  }
+  return tops;
+}
+
+}  // namespace ez::jobs

@@ -1,0 +1,36 @@
+// What has become of what a person asked for. A job is derived from its runs and its repository, in this one
+// place for all clients (ADR 275). Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/value.h"
+#include "orchestration/job_facts.h"
+
+namespace ez::jobs {
+
+// What the repository says of a run's work.
+enum class Place { kUnknown, kWaits, kApplied, kGone };
+
+struct JobRun {
+  std::string id;
+  std::string state;
+  std::string title;
+  std::int64_t created_ms = 0;
+  std::int64_t finished_ms = 0;
+  std::int64_t cost_microusd = 0;
+  std::int64_t subscription_microusd = 0;
+  std::string pull_request{};  // its address; empty: none
+  orchestration::JobFacts facts{};
+  Place place = Place::kUnknown;
+};
+
+// `runs`: the oldest first. Gives the schema `Job` of the API for each job, the latest change first.
+[[nodiscard]] Value::List derive_jobs(const std::vector<JobRun>& runs);
+
+// It is at work, or waits for a person.
+[[nodiscard]] bool is_open_job(const Value& job);
+
+}  // namespace ez::jobs

@@ -1,0 +1,80 @@
+#include "jobs/status.h"
+
+#include <gtest/gtest.h>
+
+#include "base/value_members.h"
+
+namespace ez::jobs {
+namespace {
+
+JobRun ended(const std::string& state, Place place, const std::string& outcome = "checked") {
+  JobRun run{"", state, "Title", 1, 2, 100};
+  run.facts.kind = "change";
+  run.facts.outcome = outcome;
+  run.place = place;
+  return run;
+}
+
+JobRun live(const std::string& waits_for = "") {
+  JobRun run = ended("running", Place::kUnknown, "");
+  run.finished_ms = 0;
+  run.facts.waits_for = waits_for;
+  return run;
+}
+
+JobRun as(std::string_view kind, JobRun run, const std::string& applies = "") {
+  run.facts.kind = kind;
+  run.facts.applies = applies;
+  return run;
+}
+
+// Each run continues the one before.
+std::string standing_of(std::vector<JobRun> runs) {
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    runs[i].id = "r" + std::to_string(i + 1);
+    runs[i].facts.continues = "r" + std::to_string(i);
+  }
+  const Value::List jobs = derive_jobs(runs);
+  EXPECT_EQ(jobs.size(), 1U);
+  return std::string(jobs[0].string_or("run", "")) + " " + std::string(jobs[0].string_or("status", ""));
+}
+
+TEST(JobStatus, FollowsFromItsRunsAndTheRepository) {
+  const JobRun ready = ended("succeeded", Place::kWaits), applied = ended("succeeded", Place::kApplied);
+  const JobRun failed = ended("failed", Place::kUnknown, "failed"),
+               cancelled = ended("cancelled", Place::kUnknown, "");
+  const std::pair<std::vector<JobRun>, std::string> cases[] = {
+      {{live()}, "r1 working"},
+      {{live("has a question")}, "r1 needs_you"},
+      {{ready}, "r1 ready"},
+      {{applied}, "r1 applied"},
+      {{ended("succeeded", Place::kGone)}, "r1 discarded"},
+      {{ended("succeeded", Place::kUnknown, "answered")}, "r1 done"},
+      {{as("review", ended("succeeded", Place::kUnknown, "failed"))}, "r1 failed"},
+      {{cancelled}, "r1 discarded"},
+      {{ready, live()}, "r2 working"},
+      {{ready, applied}, "r2 applied"},
+      {{ready, cancelled}, "r1 ready"},
+      {{ready, failed, failed}, "r3 needs_you"},
+      {{applied, failed}, "r2 failed"},
+      {{cancelled, ready}, "r2 ready"},
+      {{ready, as("check", live(), "r1 r7")}, "r1 working"},
+      {{ready, as("check", failed, "r1 r7")}, "r1 ready"},
+      {{ready, as("check", failed, "r1")}, "r1 needs_you"},
+      {{applied, as("check", failed, "r1")}, "r1 applied"}};
+  for (const auto& [runs, wanted] : cases) EXPECT_EQ(standing_of(runs), wanted);
+}
+
+TEST(JobStatus, AJobCostsWhatAllItsRunsCost) {
+  std::vector<JobRun> runs(3, ended("succeeded", Place::kWaits));
+  runs[0].id = runs[2].facts.continues = "r1";
+  runs[1].id = "r2";
+  runs[2].id = "r3";
+  runs[2].finished_ms = 9;
+  const Value::List jobs = derive_jobs(runs);
+  EXPECT_EQ(texts_at(jobs[0], "runs"), (std::vector<std::string>{"r1", "r3"}));
+  EXPECT_EQ(jobs[0].int_or("cost_microusd", 0), 200);
+}
+
+}  // namespace
+}  // namespace ez::jobs

@@ -1,0 +1,51 @@
+// What an update of a checkout leaves in its git directory while it is under way, so that another process
+// can take it back. The caller holds lock_updates().
+#pragma once
+
+#include "git/workspace/git.h"
+#include "jobs/checkout.h"
+#include "jobs/file_swap.h"
+
+namespace ez::jobs {
+
+struct UpdateJournal {
+  Checkout at;
+  std::int64_t commits = 0;  // that are planned
+  std::string files_tree;    // has the new files
+  FileSwap swap;
+};
+
+[[nodiscard]] Result<agents::FileLock> lock_updates(const agents::Git& git);
+
+// An empty one. It also holds the person's next index, as `index`.
+[[nodiscard]] std::string journal_folder(const agents::Git& git);
+[[nodiscard]] std::string stage_folder(const agents::Git& git);
+// git's own lock, so that nobody stages or commits meanwhile. REPOSITORY_BUSY.
+[[nodiscard]] Status lock_index(const agents::Git& git);
+// Before the first file changes.
+[[nodiscard]] Status write_journal(const agents::Git& git, const UpdateJournal& journal);
+// Installs the next index, if it is locked, and removes all the rest.
+[[nodiscard]] Status complete_update(const agents::Git& git);
+
+struct Recovery {
+  bool was_under_way = false;
+  bool completed = false;  // its commits existed
+  std::string kept;        // a sentence about edited files that were moved aside; may be empty
+};
+// As recover_checkout().
+[[nodiscard]] Result<Recovery> recover_update(const agents::Git& git);
+
+// While it exists, a shell waits for the death of this process, and then runs `program apply --abort`.
+class AbortOnDeath {
+ public:
+  AbortOnDeath(const std::string& program, const std::string& top);
+  ~AbortOnDeath();
+  AbortOnDeath(const AbortOnDeath&) = delete;
+  AbortOnDeath& operator=(const AbortOnDeath&) = delete;
+
+ private:
+  UniqueFd pipe_;
+  pid_t shell_ = 0;
+};
+
+}  // namespace ez::jobs
