@@ -33,7 +33,7 @@ change asks:
   note: change: its check passed before it began, too
 
   ez review r1   shows the findings and the changes
-  ez apply r1    merges ez/r1 into your branch
+  ez apply r1    brings it into your branch
   ez do --continue "TEXT"   goes on with the agent""")
 
     def test_flagged_work_is_accepted_and_applied(self):

@@ -77,50 +77,6 @@ class DoTest(DoCase):
         said = self.ez("do", "Taxes by: echo TAX = 1 >> shop.py; sed 's/TOTAL/TAX/; s/_it/_tax/' test_shop.py > test_tax.py")
         self.assertRegex(said, r"(?s)passes except for tests that failed before.*test_old.T::test_it")
 
-    def apply_after(self, meanwhile, sentence, option="--apply", status=0):
-        """The person's commands run after the work has been checked, when `ez do` looks at their branch again."""
-        folder = self.box.root / "bin"
-        folder.mkdir(exist_ok=True)
-        (folder / "meanwhile").write_text(meanwhile)
-        (folder / "git").write_text(f"""#!/bin/sh
-if [ "$*" = 'diff --cached --quiet' ] && [ . -ef {self.repository} ] && [ -f {folder}/meanwhile ] && /usr/bin/git rev-parse -q --verify ez/r1 > /dev/null; then
-  PATH=/usr/bin:/bin sh -e {folder}/meanwhile; rm {folder}/meanwhile
-fi
-exec /usr/bin/git "$@"
-""")
-        (folder / "git").chmod(0o755)
-        return self.ez("do", sentence, option, status=status, PATH=f"{folder}:/usr/bin:/bin")
-
-    def test_work_is_checked_with_new_commits_of_the_person_and_then_merged(self):
-        said = self.apply_after("touch mine; git add mine; git commit -qm Mine; echo draft >> README.md", "One by: touch a")
-        self.assertRegex(said, "(?s)checked together with them.*run r2.*It is merged into your branch")
-        self.assertEqual(git(self.repository, "log", "--first-parent", "-2", "--format=%s"), "Merge branch 'ez/r1'\nMine\n")
-        self.assertEqual(git(self.repository, "ls-tree", "--name-only", "HEAD", "a", "mine"), "a\nmine\n")
-        self.assertEqual(git(self.repository, "status", "--short"), " M README.md\n")
-
-    def test_work_is_squashed_on_top_of_new_commits(self):
-        self.apply_after("touch mine; git add mine; git commit -qm Mine", "One by: touch a", "--squash")
-        self.assertEqual(git(self.repository, "log", "-2", "--format=%s", "--name-only").split(), "Round totals once a Mine mine".split())
-
-    def assert_not_applied(self, said, reason):
-        self.assertRegex(said, f"(?s){reason}.*Nothing was applied; `git merge ez/r1`")
-        self.assertFalse((self.repository / "a").exists())
-        self.assertEqual(git(self.repository, "status", "--short"), "")
-
-    def test_work_that_fails_together_with_new_commits_is_not_applied(self):
-        said = self.apply_after("echo 'import os; assert not os.path.exists(\"a\")' >> shop.py; git commit -qam Mine", "One by: touch a", status=1)
-        self.assert_not_applied(said, "does not pass with your new commits; `ez logs r2 check`")
-
-    def test_work_that_conflicts_with_new_commits_is_not_applied(self):
-        said = self.apply_after("echo mine > README.md; git commit -qam Mine", "One by: touch a; echo one > README.md", status=2)
-        self.assert_not_applied(said, "conflicts with your new commits")
-
-    def test_nothing_is_applied_to_another_branch(self):
-        self.assert_not_applied(self.apply_after("git switch -qc other", "One by: touch a", status=2), "switched branches")
-
-    def test_a_commit_that_the_person_has_dropped_does_not_come_back(self):
-        self.assert_not_applied(self.apply_after("git reset -q --hard HEAD^", "One by: touch a", status=2), "has left your branch")
-
     def test_projects_in_subfolders_are_all_checked(self):
         git(self.repository, "rm", "-q", "shop.py", "test_shop.py")
         self.commit({"package.json": "{}", **{f"{folder}/{name}": text for folder in ("backend", "services/pay")

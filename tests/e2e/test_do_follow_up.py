@@ -46,7 +46,7 @@ class FollowUps(JobCase):
         self.assertRegex(said, r"(?s)continues r1.*Checked: .*2 files changed")
         run = json.loads(self.ez("do", "-c", "Why by: grep -q 'Say .{{ M[O]ST }}' $0", "--apply", "--json"))
         self.assertEqual((run["budget_microusd"], run["tasks"][0]["seeded"]), (3_000_000, True))
-        self.assertEqual(self.git("log", "--no-merges", "-2", "--format=%s"), "Do the work of r2\nDo the work of r1\n")
+        self.assertEqual(self.git("log", "-2", "--format=%B"), "Do the work of r1\n\nDo the work of r2\n\nChange the project\n\n")
         self.assertEqual(self.git("ls-files", "test_*").split(), ["test_most.py", "test_shop.py"])
 
     def test_held_work_is_continued_and_not_waved_through(self):
@@ -65,14 +65,19 @@ class FollowUpVariants(JobCase):
         self.git("checkout", "-q", "-")
         self.commit({"on-base": ""})
         self.ez("do", "-c", "Two by: cat a on-branch on-base > b", "--apply")
-        self.git("merge-base", "--is-ancestor", "ez/r1", "HEAD")
+        self.assertEqual(self.git("show", "--format=", "--name-only").split(), ["a", "b", "on-branch"])
 
-    def test_a_conflict_with_the_person_keeps_their_lines_and_is_told(self):
+    def test_a_conflict_with_the_person_is_marked_until_the_agent_has_resolved_it(self):
         self.ez("do", "One by: echo agent > README.md; touch a")
         self.commit({"README.md": "mine\n"})
-        self.ez("do", "-c", "Two by: grep -qx mine README.md; cp $0 prompt")
-        self.assertEqual(self.changed("r2"), ["a", "prompt"])
-        self.assert_told("r2", *(f"follow-up/{name}" for name in ("work-is-there", "summary", "new-commits", "conflicts")))
+        self.assertIn("a conflict marker is left in README.md", self.ez("do", "-c", "Two by: touch b", status=1))
+        self.assertRegex(self.ez("jobs"), "r2 +needs you .* r1 is ready without it")
+        self.assertIn("a conflict marker is left in README.md", self.ez("do", "-c", "Three by: touch c", status=1))
+        said = self.ez("do", "-c", "Four by: grep -qx agent README.md; echo mine > README.md; cp $0 prompt")
+        self.assertIn("lines of its earlier work are changed or dropped in README.md (`agent`)", said)
+        self.assertEqual(self.changed("r4"), ["a", "b", "c", "prompt"])
+        self.assertNotIn("<<<<<<<", self.git("log", "-p", "ez/r4"))
+        self.assert_told("r4", *(f"follow-up/{name}" for name in ("work-is-there", "summary", "new-commits", "resolve")))
 
     def test_a_task_that_is_not_addressed_goes_on_and_hears_of_its_conflict(self):
         self.ez("do", "One by: echo 1 > a", "Two by: [ $EZ_RUN = r2 ] && cp $0 prompt || { echo 2 > a; echo EZ-OUTCOME: blocked; }", status=1)
@@ -82,8 +87,7 @@ class FollowUpVariants(JobCase):
 
     def test_another_branch_of_the_person_stays_out(self):
         self.ez("do", "One by: touch a")
-        subprocess.run(["git", "checkout", "-qb", "other"], cwd=self.repository, check=True,
-                       env={**os.environ, "GIT_COMMITTER_DATE": "2090-01-01T00:00:00Z"})
+        self.git("checkout", "-qb", "other")
         self.commit({"other": ""})
         self.ez("do", "-c", "Two by: test ! -e other; cp a b")
 
@@ -91,8 +95,9 @@ class FollowUpVariants(JobCase):
         self.ez("do", "One by: touch a b", "--squash")
         (self.repository / "b").unlink()
         self.commit({})
-        self.ez("do", "-c", "Two by: cp a c")
-        self.assertEqual(self.changed("r2"), ["c"])
+        self.assertIn("The rest of it stays out, in b", self.ez("do", "-c", "Two by: cp a c; cp $0 prompt"))
+        self.assertEqual(self.changed("r2"), ["c", "prompt"])
+        self.assert_told("r2", "follow-up/taken")
 
     def test_two_sentences_of_which_one_is_blocked(self):
         self.ez("do", "One by: touch a", "Two by: touch b; echo EZ-OUTCOME: blocked", status=1)

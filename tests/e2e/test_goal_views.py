@@ -48,7 +48,7 @@ class GoalViewsTest(GoalCase):
         self.assertEqual((guess["from_this_goal"], guess["remaining_ms"]), (False, 100 * guess["duration_ms"]))
 
         live = self.terminal("follow", run)
-        live.wait_for("to go: about")
+        live.wait_for("to go: ")
         first = self.write_check(agent)
         self.wait_for(f"t-{first.lower()}", "succeeded")
         self.write_check(agent, outcome="failed", error={"code": "AGENT_FAILED", "message": "Slow down."},

@@ -119,7 +119,7 @@ class LostCallsTest(unittest.TestCase):
         ez("cancel", "r1", data=self.box.data)
         self.server.wait_for_run("r1")
         for command in (["ps", "--all"], ["show", "r1"], ["cost", "r1"]):
-            self.assertRegex(ez(*command, data=self.box.data).stdout, r"\(\$1\.0\d* (of it )?unconfirmed\)", command)
+            self.assertRegex(ez(*command, data=self.box.data).stdout, r"\((and )?up to \$1\.0\d* (unconfirmed|more)\)", command)
 
     def test_a_crash_between_calls_costs_nothing(self):
         self.assertTrue(self.call())
@@ -184,8 +184,8 @@ class ProofTest(unittest.TestCase):
         self.addCleanup(server.stop)
         file, repository = box.root / "w.yaml", make_repository(box.root / "shop")
         file.write_text(WORKFLOW.replace("claude}", "claude, model: scripted-1}, workspace: write").replace("paid", f"paid, repository: {repository}"))
-        self.assertIn("of it unconfirmed", ez("run", str(file), "--follow", data=box.data, cwd=repository).stdout)
-        self.assertIn("of it unconfirmed", ez("proof", "r1", data=box.data, cwd=repository).stdout)
+        self.assertIn("(and up to $", ez("run", str(file), "--follow", data=box.data, cwd=repository).stdout)
+        self.assertIn("(and up to $", ez("proof", "r1", data=box.data, cwd=repository).stdout)
 
 
 if __name__ == "__main__":

@@ -130,6 +130,13 @@ class AgentSearch {
     });
   }
 
+  // models.yaml has another model answer in its place.
+  [[nodiscard]] bool is_rerouted(const std::string& model) const {
+    if (!models_) return false;
+    const auto targets = models_->resolve(model);
+    return !targets.ok() || targets->size() != 1 || targets->front().model != model;
+  }
+
   [[nodiscard]] Status check_setup(const AgentType& type, const personal::Setup& setup, bool is_named) const {
     const std::string& program = type.cli.command[0];
     const bool on_key = type.cli.sign_in.empty();
@@ -153,7 +160,7 @@ class AgentSearch {
     const auto is_served = [&](const std::string& name) { return !needs_key || has_key_for(name); };
     const auto usual = std::ranges::find_if(type.models, is_served);
     const bool asks = setup && (!needs_key || !setup->model.empty() ||
-                                (usual != type.models.end() && !is_configured(type)));
+                                (usual != type.models.end() && !is_rerouted(*usual)));
     const std::string own = asks ? model_in_terminal(type, *setup) : "";
     if (own.empty() || !is_served(own)) return usual == type.models.end() ? "" : *usual;
     if (needs_key || !setup->model.empty()) found.model = own;

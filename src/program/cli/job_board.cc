@@ -91,6 +91,7 @@ bool JobBoard::set_jobs(std::vector<JobRow> jobs) {
     has_news = has_news || (calls && statuses_ && (*statuses_)[key_of_job(job)] != status);
   }
   statuses_ = std::move(statuses);
+  if (has_news && is_passing_) message_.clear();
   jobs_.clear();
   for (const JobGroup& group : kJobGroups) {
     const std::size_t first = jobs_.size();

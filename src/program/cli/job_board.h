@@ -24,8 +24,11 @@ class JobBoard {
   // The selection stays on its job. True: one has come to need the person, to be ready or to fail.
   bool set_jobs(std::vector<JobRow> jobs);
   void select(const std::string& run);
-  // Shown until the next key.
-  void say(std::string message) { message_ = std::move(message); }
+  // Shown until the next key; with `is_passing`, at most until a job has news.
+  void say(std::string message, bool is_passing = false) {
+    message_ = std::move(message);
+    is_passing_ = is_passing;
+  }
   // Of a wish that has failed.
   void restore_text() { editor_.press({Key::kUp}); }
 
@@ -54,6 +57,7 @@ class JobBoard {
   JobRow asked_about_;
   bool is_pasting_ = false;
   std::string message_;
+  bool is_passing_ = false;
 };
 
 }  // namespace ez::cli

@@ -2,8 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/split.h"
-#include "cli/text.h"
+#include "base/utf8.h"
 
 namespace ez::cli {
 namespace {
@@ -34,7 +33,7 @@ class JobBoardTest : public testing::Test {
   std::string screen(std::size_t height) {
     std::string text = "\n";
     for (const std::string& line : board.draw({80, height, false, true}, 300'000)) {
-      EXPECT_LT(columns_of(line), 80U) << line;
+      EXPECT_LT(count_code_points(line), 80U) << line;
       text += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
     }
     return text;
@@ -54,13 +53,42 @@ class JobBoardTest : public testing::Test {
 TEST_F(JobBoardTest, JobsStandByWhatTheyNeed) {
   type("\x1b[B");
   EXPECT_EQ(screen(19), R"(
-SNAP1)");
+ez  shop on main
+
+Needs you
+  ◆ r3   ?[2JChoose a currency                  has a question        $0.12 4m
+
+Ready
+> ✔ r4   Round totals once, and say so in the … Checked               $0.12 4m
+  ✔ r2   日本語の説明を追加して、それをテスト…  Partly checked        $0.12 4m
+
+Working
+  ● r5   Add refunds                                                  $0.12 4m
+
+Done
+  ○ r1   Add coupons                            applied               $0.12 4m
+
+r4  Checked: `make test` passes
+───────────────────────────────────────────────────────────────────────────────
+New job:
+Enter open  ^A apply  ^R send back  ^X discard  ^E apply all  Esc quit
+)");
 }
 
 TEST_F(JobBoardTest, ALowScreenFollowsTheSelection) {
   type("\x1b[B\x1b[B\x12Use decimals");
   EXPECT_EQ(screen(10), R"(
-SNAP2)");
+ez  shop on main
+
+Ready
+  ✔ r4   Round totals once, and say so in the … Checked               $0.12 4m
+> ✔ r2   日本語の説明を追加して、それをテスト…  Partly checked        $0.12 4m
+  and 2 more
+r2  Partly checked: no linter
+───────────────────────────────────────────────────────────────────────────────
+To r2: Use decimals
+Enter send  Esc leave it
+)");
 }
 
 TEST_F(JobBoardTest, TypingAlwaysStartsAJob) {

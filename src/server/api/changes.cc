@@ -149,8 +149,11 @@ Result<CommitRange> range_of_run(const Services& services, const Git& git, const
   if (!is_one_change(run)) return range_of_merges(git, run);
   EZ_ASSIGN(const std::string head, run.head.empty() ? run.head : git.commit_of(run.head));
   if (head.empty()) return CommitRange{};
-  EZ_ASSIGN(jobs::Work work, work_of_job(services, git, run));
-  return CommitRange{work.base, head, true, std::move(work.earlier)};
+  EZ_ASSIGN(const jobs::Work work, work_of_job(services, git, run));
+  CommitRange range{work.base, head, true};
+  for (const jobs::EarlierRound& round : work.earlier)
+    range.includes.emplace_back(Value::Map{{"base", round.base}, {"head", round.head}});
+  return range;
 }
 
 Result<CommitRange> range_of_merges(const Git& git, const core::Run& run) {

@@ -13,7 +13,7 @@ struct Services;
 struct CommitRange {
   std::string from, to;  // commits; empty: nothing was changed
   bool merged = false;
-  std::vector<std::string> includes = {};  // as jobs::Work::earlier
+  Value::List includes = {};  // as the review of the API has them
 };
 
 // What an apply brings. Of a job or a goal, that has the work of its earlier runs too.

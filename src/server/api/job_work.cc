@@ -52,7 +52,10 @@ Result<jobs::Work> work_of_job(const Services& services, const agents::Git& git,
       return !engine::earlier_work_of(*later, task).parent.empty();
     });
     if (!is_retry && !continues) break;
-    if ((keeps_merges || continues) && !earlier.head.empty()) work.earlier.push_back(earlier.head);
+    if ((keeps_merges || continues) && !earlier.head.empty()) {
+      EZ_ASSIGN(std::string base, own_start(git, earlier));
+      work.earlier.push_back({std::move(base), earlier.head});
+    }
     held = std::move(*found);
     later = &*held;
   }

@@ -262,7 +262,7 @@ Result<Value> review_view(const Services& services, const agents::Git& git, cons
                         {"verdict", verdict},
                         {"base", or_null(range.from)},
                         {"head", or_null(range.to)},
-                        {"includes", Value::List(range.includes.begin(), range.includes.end())},
+                        {"includes", range.includes},
                         {"since", or_null(since)},
                         {"waiting", work.waiting},
                         {"findings", std::move(findings)}});

@@ -55,7 +55,7 @@ Result<std::vector<ApplyRecord>> list_applies(const agents::Git& git, std::size_
 
 Status record_apply(const agents::Git& git, const ApplyRecord& record, const std::string& tree,
                     const std::vector<std::string>& heads) {
-  std::vector<std::string> words{record.run,    record.base,     record.tip,   record.before,
+  std::vector<std::string> words{record.run,    record.head,     record.tip,   record.before,
                                  record.commit, record.checkout, record.branch};
   std::ranges::replace(words, "", kNothingRecorded);
   agents::GitCall call;
@@ -73,7 +73,7 @@ Status forget_apply(const agents::Git& git, const ApplyRecord& record) {
   EZ_ASSIGN(const std::vector<ApplyRecord> same, read_applies(git, "--points-at=" + record.id, 0));
   std::string commands;
   for (const ApplyRecord& each : same)
-    commands.append("delete ").append(kAppliedRefs).append(each.head + "\n");
+    commands.append("delete ").append(kAppliedRefs).append(each.found_by + "\n");
   return update_apply_refs(git, std::move(commands));
 }
 

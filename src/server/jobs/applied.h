@@ -16,14 +16,16 @@ inline constexpr std::string_view kAppliedRefs = "refs/ez/applied/";
 
 struct ApplyRecord {
   std::string run;
-  std::string base, tip;    // of the work
+  std::string head, tip;    // as in Work
   std::string before;       // the person's commit, or a snapshot of their working tree
   std::string commit;       // that has the work; empty: it was left uncommitted
   std::string checkout;     // the person's branch as a full name, or HEAD
   std::string branch = "";  // the run's, if it was moved to `commit`
   // Of a stored record:
-  std::string id = "";    // a commit with the tree that came of it
-  std::string head = "";  // of the run whose reference this is; a follow-up's record has several
+  std::string id = "";        // a commit with the tree that came of it
+  std::string found_by = "";  // its `head`, or that of an earlier run whose work it includes
+
+  [[nodiscard]] bool is_own() const { return found_by == head; }
 };
 
 [[nodiscard]] Result<std::optional<ApplyRecord>> find_apply(const agents::Git& git, const std::string& head);

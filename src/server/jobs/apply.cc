@@ -140,10 +140,11 @@ class Applier {
   }
 
   // They have got it before, and what they have made of it since is their matter.
-  Result<bool> has_got(const Plan& plan, const Work& work) const {
+  Result<bool> has_got(const Checkout& place, const Work& work) const {
     EZ_ASSIGN(const auto record, find_apply(git_, work.head));
-    EZ_ASSIGN(const bool is_merged, git_.is_ancestor(work.tip, plan.update.at.commit));
-    return record || is_merged ? has_taken(git_, plan.update.from, work) : Result<bool>(false);
+    EZ_ASSIGN(const bool is_merged, git_.is_ancestor(work.tip, place.commit));
+    return is_merged || (record && was_applied_at(git_, place, *record)) ? has_taken(git_, place, work)
+                                                                         : Result<bool>(false);
   }
 
   Status add_step(Plan& plan, std::size_t index) {
@@ -151,9 +152,15 @@ class Applier {
     const Work& work = offer.work;
     Applied& answer = answers_[index] = {};
     const Checkout& at = plan.update.at;
-    EZ_ASSIGN(const bool is_there, has_got(plan, work));
-    if (is_there) return {};
-    EZ_ASSIGN(const std::string base, base_of_rest(git_, plan.update.from, at.ref, work));
+    const Checkout place{plan.update.from, at.ref};
+    EZ_ASSIGN(const bool is_there, has_got(place, work));
+    if (is_there) {
+      EZ_ASSIGN(const std::vector<std::string> changed, files_lacking(git_, place, work));
+      if (!changed.empty())
+        answer.notes.push_back("What you have changed of it since stays, in " + name_list(changed) + ".");
+      return {};
+    }
+    EZ_ASSIGN(const std::string base, base_of_rest(git_, place, work));
     EZ_ASSIGN(const MergedWork merged, merge_work(git_, {base, plan.merge, work.tip}));
     if (!merged.conflicts.empty()) {
       answer = {.fate = Applied::Fate::kConflicts, .conflicts = merged.conflicting_paths()};
@@ -164,7 +171,7 @@ class Applier {
     if (merged.tree == present && commit.existing.empty()) {
       if (!plan.steps.empty()) return {};
       return record_apply(
-          git_, {offer.run, work.base, work.tip, at.commit, uncommitted_[index] ? "" : at.commit, at.ref},
+          git_, {offer.run, work.head, work.tip, at.commit, uncommitted_[index] ? "" : at.commit, at.ref},
           at.commit + "^{tree}", {work.head});
     }
     if (!merged.settled.empty())
@@ -204,7 +211,8 @@ class Applier {
     }
     if (!update.runs_hooks) {
       answers_[plan.steps[0].offer].notes.push_back("Your commit hooks did not run, since it changes " +
-                                                    name_list(files) + ". They will at your next commit.");
+                                                    name_list(files) +
+                                                    ". Read that before your next commit.");
       return {};
     }
     return Error(
@@ -253,12 +261,12 @@ class Applier {
     const std::string& commit = answers_[step.offer].commit;
     const bool moves = offer.is_job && !commit.empty() && !applying_.squash;
     std::vector<std::string> heads{work.head};
-    for (const std::string& head : work.earlier) {
+    for (const auto& [base, head] : work.earlier) {
       EZ_ASSIGN(const auto known, find_apply(git_, head));
       if (!known && std::ranges::count(heads, head) == 0) heads.push_back(head);
     }
     EZ_TRY(record_apply(git_,
-                        {offer.run, work.base, work.tip, before, commit, ref, moves ? offer.branch : ""},
+                        {offer.run, work.head, work.tip, before, commit, ref, moves ? offer.branch : ""},
                         commit.empty() ? step.commit.tree : commit + "^{tree}", heads));
     return moves ? move_free_branch(git_, offer.branch, commit) : Status();
   }

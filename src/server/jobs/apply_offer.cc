@@ -41,7 +41,7 @@ Result<std::string> tip_of_offer(const agents::Git& git, const Offer& offer, con
   EZ_ASSIGN(const std::string ahead, git.commit_of(agents::ahead_ref(offer.branch)));
   if (tip == head || ahead == head) return head;
   EZ_ASSIGN(const auto record, find_apply(git, head));
-  if (record && record->run == offer.run) return record->tip;
+  if (record && record->is_own()) return record->tip;
   if (is_applied(git.top(), head)) return head;
   if (const Result<bool> follows = git.is_ancestor(head, tip); !tip.empty() && follows.ok() && *follows)
     return tip;
@@ -61,11 +61,15 @@ Result<Offer> offer_of(const Applying& applying, const Value& run, const Value& 
   EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
   Offer offer{std::string(run.string_or("id", "")),
               std::string(run.string_or("branch", "")),
-              {std::string(review.string_or("base", "")), "", std::string(run.string_or("head", "")),
-               texts_at(review, "includes")},
+              {std::string(review.string_or("base", "")), "", std::string(run.string_or("head", ""))},
               review.string_or("kind", "") == "job"};
-  if (!agents::is_object_id(offer.work.head) ||
-      !std::ranges::all_of(offer.work.earlier, agents::is_object_id))
+  for (const Value& included : list_at(review, "includes")) {
+    EarlierRound round{std::string(included.string_or("base", "")),
+                       std::string(included.string_or("head", ""))};
+    if (agents::is_object_id(round.base) && agents::is_object_id(round.head))
+      offer.work.earlier.push_back(std::move(round));
+  }
+  if (!agents::is_object_id(offer.work.head))
     return Error(Code::WrongState, "the record of " + offer.run + " names no commits");
   EZ_ASSIGN(offer.work.tip, tip_of_offer(git, offer, run));
   if (!agents::is_object_id(offer.work.base)) return Error(Code::WrongState, offer.run + " changed nothing");

@@ -40,6 +40,11 @@ class ApplyTest : public testing::Test {
     agents::spill(repository.top + "/.git/hooks/pre-commit", "#!/bin/sh\n" + script + "\n");
     shell("chmod +x .git/hooks/pre-commit");
   }
+  // One that names no file of the work.
+  void outside_hook(const std::string& script) {
+    agents::spill(repository.folder / "outside", script + "\n");
+    hook("exec sh ../outside");
+  }
   void expect_refusal(const Offer& offer, const std::string& reason) {
     const std::string before = state();
     const Applied applied = apply(offer);
@@ -94,7 +99,7 @@ TEST_F(ApplyTest, AHookThatRefusesLeavesNothing) {
   shell("sed -i s/^1$/staged/ a; git add a");
   hook("grep -q ten a && echo 'no tens' && exit 1");
   expect_refusal(offer, "no tens");
-  hook("sed -i s/ten/TEN/ a; sed -i s/new/NEW/ e/b; exit 1");
+  outside_hook("sed -i s/ten/TEN/ a; sed -i s/new/NEW/ e/b; exit 1");
   expect_refusal(offer, "git commit");
   EXPECT_EQ(shell("grep -c TEN .git/ez-kept/a"), "1");
 }
@@ -102,7 +107,7 @@ TEST_F(ApplyTest, AHookThatRefusesLeavesNothing) {
 TEST_F(ApplyTest, WhatAnEditorSavesDuringAHookThatRefusesStays) {
   const Offer offer = repository.job("echo work >> a");
   for (const std::string save : {"echo saved >> a", "seq 20 > a; echo saved >> a"}) {
-    hook(save + "; exit 1");
+    outside_hook(save + "; exit 1");
     EXPECT_EQ(apply(offer).fate, Fate::kRefused);
     EXPECT_EQ(shell("git diff | grep '^[-+][a-z0-9]'; git checkout -q a"), "+saved") << save;
   }
@@ -110,7 +115,7 @@ TEST_F(ApplyTest, WhatAnEditorSavesDuringAHookThatRefusesStays) {
 
 TEST_F(ApplyTest, WhatAHookChangesIsCommittedAndTold) {
   const std::vector<Offer> offers{repository.job("echo new > b"), repository.job("echo other > c")};
-  hook("sed -i s/new/NEW/ b; git add b");
+  outside_hook("sed -i s/new/NEW/ b; git add b");
   EXPECT_THAT(apply_all(offers)[1].notes, ElementsAre(HasSubstr("your hooks changed b")));
   EXPECT_EQ(shell("git show HEAD:b HEAD^:b; git status --short"), "NEW\nNEW");
 }
@@ -121,6 +126,9 @@ TEST_F(ApplyTest, HooksThatTheWorkHasChangedDoNotRun) {
   hook("sh ./lint.sh");
   EXPECT_THAT(apply(offer).notes, ElementsAre(HasSubstr("hooks did not run, since it changes lint.sh")));
   EXPECT_EQ(shell("ls .."), "repo");
+  applying.squash = true;
+  hook("grep touch lint.sh | sh");
+  expect_refusal(repository.job("echo more >> lint.sh"), "Read it first: lint.sh");
 }
 
 TEST_F(ApplyTest, CommitsAndEditsDuringTheCheckAreKept) {
@@ -145,7 +153,7 @@ TEST_F(ApplyTest, JobsAreCheckedTogetherAndInHalvesWhenThatFails) {
 
 TEST_F(ApplyTest, AHookThatRefusesOneOfSeveralJobsKeepsOnlyThatOut) {
   const std::vector<Offer> offers{repository.job("touch b"), repository.job("touch bad")};
-  hook("! git diff --cached --name-only | grep -q bad");
+  outside_hook("! git diff --cached --name-only | grep -q bad");
   const std::vector<Applied> applied = apply_all(offers);
   EXPECT_EQ(applied[1].fate, Fate::kRefused);
   EXPECT_EQ(shell("git log --format= --name-only -1; git status --short; git rev-list --count HEAD"), "b\n2");
@@ -189,6 +197,25 @@ TEST_F(ApplyTest, LineEndsAndSparseCheckoutsAreThePersons) {
   shell("git config core.autocrlf true; rm NEWS.md; git checkout -q NEWS.md; git sparse-checkout set other");
   EXPECT_EQ(apply(offer).fate, Fate::kCommitted);
   EXPECT_EQ(shell("cat NEWS.md; git show HEAD:d/x; git status --short"), "- first\r\nmore\r\nx\ny");
+}
+
+TEST_F(ApplyTest, WorkThatWasMeantForOneBranchGoesToNoOther) {
+  ASSERT_TRUE(prepare_applying(applying).ok());
+  const Offer offer = repository.job("touch b");
+  shell("git switch -qc other");
+  expect_refusal(offer, "switched branches");
+}
+
+TEST_F(ApplyTest, WhatWasDroppedOfAnEarlierRoundDoesNotComeWithALaterOne) {
+  const Offer first = repository.job("echo DEBUG >> a; echo b > b");
+  Offer second = repository.job("touch c", first.work.tip);
+  second.work.base = first.work.base;
+  second.work.earlier = {{first.work.base, first.work.head}};
+  apply(first);
+  shell("sed -i /DEBUG/d a; git commit -qa --amend --no-edit");
+  EXPECT_THAT(apply(first).notes, ElementsAre(HasSubstr("changed of it since stays, in a")));
+  apply(second);
+  EXPECT_EQ(shell("git diff --name-only HEAD~2"), "b\nc");
 }
 
 TEST_F(ApplyTest, AStoppedRebaseIsNamed) {

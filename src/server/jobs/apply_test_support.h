@@ -29,7 +29,7 @@ class PersonsRepository {
   [[nodiscard]] agents::Git git() const { return given(agents::Git::open(top)); }
 
   // As the merge queue leaves it: `commit` merged onto `base`, on the next run's branch.
-  Offer offer(const std::string& base, const std::string& commit, std::vector<std::string> earlier = {}) {
+  Offer offer(const std::string& base, const std::string& commit, std::vector<EarlierRound> earlier = {}) {
     const std::string run = "r" + std::to_string(++runs_);
     const agents::Git opened = git();
     const std::string head =

@@ -89,7 +89,7 @@ Result<std::string> read_touched_files(const agents::Git& git, const std::string
 
 Error uncommitted_conflict(std::string_view what, const MergedWork& merged) {
   return Error(
-      Code::RepositoryInvalid,
+      Code::GitFailed,
       "your " + std::string(what) + " changes conflict with it in " + name_list(merged.conflicting_paths()),
       "Commit or stash them, and try again.");
 }

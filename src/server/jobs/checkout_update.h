@@ -29,8 +29,8 @@ struct UpdatedCheckout {
   std::vector<std::string> changed_by_hooks;  // files that were committed otherwise than planned
 };
 
-// REPOSITORY_INVALID: uncommitted changes conflict with it, or files are in its way. REPOSITORY_BUSY.
-// GIT_FAILED, also for a hook that refuses. IO_FAILED, DISK_FULL.
+// GIT_FAILED, also when uncommitted changes conflict with it or a hook refuses. REPOSITORY_INVALID: files are
+// in its way. REPOSITORY_BUSY, IO_FAILED, DISK_FULL.
 [[nodiscard]] Result<UpdatedCheckout> update_checkout(const agents::Git& git, const CheckoutUpdate& update);
 // Only whether their files conflict with it.
 [[nodiscard]] Status check_update(const agents::Git& git, const CheckoutUpdate& update);

@@ -1,16 +1,13 @@
 #include "jobs/continuation.h"
 
 #include "git/workspace/git_changes.h"
-#include "git/workspace/git_diff.h"
-#include "jobs/applied.h"
-#include "jobs/checkout.h"
 
 namespace ez::jobs {
 namespace {
 
-Result<bool> has_merged_or_taken(const agents::Git& git, const std::string& place, const Work& work) {
+Result<bool> has_merged_or_taken(const agents::Git& git, const Checkout& place, const Work& work) {
   if (work.tip.empty()) return false;
-  EZ_ASSIGN(const bool is_merged, git.is_ancestor(work.tip, place));
+  EZ_ASSIGN(const bool is_merged, git.is_ancestor(work.tip, place.commit));
   return is_merged ? Result<bool>(true) : has_taken(git, place, work);
 }
 
@@ -22,46 +19,36 @@ Result<std::string> commit_here(const agents::Git& git, const Checkout& here, co
   return agents::commit_changes(git.top(), here.commit, "");
 }
 
-Result<std::vector<std::string>> files_left_out(const agents::Git& git, const std::string& place,
-                                                const Work& work) {
-  EZ_ASSIGN(const agents::MergeProblem merged, agents::merge_three_way(git, {work.base, place, work.tip}));
-  EZ_ASSIGN(const std::vector<agents::Change> lacking, agents::diff_trees(git, place, merged.tree));
-  std::vector<std::string> paths;
-  for (const agents::Change& change : lacking) paths.push_back(change.path);
-  return paths;
-}
-
 }  // namespace
 
 Result<Continuation> continue_job(const agents::Git& git, const Work& work, const std::string& home) {
   Continuation out{work, work.base, work.base};
   EZ_ASSIGN(const auto record, find_apply(git, work.head));
-  if (record) out.work.tip = record->tip;  // the run's branch has moved on to the person's commit
+  if (record && record->is_own())
+    out.work.tip = record->tip;  // the run's branch has moved on to the person's commit
   EZ_ASSIGN(const Checkout here, checkout_of(git));
   const bool looks_at_work = here.commit.empty() || here.ref.starts_with("refs/heads/ez/") ||
                              (here.is_detached() && here.commit == work.tip);
-  std::string ref = record && !home.empty() ? record->checkout : home;
-  std::string at_home;
-  if (ref.starts_with("refs/heads/") && ref != here.ref) {
-    EZ_ASSIGN(at_home, git.commit_of(ref));
+  Checkout place{work.base, here.ref}, at_home{"", record && !home.empty() ? record->checkout : home};
+  if (at_home.ref.starts_with("refs/heads/") && at_home.ref != here.ref) {
+    EZ_ASSIGN(at_home.commit, git.commit_of(at_home.ref));
   }
   if (!looks_at_work) {
-    EZ_ASSIGN(out.onto, commit_here(git, here, work, record));
-    EZ_ASSIGN(out.is_taken, has_merged_or_taken(git, out.onto, out.work));
+    EZ_ASSIGN(place.commit, commit_here(git, here, work, record));
+    EZ_ASSIGN(out.is_taken, has_merged_or_taken(git, place, out.work));
   }
-  if (!out.is_taken && !at_home.empty()) {
-    out.onto = at_home;
-    EZ_ASSIGN(out.is_taken, has_merged_or_taken(git, out.onto, out.work));
-  } else {
-    ref = here.ref;
+  if (!out.is_taken && !at_home.commit.empty()) {
+    place = at_home;
+    EZ_ASSIGN(out.is_taken, has_merged_or_taken(git, place, out.work));
   }
+  out.onto = place.commit;
   // What was applied there and is gone was dropped on purpose.
-  out.is_taken = out.is_taken || (record && record->checkout == ref);
+  out.is_taken = out.is_taken || (record && was_applied_at(git, place, *record));
   if (out.is_taken) {
     out.from = out.work.tip;
-    EZ_ASSIGN(out.left_out, files_left_out(git, out.onto, out.work));
+    EZ_ASSIGN(out.left_out, files_lacking(git, place, out.work));
   } else if (!out.work.tip.empty()) {
-    EZ_ASSIGN(out.from, base_of_rest(git, out.onto, ref, out.work));
+    EZ_ASSIGN(out.from, base_of_rest(git, place, out.work));
   }
   return out;
 }

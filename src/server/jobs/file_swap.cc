@@ -74,8 +74,9 @@ Result<Edited> mend_edited_file(const std::string& path, const std::string& plac
   const auto before = old.empty() ? std::string() : agents::read_file(old, kMaxMendedBytes);
   if (!now.ok() || !before.ok() || !added.ok()) return Edited::kGoesAside;
   if (*now == *added) return Edited::kNot;
+  if (old.empty()) return Edited::kGoesAside;
   const agents::rules::TextMerge merged = agents::rules::merge_text(path, {*added, *now, *before}, true);
-  if (!old.empty() && merged.problem.empty()) {
+  if (merged.problem.empty()) {
     struct stat info {};
     EZ_TRY(
         agents::write_file(place, merged.text, ::stat(old.c_str(), &info) == 0 ? info.st_mode & 0777 : 0644));

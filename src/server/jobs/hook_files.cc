@@ -1,6 +1,7 @@
 #include "jobs/hook_files.h"
 
 #include <fnmatch.h>
+#include <re2/re2.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -38,6 +39,14 @@ std::string commands_of_package(const std::string& text) {
     if (package.ok() && package->find(key) != nullptr) commands += to_json(*package->find(key));
   }
   return commands;
+}
+
+// A `grep` whose output goes nowhere only reads the files that it names.
+std::string without_plain_greps(std::string line) {
+  static const RE2 passes_output(R"(\$\(|`|>|(^|[^|])\|([^|]|$)|\\$)");
+  static const RE2 grep(R"((^|;|&&|\|\|)\s*(?:if\s+)?(?:!\s+)?grep\s[^;&|]*)");
+  if (!RE2::PartialMatch(line, passes_output)) RE2::GlobalReplace(&line, grep, R"(\1)");
+  return line;
 }
 
 // Follows the names of files from hooks and configured commands through the scripts that they name.
@@ -111,6 +120,7 @@ class HookReach {
     if (text.find('\0') != text.npos) return;
     for (std::string line : split_between(text, '\n')) {
       if (strip(line).starts_with('#') && !line.starts_with("#!")) continue;
+      line = without_plain_greps(std::move(line));
       for (const char quote : {'"', '\''}) {  // a name with spaces
         const std::vector<std::string> parts = split_between(line, quote);
         for (std::size_t i = 1; i < parts.size(); i += 2) add_name(parts[i], only_scripts);

@@ -8,7 +8,6 @@
 #include "base/split.h"
 #include "checks/reading/test_reader.h"
 #include "git/workspace/git_diff.h"
-#include "jobs/applied.h"
 #include "worker/merge/settle_by_rules.h"
 
 namespace ez::jobs {
@@ -65,20 +64,16 @@ Result<bool> has_file_of_work(const agents::Git& git, const std::string& place, 
 }
 
 // Two jobs may well add the same line, and applying one takes nothing of the other.
-Result<std::string> without_other_applies(const agents::Git& git, std::string place, const Work& work) {
+Result<std::string> without_other_applies(const agents::Git& git, const Checkout& place, const Work& work) {
   EZ_ASSIGN(const std::vector<ApplyRecord> records, list_applies(git, kMaxDiscountedApplies));
-  std::unordered_set<std::string_view> seen;
+  std::string tree = place.commit;
   for (const ApplyRecord& record : records) {
-    if (record.head == work.head) seen.insert(record.id);
-  }
-  for (const ApplyRecord& record : records) {
-    if (!seen.insert(record.id).second) continue;
+    if (!record.is_own() || record.head == work.head || !was_applied_at(git, place, record)) continue;
     EZ_ASSIGN(const agents::MergeProblem undone,
-              agents::merge_three_way(git, {record.id, place, record.before}));
-    EZ_ASSIGN(place,
-              agents::tree_with_conflicts(git, undone.tree, undone.files, agents::ConflictsAre::kOurs));
+              agents::merge_three_way(git, {record.id, tree, record.before}));
+    EZ_ASSIGN(tree, agents::tree_with_conflicts(git, undone.tree, undone.files, agents::ConflictsAre::kOurs));
   }
-  return place;
+  return tree;
 }
 
 }  // namespace
@@ -97,30 +92,43 @@ Result<MergedWork> merge_work(const agents::Git& git, const agents::ThreeWay& si
   return MergedWork{problem.tree, std::move(problem.files), {}};
 }
 
-Result<bool> has_taken(const agents::Git& git, const std::string& place, const Work& work) {
-  if (place == work.base) return false;
-  EZ_ASSIGN(const bool seems_so, has_file_of_work(git, place, work));
+bool was_applied_at(const agents::Git& git, const Checkout& place, const ApplyRecord& record) {
+  if (record.checkout == place.ref) return true;
+  const Result<bool> has_commit =
+      record.commit.empty() ? false : git.is_ancestor(record.commit, place.commit);
+  return has_commit.ok() && *has_commit;  // it may have been collected
+}
+
+Result<bool> has_taken(const agents::Git& git, const Checkout& place, const Work& work) {
+  if (place.commit == work.base) return false;
+  EZ_ASSIGN(const bool seems_so, has_file_of_work(git, place.commit, work));
   if (!seems_so) return false;
   EZ_ASSIGN(const auto record, find_apply(git, work.head));
-  if (record) return true;
+  if (record && was_applied_at(git, place, *record)) return true;
   EZ_ASSIGN(const std::string rest, without_other_applies(git, place, work));
   return has_file_of_work(git, rest, work);
 }
 
-Result<std::string> base_of_rest(const agents::Git& git, const std::string& place,
-                                 const std::string& checkout, const Work& work) {
-  for (const std::string& head : work.earlier) {
+Result<std::vector<std::string>> files_lacking(const agents::Git& git, const Checkout& place,
+                                               const Work& work) {
+  EZ_ASSIGN(const agents::MergeProblem merged,
+            agents::merge_three_way(git, {work.base, place.commit, work.tip}));
+  EZ_ASSIGN(const std::vector<agents::Change> lacking, agents::diff_trees(git, place.commit, merged.tree));
+  std::vector<std::string> paths;
+  for (const agents::Change& change : lacking) paths.push_back(change.path);
+  return paths;
+}
+
+Result<std::string> base_of_rest(const agents::Git& git, const Checkout& place, const Work& work) {
+  for (const auto& [base, head] : work.earlier) {
     EZ_ASSIGN(const auto record, find_apply(git, head));
-    if (!record || record->tip == work.tip) continue;
-    if (record->checkout != checkout) {
-      EZ_ASSIGN(const bool is_here, has_taken(git, place, {record->base, record->tip, head}));
-      if (!is_here) continue;
-    }
-    EZ_ASSIGN(const MergedWork with_it, merge_work(git, {record->base, work.base, record->tip}));
+    if (!record || record->head == work.head || !was_applied_at(git, place, *record)) continue;
+    const std::string& tip = record->is_own() ? record->tip : head;
+    EZ_ASSIGN(const MergedWork with_it, merge_work(git, {base, work.base, tip}));
     if (with_it.conflicts.empty()) return with_it.tree;
   }
   // They may have merged a part of it themselves.
-  const Result<std::string> common = git.text({"merge-base", place, work.tip});
+  const Result<std::string> common = git.text({"merge-base", place.commit, work.tip});
   if (!common.ok() || *common == work.base || *common == work.tip) return work.base;
   EZ_ASSIGN(const bool is_later, git.is_ancestor(work.base, *common));
   return is_later ? *common : work.base;
@@ -132,9 +140,9 @@ Result<std::string> message_of_work(const agents::Git& git, const Work& work) {
       "log",          "--no-merges", "--topo-order", "--max-count=" + std::to_string(kMaxJoinedMessages),
       "--reverse",    "-z",          "--format=%B",  work.tip,
       "^" + work.base};
-  for (const std::string& head : work.earlier) {
-    EZ_ASSIGN(const auto record, find_apply(git, head));
-    if (record && record->tip != work.tip) call.arguments.push_back("^" + record->tip);
+  for (const EarlierRound& round : work.earlier) {
+    EZ_ASSIGN(const auto record, find_apply(git, round.head));
+    if (record && record->head != work.head) call.arguments.push_back("^" + round.head);
   }
   call.arguments.emplace_back("--");
   EZ_ASSIGN(const std::string all, git.text(call));

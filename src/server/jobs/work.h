@@ -5,14 +5,20 @@
 #pragma once
 
 #include "git/workspace/three_way.h"
+#include "jobs/applied.h"
+#include "jobs/checkout.h"
 
 namespace ez::jobs {
 
+struct EarlierRound {
+  std::string base, head;
+};
+
 struct Work {
   std::string base;
-  std::string tip;                        // `head`, or a person's later commit on the run's branch
-  std::string head;                       // the run's last commit, by which an apply is recorded
-  std::vector<std::string> earlier = {};  // heads of the job's runs whose work it includes, the latest first
+  std::string tip;                         // `head`, or a person's later commit on the run's branch
+  std::string head;                        // the run's last commit, by which an apply is recorded
+  std::vector<EarlierRound> earlier = {};  // the job's runs whose work it includes, the latest first
 };
 
 struct MergedWork {
@@ -26,13 +32,18 @@ struct MergedWork {
 // git's merge, and then the rules of the merge queue.
 [[nodiscard]] Result<MergedWork> merge_work(const agents::Git& git, const agents::ThreeWay& sides);
 
-// Whether the commit `place` has all or a part of the work, whoever put it there.
-[[nodiscard]] Result<bool> has_taken(const agents::Git& git, const std::string& place, const Work& work);
+// In these, the commit of `place` may be a snapshot of the person's working tree.
 
-// The base from which the rest of the work differs: without the job's earlier runs that were applied to
-// `place`, which is at the branch `checkout`.
-[[nodiscard]] Result<std::string> base_of_rest(const agents::Git& git, const std::string& place,
-                                               const std::string& checkout, const Work& work);
+// The apply went to that branch, or its commit has come there.
+[[nodiscard]] bool was_applied_at(const agents::Git& git, const Checkout& place, const ApplyRecord& record);
+// Whether it has all or a part of the work, whoever put it there.
+[[nodiscard]] Result<bool> has_taken(const agents::Git& git, const Checkout& place, const Work& work);
+// The files in which it lacks something of the work.
+[[nodiscard]] Result<std::vector<std::string>> files_lacking(const agents::Git& git, const Checkout& place,
+                                                             const Work& work);
+// The base from which the rest of the work differs: without the job's earlier runs that were applied there.
+[[nodiscard]] Result<std::string> base_of_rest(const agents::Git& git, const Checkout& place,
+                                               const Work& work);
 
 // For one commit of it: the messages of its commits, oldest first, without the trailers of ez.
 [[nodiscard]] Result<std::string> message_of_work(const agents::Git& git, const Work& work);

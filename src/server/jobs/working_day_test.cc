@@ -25,6 +25,14 @@ Lines all_lines(const Texts& texts) {
   return lines;
 }
 
+std::string difference(const Lines& found, const Lines& of_twin) {
+  std::vector<std::string> lost, returned;
+  std::ranges::set_difference(of_twin, found, std::back_inserter(lost));
+  std::ranges::set_difference(found, of_twin, std::back_inserter(returned));
+  return (lost.empty() ? "" : "lost " + join_texts(lost, " ")) +
+         (returned.empty() ? "" : "returned " + join_texts(returned, " "));
+}
+
 struct Edits {
   std::set<std::string> added, removed;
 
@@ -127,7 +135,7 @@ class Day {
   }
 
   Offer work(Texts texts, const std::string& base, const std::string& parent, Edits& edits,
-             std::size_t changes, std::vector<std::string> earlier = {}) {
+             std::size_t changes, std::vector<EarlierRound> earlier = {}) {
     for (std::size_t i = 0; i < changes; ++i) change(texts, edits);
     return repository_.offer(base, given(agents::write_commit(git_, write_tree(texts), {parent}, "Work")),
                              std::move(earlier));
@@ -136,7 +144,9 @@ class Day {
   void start() {
     DayJob job;
     const std::string head = given(git_.commit_of("HEAD"));
-    const std::string base = below(3) == 0 ? given(agents::commit_changes(top_, head, "")) : head;
+    const bool with_changes = below(5) == 0;
+    if (with_changes) edit();
+    const std::string base = with_changes ? given(agents::commit_changes(top_, head, "")) : head;
     job.is_uncommitted = base != head;
     job.offer = work(read_tree(base), base, base, job.edits, 1 + below(3));
     tell(job.is_uncommitted ? "start with changes" : "start", job.offer.run);
@@ -172,7 +182,7 @@ class Day {
     const agents::Git there = given(agents::Git::open(top));
     const Continuation next = given(continue_job(there, job.offer.work, ""));
     // What was taken by hand and has been replaced since cannot be told from what was never taken.
-    if (!job.is_taken) EXPECT_EQ(next.is_taken, job.is_applied);
+    EXPECT_TRUE(job.is_taken || next.is_taken == job.is_applied) << next.is_taken;
     if (next.is_taken) job.edits = {};
     const BroughtWork brought = given(bring_work(there, next, next.work.tip));
     Texts texts = read_tree(brought.commit.empty() ? next.onto : brought.commit);
@@ -181,13 +191,13 @@ class Day {
       resolve(texts, brought, job.edits, read_tree(brought.original));
     }
     const Lines theirs = all_lines(read_tree(next.onto));
-    EXPECT_EQ(all_lines(texts), job.edits.made_in(theirs));
+    EXPECT_EQ(difference(all_lines(texts), job.edits.made_in(theirs)), "");
     std::erase_if(job.edits.removed, [&](const std::string& line) { return !theirs.contains(line); });
     std::erase_if(job.edits.added, [&](const std::string& line) { return theirs.contains(line); });
-    std::vector<std::string> earlier;
+    std::vector<EarlierRound> earlier;
     if (!brought.clean.empty()) {
       earlier = job.offer.work.earlier;
-      earlier.insert(earlier.begin(), job.offer.work.head);
+      earlier.insert(earlier.begin(), {job.offer.work.base, job.offer.work.head});
     }
     job.offer = work(texts, next.onto, brought.clean.empty() ? next.onto : brought.clean, job.edits, changes,
                      earlier);
@@ -213,8 +223,9 @@ class Day {
       const Applied applied =
           given(apply_offers({top}, {job.offer}, [](const auto&, const auto&) { return Status(); }))[0];
       const bool has_landed = applied.fate != Fate::kConflicts && applied.fate != Fate::kRefused;
-      EXPECT_EQ(committed(), has_landed && !job.is_uncommitted ? job.edits.made_in(head) : head);
-      EXPECT_EQ(all_lines(read_disk(top)), has_landed ? job.edits.made_in(disk) : disk);
+      EXPECT_EQ(difference(committed(), has_landed && !job.is_uncommitted ? job.edits.made_in(head) : head),
+                "");
+      EXPECT_EQ(difference(all_lines(read_disk(top)), has_landed ? job.edits.made_in(disk) : disk), "");
       if (has_landed) {
         job.is_applied = true;
         job.commit = applied.commit;
@@ -247,6 +258,7 @@ class Day {
 
   void undo() {
     DayJob& job = any_job();
+    if (!job.is_applied) bring(job, top_);
     if (job.commit.empty() || job.commit != given(git_.commit_of("HEAD"))) return;
     const Lines before = all_lines(read_tree(job.commit + "^"));
     if (!undo_apply({top_}, *given(find_apply(git_, job.offer.work.head))).ok()) return;
@@ -301,7 +313,8 @@ class Day {
   }
 
   void revert() {
-    const DayJob& job = any_job();
+    DayJob& job = any_job();
+    if (!job.is_applied) bring(job, top_);
     if (job.commit.empty()) return;
     tell("revert", job.offer.run);
     repository_.shell("git add -A; git commit -qm mine || true; git revert --no-edit " + job.commit +

@@ -267,6 +267,10 @@ class Api:
         """Take over what an attempt of an imported run printed."""
         return cast("T.ImportLogAnswer", self._transport.call("POST", "/v1/imports/logs", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def list_jobs(self, *, repository: str | None = None, run: str | None = None, status: Literal['open'] | None = None, limit: int | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListJobsAnswer:
+        """List jobs with their status."""
+        return cast("T.ListJobsAnswer", self._transport.call("GET", "/v1/jobs", query={"repository": repository, "run": run, "status": status, "limit": limit, "namespace": namespace}, repeatable=repeatable))
+
     def start_job(self, body: T.StartJobBody, *, namespace: str | None = None, repeatable: bool = False) -> T.StartedJob:
         """Start tasks or a goal without a workflow."""
         return cast("T.StartedJob", self._transport.call("POST", "/v1/jobs", body, query={"namespace": namespace}, repeatable=repeatable))

@@ -861,6 +861,7 @@ FinishForDeviceBody = TypedDict("FinishForDeviceBody", {
 FollowUpAnswer = TypedDict("FollowUpAnswer", {
     "base": "str",
     "created": "bool",
+    "notes": NotRequired["list[str]"],
     "run": "str",
 })
 FollowUpBody_Files_Item = TypedDict("FollowUpBody_Files_Item", {
@@ -869,6 +870,7 @@ FollowUpBody_Files_Item = TypedDict("FollowUpBody_Files_Item", {
 })
 FollowUpBody = TypedDict("FollowUpBody", {
     "agent": NotRequired["str"],
+    "checkout": NotRequired["str"],
     "cost_budget": NotRequired["float"],
     "deadline": NotRequired["str"],
     "files": NotRequired["list[FollowUpBody_Files_Item]"],
@@ -1419,6 +1421,22 @@ InviteWorkerBody = TypedDict("InviteWorkerBody", {
     "name": "str",
     "ttl_s": NotRequired["int"],
 })
+Job = TypedDict("Job", {
+    "changed_at": "str",
+    "checks": "list[str]",
+    "cost_microusd": "int",
+    "created_at": "str",
+    "detail": "str",
+    "id": "str",
+    "kind": "str",
+    "outcome": "str | None",
+    "repository": "str",
+    "run": "str",
+    "runs": "list[str]",
+    "status": "str",
+    "subscription_microusd": "int",
+    "title": "str | None",
+})
 JoinWorkerAnswer = TypedDict("JoinWorkerAnswer", {
     "certificate": "str",
 })
@@ -1511,6 +1529,9 @@ ListForgesAnswer = TypedDict("ListForgesAnswer", {
 })
 ListGatewayKeysAnswer = TypedDict("ListGatewayKeysAnswer", {
     "items": "list[GatewayKey]",
+})
+ListJobsAnswer = TypedDict("ListJobsAnswer", {
+    "items": "list[Job]",
 })
 ListKnowledgeAnswer = TypedDict("ListKnowledgeAnswer", {
     "items": "list[KnowledgeNode]",
@@ -2422,6 +2443,10 @@ RetryTaskEdit = TypedDict("RetryTaskEdit", {
     "agent": NotRequired["str"],
     "review": NotRequired["bool"],
 })
+Review_Includes_Item = TypedDict("Review_Includes_Item", {
+    "base": "str",
+    "head": "str",
+})
 Review = TypedDict("Review", {
     "actions": "list[str]",
     "added": "int",
@@ -2434,6 +2459,7 @@ Review = TypedDict("Review", {
     "findings": "list[VerdictFinding]",
     "head": "str | None",
     "headline": "str",
+    "includes": NotRequired["list[Review_Includes_Item]"],
     "kind": "str",
     "more_files": "int",
     "removed": "int",

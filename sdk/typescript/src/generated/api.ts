@@ -325,6 +325,11 @@ export class Api {
     return this.transport.call("POST", `/v1/imports/logs`, { body, query, ...options });
   }
 
+  /** List jobs with their status. */
+  listJobs(query: { repository?: string; run?: string; status?: "open"; limit?: number; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListJobsAnswer> {
+    return this.transport.call("GET", `/v1/jobs`, { query, ...options });
+  }
+
   /** Start tasks or a goal without a workflow. */
   startJob(body: T.StartJobBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.StartedJob> {
     return this.transport.call("POST", `/v1/jobs`, { body, query, ...options });

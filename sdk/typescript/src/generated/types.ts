@@ -1088,12 +1088,16 @@ export type FollowUpAnswer = {
   /** The commit against which the whole change is judged. */
   base: string;
   created: boolean;
+  /** For the person: earlier work that stays out, or conflicts. */
+  notes?: Array<string>;
   run: string;
 };
 
 export type FollowUpBody = {
   /** Another type, or type/model. It begins a new session. */
   agent?: string;
+  /** A working tree of the job's repository, on whose commit it goes on. Default: the branch on which the job began, or the one that has its work. */
+  checkout?: string;
   /** Dollars for the new run. Default: as many as the earlier run was given. */
   cost_budget?: number;
   deadline?: string;
@@ -1763,6 +1767,31 @@ export type InviteWorkerBody = {
   ttl_s?: number;
 };
 
+export type Job = {
+  changed_at: string;
+  /** Runs that checked it together with a branch. */
+  checks: Array<string>;
+  cost_microusd: number;
+  created_at: string;
+  /** Its verdict, or what it waits for. */
+  detail: string;
+  /** Its first run. */
+  id: string;
+  /** change, goal or review. */
+  kind: string;
+  /** Of the verdict, once `run` has ended. */
+  outcome: string | null;
+  repository: string;
+  /** The run to review, apply or continue. */
+  run: string;
+  /** With follow-ups and retries, the oldest first. */
+  runs: Array<string>;
+  /** working, needs_you, ready, applied, failed, discarded, or done when there is nothing to apply. */
+  status: string;
+  subscription_microusd: number;
+  title: string | null;
+};
+
 export type JoinWorkerAnswer = {
   /** In PEM: the worker's, then the authority's. */
   certificate: string;
@@ -1882,6 +1911,10 @@ export type ListForgesAnswer = {
 
 export type ListGatewayKeysAnswer = {
   items: Array<GatewayKey>;
+};
+
+export type ListJobsAnswer = {
+  items: Array<Job>;
 };
 
 export type ListKnowledgeAnswer = {
@@ -3131,6 +3164,11 @@ export type Review = {
   /** Null: nothing was changed. */
   head: string | null;
   headline: string;
+  /** The job's earlier runs whose work is a part of it. */
+  includes?: Array<{
+    base: string;
+    head: string;
+  }>;
   /** job, goal, review or workflow. */
   kind: string;
   /** Files that are not named here. */

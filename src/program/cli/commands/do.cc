@@ -78,10 +78,10 @@ Result<MadeRun> made_with_attachments(const Arguments& given, jobs::Job job, con
 
 // The last commit has none of what the person is in the middle of.
 Status heed_stopped_operation(Session& session, const Arguments& given, const std::string& top) {
-  EZ_ASSIGN(const agents::Git git, agents::Git::open(top));
-  const std::string operation(jobs::stopped_operation(git));
+  const auto git = agents::Git::open(top);  // the start of the run tells what is wrong with it
+  const std::string operation(git.ok() ? jobs::stopped_operation(*git) : "");
   if (operation.empty()) return {};
-  EZ_ASSIGN(const std::vector<std::string> unmerged, jobs::conflicting_files(git));
+  EZ_ASSIGN(const std::vector<std::string> unmerged, jobs::conflicting_files(*git));
   if (unmerged.empty() || given.has("with-changes")) {
     session.err << "note: a " << operation << " is under way; `git " << operation
                 << " --continue` is left to you.\n";

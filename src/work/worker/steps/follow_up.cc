@@ -32,7 +32,7 @@ Result<std::string> lay_earlier_work(const Workspace& workspace, const Value& fo
   }
   if (!conflicts->empty())
     words.push_back(
-        prompts::text("follow-up/conflicts", {{"files", name_list(*conflicts)}, {"commit", commit}}));
+        prompts::text("agent/restored-in-part", {{"files", name_list(*conflicts)}, {"commit", commit}}));
   if (const std::string_view other = follow_up.string_or("conflicting", ""); !other.empty())
     words.push_back(prompts::text("follow-up/not-there", {{"commit", other.substr(0, 12)}}));
   return join_texts(words, " ");

@@ -1,0 +1,147 @@
+"""`ez apply` and the list of jobs. jobs/apply_test.cc and jobs/working_day_test.cc have the variants."""
+import json
+import os
+import shutil
+import subprocess
+import unittest
+
+from harness import EZ, wait_until
+from mcp_stdio import connect
+from prompt_snapshots import assert_paragraph
+from terminal import Terminal
+from test_do_follow_up import SCRIPT, JobCase
+
+# It keeps both sides of a conflict, and otherwise does what follows "by: ".
+RESOLVER = """if grep -qs '^<<<<<<<' shop.py; then sed -i '/^[<=>]/d' shop.py; cp "$0" prompt; echo 'Keep both sides'; exit; fi\n""" + SCRIPT
+
+
+class ApplyCase(JobCase):
+    def setUp(self):
+        super().setUp()
+        agent = {"runner": "cli", "limits": {"checks": 0}, "cli": {"command": ["bash", "-ec", RESOLVER, "{prompt_file}"]}}
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"mine": agent}}))
+        self.variables = {"EZ_DATA": str(self.box.data), "HOME": str(self.box.root / "home"), "PATH": "/usr/bin:/bin"}
+
+    def statuses(self):
+        return {job["run"]: job["status"] for job in json.loads(self.ez("jobs", "--json"))["items"]}
+
+    def state(self):
+        return self.git("rev-parse", "HEAD"), self.git("status", "--short"), self.git("diff", "HEAD")
+
+
+class Applying(ApplyCase):
+    def test_a_job_comes_to_a_rewritten_branch_as_one_commit_and_can_be_undone(self):
+        self.commit({"dropped": ""})
+        self.ez("do", "One by: echo TAX = 1 >> shop.py")
+        self.git("reset", "-q", "--hard", "HEAD^")
+        self.commit({"mine": ""})
+        (self.repository / "shop.py").write_text("# draft\nTOTAL = 1\n")
+        before = self.state()
+        self.assertRegex(self.ez("apply"), "(?s)checked together with it.*It is committed on your branch")
+        self.assertEqual(self.git("log", "-1", "--format=%an: %s", "--name-only"), "Ada: Do the work of r1\n\nshop.py\n")
+        self.assertEqual(((self.repository / "shop.py").read_text(), self.git("ls-files", "dropped")), ("# draft\nTOTAL = 1\nTAX = 1\n", ""))
+        self.assertRegex(self.ez("ps", "--all"), r"^RUN.*\nr1 +do +applied .*\n$")
+        self.assertIn("Would undo r1", self.ez("rollback", "r1", "--branch", "main", "--into", "undo", "--dry-run"))
+        self.ez("apply", "--undo")
+        self.assertEqual((self.state(), self.statuses()), (before, {"r1": "ready"}))
+
+    def test_a_conflict_goes_to_the_agent_within_what_is_left_of_the_budget(self):
+        self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py", "--budget", "2")
+        self.commit({"shop.py": "TOTAL = 1 + 0\n"})
+        self.assertRegex(self.ez("apply"), "(?s)its agent gets it back.*resolved a conflict with your code in shop.py.*committed")
+        self.assertEqual(self.git("show", "HEAD:shop.py"), "TOTAL = 1 + 0\nTOTAL = 1 * 1\n")
+        self.assertEqual(self.git("log", "-1", "--format=%B"), "Do the work of r1\n\nKeep both sides\n\n")
+        assert_paragraph(self, "follow-up/only-resolve", self.git("show", "HEAD:prompt"))
+        self.assertEqual((json.loads(self.ez("show", "r2", "--json"))["budget_microusd"], self.statuses()), (2_000_000, {"r2": "applied"}))
+
+    def test_ready_jobs_share_a_check_and_one_that_fails_it_waits(self):
+        for name in "abc":
+            self.ez("do", f"Add it by: echo {name} > {name}; echo '- {name}' >> README.md", "--detach")
+        wait_until(lambda: set(self.statuses().values()) == {"ready"}, "the jobs")
+        self.commit({"shop.py": "import os\nTOTAL = 1 + os.path.exists('a')\n"})
+        said = self.ez("apply", "--all", status=1)
+        self.assertRegex(said, "(?s)r1, r2, r3 are checked together.*r1: Not applied: the check does not pass.*r3: It is committed")
+        self.assertNotIn("git merge", said)
+        self.assertEqual(self.git("log", "-2", "--format=%s"), "Do the work of r3\nDo the work of r2\n")
+        self.assertEqual(self.statuses(), {"r1": "needs_you", "r2": "applied", "r3": "applied"})
+        self.assertRegex(connect(self, self.box.data, self.repository).call("status"), "(?s)r1 needs you: Add it.*r3 applied")
+
+    def test_a_retry_shows_and_applies_the_work_that_it_has_kept(self):
+        self.ez("do", "One by: touch a", "Two by: [ $EZ_RUN = r2 ] || echo EZ-OUTCOME: blocked; touch b", status=1)
+        self.ez("cancel", "r1")
+        self.ez("retry", "r1")
+        self.ez("follow", "r2")
+        self.assertEqual([one["path"] for one in json.loads(self.ez("review", "r2", "--json"))["files"]], ["a", "b"])
+        self.ez("apply")
+        self.assertEqual(self.git("show", "--format=", "--name-only").split(), ["a", "b"])
+
+    def test_a_stopped_rebase_is_named_and_can_be_resolved(self):
+        self.git("switch", "-qc", "mine")
+        self.commit({"README.md": "mine\n"})
+        self.git("switch", "-q", "main")
+        self.commit({"README.md": "theirs\n"})
+        self.assertRaises(subprocess.CalledProcessError, self.git, "rebase", "main", "mine")
+        sentence = "Resolve it by: sed -i '/^[<=>]/d' README.md"
+        self.assertIn("a rebase has stopped at conflicts in README.md", self.ez("do", sentence, status=2))
+        self.assertIn("not committed", self.ez("do", sentence, "--with-changes", "--apply"))
+        self.assertEqual((self.repository / "README.md").read_text(), "theirs\nmine\n")
+
+    def test_an_apply_that_is_killed_takes_itself_back(self):
+        self.ez("do", "One by: echo TAX = 1 >> shop.py; touch a")
+        (self.repository / "shop.py").write_text("# draft\nTOTAL = 1\n")
+        before = self.state()
+        hook = self.repository / ".git/hooks/pre-commit"
+        hook.write_text("#!/bin/sh\nkill -9 $(cut -d' ' -f4 /proc/$PPID/stat) $PPID\n")
+        hook.chmod(0o755)
+        self.ez("apply", status=-9)
+        wait_until(lambda: not (self.repository / ".git/ez-apply").exists(), "the apply to be taken back")
+        self.assertEqual((self.state(), self.statuses()), (before, {"r1": "ready"}))
+        hook.unlink()
+        self.assertIn("It is committed", self.ez("apply"))
+
+    def test_a_full_disk_leaves_all_or_nothing(self):
+        self.ez("do", "One by: echo TAX = 1 >> shop.py; seq 20000 > large")
+        self.ez("down")
+        (self.repository / "shop.py").write_text("# draft\nTOTAL = 1\n")
+        shutil.copytree(self.repository, self.box.root / "copy")
+        script = """mount -t tmpfs -o size=2m none "$PWD"; cd "$PWD"; cp -a ../copy/. .
+            state() { git --no-optional-locks status --short; git rev-parse HEAD; cat shop.py; }; before=$(state)
+            cat /dev/zero > .git/filler 2> /dev/null || true
+            until "$0" apply r1 > ../said 2>&1; do
+              [ "$(state)" = "$before" ] && [ ! -e .git/index.lock ] || { cat ../said; state; exit 1; }
+              echo refused; truncate -s -8K .git/filler
+            done; git show --format=%s --name-only; git --no-optional-locks status --short"""
+        done = subprocess.run(["unshare", "--map-root-user", "--mount", "sh", "-ec", script, EZ], cwd=self.repository, text=True,
+                              capture_output=True, timeout=240, env={**os.environ, **self.variables})
+        self.assertRegex(done.stdout + done.stderr, r"^(refused\n){10,}Do the work of r1\n\nlarge\nshop.py\n M shop.py\n$")
+
+
+class Screen(ApplyCase):
+    def test_jobs_are_started_sent_back_applied_and_discarded_from_one_screen(self):
+        terminal = Terminal([EZ], env=self.variables, cwd=self.repository)
+        self.addCleanup(terminal.close)
+
+        def step(keys, *texts):
+            terminal.press(keys)
+            for text in texts:
+                terminal.wait_for(text)
+
+        step("", "shop on main", "No jobs yet")
+        step("One by: touch a\r", "Ready", "r1  Checked")
+        self.assertIn(b"\a", terminal.raw)
+        step("\x12More by: touch b\r", "r2  Checked")
+        step("\r", "[a]pply")
+        step("q", "New job:")
+        step("\x01", "It is committed", "applied")
+        self.assertEqual(self.git("show", "--format=", "--name-only").split(), ["a", "b"])
+        step("Two by: touch c\r", "Ready")
+        step("\x1b[H", "r3  Checked")
+        step("\x18y", "discarded")
+        terminal.press("\x04")
+        self.assertEqual((terminal.wait(), terminal.is_restored()), (0, True))
+        self.assertEqual(self.statuses(), {"r2": "applied", "r3": "discarded"})
+        self.assertIn("Usage: ez COMMAND", self.ez())
+
+
+if __name__ == "__main__":
+    unittest.main()
