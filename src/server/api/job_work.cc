@@ -19,6 +19,17 @@ bool has_task_that(const core::Run& run, const Test& holds) {
   return false;
 }
 
+// A retry of a follow-up repeats its message.
+bool has_new_message(const core::Run& run, const core::Run& earlier) {
+  return has_task_that(run, [&](const core::Task& task) {
+    const core::Seed* seed = core::follow_up_seed(run, task);
+    const std::uint32_t same = earlier.find(run.key_of(task));
+    const core::Seed* before =
+        same == UINT32_MAX ? nullptr : core::follow_up_seed(earlier, earlier.tasks[same]);
+    return seed != nullptr && (before == nullptr || before->output != seed->output);
+  });
+}
+
 Result<std::string> own_start(const agents::Git& git, const core::Run& run) {
   if (!run.start_commit.empty()) return run.start_commit;
   if (agents::is_object_id(run.base)) return run.base;
@@ -41,7 +52,7 @@ Result<jobs::Work> work_of_job(const Services& services, const agents::Git& git,
     EZ_TRY(found);
     const core::Run& earlier = **found;
     // A retry begins at the last merge that it keeps; a follow-up begins before the work that it continues.
-    const bool is_retry = later->start_commit.empty();
+    const bool is_retry = !has_new_message(*later, earlier);
     const bool keeps_merges = is_retry && has_task_that(earlier, [&](const core::Task& task) {
                                 return !task.get().head.empty() && task.get().head == work.base;
                               });
