@@ -10,6 +10,7 @@ const { readEvents } = await load("api/stream.ts");
 const { rowsOf, pairsOf } = await load("review/diff.ts");
 const { parseConflict } = await load("review/conflict-text.ts");
 const { colourer } = await load("review/colours.ts");
+const { changedWords, withChanges } = await load("review/words.ts");
 const { pieces } = await load("run/ansi.ts");
 const { LogWindow } = await load("run/log-window.ts");
 const { turnsOf, failedTests } = await load("run/log-turns.ts");
@@ -114,4 +115,11 @@ test("a sentence fits a workflow whose prompt reads it and that needs nothing el
   const workflow = (prompt, ...names) => ({ definition: { tasks: [{ prompt }], inputs: [{ name: "repo", type: "git" }, ...names.map((name) => ({ name, type: "string" }))] } });
   assert.deepEqual(inputsFor(workflow("${{ inputs.title }} ${{ inputs.body }}", "title", "body"), "One\nTwo", "/r"), { title: "One", body: "One\nTwo", repo: "/r" });
   assert.deepEqual([workflow("${{ inputs.wish }}", "wish"), workflow(undefined, "version"), workflow("${{ inputs.a }} ${{ inputs.b }}", "a", "b")].map(takesSentence), [true, false, false]);
+});
+
+test("changed words are marked, unless the lines have little in common", () => {
+  const marked = (before, after) => changedWords(before, after)?.map((ranges, side) => ranges.map((range) => [before, after][side].slice(...range)));
+  assert.deepEqual(marked("return total(a, b) + größe", "return grand sum(a, b) + 😀"), [["total", "größe"], ["grand sum", "😀"]]);
+  assert.equal(marked("x = 1", "import everything"), undefined);
+  assert.deepEqual(withChanges([{ text: "abcd", kind: "word" }], [[1, 3]]).map(({ text, changed }) => [text, changed]), [["a", false], ["bc", true], ["d", false]]);
 });
