@@ -70,7 +70,7 @@ export function JobRows({ jobs, label }: { jobs: Job[]; label: string }) {
               <td><div class="main-cell">
                 <Marked {...lookOfJob(job)} bare />
                 <a class="row-link" href={path`/runs/${job.run}`}><b>{line(job.title ?? job.kind, 70)}</b> <span class="id">{job.run}</span></a>
-                <span class="soft">{line(job.detail, 70)}</span>
+                <span class="badge">{line(job.status === "ready" ? job.detail.replace(/:.*/su, "") : job.detail, 45)}</span>
               </div></td>
               <td class="soft wide">{line(job.repository.split("/").pop() ?? "", 30)}</td>
               <td class="right"><Spent cost={job.cost_microusd} included={job.subscription_microusd} /></td>
