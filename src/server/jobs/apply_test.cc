@@ -160,14 +160,14 @@ TEST_F(ApplyTest, AHookThatRefusesOneOfSeveralJobsKeepsOnlyThatOut) {
 }
 
 TEST_F(ApplyTest, WorkThatBeganUncommittedEndsUncommitted) {
-  shell("echo TODO >> a; echo private > notes");
+  shell("echo begun >> a; echo private > notes");
   const Offer offer =
-      repository.job("sed -i s/TODO/done/ a; touch b",
+      repository.job("sed -i s/begun/done/ a; touch b",
                      given(agents::commit_changes(repository.top, shell("git rev-parse HEAD"), "")));
   EXPECT_EQ(apply(offer).fate, Fate::kUncommitted);
   EXPECT_EQ(shell("git status --short; tail -1 a"), " M a\n?? b\n?? notes\ndone");
   undo();
-  EXPECT_EQ(shell("git status --short; tail -1 a"), " M a\n?? notes\nTODO");
+  EXPECT_EQ(shell("git status --short; tail -1 a"), " M a\n?? notes\nbegun");
 }
 
 TEST_F(ApplyTest, AnUndoRemovesTheLastCommitOrRevertsAnEarlierOne) {
