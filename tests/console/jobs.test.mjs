@@ -1,4 +1,4 @@
-// A job that is ready (r1) and a review that has failed (r2), of test_jobs.py. The tests build on each other.
+// A job that is ready (r1) and a review that has failed (r2), of test_job_pages.py. The tests build on each other.
 import assert from "node:assert/strict";
 import { opened, testAccess } from "./axe.mjs";
 import { confirm, go, page, runIs, see, test } from "./person.mjs";

@@ -12,7 +12,8 @@ from terminal import Terminal
 from test_do_follow_up import SCRIPT, JobCase
 
 # It keeps both sides of a conflict, and otherwise does what follows "by: ".
-RESOLVER = """if grep -qs '^<<<<<<<' shop.py; then sed -i '/^[<=>]/d' shop.py; cp "$0" prompt; echo 'Keep both sides'; exit; fi\n""" + SCRIPT
+RESOLVER = """if grep -qs '^<<<<<<<' shop.py; then sed -i '/^[<=>]/d' shop.py; cp "$0" /ez/artifacts/prompt
+  [ ! -e also ] || echo more >> also; echo 'Keep both sides'; exit; fi\n""" + SCRIPT
 
 
 class ApplyCase(JobCase):
@@ -50,9 +51,18 @@ class Applying(ApplyCase):
         self.commit({"shop.py": "TOTAL = 1 + 0\n"})
         self.assertRegex(self.ez("apply"), "(?s)its agent gets it back.*resolved a conflict with your code in shop.py.*committed")
         self.assertEqual(self.git("show", "HEAD:shop.py"), "TOTAL = 1 + 0\nTOTAL = 1 * 1\n")
-        self.assertEqual(self.git("log", "-1", "--format=%B"), "Do the work of r1\n\nKeep both sides\n\n")
-        assert_paragraph(self, "follow-up/only-resolve", self.git("show", "HEAD:prompt"))
+        self.assertEqual(self.git("log", "-1", "--format=%B"), "Do the work of r1\n\n")
+        assert_paragraph(self, "follow-up/resolved", self.git("log", "--format=%s", json.loads(self.ez("show", "r2", "--json"))["head"]))
+        self.ez("artifacts", "r2", "--get", "change/prompt", "--out", str(self.box.root / "prompt"))
+        assert_paragraph(self, "follow-up/only-resolve", (self.box.root / "prompt").read_text())
         self.assertEqual((json.loads(self.ez("show", "r2", "--json"))["budget_microusd"], self.statuses()), (2_000_000, {"r2": "applied"}))
+
+    def test_a_resolution_that_changes_other_files_waits_and_a_red_test_of_the_person_may_stay(self):
+        self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py")
+        self.commit({"shop.py": "TOTAL = 1 + 0\n", "also": "", "test_red.py": (self.repository / "test_shop.py").read_text().replace("1", "7")})
+        before = self.state()
+        self.assertRegex(self.ez("apply", status=2), "(?s)tests that failed before.*it has also changed also")
+        self.assertEqual((self.state(), self.statuses()), (before, {"r2": "ready"}))
 
     def test_ready_jobs_share_a_check_and_one_that_fails_it_waits(self):
         for name in "abc":

@@ -77,6 +77,26 @@ class MergeQueueTest(unittest.TestCase):
         self.assertEqual(sorted(self.landed()), list("abcd"))
         self.assertEqual(self.logs(run, *tasks).count("ran-the-0"), 4)
 
+    def items_task(self, verify):
+        return {**agent_task("item", "", verify), "for_each": "${{ ['x1', 'x2', 'x3', 'x4', 'x5', 'x6'] }}",
+                "env": {"DO": 'touch "$ITEM"; if grep -r ran-the /ez/checks; then exit 1; fi', "ITEM": "${{ item }}"}}
+
+    def test_items_of_agents_are_checked_together_although_slots_are_free(self):
+        self.worker(slots=6, kind="exec,author")
+        run = self.start([self.items_task("test -e ${{ item }}")], gate=COUNTED)
+        tasks = self.end(run)
+        self.assertEqual(len(self.landed()), 6)
+        self.assertLessEqual(self.logs(run, *tasks).count("ran-the-0"), 3)
+
+    def test_a_mistyped_check_stops_the_items_after_the_first_three_and_a_retry_takes_them(self):
+        self.worker(slots=6, kind="exec,author")
+        run = self.start([self.items_task(f"{self.shown}/check ${{{{ item }}}}")])
+        errors = [task["error"]["message"] for name, task in self.end(run).items() if name != "item"]
+        self.assertEqual(sum("not begun, since the first 3 items failed in the same way" in error for error in errors), 3, errors)
+        (self.shown / "check").symlink_to("/bin/cat")
+        self.assertEqual(ez("retry", run, "--follow", data=self.box.data).returncode, 0)
+        self.assertEqual(len(self.landed()), 6)
+
     def test_the_checks_of_the_final_tree_run_side_by_side(self):
         held = f"[ ! -e last ] || until [ -e {self.shown}/go ]; do sleep 0.05; done"
         earlier = [{"id": name, "run": f"touch {name}", "verify": f"test -e {name}; {held}"} for name in "abc"]

@@ -38,8 +38,9 @@ bool may_check(const Agent& agent, const Run& run, const Task& task) {
 }
 
 // The changes that a candidate which begins at `first` takes; 0: it is a plain merge.
-std::size_t span_at(const State& state, const MergeLine& line, std::size_t first, const Agent& agent,
+std::size_t span_at(const Context& context, const MergeLine& line, std::size_t first, const Agent& agent,
                     ClassId ability) {
+  const State& state = context.state;
   const Run& run = *state.find_run(line[first].run);
   const Task& holder = run.tasks[line[first].task];
   const bool passed = place_of(holder).verdict() == Verdict::PASSED;
@@ -61,7 +62,8 @@ std::size_t span_at(const State& state, const MergeLine& line, std::size_t first
   sight.landed = record.landed();
   sight.refused = record.refused();
   // Without trials the other slots stay free, so this one takes all.
-  if (orchestration::is_worth_speculating(record.check_ms(), record.overhead_ms()))
+  const bool takes_all = context.semantics >= kItemBatchSemantics && merges_in_batches(run, holder);
+  if (!takes_all && orchestration::is_worth_speculating(record.check_ms(), record.overhead_ms()))
     sight.slots = free_slots(state, run, ability);
   const std::size_t size = orchestration::candidate_size(sight);
   // If a lost batch has landed it, only a candidate finds its own merge commit on the branch.
@@ -250,7 +252,7 @@ void cover_changes(Context& context, Run& run, std::uint32_t index, const Agent&
   const std::uint64_t fence = state.next_fence;
   const MergeLine line = merge_line(state, merge_queue_key(run)).active;
   const auto first = static_cast<std::size_t>(std::ranges::find(line, holder) - line.begin());
-  const std::size_t span = agent.merges ? span_at(state, line, first, agent, ability) : 0;
+  const std::size_t span = agent.merges ? span_at(context, line, first, agent, ability) : 0;
   for (std::size_t i = 1; i < span; ++i) edit_place(state, line[first + i]).set_fence(fence);
   pb::QueuePlace& place = edit_place(state, holder);
   place.set_fence(fence);

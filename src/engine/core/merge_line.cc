@@ -107,6 +107,10 @@ bool may_hand_back(const Run& run, const Task& task) {
          !is_repairing(run, task) && !orchestration::leaves_conflicts_to_person(definition);
 }
 
+bool merges_in_batches(const Run& run, const Task& task) {
+  return task.instance != kNoInstance && run.definition().gate && run.definition_of(task).prompt;
+}
+
 bool have_same_secrets(const orchestration::Task& one, const orchestration::Task& other) {
   if (&one == &other) return true;
   const auto has_none = [](const orchestration::Task& task) {

@@ -67,4 +67,7 @@ struct Candidate {
 // Sorts the tasks of a run as they landed. The changes of a batch end with one record of the log.
 [[nodiscard]] std::pair<std::uint64_t, std::int64_t> merge_order(const Task& task);
 
+// An agent's item of a for_each, in a run with a gate: one check takes all that wait, and none is on trial.
+[[nodiscard]] bool merges_in_batches(const Run& run, const Task& task);
+
 }  // namespace ez::core

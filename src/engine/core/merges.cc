@@ -141,6 +141,9 @@ class QueueStep {
     if (const Lease* front = covering_lease(state_, task(line_[0]))) {
       if (!state_.agents.at(front->agent).merges) return 0;
     }
+    if (context_.semantics >= kItemBatchSemantics &&
+        merges_in_batches(*state_.find_run(line_[0].run), task(line_[0])))
+      return 0;
     const pb::QueueRecord& record = queue_record(state_, line_);
     if (!orchestration::is_worth_speculating(record.check_ms(), record.overhead_ms())) return 0;
     for (std::size_t i = 0; i < line_.size(); ++i) {

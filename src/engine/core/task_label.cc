@@ -2,7 +2,9 @@
 
 #include "base/display_text.h"
 #include "base/headline.h"
+#include "core/each_view.h"
 #include "core/goal_run.h"
+#include "core/variables.h"
 
 namespace ez::core {
 namespace {
@@ -20,10 +22,20 @@ std::string whole_step_label(const goals::Goal& goal, const goals::Step& step) {
          first.text;
 }
 
+std::string batch_label(const Value& items) {
+  if (!items.is_list() || items.as_list().empty() || !items.as_list()[0].is_string()) return "";
+  const std::size_t more = items.as_list().size() - 1;
+  return printable(clipped(items.as_list()[0].as_string(), kMaxTaskLabelWidth)) +
+         (more == 0 ? "" : " and " + std::to_string(more) + " more");
+}
+
 }  // namespace
 
 std::string task_label(const Run& run, std::uint32_t index) {
   const goals::Step* step = step_of(run, index);
+  if (run.tasks[index].instance != kNoInstance && is_each_job(run)) {
+    if (std::string label = batch_label(item_of(run, run.tasks[index])); !label.empty()) return label;
+  }
   if (step == nullptr) return run.key_of(run.tasks[index]);
   std::string label = printable(clipped(whole_step_label(*run.goal, *step), kMaxTaskLabelWidth));
   label.erase(label.find_last_not_of(". ") + 1);

@@ -5,10 +5,12 @@
 #include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/field_rules.h"
+#include "base/headline.h"
 #include "base/json.h"
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
+#include "core/each_view.h"
 #include "core/final_check.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
@@ -18,6 +20,7 @@
 #include "core/run_digest.h"
 #include "core/variables.h"
 #include "core/view_queue.h"
+#include "orchestration/each_job.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/exploration.h"
 #include "orchestration/publishing.h"
@@ -99,7 +102,9 @@ Value project_steps_on(const Run& run, const Task* last_merge, const std::string
 
 // The task of `ez review` merges nothing: its own evidence has what the check of a merge would say.
 Value derived_value(verdict::RunFacts facts) {
-  if (facts.tasks.size() != 1 || !facts.tasks[0].only_reviews) return to_value(derive(facts));
+  if (facts.tasks.size() != 1 || !facts.tasks[0].only_reviews ||
+      facts.tasks[0].progress == verdict::Progress::kMerged)
+    return to_value(derive(facts));
   verdict::TaskFacts& task = facts.tasks[0];
   if (const auto& ran = task.evidence.check) {
     task.progress = verdict::Progress::kMerged;
@@ -111,6 +116,22 @@ Value derived_value(verdict::RunFacts facts) {
     task.error_code = "no review, since its worker is too old";
   }
   return to_value(derive(facts));
+}
+
+// A person has given up some sentences of a job. Its run fails only after the final check of the others.
+bool keeps_other_sentences(const Run& run) {
+  return run.definition().name == orchestration::kJobWorkflow && !is_each_job(run) && !run.head.empty() &&
+         run.state == RunState::kFailed &&
+         (run.error.code == "REJECTED" || run.error.code == "TASK_CANCELLED");
+}
+
+void name_given_up_sentences(const Run& run, verdict::RunFacts& facts) {
+  for (verdict::TaskFacts& task : facts.tasks) {
+    const std::optional<Template>& prompt = run.definition_of(run.tasks[run.find(task.id)]).prompt;
+    if (task.progress >= verdict::Progress::kAnswered || !prompt || prompt->pieces().empty()) continue;
+    task.item = '"' + clipped(printable(headline_of(prompt->pieces().front())), kMaxShownItemWidth) + '"';
+    facts.failure.clear();
+  }
 }
 
 }  // namespace
@@ -204,6 +225,12 @@ verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
   }
   facts.error_code = task.get().error.code;
   facts.only_reviews = orchestration::is_review_task(run_.definition_of(task));
+  if (facts.only_reviews && is_each_job(run_) && task.state == TaskState::kSucceeded) {
+    facts.progress = verdict::Progress::kMerged;
+    for (verdict::CheckFacts& check : facts.checks)
+      check.last_run = facts.evidence.check.value_or(check.last_run);
+    facts.only_reviews = !has_succeeded(run_, orchestration::each::kDecide);
+  }
   // An older worker judges the work, and ignores that probes were asked for.
   if (!facts.only_reviews && run_.definition_of(task).checks.find("probes") != nullptr &&
       !facts.evidence.checks_as_of.empty() && !facts.evidence.review && !facts.evidence.needs_no_review)
@@ -252,13 +279,18 @@ Value Verdicts::of_tasks(std::span<const std::uint32_t> indexes) const {
 
 Value Verdicts::of_run() const {
   verdict::RunFacts facts{commit_, {}, is_settled_};
+  facts.items = item_facts(run_);
   for (std::uint32_t i = 0; i < run_.tasks.size(); ++i) {
-    if (is_author(i)) facts.tasks.push_back(facts_of(i));
+    // The list says what is left of a batch that has failed.
+    const bool is_lost_batch =
+        facts.items && run_.tasks[i].instance != kNoInstance && run_.tasks[i].state == TaskState::kFailed;
+    if (is_author(i) && !is_lost_batch) facts.tasks.push_back(facts_of(i));
   }
   if (run_.goal) facts.goal = goal_facts();
-  if (facts.tasks.empty() && !facts.goal) return {};
+  if (facts.tasks.empty() && !facts.goal && !facts.items) return {};
   facts.steps = verdict::read_steps(project_steps_on(run_, last_merge_, commit_));
   if (run_.state == RunState::kFailed) facts.failure = run_.error.code;
+  if (keeps_other_sentences(run_)) name_given_up_sentences(run_, facts);
   return derived_value(std::move(facts));
 }
 

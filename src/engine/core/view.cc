@@ -5,6 +5,7 @@
 #include "core/budget.h"
 #include "core/compensation.h"
 #include "core/conversation.h"
+#include "core/each_view.h"
 #include "core/final_check.h"
 #include "core/goal_view.h"
 #include "core/held_work.h"
@@ -213,6 +214,7 @@ Value run_summary(const Run& run) {
   if (Value::List open = outages_view(run, true); !open.empty()) summary.set("waiting_for", std::move(open));
   show_digest(run_digest(run), summary);
   if (run.goal) summary.set("goal", goal_summary(run));
+  if (Value items = items_view(run); !items.is_null()) summary.set("items", std::move(items));
   return summary;
 }
 

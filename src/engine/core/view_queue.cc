@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/json.h"
+#include "core/batch_wait.h"
 #include "core/merge_line.h"
 #include "core/ready.h"
 #include "core/task_label.h"
@@ -198,13 +199,19 @@ class QueueSurvey {
   [[nodiscard]] Words words_of_waiting(const Standing& one) const {
     const pb::QueuePlace& its = place(one.change);
     const std::string ahead = "the " + std::to_string(one.position - 1) + " ahead";
-    const std::string waiting = "waiting for " + (one.position == 1 ? "a worker" : ahead);
+    const std::string waiting = "waiting for " + (one.position != 1 ? ahead
+                                                  : gathers()       ? "other items, to be checked together"
+                                                                    : "a worker");
     if (its.verdict() == pb::QueuePlace::PASSED) return {"passed", "passed, and " + waiting};
     if (its.verdict() == pb::QueuePlace::FAILED)
       return {"failed", "failed its trial, and " + waiting + " before that counts"};
     if (one.suspected) return {"suspected", "suspected, because it was in a batch that did not pass"};
     if (its.alone()) return {"alone", waiting + ", to be merged by itself"};
     return {"waiting", waiting};
+  }
+
+  [[nodiscard]] bool gathers() const {
+    return waits_for_batch(*state_.find_run(line_[0].change.run), line_[0].change.task, now_ms_);
   }
 
   // Whether the front of the queue has a worker, or can get one.
@@ -221,7 +228,7 @@ class QueueSurvey {
 
   // If all checks pass and take as long as the last one. What no lease has yet is taken in batches.
   void estimate() {
-    if (line_.empty() || record_.check_ms() == 0 || !moves()) return;
+    if (line_.empty() || record_.check_ms() == 0 || !moves() || gathers()) return;
     const std::int64_t round_ms = record_.check_ms() + record_.overhead_ms();
     const std::size_t window = orchestration::queue_window(record_.landed(), record_.refused());
     std::int64_t wait_ms = 0;

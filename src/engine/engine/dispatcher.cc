@@ -8,6 +8,7 @@
 #include <string>
 #include <tuple>
 
+#include "core/batch_wait.h"
 #include "core/subscription.h"
 #include "orchestration/agent_choice.h"
 
@@ -205,6 +206,7 @@ std::vector<core::Lease> Dispatcher::ended(const core::State& state, const Assig
 DemandId Dispatcher::pick(const core::State& state, const Line& line, const core::ReadyKey& key,
                           const std::map<AgentId, std::uint32_t>& given) const {
   const core::Run& run = *state.find_run(key.run);
+  if (core::waits_for_batch(run, key.task, now_ms_)) return 0;
   const std::optional<std::size_t> repository = repository_of(state, key.run, key.task);
   const std::size_t most = repository ? orchestration::kMaxCandidates : kCandidatesWithoutRepository;
   std::array<orchestration::AgentCandidate, orchestration::kMaxCandidates> candidates;

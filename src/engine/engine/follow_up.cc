@@ -7,8 +7,10 @@
 #include "base/value_members.h"
 #include "config/network_list.h"
 #include "core/conversation.h"
+#include "core/each_view.h"
 #include "core/follow_up_seed.h"
 #include "core/variables.h"
+#include "orchestration/each_job.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/job_workflow.h"
@@ -75,7 +77,7 @@ struct EarlierRounds {
 // The follow-up of a job answers for the work of all its tasks.
 EarlierRounds earlier_rounds(const core::Run& run, const core::Task& task) {
   EarlierRounds rounds;
-  for (std::uint32_t i = 0; i < run.tasks.size() && is_job(run); ++i) {
+  for (std::uint32_t i = 0; i < run.tasks.size() && is_job(run) && !core::is_each_job(run); ++i) {
     const core::Task& other = run.tasks[i];
     if (&other == &task || other.state != core::TaskState::kSucceeded || !can_follow_up(run, other)) continue;
     const auto prompt =
@@ -119,7 +121,7 @@ bool can_follow_up(const core::Run& run, const core::Task& task) {
 
 std::vector<std::string> unfinished_tasks(const core::Run& run) {
   std::vector<std::string> keys;
-  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+  for (std::uint32_t i = 0; i < run.tasks.size() && !core::is_each_job(run); ++i) {
     const core::Task& task = run.tasks[i];
     const bool began = task.attempt > 0 || core::follow_up_seed(run, task) != nullptr;
     if (began && task.state != core::TaskState::kSucceeded && can_follow_up(run, task))
@@ -129,6 +131,7 @@ std::vector<std::string> unfinished_tasks(const core::Run& run) {
 }
 
 std::vector<std::string> tasks_to_follow_up(const core::Run& run) {
+  if (core::is_each_job(run)) return {std::string(orchestration::each::kFirst)};
   std::vector<std::string> keys = unfinished_tasks(run);
   for (const bool seeded : {false, true}) {
     for (std::uint32_t i = 0; i < run.tasks.size() && keys.empty(); ++i) {

@@ -5,11 +5,13 @@
 #include "base/json.h"
 
 #include "base/value_members.h"
+#include "core/each_view.h"
 #include "core/follow_up_seed.h"
 #include "core/goal_run.h"
 #include "core/merge_line.h"
 #include "core/take_over.h"
 #include "core/trace_ids.h"
+#include "orchestration/each_job.h"
 #include "orchestration/goal/reopening.h"
 #include "orchestration/goal/sync.h"
 
@@ -130,6 +132,22 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
   return command;
 }
 
+// A job of `ez do --each` goes on with what its command lists on the merged work.
+bool has_items_to_list(const core::Run& run) {
+  return core::is_each_job(run) && core::has_succeeded(run, orchestration::each::kFirst) &&
+         (core::items_left(run) > 0 || run.state != core::RunState::kSucceeded);
+}
+
+std::vector<std::string> failed_items(const core::Run& run) {
+  std::vector<std::string> keys;
+  for (std::uint32_t i = 0; i < run.tasks.size() && !core::is_each_job(run); ++i) {
+    const core::Task& task = run.tasks[i];
+    if (task.instance != core::kNoInstance && task.state == core::TaskState::kFailed)
+      keys.push_back(run.key_of(task));
+  }
+  return keys;
+}
+
 }  // namespace
 
 core::goals::Goal reopened_goal(const core::Run& run, bool has_new_wish) {
@@ -162,7 +180,14 @@ Result<core::pb::StartRun> resume_command(const core::Run& run, const std::strin
     return Error(Code::WrongState, to_text(run.id) + " is still live",
                  "Cancel it first, or retry its paused tasks.");
   }
+  if (checkpoint.empty() && has_items_to_list(run)) {
+    EZ_ASSIGN(core::pb::StartRun command, restart_command(run, {orchestration::each::list_task(1)}, true));
+    if (!run.head.empty()) command.set_resume_base(run.head);
+    return command;
+  }
   if (run.state == core::RunState::kSucceeded && checkpoint.empty()) {
+    if (const std::vector<std::string> left = failed_items(run); !left.empty())
+      return restart_command(run, left, true);
     return Error(Code::WrongState, to_text(run.id) + " succeeded: there is nothing to take up",
                  "Start a new run, or name a checkpoint to restart from.");
   }

@@ -164,6 +164,26 @@ void set_conversation(WorkItem& item, const core::Task& task, const orchestratio
   }
 }
 
+// Providers can cache the lines of the prompt that all items of a for_each have in common.
+void mark_shared_prompt(WorkItem& item, const core::Run& run, const core::Task& task, UntrustedFlow& flow) {
+  const Template& prompt = *run.definition_of(task).prompt;
+  const auto names_item = [](const Expression& expression) {
+    return std::ranges::any_of(expression.variables(),
+                               [](const std::string& name) { return name == "item" || name == "index"; });
+  };
+  std::string source;
+  for (std::size_t i = 0; i < prompt.pieces().size(); ++i) {
+    source += Template::escape(prompt.pieces()[i]);
+    if (i == prompt.expressions().size() || names_item(prompt.expressions()[i])) break;
+    source += "${{ " + prompt.expressions()[i].source() + " }}";
+  }
+  const auto start = Template::parse(source);
+  const auto shared = start.ok() ? flow.render_prompt(*start) : start.error();
+  if (!shared.ok() || !item.prompt.starts_with(*shared)) return;
+  if (const std::size_t end = shared->rfind('\n'); end != std::string::npos)
+    item.conversation.set("shared_bytes", static_cast<std::int64_t>(end));
+}
+
 // So that the agent can run it. A gate that cannot be made fails the merge, not the attempt.
 void show_gate(WorkItem& item, const core::Run& run, std::uint32_t task, UntrustedFlow& flow) {
   auto gate = gate_script(run, {});
@@ -253,6 +273,8 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   item.overlap = definition.overlap;
   item.instructions = definition.instructions;
   if (definition.prompt && !lease.merge) set_conversation(item, task, definition);
+  if (definition.prompt && !lease.merge && task.instance != core::kNoInstance)
+    mark_shared_prompt(item, run, task, flow);
   set_agent_network(item.conversation, run, task);
   if (definition.prompt || !definition.quorum.is_null() || !definition.checks.is_null()) {
     // Agents are shown the task's data beside their prompt.
@@ -290,7 +312,8 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   if (task.get().selection) set_selection(item, run, task);
   if (run.definition().gate && !lease.merge && !item.checks.is_null()) {
     item.checks.set("gated", true);
-    if (definition.prompt) show_gate(item, run, lease.task, flow);
+    const bool checks_own_item = task.instance != core::kNoInstance && definition.verify;
+    if (definition.prompt && !checks_own_item) show_gate(item, run, lease.task, flow);
   }
   if (lease.merge) return add_gate(item, run, flow);
   add_earlier_work(item, run, task);

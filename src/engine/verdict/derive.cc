@@ -50,6 +50,7 @@ class Deriver {
     std::ranges::stable_sort(checks_, {}, [](const NamedStep& one) { return rank_of(one.step); });
     std::tie(out_.outcome, out_.summary) = run_.goal ? decide_goal(*run_.goal) : decide();
     add_project_steps();
+    if (run_.items) add_items(*run_.items);
     if (run_.goal && run_.is_settled) add_unexplored(run_.goal->unexplored);
     if (std::ranges::any_of(run_.tasks, &TaskFacts::only_reviews)) decide_by_open_findings();
     for (const TaskFacts& task : run_.tasks) {
@@ -137,6 +138,23 @@ class Deriver {
     step.commit = run_.commit;
     out_.steps.push_back(std::move(step));
     for (const CheckFacts& check : goal.checks) take_check(check, "", {});
+  }
+
+  void add_items(const ItemFacts& items) {
+    // The list shows the change, whatever the tests did before. Its findings are of no one task.
+    std::erase_if(out_.findings, [](const Finding& finding) { return finding.kind == "check_green_before"; });
+    for (Finding& finding : out_.findings) finding.task.clear();
+    if (items.total == 0 && out_.outcome == Outcome::kUnchanged)
+      out_.summary = "the list is empty, so there is nothing to do";
+    if (out_.outcome != Outcome::kChecked && out_.outcome != Outcome::kPartlyChecked &&
+        out_.outcome != Outcome::kNotChecked)
+      return;
+    if (items.left > 0 && out_.outcome == Outcome::kChecked) out_.outcome = Outcome::kPartlyChecked;
+    out_.summary.insert(0, std::to_string(items.total - items.left) + " of " + std::to_string(items.total) +
+                               " items are done; ");
+    for (const auto& [cause, names] : items.left_by_cause)
+      out_.findings.push_back(
+          {"item_left", Severity::kWarning, "", "left (" + cause + "): " + name_list(names)});
   }
 
   void add_unexplored(const std::string& why) {

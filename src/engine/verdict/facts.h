@@ -1,6 +1,8 @@
 // What the record of a run holds for its verdict.
 #pragma once
 
+#include <map>
+
 #include "verdict/evidence.h"
 #include "verdict/verdict.h"
 
@@ -36,7 +38,7 @@ struct TaskFacts {
   // Of `ez review`. Its commit is the tree that is judged, so it counts as merged, but nobody has accepted
   // it.
   bool only_reviews = false;
-  std::string item = "";  // its value, in a task with `for_each`
+  std::string item = "";  // its value, in a task with `for_each`; its sentence, in a job with several
 };
 
 struct GoalFacts {
@@ -47,6 +49,14 @@ struct GoalFacts {
   std::string unexplored = "";          // why the product lacks its exploration
 };
 
+// Of `ez do --each`.
+struct ItemFacts {
+  std::int64_t total = 0;
+  std::int64_t left = 0;
+  std::map<std::string, std::vector<std::string>> left_by_cause =
+      {};  // the first ones, once the job has ended
+};
+
 struct RunFacts {
   std::string commit;                       // the tree that is judged
   std::vector<TaskFacts> tasks = {};        // that may change it
@@ -54,6 +64,7 @@ struct RunFacts {
   std::string failure = "";                 // the code that the run has failed with
   std::optional<GoalFacts> goal = {};       // its checks stand for those of the tasks
   std::optional<StepsEvidence> steps = {};  // of the project, on that commit
+  std::optional<ItemFacts> items = {};
 };
 
 }  // namespace ez::verdict

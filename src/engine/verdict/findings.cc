@@ -28,6 +28,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"mutants_survived", Severity::kWarning},
                                        {"check_flaky", Severity::kWarning},
                                        {"conflict_resolved", Severity::kWarning},
+                                       {"beyond_conflict", Severity::kWarning},
                                        {"same_number", Severity::kWarning},
                                        {"check_broken", Severity::kWarning},
                                        {"no_tests", Severity::kWarning},

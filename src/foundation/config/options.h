@@ -29,7 +29,7 @@ struct ServeOptions {
   std::string listen = "127.0.0.1:7878";  // port 0: any free one
   std::vector<std::string> hosts;         // further names that clients may use for this server
   std::vector<std::string> origins;       // sites whose pages may call
-  std::int64_t agents = -1;               // capacity of the embedded worker; -1: one a core, 0: none
+  std::int64_t agents = -1;               // capacity of the embedded worker; -1: its default, 0: none
   std::vector<std::string> capabilities;  // of the embedded worker
   std::vector<std::string> agent_types{std::string(kTypesThatWork)};  // of the embedded worker
   std::vector<std::string> shown;  // what its sandboxes see besides; absolute
@@ -72,7 +72,7 @@ struct AgentOptions {
   std::vector<std::string> types{"exec"};  // not empty, each once
   std::string agents_file;                 // agent types over the built-in ones; empty: none
   std::vector<std::string> shown;          // more folders that sandboxes see, read-only; absolute
-  std::int64_t capacity = 1;               // of each type
+  std::int64_t capacity = 0;               // of each type; 0: by the type and the machine
   std::vector<std::string> capabilities;
   SubscriptionTerms subscription;
   std::vector<std::string> a2a;              // NAME=URL of each agent that it bids for

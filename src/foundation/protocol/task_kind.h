@@ -2,6 +2,7 @@
 // once (workplace/job/task_kinds.h).
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <variant>
 
@@ -11,7 +12,16 @@ namespace ez::protocol {
 struct WorkflowTask {};
 
 // An agent's task of `ez do`, or its merge.
-struct ChangeTask {};
+struct ChangeTask {
+  std::string list_command{};  // of `ez do --each`
+};
+
+// It lists what is left of such a job.
+struct ListTask {
+  std::string command;
+  int round = 0;  // 0: before any work
+  std::int64_t count_before = 0;
+};
 
 // The check of a job on the untouched tree.
 struct BaselineTask {
@@ -27,6 +37,9 @@ struct ReviewTask {
   std::string described{};  // by a stranger, whose words excuse nothing
   bool of_stranger = false;
   bool without_reviewer = false;
+  // At the end of `ez do --each`:
+  std::string list_command{};
+  std::string base{};
 };
 
 // `ez apply`: its base commit merges checked work into a person's branch.
@@ -35,7 +48,7 @@ struct ApplyTask {};
 struct SetupTask {};
 struct PreviewTask {};
 
-using TaskKind =
-    std::variant<WorkflowTask, ChangeTask, BaselineTask, ReviewTask, ApplyTask, SetupTask, PreviewTask>;
+using TaskKind = std::variant<WorkflowTask, ChangeTask, BaselineTask, ReviewTask, ApplyTask, SetupTask,
+                              PreviewTask, ListTask>;
 
 }  // namespace ez::protocol

@@ -1,14 +1,11 @@
 #include "app/agent_command.h"
 
-#include <algorithm>
 #include <filesystem>
-#include <thread>
 
 namespace ez::app {
 
 std::vector<std::string> named_agent_command(const std::string& url, const config::ServeOptions& options,
                                              const std::string& name) {
-  const std::int64_t cores = std::max<std::int64_t>(1, std::thread::hardware_concurrency());
   std::vector<std::string> argv{options.program,
                                 "agent",
                                 "--data",
@@ -19,12 +16,11 @@ std::vector<std::string> named_agent_command(const std::string& url, const confi
                                 options.data + "/token",
                                 "--name",
                                 name,  // always the same: after a crash its old leases end at once
-                                "--capacity",
-                                std::to_string(options.agents < 0 ? cores : options.agents),
                                 "--workspaces",
                                 options.data + "/workspaces",
                                 "--log-level",
                                 options.log_level};
+  if (options.agents >= 0) argv.insert(argv.end(), {"--capacity", std::to_string(options.agents)});
   const auto add_list = [&argv](const std::string& option, const std::vector<std::string>& values) {
     std::string list;
     for (const std::string& value : values) list += (list.empty() ? "" : ",") + value;

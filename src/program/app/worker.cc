@@ -9,6 +9,7 @@
 #include <list>
 #include <thread>
 
+#include "app/capacity.h"
 #include "app/managed_worker.h"
 #include "base/stop_signals.h"
 #include "checks/hunks/idle_slots.h"
@@ -34,6 +35,7 @@
 #include "security/crypto/private_file.h"
 #include "serving/abuse_limits.h"
 #include "telemetry/log.h"
+#include "worker/attempt/equal_failures.h"
 #include "worker/attempt/session.h"
 #include "worker/calls/server_calls.h"
 #include "worker/link/control_plane_over_http.h"
@@ -45,6 +47,7 @@
 #include "worker/loop/worker.h"
 #include "worker/run_item.h"
 #include "workplace/environment/environments.h"
+#include "workplace/environment/project_limits.h"
 
 namespace ez::app {
 namespace {
@@ -105,6 +108,10 @@ std::string merging_type(const config::AgentOptions& options) {
   return local == options.types.end() ? "" : *local;
 }
 
+MachineSize this_machine() {
+  return {std::clamp(std::thread::hardware_concurrency(), 1U, 1'024U), agents::usable_memory_mb()};
+}
+
 // A worker of one agent type among several in this process; the first keeps the process's name.
 agents::Worker::Options settings_of(const config::AgentOptions& options, const std::string& type,
                                     const orchestration::AgentTypes& types, const agents::Sandbox& sandbox) {
@@ -125,7 +132,7 @@ agents::Worker::Options settings_of(const config::AgentOptions& options, const s
     all.erase(std::unique(all.begin(), all.end()), all.end());
   }
   settings.registration.subscription = options.subscription;
-  settings.registration.capacity = options.capacity;
+  settings.registration.capacity = capacity_of(options, types.find(type), this_machine());
   settings.report = [](std::string_view line) { EZ_LOG(kWarning, "agent", "worker", {"what", line}); };
   settings.report_task = [](std::string_view run, std::string_view task, std::string_view line) {
     EZ_LOG(kWarning, "agent", "worker", {"run", run}, {"task", task}, {"what", line});
@@ -145,7 +152,12 @@ Result<serving::AbuseLimits> limits_of_worker(const config::AgentOptions& option
 agents::Sandbox::Options sandbox_of_worker(const config::AgentOptions& options) {
   std::vector<std::string> hidden = options.payload_keys;
   hidden.insert(hidden.end(), {options.endpoint.token_file, options.security_file, options.workspaces});
-  return {"", options.shown, options.endpoint.data, std::move(hidden), true};
+  return {"",
+          options.shown,
+          options.endpoint.data,
+          std::move(hidden),
+          true,
+          static_cast<std::size_t>(this_machine().cores)};
 }
 
 // What holds for every task, whoever runs it: where its repository may be, and its way to the gateway.
@@ -207,6 +219,11 @@ Status work(const config::AgentOptions& given) {
     if (type != "exec" && !remote && types.find(type) == nullptr)
       return Error(Code::AgentTypeUnknown, "no agent type is named " + type);
   }
+  const auto capacity = [&](const std::string& type) {
+    return capacity_of(options, types.find(type), this_machine());
+  };
+  std::size_t all_places = 0;
+  for (const std::string& type : options.types) all_places += static_cast<std::size_t>(capacity(type));
   EZ_ASSIGN(const serving::AbuseLimits limits, limits_of_worker(options));
   const agents::Sandbox sandbox(sandbox_of_worker(options));
   EZ_TRY(sandbox.check_shown());
@@ -217,17 +234,15 @@ Status work(const config::AgentOptions& given) {
   EZ_ASSIGN(auto log_client, http::Client::create(client));
   agents::WorkerLog own_log(std::move(log_client), options.name);
   EZ_ASSIGN(const auto secret_source, agents::secrets_over_http(client));
-  EZ_ASSIGN(const auto conversations,
-            agents::conversations_over_http(
-                client, static_cast<std::size_t>(options.capacity) * options.types.size()));
+  EZ_ASSIGN(const auto conversations, agents::conversations_over_http(client, all_places));
   EZ_ASSIGN(const auto knowledge_source, agents::knowledge_over_http(client));
   EZ_ASSIGN(
       const agents::InputOpener sealed_inputs,
       agents::InputOpener::load(options.payload_keys, options.trusted_signers, options.opened_payloads));
   std::vector<std::unique_ptr<agents::ControlPlane>>
       planes;  // one each: a worker that stops interrupts its own
-  for (std::size_t i = 0; i < options.types.size(); ++i) {
-    EZ_ASSIGN(auto plane, agents::control_plane_over_http(client, options.capacity));
+  for (const std::string& type : options.types) {
+    EZ_ASSIGN(auto plane, agents::control_plane_over_http(client, capacity(type)));
     planes.push_back(std::move(plane));
   }
 
@@ -238,7 +253,7 @@ Status work(const config::AgentOptions& given) {
   places.root = options.workspaces;
   const environments::CloningTrial cloning = environments::find_cloning(options.workspaces);
   places.cloning = cloning.best;
-  places.max_spare = static_cast<std::size_t>(options.capacity);
+  places.max_spare = static_cast<std::size_t>(capacity("exec"));
   if (!cloning.why.empty())
     EZ_LOG(kInfo, "agent", "how attempts get prepared files", {"by", to_text(cloning.best)},
            {"why", cloning.why});
@@ -263,15 +278,14 @@ Status work(const config::AgentOptions& given) {
   agents::Environments environments(sandbox, workspaces, options.environments);
   environments.store().sweep();
   agents::checks::VerdictCache verdicts;
-  agents::checks::IdleSlots slots(options.capacity);
+  agents::checks::IdleSlots slots(capacity("exec"));
   agents::checks::RunningBaselines baselines;
-  const auto web =
-      std::make_unique<http::Web>("ez-agent/" + options.version,
-                                  static_cast<std::size_t>(options.capacity) * options.types.size() * 2 + 8);
+  agents::EqualFailures equal_failures;
+  const auto web = std::make_unique<http::Web>("ez-agent/" + options.version, all_places * 2 + 8);
   web->set_guard(limits.outbound);
   const agents::A2aAgents remotes = agents::a2a_agents(options.a2a, web->guarded());
   http::ClientOptions for_calls = client;
-  for_calls.max_connections = static_cast<std::size_t>(options.capacity + 1) * options.types.size() * 2;
+  for_calls.max_connections = (all_places + options.types.size()) * 2;
   EZ_ASSIGN(auto calls_client, http::Client::create(for_calls));
   agents::ServerCalls server_calls(std::move(calls_client));
   const agents::McpSignIns sign_ins(options.sign_ins);
@@ -289,7 +303,8 @@ Status work(const config::AgentOptions& given) {
                                     *planes[i],
                                     runners,
                                     &server,
-                                    &client};
+                                    &client,
+                                    &equal_failures};
     agents::Worker::Runner run = [ports, &slots](auto&&... arguments) {
       const agents::checks::IdleSlots::Use use(slots);
       return agents::run_item(ports, arguments...);
@@ -299,7 +314,7 @@ Status work(const config::AgentOptions& given) {
         resuming_worker(settings_of(options, options.types[i], types, sandbox), server, *planes[i],
                         own_log.around(within_bounds(std::move(run), limits, *link, repositories))));
     EZ_LOG(kInfo, "agent", "worker started", {"name", options.name}, {"type", options.types[i]},
-           {"server", options.endpoint.url}, {"capacity", options.capacity});
+           {"server", options.endpoint.url}, {"capacity", capacity(options.types[i])});
     workers.back()->start();
     if (remotes.contains(options.types[i])) {
       bidders.emplace_back(remotes.at(options.types[i]), *workers.back(), server_calls,

@@ -11,6 +11,7 @@
 #include "cli/commands/commands.h"
 #include "cli/do_apply_check.h"
 #include "cli/job_rows.h"
+#include "cli/run_picture.h"
 #include "cli/text.h"
 #include "config/repository_source.h"
 #include "git/workspace/git_changes.h"
@@ -99,7 +100,7 @@ class RunApplier {
     EZ_ASSIGN(one.view, api.get(run_target(run)));
     const std::string head(one.view.string_or("head", ""));
     Value review;
-    if (one.view.string_or("state", "") == "succeeded" && !head.empty()) {
+    if (is_over(one.view.string_or("state", "")) && !head.empty()) {
       if (config::is_mirrored(std::string(one.view.string_or("repository", ""))) &&
           !jobs::is_applied(applying_.repository, head))
         EZ_TRY(fetch_work(session_, given_, run));
@@ -196,10 +197,12 @@ class RunApplier {
     inner.out << "\n" << run << " conflicts with your code, so its agent gets it back." << std::endl;
     const Result<int> status = do_command().run(inner, arguments);
     if (status.ok() && *status == kExitInterrupted)
-      return Error(Code::CallCancelled, "interrupted; the agent goes on");
+      return Error(Code::CallCancelled, "the agent goes on with the conflict",
+                   "Apply the job again when it is ready.");
     if (!status.ok()) return is_single_ ? Status(status.error()) : refuse(run, status.error());
     if (*status != kExitOk)
-      return refuse_with("Its agent has not resolved that; `ez review` shows where it stands.");
+      return refuse_with(
+          "Its agent has not resolved that, or has changed other files too; `ez review` shows its work.");
     say(run, "Its agent has resolved a conflict in " + name_list(files) + ", and the result is applied.");
     result_.items.emplace_back(Value::Map{
         {"run", run}, {"head", one.offer.work.head}, {"applied", true}, {"already_applied", false}});

@@ -9,7 +9,9 @@
 #include <set>
 #include <thread>
 
+#include "base/ascii.h"
 #include "base/json.h"
+#include "cli/each_text.h"
 #include "cli/goal_ending.h"
 #include "cli/job_ending.h"
 #include "cli/run_display.h"
@@ -20,6 +22,7 @@
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "orchestration/baseline.h"
+#include "orchestration/each_job.h"
 #include "orchestration/goal/plan_steps.h"
 #include "orchestration/publishing.h"
 
@@ -235,6 +238,8 @@ class RunFollower {
       if (!line.empty() && (needs_reason || !is_relay(state_.picture, changed))) state_.add_news(line);
     }
     if (state == "succeeded" && id == orchestration::kBaselineTask) tell_setup_failures(id);
+    if (state == "approval" && id == orchestration::each::kGoOn) told_first_work_ = true;
+    if (state == "expanded" && id == orchestration::each::batch_task(1)) tell_first_work();
     if (state == "running") tell_choice(id);
     if (state == "signal" && id == orchestration::review_task(1)) tell_pull_requests();
     if (state == "failed" || state == "paused") tell_end_of_log(id, state);
@@ -255,6 +260,13 @@ class RunFollower {
       if (remark.string_or("kind", "") == "setup_failures")
         state_.tell(printable(remark.string_or("text", "")));
     }
+  }
+
+  // Where nobody was asked.
+  void tell_first_work() {
+    if (std::exchange(told_first_work_, true) || choice_.show == FollowChoice::Show::kNothing) return;
+    if (const auto text = first_work_text(state_.api, state_.run); text.ok())
+      state_.tell(std::string(strip(*text)));
   }
 
   void tell_pull_requests() {
@@ -281,7 +293,8 @@ class RunFollower {
         task.error_code == "REJECTED")
       return false;
     return choice_.show != FollowChoice::Show::kNothing && !task.is_group &&
-           told_ends_.size() < kMaxLogEnds && told_ends_.insert(task.id).second;
+           (task.group.empty() || !state_.picture.is_change_job()) && told_ends_.size() < kMaxLogEnds &&
+           told_ends_.insert(task.id).second;
   }
 
   // The reason of a failure stands in what the task printed last.
@@ -336,9 +349,10 @@ class RunFollower {
         if (task.state == "running" || task.state == "ready") return;
         if (dialogue_.is_new(task) && (has_person || (task.state == "question" && choice_.takes_defaults)))
           return;
-        // Nobody is here to decide a goal's dispute, and it has no default.
-        const bool is_dispute = state_.picture.is_goal && task.state == "approval" &&
-                                task.id.starts_with("dispute-") && !has_person;
+        // Nobody is here to decide a goal's dispute or a job's findings, and they have no default.
+        const bool is_dispute =
+            task.state == "approval" && !has_person &&
+            (state_.picture.is_goal ? task.id.starts_with("dispute-") : state_.picture.is_change_job());
         postponed = postponed || is_dispute || dialogue_.is_postponed(task);
         asks = asks || postponed || task.state == "paused" || task.state == "conflict" ||
                task.state == "child" || task.state == "backoff";
@@ -430,6 +444,7 @@ class RunFollower {
   Dialogue dialogue_;
   RunDisplay display_;
   std::atomic<bool> asks_{false};
+  bool told_first_work_ = false;  // of the thread of events
   std::condition_variable detail_wake_;
   // Guarded by the state's lock while the threads live:
   std::string told_sign_in_;

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/split.h"
 #include "base/utf8.h"
+#include "cli/each_text.h"
 #include "cli/goal_figures.h"
 #include "cli/text.h"
 #include "cli/verdict_text.h"
@@ -94,6 +95,13 @@ std::string subject_of(const TaskPicture& task) {
   return label_of(task) == task.id ? task.id : '"' + task.label + '"';
 }
 
+// The count of items tells of these.
+bool is_routine_of_items(const TaskPicture& task) {
+  const bool is_routine = task.state == "running" || task.state == "succeeded" || task.is_group;
+  return task.state == "skipped" || (task.state == "cancelled" && task.attempt == 0) ||
+         (is_routine && (task.id.starts_with("list-") || task.id.starts_with("batch-")));
+}
+
 struct Line {
   std::string text;  // as it is shown
   int rank = 0;      // which lines stay when there is no room: the larger ones
@@ -135,6 +143,7 @@ class Drawing {
     out.push_back(head());
     if (!run_.is_job()) out.push_back(task_bar());
     if (run_.requirements != 0) add_goal_figures(out);
+    if (run_.items.is_map()) out.push_back(item_bar());
     add_waits(out);
     if (run_.state == "paused" && !run_.error.empty()) {
       out.push_back(below(printable(run_.error), "33;1"));
@@ -144,6 +153,7 @@ class Drawing {
     if (run_.is_goal) add_goal_tasks();
     for (const TaskPicture& task : run_.tasks) {
       if (run_.is_goal || !task.group.empty() || task.is_unused) continue;
+      if (run_.items.is_map() && task.state == "waiting") continue;
       if (!run_.is_job() || !is_done(task.state)) add(task, 0);
     }
     fold(out);
@@ -216,6 +226,13 @@ class Drawing {
     if (coming.size() > kNamed)
       lines_.push_back({fitted(" ", "and " + std::to_string(coming.size() - kNamed) + " more to come", "2"),
                         kRankWaiting});
+  }
+
+  std::string item_bar() const {
+    Counts counts;
+    counts.total = static_cast<std::size_t>(run_.items.int_or("total", 0));
+    counts.done = counts.total - static_cast<std::size_t>(run_.items.int_or("left", 0));
+    return bar(counts, " " + items_done_text(run_.items));
   }
 
   std::string task_bar() const {
@@ -371,6 +388,7 @@ std::string state_mark(std::string_view state, const FrameLimits& limits) { retu
 std::string change_line(const RunPicture& run, const TaskPicture& task) {
   const std::string& state = task.state;
   if (task.is_unused || (run.is_goal && state == "cancelled" && task.attempt == 0)) return "";
+  if (run.is_change_job() && is_routine_of_items(task)) return "";
   const std::string attempt = task.attempt > 1 ? " (attempt " + std::to_string(task.attempt) + ")" : "";
   const std::string why = task.error.empty() ? "" : ": " + printable(task.error);
   // A review succeeds whatever it finds.
@@ -424,15 +442,20 @@ std::string taking_over_text(const RunPicture& run) {
   if (run.head.empty()) return "";
   if (run.is_applied) return "  This work is applied.\n";
   const std::string review = "  ez review " + run.id + "   shows the findings and the changes\n";
-  if (run.state != "succeeded") {
-    const bool is_red = run.error_code == "VERIFY_FAILED";
+  const bool is_part = run.is_change_job() && run.state == "failed" && run.verdict &&
+                       run.verdict->outcome == verdict::Outcome::kPartlyChecked;
+  if (run.state != "succeeded" && !is_part) {
+    // The work on items is judged only at the end.
+    const bool is_red = run.error_code == "VERIFY_FAILED" || (run.items.is_map() && run.state == "running");
     return (std::ranges::any_of(run.tasks, needs_review) ? "" : review) +
            (is_red ? ""
                    : "  git merge " + printable(run.branch) + "   takes the part that is merged so far\n");
   }
   const bool is_unchecked = run.verdict && run.verdict->outcome == verdict::Outcome::kNotChecked;
   return review + "  ez apply " + run.id + (is_unchecked ? " --unchecked" : " ") +
-         "   brings it into your branch\n";
+         "   brings it into your branch\n" +
+         (is_part || run.items.int_or("left", 0) > 0 ? "  ez retry " + run.id + "    takes what is left\n"
+                                                     : "");
 }
 
 std::string summary_text(const RunPicture& run, const FrameLimits& limits) {

@@ -1,9 +1,11 @@
 #include "cli/job_ending.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "base/ascii.h"
+#include "base/name_list.h"
 #include "base/value_members.h"
 #include "cli/frame.h"
 #include "cli/latest_run.h"
@@ -64,6 +66,11 @@ void add_stop(Api& api, const std::string& run, const Value& task, const FrameLi
                        "The check could not run on the untouched tree: " + printable(error_text(task)) +
                        "\n  No agent was started, and nothing was spent.\n";
     endings.commands += "  ez logs" + both + "\n";
+  } else if (state == "approval") {
+    endings.stopped +=
+        mark + std::string(strip(indented_lines(task.string_or("message", ""), "  ", kMaxEndingLines))) +
+        "\n";
+    endings.commands += "  ez approve" + both + "   accepts it\n";
   } else if (state == "conflict") {
     // The verdict says why work is flagged.
     const bool is_flagged = code == "REVIEW_NEEDED";
@@ -83,6 +90,22 @@ void add_stop(Api& api, const std::string& run, const Value& task, const FrameLi
     endings.stopped += error;
     endings.commands += "  ez logs" + both + "   ez retry " + run + "\n";
   }
+}
+
+// Only where there were several, since the start has named one.
+std::string models_text(Api& api, const std::string& run) {
+  const Result<Value> costs = api.get(run_target(run, "/costs"));
+  if (!costs.ok()) return "";
+  std::map<std::string, std::int64_t> calls;
+  for (const Value& line : view_items(*costs, "items")) {
+    const std::int64_t answered = line.int_or("calls", 0) - line.int_or("failed_calls", 0);
+    if (answered > 0 && !line.string_or("model", "").empty())
+      calls[printable(line.string_or("model", ""))] += answered;
+  }
+  std::vector<std::string> names;
+  for (const auto& [model, count] : calls)
+    names.push_back(model + " (" + std::to_string(count) + (count == 1 ? " call)" : " calls)"));
+  return names.size() > 1 ? "  models: " + name_list(names) + "\n" : "";
 }
 
 // The verdict says so when no task has changed anything.
@@ -108,8 +131,13 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   for (const Value& task : view_items(view, "tasks")) {
     if (task.string_or("id", "") == orchestration::kBaselineTask)
       red_before = !member_at(task, "output").bool_or("passed", true);
-    add_summary(task, agents > 1, endings);
+    // The verdict sums up the batches.
+    if (run.items.is_map() && task.string_or("id", "").starts_with("batch-")) continue;
+    add_summary(task, agents > 1 && !run.items.is_map(), endings);
     add_stop(api, run.id, task, limits, endings);
+    if (agents > 1 && !run.items.is_map() && !run.head.empty() && task.string_or("state", "") == "paused")
+      endings.commands += "  ez reject " + run.id + " " + std::string(task.string_or("id", "")) +
+                          "   gives it up, so that the others can be applied\n";
   }
   std::string out = endings.said + "\n" + endings.stopped;
   const std::string check = verify.empty() ? "The check" : "`" + clipped(printable(verify), 80) + "`";
@@ -119,6 +147,10 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
     facts = size + "; " + facts;
   }
   if (run.state != "succeeded" || !run.verdict) {
+    // The question has them, by kind.
+    if (run.verdict && run.items.is_map() && !is_over(run.state))
+      std::erase_if(run.verdict->findings,
+                    [](const auto& one) { return one.severity == verdict::Severity::kReview; });
     if (run.verdict && run.verdict->outcome != verdict::Outcome::kPending)
       out += verdict_text(*run.verdict, limits);
     const TaskPicture* opening = run.find(orchestration::kOpenTask);
@@ -140,7 +172,7 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
     for (const RemarkPicture& remark : std::exchange(opened->remarks, {}))
       pull_requests += "\n  " + printable(remark.text) + "\n";
   }
-  out += remarks_text(run) + pull_requests;
+  out += models_text(api, run.id) + remarks_text(run) + pull_requests;
   if (is_live_terminal()) out = word_wrapped(out, terminal_size().columns);
   run.is_applied = says_merge && jobs::is_applied(run.repository, run.head);
   if (says_merge) endings.commands += taking_over_text(run);

@@ -5,11 +5,13 @@
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "cli/each_text.h"
 #include "cli/goal_text.h"
 #include "cli/question_text.h"
 #include "cli/run_picture.h"
 #include "cli/session.h"
 #include "cli/text.h"
+#include "orchestration/each_job.h"
 #include "orchestration/goal/launch.h"
 
 namespace ez::cli {
@@ -93,6 +95,10 @@ Result<PersonRequest> load_request(Api& api, const std::string& run, const std::
     for (const PersonRequest& dispute : dispute_requests(run, goal)) {
       if (dispute.task == task) return dispute;
     }
+  }
+  if (state == "approval" && task == orchestration::each::kGoOn) {
+    if (const auto first = first_work_text(api, run); first.ok())
+      return PersonRequest{PersonRequest::Kind::kApproval, run, task, *first};
   }
   return decision_request(run, view);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/value_members.h"
+#include "orchestration/each_job.h"
 
 namespace ez::cli {
 namespace {
@@ -25,6 +26,13 @@ ReviewFile read_review_file(const Value& file) {
 }  // namespace
 
 bool ReviewContent::offers(std::string_view action) const { return std::ranges::count(actions, action) > 0; }
+
+std::vector<std::string> ReviewContent::held_work() const {
+  std::vector<std::string> held = waiting;
+  if (kind == "job" && std::ranges::count(authors, orchestration::each::kDecide) == 0)
+    std::erase(held, orchestration::each::kDecide);
+  return held;
+}
 
 const ReviewFile* ReviewContent::find(const std::string& path, const std::string& task) const {
   const ReviewFile* found = nullptr;

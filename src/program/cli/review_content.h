@@ -29,6 +29,8 @@ struct ReviewContent {
   std::function<std::optional<std::string>(const std::string& path)> load_patch;  // may be empty
 
   [[nodiscard]] bool offers(std::string_view action) const;
+  // Those of `waiting` that an agent can take back, unlike an approval.
+  [[nodiscard]] std::vector<std::string> held_work() const;
   // By its present or former path; that task's version where there are several. May be null.
   [[nodiscard]] const ReviewFile* find(const std::string& path, const std::string& task) const;
 };

@@ -34,11 +34,11 @@ std::string comments_for_task(const ReviewContent& review, const ReviewMarks& ma
 
 // The answer names the run that goes on, if that is another.
 Result<Value> send_review_back(Api& api, const ReviewContent& review, const ReviewMarks& marks) {
-  for (const std::string& task : review.waiting) {
+  for (const std::string& task : review.held_work()) {
     const std::string own = comments_for_task(review, marks, task);
     if (!own.empty()) EZ_TRY(api.post(task_target(review.run, task, "/retry"), Value::Map{{"comment", own}}));
   }
-  if (!review.waiting.empty()) return Value();
+  if (!review.held_work().empty()) return Value();
   const std::string text = comments_for_task(review, marks, "");
   if (review.kind != "workflow")
     return api.post(run_target(review.run, review.kind == "goal" ? "/goal/changes" : "/follow-ups"),

@@ -120,14 +120,14 @@ std::string review_commands_text(const ReviewContent& review) {
     add("git diff " + review.base.substr(0, 12) + " " + review.head.substr(0, 12), "shows the whole change");
   for (const std::string& task : review.waiting) {
     add("ez approve " + run + " " + task, "accepts it");
-    add("ez retry " + run + " " + task + " -m TEXT", "sends it back");
+    if (!review.held_work().empty()) add("ez retry " + run + " " + task + " -m TEXT", "sends it back");
   }
   const std::string when = review.waiting.empty() ? "" : ", once it is accepted";
   const bool is_unchecked = review.verdict.outcome == verdict::Outcome::kNotChecked;
   if (review.offers("apply"))
     add("ez apply " + run + (is_unchecked ? " --unchecked" : ""), "brings it into your branch" + when);
   if (review.offers("pull_request")) add("ez pr " + run, "opens a pull request" + when);
-  if (review.offers("send_back") && review.waiting.empty() && !review.authors.empty()) {
+  if (review.offers("send_back") && review.held_work().empty() && !review.authors.empty()) {
     add(review.kind == "goal"  ? "ez goal change " + run + " TEXT"
         : review.kind == "job" ? "ez do --run " + run + " TEXT"
                                : "ez retry " + run + " " + review.authors[0] + " --redo -m TEXT",

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/value_members.h"
+#include "cli/each_text.h"
 #include "cli/goal_figures.h"
 #include "cli/session.h"
 
@@ -37,7 +38,7 @@ RunNews::RunNews(FollowState& state, Dangers told)
       types_(orchestration::builtin_agent_types()) {}
 
 void RunNews::look(bool as_lines) {
-  look_for_outages();
+  look_at_run(as_lines);
   look_for_agents();
   look_for_installs();
   look_for_final_check();
@@ -87,13 +88,18 @@ void RunNews::tell_requirements(const Value& view, bool as_lines) {
   for (const std::string& line : past_wait_lines(run)) state_.tell("waited " + line);
 }
 
-// Asked for, because a server with a full log sends no event. Each is told once, however often it is tried.
-void RunNews::look_for_outages() {
+// Asked for, because a server with a full log sends no event. An outage is told once, however often it is
+// tried.
+void RunNews::look_at_run(bool as_lines) {
   const std::int64_t now_ms = system_clock().monotonic_us() / 1000;
   if (now_ms < outages_at_ms_) return;
   outages_at_ms_ = now_ms + kOutagesEveryMs;
   const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
   if (!view.ok() || is_over(view->string_or("state", ""))) return;
+  if (const Value& items = member_at(*view, "items"); items.is_map() && as_lines) {
+    if (const std::string done = items_done_text(items); std::exchange(told_items_, done) != done)
+      state_.tell(done);
+  }
   std::set<std::string> open;
   for (const Value& outage : list_at(*view, "waiting_for")) {
     const std::string start = outage.bool_or("after_deadline", false) ? "warning: " : "";
@@ -168,6 +174,7 @@ void RunNews::look_at_merge_queue() {
   bool queued = false;
   {
     std::lock_guard lock(state_.mutex);
+    if (state_.picture.items.is_map()) return;  // their count tells enough
     queued = std::ranges::any_of(state_.picture.tasks, is_in_merge_queue, &TaskPicture::state);
   }
   if (!queue_news_.is_due(queued, now_ms)) return;

@@ -22,7 +22,7 @@ class RunNews {
 
  private:
   void look_for_agents();
-  void look_for_outages();
+  void look_at_run(bool as_lines);
   void look_for_installs();
   void look_for_final_check();
   void look_at_merge_queue();
@@ -33,7 +33,8 @@ class RunNews {
   FollowState& state_;
   std::map<std::string, std::int64_t> ask_at_ms_;  // for ready tasks: when to ask why nobody takes them
   std::set<std::string> told_agents_;
-  std::set<std::string> told_outages_;  // that are not over
+  std::set<std::string> told_outages_;
+  std::string told_items_;  // that are not over
   InstallProgress installs_;
   QueueNews queue_news_;
   std::string told_final_tree_;

@@ -105,6 +105,7 @@ void RunPicture::take_figures(const Value& view) {
   is_goal = goal.is_map();
   requirements = goal.int_or("requirements", 0);
   holding = goal.int_or("holding", 0);
+  items = member_at(view, "items");
   waiting_for = list_at(view, "waiting_for");
   past_waits = past_wait_lines(view);
 }

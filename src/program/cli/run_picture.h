@@ -110,6 +110,7 @@ struct RunPicture {
   Value::List waiting_for;  // the open outages
   std::vector<std::string> past_waits;
   Value estimate;  // of a goal; set by whoever has read it
+  Value items;     // of `ez do --each`, once they are listed
 
   // Of `ez do`.
   [[nodiscard]] bool is_change_job() const { return workflow == "do"; }

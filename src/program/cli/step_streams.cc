@@ -24,6 +24,7 @@ void StepStreams::update() {
   streams_.remove_if([](const Stream& stream) { return stream.ended; });
   for (const TaskPicture& task : state_.picture.tasks) {
     if (streams_.size() == kMaxStepStreams) return;
+    if (state_.picture.is_change_job() && !task.group.empty()) continue;  // too many to read along
     if (!is_at_work(task) || std::exchange(begun_[task.id], task.attempt) == task.attempt) continue;
     Stream& stream = streams_.emplace_back(Stream{task.id, task.attempt});
     stream.thread = std::thread([this, &stream] { read(stream); });

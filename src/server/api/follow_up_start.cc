@@ -5,6 +5,7 @@
 #include "api/job_work.h"
 #include "base/name_list.h"
 #include "config/repository_source.h"
+#include "core/each_view.h"
 #include "core/follow_up_seed.h"
 #include "jobs/continuation.h"
 #include "orchestration/baseline.h"
@@ -141,10 +142,14 @@ Result<FollowUpStart> follow_up_command(const Services& services, const core::Ru
       engine::is_job(run) && std::ranges::all_of(tasks, [&](const std::string& key) {
         return run.find(key) != UINT32_MAX && engine::can_follow_up(run, run.tasks[run.find(key)]);
       });
+  const bool has_items = core::is_each_job(run);
+  // Its first agent answers for all items.
+  if (const auto first = engine::tasks_to_follow_up(run); has_items && tasks != first)
+    return follow_up_command(services, run, first, redo, follow_up, checkout);
   FollowUpStart start;
   // The work of a job's other tasks comes along, so only its pull request has to be made again.
-  EZ_ASSIGN(start.command,
-            engine::restart_command(run, tasks, is_job ? !run.definition().publish.is_null() : redo));
+  EZ_ASSIGN(start.command, engine::restart_command(
+                               run, tasks, is_job ? has_items || !run.definition().publish.is_null() : redo));
   std::map<std::string, engine::FollowUp> messages;
   for (const std::string& key : tasks) {
     const core::Task& task = run.tasks[run.find(key)];

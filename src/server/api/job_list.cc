@@ -79,6 +79,7 @@ class JobList {
       return;
     run.id = to_text(id);
     run.title = digest.string_or("title", "");
+    run.cost_microusd -= digest.int_or("unconfirmed_microusd", 0);
     run.subscription_microusd = digest.int_or("subscription_microusd", 0);
     if (const Value::List& requests = list_at(digest, "pull_requests"); !requests.empty())
       run.pull_request = requests[0].string_or("url", "");

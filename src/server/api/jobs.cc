@@ -70,7 +70,10 @@ Status create_job(Context& context, Request& request, const DeferredPtr& answer)
     fields.fail("change", "goes with neither tasks nor a goal");
   if (!reviews && changes.empty() == goal.empty()) fields.fail("tasks", "give either these or a goal");
   JobOrder order = read_job_order(fields, fields.text("verify", kMaxJobCheckBytes));
-  order.wanted.work = std::move(changes);
+  const std::string each = fields.text("each", kMaxJobCheckBytes);
+  if (!each.empty() && changes.size() != 1) fields.fail("each", "goes with exactly one task");
+  order.wanted.work = changes;
+  if (!each.empty() && !changes.empty()) order.wanted.work = jobs::Each{changes[0].sentence, each};
   if (!goal.empty()) order.wanted.work.emplace<jobs::Goal>().description = goal;
   if (reviews) EZ_TRY(read_job_change(change, order));
   order.tells_terms = true;

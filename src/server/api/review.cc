@@ -71,7 +71,9 @@ Value::List review_actions(const Services& services, const Actions& actions, con
   Value::List out;
   // A run that publishes its work opens the pull request itself.
   const bool publishes = !run.definition().publish.is_null();
-  if (!publishes && (may_approve || (is_undecided && run.state == core::RunState::kSucceeded)))
+  const bool is_part = view.string_or("kind", "") == "job" && run.state == core::RunState::kFailed &&
+                       member_at(view, "verdict").string_or("outcome", "") == "partly_checked";
+  if (!publishes && (may_approve || (is_undecided && (is_part || run.state == core::RunState::kSucceeded))))
     out.emplace_back("apply");
   if (publishes ? may_approve
                 : (may_approve || is_undecided) && may("pull_request") && services.teamwork != nullptr &&

@@ -9,10 +9,13 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "checks/reading/file_groups.h"
+#include "checks/reading/reformatted.h"
+#include "core/each_view.h"
 #include "core/held_work.h"
 #include "core/run_title.h"
 #include "core/verdict_view.h"
 #include "engine/follow_up.h"
+#include "orchestration/each_job.h"
 #include "orchestration/review_job.h"
 
 namespace ez::api {
@@ -25,6 +28,9 @@ constexpr std::size_t kMaxAttributesBytes = 16 << 10;
 constexpr std::size_t kMaxExcerptFileBytes = 2 << 20;
 constexpr std::size_t kMaxExcerptLineBytes = 400;
 constexpr std::int64_t kExcerptMargin = 3;  // lines on each side
+// Among so many files, those with findings come first, then the new, deleted, moved and much changed ones.
+constexpr std::size_t kManyFiles = 20;
+constexpr std::int64_t kUnusualFactor = 4;
 
 struct ReviewedDiff {
   CommitRange range;
@@ -97,6 +103,7 @@ Result<ReviewedWork> reviewed_work(const Services& services, const agents::Git& 
     work.authors.push_back(task);
     if (core::needs_review(*task)) work.waiting.emplace_back(run.key_of(*task));
   }
+  if (core::awaits_decision(run)) work.waiting.emplace_back(orchestration::each::kDecide);
   std::ranges::stable_sort(merged, std::greater(), &core::Task::finished_ms);
   work.authors.insert(work.authors.end(), merged.begin(), merged.end());
   work.authors.resize(std::min(work.authors.size(), kMaxReviewAuthors));
@@ -165,12 +172,19 @@ std::set<std::string_view> files_in_doubt(const Value::List& findings) {
   return paths;
 }
 
+std::int64_t median_lines(const agents::Changes& changes) {
+  std::vector<std::int64_t> lines;
+  for (const agents::FileChange& file : changes.files) lines.push_back(file.added + file.removed);
+  std::ranges::sort(lines);
+  return lines.empty() ? 0 : lines[lines.size() / 2];
+}
+
 Status set_review_files(const agents::Git& git, const ReviewedWork& work, ReviewQuery query, Value& view) {
   const std::set<std::string_view> in_doubt = files_in_doubt(list_at(view, "findings"));
   const std::string attributes = work.diffs.empty() ? ""
                                                     : file_at_commit(git, work.diffs[0].range.from,
                                                                      ".gitattributes", kMaxAttributesBytes);
-  std::multimap<agents::checks::FileGroup, Value> ordered;
+  std::multimap<std::pair<agents::checks::FileGroup, int>, Value> ordered;
   agents::Changes sum;
   for (const ReviewedDiff& diff : work.diffs) {
     EZ_ASSIGN(const agents::Changes changes, changes_asked_for(git, diff.range, query));
@@ -178,15 +192,23 @@ Status set_review_files(const agents::Git& git, const ReviewedWork& work, Review
     sum.added += changes.added;
     sum.removed += changes.removed;
     sum.more += changes.more;
+    EZ_ASSIGN(const std::set<std::string> reformatted, agents::checks::reformatted_files(git, changes));
+    const std::int64_t usual_lines = median_lines(changes);
     for (const agents::FileChange& file : changes.files) {
       auto group = agents::checks::group_of(file.path, attributes);
       if (!file.old_path.empty())
         group = std::min(group, agents::checks::group_of(file.old_path, attributes));
+      if (!is_folded(group) && reformatted.contains(file.path) && !in_doubt.contains(file.path))
+        group = agents::checks::FileGroup::kReformatted;
+      const bool is_unusual = file.status != 'M' || file.added + file.removed > kUnusualFactor * usual_lines;
+      const int rank = changes.files.size() < kManyFiles || in_doubt.contains(file.path) ? 0
+                       : is_unusual                                                      ? 1
+                                                                                         : 2;
       Value one = changed_file_view(file);
       one.set("group", group_name(group));
       one.set("folded", is_folded(group) && !in_doubt.contains(file.path));
       one.set("task", diff.task.empty() ? Value() : Value(diff.task));
-      ordered.emplace(group, std::move(one));
+      ordered.emplace(std::pair(group, rank), std::move(one));
     }
   }
   Value::List files;

@@ -4,6 +4,7 @@
 #include "base/value_members.h"
 #include "git/workspace/goal_branch.h"
 #include "jobs/apply.h"
+#include "orchestration/job_workflow.h"
 
 namespace ez::jobs {
 namespace {
@@ -17,7 +18,9 @@ Status refuse_unfinished(const Value& run) {
   const std::string hint = "`ez review " + id + "` shows its work and what you can do.";
   if (member_at(run, "verdict").string_or("outcome", "") == "needs_review")
     return Error(Code::WrongState, id + " needs review", hint);
-  if (state != "succeeded")
+  const bool is_part = run.string_or("workflow", "") == orchestration::kJobWorkflow && state == "failed" &&
+                       member_at(run, "verdict").string_or("outcome", "") == "partly_checked";
+  if (state != "succeeded" && !is_part)
     return Error(Code::WrongState, id + " has not succeeded: its state is " + state, hint);
   if (run.string_or("head", "").empty()) return Error(Code::WrongState, id + " changed nothing");
   return {};

@@ -37,6 +37,8 @@ Value change_task(const Request& request, const Change& change, const std::strin
   return task;
 }
 
+}  // namespace
+
 void add_checked_tasks(Value& workflow, Value::List tasks, const std::string& check,
                        const std::string& asked) {
   if (!check.empty()) {
@@ -48,8 +50,6 @@ void add_checked_tasks(Value& workflow, Value::List tasks, const std::string& ch
   if (!check.empty()) set_within(workflow, "defaults", "timeout", separate_check_time(workflow));
   workflow.set("tasks", std::move(tasks));
 }
-
-}  // namespace
 
 void add_changes(Value& workflow, const Request& request, const Changes& changes, const std::string& check) {
   Value::List tasks;

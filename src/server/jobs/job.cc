@@ -39,10 +39,14 @@ Value common_workflow(const Request& request, const Repository& repository) {
   return workflow;
 }
 
+bool is_change(const Request& request) {
+  return std::holds_alternative<Changes>(request.work) || std::holds_alternative<Each>(request.work);
+}
+
 // Anybody may have written an issue, or the inputs of a planned workflow.
 bool has_only_own_text(const Request& request) {
   const auto* goal = std::get_if<Goal>(&request.work);
-  return goal != nullptr ? goal->inputs.empty() : std::holds_alternative<Changes>(request.work);
+  return goal != nullptr ? goal->inputs.empty() : is_change(request);
 }
 
 Status add_agent_network(Value& workflow, const Request& request) {
@@ -92,6 +96,8 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
   } else if (const auto* changes = std::get_if<Changes>(&request.work)) {
     EZ_TRY(check_size(*changes));
     add_changes(job.workflow, request, *changes, check);
+  } else if (const auto* each = std::get_if<Each>(&request.work)) {
+    EZ_TRY(add_each(job.workflow, request, *each, check));
   } else if (const auto* issue = std::get_if<Issue>(&request.work)) {
     add_issue(job.workflow, request, *issue, check);
   } else if (const auto* review = std::get_if<Review>(&request.work)) {
@@ -109,8 +115,7 @@ std::string workflow_name(const Request& request) {
   if (const auto* goal = std::get_if<Goal>(&request.work)) return goal->workflow;
   if (std::holds_alternative<Review>(request.work)) return std::string(orchestration::kReviewWorkflow);
   if (std::holds_alternative<Setup>(request.work)) return std::string(orchestration::kSetupWorkflow);
-  return std::string(std::holds_alternative<Changes>(request.work) ? orchestration::kJobWorkflow
-                                                                   : orchestration::kMergeCheckWorkflow);
+  return std::string(is_change(request) ? orchestration::kJobWorkflow : orchestration::kMergeCheckWorkflow);
 }
 
 std::string check_of(const Request& request, const Repository& repository) {

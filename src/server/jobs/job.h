@@ -25,7 +25,14 @@ struct Change {
 // The check on the untouched tree, then one task for each change.
 using Changes = std::vector<Change>;
 
-// The same for the issue in the inputs `title` and `body`. It always opens a pull request.
+// One change to each item that a command lists (orchestration/each_job.h).
+struct Each {
+  std::string sentence;
+  std::string command;
+  bool asks = false;  // a person approves the first agent's work and the price of the rest
+};
+
+// As Changes, for the issue in the inputs `title` and `body`. It always opens a pull request.
 struct Issue {
   std::string workflow;                // its name
   std::vector<std::string> reviewers;  // whose reviews count; empty: all who may write
@@ -61,7 +68,7 @@ struct Goal {
 };
 
 struct Request {
-  std::variant<Changes, Issue, MergeCheck, Goal, Setup, Review> work;
+  std::variant<Changes, Issue, MergeCheck, Goal, Setup, Review, Each> work;
   std::string agent;                  // "type" or "type/model"; of a goal, the one that plans
   std::optional<std::string> verify;  // in place of the project's tests; empty: no check
   std::int64_t budget_microusd = 0;   // 0: no limit

@@ -11,17 +11,9 @@ constexpr std::size_t kMaxReviewRequestBytes = 12'000;
 
 }  // namespace
 
-void add_review_of_commit(Value& workflow, const Request& request, const Review& review,
-                          const std::string& check) {
-  const auto add_input = [&](std::string_view name, const std::string& text) {
-    set_within(workflow, "inputs", name, Value::Map{{"type", "string"}, {"default", text}});
-  };
-  add_input("base", review.base);
-  add_input("commit", review.commit);
-  add_input("request", shortened(review.asked, kMaxReviewRequestBytes));
-  workflow.set("base", "${{ inputs.base }}");
-  Value task = Value::Map{{"id", "change"},
-                          {"verify", Template::escape(check.empty() ? "true" : check)},
+Value review_task(Value& workflow, const Request& request, const std::string& check,
+                  const std::string& commit) {
+  Value task = Value::Map{{"verify", Template::escape(check.empty() ? "true" : check)},
                           {"review", Value::Map{{"probes", true}, {"rounds", 1}}},
                           {"timeout", separate_check_time(workflow)},
                           {"retry", Value::Map{{"max_attempts", 1}, {"lost", "retry"}}},
@@ -36,7 +28,21 @@ void add_review_of_commit(Value& workflow, const Request& request, const Review&
     task.set("prompt", "Change nothing. Answer that ez review needs a newer worker.");
     set_within(task, "review", "agents", Value::List{reviewer.substr(0, reviewer.find('/'))});
   }
-  set_within(task, "env", orchestration::kReviewedCommit, "${{ inputs.commit }}");
+  set_within(task, "env", orchestration::kReviewedCommit, commit);
+  return task;
+}
+
+void add_review_of_commit(Value& workflow, const Request& request, const Review& review,
+                          const std::string& check) {
+  const auto add_input = [&](std::string_view name, const std::string& text) {
+    set_within(workflow, "inputs", name, Value::Map{{"type", "string"}, {"default", text}});
+  };
+  add_input("base", review.base);
+  add_input("commit", review.commit);
+  add_input("request", shortened(review.asked, kMaxReviewRequestBytes));
+  workflow.set("base", "${{ inputs.base }}");
+  Value task = review_task(workflow, request, check, "${{ inputs.commit }}");
+  task.set("id", "change");
   // What a stranger says of a change excuses nothing in it.
   set_within(task, "env", review.untrusted && !review.is_asked_by_caller ? "DESCRIBED" : "ASKED",
              "${{ inputs.request }}");

@@ -34,7 +34,8 @@ Standing standing_of_round(const JobRun& run) {
   if (run.place == Place::kApplied && (run.state == "succeeded" || facts.kind != "goal"))
     return {"applied", facts.headline, &run};
   if (run.state == "cancelled") return {"discarded", "cancelled", &run};
-  if (run.state != "succeeded" || facts.outcome == "failed" || facts.outcome == "needs_review")
+  const bool is_part = facts.kind == "change" && facts.outcome == "partly_checked";
+  if ((run.state != "succeeded" && !is_part) || facts.outcome == "failed" || facts.outcome == "needs_review")
     return {"failed", facts.headline, &run};
   if (!run.pull_request.empty()) return {"done", run.pull_request, &run};
   if (run.place == Place::kWaits) return {"ready", facts.headline, &run};

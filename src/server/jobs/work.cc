@@ -8,6 +8,7 @@
 #include "base/split.h"
 #include "checks/reading/test_reader.h"
 #include "git/workspace/git_diff.h"
+#include "prompts/prompts.h"
 #include "worker/merge/settle_by_rules.h"
 
 namespace ez::jobs {
@@ -152,7 +153,9 @@ Result<std::string> message_of_work(const agents::Git& git, const Work& work) {
     for (const std::string& line : split_between(one, '\n')) {
       if (!line.starts_with("Ez-")) message += line + "\n";
     }
-    message = std::string(strip(message));
+    // How the work came about is no part of what it does.
+    message = std::string(strip(message.substr(0, message.find("\n\nAfter feedback: "))));
+    if (lower(message).ends_with(lower(prompts::text("follow-up/resolved")))) continue;
     if (std::ranges::count(messages, message) == 0) messages.push_back(std::move(message));
   }
   const std::string joined = join_texts(messages, "\n\n");

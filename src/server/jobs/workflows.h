@@ -6,12 +6,21 @@
 namespace ez::jobs {
 
 void add_changes(Value& workflow, const Request& request, const Changes& changes, const std::string& check);
+[[nodiscard]] Status add_each(Value& workflow, const Request& request, const Each& asked,
+                              const std::string& check);
 void add_issue(Value& workflow, const Request& request, const Issue& issue, const std::string& check);
 void add_setup(Value& workflow, const Request& request, const Setup& setup);
 void add_review_of_commit(Value& workflow, const Request& request, const Review& review,
                           const std::string& check);
 void add_merge_check(Value& workflow, const std::string& check);
 [[nodiscard]] Status add_goal(Job& job, const Request& request, const Goal& goal, const std::string& check);
+
+// Sets the tasks, behind the check on the untouched tree, and the gate.
+void add_checked_tasks(Value& workflow, Value::List tasks, const std::string& check,
+                       const std::string& asked);
+// Without an id. `commit` is a template.
+[[nodiscard]] Value review_task(Value& workflow, const Request& request, const std::string& check,
+                                const std::string& commit);
 
 // Sets a member of the map at `key`.
 void set_within(Value& workflow, std::string_view key, std::string_view member, Value value);

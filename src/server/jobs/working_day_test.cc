@@ -287,7 +287,8 @@ class Day {
   void amend() {
     tell("amend");
     repository_.shell(R"(line=$(git show --format= HEAD | sed -n 's/^+- //p' | tail -n1)
-                         [ -z "$line" ] || sed -i "/^- $line$/d" *.md; git commit -qa --amend --allow-empty -m amended)");
+                         [ -z "$line" ] || sed -i "/^- $line$/d" *.md
+                         git commit -qa --amend --allow-empty -m amended)");
   }
 
   void rebase() {

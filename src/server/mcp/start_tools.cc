@@ -45,6 +45,8 @@ Result<Job> read_job(const ToolCall& call) {
                           {"with_changes", arguments.flag("with_changes", false)},
                           {"again", arguments.flag("again", false)}};
   if (!arguments.flag("review", true)) body.set("review", false);  // an older server has no such field
+  if (const std::string each = arguments.text("each", kMaxArgumentBytes); !each.empty())
+    body.set("each", each);
   EZ_TRY(arguments.done());
   if (int{!prompt.empty()} + int{!tasks.empty()} + int{!goal.empty()} != 1)
     return Error(Code::RequestInvalid, "give exactly one of prompt, tasks and goal");

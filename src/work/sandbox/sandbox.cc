@@ -214,6 +214,7 @@ class Warden final : public ProcessHooks {
   [[nodiscard]] bool command_ran() const { return exit_code_seen_; }
   [[nodiscard]] const std::string& setup_text() const { return setup_text_; }
   SandboxOutcome outcome;
+  CoreQueue::Turn* turn = nullptr;
 
  private:
   [[nodiscard]] std::uint64_t memory_limit() const {
@@ -230,6 +231,7 @@ class Warden final : public ProcessHooks {
     if (memory > memory_limit()) memory = files + proportional_memory(init_, max_processes_ + 2);
     outcome.peak_memory_bytes = std::max(outcome.peak_memory_bytes, memory);
     outcome.cpu_ms = std::max(outcome.cpu_ms, usage.cpu_ms);
+    turn->note_cpu(usage.cpu_ms, Steady::now());
     if (memory > memory_limit()) {
       return end(Error(Code::MemoryLimit, std::to_string(memory / kMiB) + " MiB of memory, allowed are " +
                                               std::to_string(spec_.limits.memory_mb)));
@@ -347,13 +349,22 @@ Sandbox::Sandbox() : Sandbox(Options{}) {}
 Sandbox::Sandbox(Options options)
     : options_(std::move(options)),
       private_(std::make_shared<PrivatePaths>(options_.data, options_.hidden, options_.read_only)),
-      tools_(std::make_shared<ToolChains>(options_.path_tools, shown_search_path(options_.read_only))) {
+      tools_(std::make_shared<ToolChains>(options_.path_tools, shown_search_path(options_.read_only))),
+      cores_(std::make_shared<CoreQueue>(options_.cores)) {
   if (options_.bwrap.empty()) options_.bwrap = find_system_program("bwrap", kOldestBubblewrap).path;
 }
 
 Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
                                     const Cancellation* cancel) const {
   if (spec.argv.empty()) return Error(Code::InvalidArgument, "a sandbox needs a command");
+  const auto since = Steady::now();
+  const auto turn = cores_->take(options_.cores == 0 ? CoreWait::kNone : spec.core_wait, cancel);
+  if (spec.waited) spec.waited(since);
+  return run_in_turn(spec, sink, cancel, *turn);
+}
+
+Result<SandboxOutcome> Sandbox::run_in_turn(const SandboxSpec& spec, const Sink& sink,
+                                            const Cancellation* cancel, CoreQueue::Turn& turn) const {
   const bool own_network =
       spec.limits.network && !spec.limits.shared_ports && SandboxNetwork::why_not().empty();
   std::unique_ptr<landlock::Launch> launch;
@@ -379,6 +390,7 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
                 UniqueFd(block[1]));
   warden.child_block_ = UniqueFd(block[0]);
   warden.child_status_ = std::move(status_write);
+  warden.turn = &turn;
 
   ProcessSpec process;
   process.argv = {options_.bwrap, "--args", std::to_string(kArgsFd), "--"};
@@ -410,7 +422,8 @@ Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
 
   auto ran = run_process(process, &warden, cancel);
   EZ_TRY(warden.finish());
-  if (warden.lacks_network()) return run(spec, sink, cancel);  // with the machine's, as why_not() says now
+  // With the machine's, as why_not() says now.
+  if (warden.lacks_network()) return run_in_turn(spec, sink, cancel, turn);
   if (!ran.ok()) return unavailable(ran.error().message());
   ResourceMeter::add(warden.outcome.peak_memory_bytes, warden.outcome.cpu_ms);
   warden.outcome.process = std::move(ran).value();

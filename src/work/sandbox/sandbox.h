@@ -28,6 +28,7 @@
 
 #include "base/result.h"
 #include "protocol/work_item.h"
+#include "sandbox/core_queue.h"
 #include "sandbox/process.h"
 
 namespace ez::agents {
@@ -78,6 +79,9 @@ struct SandboxSpec {
   // On that thread too, after a cancel or a timeout; may be empty. True: the command has been asked to end in
   // its own protocol, and gets no SIGTERM before the SIGKILL.
   std::function<bool()> ask_to_end;
+  CoreWait core_wait = CoreWait::kNone;  // its `timeout` begins afterwards
+  // On that thread too, with the moment at which the wait began; may be empty.
+  std::function<void(CoreQueue::Clock::time_point)> waited;
 };
 
 struct SandboxOutcome {
@@ -104,6 +108,7 @@ class Sandbox {
     std::string data{};  // the data directory of this process, which is never shown
     std::vector<std::string> hidden{};  // likewise: its key files and working folders elsewhere
     bool path_tools = false;            // tools() has the tool chains on the PATH of this process
+    std::size_t cores = 0;              // that its commands share; 0: none waits
   };
   using Sink = std::function<void(std::string_view)>;  // standard output and error, at most 64 KiB a call
 
@@ -123,9 +128,13 @@ class Sandbox {
   [[nodiscard]] const ToolChains& tools() const { return *tools_; }
 
  private:
+  [[nodiscard]] Result<SandboxOutcome> run_in_turn(const SandboxSpec& spec, const Sink& sink,
+                                                   const Cancellation* cancel, CoreQueue::Turn& turn) const;
+
   Options options_;
   std::shared_ptr<PrivatePaths> private_;    // copies share what it has found
   std::shared_ptr<const ToolChains> tools_;  // likewise
+  std::shared_ptr<CoreQueue> cores_;         // likewise
 };
 
 }  // namespace ez::agents

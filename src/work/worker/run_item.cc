@@ -4,6 +4,7 @@
 #include "checks/judge/apply_check.h"
 #include "checks/judge/final_check.h"
 #include "config/sandbox_choice.h"
+#include "worker/attempt/equal_failures.h"
 #include "worker/calls/server_calls.h"
 #include "worker/explore/explore_step.h"
 #include "worker/goal/goal_runner.h"
@@ -96,8 +97,10 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge, item.goal->looks_at};
     if (*runner != nullptr && job.item.is<protocol::SetupTask>())
       return knowledge.reported(run_setup_task(attempt, std::move(*runner)));
-    return knowledge.reported(*runner != nullptr ? execute_voted(attempt, **runner)
-                                                 : merge_with_room(attempt));
+    if (*runner == nullptr) return knowledge.reported(merge_with_room(attempt));
+    const auto execute = [&] { return execute_voted(attempt, **runner); };
+    return knowledge.reported(ports.equal_failures != nullptr ? ports.equal_failures->guard(job, execute)
+                                                              : execute());
   });
   if (config::uses_landlock()) record_landlock(item, ended);
   return ended;

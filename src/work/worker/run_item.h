@@ -7,6 +7,8 @@
 
 namespace ez::agents {
 
+class EqualFailures;
+
 // All outlive every item.
 struct WorkerPorts {
   Host host;
@@ -14,6 +16,7 @@ struct WorkerPorts {
   const Agents& agents;
   const ServerPorts* server = nullptr;        // null: there is none
   const http::ClientOptions* link = nullptr;  // to it; null: no preview is served
+  EqualFailures* equal_failures = nullptr;    // null: every item is tried
 };
 
 // Blocks; any number of threads at once. Cancelling ends the work soon, with the outcome cancelled. Always

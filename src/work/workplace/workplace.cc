@@ -15,6 +15,7 @@
 #include "workplace/environment/described.h"
 #include "workplace/environment/project_limits.h"
 #include "workplace/job/disk_watch.h"
+#include "workplace/job/outage_wait.h"
 #include "workplace/product/product_on_demand.h"
 #include "workplace/steps/inputs.h"
 #include "workplace/steps/tools.h"
@@ -32,6 +33,14 @@ void name_chromium(SandboxSpec& spec) {
     spec.environment.emplace(spec.environment.begin(), "CHROMIUM_PATH", std::move(path));
     return;
   }
+}
+
+// Scripts of a workflow may wait for each other, and `--agents` limits them already. So may a program with
+// which ez has begun to talk.
+CoreWait core_wait_of(const protocol::WorkItem& item, const SandboxSpec& spec) {
+  if (item.kind == protocol::WorkKind::kMerge) return CoreWait::kFirst;
+  const bool is_script = item.is<protocol::WorkflowTask>() && !item.run_command.empty();
+  return is_script || spec.ask_to_end ? CoreWait::kNone : CoreWait::kInLine;
 }
 
 }  // namespace
@@ -216,6 +225,11 @@ Result<SandboxOutcome> Workplace::run_command(SandboxSpec spec, milliseconds tim
   if (remaining && remaining->count() <= 0) return job_.timed_out();
   const bool own_end = remaining && (timeout.count() == 0 || *remaining <= timeout);
   spec.timeout = own_end ? *remaining : timeout;
+  spec.waited = [this, inner = std::move(spec.waited)](CoreQueue::Clock::time_point since) {
+    if (job_.waits != nullptr) job_.waits->add(since);
+    if (inner) inner(since);
+  };
+  spec.core_wait = core_wait_of(job_.item, spec);
   auto outcome = job_.secrets.run(job_.host.sandbox, std::move(spec), sink, job_.cancel);
   if (left != nullptr) *left = take_leftovers(ez_dir());
   if (!outcome.ok()) return blame_full_disk(job_, outcome.error()).error();

@@ -97,7 +97,8 @@ class Workplace {
   [[nodiscard]] SandboxSpec sandbox_spec() const;
   // A command with at most `timeout` (0: none). What stopped it is in the outcome; COMMAND_TIMEOUT as an
   // error means that the job's own time is over. `left` gets the names of what it left running (leftovers.h).
-  // It waits for room on the disk first. One that fails after the disk was full has no outcome: DISK_FULL.
+  // It waits for room on the disk, and for a core.
+  // One that fails after the disk was full has no outcome: DISK_FULL.
   [[nodiscard]] Result<SandboxOutcome> run_command(SandboxSpec spec, std::chrono::milliseconds timeout,
                                                    const Sandbox::Sink& sink,
                                                    std::vector<std::string>* left = nullptr);

@@ -16,7 +16,8 @@ import { FileTree } from "./tree";
 // A change up to this size is drawn whole, so that the browser's search finds all of it.
 const WHOLE_FILES = 60;
 const WHOLE_LINES = 3000;
-const GROUPS: Record<string, string> = { source: "Source", tests: "Tests", settings: "Settings", docs: "Docs", lock: "Lock files", generated: "Generated" };
+const GROUPS: Record<string, string> = { source: "Source", tests: "Tests", settings: "Settings", docs: "Docs", lock: "Lock files", generated: "Generated",
+  reformatted: "Reformatted only" };
 
 const groupName = (group = ""): string => GROUPS[group] ?? group;
 

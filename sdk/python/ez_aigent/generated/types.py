@@ -2550,6 +2550,11 @@ Run_Issue_1 = TypedDict("Run_Issue_1", {
     "number": "int",
     "url": "str",
 })
+Run_Items = TypedDict("Run_Items", {
+    "first_price_microusd": NotRequired["int | None"],
+    "left": "int",
+    "total": "int",
+})
 Run_Migrations_Item = TypedDict("Run_Migrations_Item", {
     "at": NotRequired["str"],
     "by": NotRequired["str"],
@@ -2598,6 +2603,7 @@ Run = TypedDict("Run", {
     "held_by": NotRequired["Pause | None"],
     "id": "str",
     "issue": NotRequired["Run_Issue_1 | None"],
+    "items": NotRequired["Run_Items"],
     "labels": NotRequired["Labels"],
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[Run_Migrations_Item]"],
@@ -2658,6 +2664,11 @@ RunFull_Issue_1 = TypedDict("RunFull_Issue_1", {
     "number": "int",
     "url": "str",
 })
+RunFull_Items = TypedDict("RunFull_Items", {
+    "first_price_microusd": NotRequired["int | None"],
+    "left": "int",
+    "total": "int",
+})
 RunFull_Migrations_Item = TypedDict("RunFull_Migrations_Item", {
     "at": NotRequired["str"],
     "by": NotRequired["str"],
@@ -2713,6 +2724,7 @@ RunFull = TypedDict("RunFull", {
     "held_by": NotRequired["Pause | None"],
     "id": "str",
     "issue": NotRequired["RunFull_Issue_1 | None"],
+    "items": NotRequired["RunFull_Items"],
     "labels": NotRequired["Labels"],
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[RunFull_Migrations_Item]"],
@@ -3091,6 +3103,7 @@ StartJobBody = TypedDict("StartJobBody", {
     "change": NotRequired["StartJobBody_Change"],
     "cost_budget": NotRequired["float"],
     "dry_run": NotRequired["bool"],
+    "each": NotRequired["str"],
     "goal": NotRequired["str"],
     "repository": "str",
     "review": NotRequired["bool"],

@@ -3221,7 +3221,7 @@ export type ReviewFile = {
   /** The id of its new content; null when it was deleted. */
   blob: string | null;
   folded: boolean;
-  /** source, tests, settings, docs, lock or generated. */
+  /** source, tests, settings, docs, lock, generated, or reformatted: its syntax tree is as it was. */
   group: string;
   old_path: string | null;
   /** Its hunks; null when they are too large to come along. */
@@ -3320,6 +3320,14 @@ export type Run = {
     number: number;
     url: string;
   } | null;
+  /** Of `ez do --each`, once its items are listed. */
+  items?: {
+    /** What the first agent has cost for each item that it did. */
+    first_price_microusd?: number | null;
+    /** Without those that wait to be merged. */
+    left: number;
+    total: number;
+  };
   labels?: Labels;
   /** Only where one run is asked for; null when none of its changes waits to land. */
   merge_queue?: MergeQueue | null;
@@ -3889,6 +3897,8 @@ export type StartJobBody = {
   cost_budget?: number;
   /** Only validates. */
   dry_run?: boolean;
+  /** With one task: a command that lists the items that are left, as in `ez do --each`. */
+  each?: string;
   /** In place of tasks. */
   goal?: string;
   /** A path on the server, or an address. */

@@ -17,6 +17,8 @@ constexpr std::int64_t kMaxBackoffMs = 8'000;
 constexpr std::int64_t kLongWaitMs = 250;  // worth two records of the log, to hold no money meanwhile
 constexpr std::int64_t kLogRoomPollMs = 500;
 constexpr std::int64_t kSilentPatienceMs = 10'000;
+constexpr std::int64_t kShortLimitMs = 20'000;
+constexpr std::int64_t kWaitsInQueue = 4;  // times max_wait, behind short limits
 // Whose limit it was is the run's to say: the task's own cannot be raised while it runs.
 constexpr std::string_view kBudgetHint =
     "`ez budget RUN` shows the limits: the run's can be raised there, a task's own in its workflow "
@@ -33,6 +35,12 @@ ProviderError make_error(ErrorKind kind, std::string message) {
 bool is_providers_fault(ErrorKind kind) {
   return kind == ErrorKind::kServer || kind == ErrorKind::kTimeout || kind == ErrorKind::kConnection ||
          kind == ErrorKind::kInvalidAnswer || kind == ErrorKind::kOverloaded;
+}
+
+// The provider is busy with our other calls, and says when to come back.
+bool is_short_limit(const ProviderError& error) {
+  return error.kind == ErrorKind::kRateLimit && error.retry_after_ms.value_or(0) > 0 &&
+         *error.retry_after_ms <= kShortLimitMs;
 }
 
 }  // namespace
@@ -137,7 +145,9 @@ void Call::next() {
     release();
     return wait(sooner(soonest_ms, silent_ms));
   }
-  if (soonest_ms > 0 && waited_ms_ + soonest_ms <= providers_->config.max_wait.count())
+  const std::int64_t longest_ms = providers_->config.max_wait.count();
+  const bool is_queued = last_error_ && is_short_limit(*last_error_) && soonest_ms <= longest_ms;
+  if (soonest_ms > 0 && waited_ms_ + soonest_ms <= longest_ms * (is_queued ? kWaitsInQueue : 1))
     return wait(soonest_ms);
   ProviderError error = last_error_ ? *last_error_ : make_error(ErrorKind::kRateLimit, why);
   if (soonest_ms > 0) error.retry_after_ms = soonest_ms;
@@ -192,7 +202,8 @@ void Call::retry(const ProviderError& error) {
   // AWS answers an expired key with 403.
   if ((error.kind == ErrorKind::kAuthentication || error.kind == ErrorKind::kPermission) && used.credentials)
     used.credentials->refused();
-  if (attempts_ - refusals_ >= providers_->config.max_attempts || broken_off()) return fail(error);
+  if (is_short_limit(error)) ++queued_;
+  if (attempts_ - refusals_ - queued_ >= providers_->config.max_attempts || broken_off()) return fail(error);
   std::vector<bool>& keys = skip_[attempt_.target];
   const auto give_up_target = [&] { keys.assign(keys.size(), true); };
   bool others = false;

@@ -147,6 +147,7 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   UsageSum settled_;
   std::uint32_t attempts_ = 0;
   std::uint32_t refusals_ = 0;  // attempts that were refused for a member: they do not count
+  std::uint32_t queued_ = 0;    // likewise those that met a short rate limit
   std::map<std::size_t, RefusedMembers> refused_;  // by target: what it is sent without
   std::optional<std::size_t> refused_images_;      // the target of which that is to be remembered
   std::int64_t waited_ms_ = 0;

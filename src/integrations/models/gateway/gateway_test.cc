@@ -227,10 +227,10 @@ TEST_F(GatewayTest, AKeyThatHasToWaitRestsAndTheNextOneGoes) {
   }
 }
 
-TEST_F(GatewayTest, WithoutAnotherKeyTheCallWaitsAsLongAsItIsTold) {
+TEST_F(GatewayTest, WithoutAnotherKeyTheCallWaitsAsOftenAsItIsTold) {
   std::atomic<int> calls{0};
   TestUpstream upstream([&](UpstreamCall& request) {
-    if (++calls == 1) {
+    if (++calls <= 6) {  // more than it has attempts
       request.answer(429, "{}", "retry-after-ms: 50\r\n");
     } else {
       request.answer(200, kAnswer);

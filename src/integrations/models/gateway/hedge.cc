@@ -145,7 +145,7 @@ bool Call::may_hedge(std::uint32_t attempt) const {
   const bool early =  // the timers are full
       core_.clock.monotonic_us() - first.attempt_.begin_us < providers_->config.hedge_after.count() * 1'000;
   return first.state_ == Leg::State::kWaits && !early &&
-         attempts_ - refusals_ < providers_->config.max_attempts;
+         attempts_ - refusals_ - queued_ < providers_->config.max_attempts;
 }
 
 // Nothing has come of the attempt for so long: the same to another key or provider, when share and money

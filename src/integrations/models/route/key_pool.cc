@@ -8,6 +8,9 @@
 namespace ez::models {
 namespace {
 
+constexpr std::int64_t kLeastGapMs = 100;
+constexpr std::int64_t kMostGapMs = 2'000;
+
 // When so much fits under the limit again; 0: now.
 std::int64_t fits_at_ms(const RateLimit& limit, std::int64_t amount, std::int64_t now_ms) {
   if (!limit.remaining || !limit.reset_at_ms || *limit.reset_at_ms <= now_ms) return 0;
@@ -66,6 +69,7 @@ std::int64_t KeyPool::free_at_ms(const Key& key, const Model* model, std::int64_
   if (!key.breaker.allows(now_ms)) at = std::max(at, std::max(key.breaker.opens_at_ms(), now_ms + 1'000));
   if (model == nullptr) return at;
   if (model->rest.until_ms > now_ms) at = std::max(at, model->rest.until_ms);
+  if (model->next_ms > now_ms && key.calls > 0) at = std::max(at, model->next_ms);
   at = std::max(at, fits_at_ms(model->limits.requests, 1, now_ms));
   at = std::max(at, fits_at_ms(model->limits.tokens, tokens, now_ms));
   at = std::max(at, fits_at_ms(model->limits.input_tokens, tokens, now_ms));
@@ -160,7 +164,9 @@ KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::
     ++key.calls;
     key.breaker.began(now_ms);
     provider_.began(now_ms);
-    RateLimits& limits = model_of(key, model, now_ms).limits;
+    Model& used = model_of(key, model, now_ms);
+    used.next_ms = now_ms + used.gap_ms;
+    RateLimits& limits = used.limits;
     spend(limits.requests, 1);
     spend(limits.tokens, tokens);
     spend(limits.input_tokens, tokens);
@@ -186,6 +192,7 @@ void KeyPool::succeeded(std::size_t index, std::string_view model, const RateLim
   Key& key = keys_[index];
   Model& used = model_of(key, model, now_ms);
   used.rest_ms = 0;
+  used.gap_ms = used.gap_ms * 7 / 8;
   key.breaker.succeeded();
   provider_.succeeded();
   learn(used.limits, limits);
@@ -212,6 +219,8 @@ void KeyPool::failed(std::size_t index, std::string_view model, const ProviderEr
         until = now_ms + used.rest_ms;
       }
       rest(used.rest, until);
+      if (error.kind == ErrorKind::kRateLimit)
+        used.gap_ms = std::clamp(used.gap_ms * 3 / 2, kLeastGapMs, kMostGapMs);
       // A model that has no room says nothing about the others of its provider, nor does a key that has to
       // wait.
       key.breaker.forgotten();

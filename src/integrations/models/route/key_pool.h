@@ -3,7 +3,8 @@
 // Limits of calls and tokens belong to a key and a model: they are learnt from the headers of answers (what
 // is left, and until when), and a key that was told to wait for a model (429, 529) rests for that model only.
 // A key that is not accepted or has no money left rests for all, unless the provider names the model as the
-// reason. Among keys that may go, the one with the fewest calls under way does.
+// reason. After a 429 the waiting calls go one by one. Among keys that may go, the one with the fewest calls
+// under way does.
 //
 // The provider has a breaker over all its keys: failures that no other key mends (5xx, no connection, no
 // answer) open it. Each key has one of its own too.
@@ -89,6 +90,8 @@ class KeyPool {
     Resting rest;
     std::int64_t rest_ms = 0;  // of the last 429 without a time
     std::int64_t used_ms = 0;
+    std::int64_t gap_ms = 0;   // between calls, since a 429; each success shortens it
+    std::int64_t next_ms = 0;  // the end of the last gap
     RateLimits limits;
   };
   struct Key {

@@ -40,6 +40,15 @@ TEST_F(KeyPoolTest, CallsSpreadOverKeysUpToTheirBound) {
   EXPECT_EQ(take().key, 1U);
 }
 
+TEST_F(KeyPoolTest, AfterARateLimitCallsGoOneByOne) {
+  for (const std::size_t key : {0U, 1U}) pool->failed(key, "m", error(ErrorKind::kRateLimit, 1'000), kNow);
+  EXPECT_EQ(take(kNow + 1'000).key, 0U);
+  EXPECT_EQ(take(kNow + 1'000).key, 1U);
+  const KeyPool::Choice third = take(kNow + 1'000);
+  EXPECT_FALSE(third.key);
+  EXPECT_TRUE(take(kNow + 1'000 + third.wait_ms).key);
+}
+
 TEST_F(KeyPoolTest, AFloodLeavesFreedPlacesToTenantsWhoWait) {
   const auto gets = [&](const char* tenant, std::int64_t now = kNow) {
     return pool->take(now, "m", 10, std::vector<bool>(2, false), tenant).key.has_value();

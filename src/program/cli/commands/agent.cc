@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <thread>
 
 #include <cstdlib>
 #include "cli/agent_types_file.h"
@@ -64,8 +63,7 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
   options.agents_file = agents_file(arguments, data);
   if (arguments.has("list-types")) return list_types(session, options.agents_file);
   EZ_ASSIGN(options.endpoint, machine_endpoint(arguments));
-  const std::int64_t cores = std::max(1U, std::thread::hardware_concurrency());
-  EZ_ASSIGN(options.capacity, arguments.number("capacity", std::min(cores, kMaxCapacity), 1, kMaxCapacity));
+  EZ_ASSIGN(options.capacity, arguments.number("capacity", 0, 1, kMaxCapacity));
   options.name = arguments.text("name", host_name());
   const char* invitation = std::getenv("EZ_JOIN_TOKEN");
   options.join_token = trimmed(arguments.text("join", invitation != nullptr ? invitation : ""));
@@ -125,7 +123,7 @@ Command agent_command() {
            {"--a2a", "NAME=URL", "bid and work for an A2A agent, as the type NAME", true},
            {"--list-types", "", "show the agent types that it knows, and end"},
            {"--agents-file", "FILE", "agent types over the built-in ones (<data>/agents.yaml)"},
-           {"--capacity", "N", "tasks at once of each type (one a core)"},
+           {"--capacity", "N", "tasks at once of each type (up to 32 agents; one script a core)"},
            {"--capabilities", "A,B", "what it can do; tasks ask for it", true},
            {"--share", "A,B", "who else may use your subscriptions: user:NAME, everyone, issues", true},
            {"--subscription-agents", "N", "agents at once on one subscription, over all your workers (4)"},

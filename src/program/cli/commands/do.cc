@@ -1,7 +1,9 @@
 // ez do: from a sentence to a checked branch, in the repository here. It is an ordinary run.
+#include <algorithm>
 #include <filesystem>
 
 #include "base/name_list.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
 #include "cli/do_follow_up.h"
@@ -11,7 +13,9 @@
 #include "cli/job_ending.h"
 #include "cli/project_tools.h"
 #include "cli/repository.h"
+#include "cli/terminal.h"
 #include "cli/text.h"
+#include "config/usual_budget.h"
 #include "jobs/checkout.h"
 #include "sandbox/files.h"
 
@@ -41,7 +45,13 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
                    const DoJob& about, const std::optional<jobs::Applying>& apply) {
   EZ_ASSIGN(const Value view, api.get(run_target(run)));
   const bool succeeded = view.string_or("state", "") == "succeeded";
-  const bool applies = apply && succeeded && !view.string_or("head", "").empty();
+  // Nobody has asked for more than the conflict, so the person sees that first.
+  const bool goes_beyond =
+      arguments.has("resolves") &&
+      std::ranges::any_of(list_at(member_at(view, "verdict"), "findings"), [](const Value& finding) {
+        return finding.string_or("kind", "") == "beyond_conflict";
+      });
+  const bool applies = apply && succeeded && !goes_beyond && !view.string_or("head", "").empty();
   if (!arguments.has("json")) {
     EZ_ASSIGN(const std::string text,
               do_ending_text(api, view, about.check, !applies && !about.request.pull_request));
@@ -51,7 +61,7 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
                   << "` applies it.\n";
     session.out.flush();
   }
-  if (!applies) return succeeded ? kExitOk : kExitNegative;
+  if (!applies) return succeeded && !goes_beyond ? kExitOk : kExitNegative;
   EZ_ASSIGN(const AppliedRuns applied, apply_runs(session, arguments, *apply, {run}));
   if (!arguments.has("json")) session.out << applied.text;
   return kExitOk;
@@ -98,8 +108,15 @@ Result<int> run_do(Session& session, const Arguments& given) {
   EZ_ASSIGN(const std::string top, repository_here());
   EZ_ASSIGN(const DoMessage message, read_do_message(given, top, session.err));
   // After piped text is read, standard input is the terminal, at which a host can be asked for.
-  EZ_ASSIGN(about.request, read_job_options(given, 0));
+  EZ_ASSIGN(about.request, read_job_options(given, given.has("each") ? config::kUsualBudgetMicrousd : 0));
   about.request.work = message.changes;
+  if (given.has("each")) {
+    if (message.changes.size() != 1 || given.has("continue") || given.has("run"))
+      return Error(Code::InvalidArgument, "--each goes with one sentence, and not with --continue",
+                   "`ez retry RUN` takes the items that an earlier job has left.");
+    about.request.work = jobs::Each{message.changes[0].sentence, given.text("each"),
+                                    about.request.asks_for_hosts && !given.has("detach")};
+  }
   std::optional<EarlierJob> earlier;
   if (given.has("continue") || given.has("run")) {
     EZ_ASSIGN(earlier, find_earlier_job(session, given));
@@ -187,15 +204,18 @@ Command do_command() {
       "  pytest 2>&1 | ez do 'Fix this failure' -\n"
       "  ez do 'Make the header look like @mockup.png'\n"
       "  ez do 'Add a --quiet flag' 'Update the README' --budget 5\n"
+      "  ez do 'Use the new logger' --each 'grep -rl oldLog src'\n"
       "  ez do 'Fix the flaky upload test' --verify 'pytest tests/test_upload.py' --apply\n",
       {{"-c,--continue", "", "continue this repository's latest job: its branch and its agent's session"},
        {"--run", "RUN", "continue that job"},
        {"--task", "TASK", "with --continue: the task whose agent gets the message"},
+       {"--each", "COMMAND", "share the work among many agents; COMMAND lists the items that are left"},
+       {"-y,--yes", "", "with --each: go on after the first agent without asking"},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
        {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
        kReviewerOption,
        kNoReviewOption,
-       {"--budget", "USD", "the most that it may cost"},
+       {"--budget", "USD", "the most that it may cost (with --each: 20)"},
        {"--network", "A,B", "hosts that agents reach besides the package registries; `none`: not even those",
         true},
        {"--pr", "", "push the branch and open a pull request"},

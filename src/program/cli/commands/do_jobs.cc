@@ -30,7 +30,16 @@ Result<std::vector<JobRow>> jobs_of_repository(const Session& session, const Arg
   Session reader(session.ports, session.out, session.err);
   reader.when_idle = WhenIdle::kRead;
   const auto api = reader.connect(given);
-  if (api.ok()) return list_jobs(**api, "&repository=" + encode(top));
+  if (api.ok()) {
+    EZ_ASSIGN(std::vector<JobRow> jobs, list_jobs(**api, "&repository=" + encode(top)));
+    const bool has_server = Session::endpoint(given).ok();
+    for (JobRow& job : jobs) {
+      if (has_server || job.status != "working") continue;
+      job.status = "needs_you";
+      job.detail = "its server was stopped; `ez follow " + job.run + "` goes on";
+    }
+    return jobs;
+  }
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
   const bool is_first_use = !Session::endpoint(given).ok() && ::access((data + "/log").c_str(), F_OK) != 0;
   return is_first_use ? Result<std::vector<JobRow>>(std::vector<JobRow>()) : api.error();

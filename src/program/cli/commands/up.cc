@@ -149,7 +149,7 @@ Command up_command() {
       "  ez up --retain-days 90 --retain-runs 100000\n",
       {{"--data", "DIR", "data directory (EZ_DATA; else ~/.local/state/ez)"},
        {"--listen", "ADDRESS:PORT", "where to listen; port 0 takes a free one (127.0.0.1:7878)"},
-       {"--agents", "N", "how many tasks the worker of this server runs at once; 0: no worker (one a core)"},
+       {"--agents", "N", "tasks at once of each type; 0: no worker (up to 32 agents; one script a core)"},
        {"--capabilities", "A,B", "what that worker can do", true},
        {"--agent-types", "A,B",
         "agent types that it serves, --agents of each (those whose program or key is here)", true},

@@ -6,6 +6,7 @@
 #include "checks/run/excuses.h"
 #include "checks/run/hidden_failures.h"
 #include "checks/run/sandbox_runs.h"
+#include "orchestration/each_job.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -90,6 +91,9 @@ MergedCheck check_merged(const Job& job, const MergedRequest& request) {
                    .agreed = agreed};
   if (!request.may_stay && !agreed.old_failures.empty())
     terms.excuses.may_stay = [&job](const TestResult& test) { return is_agreed_failure(job, test); };
+  // No attempt of such a job has run the suite. Its list, not a red test, says what was to be done.
+  const bool has_items = !orchestration::each::command_of(job.item.workflow, job.item.inputs).empty();
+  if (has_items) terms.excuses.may_stay = [](const TestResult&) { return true; };
   terms.foreseen = foreseen_failures(job, request.script);
   const auto run = [&](const TestRequest& asked) -> Result<CheckRun> {
     // A run with a suite that is left out has failed as a whole.
@@ -110,7 +114,9 @@ MergedCheck check_merged(const Job& job, const MergedRequest& request) {
   check.run = std::move(judgement->tests).value_or(CheckRun());
   check.more_suites = std::move(judgement->more_suites);
   if (agreed.ran && request.script == std::string_view(job.item.verify)) check.run.demand_tests();
-  if (check.run.passed() && !judgement->needs_own_settings) compare_kept_tests(job, request, check);
+  // The last task of such a job compares the tests of the whole change.
+  if (check.run.passed() && !judgement->needs_own_settings && !has_items)
+    compare_kept_tests(job, request, check);
   if (!check.run.refused || check.run.clean || !request.with_outputs) return check;
   // A build tool may have taken tests for up to date.
   MergedRequest clean = request;

@@ -67,6 +67,10 @@ std::string request_of(const protocol::WorkItem& item) {
                               : "\n\n" + mark_untrusted(review->described, "the author of the change"));
 }
 
+bool only_resolves(const Value& follow_up) {
+  return follow_up.string_or("text", "") == prompts::text("follow-up/only-resolve");
+}
+
 AskedWords::AskedWords(const protocol::WorkItem& item, Scope scope) {
   std::string text = request_of(item);
   if (scope == Scope::kExcusing) {

@@ -29,4 +29,7 @@ class AskedWords {
   std::set<std::string> short_lines_;
 };
 
+// Of the member `follow_up` of an item's conversation: `ez apply` has asked for it, because of a conflict.
+[[nodiscard]] bool only_resolves(const Value& follow_up);
+
 }  // namespace ez::agents::checks

@@ -125,6 +125,12 @@ std::string bare_checks(const std::string& verify) {
   return out.empty() ? verify : out;
 }
 
+ReviewSize review_size_of(const protocol::WorkItem& item) {
+  const auto* review = std::get_if<protocol::ReviewTask>(&item.task_kind);
+  if (review != nullptr && !review->list_command.empty()) return ReviewSize::kSample;
+  return item.goal ? ReviewSize::kLarge : ReviewSize::kUsual;
+}
+
 }  // namespace
 
 ProbeReview::ProbeReview(Workplace& place, Reviewer reviewer, const orchestration::ReviewRules& rules,
@@ -206,8 +212,12 @@ std::string ProbeReview::search_prompt(const ReviewParts& all, const ReviewPart&
       "\n";
   if (!rules_.focus.empty()) out += "\nLook above all at: " + name_list(rules_.focus) + ".\n";
   out += !place_.item().goal ? request_section() : goal_sections(place_);
+  const bool is_sample = review_size_of(place_.item()) == ReviewSize::kSample && !all.unread.empty();
   out += quoted_section(
-      all.parts.size() == 1 ? "The change" : "Your part of the change; others review the rest", part.diff);
+      is_sample ? "A sample of the change; other files were changed in the same way, and need not be read"
+      : all.parts.size() == 1 ? "The change"
+                              : "Your part of the change; others review the rest",
+      part.diff);
   if (!all.others.empty()) out += quoted_section("Also changed", name_list(all.others));
   out += quoted_section("Some uses of the changed names", part.callers);
   const std::string own(without_skeleton_check(place_.item().verify));
@@ -228,11 +238,15 @@ Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged)
   if (place_.item().conversation.bool_or("recorded", false))
     return Error(Code::WrongState, "recorded runs have no reviewer");
   if (calls_++ >= rules_.rounds) return Error(Code::WrongState, "its code was changed too late");
-  EZ_ASSIGN(const ReviewParts all,
-            review_parts(*place_.workspace().git(), paths_, changes, static_cast<bool>(place_.item().goal)));
+  const ReviewSize size = review_size_of(place_.item());
+  EZ_ASSIGN(const ReviewParts all, review_parts(*place_.workspace().git(), paths_, changes, size));
   record->rounds = calls_;
   record->unread = all.unread;
   if (!all.unread.empty()) record->reason = "the change is too large to be read whole";
+  if (!all.unread.empty() && size == ReviewSize::kSample) {
+    record->reason = "it read a sample of " + std::to_string(all.wanted - all.unread.size()) + " of " +
+                     std::to_string(all.wanted) + " files";
+  }
   Status status;
   for (const ReviewPart& part : all.parts) {
     const Result<Value> answer = status.ok() ? ask(changes, search_prompt(all, part), kSearchSchema,

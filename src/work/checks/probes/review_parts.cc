@@ -1,12 +1,15 @@
 #include "checks/probes/review_parts.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "base/display_text.h"
+#include "base/sha256.h"
 #include "base/shortened.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/file_groups.h"
+#include "checks/reading/reformatted.h"
 #include "checks/trials/changed_programs.h"
 #include "orchestration/goal/goal.h"
 
@@ -15,6 +18,7 @@ namespace {
 
 constexpr std::size_t kMaxReviewParts = 3;
 constexpr std::size_t kMaxReviewPartBytes = 48 * 1024;
+constexpr std::size_t kMaxSampleBytes = 32 * 1024;
 constexpr std::size_t kMaxSearchedNames = 12;
 constexpr std::size_t kMaxCallersOfName = 12;
 constexpr std::size_t kMaxCallersBytes = 4 * 1024;
@@ -42,6 +46,22 @@ bool add_to_parts(std::vector<ReviewPart>& parts, const FileChange& file, std::s
     patch.remove_prefix(piece.size());
   } while (!patch.empty());
   return true;
+}
+
+void keep_sample(std::vector<FileChange>& files) {
+  std::multimap<std::pair<bool, std::string>, FileChange> drawn;
+  for (FileChange& file : files) {
+    std::pair key(file.status == 'M' && languages::is_program(file.path), sha256_hex(file.path));
+    drawn.emplace(std::move(key), std::move(file));
+  }
+  files.clear();
+  std::size_t room = kMaxSampleBytes;
+  for (auto& [key, file] : drawn) {
+    const std::size_t bytes = file.path.size() + (file.patch ? file.patch->size() : room);
+    if (bytes > room && !files.empty()) continue;
+    room -= std::min(room, bytes);
+    files.push_back(std::move(file));
+  }
 }
 
 std::set<std::string> changed_functions(const Git& git, const std::vector<FileChange>& files) {
@@ -84,7 +104,8 @@ bool affects_behaviour(const WorkFile& file) {
 }
 
 Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, const WorkChanges& changes,
-                                 bool large) {
+                                 ReviewSize size) {
+  const bool large = size == ReviewSize::kLarge;
   const auto is_read = [large](const WorkFile& file) {
     if (large && file.path == orchestration::goals::kDesignPath) return true;  // it has to stay true
     if (file.role == FileRole::kSource) return !is_mere_document(file.path);
@@ -103,6 +124,13 @@ Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, co
   std::set<std::string> unread(wanted.begin(), wanted.end());
   EZ_ASSIGN(Changes all, read_changes(git, changes.base(), changes.work()));
   std::ranges::stable_sort(all.files, {}, rank);
+  out.wanted = unread.size();
+  if (size == ReviewSize::kSample) {
+    EZ_ASSIGN(const std::set<std::string> reformatted, reformatted_files(git, all));
+    for (const std::string& path : reformatted) out.wanted -= unread.erase(path);
+    std::erase_if(all.files, [&](const FileChange& file) { return !unread.contains(file.path); });
+    keep_sample(all.files);
+  }
   for (const FileChange& file : all.files) {
     if (!unread.contains(file.path) || (!file.binary && !file.patch)) continue;
     if (!add_to_parts(out.parts, file, file.binary ? "(binary)\n" : *file.patch,

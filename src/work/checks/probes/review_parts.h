@@ -17,12 +17,20 @@ struct ReviewParts {
   std::vector<ReviewPart> parts;    // at least one
   std::vector<std::string> unread;  // code and tests that are not wholly in a part
   std::vector<std::string> others;  // documents, lock files and the like, which are only named
+  std::size_t wanted = 0;           // files that are read or unread
 };
 
 // Whether a change of that file can change what the project does.
 [[nodiscard]] bool affects_behaviour(const WorkFile& file);
-// `large`: in parts of twice the size, since each costs a conversation with a goal's description and design.
+
+enum class ReviewSize {
+  kUsual,
+  kLarge,   // parts of twice the size, since each costs a conversation with a goal's description and design
+  kSample,  // one smaller part: the unusual files, then others drawn by their names; none that is only
+            // reformatted
+};
 [[nodiscard]] Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths,
-                                               const WorkChanges& changes, bool large = false);
+                                               const WorkChanges& changes,
+                                               ReviewSize size = ReviewSize::kUsual);
 
 }  // namespace ez::agents::checks

@@ -51,7 +51,8 @@ FileGroup group_of(std::string_view path, std::string_view attributes) {
 }
 
 std::string_view group_name(FileGroup group) {
-  constexpr std::string_view kGroupNames[] = {"source", "tests", "settings", "docs", "lock", "generated"};
+  constexpr std::string_view kGroupNames[] = {"source", "tests",     "settings",   "docs",
+                                              "lock",   "generated", "reformatted"};
   return kGroupNames[static_cast<std::size_t>(group)];
 }
 

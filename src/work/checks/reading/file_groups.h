@@ -5,7 +5,15 @@
 
 namespace ez::agents::checks {
 
-enum class FileGroup { kSource, kTests, kSettings, kDocs, kLock, kGenerated };  // in reading order
+enum class FileGroup {
+  kSource,
+  kTests,
+  kSettings,
+  kDocs,
+  kLock,
+  kGenerated,
+  kReformatted
+};  // in reading order
 
 // `attributes`: the top .gitattributes from before the change, so that a change cannot hide its own files.
 [[nodiscard]] FileGroup group_of(std::string_view path, std::string_view attributes = "");

@@ -7,6 +7,7 @@
 #include "base/shortened.h"
 #include "checks/plan/request.h"
 #include "checks/reading/check_text.h"
+#include "checks/trials/like_flags.h"
 #include "prompts/prompts.h"
 
 namespace ez::agents::checks {
@@ -77,6 +78,7 @@ std::vector<Finding> bounded_flags(std::vector<Finding> flags) {
     out.back().lines.clear();
     for (const Finding& test : tests) out.back().lines += "-" + test.test() + "\n";
   }
+  if (out.size() > kMaxFlags) out = group_like_flags(std::move(out));
   out.resize(std::min(out.size(), kMaxFlags));
   return out;
 }

@@ -5,6 +5,8 @@
 #include "base/ascii.h"
 #include "base/clock.h"
 #include "base/re2_text.h"
+#include "base/value_members.h"
+#include "checks/plan/request.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
 #include "checks/trials/narrow_trials.h"
@@ -167,6 +169,8 @@ TestList confirm_old_failures(TreeRuns& trees, const CheckOptions& options, cons
   if (!work.passed() || work.old_failures.empty()) return {};
   if (trees.accepts_changes()) return changed_failures(trees, work.old_failures);
   if (place.item().checks.find("test_terms") != nullptr || place.item().is<protocol::ReviewTask>()) return {};
+  // They have come with the person's newer code.
+  if (only_resolves(member_at(place.item().conversation, "follow_up"))) return {};
   const Result<std::string> why = why_failures_count(trees, work);
   if (why.ok() && why->empty()) return {};
   const std::string note = "the old failures count: " + (why.ok() ? *why : why.error().message());

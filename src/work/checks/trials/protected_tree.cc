@@ -1,12 +1,14 @@
 #include "checks/trials/protected_tree.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "base/shortened.h"
 #include "checks/plan/request_words.h"
 #include "checks/reading/check_text.h"
 #include "checks/run/skeleton_check.h"
 #include "checks/trials/narrow_trials.h"
+#include "languages/syntax/syntax.h"
 #include "prompts/attached.h"
 
 namespace ez::agents::checks {
@@ -45,6 +47,7 @@ class ProtectedTree {
       EZ_ASSIGN(ran, run_protected(commit));
       if (ran.passed()) return {};
     }
+    if (only_lints_tests(ran, is_withheld)) return {};
     EZ_ASSIGN(const bool is_accepted, explain_protected(commit, ran, is_withheld));
     if (is_accepted) return {};
     const Finding flag =
@@ -77,6 +80,24 @@ class ProtectedTree {
     return WorkChanges::Filter([first_tests, asks = !named.empty()](const WorkFile& file) {
       if (!file.is_new() || file.role == FileRole::kGenerated) return false;
       return first_tests || (asks && file.role == FileRole::kTest);
+    });
+  }
+
+  // The earlier test files are there for their tests. If all of these pass, a linter has objected to their
+  // text.
+  [[nodiscard]] bool only_lints_tests(const CheckRun& earlier, const WorkChanges::Filter& withheld) const {
+    if (!earlier.lists_all_tests() || !out_.work.lists_all_tests() || earlier.process.stopped ||
+        earlier.tests->count(TestOutcome::kFailed) > 0 ||
+        earlier.tests->count(TestOutcome::kPassed) < out_.work.tests->count(TestOutcome::kPassed))
+      return false;
+    return std::ranges::all_of(changes_.files(), [&](const WorkFile& file) {
+      if (!withheld(file)) return true;
+      const std::string stem = std::filesystem::path(file.path).stem();
+      const auto has_run = [&](const TestResult& test) {
+        return test.outcome == TestOutcome::kPassed && contains(test.id(), stem);
+      };
+      return file.role == FileRole::kTest && !file.is_new() && languages::is_program(file.path) &&
+             std::ranges::any_of(earlier.tests->tests, has_run);
     });
   }
 

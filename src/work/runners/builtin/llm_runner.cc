@@ -54,6 +54,8 @@ LoopSettings loop_settings(const protocol::WorkItem& item, const orchestration::
     std::erase(settings.models, item.agent_model);
     settings.models.insert(settings.models.begin(), item.agent_model);
   }
+  if (!item.conversation.bool_or("recorded", false))
+    settings.shared_bytes = static_cast<std::size_t>(item.conversation.int_or("shared_bytes", 0));
   settings.max_turns = item.max_turns > 0 ? item.max_turns : type.limits.max_turns;
   settings.max_tokens = item.max_tokens > 0 ? item.max_tokens : type.limits.max_tokens;
   settings.context_tokens = type.limits.context_tokens;

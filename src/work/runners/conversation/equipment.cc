@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "checks/items/listing.h"
 #include "checks/plan/step_plan.h"
 #include "checks/run/skeleton_check.h"
 #include "expression/expression.h"
@@ -16,6 +17,7 @@
 #include "sandbox/sandbox_image.h"
 #include "workplace/agent_network.h"
 #include "workplace/environment/described.h"
+#include "workplace/job/task_kinds.h"
 #include "workplace/product/product_use.h"
 
 namespace ez::runners {
@@ -65,6 +67,11 @@ void describe_repository(Workplace& place, Equipment& out) {
   out.files = std::move(files.own);
 }
 
+// The suite and the project's steps run when it is merged with others.
+bool is_batch(const protocol::WorkItem& item) {
+  return !list_command_of(item).empty() && !item.item.is_null();
+}
+
 std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
   const protocol::WorkItem& item = place.item();
   std::vector<AgentCheck> all;
@@ -73,6 +80,11 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
         std::ranges::count(all, script, &AgentCheck::script) == 0)
       all.push_back({title, std::string("/ez/checks/") + file, std::string(script)});
   };
+  if (const std::string_view command = list_command_of(item); !command.empty()) {
+    add("whether your items are still listed", "items.sh",
+        checks::item_check_script(std::string(command), checks::own_items(item)));
+    if (is_batch(item)) return all;
+  }
   add("this task's check", "task.sh", checks::without_skeleton_check(item.verify));
   if (item.checks.bool_or("gated", false) && item.workspace.mode == "write") {
     add(!item.goal ? "the check of every merge" : "the requirements that hold already", "merge.sh",
@@ -90,7 +102,7 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
 }
 
 Result<std::vector<checks::ProjectStep>> steps_for_agent(const Workplace& place) {
-  if (place.item().workspace.mode != "write" || place.workspace().git() == nullptr)
+  if (place.item().workspace.mode != "write" || place.workspace().git() == nullptr || is_batch(place.item()))
     return std::vector<checks::ProjectStep>();
   EZ_ASSIGN(checks::StepPlan plan, checks::plan_steps(place.item(), *place.workspace().git()));
   std::erase_if(plan.steps, [](const checks::ProjectStep& step) { return step.checks_lock; });

@@ -15,6 +15,7 @@ namespace {
 constexpr std::int64_t kBytesPerToken = 3;  // on the careful side for code and JSON
 constexpr std::size_t kSmallResult = 400;   // results up to this size are never taken out
 constexpr std::int64_t kLastTurns = 3;
+constexpr std::size_t kLeastSharedBytes = 200;  // that are worth a place in the cache
 // Thinking counts as output. More is not asked for at once: the gateway reserves the price of all of it.
 constexpr std::int64_t kFirstOutputTokens = 32'000;
 constexpr std::int64_t kMostOutputTokens = 128'000;
@@ -61,11 +62,11 @@ Value result_block(const ToolCall& call, const ToolAnswer& answer) {
 }
 
 // The text that a task shares with others becomes a block of its own, which the provider caches for them.
-void mark_shared_text(Value& first_message) {
+void mark_shared_text(Value& first_message, std::size_t shared_bytes) {
   Value::List blocks = first_message.find("content")->as_list();
   const std::string task(blocks.front().string_or("text", ""));
-  const std::size_t end = task.find(kOwnTaskHeading);
-  if (end == std::string::npos || end <= task.find_first_not_of(" \t\r\n")) return;
+  const std::size_t end = shared_bytes >= kLeastSharedBytes ? shared_bytes : task.find(kOwnTaskHeading);
+  if (end >= task.size() || end <= task.find_first_not_of(" \t\r\n")) return;
   blocks.front() = text_block(task.substr(end));
   std::size_t design = task.find(kDesignHeading, task.find_first_not_of(" \t\r\n"));
   if (design >= end) design = 0;
@@ -78,9 +79,9 @@ void mark_shared_text(Value& first_message) {
 }
 
 // The last block of the last message is where the provider's cache of the conversation may end.
-Value::List marked_for_cache(Value::List messages) {
+Value::List marked_for_cache(Value::List messages, std::size_t shared_bytes) {
   if (messages.empty()) return messages;
-  mark_shared_text(messages.front());
+  mark_shared_text(messages.front(), shared_bytes);
   const Value* content = messages.back().find("content");
   if (content == nullptr || !content->is_list() || content->as_list().empty()) return messages;
   Value::List blocks = content->as_list();
@@ -154,7 +155,7 @@ Value Loop::request() const {
     messages.back().set("content", std::move(content));
     request.set("tool_choice", Value::Map{{"type", "none"}});
   }
-  request.set("messages", marked_for_cache(std::move(messages)));
+  request.set("messages", marked_for_cache(std::move(messages), settings_.shared_bytes));
   return request;
 }
 

@@ -42,6 +42,7 @@ struct LoopSettings {
   bool output_grows = false;                // then that is the least: see Loop::output_limit()
   std::string effort;  // empty: no thinking is asked for; "auto": at the model's usual level
   std::optional<JsonSchema> output_schema;  // of what `finish` must give as its output
+  std::size_t shared_bytes = 0;             // at the start of the task, which other tasks have too
 };
 
 // Another model may answer the same request.

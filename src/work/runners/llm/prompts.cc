@@ -12,6 +12,7 @@
 #include "orchestration/goal/briefs.h"
 #include "prompts/prompts.h"
 #include "runners/work/runner.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
 namespace {
@@ -175,6 +176,13 @@ std::string checks_section_text(const protocol::WorkItem& item, const Equipment&
   return out;
 }
 
+// The first round of a job with one sentence.
+bool may_propose_each(const protocol::WorkItem& item) {
+  return item.is<protocol::ChangeTask>() && list_command_of(item).empty() && item.task == "change" &&
+         item.workspace.mode == "write" && item.conversation.find("follow_up") == nullptr &&
+         !item.conversation.bool_or("recorded", false);
+}
+
 }  // namespace
 
 std::string system_prompt(const orchestration::AgentTypes& types, const orchestration::AgentType& type) {
@@ -188,15 +196,16 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, con
   const DataForAgent data(item);
   if (const Value inputs = inputs_worth_telling(item); says_something(inputs))
     section(out, "Inputs", data.inputs(inputs));
-  if (!item.item.is_null()) {
+  const bool has_items = !list_command_of(item).empty();  // its prompt has all that they need
+  if (!item.item.is_null() && !has_items)
     section(out, "Item", data.item(item.item) + " (number " + to_json(item.index) + ")");
-  }
-  if (const std::string earlier = earlier_tasks_text(item, data); !earlier.empty())
+  if (const std::string earlier = earlier_tasks_text(item, data); !earlier.empty() && !has_items)
     section(out, "Earlier tasks", earlier);
   if (!item.findings.empty()) section(out, "Earlier attempt", item.findings);
   section(out, "Workspace", workspace_text(item, equipment));
   if (!equipment.checks.empty() || !equipment.steps.empty())
     section(out, "Check", checks_section_text(item, equipment));
+  if (may_propose_each(item)) section(out, "Many files", prompts::text("each/propose"));
   std::string scenarios;
   for (const std::string& scenario : orchestration::check_rules_of(item.checks).scenarios)
     scenarios += "\n- " + scenario;

@@ -423,6 +423,7 @@ class CliRunner final : public Runner {
                    (acp ? "the agent sent no ACP message for " : "the agent printed nothing for ") +
                        std::to_string(type_.cli.silence_ms / 1000) + " s");
     };
+    spec.waited = [&](CliClock::time_point) { last = CliClock::now(); };
     if (acp) EZ_TRY(acp->attach(spec));
     left_.clear();
     EZ_ASSIGN(auto product, place.serve_product(spec));

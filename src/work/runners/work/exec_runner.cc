@@ -1,5 +1,6 @@
 #include "runners/work/exec_runner.h"
 
+#include "checks/items/listing.h"
 #include "checks/run/running_baselines.h"
 
 namespace ez::agents {
@@ -11,6 +12,10 @@ Status ExecRunner::work(const RunnerRequest& request, RunnerResponse& response) 
     response.output = std::move(baseline.output);
     response.remarks = std::move(baseline.remarks);
     return baseline.end.status;
+  }
+  if (const auto* list = std::get_if<protocol::ListTask>(&request.place.item().task_kind)) {
+    EZ_ASSIGN(response.output, checks::run_list_task(request.place, *list, response.remarks));
+    return {};
   }
   const std::string& command = request.place.item().run_command;
   return command.empty() ? Status() : run_work_script(request.place, command, "the command failed", response);

@@ -3,9 +3,11 @@
 #include "base/display_text.h"
 #include "base/shortened.h"
 #include "checks/plan/check_time.h"
+#include "checks/plan/request.h"
 #include "checks/run/build_cache.h"
 #include "checks/run/running_baselines.h"
 #include "orchestration/file/shell_place.h"
+#include "prompts/prompts.h"
 #include "worker/attempt/colleagues.h"
 #include "worker/attempt/reviewer.h"
 #include "worker/steps/artifacts.h"
@@ -188,9 +190,12 @@ class Attempt {
 
   void commit() {
     const std::optional<Value>& said = work_->response.output;
-    const CommitResponse made = commit_work(
-        job_, {std::move(*workspace_), result_.outcome == protocol::Outcome::kSucceeded, place_->over_disk(),
-               check_->protects(), std::string(said ? said->string_or("summary", "") : "")});
+    const std::string summary = checks::only_resolves(follow_up_of(job_.item))
+                                    ? prompts::text("follow-up/resolved")
+                                    : std::string(said ? said->string_or("summary", "") : "");
+    const CommitResponse made =
+        commit_work(job_, {std::move(*workspace_), result_.outcome == protocol::Outcome::kSucceeded,
+                           place_->over_disk(), check_->protects(), summary});
     if (!made.status.ok()) conclude(job_, made.status, result_);
     result_.final = result_.final || made.final;
     if (result_.error_code == "AGENT_BLOCKED" && !made.branch.empty())

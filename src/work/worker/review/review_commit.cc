@@ -1,7 +1,10 @@
 #include "worker/review/review_commit.h"
 
+#include "base/display_text.h"
+#include "base/shortened.h"
 #include "checks/compare/regression.h"
 #include "checks/compare/test_report.h"
+#include "checks/items/escapes.h"
 #include "checks/judge/report.h"
 #include "checks/plan/colleagues.h"
 #include "checks/probes/probe_review.h"
@@ -23,6 +26,18 @@ std::string why_no_reviewer(const protocol::WorkItem& item) {
                "ANTHROPIC_API_KEY";
 }
 
+// All findings of a job with many items are decided at once.
+std::string question_about(std::vector<checks::Finding> flags) {
+  constexpr std::size_t kMaxFlagLine = 300, kSamplesOfFlag = 2, kMaxQuestionBytes = 6 * 1024;
+  std::string text = "Accept the work with these findings?\n";
+  for (const checks::Finding& flag : flags) {
+    text += "- " + (flag.parts.size() > 1 ? "(" + std::to_string(flag.parts.size()) + ") " : "") +
+            clipped(printable(flag.text), kMaxFlagLine) + "\n";
+  }
+  for (checks::Finding& flag : flags) flag.parts.resize(std::min(flag.parts.size(), kSamplesOfFlag));
+  return shortened(text + checks::flagged_lines(flags), kMaxQuestionBytes);
+}
+
 class CommitReview {
  public:
   CommitReview(const AttemptRequest& request, Workplace& place, protocol::TaskResult& result)
@@ -40,6 +55,12 @@ class CommitReview {
           checks::find_gaps(place_, rules_, changes, {}, checked_);  // nobody is asked to close them
     EZ_ASSIGN(const std::optional<checks::ReviewRecord> review, probe(changes));
     checked_.flags.insert(checked_.flags.begin(), failures.begin(), failures.end());
+    const std::string& list_command = std::get<protocol::ReviewTask>(place_.item().task_kind).list_command;
+    if (!list_command.empty()) {
+      EZ_ASSIGN(const std::vector<checks::Finding> escapes,
+                checks::find_escapes(place_.job(), git_, changes, list_command));
+      checked_.flags.insert(checked_.flags.begin(), escapes.begin(), escapes.end());
+    }
     checked_.evidence.commit = commit;
     checked_.evidence.author.clear();
     checks::report_judged_work(checked_, review ? &*review : nullptr, result_);
@@ -47,6 +68,9 @@ class CommitReview {
     result_.remarks.resize(std::min(result_.remarks.size(), protocol::kMaxRemarks));
     result_.base = base_;
     result_.output = Value::Map{{"base", base_}, {"commit", commit}};
+    if (list_command.empty()) return {};
+    result_.output.set("open", std::ssize(checked_.flags));
+    result_.output.set("question", question_about(checked_.flags));
     return {};
   }
 
@@ -127,6 +151,9 @@ protocol::TaskResult review_commit(const AttemptRequest& request) {
   item.run_command.clear();
   item.knowledge.clear();
   item.inputs = Value::Map{};
+  item.dependencies.clear();
+  if (const std::string& base = std::get<protocol::ReviewTask>(item.task_kind).base; !base.empty())
+    item.workspace.base = base;
   item.checks.set("gated", true);  // as strict as `ez do`
   const AttemptRequest without_author = request.of(request.job.of(item));
   protocol::TaskResult result = unfinished_result(without_author.job);

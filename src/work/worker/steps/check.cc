@@ -1,12 +1,16 @@
 #include "worker/steps/check.h"
 
 #include "checks/trials/tree_runs.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
 
 CheckStep::CheckStep(CheckRequest request) : job_(request.place.job()), fix_(std::move(request.fix)) {
   if (job_.item.verify.empty()) return;
-  if (!job_.item.checks.is_null() && request.place.workspace().request().mode == WorkspaceMode::kWrite) {
+  if (const std::string_view command = list_command_of(job_.item); !command.empty()) {
+    items_.emplace(request.place, std::string(command));
+  } else if (!job_.item.checks.is_null() &&
+             request.place.workspace().request().mode == WorkspaceMode::kWrite) {
     judge_.emplace(request.place, std::move(request.ask), std::move(request.reviewer));
   } else {
     plain_.emplace(request.place);
@@ -18,6 +22,7 @@ Status CheckStep::run(std::optional<std::int64_t>& exit_code, bool answered) {
     findings_ = text;
     return fix_(failure, text);
   };
+  if (items_) return items_->run(fix);
   if (judge_) return judge_->judge(fix, exit_code, answered);
   const std::optional<std::int64_t> of_work = exit_code;
   while (plain_) {
@@ -35,6 +40,7 @@ Status CheckStep::run(std::optional<std::int64_t>& exit_code, bool answered) {
 }
 
 void CheckStep::report(protocol::TaskResult& result) {
+  if (items_) return items_->report(result);
   if (judge_) return judge_->report(result);
   if (!plain_ || result.outcome != protocol::Outcome::kSucceeded) return;
   result.remarks.insert(result.remarks.end(), remarks_.begin(), remarks_.end());

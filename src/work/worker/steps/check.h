@@ -2,6 +2,7 @@
 // work is then checked again.
 #pragma once
 
+#include "checks/items/item_check.h"
 #include "checks/judge/plain_check.h"
 #include "checks/judge/work_judge.h"
 
@@ -33,13 +34,16 @@ class CheckStep {
 
   [[nodiscard]] const std::string& findings() const { return findings_; }  // of the last check that failed
   // False: nothing keeps the work from changing its own check.
-  [[nodiscard]] bool protects() const { return judge_ && job_.item.checks.bool_or("protect", true); }
+  [[nodiscard]] bool protects() const {
+    return (judge_ || items_) && job_.item.checks.bool_or("protect", true);
+  }
 
  private:
   const Job job_;
   const WorkJudge::Mend fix_;
-  std::optional<WorkJudge> judge_;  // one of the two, or neither without a `verify`
+  std::optional<WorkJudge> judge_;  // one of the three, or none without a `verify`
   std::optional<checks::PlainCheck> plain_;
+  std::optional<checks::ItemCheck> items_;
   std::vector<Remark> remarks_;  // of the plain check
   std::string findings_;
   std::chrono::milliseconds took_{0};  // by the last plain check

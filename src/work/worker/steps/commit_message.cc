@@ -22,6 +22,16 @@ bool is_conventional(const std::string& subject) {
   return RE2::PartialMatch(subject, form);
 }
 
+// Some projects mark only their chores, and tools do so for updates of dependencies.
+bool prefixes_changes(std::vector<std::string> subjects) {
+  static const RE2 chore(R"(^(build|ci|chore|docs)\b)");
+  const auto is_chore = [](const std::string& one) {
+    return is_conventional(one) && RE2::PartialMatch(one, chore);
+  };
+  if (!std::ranges::all_of(subjects, is_chore)) std::erase_if(subjects, is_chore);
+  return 2 * static_cast<std::size_t>(std::ranges::count_if(subjects, is_conventional)) > subjects.size();
+}
+
 // Without the marks of a Markdown heading or of emphasis, a label before it, and the full stop.
 std::string plain_line(std::string_view text) {
   static const RE2 marks(R"(^(?:[#>\s]|[-*] )+|[.\s]*(?:\*\*)?[.\s]*$|\*\*)");
@@ -90,9 +100,7 @@ std::string commit_message(const WorkDescription& work) {
     subject = asked;
   }
   if (subject.empty()) return "";
-  const auto conventional = static_cast<std::size_t>(std::ranges::count_if(work.history, is_conventional));
-  if (2 * conventional > work.history.size() && !is_conventional(subject))
-    subject = as_conventional(subject, asked);
+  if (prefixes_changes(work.history) && !is_conventional(subject)) subject = as_conventional(subject, asked);
   return as_plain_text(
       cut_at_a_word(subject) + (body.empty() ? "" : "\n\n" + std::string(utf8_prefix(body, kMaxBody))) +
       (work.ending.empty() ? "" : "\n\n" + without_closing_keywords(std::string(work.ending))));

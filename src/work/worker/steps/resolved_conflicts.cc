@@ -1,5 +1,6 @@
 #include "worker/steps/resolved_conflicts.h"
 
+#include <algorithm>
 #include <set>
 
 #include "base/ascii.h"
@@ -8,6 +9,8 @@
 #include "base/shortened.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "checks/plan/request.h"
+#include "git/workspace/git_diff.h"
 #include "git/workspace/merge_problem.h"
 #include "sandbox/files.h"
 
@@ -39,6 +42,19 @@ std::vector<std::string> lost_lines(const Git& git, const std::string& original,
   return lost;
 }
 
+// Of an agent that was told to change nothing else.
+std::vector<std::string> changed_besides(const Git& git, const Value& follow_up, const std::string& tree) {
+  if (!checks::only_resolves(follow_up)) return {};
+  const std::vector<std::string> conflicts = texts_at(follow_up, "conflicts");
+  const auto changes = diff_trees(git, std::string(follow_up.string_or("commit", "")), tree);
+  if (!changes.ok()) return {"files that ez cannot list"};
+  std::vector<std::string> paths;
+  for (const Change& change : *changes) {
+    if (std::ranges::count(conflicts, change.path) == 0) paths.push_back(change.path);
+  }
+  return paths;
+}
+
 }  // namespace
 
 Status refuse_conflict_markers(const Workspace& workspace, const Value& follow_up) {
@@ -68,7 +84,13 @@ std::vector<Remark> remarks_on_conflicts(const Git& git, const Value& follow_up,
   std::string text = "the agent resolved a conflict with your code in " + name_list(paths);
   if (!lacking.empty())
     text += "; lines of its earlier work are changed or dropped in " + join_texts(lacking, ", ");
-  return {{"conflict_resolved", shortened(text, protocol::kMaxRemarkBytes - 100), {}}};
+  std::vector<Remark> remarks{{"conflict_resolved", shortened(text, protocol::kMaxRemarkBytes - 100), {}}};
+  if (const std::vector<std::string> others = changed_besides(git, follow_up, tree); !others.empty()) {
+    remarks.push_back({"beyond_conflict",
+                       shortened("it has also changed " + name_list(others), protocol::kMaxRemarkBytes - 100),
+                       {}});
+  }
+  return remarks;
 }
 
 }  // namespace ez::agents

@@ -78,6 +78,7 @@ Status run_setup(const Sandbox& sandbox, SandboxSpec spec, const std::string& sc
   if (secrets != nullptr) secrets->show_in(spec);
   spec.argv = {shell_of(spec.image), "-e", "/ez/setup.sh"};
   spec.files.emplace_back("/ez/setup.sh", script + "\n");
+  spec.core_wait = CoreWait::kFirst;
   std::string tail;
   const auto sink = [&](std::string_view bytes) {
     log.append(bytes);

@@ -30,15 +30,6 @@ struct ProjectLimit {
   }
 };
 
-// Of the machine, or of this container.
-std::int64_t usable_memory_mb() {
-  std::int64_t bytes = ::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE);
-  for (const char* path : {"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"}) {
-    if (std::int64_t limit = 0; std::ifstream(path) >> limit) bytes = std::min(bytes, limit);
-  }
-  return std::max(bytes >> 20, protocol::SandboxLimits().memory_mb);
-}
-
 const std::array<ProjectLimit, 3>& all_project_limits() {
   using Asked = orchestration::ProjectLimits;
   using InForce = protocol::SandboxLimits;
@@ -53,6 +44,14 @@ const std::array<ProjectLimit, 3>& all_project_limits() {
 }
 
 }  // namespace
+
+std::int64_t usable_memory_mb() {
+  std::int64_t bytes = ::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE);
+  for (const char* path : {"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"}) {
+    if (std::int64_t limit = 0; std::ifstream(path) >> limit) bytes = std::min(bytes, limit);
+  }
+  return std::max(bytes >> 20, protocol::SandboxLimits().memory_mb);
+}
 
 std::vector<std::string> apply_project_limits(const orchestration::Environment& described,
                                               protocol::SandboxLimits& limits) {

@@ -6,6 +6,9 @@
 
 namespace ez::agents {
 
+// Of the machine, or of this container.
+[[nodiscard]] std::int64_t usable_memory_mb();
+
 // Changes the limits that the workflow has left at their defaults. Returns a line for each that was cut.
 std::vector<std::string> apply_project_limits(const orchestration::Environment& described,
                                               protocol::SandboxLimits& limits);

@@ -1,7 +1,10 @@
 #include "workplace/job/task_kinds.h"
 
+#include <cstdlib>
+
 #include "orchestration/applied_check.h"
 #include "orchestration/baseline.h"
+#include "orchestration/each_job.h"
 #include "orchestration/job_workflow.h"
 #include "orchestration/preview.h"
 #include "orchestration/review_job.h"
@@ -15,11 +18,23 @@ protocol::TaskKind decode_task_kind(const protocol::WorkItem& item) {
     return found == item.env.end() ? std::string() : found->second;
   };
   const std::string_view run = item.run_command;
+  namespace each = orchestration::each;
+  const std::string list_command(each::command_of(item.workflow, item.inputs));
+  if (const std::string round = variable(each::kRound); !list_command.empty() && !round.empty()) {
+    const auto number = [](const std::string& text) { return std::strtoll(text.c_str(), nullptr, 10); };
+    return protocol::ListTask{list_command,
+                              static_cast<int>(std::clamp<long long>(number(round), 0, each::kRounds + 1)),
+                              number(variable(each::kCountBefore))};
+  }
   if (item.workflow == orchestration::kPreviewWorkflow) return protocol::PreviewTask{};
   if (const std::string commit = variable(orchestration::kReviewedCommit); !commit.empty()) {
-    return protocol::ReviewTask{commit, variable("ASKED"), variable("DESCRIBED"),
+    return protocol::ReviewTask{commit,
+                                variable("ASKED"),
+                                variable("DESCRIBED"),
                                 !variable(orchestration::kUntrustedCommit).empty(),
-                                !variable(orchestration::kWithoutReviewer).empty()};
+                                !variable(orchestration::kWithoutReviewer).empty(),
+                                list_command,
+                                variable(each::kBase)};
   }
   if (run.starts_with(orchestration::kBaselineMark))
     return protocol::BaselineTask{variable("CHECK"), variable("ASKED"), run != orchestration::kBaselineMark};
@@ -27,13 +42,18 @@ protocol::TaskKind decode_task_kind(const protocol::WorkItem& item) {
   if (item.workflow == orchestration::kSetupWorkflow && item.task == orchestration::kSetupTask &&
       item.workspace.mode == "read")
     return protocol::SetupTask{};
-  if (item.workflow == orchestration::kJobWorkflow) return protocol::ChangeTask{};
+  if (item.workflow == orchestration::kJobWorkflow) return protocol::ChangeTask{list_command};
   return protocol::WorkflowTask{};
 }
 
 bool is_of_stranger(const protocol::WorkItem& item) {
   const auto* review = std::get_if<protocol::ReviewTask>(&item.task_kind);
   return review != nullptr && review->of_stranger;
+}
+
+std::string_view list_command_of(const protocol::WorkItem& item) {
+  const auto* change = std::get_if<protocol::ChangeTask>(&item.task_kind);
+  return change == nullptr ? "" : std::string_view(change->list_command);
 }
 
 bool is_of_job(const protocol::WorkItem& item) {

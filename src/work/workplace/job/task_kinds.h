@@ -9,6 +9,8 @@ namespace ez::agents {
 
 // Of a review of a fork's commit.
 [[nodiscard]] bool is_of_stranger(const protocol::WorkItem& item);
+// Of an agent's task of `ez do --each`; otherwise empty.
+[[nodiscard]] std::string_view list_command_of(const protocol::WorkItem& item);
 // Of `ez do`, `ez review` or `ez apply`. They and goals make only the runs that decide something.
 [[nodiscard]] bool is_of_job(const protocol::WorkItem& item);
 

@@ -1,0 +1,33 @@
+#include "core/batch_wait.h"
+
+#include <algorithm>
+
+#include "core/merge_line.h"
+
+namespace ez::core {
+namespace {
+
+constexpr std::int64_t kLeastBatchWaitMs = 15'000;
+constexpr std::int64_t kMostBatchWaitMs = 300'000;
+constexpr std::int64_t kWaitsPerCheck = 20;  // so the gate takes a twentieth of a core
+
+}  // namespace
+
+bool waits_for_batch(const Run& run, std::uint32_t index, std::int64_t now_ms) {
+  using enum TaskState;
+  const Task& task = run.tasks[index];
+  if (task.state != kMergeReady || !merges_in_batches(run, task)) return false;
+  // A throttled item may wait for the place or the money of this one.
+  if (run.counts[static_cast<int>(kThrottled)] > 0) return false;
+  const std::int64_t check_ms = run.queue_record ? run.queue_record->check_ms() : 0;
+  const std::int64_t longest = std::clamp(kWaitsPerCheck * check_ms, kLeastBatchWaitMs, kMostBatchWaitMs);
+  if (now_ms - place_of(task).queued_ms() >= longest) return false;
+  const Task& group = run.tasks[task.definition];
+  for (std::uint32_t i = 0; i < group.child_count; ++i) {
+    const TaskState state = run.tasks[group.first_child + i].state;
+    if (state == kRunning || state == kReady) return true;
+  }
+  return false;
+}
+
+}  // namespace ez::core

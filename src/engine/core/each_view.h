@@ -1,0 +1,26 @@
+// How far a job of `ez do --each` is (orchestration/each_job.h). Pure.
+#pragma once
+
+#include "core/run.h"
+
+namespace ez::verdict {
+struct ItemFacts;
+}
+
+namespace ez::core {
+
+[[nodiscard]] bool is_each_job(const Run& run);
+// Whether a task of that id has succeeded.
+[[nodiscard]] bool has_succeeded(const Run& run, std::string_view task);
+
+// On the findings of the whole change.
+[[nodiscard]] bool awaits_decision(const Run& run);
+
+// Nullopt until the items have been listed, and for other runs.
+[[nodiscard]] std::optional<verdict::ItemFacts> item_facts(const Run& run);
+// 0 likewise.
+[[nodiscard]] std::int64_t items_left(const Run& run);
+// The member `items` of a run's view; null likewise.
+[[nodiscard]] Value items_view(const Run& run);
+
+}  // namespace ez::core

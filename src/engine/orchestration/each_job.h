@@ -1,0 +1,41 @@
+// The workflow of `ez do --each`, as workers and views recognise it (ADR 277). Its tasks, in their order:
+//
+//   list      gives `count`, and the items of the first agent as `first`
+//   first     gives `done`, `left`, `guide`, and the job's `base`
+//   list-N    gives `count`, `commit`, and `batches` or, after the last round, the first names as `left`
+//   batch-N   a for_each over those batches; each gives `done` and `left`
+//   review    judges the whole change, and gives `open` and `question`
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/value.h"
+#include "orchestration/job_workflow.h"
+
+namespace ez::orchestration::each {
+
+inline constexpr std::string_view kInput = "each";  // the command
+inline constexpr std::string_view kList = "list";
+inline constexpr std::string_view kFirst = "first";
+inline constexpr std::string_view kGoOn = "go-on";  // the approval of the price
+inline constexpr std::string_view kReview = "review";
+inline constexpr std::string_view kDecide = "decide";  // the approval of what the review has found
+inline constexpr int kRounds = 3;
+inline constexpr std::size_t kMaxItems = 5'000;
+
+// Variables of a list: its round, and the count of the list before. Of the review: the job's base.
+inline constexpr std::string_view kRound = "EACH_ROUND";
+inline constexpr std::string_view kCountBefore = "EACH_COUNT_BEFORE";
+inline constexpr std::string_view kBase = "EACH_BASE";
+
+// From 1; the list of kRounds + 1 is the last.
+[[nodiscard]] inline std::string list_task(int round) { return "list-" + std::to_string(round); }
+[[nodiscard]] inline std::string batch_task(int round) { return "batch-" + std::to_string(round); }
+
+// Empty for any other run.
+[[nodiscard]] inline std::string_view command_of(std::string_view workflow, const Value& inputs) {
+  return workflow == kJobWorkflow ? inputs.string_or(kInput, "") : "";
+}
+
+}  // namespace ez::orchestration::each

@@ -1,0 +1,142 @@
+// The workflow of `ez do --each` (orchestration/each_job.h).
+#include "base/ascii.h"
+#include "expression/expression.h"
+#include "jobs/workflows.h"
+#include "orchestration/baseline.h"
+#include "orchestration/each_job.h"
+#include "prompts/prompts.h"
+
+namespace ez::jobs {
+namespace {
+
+namespace each = orchestration::each;
+
+constexpr std::size_t kMaxListCommandBytes = 4'096;
+
+std::string output_of(std::string_view task, std::string_view member) {
+  return "tasks['" + std::string(task) + "'].output." + std::string(member);
+}
+
+std::string inserted(const std::string& expression) { return "${{ " + expression + " }}"; }
+
+Value listing_task(const std::string& id, Value::List after, int round) {
+  Value task = Value::Map{{"id", id},
+                          {"workspace", "read"},
+                          {"retry", Value::Map{{"max_attempts", 1}, {"lost", "retry"}}},
+                          {"env", Value::Map{{std::string(each::kRound), std::to_string(round)}}},
+                          {"run", "echo 'ez do --each needs a newer worker'; exit 1"}};
+  if (!after.empty()) task.set("dependencies", std::move(after));
+  if (round > 1)
+    set_within(task, "env", each::kCountBefore, inserted(output_of(each::list_task(round - 1), "count")));
+  return task;
+}
+
+Value approval_task(std::string_view id, const std::string& after, const std::string& when,
+                    const std::string& message) {
+  return Value::Map{{"id", id},
+                    {"dependencies", Value::List{after}},
+                    {"when", when},
+                    {"approval", Value::Map{{"message", message}}}};
+}
+
+class EachWorkflow {
+ public:
+  EachWorkflow(const Request& request, const Each& asked, const std::string& check)
+      : request_(request), asked_(asked), check_(check) {}
+
+  [[nodiscard]] Value::List tasks(Value& workflow) const {
+    Value::List all{listing_task(std::string(each::kList), {}, 0), first_task()};
+    std::string before(each::kFirst);
+    for (int round = 1; round <= each::kRounds + 1; ++round) {
+      const std::string list = each::list_task(round);
+      all.push_back(listing_task(list, {before}, round));
+      if (round > each::kRounds) break;
+      before = list;
+      if (round == 1 && asked_.asks) {
+        all.push_back(approval_task(each::kGoOn, list, output_of(list, "count") + " > 0",
+                                    "Items left: " + inserted(output_of(list, "count")) +
+                                        ". Give them to other agents, to be changed like the first ones?"));
+        before = each::kGoOn;
+      }
+      all.push_back(batch_task(round, before));
+      before = each::batch_task(round);
+    }
+    all.push_back(judging_task(workflow));
+    const std::string review(each::kReview);
+    all.push_back(approval_task(each::kDecide, review,
+                                "tasks.review.state == 'succeeded' && " + output_of(review, "open") + " > 0",
+                                inserted(output_of(review, "question"))));
+    return all;
+  }
+
+ private:
+  // Its worker runs the list in place of `verify`, which is for the merge.
+  [[nodiscard]] Value agent_task(const std::string& id, const std::string& more) const {
+    const std::string list = prompts::text("each/list", {{"command", asked_.command}});
+    return Value::Map{{"id", id},
+                      {"agent", agent_value(request_.agent)},
+                      {"prompt", Template::escape(asked_.sentence + "\n\n" + list + "\n\n") + more},
+                      {"verify", Template::escape(check_.empty() ? "true" : check_)}};
+  }
+
+  [[nodiscard]] Value first_task() const {
+    Value task =
+        agent_task(std::string(each::kFirst),
+                   prompts::text("each/first", {{"count", inserted(output_of(each::kList, "count"))},
+                                                {"items", inserted(output_of(each::kList, "first"))}}));
+    Value::List after{Value(each::kList)};
+    if (!check_.empty()) after.emplace_back(orchestration::kBaselineTask);
+    task.set("dependencies", std::move(after));
+    task.set("when", output_of(each::kList, "count") + " > 0");
+    return task;
+  }
+
+  [[nodiscard]] Value batch_task(int round, const std::string& after) const {
+    Value task = agent_task(
+        each::batch_task(round),
+        prompts::text("each/batch",
+                      {{"guide", inserted(output_of(each::kFirst, "guide"))}, {"items", inserted("item")}}));
+    task.set("dependencies", Value::List{after});
+    task.set("for_each", inserted(output_of(each::list_task(round), "batches")));
+    task.set("on_failure", "continue");
+    return task;
+  }
+
+  [[nodiscard]] Value judging_task(Value& workflow) const {
+    const std::string last = each::list_task(each::kRounds + 1);
+    Value task = review_task(workflow, request_, check_, inserted(output_of(last, "commit")));
+    task.set("id", each::kReview);
+    task.set("dependencies", Value::List{last});
+    task.set("when", "tasks.first.state == 'succeeded' && " + output_of(last, "commit") +
+                         " != " + output_of(each::kFirst, "base"));
+    set_within(task, "env", each::kBase, inserted(output_of(each::kFirst, "base")));
+    set_within(task, "env", "ASKED", Template::escape(asked_.sentence));
+    return task;
+  }
+
+  const Request& request_;
+  const Each& asked_;
+  const std::string& check_;
+};
+
+}  // namespace
+
+Status add_each(Value& workflow, const Request& request, const Each& asked, const std::string& check) {
+  EZ_TRY(check_size({{asked.sentence, "", {}, ""}}));
+  if (strip(asked.command).empty() || asked.command.size() > kMaxListCommandBytes) {
+    return Error(
+        Code::InvalidArgument,
+        "the command that lists the items must have 1 to " + std::to_string(kMaxListCommandBytes) + " bytes",
+        "It prints what is left, one item a line: --each 'grep -rl oldName src'");
+  }
+  if (request.pull_request) {
+    return Error(Code::InvalidArgument, "--each does not go with --pr",
+                 "`ez pr RUN` opens a pull request once the job has ended.");
+  }
+  set_within(workflow, "inputs", each::kInput, Value::Map{{"type", "string"}, {"default", asked.command}});
+  Value::List tasks = EachWorkflow(request, asked, check).tasks(workflow);
+  add_checked_tasks(workflow, std::move(tasks), check, asked.sentence);
+  return {};
+}
+
+}  // namespace ez::jobs
