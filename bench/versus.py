@@ -1,0 +1,277 @@
+#!/usr/bin/env python3
+"""ez against one agent alone, and against `xargs -P32` without checks, on commits of keon/algorithms that a model replays.
+
+    bench/versus.py CLONE --python VENV/bin/python [migration] [control] [backlog] [scale]
+
+The environment has pytest and ruff. ez runs with its defaults and waits for each answer. The rivals have ez's system prompt and tools;
+their commands run, and their waits for the model are added up. A replay measures orchestration, not a model. EZ_BINARY names the ez."""
+import argparse
+import heapq
+import json
+import os
+import random
+import shutil
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from public_work import copy_commit, folders_of
+from replayed_model import Account, Block, Edits, Provider, call, seconds_for, tokens
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
+from harness import EZ, git, wait_until  # noqa: E402
+
+TYPE_RULES = """--isolated --select I002,F403,ANN001,ANN201,D100 --config 'lint.isort.required-imports=["from __future__ import annotations"]'"""
+# Of the migration, every contestant is given the new shared modules, and those whose behaviour changes together with their tests.
+GIVEN = "algorithms/common algorithms/search algorithms/bfs/topological.py tests"
+CONTEXT_TOKENS, SUMMARY_TOKENS, MAX_RESULT_BYTES = 140_000, 500, 30_000
+PATIENCE_S = 1800
+Figures = dict[str, Any]
+
+
+def shell(command: str, folder: Path) -> str:
+    done = subprocess.run(["bash", "-s"], input=command, cwd=folder, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    return done.stdout
+
+
+@dataclass
+class Task:
+    sentence: str
+    repository: Path
+    lint: str  # of FILES
+    tool: list[str]  # commands that do a part of the work
+    edits: Edits
+    suite: str
+
+    @property
+    def listing(self) -> str:
+        return self.lint.replace("FILES", "$(cat items.txt)") + " | cut -d: -f1 | sort -u"
+
+    def copy(self, name: str) -> Path:
+        git(self.repository.parent, "clone", "-q", self.repository.name, name)
+        return self.repository.parent / name
+
+    def is_done_in(self, folder: Path) -> bool:
+        return not shell(self.listing, folder) and subprocess.run(self.suite, shell=True, cwd=folder, capture_output=True).returncode == 0
+
+
+def make_task(clone: Path, python: Path, folder: Path, is_control: bool) -> Task:
+    """The items are the files that the lint lists before the commit and not after it."""
+    commit, ruff = "5965663" if is_control else "97d8ef5", python.parent / "ruff"
+    lint = f"{ruff} check -q --no-cache --output-format concise {'' if is_control else TYPE_RULES} FILES"
+    repository = folder / "base"
+    copy_commit(clone, commit if is_control else f"{commit}^", repository)
+    if not is_control:
+        shell(f"git -C {clone} archive {commit} {GIVEN} | tar -x", repository)
+    paths = ["algorithms/*.py", "tests/*.py"] if is_control else ["algorithms/*.py", ":!*__init__.py", ":!algorithms/search"]
+    changed = git(clone, "diff", "--name-only", "--diff-filter=M", f"{commit}^", commit, "--", *paths).split()
+
+    def put(version: str, files: list[str]) -> None:
+        shell(f"git -C {clone} archive {version} {' '.join(files)} | tar -x" if files else "", repository)
+
+    def listed() -> set[str]:
+        return {line.split(":")[0] for line in shell(lint.replace("FILES", " ".join(changed)), repository).splitlines()}
+
+    put(commit, changed)
+    after, unfinished = {path: (repository / path).read_text() for path in changed}, listed()
+    put(f"{commit}^", changed)
+    items = sorted(listed() - unfinished)
+    put(commit, sorted(set(changed) - set(items)))
+    (repository / "items.txt").write_text("\n".join(items) + "\n")
+    git(repository, "add", "-A")
+    git(repository, "commit", "-q", "--amend", "-m", "The base of the task")
+    tool = [f"{ruff} format -q --no-cache $(cat items.txt); {ruff} check -q --no-cache --fix-only $(cat items.txt)"] * is_control
+    shell("".join(tool), repository)
+    texts = {path: ((repository / path).read_bytes().decode(), after[path]) for path in sorted(listed() & set(items))}
+    git(repository, "checkout", "-q", ".")
+    wrong = set(random.Random(1).sample(sorted(texts), len(texts) // 10))
+    sentence = "Fix all errors that ruff finds" if is_control else "Add type annotations and docstrings"
+    return Task(sentence, repository, lint, tool, Edits(texts, wrong), f"{python} -m pytest -q -p no:cacheprovider")
+
+
+def converse(commands: list[str], folder: Path, opening: Block, account: Account, now: float = 0) -> float:
+    """Seconds of one conversation. A full context is replaced by a summary."""
+    began, messages = now, [{"role": "user", "content": [{"type": "text", "text": "The task. " * 30}]}]
+
+    def ask(answer: list[Block]) -> float:
+        last = {**messages[-1], "content": [{**messages[-1]["content"][-1], "cache_control": {}}]}  # type: ignore[dict-item]
+        return seconds_for(account.charge({**opening, "messages": [*messages[:-1], last]}, answer, now))
+
+    for command in commands:
+        if tokens(messages) > CONTEXT_TOKENS:
+            summary = [{"type": "text", "text": f"{now:.2f}".ljust(4 * SUMMARY_TOKENS)}]
+            now += ask(summary)
+            messages[1:] = [{"role": "user", "content": summary}]
+        answer = call("run_command", command=command)
+        now += ask(answer) - time.monotonic()
+        result = shell(command, folder)[:MAX_RESULT_BYTES]
+        now += time.monotonic()
+        messages += [{"role": "assistant", "content": answer}, {"role": "user", "content": [{"type": "tool_result", "content": result}]}]
+    return now + ask(call("finish", summary="Change the files as asked\n\nTheir check passes.")) - began
+
+
+def one_agent(task: Task, opening: Block) -> Figures:
+    folder, account = task.copy("alone"), Account()
+    commands = [*task.tool, task.listing, *task.edits.steps(list(task.edits.texts), task.lint), f"{task.suite} | tail -n 10"]
+    seconds = converse(commands, folder, opening, account)
+    return {"seconds": round(seconds), "dollars": round(account.dollars, 2), "calls": account.calls, "is_done": task.is_done_in(folder)}
+
+
+def unchecked(task: Task, opening: Block) -> Figures:
+    """A conversation for each file, 32 at a time."""
+    folder, account, free_at = task.copy("xargs"), Account(), [0.0] * 32
+    shell("".join(task.tool), folder)
+    for path in task.edits.texts:
+        start = heapq.heappop(free_at)
+        heapq.heappush(free_at, start + converse([task.edits.read([path]), task.edits.write(path)], folder, opening, account, start))
+    return {"seconds": round(max(free_at)), "dollars": round(account.dollars, 2), "broken_files": len(shell(task.listing, folder).split())}
+
+
+def own_usage(data: Path) -> dict[int, tuple[float, int]]:
+    """CPU seconds and resident megabytes of each process of ez that uses that data directory."""
+    found = {}
+    for process in Path("/proc").glob("[0-9]*"):
+        try:
+            words = (process / "cmdline").read_text().split("\0")
+            if words[0] == str(EZ) and str(data) in words:
+                stat = (process / "stat").read_text().rsplit(")", 1)[1].split()
+                found[int(process.name)] = ((int(stat[11]) + int(stat[12])) / os.sysconf("SC_CLK_TCK"), int(stat[21]) * os.sysconf("SC_PAGESIZE") >> 20)
+        except (OSError, UnicodeError):
+            pass  # it has ended
+    return found
+
+
+class Contestant:
+    """ez with a server of its own. It counts the runs of the suite, and what its own processes use."""
+
+    def __init__(self, task: Task, python: Path, agents: list[str]):
+        self.task, self.folder, self.data = task, task.copy("ez"), task.repository.parent / "data"
+        self.provider, self.shown = Provider(task.edits, task.tool), ",".join(map(str, folders_of(python)))
+        self.data.mkdir(mode=0o700)
+        self.provider.configure(self.data)
+        self.suites: set[str] = set()
+        self.cpu: dict[int, float] = {}
+        self.megabytes, self.is_over = 0, False
+        self.processes = [self.start("up", "--listen", "127.0.0.1:0", "--agent-types", "exec,claude", *agents)]
+        wait_until(lambda: (self.data / "server.json").exists() and self.ez("status").returncode == 0, "the server")
+        threading.Thread(target=self.watch, daemon=True).start()
+        self.began = time.monotonic()
+
+    def start(self, *arguments: str) -> subprocess.Popen[bytes]:
+        return subprocess.Popen([str(EZ), *arguments, "--data", str(self.data), "--show", self.shown, "--log-level", "error"],
+                                env={**os.environ, "ANTHROPIC_API_KEY": "replayed"}, stdout=subprocess.DEVNULL)
+
+    def ez(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([EZ, *arguments], cwd=self.folder, env={**os.environ, "EZ_DATA": str(self.data), "ANTHROPIC_API_KEY": "replayed"},
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_S)
+
+    def view(self, run: str) -> Figures:
+        return dict(json.loads(self.ez("show", run, "--json").stdout))
+
+    def watch(self) -> None:
+        while not self.is_over:
+            self.suites.update(subprocess.run(["pgrep", "-f", "^[^ ]*python[0-9.]* -m pytest"], capture_output=True, text=True).stdout.split())
+            usage = own_usage(self.data)
+            self.cpu.update({process: cpu for process, (cpu, _) in usage.items()})
+            self.megabytes = max(self.megabytes, sum(size for _, size in usage.values()))
+            time.sleep(0.5)
+
+    def figures(self) -> Figures:
+        return {"seconds": round(time.monotonic() - self.began), "dollars": round(self.provider.account.dollars, 2),
+                "calls": self.provider.account.calls, "calls_at_once": self.provider.most_at_once, "suites": len(self.suites),
+                "own_cpu_s": round(sum(self.cpu.values()), 1), "own_megabytes": self.megabytes}
+
+
+@contextmanager
+def contestant(task: Task, python: Path, *agents: str) -> Iterator[Contestant]:
+    one = Contestant(task, python, list(agents))
+    try:
+        yield one
+    finally:
+        one.is_over = True
+        for process in reversed(one.processes):
+            process.terminate()
+            process.wait()
+
+
+def with_ratios(ours: Figures, alone: Figures, **more: Figures) -> Figures:
+    return {"ez": ours, "one_agent": alone, **more, "times_faster": round(alone["seconds"] / ours["seconds"], 1),
+            "price_ratio": round(ours["dollars"] / alone["dollars"], 2)}
+
+
+def migration(task: Task, python: Path) -> Figures:
+    with contestant(task, python) as one:
+        print(one.ez("do", task.sentence, "--each", task.listing, "--verify", task.suite, "--agent", "claude").stdout, file=sys.stderr)
+        ours, view = one.figures(), one.view("r1")
+    git(one.folder, "checkout", "-q", "ez/r1")
+    ours.update(verdict=view["verdict"]["headline"], questions=view["waiting_for_person"], is_done=task.is_done_in(one.folder))
+    return {"items": len((one.folder / "items.txt").read_text().split()), "by_hand": len(task.edits.texts),
+            **with_ratios(ours, one_agent(task, one.provider.opening), xargs=unchecked(task, one.provider.opening))}
+
+
+def backlog(task: Task, python: Path) -> Figures:
+    """Twenty jobs of one file each, with the checks that ez finds in the CI. In turn, one agent runs the suite for each."""
+    paths = random.Random(2).sample(list(task.edits.texts), 20)
+    with contestant(task, python) as one:
+        for path in paths:
+            one.ez("do", f"{task.sentence}. The files: {json.dumps([path])}", "--agent", "claude", "--detach")
+        wait_until(lambda: "working" not in one.ez("jobs").stdout, "the jobs", PATIENCE_S, 1)
+        ours = {**one.figures(), "ready": sum(job["status"] == "ready" for job in json.loads(one.ez("jobs", "--json").stdout)["items"])}
+    folder, account, seconds = task.copy("alone"), Account(), 0.0
+    for path in paths:
+        seconds += converse(task.edits.steps([path], f"{task.suite} | tail -n 10"), folder, one.provider.opening, account, seconds)
+    return with_ratios(ours, {"seconds": round(seconds), "dollars": round(account.dollars, 2), "calls": account.calls})
+
+
+def scale(task: Task, python: Path) -> Figures:
+    """An agent for each of 120 files, 102 at once on three workers, of which one is killed."""
+    paths = random.Random(3).sample(list(task.edits.texts), 120)
+    item = {"id": "change", "for_each": "${{ " + json.dumps(paths) + " }}", "agent": {"type": "claude"},
+            "prompt": task.sentence + ".\nThe files: ${{ [item] }}", "verify": task.lint.replace("FILES", "${{ item }}")}
+    workflow = task.repository.parent / "many.yaml"
+    workflow.write_text(json.dumps({"name": "many", "inputs": {"repo": {"type": "git"}}, "repository": "${{ inputs.repo }}",
+                                    "gate": task.suite, "tasks": [item]}))
+    with contestant(task, python, "--agents", "0") as one:
+        one.processes += [one.start("agent", "--name", f"worker-{n}", "--type", "exec,claude", "--capacity", "34") for n in range(3)]
+        one.ez("run", str(workflow), "--input", f"repo={one.folder}")
+        wait_until(lambda: one.view("r1")["counts"].get("running", 0) >= 100 and one.provider.account.calls >= 200, "the agents", PATIENCE_S, 1)
+        one.processes[-1].kill()
+        flagged = set()
+        while (view := one.view("r1"))["state"] == "running" and time.monotonic() - one.began < PATIENCE_S:
+            # The commit deletes some tests.
+            for name in [task["id"] for task in view["tasks"] if task["state"] == "conflict"]:
+                flagged.add(name)
+                one.ez("approve", "r1", name)
+            time.sleep(2)
+        ours = {**one.figures(), "flagged": len(flagged)}
+    landed = sum(git(one.folder, "show", f"ez/r1:{path}") == task.edits.texts[path][1] for path in paths)
+    return {**ours, "state": view["state"], "items": len(paths), "landed": landed, "own_cpu_s_per_item": round(ours["own_cpu_s"] / len(paths), 2)}
+
+
+def main() -> None:
+    contests = {"migration": migration, "control": migration, "backlog": backlog, "scale": scale}
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("clone", type=Path, help="of https://github.com/keon/algorithms")
+    parser.add_argument("contests", nargs="*", default=list(contests))
+    parser.add_argument("--python", type=Path, required=True)
+    parser.add_argument("--keep", action="store_true", help="leave the temporary folders")
+    options = parser.parse_args()
+    for name in options.contests:
+        folder = Path(tempfile.mkdtemp(prefix="ez-versus-"))
+        try:
+            task = make_task(options.clone.absolute(), options.python.absolute(), folder, name == "control")
+            print(json.dumps({name: contests[name](task, options.python.absolute())}), flush=True)
+        finally:
+            if not options.keep:
+                shutil.rmtree(folder, ignore_errors=True)
+
+
+if __name__ == "__main__":
+    main()
