@@ -77,7 +77,7 @@ test("a large change is drawn as it is read, becomes a pull request, and is disc
   await runIs("succeeded");
   await page.getByText("Source 100").click();
   assert.ok((await paths()).length < 20);
-  await page.getByRole("link", { name: "180.csv" }).click();
+  await page.locator("details.contents").getByRole("link", { name: "180.csv" }).click();
   await onScreen(file("180.csv").getByText("200", { exact: true }));
   await decide("p", "Open it");
   await see(/PR #\d+/, page.getByLabel("Overview"));

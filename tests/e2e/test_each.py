@@ -79,8 +79,8 @@ class Items(EachCase):
     def test_what_is_left_is_named_and_the_rest_is_applied_and_a_retry_finishes(self):
         self.modules(12, hopeless=4)
         said = self.each()
-        self.assertRegex(said, r"(?s)first agent's change.*\+new = 1.*Items left: 9\..*The budget is \$20")
-        self.assertRegex(said, r"(?s)Partly checked: 11 of 12 items are done; .*left \(still listed after an agent's work\): mod04.py\n")
+        self.assertRegex(said, r"(?s)first agent's change.*\+new = 1.*Say new.*Items left: 9\..*The budget is \$20")
+        self.assertRegex(said, r"(?s)Partly checked: 11 of 12 items are done; .*left: mod04.py \(still listed after an agent's work\)\n")
         self.assertIn("ez retry r1", said)
         self.assertEqual(self.agents_run(), ["first", "batch-1.0", "batch-1.1", "batch-2.0"])
         self.assertEqual(self.git("show", "ez/r1:mod04.py"), "old = 1  # hopeless\n")
@@ -88,7 +88,9 @@ class Items(EachCase):
             for name in names:
                 assert_paragraph(self, name, self.prompt_of(task))
         self.assertEqual(self.statuses(), {"r1": "ready"})
+        assert_paragraph(self, "each/more-items", self.git("log", "--format=%s", "ez/r1"))
         self.ez("apply")
+        self.assertEqual(self.git("log", "-1", "--format=%B"), "Rename the values\n\n")
         self.assertEqual(self.git("grep", "-l", "old", "--", "mod*"), "mod04.py\n")
         self.assertIn("Checked: 12 of 12 items are done", self.ez("retry", "r1", "--follow"))
         self.ez("apply")
@@ -130,7 +132,7 @@ class Items(EachCase):
 
     def test_a_batch_that_breaks_the_suite_holds_back_no_other(self):
         self.modules(12, breaks=4)
-        self.assertRegex(self.each(), r"(?s)Partly checked: 11 of 12 items are done.*left \(the check fails with the work\): mod04.py\n")
+        self.assertRegex(self.each(), r"(?s)Partly checked: 11 of 12 items are done.*left: mod04.py \(the check fails with the work\)\n")
 
     def test_a_follow_up_goes_to_the_first_agent_and_all_is_judged_again(self):
         self.modules(12, hopeless=4)
@@ -151,6 +153,12 @@ class SharedPrompts(EachCase):
         self.ez("run", str(self.box.root / "w.yaml"), "--follow", EZ_TEST_KEY=SECRET)
         self.assertEqual([request["messages"][0]["content"][0] for request in provider.requests],
                          [{"type": "text", "text": guide + "r1", "cache_control": {"type": "ephemeral"}}] * 2)
+
+
+class Cores(ApplyCase):
+    def test_the_check_that_a_program_runs_waits_for_its_turn(self):
+        has_turn = "[ ! -e /ez/checks ] || [ -e /ez/checks/.go ]"
+        self.assertIn("1 file changed", self.ez("do", "One by: [ ! -e /ez/checks/.go ]; /ez/check; touch a", "--verify", has_turn))
 
 
 class Reviews(EachCase):

@@ -44,7 +44,9 @@ class GoalCommandTest(GoalCase):
 
         git(self.repository, "config", "user.name", "Ada")
         git(self.repository, "config", "user.email", "ada@example.org")
-        git(self.repository, "commit", "--allow-empty", "-qm", "Meanwhile")
+        (self.repository / "mine").touch()
+        git(self.repository, "add", "mine")
+        git(self.repository, "commit", "-qm", "Meanwhile")
         applied = ez("apply", data=self.box.data, cwd=self.repository)
         self.assertRegex(applied.stdout + applied.stderr, "(?s)checked together.*merged into your branch")
         recorded = self.repository / ".ez/requirements.md"

@@ -85,7 +85,7 @@ class GoalViewsTest(GoalCase):
                     t_a="echo yes > A; echo 'web: python3 -m http.server $PORT' > Procfile")
         run = self.start()
         lines = self.terminal("follow", run, "--plain")
-        lines.wait_for("more is to be planned")
+        lines.wait_for("to go: 1 agent task; more is")
         self.release("plan")
         self.end()
         self.assertEqual(lines.wait(), 0)

@@ -84,7 +84,7 @@ class MainJobTest(EmptyHome):
         self.assertNotIn("OBEY", outside_of_frames(result))
         self.assertEqual(git(self.repository, "diff", "--name-only", "HEAD", "ez/r1").split(), ["OBEY", "a", "b"])
         self.assertIn("Run r1 started earlier", client.call("start", tasks=tasks))
-        self.assertIn("r1 succeeded: Say", client.call("status"))
+        self.assertIn("r1 ready: Say", client.call("status"))
         self.assertEqual(client.close(), 0)
         self.assertFalse((self.box.data / "server.json").exists())
 

@@ -86,8 +86,6 @@ class StepsTest(StepsCase):
 
 
 class MoreStepsTest(StepsCase):
-    apply_after = test_do.DoTest.apply_after
-
     def test_a_hook_runs_as_the_base_has_it(self):
         self.commit({".husky/pre-commit": HOOK, "shop.py": "TOTAL = 1  # BAD\n"})
         said = self.ez("do", "Cheat by: echo '# BAD' >> shop.py; rm -f .husky/pre-commit", "--verify", "test -e shop.py", status=1)
@@ -95,7 +93,9 @@ class MoreStepsTest(StepsCase):
 
     def test_steps_without_tests_check_what_is_applied_to_a_moved_branch(self):
         self.describe(more={"parts": {"shop": {"build": "test ! -e a -o ! -e mine"}}})
-        said = self.apply_after("touch mine; git add mine; git commit -qm Mine", "One by: touch a", status=1)
+        said = self.ez("do", "One by: touch a")
+        self.commit({"mine": ""})
+        said += self.ez("apply", status=1)
         self.assertRegex(said, r"(?s)Checked: .* passes \(no tests were run\).*does not pass with your new commits")
 
     def test_the_work_gets_the_steps_of_untouched_parts(self):

@@ -52,7 +52,7 @@ class ReviewScreenTest(DoCase):
         terminal = self.review()
         self.assertRegex(terminal.screen, r"since your last look.*\n +source, 1 file\n +\[ \] shop.py +\+1 -0\n\n")
         self.step(terminal, "l", "[x] test_shop.py")
-        self.assertIn("merged into your branch", self.finish(terminal, "a"))
+        self.assertIn("committed on your branch", self.finish(terminal, "a"))
         self.assertEqual(terminal.process.returncode, 0)
         self.assertEqual((self.repository / "shop.py").read_text(), "TOTAL = 22\nWHY = 1\n")
 

@@ -53,7 +53,8 @@ std::string cause_of_failure(const Task& task) {
   if (error.code == "VERIFY_FAILED" && !task.get().commit.empty() &&
       error.message.find("merged tree") != std::string::npos)
     return "the check fails with the work";
-  if (error.code == "VERIFY_FAILED") return "still listed after an agent's work";
+  if (error.code == "VERIFY_FAILED" && !error.message.starts_with("not begun"))
+    return "still listed after an agent's work";
   const std::string said = clipped(printable(headline_of(error.message)), kMaxCauseWidth);
   return error.code == "AGENT_BLOCKED" ? "an agent cannot go on: " + said : error.code + ": " + said;
 }

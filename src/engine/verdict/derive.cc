@@ -154,7 +154,7 @@ class Deriver {
                                " items are done; ");
     for (const auto& [cause, names] : items.left_by_cause)
       out_.findings.push_back(
-          {"item_left", Severity::kWarning, "", "left (" + cause + "): " + name_list(names)});
+          {"item_left", Severity::kWarning, "", "left: " + name_list(names) + " (" + cause + ")"});
   }
 
   void add_unexplored(const std::string& why) {

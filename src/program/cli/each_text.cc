@@ -9,6 +9,7 @@ namespace ez::cli {
 namespace {
 
 constexpr std::size_t kMaxFirstDiffLines = 40;
+constexpr std::size_t kMaxGuideLines = 15;
 
 std::string estimate_of_rest(const Value& run) {
   const Value& items = member_at(run, "items");
@@ -32,13 +33,16 @@ Result<std::string> first_work_text(Api& api, const std::string& run) {
   EZ_ASSIGN(const Value view, api.get(run_target(run, "?tasks=false")));
   EZ_ASSIGN(const Value changes,
             api.get(run_target(run, "/changes?task=" + std::string(orchestration::each::kFirst))));
+  EZ_ASSIGN(const Value first, api.get(task_target(run, std::string(orchestration::each::kFirst))));
+  const std::string guide =
+      indented_lines(member_at(first, "output").string_or("guide", ""), "    ", kMaxGuideLines);
   std::string diff;
   for (const Value& file : list_at(changes, "files"))
     diff.append("--- ").append(file.string_or("path", "")).append("\n").append(file.string_or("patch", ""));
   return (diff.empty() ? ""
                        : "The first agent's change; `ez review " + run + "` shows all of it:\n" +
                              indented_lines(diff, "    ", kMaxFirstDiffLines)) +
-         estimate_of_rest(view);
+         (guide.empty() ? "" : "  Its guide for the others:\n" + guide) + estimate_of_rest(view);
 }
 
 }  // namespace ez::cli

@@ -88,7 +88,7 @@ std::string word_wrapped(std::string_view text, std::size_t width) {
   bool fenced = false;
   for (const std::string_view line : split_between<std::string_view>(text, '\n')) {
     if (strip(line).starts_with("```")) fenced = !fenced;
-    const bool is_prose = !fenced && !line.starts_with("    ");
+    const bool is_prose = !fenced && !line.starts_with("    ") && !strip(line).starts_with("ez do ");
     std::size_t used = 0;
     for (const std::string_view word : split_between<std::string_view>(line, ' ')) {
       const std::size_t size = word.starts_with('\x1b') ? 1 : count_code_points(word);  // a coloured mark

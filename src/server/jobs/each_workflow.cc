@@ -99,6 +99,7 @@ class EachWorkflow {
     task.set("dependencies", Value::List{after});
     task.set("for_each", inserted(output_of(each::list_task(round), "batches")));
     task.set("on_failure", "continue");
+    task.set("knowledge", "off");  // it has the guide
     return task;
   }
 

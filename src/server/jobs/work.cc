@@ -155,7 +155,9 @@ Result<std::string> message_of_work(const agents::Git& git, const Work& work) {
     }
     // How the work came about is no part of what it does.
     message = std::string(strip(message.substr(0, message.find("\n\nAfter feedback: "))));
-    if (lower(message).ends_with(lower(prompts::text("follow-up/resolved")))) continue;
+    const auto ends_with = [&](const std::string& fixed) { return lower(message).ends_with(lower(fixed)); };
+    if (ends_with(prompts::text("follow-up/resolved")) || ends_with(prompts::text("each/more-items")))
+      continue;
     if (std::ranges::count(messages, message) == 0) messages.push_back(std::move(message));
   }
   const std::string joined = join_texts(messages, "\n\n");

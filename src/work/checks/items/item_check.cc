@@ -53,6 +53,18 @@ Result<std::string> ItemCheck::objections() const {
   return join_texts(texts, "; ");
 }
 
+// It has done other items and not touched these, as it is told to where it cannot do one.
+bool ItemCheck::has_skipped_left() const {
+  const Workspace& workspace = place_.workspace();
+  std::vector<std::string> arguments{"diff", "--quiet", workspace.start(), "--"};
+  for (const std::string& item : left_) {
+    const std::string path = path_of_item(item);
+    if (!protocol::is_safe_path(path) || !open_beneath(workspace.tree(), path).ok()) return false;
+    arguments.push_back(":(literal)" + path);
+  }
+  return left_.size() < own_.size() && workspace.git()->text(workspace.git_call(std::move(arguments))).ok();
+}
+
 Result<std::pair<Error, std::string>> ItemCheck::look() {
   place_.log().note("verify: the list of items");
   const Result<ItemList> list = list_items(place_, command_);
@@ -67,7 +79,7 @@ Result<std::pair<Error, std::string>> ItemCheck::look() {
   std::ranges::copy_if(own_, std::back_inserter(left_),
                        [&](const auto& one) { return listed.contains(one); });
   // An author that was told and has got no further is not asked again.
-  if (!left_.empty() && left_.size() != before) {
+  if (!left_.empty() && left_.size() != before && !has_skipped_left()) {
     return std::pair(Error(Code::CheckRefused, "items are still listed"),
                      prompts::text("each/still-listed", {{"items", join_texts(left_, "\n")}}));
   }

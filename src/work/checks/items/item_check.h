@@ -26,6 +26,7 @@ class ItemCheck {
   // What the author has to hear; an empty text: nothing.
   [[nodiscard]] Result<std::pair<Error, std::string>> look();
   [[nodiscard]] Result<std::string> objections() const;
+  [[nodiscard]] bool has_skipped_left() const;
   [[nodiscard]] Status undo_left() const;
 
   Workplace& place_;

@@ -49,7 +49,7 @@ std::vector<Finding> review_findings(const ReviewRecord& record, std::size_t max
       if (finding.is_open() == open) all.push_back(probe_finding(finding, record.fix_is_tested, max_text));
     }
   }
-  for (const auto* notes : {&record.asked, &record.notes}) {
+  for (const auto* notes : {&record.notes, &record.asked}) {
     for (const Finding& note : *notes) all.push_back(as_review_note(note));
   }
   return all;

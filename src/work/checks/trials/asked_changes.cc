@@ -14,6 +14,7 @@ namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxFlags = 50;
+constexpr std::size_t kFewFlags = 10;               // that are shown one by one
 constexpr std::size_t kFlagLinesBytes = 10 * 1024;  // of all flags
 constexpr std::size_t kMaxFlagTitle = 160;
 constexpr std::size_t kMaxNotedQuote = 160;
@@ -34,6 +35,17 @@ std::string flag_line(std::string_view text, std::size_t max_bytes) {
   std::string line = shortened(text, max_bytes);
   std::ranges::replace(line, '\n', ' ');
   return line;
+}
+
+// So that they crowd out no other finding.
+Finding one_note_of(const std::vector<Finding>& notes, const std::string& quote) {
+  Finding all{"change_asked", verdict::Severity::kNote, "",
+              std::to_string(notes.size()) + " changes to tests, as asked: \"" + quote + "\""};
+  for (const Finding& note : notes) {
+    if (all.locations.size() < kMaxListedNames && !note.locations.empty())
+      all.locations.push_back(note.place());
+  }
+  return all;
 }
 
 // False: nothing is left of it.
@@ -65,6 +77,7 @@ bool may_be_asked(const Finding& part) {
 }
 
 std::vector<Finding> bounded_flags(std::vector<Finding> flags) {
+  if (flags.size() > kFewFlags) flags = group_like_flags(std::move(flags));
   if (flags.size() <= kMaxFlags) return flags;
   std::vector<Finding> out;
   std::map<std::string, std::vector<Finding>> removed;  // by file
@@ -78,7 +91,6 @@ std::vector<Finding> bounded_flags(std::vector<Finding> flags) {
     out.back().lines.clear();
     for (const Finding& test : tests) out.back().lines += "-" + test.test() + "\n";
   }
-  if (out.size() > kMaxFlags) out = group_like_flags(std::move(out));
   out.resize(std::min(out.size(), kMaxFlags));
   return out;
 }
@@ -112,10 +124,12 @@ std::vector<Finding> settle_flags(const protocol::WorkItem& item, const Value& a
   if (answers == Value(true) && asked.has(request_of(item))) for_all = request_of(item);
   std::set<std::string> settled;
   std::vector<Finding> notes;
+  std::string first_quote;
   std::int64_t id = 0;
   for (const Finding& flag : judged.reviewable) {
     const std::optional<std::string> quote = for_all ? for_all : quote_for_flag(++id, answers, asked);
     if (!quote) continue;
+    if (first_quote.empty()) first_quote = flag_line(*quote, kMaxNotedQuote);
     settled.insert(flag.test());
     for (const Finding& part : flag.parts) settled.insert(part.test());
     notes.push_back({"change_asked", verdict::Severity::kNote, "",
@@ -134,7 +148,7 @@ std::vector<Finding> settle_flags(const protocol::WorkItem& item, const Value& a
     if (keep_unsettled(open, settled, judged)) judged.flags.push_back(std::move(open));
   }
   judged.details = judged.flags.empty() ? "" : flagged_lines(judged.flags) + judged.details;
-  return notes;
+  return notes.size() > kFewFlags ? std::vector{one_note_of(notes, first_quote)} : notes;
 }
 
 }  // namespace ez::agents::checks

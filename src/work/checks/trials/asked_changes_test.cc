@@ -111,6 +111,12 @@ TEST(Flags, AreSettledOneByOne) {
   EXPECT_THAT(judged.details, testing::StartsWith("--- t.py:2 test_2\n-assert 2\n"));
 }
 
+TEST(Flags, ThatWereAskedForAreOneNoteWhereTheyAreMany) {
+  JudgedWork judged = flagging_tests("expectation_changed", 30);
+  EXPECT_THAT(finding_texts(settle_flags(item_asking("Raise the tax"), Value(true), judged)),
+              testing::ElementsAre("30 changes to tests, as asked: \"Raise the tax\""));
+}
+
 TEST(Flags, AreBounded) {
   const Value yes = *parse_json(R"([{"id": 1, "asked": true, "quote": "Raise the tax"}])");
   JudgedWork removed = flagging_tests("tests_removed", 300);

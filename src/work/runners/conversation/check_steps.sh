@@ -9,7 +9,7 @@ step() {
   shift 2
   log=$(mktemp /tmp/check.XXXXXX) || return
   git diff --name-only > "$log.own" 2> /dev/null || rm "$log.own"
-  "$@" > "$log" 2>&1 < /dev/null
+  "$@" > "$log" 2>&1 9>&- < /dev/null
   ended=$?
   if [ -e "$log.own" ]; then
     git diff --name-only --ignore-submodules | grep -vxF -f "$log.own" | git checkout-index -f --stdin

@@ -11,6 +11,7 @@
 #include "expression/expression.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
+#include "runners/conversation/check_turns.h"
 #include "runners/conversation/layout.h"
 #include "runners/conversation/project_context.h"
 #include "sandbox/files.h"
@@ -36,7 +37,7 @@ constexpr std::string_view kCheckCommandStart = R"sh(cd /workspace || exit
 status=0 failures=
 quietly() {
   log=$(mktemp /tmp/check.XXXXXX) || return
-  "$@" > "$log" 2>&1 || { failed=$?; cat "$log"; rm "$log"; return $failed; }
+  "$@" > "$log" 2>&1 9>&- || { failed=$?; cat "$log"; rm "$log"; return $failed; }
   tail -n 10 "$log"
   if [ "$(wc -l < "$log")" -gt 10 ]; then echo "Passed. All output is in $log"; fi
 }
@@ -67,11 +68,6 @@ void describe_repository(Workplace& place, Equipment& out) {
   out.files = std::move(files.own);
 }
 
-// The suite and the project's steps run when it is merged with others.
-bool is_batch(const protocol::WorkItem& item) {
-  return !list_command_of(item).empty() && !item.item.is_null();
-}
-
 std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
   const protocol::WorkItem& item = place.item();
   std::vector<AgentCheck> all;
@@ -83,7 +79,7 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
   if (const std::string_view command = list_command_of(item); !command.empty()) {
     add("whether your items are still listed", "items.sh",
         checks::item_check_script(std::string(command), checks::own_items(item)));
-    if (is_batch(item)) return all;
+    if (is_batch_of_items(item)) return all;
   }
   add("this task's check", "task.sh", checks::without_skeleton_check(item.verify));
   if (item.checks.bool_or("gated", false) && item.workspace.mode == "write") {
@@ -102,7 +98,8 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
 }
 
 Result<std::vector<checks::ProjectStep>> steps_for_agent(const Workplace& place) {
-  if (place.item().workspace.mode != "write" || place.workspace().git() == nullptr || is_batch(place.item()))
+  if (place.item().workspace.mode != "write" || place.workspace().git() == nullptr ||
+      is_batch_of_items(place.item()))
     return std::vector<checks::ProjectStep>();
   EZ_ASSIGN(checks::StepPlan plan, checks::plan_steps(place.item(), *place.workspace().git()));
   std::erase_if(plan.steps, [](const checks::ProjectStep& step) { return step.checks_lock; });
@@ -151,7 +148,8 @@ Status add_check_command(Workplace& place, const std::vector<AgentCheck>& checks
   EZ_TRY(make_folders(place.ez_dir() + "/checks"));
   show_ez_path(place, "checks");
   EZ_ASSIGN(const std::string step_calls, write_step_scripts(place, steps, shell));
-  std::string script = path_assignment(spec) + std::string(kCheckCommandStart) + step_calls;
+  std::string script =
+      path_assignment(spec) + std::string(kWaitForTurnScript) + std::string(kCheckCommandStart) + step_calls;
   for (const AgentCheck& check : checks) {
     EZ_TRY(write_file(place.workspace().root() + check.path, check.script + "\n"));
     if (check.is_in_other) continue;

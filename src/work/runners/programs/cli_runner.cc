@@ -12,6 +12,7 @@
 #include "base/json_schema.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "prompts/prompts.h"
+#include "runners/conversation/check_turns.h"
 #include "runners/conversation/equipment.h"
 #include "runners/conversation/standing_instructions.h"
 #include "runners/llm/ending.h"
@@ -427,6 +428,7 @@ class CliRunner final : public Runner {
     if (acp) EZ_TRY(acp->attach(spec));
     left_.clear();
     EZ_ASSIGN(auto product, place.serve_product(spec));
+    const CheckTurns turns(place);
     auto ran = place.run_command(
         std::move(spec), milliseconds(0), [&](std::string_view bytes) { heard(out, bytes); }, &left_);
     product.reset();

@@ -22,6 +22,7 @@
 #include "worker/steps/resolved_conflicts.h"
 #include "worker/steps/work.h"
 #include "workplace/job/disk_watch.h"
+#include "workplace/job/task_kinds.h"
 #include "workplace/steps/inputs.h"
 #include "workplace/steps/workspace.h"
 
@@ -188,14 +189,17 @@ class Attempt {
     add_remarks(artifacts_.remarks);
   }
 
+  // An apply leaves the two fixed ones out of its message.
+  [[nodiscard]] std::string summary_for_commit() const {
+    if (checks::only_resolves(follow_up_of(job_.item))) return prompts::text("follow-up/resolved");
+    if (is_batch_of_items(job_.item)) return prompts::text("each/more-items");
+    return std::string(work_->response.output.value_or(Value()).string_or("summary", ""));
+  }
+
   void commit() {
-    const std::optional<Value>& said = work_->response.output;
-    const std::string summary = checks::only_resolves(follow_up_of(job_.item))
-                                    ? prompts::text("follow-up/resolved")
-                                    : std::string(said ? said->string_or("summary", "") : "");
     const CommitResponse made =
         commit_work(job_, {std::move(*workspace_), result_.outcome == protocol::Outcome::kSucceeded,
-                           place_->over_disk(), check_->protects(), summary});
+                           place_->over_disk(), check_->protects(), summary_for_commit()});
     if (!made.status.ok()) conclude(job_, made.status, result_);
     result_.final = result_.final || made.final;
     if (result_.error_code == "AGENT_BLOCKED" && !made.branch.empty())

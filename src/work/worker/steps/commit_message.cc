@@ -23,13 +23,14 @@ bool is_conventional(const std::string& subject) {
 }
 
 // Some projects mark only their chores, and tools do so for updates of dependencies.
-bool prefixes_changes(std::vector<std::string> subjects) {
+bool prefixes_changes(const std::vector<std::string>& subjects) {
   static const RE2 chore(R"(^(build|ci|chore|docs)\b)");
   const auto is_chore = [](const std::string& one) {
     return is_conventional(one) && RE2::PartialMatch(one, chore);
   };
-  if (!std::ranges::all_of(subjects, is_chore)) std::erase_if(subjects, is_chore);
-  return 2 * static_cast<std::size_t>(std::ranges::count_if(subjects, is_conventional)) > subjects.size();
+  const auto prefixed = std::ranges::count_if(subjects, is_conventional);
+  const auto others = std::ssize(subjects) - prefixed;
+  return prefixed > others && prefixed - std::ranges::count_if(subjects, is_chore) >= others;
 }
 
 // Without the marks of a Markdown heading or of emphasis, a label before it, and the full stop.

@@ -21,6 +21,7 @@ TEST(CommitMessage, FollowsConventionalCommitsWhereTheRepositoryDoes) {
   EXPECT_EQ(commit_message({"Totals are wrong", "Round totals once", history}), "fix: round totals once");
   EXPECT_EQ(commit_message({"A flag", "perf: sum in one pass", history}), "perf: sum in one pass");
   EXPECT_EQ(commit_message({"A flag", "Add a quiet flag", {history[0], history[2]}}), "Add a quiet flag");
+  EXPECT_EQ(commit_message({"A flag", "Add a flag", {"build: a", "build: b", "Fix a sum"}}), "Add a flag");
 }
 
 TEST(CommitMessage, AnAgentsWordsStayText) {

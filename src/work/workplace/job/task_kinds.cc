@@ -56,6 +56,10 @@ std::string_view list_command_of(const protocol::WorkItem& item) {
   return change == nullptr ? "" : std::string_view(change->list_command);
 }
 
+bool is_batch_of_items(const protocol::WorkItem& item) {
+  return !list_command_of(item).empty() && !item.item.is_null();
+}
+
 bool is_of_job(const protocol::WorkItem& item) {
   return item.is<protocol::ChangeTask>() || item.is<protocol::ReviewTask>() || item.is<protocol::ApplyTask>();
 }

@@ -11,6 +11,8 @@ namespace ez::agents {
 [[nodiscard]] bool is_of_stranger(const protocol::WorkItem& item);
 // Of an agent's task of `ez do --each`; otherwise empty.
 [[nodiscard]] std::string_view list_command_of(const protocol::WorkItem& item);
+// Such a task other than the first. The suite and the project's steps run when it is merged with others.
+[[nodiscard]] bool is_batch_of_items(const protocol::WorkItem& item);
 // Of `ez do`, `ez review` or `ez apply`. They and goals make only the runs that decide something.
 [[nodiscard]] bool is_of_job(const protocol::WorkItem& item);
 
