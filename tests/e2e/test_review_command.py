@@ -183,7 +183,7 @@ class TargetsTest(ReviewCase):
     def test_an_interrupted_review_is_cancelled(self):
         with subprocess.Popen([EZ, "review", "--no-review", "--verify", "tail -f /dev/null", "--data", self.box.data], cwd=self.repository,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True) as process:
-            next(line for line in process.stdout if "change running" in line)
+            next(line for line in process.stdout if "change: Check" in line)
             process.send_signal(signal.SIGINT)
             process.communicate()
         self.assertEqual(process.returncode, 130)
