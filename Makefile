@@ -14,7 +14,7 @@ install: setup ## Install ez, man pages, completions and examples: make install 
 	@scripts/package --install "$(DESTDIR)$(PREFIX)"
 client:        ## The command line alone, which also builds on macOS: build/client-release/bin/ez
 	@scripts/build client-release ez
-package: setup ## npm package, wheel, tarball, Debian packages and debug symbols, signed, in build/packages; ARCH=arm64 cross-builds
+package: setup ## npm packages, wheel, tarball, Debian packages and debug symbols, signed, in build/packages; ARCH=arm64 cross-builds
 ifeq ($(filter-out $(shell uname -m; dpkg --print-architecture 2> /dev/null),$(ARCH)),)
 	@scripts/build package ez
 	@scripts/package

@@ -1,29 +1,26 @@
-"""The tarball, the npm package and the wheel of a bundle, and the debug symbols. Installing them runs no script."""
+"""The tarball and the wheel of a bundle, and the debug symbols. Installing them runs no script."""
 import base64
 import csv
 import hashlib
 import io
-import json
 import os
 import re
-import shutil
 import sys
 import time
 import zipfile
 from pathlib import Path
 
-from layout import ROOT, output_of, write
+from layout import ROOT, output_of
 from target_system import TargetSystem
 
 NAME = "ez-aigent-cli"  # ez-aigent is the SDK, in both registries
 SUMMARY = "The ez command of Ez Aigent: plans, runs, checks and merges the work of coding agents"
-NPM_PROCESSORS = {"x86_64": "x64", "aarch64": "arm64"}
 FIRST_ZIP_SECOND = 315532800  # 1980
 
 
-def pack(tree: Path, target: Path, level: int) -> Path:
+def pack(tree: Path, target: Path, level: int, date: int | None = None) -> Path:
     output_of("tar", "-c", "-I", f"gzip -n -{level}", "--sort=name", "--owner=0", "--group=0", "--numeric-owner",
-              f"--mtime=@{os.environ['SOURCE_DATE_EPOCH']}", "-f", target, "-C", tree.parent, tree.name)
+              f"--mtime=@{date or os.environ['SOURCE_DATE_EPOCH']}", "-f", target, "-C", tree.parent, tree.name)
     return target
 
 
@@ -41,17 +38,6 @@ def make_debug_symbols(ez: Path, tree: Path, out: Path, level: int, system: Targ
     output_of(system.strip, "--only-keep-debug", "-o", symbols, ez)
     symbols.chmod(0o644)
     return make_tarball(tree, out, level)
-
-
-def make_npm_package(tree: Path, version: str, out: Path, level: int, system: TargetSystem) -> Path:
-    package, processor = tree.with_name("package"), NPM_PROCESSORS[system.machine]
-    shutil.copytree(tree, package, copy_function=os.link)
-    shutil.rmtree(package / "share/ez/examples")  # npm would rename their .gitignore files
-    for name in ("README.md", "LICENSE"):
-        write(package / name, (ROOT / name).read_bytes())
-    write(package / "package.json", json.dumps({"name": NAME, "version": version, "description": SUMMARY, "license": "Apache-2.0",
-                                                "os": ["linux"], "cpu": [processor], "bin": {"ez": "bin/ez"}}, indent=2) + "\n")
-    return pack(package, out / f"{NAME}-{version}-linux-{processor}.tgz", level)
 
 
 def make_wheel(tree: Path, version: str, out: Path, level: int, system: TargetSystem) -> Path:

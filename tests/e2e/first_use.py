@@ -11,7 +11,7 @@ from sdks import output_of
 
 # Each installs ~/.local/bin/ez from the folder $PACKAGES.
 INSTALL = {
-    "npm": 'npm install -g --prefix ~/.local --offline --no-audit --no-fund --no-update-notifier "$PACKAGES"/*.tgz',
+    "npm": 'npm install -g --prefix ~/.local --offline --no-audit --no-fund --no-update-notifier "$PACKAGES"/ez-aigent-cli-*.tgz',
     "uv": 'uv tool install --offline "$PACKAGES"/*.whl',
     "tar": 'mkdir ~/.local && tar -xzf "$PACKAGES"/ez-aigent-*.tar.gz -C ~/.local --strip-components=1',
 }

@@ -1,7 +1,9 @@
 """Packages do the main job outside of the checkout. EZ_SYSTEMS="bullseye bookworm trixie" adds what takes minutes and root."""
+import ctypes
 import gzip
 import json
 import os
+import platform
 import re
 import shlex
 import shutil
@@ -16,13 +18,15 @@ from pathlib import Path
 from arm64_machine import on_arm64
 from conda import conda_prefix
 from first_use import BEGIN, DO, INSTALL, JOBS, JOBS_OUTPUT, packages_in, prepare
-from harness import EZ, ROOT, Sandbox, Server, Worker
+from harness import EZ, ROOT, Sandbox, Server, Worker, git, make_repository
+from npm_registry import Registry
 from root_file_systems import APT, MAIN_JOB, MAIN_JOB_OUTPUT, NOBODY, bare_root, bootstrapped, inside, workstation
 from sdks import output_of
 
 SYSTEMS = os.environ.get("EZ_SYSTEMS", "").split()
 CROSS_PACKAGES = os.environ.get("EZ_CROSS_PACKAGES", "")
 USERS = (None, NOBODY) if os.geteuid() == 0 else (None,)
+OWN, OTHER = ("arm64", "x64") if platform.machine() == "aarch64" else ("x64", "arm64")  # processors, as npm names them
 UNPACK = "mkdir '/opt/e z' && tar -xzf /mnt/ez-aigent-*.tar.gz -C '/opt/e z' --strip-components=1 && ln -s '/opt/e z/bin/ez' /usr/bin"
 # The commands of the units, without systemd.
 SERVICES = """
@@ -100,12 +104,13 @@ class Packages(PackageCase):
 
     def test_npm_and_pip_install_a_native_program(self) -> None:
         pip = f'{sys.executable} -m venv --without-pip ~/.local && {sys.executable} -m pip --python ~/.local install --no-index "$PACKAGES"/*.whl'
-        for name, command in {"with npm": INSTALL["npm"], "with pip": pip}.items():
+        nested = f"lib/node_modules/ez-aigent-cli/node_modules/ez-aigent-linux-{OWN}"
+        for name, command, bundle in ("with npm", INSTALL["npm"], nested), ("with pip", pip, ""):
             home = self.folder / name
             output_of(["bash", "-ec", command], self.folder, HOME=home, PACKAGES=self.packages)
-            program = home / ".local/bin/ez"
+            program = home / ".local" / bundle / "bin/ez"
             self.assertEqual(program.read_bytes()[:4], b"\x7fELF")
-            self.assertEqual(output_of([program, "--version"], home), output_of([EZ, "--version"], home))
+            self.assertEqual(output_of([home / ".local/bin/ez", "--version"], home), output_of([EZ, "--version"], home))
             for helper in ("git", "bwrap", "slirp4netns"):
                 self.assertRegex(output_of([program.resolve().parents[1] / "lib/ez/libexec" / helper, "--version"], home), r"\d\.\d")
         with self.assertRaisesRegex(AssertionError, "installation is incomplete"):
@@ -140,6 +145,104 @@ class Packages(PackageCase):
         listed = {one["name"] for one in json.loads(next(self.packages.glob("*.cdx.json")).read_text())["components"]}
         self.assertLess({"libc6", "git", "bubblewrap", "slirp4netns"}, bundled)
         self.assertEqual(bundled - listed, set())
+
+
+class BothProcessors(unittest.TestCase):
+    """A release, and real npm. The other processor's npm package has a manifest and no program."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        box = Sandbox()
+        cls.addClassCleanup(box.close)
+        cls.own, cls.other, cls.release = packages_in(box.root, ("npm",)), box.root / "other", box.root / "re lease"
+        cls.said = output_of([EZ, "--version"], box.root)
+        cls.version = cls.said.split()[1]
+        cls.main, cls.bundle = f"ez-aigent-cli-{cls.version}.tgz", f"ez-aigent-linux-{OWN}-{cls.version}.tgz"
+        (cls.other / "package").mkdir(parents=True)
+        manifest = output_of(["tar", "-xzOf", cls.own / cls.bundle, "package/package.json"], box.root)
+        (cls.other / "package/package.json").write_text(manifest.replace(OWN, OTHER))
+        shutil.copy(cls.own / cls.main, cls.other)
+        output_of(["sh", "-ec", f"tar -czf {cls.bundle.replace(OWN, OTHER)} package; sha256sum *.tgz > SHA256SUMS"], cls.other)
+        output_of(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "release-key"], box.root)
+        output_of([ROOT / "scripts/package", "--join", cls.own, cls.other, "--out", cls.release], box.root, EZ_SIGNING_KEY="release-key")
+
+    def setUp(self) -> None:
+        self.box, self.registry = Sandbox(), Registry()
+        self.addCleanup(self.box.close)
+        self.addCleanup(self.registry.close)
+        self.home = self.box.root
+        (self.home / ".npmrc").write_text(f"{self.registry.url.removeprefix('http:')}:_authToken=token\nupdate-notifier=false\n")
+        self.typed = re.search(r"(?m)^npm install -g \S+", (ROOT / "docs/start/install.md").read_text())[0]
+
+    def sh(self, script: str, folder: Path, **variables: object) -> str:
+        return output_of(["sh", "-ec", script], folder, HOME=self.home, PATH=f"{self.home}/.local/bin:{os.environ['PATH']}", NO_PROXY="127.0.0.1",
+                         npm_config_userconfig=self.home / ".npmrc", npm_config_prefix=self.home / ".local",
+                         npm_config_cache=self.home / "cache", npm_config_registry=self.registry.url, **variables)
+
+    def publish(self, folder: Path) -> None:
+        self.sh(shlex.join([f"{ROOT}/scripts/package", f"--publish-npm={self.registry.url}", f"--out={folder}"]), self.home)
+
+    def bundles(self) -> list[str]:
+        return [folder.name for folder in self.home.glob("**/node_modules/ez-aigent-linux-*")]
+
+    def test_one_signature_covers_both(self) -> None:
+        checked = self.sh("ssh-keygen -Y verify -f allowed_signers -I ez-aigent -n file -s SHA256SUMS.sig < SHA256SUMS; sha256sum -c SHA256SUMS", self.release)
+        self.assertCountEqual(re.findall(r"(.+): OK", checked), {file.name for folder in (self.own, self.other) for file in folder.glob("ez*")})
+
+    def test_damaged_or_unlike_files_are_not_joined(self) -> None:
+        other = shutil.copytree(self.other, self.home / "other")
+        for change, reason in (f"echo >> {self.main}", "does not have its checksum"), ("sha256sum *.tgz > SHA256SUMS", "differ"):
+            self.sh(change, other)
+            with self.assertRaisesRegex(AssertionError, reason):
+                output_of([ROOT / "scripts/package", "--join", self.own, other, "--out", "all"], self.home)
+        self.assertFalse((self.home / "all").exists())
+
+    def test_the_manual_installs_this_processor_and_asks_no_registry(self) -> None:
+        for folder in self.own, self.release:  # the second replaces the first
+            self.assertEqual(self.sh(f"{self.typed} >&2; ez --version", folder), self.said)
+            self.assertEqual(self.bundles(), [f"ez-aigent-linux-{OWN}"])
+        self.assertEqual(self.registry.asked, [])
+        self.sh("ez 'no such command' || test $? = 2", self.home)
+
+    def test_ez_says_which_package_is_missing(self) -> None:
+        said = self.sh(f"{self.typed} >&2; ez --version 2>&1 || echo status $?", self.other)
+        self.assertRegex(said, rf"(?s)is not installed.* put {self.bundle} beside {self.main}.*status 3")
+        self.assertEqual(self.registry.asked, [])
+        said = self.sh("setarch linux32 ez --version 2>&1 || echo status $?", self.home)
+        self.assertRegex(said, r"no package for Linux \w+, only for Linux on x86-64 and arm64.\nstatus 3")
+
+    def test_a_project_installs_this_processor_from_a_registry(self) -> None:
+        self.publish(self.release)
+        self.assertEqual(list(self.registry.packages), ["ez-aigent-linux-x64", "ez-aigent-linux-arm64", "ez-aigent-cli"])
+        self.assertEqual(self.sh("echo {} > package.json; npm install ez-aigent-cli >&2; node_modules/.bin/ez --version", self.home), self.said)
+        self.assertEqual(self.bundles(), [f"ez-aigent-linux-{OWN}"])
+
+    def test_the_main_package_is_published_only_after_both_others(self) -> None:
+        self.assertRaisesRegex(AssertionError, f"lacks ez-aigent-linux-{OTHER}", self.publish, self.own)
+        self.assertRaisesRegex(AssertionError, "EPRIVATE", self.sh, f"npm publish ./{self.main}", self.release)
+        self.registry.taken.add("ez-aigent-linux-x64")
+        self.assertRaisesRegex(AssertionError, "did not publish ez-aigent-linux-x64", self.publish, self.release)
+        self.assertEqual(self.registry.packages, {})
+
+    @unittest.skipIf(ctypes.CDLL(None).syscall(444, None, 0, 1) < 3, "needs the Landlock of Linux 6.2")
+    def test_the_commands_of_the_devcontainer(self) -> None:
+        """Without a container: two folders are its mounts, and the volume needs no new owner."""
+        host, volume = make_repository(self.home / "host"), self.home / "volume"
+        shutil.copytree(self.release, host / ".devcontainer")
+        volume.mkdir()
+        text = re.search(r'(?s)```json\n(\{\n  "image".*?)```', (ROOT / "docs/agents/sandbox.md").read_text())[1]
+        recipe = json.loads(text.replace("/mnt/host", str(host)))
+        self.assertTrue(recipe["workspaceMount"].endswith(f",target={recipe['workspaceFolder']},type=volume"))
+        if os.geteuid() == 0:
+            self.sh(f"chown -R {NOBODY} .", host)  # a shared folder can have another owner
+        variables = {**recipe["containerEnv"], "EZ_DATA": self.box.data}
+        for command in "updateContentCommand", "updateContentCommand", "postCreateCommand":  # a rebuild finds the clone
+            self.sh(recipe[command], volume, **variables)
+        self.sh("git push origin HEAD:refs/heads/back", volume)
+        self.assertEqual((host / ".git/refs/heads/back").read_text().strip(), git(volume, "rev-parse", "HEAD").strip())
+        host.rename(self.home / "gone")
+        self.sh("git fsck", volume)
+        self.assertEqual(self.sh(f"bash -ec {shlex.quote(MAIN_JOB)}", volume, TMPDIR=self.home, **variables), MAIN_JOB_OUTPUT)
 
 
 class Declarations(unittest.TestCase):
