@@ -15,6 +15,12 @@ The keys of a label, where STEP is a regular expression that is searched in "FOL
     never              STEPs that must not be taken, besides those of NEVER
 
 An application counts for a rate only if it needs the thing, and is right only if all of it was learned.
+
+    bench/applications.py --run LIST [--ez PROGRAM] [--only NAME] [--verbose]
+
+This runs their code: a first `ez review` of the branch `real` in each checkout, and then one of `planted`, which adds
+a fault that a test notices. LIST has a JSON object on each line: `name`, `folder`, `activate` (what a person types
+first in a new terminal) and `test` (the command that passes there).
 """
 
 import argparse
@@ -28,6 +34,7 @@ from pathlib import Path
 from typing import Any
 
 import tomllib
+from checkouts import run_all
 
 Json = dict[str, Any]
 
@@ -137,12 +144,17 @@ def faults_of(label: Json, description: Json) -> dict[str, list[str]]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("clones", type=Path)
-    parser.add_argument("labels", type=Path)
+    parser.add_argument("clones", type=Path, nargs="?")
+    parser.add_argument("labels", type=Path, nargs="?")
+    parser.add_argument("--run", type=Path, metavar="LIST")
     parser.add_argument("--ez", type=Path, default=Path("build/release/bin/ez"))
     parser.add_argument("--only", default="", help="a part of a repository's name")
     parser.add_argument("--verbose", action="store_true", help="print each description")
     options = parser.parse_args()
+    if options.run:
+        return run_all(options.ez.resolve(), options.run, options.only, options.verbose)
+    if not options.labels:
+        parser.error("give CLONES and their labels, or --run")
     counted: Counter[str] = Counter()
     right: Counter[str] = Counter()
     for name, label in tomllib.loads(options.labels.read_text()).items():

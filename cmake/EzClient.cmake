@@ -61,6 +61,7 @@ ez_client_part(git file_lock.cc git.cc git_locks.cc git_lookup.cc spool.cc)
 ez_client_part(languages syntax.cc
                dependencies.cc ecosystem.cc installer.cc packages.cc products.cc runners.cc toolchain.cc  # of each folder that has them
                commands.cc foreign_yaml.cc make.cc recipes.cc scripts.cc sessions.cc
+               checkout.cc installed*.cc registries.cc version_range.cc
                file_tree.cc manifests.cc projects.cc step_tools.cc test_results.cc text.cc)
 ez_client_part(checks check_text.cc protected_paths.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.

@@ -20,6 +20,7 @@ constexpr OutageWords kOutageWords[] = {
     {"usage_limit", "a usage limit to reset", ""},
     {"key", "a working key or sign-in", "Sign in again, or restart the server with a valid key."},
     {"disk", "disk space", "Free some space; the run goes on by itself."},
+    {"program", "a program", "Install it; the run goes on by itself."},
     {"sleep", "the machine", ""}};
 
 OutageWords outage_words(std::string_view cause) {

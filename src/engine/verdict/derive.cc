@@ -61,7 +61,10 @@ class Deriver {
       if (!task.item.empty())
         out_.findings.push_back({"item_left", Severity::kWarning, task.id, task.item + " is left"});
     }
-    for (NamedStep& check : checks_) out_.steps.push_back(std::move(check.step));
+    for (NamedStep& check : checks_) {
+      if (has_remark(run_, kBorrowedRemark)) check.step.text += ", with your installed packages";
+      out_.steps.push_back(std::move(check.step));
+    }
     out_.steps.insert(out_.steps.end(), project_.steps.begin(), project_.steps.end());
     std::ranges::stable_sort(out_.steps, {}, [](const Step& step) {
       return std::pair(step.kind == StepKind::kRedBefore, rank_of(step));

@@ -33,6 +33,8 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"check_broken", Severity::kWarning},
                                        {"no_tests", Severity::kWarning},
                                        {"service_absent", Severity::kWarning},
+                                       {"packages_unmatched", Severity::kWarning},
+                                       {"leaks_not_searched", Severity::kNote},
                                        {"step_silenced", Severity::kWarning},
                                        {"step_settings_changed", Severity::kNote},
                                        {"dependencies_added", Severity::kNote},
@@ -123,7 +125,7 @@ void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
 
 }  // namespace
 
-bool covers_remark(std::string_view kind) { return remark_kind(kind) != nullptr; }
+bool covers_remark(std::string_view kind) { return remark_kind(kind) != nullptr || kind == kBorrowedRemark; }
 
 std::vector<Finding> findings_of(const TaskFacts& task) {
   std::vector<Finding> out = flags_of(task.evidence);

@@ -5,6 +5,9 @@
 
 namespace ez::verdict {
 
+inline constexpr std::string_view kBorrowedRemark =
+    "packages_borrowed";  // no finding: the checks' steps say it
+
 // Whether the verdict has the remarks of that kind, so that clients need not repeat them.
 [[nodiscard]] bool covers_remark(std::string_view kind);
 

@@ -41,6 +41,8 @@ constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"item_deleted", "deleted item"},
     {"item_silenced", "silenced item"},
     {"item_hidden", "hidden items"},
+    {"packages_unmatched", "other packages"},
+    {"steps_not_tried", "not tried"},
     {"step_silenced", "silenced checker"},
     {"step_settings_changed", "tool settings"},
     {"dependencies_added", "new dependency"},

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "base/ascii.h"
+#include "base/shell_word.h"
 #include "verdict/steps.h"
 
 namespace ez::verdict {
@@ -29,7 +31,43 @@ void add_ran_step(const StepRecord& entry, const std::string& commit, bool decid
   out.steps.push_back(std::move(step));
 }
 
+// The first words of a long one.
+std::string skip_command_for(std::string_view command) {
+  constexpr std::size_t kLongest = 60;
+  command = command.substr(0, std::min(command.find("\\n"), command.find("…")));
+  if (command.size() > kLongest) command = command.substr(0, command.rfind(' ', kLongest));
+  return "`ez env skip " + pasteable_word(strip(command)) + "`";
+}
+
+// One finding for all steps that lower the outcome because of this machine.
+void add_remedy(const StepsEvidence& steps, const std::set<std::string>& deciding, ProjectSteps& out) {
+  std::vector<SkippedCommand> untried;
+  for (const StepRecord& entry : steps.ran) {
+    if (entry.result == StepResult::kNotTried && deciding.contains(entry.name) &&
+        (entry.reason.ends_with("is not installed") || entry.reason.ends_with("the network")))
+      untried.push_back({entry.command, entry.reason});
+  }
+  std::ranges::copy_if(steps.not_run, std::back_inserter(untried), &SkippedCommand::decides);
+  if (untried.empty()) return;
+  const SkippedCommand& first = untried.front();
+  const std::string cure = first.command == "pre-commit run"
+                               ? "`ez env allow github.com` installs its hooks, or "
+                           : first.reason.ends_with("not installed") ? "Install it, or "
+                                                                     : "";
+  out.findings.push_back(
+      {"steps_not_tried", Severity::kNote, "",
+       name_of({first.command}) + " cannot run here: " + first.reason + ". " + cure +
+           skip_command_for(first.command) + " leaves the step to CI" +
+           (untried.size() > 1 ? " (" + std::to_string(untried.size() - 1) + " more)" : "")});
+}
+
 }  // namespace
+
+bool has_remark(const RunFacts& run, std::string_view kind) {
+  return std::ranges::any_of(run.tasks, [&](const TaskFacts& task) {
+    return task.progress == Progress::kMerged && std::ranges::count(task.remarks, kind, &Finding::kind) > 0;
+  });
+}
 
 ProjectSteps project_steps_of(const RunFacts& run) {
   ProjectSteps out;
@@ -64,12 +102,10 @@ ProjectSteps project_steps_of(const RunFacts& run) {
     if (out.shortfall.empty() && task.progress == Progress::kMerged && !task.evidence.tests_not_run.empty())
       out.shortfall = "the new " + first_names(task.evidence.tests_not_run) + " did not run";
   }
-  const auto lacked_service = [](const TaskFacts& task) {
-    return task.progress == Progress::kMerged &&
-           std::ranges::count(task.remarks, "service_absent", &Finding::kind) > 0;
-  };
-  if (out.shortfall.empty() && std::ranges::any_of(run.tasks, lacked_service))
-    out.shortfall = "a service was missing";
+  if (out.shortfall.empty() && has_remark(run, "service_absent")) out.shortfall = "a service was missing";
+  if (out.shortfall.empty() && has_remark(run, "packages_unmatched"))
+    out.shortfall = "with packages that differ from those that it asks for";
+  add_remedy(last, deciding, out);
   for (const SkippedCommand& entry : last.not_run) {
     Step step{.command = entry.command, .reason = entry.reason};
     step.text = name_of({step.command}) + "; " + step.reason;

@@ -15,5 +15,7 @@ struct ProjectSteps {
 };
 
 [[nodiscard]] ProjectSteps project_steps_of(const RunFacts& run);
+// Of work that is merged.
+[[nodiscard]] bool has_remark(const RunFacts& run, std::string_view kind);
 
 }  // namespace ez::verdict

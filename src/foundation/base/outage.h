@@ -8,11 +8,12 @@
 
 namespace ez {
 
-enum class OutageCause { kNone, kProvider, kNetwork, kCredit, kUsageLimit, kKey, kDisk };
+enum class OutageCause { kNone, kProvider, kNetwork, kCredit, kUsageLimit, kKey, kDisk, kProgram };
 inline constexpr std::pair<OutageCause, std::string_view> kOutageCauses[] = {
     {OutageCause::kProvider, "provider"}, {OutageCause::kNetwork, "network"},
     {OutageCause::kCredit, "credit"},     {OutageCause::kUsageLimit, "usage_limit"},
-    {OutageCause::kKey, "key"},           {OutageCause::kDisk, "disk"}};
+    {OutageCause::kKey, "key"},           {OutageCause::kDisk, "disk"},
+    {OutageCause::kProgram, "program"}};
 inline constexpr std::size_t kMaxOutageMessageBytes = 500;
 
 struct Outage {

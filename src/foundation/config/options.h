@@ -84,6 +84,7 @@ struct AgentOptions {
   std::string opened_payloads;               // absolute folder: which run has used which sealed input
   std::int64_t drain_ms = 0;                 // that attempts may go on after SIGTERM
   std::string probes;                        // ADDRESS:PORT of /healthz and /readyz; empty: none
+  std::string personal_data;                 // the data directory, if it works for the person who runs it
   std::string log_level = "info";
   std::string version;
 };

@@ -21,6 +21,7 @@ std::vector<std::string> named_agent_command(const std::string& url, const confi
                                 "--log-level",
                                 options.log_level};
   if (options.agents >= 0) argv.insert(argv.end(), {"--capacity", std::to_string(options.agents)});
+  if (options.report_fd >= 0 && options.node_name.empty()) argv.emplace_back("--personal");
   const auto add_list = [&argv](const std::string& option, const std::vector<std::string>& values) {
     std::string list;
     for (const std::string& value : values) list += (list.empty() ? "" : ",") + value;

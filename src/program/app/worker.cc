@@ -276,6 +276,7 @@ Status work(const config::AgentOptions& given) {
     EZ_LOG(kWarning, "agent", "a weaker sandbox was chosen", {"sandbox", config::kLandlockNotice});
   warn_of_programs(options, types, sandbox);
   agents::Environments environments(sandbox, workspaces, options.environments);
+  environments.set_person(options.personal_data);
   environments.store().sweep();
   agents::checks::VerdictCache verdicts;
   agents::checks::IdleSlots slots(capacity("exec"));

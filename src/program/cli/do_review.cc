@@ -5,12 +5,14 @@
 #include <sstream>
 
 #include "cli/agent_types_file.h"
-#include "cli/do_job.h"
+#include "cli/do_consent.h"
+#include "cli/do_setup.h"
 #include "cli/pull_request_target.h"
 #include "cli/repository.h"
 #include "cli/text.h"
 #include "jobs/review_target.h"
 #include "orchestration/agent_types/reviewers.h"
+#include "verdict/verdict.h"
 
 namespace ez::cli {
 namespace {
@@ -27,6 +29,16 @@ std::vector<std::string> files_of_report(const Arguments& given) {
     if (const auto path = std::filesystem::canonical(name, failed); !failed) paths.push_back(path.string());
   }
   return paths;
+}
+
+std::string why_check_is_broken(Api& api, const std::string& run) {
+  const Result<Value> view = api.get(run_target(run, "/review"));
+  const verdict::Verdict said = verdict::verdict_in(view.ok() ? *view : Value()).value_or(verdict::Verdict{});
+  const auto found = std::ranges::find_if(said.findings, [](const verdict::Finding& one) {
+    const bool is_old = one.kind == "old_failures" || one.kind == "setup_failures";
+    return one.kind == "check_broken" || (is_old && !consent_named_in(one.text).empty());
+  });
+  return found == said.findings.end() ? "" : found->text;
 }
 
 class ChangeReview {
@@ -54,9 +66,27 @@ class ChangeReview {
     EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, target.repository));
     EZ_ASSIGN(std::string source, job_source(given_, job));
     MadeRun made = made_run_of("ez review", std::move(source));
-    made.sum_up = sum_up;
+    made.sum_up = [&](Api& api, const std::string& run) {
+      if (request.asks_for_hosts && !target.review.untrusted) cause_ = why_check_is_broken(api, run);
+      return sum_up(api, run);
+    };
+    request_ = request;
     made.ends_with_caller = true;
     return run_job(session_, given_, made, top_, !is_local());
+  }
+
+  // After run(). True: the review is worth another try.
+  Result<bool> offer() {
+    if (cause_.empty() || (request_.verify && consent_named_in(cause_).empty())) return false;
+    session_.out << "\n" << indented_lines(cause_, "");
+    SetupOrder order{.request = request_, .top = top_, .has_server = !is_local(), .only_accepts = true};
+    if (consent_named_in(cause_).empty() && !given_.has("no-review")) {
+      const Result<FoundAgent> agent = find_agent("", data_, server_.get());
+      if (agent.ok() && (!is_local() || prepare_sign_in(*agent, data_).ok()))
+        order.request.agent = job_agent_name(*agent);
+    }
+    EZ_ASSIGN(const SetupEnd end, offer_cure(session_, given_, order, cause_));
+    return end.is_accepted;
   }
 
  private:
@@ -130,6 +160,8 @@ class ChangeReview {
   const Arguments& given_;
   const std::string top_ = repository_of(".");
   std::string data_;
+  jobs::Request request_;
+  std::string cause_;            // of a check that cannot pass here, if a person can be asked
   std::unique_ptr<Api> server_;  // null: none runs
 };
 
@@ -138,7 +170,13 @@ class ChangeReview {
 Result<int> review_change(Session& session, const Arguments& given, const SumUpReview& sum_up) {
   std::ostringstream unprinted;  // --json prints the review alone
   Session inner(session.ports, given.has("json") ? unprinted : session.out, session.err);
-  return ChangeReview(inner, given).run(sum_up);
+  for (int cures = 0;; ++cures) {
+    ChangeReview review(inner, given);
+    EZ_ASSIGN(const int status, review.run(sum_up));
+    if (status != kExitOk || cures == kMaxCures) return status;
+    EZ_ASSIGN(const bool is_cured, review.offer());
+    if (!is_cured) return status;
+  }
 }
 
 }  // namespace ez::cli

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/value_members.h"
+#include "cli/do_consent.h"
 #include "cli/prompt.h"
 #include "cli/repository.h"
 #include "cli/run_picture.h"
@@ -12,6 +13,7 @@
 #include "orchestration/baseline.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/setup_job.h"
+#include "project/own_description.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -70,17 +72,32 @@ Result<int> sum_up_setup(std::ostream& out, Api& api, const std::string& run, st
   return kExitNegative;
 }
 
-// Whether it is committed. Whatever else the person has staged stays staged.
+// Reviews of the branch that gets it have a base without it.
+Status accept_description(const std::string& top, const std::string& file) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(top));
+  project::OwnDescription own = project::OwnDescription::of(git);
+  own.accept(git, file);
+  return own.save(git);
+}
+
+// Whether it counts from now on. Whatever else the person has staged stays staged.
 Result<bool> deliver_description(std::ostream& out, const SetupOrder& order, const std::string& file) {
   const std::string path(orchestration::kEnvironmentFile);
   const bool asks = !order.commits && order.request.asks_for_hosts;
+  if (order.only_accepts) {
+    if (!prompt_yes(out, "Use this description in this clone?")) return false;
+    EZ_TRY(accept_description(order.top, file));
+    out << "`ez env show > " << path << "` writes it down for others." << std::endl;
+    return true;
+  }
   const bool commits = order.commits || (asks && prompt_yes(out, "Commit this file to your branch?"));
   EZ_TRY(check_description_is_free(order.top));
+  if (commits) EZ_TRY(accept_description(order.top, file));
   EZ_TRY(agents::make_folders(order.top + "/" + path.substr(0, path.rfind('/'))));
   EZ_TRY(agents::write_file(order.top + "/" + path, file));
   const std::string by_hand =
       "The file is in your working tree, and counts once it is committed:\n  git add -f " + path +
-      " && git commit " + path;
+      " && git commit " + path + "\n`ez env allow " + path + "` uses it in this clone without that.";
   if (!commits) {
     out << by_hand << std::endl;
     return false;
@@ -109,24 +126,37 @@ Result<SetupEnd> set_project_up(Session& session, const Arguments& given, const 
   SetupEnd end;
   EZ_ASSIGN(end.status, run_job(session, arguments, made, order.top, order.has_server));
   if (file.empty()) return end;
-  EZ_ASSIGN(end.committed, deliver_description(out, order, file));
+  EZ_ASSIGN(end.is_accepted, deliver_description(out, order, file));
   if (const auto described = orchestration::parse_environment_file(file);
       described.ok() && described->product)
     out << "  ez preview RUN   starts the product with the changes of a later run" << std::endl;
   return end;
 }
 
-bool needs_setup(Api& api, const std::string& run) {
+std::optional<std::string> why_check_cannot_run(Api& api, const std::string& run) {
   const Result<Value> view = api.get(run_target(run));
-  return view.ok() && std::ranges::any_of(view_items(*view, "tasks"), [](const Value& task) {
-           return task.string_or("id", "") == orchestration::kBaselineTask &&
-                  task.string_or("state", "") == "failed" &&
-                  member_at(task, "error").string_or("code", "") != "SANDBOX_UNAVAILABLE";
-         });
+  if (!view.ok()) return std::nullopt;
+  for (const Value& task : view_items(*view, "tasks")) {
+    const Value& error = member_at(task, "error");
+    const std::string message(error.string_or("message", ""));
+    const bool is_baseline = task.string_or("id", "") == orchestration::kBaselineTask;
+    if (task.string_or("state", "") == "failed" && error.string_or("code", "") != "SANDBOX_UNAVAILABLE" &&
+        (is_baseline || !consent_named_in(message).empty()))
+      return message;
+  }
+  return std::nullopt;
 }
 
-Result<SetupEnd> offer_setup(Session& session, const Arguments& given, SetupOrder order) {
+Result<SetupEnd> offer_cure(Session& session, const Arguments& given, SetupOrder order,
+                            const std::string& cause) {
   jobs::Request& request = order.request;
+  if (const std::string what = consent_named_in(cause); !what.empty()) {
+    if (!request.asks_for_hosts) return SetupEnd{};
+    EZ_ASSIGN(const std::string data, Session::data_dir(given));
+    EZ_ASSIGN(const bool is_allowed, offer_consent(session.out, data, order.top, what));
+    return SetupEnd{kExitOk, is_allowed};
+  }
+  if (request.agent.empty()) return SetupEnd{};
   if (!request.asks_for_hosts) {
     if (!given.has("json")) {
       session.out << "  ez env setup --apply   has an agent set the project up, for at most "
@@ -138,7 +168,8 @@ Result<SetupEnd> offer_setup(Session& session, const Arguments& given, SetupOrde
   request.pull_request = false;
   if (request.budget_microusd == 0 || request.budget_microusd > jobs::kSetupBudgetMicrousd)
     request.budget_microusd = jobs::kSetupBudgetMicrousd;
-  session.out << "\nAn agent can set the project up (`ez env setup`). Your change goes on afterwards.\n";
+  session.out << "\nAn agent can set the project up (`ez env setup`). "
+              << (order.only_accepts ? "The review" : "Your change") << " goes on afterwards.\n";
   const std::string question =
       "Start " + printable(request.agent) + ", for at most " + money_text(request.budget_microusd) + " more?";
   return prompt_yes(session.out, question) ? set_project_up(session, given, order) : SetupEnd{};

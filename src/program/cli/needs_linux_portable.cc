@@ -39,6 +39,9 @@ Command env_show_command() { return on_linux("env show"); }
 Command env_rm_command() { return on_linux("env rm"); }
 Command env_rebuild_command() { return on_linux("env rebuild"); }
 Command env_setup_command() { return on_linux("env setup"); }
+Command env_allow_command() { return on_linux("env allow"); }
+Command env_deny_command() { return on_linux("env deny"); }
+Command env_skip_command() { return on_linux("env skip"); }
 Command env_try_command() { return on_linux("env try"); }
 Command hook_run_command() { return on_linux("hook run"); }
 Command mcp_login_command() { return on_linux("mcp login"); }

@@ -7,6 +7,7 @@
 #include "base/tree_file.h"
 #include "orchestration/goal/goal.h"
 #include "project/commit_tree.h"
+#include "project/own_description.h"
 #include "project/runnable.h"
 
 namespace ez::jobs {
@@ -26,6 +27,12 @@ std::string unused_description(const std::string& top, const std::string& used) 
          (used.empty() ? " is not committed, so runs do not use it"
                        : " has uncommitted changes, which runs do not use") +
          "; `git add -f " + file + "` and commit it";
+}
+
+std::string unused_description(const agents::Git& git, const std::string& committed) {
+  const std::string accepted = project::OwnDescription::of(git).text;
+  const bool is_accepted = !accepted.empty() && unused_description(git.top(), accepted).empty();
+  return is_accepted ? "" : unused_description(git.top(), committed);
 }
 
 Repository look_at_tree(const project::FileTree& tree) {
@@ -50,8 +57,8 @@ Repository look_at_repository(const std::string& folder, bool with_changes) {
   const auto tree = with_changes || !head.ok() || head->empty() ? project::working_tree(*git)
                                                                 : project::commit_tree(*git, *head);
   if (!tree.ok()) return {};
-  Repository repository = look_at_tree(*tree);
-  repository.note = unused_description(git->top(), tree->text(orchestration::kEnvironmentFile));
+  Repository repository = look_at_tree(project::OwnDescription::of(*git).applied_to(*tree));
+  repository.note = unused_description(*git, tree->text(orchestration::kEnvironmentFile));
   if (!repository.described.ok() && !repository.note.empty())
     repository.described =
         Error(Code::RequestInvalid, repository.described.error().message(), repository.note + ".");

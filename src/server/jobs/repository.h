@@ -7,6 +7,10 @@
 #include "base/value.h"
 #include "project/project.h"
 
+namespace ez::agents {
+class Git;
+}
+
 namespace ez::jobs {
 
 struct Repository {
@@ -22,6 +26,8 @@ struct Repository {
 [[nodiscard]] Repository look_at_tree(const project::FileTree& tree);
 // A sentence, if the .ez/environment.yaml of that working tree says something else than the text `used`.
 [[nodiscard]] std::string unused_description(const std::string& top, const std::string& used);
+// The same, where the person may have accepted a description.
+[[nodiscard]] std::string unused_description(const agents::Git& git, const std::string& committed);
 
 // The `environment` of a workflow that runs just these tests, and no other steps.
 [[nodiscard]] Value environment_of(const project::Project& project);

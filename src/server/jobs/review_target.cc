@@ -7,8 +7,10 @@
 #include "base/split.h"
 #include "git/workspace/git_changes.h"
 #include "git/workspace/git_diff.h"
+#include "languages/ecosystem.h"
 #include "languages/syntax/syntax.h"
-#include "project/commit_tree.h"
+#include "languages/text.h"
+#include "project/own_description.h"
 
 namespace ez::jobs {
 namespace {
@@ -84,7 +86,11 @@ class TargetFinder {
   [[nodiscard]] Result<bool> only_adds_notes(const std::string& head, const std::string& commit) const {
     EZ_ASSIGN(const std::vector<agents::Change> changed, agents::diff_trees(git_, head, commit));
     return std::ranges::all_of(changed, [](const agents::Change& file) {
-      return file.old_mode.empty() && languages::is_prose(file.path);
+      // An installation writes a lock file, also where the project keeps none.
+      static const auto locks = languages::list_of_all(&languages::Ecosystem::lock_files);
+      const std::string_view name = languages::file_name(file.path);
+      const bool is_lock = std::ranges::count(locks, name) > 0 && languages::contains(name, "lock");
+      return file.old_mode.empty() && (is_lock || languages::is_prose(file.path));
     });
   }
 
@@ -108,7 +114,7 @@ class TargetFinder {
   }
 
   [[nodiscard]] Result<Repository> repository_at(const std::string& commit) const {
-    EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git_, commit));
+    EZ_ASSIGN(const project::FileTree tree, project::described_tree(git_, commit));
     return look_at_tree(tree);
   }
 

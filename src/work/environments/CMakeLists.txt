@@ -1,2 +1,2 @@
 # Of libarchive only its reader of tar files is linked: the shared library would load others for formats unused here.
-ez_module(environments DEPS base config LIBS CURL::libcurl -l:libarchive.a z zstd re2)
+ez_module(environments DEPS base config security http LIBS CURL::libcurl -l:libarchive.a z zstd re2)

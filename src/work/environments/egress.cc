@@ -19,6 +19,7 @@
 #include "base/wake.h"
 #include "config/network_list.h"
 #include "environments/proxy_request.h"
+#include "environments/registry_proxy.h"
 #include "environments/relay.h"
 
 namespace ez::environments {
@@ -26,31 +27,6 @@ namespace {
 
 using config::NetworkList;
 using std::chrono::milliseconds;
-
-// Whether `fd` can be read before `end`, and before `stop` can.
-bool wait_readable(int fd, int stop, std::chrono::steady_clock::time_point end) {
-  while (true) {
-    const auto left =
-        std::chrono::duration_cast<milliseconds>(end - std::chrono::steady_clock::now()).count();
-    if (left <= 0) return false;
-    std::array<pollfd, 2> fds{{{fd, POLLIN, 0}, {stop, POLLIN, 0}}};
-    const int ready = ::poll(fds.data(), fds.size(), static_cast<int>(left));
-    if (ready < 0 && errno == EINTR) continue;
-    return ready > 0 && fds[1].revents == 0;
-  }
-}
-
-bool send_all(int to, std::string_view bytes, milliseconds patience) {
-  const timeval longest{patience.count() / 1000, (patience.count() % 1000) * 1000};
-  ::setsockopt(to, SOL_SOCKET, SO_SNDTIMEO, &longest, sizeof longest);
-  while (!bytes.empty()) {
-    const ssize_t put = ::send(to, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (put < 0 && errno == EINTR) continue;
-    if (put <= 0) return false;
-    bytes.remove_prefix(static_cast<std::size_t>(put));
-  }
-  return true;
-}
 
 enum class HeadEnd { kWhole, kTooLarge, kBroken };
 
@@ -116,6 +92,9 @@ class Egress::Impl {
         setting_(rules.setting),
         refusal_(rules.refusal),
         on_connect_(rules.on_connect),
+        registries_(rules.registries),
+        site_(rules.site),
+        direct_{true, rules.direct_host, rules.direct_port},
         report_(std::move(report)),
         limits_(limits),
         outside_(std::move(outside)),
@@ -161,7 +140,17 @@ class Egress::Impl {
     }
   }
 
+  void serve_registry(int client, const ProxyRequest& request) {
+    const auto report = [&](const std::string& trouble, bool is_refusal) {
+      if (on_connect_ && !is_refusal) on_connect_(request.host, request.port, trouble.empty());
+      if (!trouble.empty()) tell(request, (is_refusal ? "refused: " : "not reached: ") + trouble);
+    };
+    registries_->serve({client, stop_.descriptor(), request, allow_.allows(request.host, request.port), site_,
+                        limits_, report});
+  }
+
   void serve(int client) {
+    if (!direct_.host.empty()) return serve_registry(client, direct_);
     std::string head;
     const HeadEnd end = read_head(client, stop_.descriptor(), limits_.head, head);
     if (end == HeadEnd::kTooLarge)
@@ -169,7 +158,13 @@ class Egress::Impl {
     if (end != HeadEnd::kWhole) return;
     const auto request = parse_proxy_request(head);
     if (!request.ok()) return answer(client, "400 Bad Request", request.error().message());
-    if (!allow_.allows(request->host, request->port)) {
+    const bool is_listed = allow_.allows(request->host, request->port);
+    if (registries_ && registries_->answers_for(*request, is_listed)) {
+      if (!request->tunnel || send_all(client, "HTTP/1.1 200 Connection established\r\n\r\n", limits_.head))
+        serve_registry(client, *request);
+      return;
+    }
+    if (!is_listed) {
       if (refusal_) return refuse(client, *request, refusal_(request->authority()));
       return refuse(client, *request,
                     request->host + " is not in " + setting_ + ": add " +
@@ -283,6 +278,9 @@ class Egress::Impl {
   const std::string setting_;
   const decltype(EgressRules::refusal) refusal_;
   const decltype(EgressRules::on_connect) on_connect_;
+  const std::shared_ptr<const RegistryProxy> registries_;
+  const EgressSite site_;
+  const ProxyRequest direct_;
   const Report report_;
   const EgressLimits limits_;
   const EgressOutside outside_;

@@ -38,6 +38,8 @@ struct EgressSite {
 // INVALID_ARGUMENT, with the entry that is wrong.
 [[nodiscard]] Status check_site(const EgressSite& site);
 
+class RegistryProxy;
+
 struct EgressRules {
   std::vector<std::string> allow;           // a network list
   std::string setting = "sandbox.network";  // where it stands, for refusals
@@ -46,6 +48,10 @@ struct EgressRules {
   std::function<std::string(const std::string& authority)> refusal = {};
   // Whether an allowed host was reached; from any thread. May be empty.
   std::function<void(const std::string& host, std::uint16_t port, bool reached)> on_connect = {};
+  std::shared_ptr<const RegistryProxy> registries = {};  // answers for its hosts, whatever `allow` says
+  // Not empty: the listener is at the loopback address of that registry, and its clients know of no proxy.
+  std::string direct_host = "";
+  std::uint16_t direct_port = 0;
 };
 
 struct EgressLimits {

@@ -84,9 +84,16 @@ std::string file_stamp(const std::string& path) {
 }
 
 std::string machine_base(const std::vector<std::string>& shown) {
+  return system_base(shown) + " " + package_digest();
+}
+
+std::string system_base(const std::vector<std::string>& shown) {
   utsname machine{};
   std::string text = ::uname(&machine) == 0 ? machine.machine : "unknown";
-  text += " " + package_digest();
+  std::ifstream release("/etc/os-release");
+  for (std::string line; std::getline(release, line);) {
+    if (line.starts_with("ID=") || line.starts_with("VERSION_ID=")) append(text, line);
+  }
   for (const std::string& folder : shown) append(text, folder);
   return text;
 }

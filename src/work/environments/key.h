@@ -12,7 +12,7 @@
 namespace ez::environments {
 
 struct KeyParts {
-  std::string base;  // what it stands on: machine_base(), or an image
+  std::string base;  // what it stands on: system_base(), or an image
   std::string setup;
   std::string services;                                        // as text, in any form that is always the same
   std::vector<std::pair<std::string, std::string>> variables;  // of the setup
@@ -29,8 +29,9 @@ struct KeyParts {
 // Another text when the file has been written or replaced; empty: there is none. Nothing is read.
 [[nodiscard]] std::string file_stamp(const std::string& path);
 
-// Tells machines apart whose programs differ: by the list of installed packages and the folders that
-// sandboxes are shown besides.
+// Tells systems apart: by processor, release and the folders that sandboxes are shown besides.
+[[nodiscard]] std::string system_base(const std::vector<std::string>& shown);
+// The same with the list of installed packages, for what may depend on any program.
 [[nodiscard]] std::string machine_base(const std::vector<std::string>& shown);
 
 }  // namespace ez::environments

@@ -24,12 +24,13 @@
 
 #include "config/sandbox_choice.h"
 #include "environments/fuse_overlay.h"
+#include "environments/lent_namespaces.h"
 #include "environments/loopback.h"
 
 namespace ez::environments {
 namespace {
 
-constexpr std::size_t kMaxMounts = 8;
+constexpr std::size_t kMaxMounts = 100;
 constexpr std::size_t kMaxDescriptors = kMaxSockets;
 
 struct MountTexts {
@@ -45,9 +46,10 @@ struct Plan {
   std::string groups;
   std::vector<MountTexts> mounts;
   bool by_fuse = false;
-  PlaceDoor door;  // of sockets_inside()
+  PlaceDoor door;  // of namespaces that are there already
   std::vector<int> families;
   int answer = -1;  // the socket that takes the descriptors
+  bool refused_namespaces = false;
   const char* failed = nullptr;
   int error = 0;
 };
@@ -102,7 +104,12 @@ int mount_fuse(Plan& plan, const MountTexts& mount) {
   return device;
 }
 
-[[noreturn]] void make_inside(Plan& plan) {
+void enter(Plan& plan) {
+  errno = enter_place(plan.door);
+  if (errno != 0) give_up(plan, "entering the place");
+}
+
+void make_namespaces(Plan& plan) {
   if (::unshare(CLONE_NEWNS | CLONE_NEWNET | (plan.own_user ? CLONE_NEWUSER : 0)) != 0)
     give_up(plan, plan.own_user ? "a user namespace" : "a mount namespace");
   if (plan.own_user) {
@@ -111,6 +118,12 @@ int mount_fuse(Plan& plan, const MountTexts& mount) {
     write_text(plan, "/proc/self/gid_map", plan.groups.c_str(), plan.groups.size());
   }
   start_loopback(plan);
+}
+
+[[noreturn]] void make_inside(Plan& plan) {
+  plan.refused_namespaces = true;
+  plan.door.open() ? enter(plan) : make_namespaces(plan);
+  plan.refused_namespaces = false;
   // What the machine mounts and unmounts is seen inside; nothing of ours is seen outside.
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0) give_up(plan, "mounts of its own");
   int descriptors[kMaxDescriptors];
@@ -135,10 +148,7 @@ int mount_fuse(Plan& plan, const MountTexts& mount) {
 }
 
 [[noreturn]] void sockets_inside(Plan& plan) {
-  if (const int error = enter_place(plan.door); error != 0) {
-    errno = error;
-    give_up(plan, "entering the place");
-  }
+  enter(plan);
   int sockets[kMaxDescriptors];
   std::size_t count = 0;
   for (const int family : plan.families) {
@@ -213,7 +223,8 @@ std::string option(const char* name, const std::string& path) {
 }
 
 std::string layers_of(const PlaceMount& mount) {
-  return option("lowerdir=", mount.below) + option(",upperdir=", mount.changes) +
+  const std::string top = mount.above.empty() ? "lowerdir=" : option("lowerdir=", mount.above) + ":";
+  return top + option("", mount.below) + option(",upperdir=", mount.changes) +
          option(",workdir=", mount.work);
 }
 
@@ -267,6 +278,13 @@ Result<Place> Place::make(const std::vector<PlaceMount>& mounts, Cloning by) {
     plan.own_user = true;
     plan.failed = nullptr;
     made = ask_child(plan, &make_inside);
+  }
+  if (!made.ok() && plan.refused_namespaces) {
+    if (const std::optional<LentNamespaces> lent = namespaces_of_bubblewrap()) {
+      plan.door = {lent->user.get(), lent->mounts.get(), lent->network.get()};
+      plan.failed = nullptr;
+      made = ask_child(plan, &make_inside);
+    }
   }
   if (!made.ok()) return made.error();
   const std::size_t namespaces = plan.own_user ? 3 : 2;

@@ -27,10 +27,11 @@ namespace ez::environments {
 class FuseOverlay;
 
 struct PlaceMount {
-  std::string below;    // never written; nobody changes it while the place is there
-  std::string changes;  // holds what differs; of this mount alone, and not on an overlay itself
-  std::string work;     // an empty folder on the file system of `changes`, for the kernel
-  std::string at;       // a folder; inside of the place it shows the two as one
+  std::string below;       // never written; nobody changes it while the place is there
+  std::string changes;     // holds what differs; of this mount alone, and not on an overlay itself
+  std::string work;        // an empty folder on the file system of `changes`, for the kernel
+  std::string at;          // a folder; inside of the place it shows the two as one
+  std::string above = "";  // one more layer that is never written, over `below`; empty: none
 };
 
 // The calling process, which has one thread and shares its working directory with nobody, enters; that

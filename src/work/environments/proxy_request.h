@@ -18,9 +18,9 @@ struct ProxyRequest {
   std::string host;  // small letters, no dot at the end; an IPv6 address without brackets
   std::uint16_t port = 0;
   // Of a request in the absolute form:
-  std::string method;
-  std::string path;     // "/simple/?a=b"
-  std::string headers;  // a line each, without those that end at a proxy and without Host
+  std::string method = "";
+  std::string path = "";     // "/simple/?a=b"
+  std::string headers = "";  // a line each, without those that end at a proxy and without Host
   std::uint64_t body_bytes = 0;
 
   [[nodiscard]] std::string authority() const;  // "host:port", with the brackets that it needs

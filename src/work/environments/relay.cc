@@ -56,4 +56,28 @@ void relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t
   }
 }
 
+bool wait_readable(int fd, int stop, std::chrono::steady_clock::time_point end) {
+  while (true) {
+    const auto left =
+        std::chrono::duration_cast<std::chrono::milliseconds>(end - std::chrono::steady_clock::now()).count();
+    if (left <= 0) return false;
+    std::array<pollfd, 2> fds{{{fd, POLLIN, 0}, {stop, POLLIN, 0}}};
+    const int ready = ::poll(fds.data(), fds.size(), static_cast<int>(left));
+    if (ready < 0 && errno == EINTR) continue;
+    return ready > 0 && fds[1].revents == 0;
+  }
+}
+
+bool send_all(int to, std::string_view bytes, std::chrono::milliseconds patience) {
+  const timeval longest{patience.count() / 1000, (patience.count() % 1000) * 1000};
+  ::setsockopt(to, SOL_SOCKET, SO_SNDTIMEO, &longest, sizeof longest);
+  while (!bytes.empty()) {
+    const ssize_t put = ::send(to, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (put < 0 && errno == EINTR) continue;
+    if (put <= 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(put));
+  }
+  return true;
+}
+
 }  // namespace ez::environments

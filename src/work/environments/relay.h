@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <string_view>
 #include <vector>
 
 namespace ez::environments {
@@ -39,5 +40,9 @@ class RelayWay {
 // Until both sides have ended, one is broken, nothing has moved for `idle`, or `stop` is readable. At most
 // `limit` bytes go from `a` to `b`.
 void relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit = RelayWay::kNoLimit);
+
+// Whether `fd` can be read before `end`, and before `stop` can.
+[[nodiscard]] bool wait_readable(int fd, int stop, std::chrono::steady_clock::time_point end);
+[[nodiscard]] bool send_all(int to, std::string_view bytes, std::chrono::milliseconds patience);
 
 }  // namespace ez::environments

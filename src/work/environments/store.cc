@@ -9,6 +9,8 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <map>
+#include <set>
 #include <sstream>
 #include <thread>
 
@@ -185,6 +187,7 @@ Status EnvironmentStore::make(const Request& request) {
     EZ_TRY(request.make(folder));
     Value record{Value::Map{}};
     record.set("title", request.title.substr(0, kMaxTitleBytes));
+    record.set("group", request.group);
     record.set("bytes", static_cast<std::int64_t>(options_.measure(folder)));
     record.set("made_ms", now_ms());
     record.set("took_ms", now_ms() - began);
@@ -205,6 +208,7 @@ Status EnvironmentStore::make(const Request& request) {
     return filled;
   }
   ::unlink(path_of(request.key, kFailed).c_str());
+  remove_superseded();
   keep_budget(request.key);
   return {};
 }
@@ -232,6 +236,7 @@ std::vector<EnvironmentEntry> EnvironmentStore::list() const {
     EnvironmentEntry entry;
     entry.key = key;
     entry.title = record->string_or("title", "");
+    entry.group = record->string_or("group", "");
     entry.bytes = static_cast<std::uint64_t>(std::max<std::int64_t>(0, record->int_or("bytes", 0)));
     entry.made_ms = record->int_or("made_ms", 0);
     entry.took_ms = record->int_or("took_ms", 0);
@@ -278,6 +283,24 @@ void EnvironmentStore::sweep() {
       [[maybe_unused]] const Status best_effort = options_.remove(path_of(key, ending));
     if (!fs::exists(path_of(key), failed)) ::unlink(path_of(key, kLock).c_str());
   }
+  remove_superseded();
+}
+
+std::uint64_t EnvironmentStore::remove_superseded() {
+  std::vector<EnvironmentEntry> entries = list();
+  const auto last_need = [](const EnvironmentEntry& one) { return std::max(one.used_ms, one.made_ms); };
+  std::ranges::stable_sort(entries, std::greater(), last_need);
+  std::map<std::string, std::set<std::string>> kept;
+  std::uint64_t bytes = 0;
+  for (const EnvironmentEntry& entry : entries) {
+    std::set<std::string>& newer = kept[entry.group];
+    const std::string shared = entry.key.substr(entry.key.rfind('-') + 1);
+    if (newer.size() < kKeptOfGroup) newer.insert(shared);
+    if (entry.group.empty() || newer.contains(shared) || now_ms() - last_need(entry) < options_.grace.count())
+      continue;
+    if (remove(entry.key).ok()) bytes += entry.bytes;
+  }
+  return bytes;
 }
 
 void EnvironmentStore::keep_budget(const std::string& newest) {

@@ -25,6 +25,7 @@ namespace ez::environments {
 
 inline constexpr std::size_t kMaxTitleBytes = 1000;
 inline constexpr std::size_t kMaxFailureBytes = 16 * 1024;
+inline constexpr std::size_t kKeptOfGroup = 2;  // a change and its base
 
 // One that is in use: it stays whole while this lives.
 class HeldEnvironment {
@@ -50,6 +51,7 @@ struct EnvironmentEntry {
   std::int64_t used_ms = 0;
   std::int64_t took_ms = 0;  // to make
   bool in_use = false;
+  std::string group = "";
 };
 
 class EnvironmentStore {
@@ -59,6 +61,7 @@ class EnvironmentStore {
     std::uint64_t budget_bytes = 20ULL << 30;
     std::function<Status(const std::string& folder)> remove;          // with whatever is in it
     std::function<std::uint64_t(const std::string& folder)> measure;  // its bytes on the disk
+    std::chrono::milliseconds grace{10 * 60'000};  // a run that has used one may come back for it
   };
   explicit EnvironmentStore(Options options) : options_(std::move(options)) {}
 
@@ -66,6 +69,7 @@ class EnvironmentStore {
     std::string key;  // letters, digits and "-", at most 100
     std::string title;
     std::string source;  // what it is made from, where the key does not say all of that
+    std::string group;   // of those that take each other's place; empty: none
     // Fills the empty folder that it is given. Its error is the answer, also to those who waited for it with
     // the same `source`.
     std::function<Status(const std::string& folder)> make;
@@ -88,6 +92,9 @@ class EnvironmentStore {
   [[nodiscard]] Status remove(const std::string& key);
   // Removes what killed processes left half made or half removed; at the start of a worker.
   void sweep();
+  // Removes those of each group that others have replaced, and returns their bytes. The variants of a key
+  // (key.h) count as one.
+  std::uint64_t remove_superseded();
 
  private:
   enum class Want { kUse, kMake };

@@ -56,6 +56,7 @@ class WebReader::Impl {
       : proxy_(site.proxy), cancelled_(std::move(cancelled)) {
     static std::once_flag once;
     std::call_once(once, [] { ::curl_global_init(CURL_GLOBAL_DEFAULT); });
+    call_.reset(::curl_easy_init());
     if (auto list = config::NetworkList::parse(site.internal); list.ok()) internal_ = std::move(*list);
   }
 
@@ -63,42 +64,37 @@ class WebReader::Impl {
                         const Sink& sink) {
     for (int hop = 0; hop <= kMaxRedirects; ++hop) {
       EZ_ASSIGN(WebAnswer answer, get_once(url, headers, limit, sink));
-      if (answer.status / 100 != 3 || location_.empty()) return answer;
+      if (answer.status / 100 != 3 || answer.location.empty()) return answer;
+      const std::string& location = answer.location;
       const auto from = host_of(url);
-      const auto to = host_of(location_);
-      if (!to || (url.starts_with("https://") && !location_.starts_with("https://")))
-        return unreachable(url, "it sends on to " + location_.substr(0, 200));
+      const auto to = host_of(location);
+      if (!to || (url.starts_with("https://") && !location.starts_with("https://")))
+        return unreachable(url, "it sends on to " + location.substr(0, 200));
       if (to->name != from->name || to->port != from->port)
         std::erase_if(headers,
                       [](const std::string& one) { return starts_without_case(one, "authorization:"); });
-      url = location_;
+      url = location;
     }
     return unreachable(url, "it sends on and on");
   }
 
- private:
-  static Error unreachable(const std::string& url, const std::string& why) {
-    const auto host = host_of(url);
-    return Error(Code::ServerUnreachable, (host ? host->name : url) + ": " + why,
-                 "Try again, and look whether the machine reaches that server.");
-  }
+  [[nodiscard]] const WebAnswer& current() const { return answer_; }
+  void trust(std::string authorities) { authorities_ = std::move(authorities); }
 
   Result<WebAnswer> get_once(const std::string& url, const std::vector<std::string>& headers,
                              std::uint64_t limit, const Sink& sink) {
     const auto host = host_of(url);
     if (!host) return Error(Code::InvalidArgument, "this address cannot be read: " + url.substr(0, 200));
-    const std::unique_ptr<CURL, void (*)(CURL*)> easy(::curl_easy_init(), ::curl_easy_cleanup);
-    CURL* call = easy.get();
+    CURL* call = call_.get();
+    ::curl_easy_reset(call);
     const bool inside = internal_.allows(host->name, host->port);
     any_address_ = inside || !proxy_.empty();
     refused_ = false;
     answer_ = {};
-    location_.clear();
     limit_ = limit;
     taken_ = 0;
     problem_.reset();
     sink_ = &sink;
-    call_ = call;
     curl_slist* list = nullptr;
     for (const std::string& one : headers) list = ::curl_slist_append(list, one.c_str());
     ::curl_easy_setopt(call, CURLOPT_URL, url.c_str());
@@ -107,6 +103,8 @@ class WebReader::Impl {
     ::curl_easy_setopt(call, CURLOPT_USERAGENT, "ez");
     if (const std::string trusted = trusted_authorities_file(); !trusted.empty())
       ::curl_easy_setopt(call, CURLOPT_CAINFO, trusted.c_str());
+    curl_blob own{authorities_.data(), authorities_.size(), CURL_BLOB_NOCOPY};
+    if (!authorities_.empty()) ::curl_easy_setopt(call, CURLOPT_CAINFO_BLOB, &own);
     ::curl_easy_setopt(call, CURLOPT_NOSIGNAL, 1L);
     ::curl_easy_setopt(call, CURLOPT_CONNECTTIMEOUT, kConnectS);
     ::curl_easy_setopt(call, CURLOPT_LOW_SPEED_LIMIT, 1L);
@@ -134,13 +132,20 @@ class WebReader::Impl {
     if (ended != CURLE_OK) return unreachable(url, ::curl_easy_strerror(ended));
     char* next = nullptr;
     if (::curl_easy_getinfo(call, CURLINFO_REDIRECT_URL, &next) == CURLE_OK && next != nullptr)
-      location_ = next;
+      answer_.location = next;
     return std::move(answer_);
+  }
+
+ private:
+  static Error unreachable(const std::string& url, const std::string& why) {
+    const auto host = host_of(url);
+    return Error(Code::ServerUnreachable, (host ? host->name : url) + ": " + why,
+                 "Try again, and look whether the machine reaches that server.");
   }
 
   int status() const {
     long code = 0;
-    ::curl_easy_getinfo(call_, CURLINFO_RESPONSE_CODE, &code);
+    ::curl_easy_getinfo(call_.get(), CURLINFO_RESPONSE_CODE, &code);
     return static_cast<int>(code);
   }
 
@@ -169,6 +174,8 @@ class WebReader::Impl {
   void read_header(std::string_view line) {
     while (!line.empty() && (line.back() == '\n' || line.back() == '\r')) line.remove_suffix(1);
     answer_.status = status();
+    if (starts_without_case(line, "content-type:") || starts_without_case(line, "content-encoding:"))
+      answer_.about_body.append(line) += "\r\n";
     constexpr std::string_view kAuthentication = "www-authenticate:";
     if (starts_without_case(line, kAuthentication)) {
       line.remove_prefix(std::min(line.find_first_not_of(' ', kAuthentication.size()), line.size()));
@@ -193,15 +200,15 @@ class WebReader::Impl {
   const std::string proxy_;
   const std::function<bool()> cancelled_;
   config::NetworkList internal_;
+  std::string authorities_;
+  std::unique_ptr<CURL, void (*)(CURL*)> call_{nullptr, ::curl_easy_cleanup};  // it keeps its connections
   // Of the call that is going on:
-  CURL* call_ = nullptr;
   const Sink* sink_ = nullptr;
   bool any_address_ = false;
   bool refused_ = false;
   std::uint64_t limit_ = 0;
   std::uint64_t taken_ = 0;
   std::optional<Error> problem_;
-  std::string location_;
   WebAnswer answer_;
 };
 
@@ -213,5 +220,14 @@ Result<WebAnswer> WebReader::get(const std::string& url, const std::vector<std::
                                  std::uint64_t limit, const Sink& sink) {
   return impl_->get(url, headers, limit, sink);
 }
+
+Result<WebAnswer> WebReader::get_once(const std::string& url, const std::vector<std::string>& headers,
+                                      std::uint64_t limit, const Sink& sink) {
+  return impl_->get_once(url, headers, limit, sink);
+}
+
+const WebAnswer& WebReader::current() const { return impl_->current(); }
+
+void WebReader::trust(std::string authorities) { impl_->trust(std::move(authorities)); }
 
 }  // namespace ez::environments

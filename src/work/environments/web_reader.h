@@ -21,6 +21,8 @@ struct WebAnswer {
   int status = 0;
   std::string body;            // unless a sink took it
   std::string authentication;  // WWW-Authenticate
+  std::string about_body;      // its lines Content-Type and Content-Encoding
+  std::string location;        // of a redirect, as a whole address
 };
 
 class WebReader {
@@ -36,6 +38,14 @@ class WebReader {
   // PERMISSION_DENIED (an address inside this network), or what the sink said.
   [[nodiscard]] Result<WebAnswer> get(const std::string& url, const std::vector<std::string>& headers,
                                       std::uint64_t limit, const Sink& sink = {});
+
+  // The same without following a redirect.
+  [[nodiscard]] Result<WebAnswer> get_once(const std::string& url, const std::vector<std::string>& headers,
+                                           std::uint64_t limit, const Sink& sink = {});
+  // For a sink: the answer that it is getting.
+  [[nodiscard]] const WebAnswer& current() const;
+  // In place of those of this process, as PEM.
+  void trust(std::string authorities);
 
  private:
   class Impl;

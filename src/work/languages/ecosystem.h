@@ -4,6 +4,7 @@
 // Threads: any.
 #pragma once
 
+#include "languages/checkout.h"
 #include "languages/commands.h"
 #include "languages/dependencies.h"
 #include "languages/manifests.h"
@@ -36,6 +37,7 @@ struct Ecosystem {
   bool (*is_package)(const FileTree& folder) = nullptr;
 
   // Packages.
+  CheckoutRules checkout;
   std::string_view registry;  // its name in a network list (config/network_list.h)
   std::vector<DependencyList> dependency_lists;
   std::string_view package_folders;  // as in .gitignore: what an agent's installs leave in the tree

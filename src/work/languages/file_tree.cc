@@ -39,6 +39,16 @@ FileTree FileTree::in(std::string_view folder) const {
   return part;
 }
 
+FileTree FileTree::with_file(const std::string& path, const std::string& text) const {
+  std::vector<std::string> paths = shared_->paths;
+  if (!has(path)) paths.push_back(path);
+  return FileTree(std::move(paths), [all = *this, path, text](const std::string& name) {
+    return name == path ? text : all.text(name);
+  });
+}
+
+FileTree FileTree::read_by(Reader read) const { return FileTree(shared_->paths, std::move(read)); }
+
 std::vector<std::string> FileTree::files(std::string_view begin, std::string_view end) const {
   const std::vector<std::string>& paths = shared_->paths;
   const std::string question = prefix_ + "/" + std::string(begin) + "/" + std::string(end);

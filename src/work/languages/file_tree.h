@@ -20,6 +20,10 @@ class FileTree {
 
   // `folder` is empty or ends with a slash.
   [[nodiscard]] FileTree in(std::string_view folder) const;
+  // Of the top: the same with that file, whether it was there or not.
+  [[nodiscard]] FileTree with_file(const std::string& path, const std::string& text) const;
+  // Of the top: the same paths, with texts from there.
+  [[nodiscard]] FileTree read_by(Reader read) const;
   [[nodiscard]] bool is_top() const { return prefix_.empty(); }
   // Sorted: the files at any depth whose names begin and end like this.
   [[nodiscard]] std::vector<std::string> files(std::string_view begin = "", std::string_view end = "") const;

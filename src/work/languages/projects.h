@@ -49,7 +49,8 @@ struct InstallPlace {
   std::string steps{};            // of the parts in this folder, with the scripts that they call
   // The scripts of the CI's jobs in this folder, one text for each job. Set when there are steps.
   std::function<std::vector<std::string>()> ci_jobs{};
-  bool only_tools = false;  // the folder has no project of this ecosystem, but its steps may need its tools
+  bool has_packages = false;  // the person's checkout has some installed
+  bool only_tools = false;    // the folder has no project of this ecosystem, but its steps may need its tools
 };
 
 // How a project is installed again beside the packages of an earlier setup.
@@ -72,6 +73,9 @@ struct Installer {
   std::vector<std::string> key{};  // more files that decide what is installed
   std::vector<std::pair<std::string, std::string>> offline{};  // variables of later commands
   Renewal renewal{};
+  std::string
+      package_folder{};  // that `setup` fills; it begins with a slash if it is below the top of the tree
+  std::string with_packages{};  // what is left of `setup` when a checkout's packages are there already
 };
 
 // A shell command that runs `command`, and on failure says that `what` could not be installed and goes on.

@@ -23,9 +23,12 @@ struct ManagedTool {
   // What a version file asks for; without it, or if it answers nothing, the first line counts.
   std::string (*version_in_file)(std::string_view text) = nullptr;
   std::string (*resolve_alias)(std::string version) = nullptr;
-  std::string_view same_version{};   // programs that come with it, and have its version
-  std::string_view bound{};          // programs that work only with the installation that they lie in
-  std::string_view home_variable{};  // names its installation, for programs that prefer that to PATH
+  std::string_view same_version{};           // programs that come with it, and have its version
+  std::string_view bound{};                  // programs that work only with the installation that they lie in
+  std::string_view home_variable{};          // names its installation, for programs that prefer that to PATH
+  std::string_view ci_action{}, ci_input{};  // with which a CI sets a version up
+  std::string_view range_file{}, range_setting{};  // where a manifest says which versions will do
+  std::string_view conda_package{};
 };
 
 // Settings that may hold credentials must be in none of the parts.

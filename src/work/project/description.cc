@@ -4,9 +4,12 @@
 
 #include <set>
 #include "base/ascii.h"
+#include "base/re2_text.h"
 #include "base/split.h"
 #include "base/value_members.h"
 #include "expression/expression.h"
+#include "languages/foreign_yaml.h"
+#include "languages/text.h"
 #include "project/needs.h"
 #include "project/parts.h"
 #include "project/project.h"
@@ -45,6 +48,22 @@ void take_learned_needs(const Value& said, const orchestration::Environment& lea
     if (member_at(said, "env").find(variable.first) == nullptr &&
         out.env.size() < orchestration::kMaxEnvironmentVariables)
       out.env.push_back(variable);
+  }
+}
+
+// What they would have told is missing, which may be why a check fails.
+void name_unreadable_files(const FileTree& tree, orchestration::Environment& out) {
+  static const RE2 kRead(R"(\.(?:github|gitea|forgejo)/workflows/[^/]+\.ya?ml|\.gitlab-ci\.yml)"
+                         R"(|(?:[^/]+/)?(?:docker-)?compose(?:[.-]\w+)?\.ya?ml)");
+  constexpr std::size_t kMaxLookedFiles = 100;
+  std::size_t looked = 0;
+  for (const std::string& path : tree.files("", "ml")) {
+    if (!RE2::FullMatch(path, kRead) || (languages::is_side_folder(path) && !path.starts_with('.')) ||
+        ++looked > kMaxLookedFiles)
+      continue;
+    const std::string text = tree.text(path);
+    if (languages::has_match(text, R"(^\s*\w+:)") && languages::parse_foreign_yaml(text).is_null())
+      out.not_run.push_back({path, "it is no YAML that ez can read, so nothing was learned from it"});
   }
 }
 
@@ -94,12 +113,36 @@ Result<orchestration::Environment> describe(const FileTree& tree, const Value& g
     take_learned_needs(said, learned, out);
     take_learned_setup(tree, out);
   }
-  if (out.parts) return out;
-  out.parts_learned = true;
-  out.parts = learned.parts.value_or(std::vector<orchestration::ProjectPart>());
-  std::ranges::stable_sort(*out.parts, {}, &orchestration::ProjectPart::name);  // as when they are read
-  if (member_at(said, "not_run").is_null()) out.not_run = std::move(learned.not_run);
+  if (!out.parts) {
+    out.parts_learned = true;
+    out.parts = learned.parts.value_or(std::vector<orchestration::ProjectPart>());
+    std::ranges::stable_sort(*out.parts, {}, &orchestration::ProjectPart::name);  // as when they are read
+    const auto left = std::ranges::count(out.not_run, kLeftToCi, &orchestration::SkippedStep::reason);
+    if (member_at(said, "not_run").is_null() || (left > 0 && left == std::ssize(out.not_run))) {
+      name_unreadable_files(tree, out);
+      std::ranges::move(learned.not_run, std::back_inserter(out.not_run));
+    }
+  }
+  leave_steps_to_ci(out);
   return out;
+}
+
+bool is_left_to_ci(const orchestration::Environment& environment, std::string_view command) {
+  return std::ranges::any_of(environment.not_run, [&](const orchestration::SkippedStep& one) {
+    return one.reason == kLeftToCi &&
+           languages::has_match(command, R"((?:^|[^\w-]))" + RE2::QuoteMeta(one.command) + R"((?:$|[^\w-]))");
+  });
+}
+
+void leave_steps_to_ci(orchestration::Environment& environment) {
+  std::vector<orchestration::SkippedStep> not_run = environment.not_run;
+  std::erase_if(not_run, [&](const auto& one) {
+    return one.reason != kLeftToCi && is_left_to_ci(environment, one.command);
+  });
+  environment.not_run = std::move(not_run);
+  if (!environment.parts) return;
+  for (orchestration::ProjectPart& part : *environment.parts)
+    std::erase_if(part.steps, [&](const auto& step) { return is_left_to_ci(environment, step.command); });
 }
 
 std::string step_script(const orchestration::ProjectPart& part, const orchestration::PartStep& step) {

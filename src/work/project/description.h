@@ -7,6 +7,11 @@
 
 namespace ez::project {
 
+// As the reason of an entry of `not_run`: every step whose command has these words is left out.
+inline constexpr std::string_view kLeftToCi = "left to CI";
+[[nodiscard]] bool is_left_to_ci(const orchestration::Environment& environment, std::string_view command);
+void leave_steps_to_ci(orchestration::Environment& environment);
+
 // The keys of `given`, a workflow's `environment`, win over the file's. `parts` is always set.
 // REQUEST_INVALID, with the line of the file.
 [[nodiscard]] Result<orchestration::Environment> describe(const FileTree& tree, const Value& given = {});

@@ -13,25 +13,6 @@ namespace {
 
 constexpr std::size_t kMaxRequirementFiles = 20;
 
-// The first word of each command that is looked up in PATH.
-std::vector<std::string> started_programs(std::string script) {
-  static const RE2 kQuoted(R"('[^']*'|"[^"]*"|\\\n)");
-  static const RE2 kFirstWord(
-      R"([\n;&|(][ \t]*(?:\w+=\S* +)*([A-Za-z][^\s;&|()]*)( nextest| llvm-cov| tarpaulin)?)");
-  static const RE2 kOfShell(
-      ".*[/"
-      "=].*|cd|export|set|unset|source|exec|exit|command|if|then|elif|else|fi|for|while|do|done|time|ulimit");
-  RE2::GlobalReplace(&script, kQuoted, "''");
-  script.insert(0, "\n");
-  std::vector<std::string> programs;
-  re2::StringPiece rest = re2_text(script);
-  for (std::string word, plugin; RE2::FindAndConsume(&rest, kFirstWord, &word, &plugin);) {
-    if (!RE2::FullMatch(word, kOfShell)) programs.push_back(word);
-    if (word == "cargo" && !plugin.empty()) programs.push_back("cargo-" + plugin.substr(1));
-  }
-  return programs;
-}
-
 // Only a virtual environment adds to the PATH of checks.
 bool comes_with_packages(const FileTree& folder, const std::string& program) {
   std::vector<std::string> files = folder.files("", ".txt");
@@ -108,6 +89,24 @@ class RunnableTests {
 
 }  // namespace
 
+std::vector<std::string> started_programs(std::string script) {
+  static const RE2 kQuoted(R"('[^']*'|"[^"]*"|\\\n)");
+  static const RE2 kFirstWord(
+      R"([\n;&|(][ \t]*(?:\w+=\S* +)*([A-Za-z][^\s;&|()]*)( nextest| llvm-cov| tarpaulin)?)");
+  static const RE2 kOfShell(
+      ".*[/"
+      "=].*|cd|export|set|unset|source|exec|exit|command|if|then|elif|else|fi|for|while|do|done|time|ulimit");
+  RE2::GlobalReplace(&script, kQuoted, "''");
+  script.insert(0, "\n");
+  std::vector<std::string> programs;
+  re2::StringPiece rest = re2_text(script);
+  for (std::string word, plugin; RE2::FindAndConsume(&rest, kFirstWord, &word, &plugin);) {
+    if (!RE2::FullMatch(word, kOfShell)) programs.push_back(word);
+    if (word == "cargo" && !plugin.empty()) programs.push_back("cargo-" + plugin.substr(1));
+  }
+  return programs;
+}
+
 void keep_runnable_tests(const FileTree& tree, const std::function<bool(const std::string&)>& has_program,
                          orchestration::Environment& environment) {
   if (!environment.parts_learned || !environment.parts || test_script(environment).empty()) return;
@@ -127,10 +126,10 @@ Result<orchestration::Environment> describe_here(const FileTree& tree, const Val
   const auto has_program = [in_image](const std::string& name) {
     if (in_image) return false;
     if (!agents::find_program(name, std::string(agents::kSystemPath)).empty()) return true;
-    const auto view = tools.view();
-    return view->programs.contains(name) || !agents::find_program(name, view->path).empty();
+    return !tools.find(name).empty() || !agents::find_program(name, tools.view()->path).empty();
   };
   keep_runnable_tests(tree, has_program, environment);
+  leave_steps_to_ci(environment);  // also those that have taken the place of others
   return environment;
 }
 

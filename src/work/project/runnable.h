@@ -6,6 +6,9 @@
 
 namespace ez::project {
 
+// The first word of each command that is looked up in PATH.
+[[nodiscard]] std::vector<std::string> started_programs(std::string script);
+
 // A learned test command that needs a missing program moves to `not_run`, and the plain command of its folder
 // takes its place. What is written down stays.
 void keep_runnable_tests(const FileTree& tree, const std::function<bool(const std::string&)>& has_program,

@@ -189,6 +189,7 @@ class Guesser {
     const FileTree files = tree_.in(folder);
     if (ecosystem.installer != nullptr) {
       languages::InstallPlace place = place_at(folder);
+      place.has_packages = folder.empty() && from_.has_packages && from_.has_packages(ecosystem, folder);
       place.installed_at_top = at_top_.contains(&ecosystem);
       for (const auto& [part, steps] : steps_) {
         if (part.starts_with(folder)) place.steps += steps;
@@ -221,11 +222,15 @@ class Guesser {
       if (!one.locked && is_inside_project(folder, ecosystem) && !stands_alone(folder, ecosystem)) continue;
       if (is_among(out_.key, folder + one.file)) continue;  // a list of the project around it
       projects_[&ecosystem].push_back(folder);
-      if (!from_.has_program(one.program)) {
-        out_.notes.push_back(
-            folder + one.file + " asks for " + one.program +
-            ", which is not on the PATH of tasks; install it, or name its folder with --show");
-        continue;
+      const Lent lent = from_.borrow ? from_.borrow(ecosystem, folder, one) : Lent::kNothing;
+      if (lent != Lent::kNothing) one.renewal = {};
+      if (lent == Lent::kAll) {
+        one.setup = one.with_packages.empty() ? "true" : one.with_packages;
+        one.title = "your installed packages";
+        one.build.clear();
+      }
+      if (languages::contains(one.setup, one.program) || lent != Lent::kAll) {
+        if (!provide_program(folder, one)) continue;
       }
       if (folder.empty()) at_top_.insert(&ecosystem);
       add_key(folder + one.file);
@@ -237,6 +242,18 @@ class Guesser {
     for (const std::string_view name : manifests_) add_key(folder + std::string(name));
     for (const std::string_view name : list_of_all(&Ecosystem::install_settings))
       add_key(folder + std::string(name));
+  }
+
+  bool provide_program(const std::string& folder, const Installer& one) {
+    if (from_.has_program(one.program)) return true;
+    if (from_.can_install && from_.can_install(one.program)) {
+      if (!is_among(out_.programs, one.program)) out_.programs.push_back(one.program);
+      return true;
+    }
+    out_.notes.push_back(folder + one.file + " asks for " + one.program +
+                         ", which is not on the PATH of tasks; install it, or name its folder with --show");
+    if (out_.lack.empty()) out_.lack = out_.notes.back();
+    return false;
   }
 
   void add_key(const std::string& path) {

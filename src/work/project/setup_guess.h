@@ -2,11 +2,14 @@
 #pragma once
 
 #include <utility>
-#include "languages/projects.h"
+#include "languages/ecosystem.h"
 #include "orchestration/file/environment.h"
 #include "project/trees.h"
 
 namespace ez::project {
+
+// What an installer gets of a person's checkout.
+enum class Lent { kNothing, kSome, kAll };
 
 struct GuessSources {
   FileTree tree;
@@ -16,6 +19,12 @@ struct GuessSources {
   // A setup that fails would stop the task, so only a lock file at the top may make it fail.
   bool failure_stops = false;
   std::vector<orchestration::ProjectPart> parts{};  // each is installed, with the tools of its steps
+  // The next three may be empty. Whether the setup can install that program first.
+  std::function<bool(const std::string&)> can_install{};
+  // Whether the person's checkout has packages of that ecosystem for that folder.
+  std::function<bool(const languages::Ecosystem&, const std::string&)> has_packages{};
+  // With kSome the installer runs on them; with kAll only what is left of it.
+  std::function<Lent(const languages::Ecosystem&, const std::string&, const languages::Installer&)> borrow{};
 };
 
 struct Guess {
@@ -29,6 +38,8 @@ struct Guess {
   std::vector<std::string> notes;      // for people: what is passed over, and why
   std::vector<std::pair<std::string, std::string>> offline;  // variables of later commands without a network
   languages::Renewal renewal;                                // in place of `setup`
+  std::vector<std::string> programs;                         // that have to be installed before `setup`
+  std::string lack;  // the first of the notes that names a missing program
 };
 
 [[nodiscard]] Guess guess_setup(const GuessSources& sources);

@@ -30,6 +30,13 @@ std::string namespace_advice(const std::string& sysctls) {
   return "";
 }
 
+Error namespaces_refused(const std::string& what) {
+  const std::string command = namespace_advice();
+  return Error(
+      Code::SandboxUnavailable,
+      what + (command.empty() ? "" : "\nThis kernel forbids user namespaces; allow them: `" + command + "`"));
+}
+
 std::string apparmor_profile(const std::string& program) {
   std::string pattern;
   for (const char c : program) {

@@ -4,11 +4,16 @@
 #include <string>
 #include <string_view>
 
+#include "base/result.h"
+
 namespace ez::agents {
 
 // The command that lets bubblewrap make user namespaces, where a switch of the kernel below `sysctls` forbids
 // it; empty: none does.
 [[nodiscard]] std::string namespace_advice(const std::string& sysctls = "/proc/sys");
+
+// SANDBOX_UNAVAILABLE with that command in its message, since a run shows no hints.
+[[nodiscard]] Error namespaces_refused(const std::string& what);
 
 // An AppArmor 4 profile that lets `program`, an absolute path, and its children create user namespaces.
 [[nodiscard]] std::string apparmor_profile(const std::string& program);

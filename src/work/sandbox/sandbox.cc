@@ -57,9 +57,7 @@ Error unavailable(std::string message) {
     return Error(Code::SandboxUnavailable, std::move(message),
                  "EZ_SANDBOX=landlock needs Landlock, seccomp filters and ptrace of child processes.");
   }
-  const std::string command = ::geteuid() == 0 ? "" : namespace_advice();
-  return Error(Code::SandboxUnavailable, std::move(message),
-               command.empty() ? "" : "This kernel forbids user namespaces; allow them: `" + command + "`.");
+  return ::geteuid() == 0 ? Error(Code::SandboxUnavailable, std::move(message)) : namespaces_refused(message);
 }
 
 // Looks after one sandbox while it runs.

@@ -80,8 +80,8 @@ std::string add_launcher(const std::string& name, const ChainPath& program, cons
 
 class ToolSearch {
  public:
-  ToolSearch(bool use_path, const std::string& shown_path)
-      : use_path_(use_path), shown_path_(shown_path), folders_(folders_to_search(use_path)) {}
+  ToolSearch(bool use_path, const std::string& shown_path, const std::vector<std::string>& named)
+      : use_path_(use_path), shown_path_(shown_path), named_(named), folders_(folders_to_search(use_path)) {}
 
   ToolView run(const std::vector<VersionWish>& wishes) {
     if (use_path_) choose_programs({});
@@ -109,6 +109,7 @@ class ToolSearch {
     static const auto known = languages::list_of_all(&languages::Ecosystem::programs);
     static const auto packaged = languages::list_of_all(&languages::Ecosystem::packaged_programs);
     std::vector<std::string> names(known.begin(), known.end());
+    names.insert(names.end(), named_.begin(), named_.end());
     const std::size_t most = names.size() + kMaxPackagedTools;
     for (const ChainPath& folder : folders_) {
       if (folder == "/usr/bin" || folder == "/bin" || folder.filename() == "sbin") continue;
@@ -139,7 +140,8 @@ class ToolSearch {
     const ChainPath usual = chosen != view_.programs.end()
                                 ? chosen->second
                                 : find_program(wish.program, std::string(kSystemPath) + ":" + shown_path_);
-    VersionChoice choice = choose_version(wish, usual);
+    VersionChoice choice =
+        wish.chosen.empty() ? choose_version(wish, usual) : VersionChoice{wish.chosen, true};
     if (!use_path_ && choice.program != usual) choice = {usual, false};
     const std::string asks = wish.file + " asks for " + wish.program + " " + wish.version;
     if (choice.program.empty()) return view_.unmet.push_back(asks + ", and no version of it is installed");
@@ -216,6 +218,7 @@ class ToolSearch {
 
   const bool use_path_;
   const std::string& shown_path_;
+  const std::vector<std::string>& named_;
   std::vector<ChainPath> folders_;
   std::map<std::string, std::string> asked_;  // the programs that version files have changed
   std::vector<ChainPath> replaced_;           // the folders that those came from before
@@ -227,10 +230,15 @@ class ToolSearch {
 ToolChains::ToolChains(bool use_path, std::string shown_path)
     : use_path_(use_path && own_variable("EZ_TOOLS") != "system"), shown_path_(std::move(shown_path)) {}
 
-std::shared_ptr<const ToolView> ToolChains::view(const TreeReader& tree) const {
-  const std::vector<VersionWish> wishes = version_wishes(tree);
+std::shared_ptr<const ToolView> ToolChains::view(const TreeReader& tree, const ToolRequest& more) const {
+  std::vector<VersionWish> wishes = more.versions;
+  std::ranges::copy_if(version_wishes(tree), std::back_inserter(wishes), [&](const VersionWish& wish) {
+    return std::ranges::count(more.versions, wish.program, &VersionWish::program) == 0;
+  });
   std::string key;
-  for (const VersionWish& wish : wishes) key += wish.file + " " + wish.program + " " + wish.version + "\n";
+  for (const VersionWish& wish : wishes)
+    key += wish.file + " " + wish.program + " " + wish.version + " " + wish.chosen + "\n";
+  for (const std::string& program : more.programs) key += program + "\n";
   const std::lock_guard lock(mutex_);
   if (const auto now = std::chrono::steady_clock::now();
       now >= views_until_ || views_.size() >= kMaxToolViews) {
@@ -238,7 +246,8 @@ std::shared_ptr<const ToolView> ToolChains::view(const TreeReader& tree) const {
     views_until_ = now + kToolViewLife;
   }
   std::shared_ptr<const ToolView>& known = views_[key];
-  if (!known) known = std::make_shared<const ToolView>(ToolSearch(use_path_, shown_path_).run(wishes));
+  if (!known)
+    known = std::make_shared<const ToolView>(ToolSearch(use_path_, shown_path_, more.programs).run(wishes));
   return known;
 }
 

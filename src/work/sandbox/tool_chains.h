@@ -37,6 +37,19 @@ struct ToolView {
 // The text of a file at the top of a tree; nullopt: there is none.
 using TreeReader = std::function<std::optional<std::string>(const std::string& name)>;
 
+struct VersionWish {
+  std::string program;  // that stands for the tool: "node", "python3", "rustc"
+  std::string version;  // as the file has it: "22", "3.12.1", "nightly"
+  std::string file;
+  std::string chosen = "";  // the path of the very program; empty: any of that version
+};
+
+// Beyond what the files of a tree ask for.
+struct ToolRequest {
+  std::vector<VersionWish> versions;  // in place of theirs
+  std::vector<std::string> programs;  // any of PATH
+};
+
 class ToolChains {
  public:
   // `shown_path`: folders of --show, separated by colons, whose programs no other version replaces.
@@ -44,7 +57,8 @@ class ToolChains {
   explicit ToolChains(bool use_path = true, std::string shown_path = "");
 
   // For work on that tree, with the versions that its files ask for. `tree` may be empty.
-  [[nodiscard]] std::shared_ptr<const ToolView> view(const TreeReader& tree = {}) const;
+  [[nodiscard]] std::shared_ptr<const ToolView> view(const TreeReader& tree = {},
+                                                     const ToolRequest& more = {}) const;
   // Adds any program of PATH to `view`, and returns its path in the sandbox. Empty: it is not installed.
   [[nodiscard]] std::string add_program(const std::string& name, ToolView& view) const;
   // The file that runs under that name, in tasks on that tree. Empty: it is not installed.

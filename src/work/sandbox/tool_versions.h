@@ -20,12 +20,6 @@ using languages::real_path_of;
 
 [[nodiscard]] const std::vector<languages::ManagedTool>& managed_tools();
 
-struct VersionWish {
-  std::string program;  // that stands for the tool: "node", "python3", "rustc"
-  std::string version;  // as the file has it: "22", "3.12.1", "nightly"
-  std::string file;
-};
-
 // The names of the files that version_wishes() reads.
 [[nodiscard]] const std::vector<std::string>& version_file_names();
 // At most one for each tool.

@@ -8,8 +8,10 @@
 #include "orchestration/file/agent_network.h"
 #include "project/commit_tree.h"
 #include "project/description.h"
+#include "project/own_description.h"
 #include "project/setup_guess.h"
 #include "workplace/environment/described.h"
+#include "workplace/environment/environments.h"
 
 namespace ez::agents {
 namespace {
@@ -23,7 +25,7 @@ constexpr std::string_view kBrowserServices[] = {
 Result<bool> has_written_network(const protocol::WorkItem& item, const Workspace& workspace) {
   Value said = item.environment;
   if (said.is_null() || learns_from_repository(item)) {
-    EZ_ASSIGN(const std::string file, project::environment_file_at(*workspace.git(), workspace.start()));
+    EZ_ASSIGN(const std::string file, project::description_file_at(*workspace.git(), workspace.start()));
     EZ_ASSIGN(said, project::written_description(file, item.environment));
   }
   return !member_at(said, "network").is_null();
@@ -46,6 +48,13 @@ Result<std::vector<std::string>> registries_for(const Job& job, const Workspace&
   return all;
 }
 
+RegistryAccess registries_of_person(const Job& job, const Workspace& workspace, const EnvironmentPlan* plan) {
+  if (plan != nullptr) return plan->registries;
+  if (job.host.environments == nullptr) return {};
+  const auto own = checkout_for(job.item, *workspace.git(), job.host.environments->person_data(), {});
+  return own ? own->registry_access() : RegistryAccess();
+}
+
 }  // namespace
 
 Status AgentNetwork::provide(const Job& job, Workspace& workspace, PlaceOptions& options) {
@@ -64,18 +73,23 @@ Status AgentNetwork::provide(const Job& job, Workspace& workspace, PlaceOptions&
     return {};
   }
   hosts.insert(hosts.end(), item.sandbox.hosts.begin(), item.sandbox.hosts.end());
+  RegistryAccess own;
   if (std::erase(hosts, orchestration::kRegistries) > 0) {
+    own = registries_of_person(job, workspace, options.plan.get());
+    EZ_TRY(own.write_into(workspace.home()));
+    options.variables.insert(options.variables.end(), own.variables.begin(), own.variables.end());
     EZ_ASSIGN(const std::vector<std::string> registries, registries_for(job, workspace, options.plan.get()));
     hosts.insert(hosts.end(), registries.begin(), registries.end());
   }
   std::ranges::sort(hosts);
   hosts.erase(std::unique(hosts.begin(), hosts.end()), hosts.end());
-  options.agent_network = std::make_shared<AgentNetwork>(std::move(hosts));
+  options.agent_network = std::make_shared<AgentNetwork>(std::move(hosts), own.proxy);
   return workspace.keep_out(languages::list_of_all(&languages::Ecosystem::package_folders));
 }
 
 environments::EgressRules AgentNetwork::rules() {
-  return {hosts_, "agent_network", {}, [this](const std::string& authority) { return refuse(authority); }};
+  const auto refusal = [this](const std::string& authority) { return refuse(authority); };
+  return {hosts_, "agent_network", {}, refusal, {}, registries_};
 }
 
 void AgentNetwork::share_with_program() {

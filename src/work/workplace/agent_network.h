@@ -16,7 +16,9 @@ class AgentNetwork {
   // managers install is then kept out of the workspace's commits. GIT_FAILED, IO_FAILED.
   [[nodiscard]] static Status provide(const Job& job, Workspace& workspace, PlaceOptions& options);
 
-  explicit AgentNetwork(std::vector<std::string> hosts) : hosts_(std::move(hosts)) {}
+  explicit AgentNetwork(std::vector<std::string> hosts,
+                        std::shared_ptr<const environments::RegistryProxy> registries = {})
+      : hosts_(std::move(hosts)), registries_(std::move(registries)) {}
 
   // With those of `sandbox.network`.
   [[nodiscard]] const std::vector<std::string>& hosts() const { return hosts_; }
@@ -33,6 +35,7 @@ class AgentNetwork {
   [[nodiscard]] std::string refuse(const std::string& authority);
 
   const std::vector<std::string> hosts_;
+  const std::shared_ptr<const environments::RegistryProxy> registries_;
   mutable std::mutex mutex_;
   std::vector<std::string> refused_;
   bool is_shared_ = false;

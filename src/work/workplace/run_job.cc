@@ -8,6 +8,7 @@
 #include "sandbox/timed_step.h"
 #include "workplace/environment/described_item.h"
 #include "workplace/job/disk_watch.h"
+#include "workplace/job/setup_report.h"
 
 namespace ez::agents {
 namespace {
@@ -56,13 +57,19 @@ protocol::TaskResult run_job(const JobRequest& request, const AttemptSecrets::Wo
     DiskWatch disk;
     Host host = request.host;
     host.disk = &disk;
+    SetupReport setup;
+    host.setup = &setup;
     const auto job_with = [&](ArtifactPort& port) {
       return Job{host, described.item, *log, request.cancel, port, secrets, began, {}, request.waits};
     };
     PatientArtifacts artifacts(job_with(request.artifacts));
     const Job job = job_with(artifacts);
     wait_for_disk(job);
-    result = secrets.around(request.secrets, job, work);
+    result = secrets.around(request.secrets, job, [&](const Job& with_secrets) {
+      protocol::TaskResult done = work(with_secrets);
+      setup.add_to(done);
+      return done;
+    });
     if (!described.new_check.empty() && result.evidence.is_map())
       result.evidence.set("project_check", shortened(described.new_check, kMaxReportedCheck));
     // A log that did not arrive whole does not undo the work; the server sees by its size what is missing.

@@ -22,6 +22,7 @@ VisitResponse visit_tree(const Job& job, VisitRequest request,
   options.mounts = std::move(request.mounts);
   options.quiet = request.quiet;
   options.defers_services = request.defers_services;
+  options.is_check = request.is_check;
   Workplace place(job, *workspace, std::move(options));
   const Workplace::Prepared prepared = place.prepare();
   response.status = blame_full_disk(job, prepared.status.ok() ? look(place) : prepared.status);

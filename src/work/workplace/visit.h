@@ -13,8 +13,9 @@ struct VisitRequest {
   bool certain = false;                                 // as in EnvironmentRequest
   std::optional<EnvironmentResponse> environment = {};  // where the caller has run that step itself
   std::vector<SandboxMount> mounts = {};
-  bool quiet = false;  // as in PlaceOptions, like the next
+  bool quiet = false;  // as in PlaceOptions, like the next two
   bool defers_services = false;
+  bool is_check = false;
 };
 
 struct VisitResponse {

@@ -67,6 +67,9 @@ Workplace::Prepared Workplace::prepare() {
   prepared.status = write_inputs(job_, {workspace_, ez_dir()});
   if (!prepared.status.ok()) return prepared;
 
+  if (plan() != nullptr) prepared.status = job_.secrets.add_guarded(plan()->settings.secrets, log());
+  if (!prepared.status.ok()) return prepared;
+
   ToolsResponse tools = choose_tools(job_, {workspace_, plan(), options_.quiet});
   tools_ = std::move(tools.view);
   prepared.remark = std::move(tools.remark);
@@ -178,6 +181,7 @@ SandboxSpec Workplace::sandbox_spec() const {
   spec.tools = tools_ ? tools_ : sandbox.tools().view();
   spec.environment = {{"PATH", spec.tools->path + shown_search_path(sandbox.read_only())},
                       {"LANG", "C.UTF-8"},
+                      {"LSAN_OPTIONS", "detect_leaks=0"},  // that search needs ptrace
                       {"TMPDIR", "/tmp"},
                       {"USER", "ez"}};
   spec.environment.insert(spec.environment.end(), spec.tools->variables.begin(), spec.tools->variables.end());
@@ -200,6 +204,7 @@ SandboxSpec Workplace::sandbox_spec() const {
                                                    {"EZ_FILES", "/ez/files"}});
   workspace_.show_in(spec);
   name_chromium(spec);
+  show_settings(spec);
   show_inputs(job_, {workspace_, ez_dir()}, spec);
   spec.mounts.insert(spec.mounts.end(), options_.mounts.begin(), options_.mounts.end());
   show_repository_path(workspace_, sandbox.read_only(), spec);

@@ -25,6 +25,7 @@ struct PlaceOptions {
   bool quiet = false;  // the log has been told about this tree before
   std::shared_ptr<AgentNetwork> agent_network = {};
   bool defers_services = false;  // until start_deferred_services()
+  bool is_check = false;         // no agent works in it
 };
 [[nodiscard]] PlaceOptions options_for(const EnvironmentResponse& environment);
 
@@ -118,6 +119,8 @@ class Workplace {
   // `ez-accept` needs is not started; the answer is then true. PRODUCT_FAILED.
   [[nodiscard]] Result<bool> provide_product(std::string_view text, bool may_wait);
   [[nodiscard]] Status provide_needs();
+  [[nodiscard]] Status run_preparation();
+  void show_settings(SandboxSpec& spec) const;
   [[nodiscard]] Result<bool> base_migrates(const std::string& service) const;
 
   Job job_;

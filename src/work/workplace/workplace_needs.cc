@@ -1,8 +1,13 @@
-// What a workplace does once its services answer: it copies the example files and runs the migrations.
+// What a workplace does once its services answer: it copies the example files, and runs the
+// preparation of the project's CI and the migrations.
 #include <algorithm>
 
 #include "base/ascii.h"
 #include "base/plain_output.h"
+#include "base/split.h"
+#include "git/workspace/git_diff.h"
+#include "languages/text.h"
+#include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "workplace/environment/example_files.h"
 #include "workplace/visit.h"
@@ -11,6 +16,8 @@ namespace ez::agents {
 namespace {
 
 constexpr std::chrono::minutes kMigrationLimit{10};
+constexpr std::chrono::minutes kPreparationLimit{1};
+constexpr std::size_t kMaxExportedBytes = 64 * 1024;
 constexpr std::size_t kMaxMigrationText = 1'400;
 
 // Migration tools write into the tree, a dump of the schema for example. That is nobody's work.
@@ -28,8 +35,24 @@ restore() {
 trap restore EXIT
 )sh";
 
+// The checked code stays as it is committed.
+constexpr const char* kAroundPreparation = R"sh(
+set +e
+export GITHUB_WORKSPACE=/workspace CI_PROJECT_DIR=/workspace RUNNER_TEMP=/tmp GITHUB_ENV=/tmp/.ci-variables
+export GITHUB_OUTPUT=/dev/null GITHUB_PATH=/dev/null GITHUB_STEP_SUMMARY=/dev/null
+edited() { git -c core.quotePath=false ls-files --modified; }
+edited_before=$(edited)
+restore() {
+  edited | grep -vxF -- "$edited_before" | while IFS= read -r path; do
+    git cat-file --filters ":0:$path" > "$path"
+  done
+}
+trap restore EXIT
+)sh";
+
 // ENVIRONMENT_FAILED with `failure` and the end of the output. Like services, it never has the whole network.
-Status run_beside_services(Workplace& place, const std::string& script, const std::string& failure) {
+Status run_beside_services(Workplace& place, const std::string& script, const std::string& failure,
+                           std::chrono::milliseconds limit = kMigrationLimit) {
   if (script.empty()) return {};
   SandboxSpec spec = place.sandbox_spec();
   spec.limits.network = false;
@@ -39,7 +62,7 @@ Status run_beside_services(Workplace& place, const std::string& script, const st
     tail.append(bytes);
     if (tail.size() > kMaxMigrationText) tail.erase(0, tail.size() - kMaxMigrationText);
   };
-  EZ_ASSIGN(const SandboxOutcome ran, place.run_command(std::move(spec), kMigrationLimit, keep));
+  EZ_ASSIGN(const SandboxOutcome ran, place.run_command(std::move(spec), limit, keep));
   const std::optional<Error>& stopped = ran.process.stopped;
   if (stopped && stopped->code() == Code::TaskCancelled) return *stopped;
   if (ran.process.succeeded()) return {};
@@ -71,14 +94,56 @@ Result<bool> Workplace::base_migrates(const std::string& service) const {
   return migrates;
 }
 
+void Workplace::show_settings(SandboxSpec& spec) const {
+  if (plan() == nullptr) return;
+  const bool is_closed = options_.is_check && !item().sandbox.network && item().sandbox.hosts.empty();
+  for (const auto& [path, text] : is_closed ? plan()->settings.for_checks : plan()->settings.for_agents) {
+    if (!passes_link(workspace_.tree(), path)) spec.files.emplace_back("/workspace/" + path, text);
+  }
+}
+
+// A line that fails may have been for what cannot run here anyway, so the tests decide.
+Status Workplace::run_preparation() {
+  const std::string& lines = plan()->preparation;
+  if (lines.empty()) return {};
+  const auto untracked = [this]() -> Result<std::vector<std::string>> {
+    if (workspace_.request().mode != WorkspaceMode::kWrite) return std::vector<std::string>();
+    EZ_ASSIGN(
+        const std::string names,
+        workspace_.git()->text(workspace_.git_call({"ls-files", "-z", "--others", "--exclude-standard"})));
+    return split_zero(names);
+  };
+  EZ_ASSIGN(const std::vector<std::string> before, untracked());
+  const Status ran = run_beside_services(*this, kAroundPreparation + lines,
+                                         "a preparing line of the CI failed", kPreparationLimit);
+  if (!ran.ok() && ran.error().code() != Code::EnvironmentFailed) return ran;
+  if (!ran.ok() && !options_.quiet) log().note(ran.error().message());
+  EZ_ASSIGN(std::vector<std::string> made, untracked());
+  std::erase_if(made, [&](const std::string& path) { return std::ranges::binary_search(before, path); });
+  std::ranges::transform(made, made.begin(), ignore_pattern_of);
+  if (!made.empty()) EZ_TRY(workspace_.keep_out({made.begin(), made.end()}));
+  const Result<std::string> exported = read_file(workspace_.tmp() + "/.ci-variables", kMaxExportedBytes);
+  for (const std::string& line : split_ended(exported.ok() ? *exported : "", '\n')) {
+    // The project's own scripts, which the change may have edited, must not add options for its tests.
+    const std::string name = languages::captured(line, R"(\A(\w+)=)");
+    if (orchestration::is_secret_variable(name) && languages::contains(lines, name + "=") &&
+        std::ranges::count(plan()->wish.env, name, &languages::NamedTexts::value_type::first) == 0)
+      options_.variables.emplace_back(name, line.substr(name.size() + 1));
+  }
+  return {};
+}
+
 Status Workplace::provide_needs() {
   if (plan() == nullptr) return {};
+  for (const auto& file : plan()->settings.for_agents)
+    EZ_TRY(workspace_.keep_out({ignore_pattern_of(file.first)}));
   EZ_ASSIGN(const ExampleFiles files, reserve_examples(item(), workspace_, plan()->wish.files, log()));
   const auto copy_files = [&] {
     return run_beside_services(*this, copy_examples_script(files, services_.absent),
                                "the `files` of the environment cannot be copied");
   };
   EZ_TRY(copy_files());
+  EZ_TRY(run_preparation());
   for (const orchestration::Service* service : services_.with_migrations()) {
     Status migrated = run_migrations(*this, *service);
     if (migrated.ok()) continue;

@@ -1835,7 +1835,7 @@ Outage = TypedDict("Outage", {
     "what": "str",
 })
 OutageFacts = TypedDict("OutageFacts", {
-    "cause": "Literal['provider', 'network', 'credit', 'usage_limit', 'key', 'disk']",
+    "cause": "Literal['provider', 'network', 'credit', 'usage_limit', 'key', 'disk', 'program']",
     "costly": NotRequired["bool"],
     "message": NotRequired["str"],
     "model": NotRequired["str"],

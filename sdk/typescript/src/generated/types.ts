@@ -2302,7 +2302,7 @@ export type OpenPullRequestsBody = {
 
 export type Outage = {
   after_deadline: boolean;
-  /** provider, network, credit, usage_limit, key, disk or sleep. */
+  /** provider, network, credit, usage_limit, key, disk, program or sleep. */
   cause: string;
   ended_at: string | null;
   message: string;
@@ -2322,7 +2322,7 @@ export type Outage = {
 };
 
 export type OutageFacts = {
-  cause: "provider" | "network" | "credit" | "usage_limit" | "key" | "disk";
+  cause: "provider" | "network" | "credit" | "usage_limit" | "key" | "disk" | "program";
   /** The failed call was counted as spent. */
   costly?: boolean;
   message?: string;

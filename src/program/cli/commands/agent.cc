@@ -90,6 +90,7 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
     return Error(Code::InvalidArgument,
                  "--workspaces and --name do not give a folder: " + options.workspaces);
   }
+  if (arguments.has("personal")) options.personal_data = data;
   options.sign_ins = data + std::string(agents::kMcpSignInsFolder);
   options.payload_keys = arguments.all("payload-key");
   options.trusted_signers = arguments.all("trust");
@@ -131,6 +132,8 @@ Command agent_command() {
            {"--trust", "FILE", "the public key of somebody who may seal them", true},
            {"--show", "A,B", "more folders or programs that tasks see, read-only, besides the tools on PATH",
             true},
+           {"--personal", "",
+            "it works for you alone: jobs may use your checkouts' packages and your registries"},
            {"--workspaces", "DIR", "where tasks work (<data>/agents/<name>)"},
            {"--drain", "DURATION", "after SIGTERM, take no more tasks and let attempts go on that long"},
            {"--probes", "ADDRESS:PORT", "answer /healthz and /readyz there"},

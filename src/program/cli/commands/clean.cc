@@ -1,13 +1,18 @@
 // clean: removes branches of runs whose work has been taken over. The repository is on this machine.
+#include <unistd.h>
+
 #include <filesystem>
 
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/mirror_folder.h"
+#include "cli/prompt.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
+#include "environments/store.h"
 #include "git/mirror/packing.h"
 #include "git/workspace/git_clean.h"
+#include "sandbox/files.h"
 
 namespace ez::cli {
 namespace {
@@ -32,6 +37,23 @@ Result<std::set<std::string>> live_runs(Session& session, const Arguments& argum
   return out;
 }
 
+std::uint64_t unused_bytes(const environments::EnvironmentStore& store) {
+  std::uint64_t bytes = 0;
+  for (const environments::EnvironmentEntry& entry : store.list()) bytes += entry.in_use ? 0 : entry.bytes;
+  return bytes;
+}
+
+void offer_space(std::ostream& out, environments::EnvironmentStore& store, bool asks) {
+  const std::uint64_t bytes = unused_bytes(store);
+  if (bytes == 0) return;
+  out << "Prepared environments take " << size_text(bytes) << ", and are made again when they are needed"
+      << (asks ? ".\n" : "; `ez env rm --all` removes them.\n");
+  if (!asks || !prompt_yes(out, "Remove them?")) return;
+  for (const environments::EnvironmentEntry& entry : store.list())
+    [[maybe_unused]] const Status unless_in_use = store.remove(entry.key);
+  out << size_text(bytes - std::min(bytes, unused_bytes(store))) << " are free again.\n";
+}
+
 Result<int> clean(Session& session, const Arguments& arguments) {
   agents::CleanRequest request;
   std::error_code failed;
@@ -53,6 +75,9 @@ Result<int> clean(Session& session, const Arguments& arguments) {
       session.err << "The mirror is not packed now: " << printable(packed.error().message()) << "\n";
   }
   if (!named.is_null()) EZ_TRY(mirror_folder(session, arguments, named));  // a cluster stores the change
+  EZ_ASSIGN(const std::string folder, environments_folder(arguments));
+  environments::EnvironmentStore store({folder, 0, agents::remove_tree, {}});
+  const std::uint64_t freed = request.dry_run ? 0 : store.remove_superseded();
   if (arguments.has("json")) {
     Value::List list;
     for (const agents::CleanBranch& branch : branches) {
@@ -62,9 +87,11 @@ Result<int> clean(Session& session, const Arguments& arguments) {
                                       {"removed", Value(branch.removed)},
                                       {"why", branch.why.empty() ? Value() : Value(branch.why)}}));
     }
-    session.out << to_json(Value(Value::Map{{"repository", Value(request.repository)},
-                                            {"dry_run", Value(request.dry_run)},
-                                            {"branches", Value(std::move(list))}}))
+    session.out << to_json(
+                       Value(Value::Map{{"repository", Value(request.repository)},
+                                        {"dry_run", Value(request.dry_run)},
+                                        {"environment_bytes", static_cast<std::int64_t>(unused_bytes(store))},
+                                        {"branches", Value(std::move(list))}}))
                 << "\n";
     return kExitOk;
   }
@@ -81,6 +108,10 @@ Result<int> clean(Session& session, const Arguments& arguments) {
               << (request.dry_run ? "can go" : "are gone") << ".\n";
   if (unmerged > 0 && !request.unmerged)
     session.out << "--unmerged removes those too whose work nobody has taken over.\n";
+  if (freed > 0)
+    session.out << "Environments that newer ones replace are gone: " << size_text(freed) << ".\n";
+  offer_space(session.out, store,
+              !request.dry_run && ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1);
   return kExitOk;
 }
 
@@ -88,7 +119,7 @@ Result<int> clean(Session& session, const Arguments& arguments) {
 
 Command clean_command() {
   return {"clean",
-          "Remove branches of runs whose work is in another branch",
+          "Remove branches of runs whose work is in another branch, and offer the space of environments back",
           "  ez clean --dry-run\n  ez clean ~/src/shop\n  ez clean --unmerged --days 30\n",
           {{"--unmerged", "", "also those whose work is in no other branch: it is lost"},
            {"--days", "N", "only those whose last commit is older"},

@@ -70,6 +70,9 @@ namespace ez::cli {
 [[nodiscard]] Command env_rm_command();
 [[nodiscard]] Command env_rebuild_command();
 [[nodiscard]] Command env_try_command();
+[[nodiscard]] Command env_allow_command();
+[[nodiscard]] Command env_deny_command();
+[[nodiscard]] Command env_skip_command();
 [[nodiscard]] Command env_setup_command();
 [[nodiscard]] Command export_command();
 [[nodiscard]] Command import_command();

@@ -170,27 +170,29 @@ Result<int> run_do(Session& session, const Arguments& given) {
     };
     return follow_up_job(session, given, *earlier, message, top, ending);
   }
-  bool lacks_setup = false;
+  std::optional<std::string> cause;
   const auto run_changes = [&]() -> Result<int> {
     EZ_ASSIGN(jobs::Job job, jobs::make_job(about.request, about.repository));
     std::optional<agents::TemporaryFolder> temporary;
     EZ_ASSIGN(MadeRun made, made_with_attachments(given, std::move(job), message, temporary));
     made.sum_up = [&](Api& api, const std::string& run) {
       Result<int> summed = sum_up(session, given, api, run, about, apply);
-      lacks_setup = summed.ok() && *summed != kExitOk && needs_setup(api, run);
+      if (summed.ok() && *summed != kExitOk) cause = why_check_cannot_run(api, run);
       return summed;
     };
     return run_job(session, given, made, top, !is_local);
   };
-  EZ_ASSIGN(const int status, run_changes());
-  // The set-up is about the project's own checks.
-  if (!lacks_setup || about.request.verify) return status;
-  EZ_ASSIGN(const SetupEnd setup, offer_setup(session, given, {about.request, top, !is_local}));
-  if (!setup.committed) return setup.status == kExitOk ? status : setup.status;
-  session.out << "\n";
-  if (apply) EZ_TRY(prepare_applying(*apply));
-  EZ_TRY(find_check());
-  return run_changes();
+  for (int cures = 0;; ++cures) {
+    cause.reset();
+    EZ_ASSIGN(const int status, run_changes());
+    // The set-up is about the project's own checks.
+    if (!cause || about.request.verify || cures == kMaxCures) return status;
+    EZ_ASSIGN(const SetupEnd setup, offer_cure(session, given, {about.request, top, !is_local}, *cause));
+    if (!setup.is_accepted) return setup.status == kExitOk ? status : setup.status;
+    session.out << "\n";
+    if (apply) EZ_TRY(prepare_applying(*apply));
+    EZ_TRY(find_check());
+  }
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 // ez doctor: can this machine run tasks, and is this data directory whole. Changes nothing.
+#include <sys/socket.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -11,12 +12,14 @@
 #include "cli/commands/doctor_forges.h"
 #include "cli/commands/doctor_models.h"
 #include "cli/commands/forge.h"
+#include "cli/do_agent.h"
 #include "cli/server_file.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "config/sandbox_choice.h"
 #include "environments/cloning.h"
 #include "environments/egress.h"
+#include "environments/place.h"
 #include "sandbox/machine.h"
 #include "sandbox/sandbox.h"
 #include "sandbox/sandbox_network.h"
@@ -32,6 +35,20 @@ namespace fs = std::filesystem;
 constexpr std::uint64_t kLittleSpace = 1ULL << 30;
 constexpr std::size_t kMaxWalked = 1'000'000;
 
+// As every setup and every service does.
+Status try_shared_network(const agents::Sandbox& sandbox) {
+  const auto place = environments::Place::make({});
+  if (!place.ok()) return agents::namespaces_refused(place.error().message());
+  EZ_TRY(environments::sockets_in(place->door(), {AF_INET}));
+  agents::SandboxSpec spec;
+  spec.argv = {"/bin/sh", "-c", "exit 0"};
+  spec.timeout = std::chrono::seconds(20);
+  spec.place = place->door();
+  spec.place_network = true;
+  EZ_TRY(sandbox.run(spec, [](std::string_view) {}));
+  return {};
+}
+
 class Doctor {
  public:
   // `named`: somebody gave the directory by name, and may have mistyped it.
@@ -43,6 +60,7 @@ class Doctor {
     look_at_sandbox(sandbox);
     look_at_environments();
     look_at_git();
+    if (!named_) look_at_agents();
     if (!fs::is_directory(data_)) {
       // The first `ez up` or `ez run` makes it: nothing is wrong with a machine that has run nothing yet.
       say(named_ ? DataVerdict::kNotice : DataVerdict::kGood, "data directory",
@@ -68,7 +86,8 @@ class Doctor {
   }
 
   void look_at_sandbox(const agents::Sandbox& sandbox) {
-    const Status probe = sandbox.probe();
+    Status probe = sandbox.probe();
+    if (probe.ok()) probe = try_shared_network(sandbox);
     if (probe.ok()) {
       say(DataVerdict::kGood, "sandbox",
           config::uses_landlock() ? std::string(config::kLandlockNotice) : "bubblewrap works here");
@@ -112,6 +131,15 @@ class Doctor {
           "no host of a network list is reached: " + site.error().message(),
           "Correct EZ_INTERNAL_HOSTS or HTTPS_PROXY.");
     }
+  }
+
+  void look_at_agents() {
+    const Result<FoundAgent> agent = find_agent("", data_, nullptr);
+    if (agent.ok()) return say(DataVerdict::kGood, "agents", "`ez do` would use " + printable(agent->text));
+    say(DataVerdict::kNotice, "agents", "`ez do` would find no agent; reviews without one, and scripts, run",
+        agent.error().code() == Code::AgentProgramMissing
+            ? "Sign in to Claude Code or Codex, or set an API key such as ANTHROPIC_API_KEY."
+            : agent.error().message());
   }
 
   void look_at_git() {

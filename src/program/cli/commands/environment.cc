@@ -18,7 +18,9 @@
 #include "environments/store.h"
 #include "jobs/repository.h"
 #include "orchestration/file/parse.h"
+#include "project/ci_needs.h"
 #include "project/commit_tree.h"
+#include "project/own_description.h"
 #include "project/runnable.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
@@ -90,7 +92,7 @@ Result<EnvironmentEntry> entry_of(const EnvironmentStore& store, const std::stri
 void tell_unused_description(Session& session, const agents::Git& git) {
   const auto head = git.commit_of("HEAD");
   const auto committed = head.ok() ? project::environment_file_at(git, *head) : head;
-  const std::string note = jobs::unused_description(git.top(), committed.ok() ? *committed : "");
+  const std::string note = jobs::unused_description(git, committed.ok() ? *committed : "");
   if (!note.empty()) session.err << "note: " << note << "\n";
 }
 
@@ -98,7 +100,8 @@ void tell_unused_description(Session& session, const agents::Git& git) {
 Result<int> show_description(Session& session, const Arguments& arguments) {
   std::error_code failed;
   EZ_ASSIGN(const agents::Git git, agents::Git::open(fs::current_path(failed)));
-  EZ_ASSIGN(const project::FileTree tree, project::working_tree(git));
+  EZ_ASSIGN(const project::FileTree saved, project::working_tree(git));
+  const project::FileTree tree = project::OwnDescription::of(git).applied_to(saved);
   EZ_ASSIGN(const orchestration::Environment described, project::describe(tree));
   tell_unused_description(session, git);
   if (arguments.has("json")) {
@@ -113,6 +116,8 @@ Result<int> show_description(Session& session, const Arguments& arguments) {
   if (const std::string tests = project::test_script(here);
       !tests.empty() && tests != project::test_script(described))
     session.err << "note: the tests here are `" << printable(tests) << "`\n";
+  if (const std::string lines = project::ci_needs_of(tree, here).preparation; !lines.empty())
+    session.err << "note: as in CI, this runs before the checks:\n" << indented_lines(lines, "  ");
   return kExitOk;
 }
 
@@ -237,7 +242,8 @@ protocol::TaskResult look_around(const agents::Job& job, std::ostream& out, int&
     result.exit_code = end.exit_code;
     return end.status;
   };
-  const Status looked = agents::visit_tree(job, {agents::workspace_of(job.item)}, look).status;
+  const Status looked =
+      agents::visit_tree(job, {.tree = agents::workspace_of(job.item), .is_check = true}, look).status;
   agents::conclude(job, looked, result);
   return result;
 }
@@ -291,6 +297,7 @@ Result<protocol::TaskResult> attempt(Session& session, const Arguments& argument
   EZ_TRY(sandbox.probe());
   agents::Environments prepared(sandbox, workspaces, folder);
   prepared.set_renew(renew);
+  prepared.set_person(data);
   agents::NoArtifacts artifacts;
   protocol::WorkItem item;
   item.run = "r0";

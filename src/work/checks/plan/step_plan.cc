@@ -152,7 +152,9 @@ Result<StepPlan> plan_steps(const protocol::WorkItem& item, const Git& git) {
     EZ_ASSIGN(const std::vector<ProjectStep> hooks, find_commit_hooks(git, plan.base, *plan.project.parts));
     plan.steps.insert(plan.steps.end(), hooks.begin(), hooks.end());
   }
-  std::erase_if(plan.steps, [](const ProjectStep& step) { return strip(step.command) == "true"; });
+  std::erase_if(plan.steps, [&](const ProjectStep& step) {
+    return strip(step.command) == "true" || project::is_left_to_ci(plan.project, step.command);
+  });
   for (ProjectStep& step : plan.steps) {
     if (step.kind == kHooks) step.script.insert(0, ez::checks::staging_script());
   }

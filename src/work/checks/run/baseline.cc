@@ -117,6 +117,8 @@ ScriptEnd diagnose(Workplace& place, const CheckRun& suite, const std::string& a
                       : ScriptEnd{outcome.error()};
 }
 
+std::string trouble_of(const Job& job) { return job.host.setup == nullptr ? "" : job.host.setup->trouble(); }
+
 // One suite that works is enough. False: not all can.
 bool diagnose_suites(Workplace& place, const CheckRun& ran, const std::string& asked, Baseline& out) {
   const std::vector<CheckRun> suites = ran.suites.empty() ? std::vector{ran} : ran.suites;
@@ -133,10 +135,19 @@ bool diagnose_suites(Workplace& place, const CheckRun& ran, const std::string& a
     }
     last = end;
     out.cause = shortened(strip(said), protocol::kMaxRemarkBytes / 2);
+    if (const std::string first = trouble_of(place.job()); !first.empty()) {
+      out.cause = shortened(out.cause, protocol::kMaxRemarkBytes / 4) + "\n" + first;
+      place.log().append(first + "\n");
+    }
     broken.push_back({"setup_failures", suite.name + " is left out. " + out.cause, {}});
     if (end.status.error().code() != Code::CommandFailed) out.end = end;
   }
-  if (!any_works && !broken.empty() && out.end.status.ok()) out.end = last;
+  if (!any_works && !broken.empty() && out.end.status.ok()) {
+    out.end = last;
+    // `ez do` offers the cure that the error's last line names.
+    if (const std::string first = trouble_of(place.job()); !first.empty())
+      out.end.status = Error(last.status.error().code(), last.status.error().message() + "\n" + first);
+  }
   if (out.end.status.ok() && !broken.empty()) out.remarks.push_back(broken.front());
   return broken.empty();
 }

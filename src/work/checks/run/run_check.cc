@@ -180,6 +180,7 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
       // A second visit gets its environment anew.
       VisitRequest request{tree.tree, tree.certain, std::exchange(tree.environment, std::nullopt),
                            tree.mounts, tree.quiet};
+      request.is_check = true;
       VisitResponse visit = visit_tree(visitor, std::move(request), [&](Workplace& place) {
         bring_build_cache(place, command.script);
         ran = turn.run(place, check ? check : plain);

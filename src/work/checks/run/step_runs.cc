@@ -96,7 +96,7 @@ class StepRunner {
  private:
   Status visit(const std::set<std::size_t>& wanted) {
     VisitRequest request{view_of(job_.item, tree_.commit)};
-    request.quiet = true;
+    request.quiet = request.is_check = true;
     request.tree.git = git_;
     EZ_TRY(provide_environment(job_, {request.tree}, request.environment.emplace()));
     const std::set<std::size_t> due = recall(wanted, *request.environment);

@@ -94,6 +94,8 @@ void add_machine(KeyDigest& key, const Job& job, const CheckedTree& tree, const 
   if (tree.ground == nullptr || tree.plan == nullptr) return;
   // An environment that was made again has its old key.
   key.add(tree.ground->key(), environments::file_stamp(tree.ground->folder() + "/commit"), tree.plan->start);
+  key.add(tree.plan->preparation);
+  for (const auto& [path, text] : tree.plan->settings.for_checks) key.add("settings", path, text);
   for (const auto& [name, value] : tree.plan->wish.env) key.add("environment variable", name, value);
   for (const orchestration::Service& service : tree.plan->wish.services) key.add("service", service.ready);
 }

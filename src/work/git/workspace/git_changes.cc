@@ -23,6 +23,20 @@ GitCall owners_call(const Git& git, std::vector<std::string> arguments) {
   return call;
 }
 
+// Installed packages that .gitignore does not name are no change of the person's.
+std::vector<std::string> unignored_packages(const Git& git) {
+  const Result<std::string> listed = git.text(owners_call(
+      git, {"ls-files", "-z", "--others", "--exclude-standard", "--directory", "--no-empty-directory"}));
+  std::vector<std::string> folders = split_zero(listed.ok() ? *listed : "");
+  std::erase_if(folders, [&](const std::string& path) {
+    return !("/" + path).ends_with("/node_modules/") && !path.ends_with(".egg-info/") &&
+           !("/" + path).ends_with("/__pycache__/") &&
+           ::access((git.top() + "/" + path + "pyvenv.cfg").c_str(), F_OK) != 0;
+  });
+  folders.resize(std::min<std::size_t>(folders.size(), 500));
+  return folders;
+}
+
 // Into the index of `call`. Another working tree of the same repository is no part of this one.
 Status add_edits_of_modules(const Git& git, GitCall call, const std::vector<std::string>& except, int depth) {
   call.arguments = {"ls-files", "--stage", "-z"};
@@ -71,6 +85,8 @@ Result<std::string> commit_changes(const std::string& path, const std::string& s
   const std::string index = place.path() + "/index";
   EZ_TRY(copy_index_file(git.own_dir() + "/index", index));
   GitCall call = owners_call(git, {"add", "--all", "--", "."});
+  for (const std::string& folder : unignored_packages(git))
+    call.arguments.push_back(":(exclude,literal)" + folder);
   call.index_file = index;
   EZ_ASSIGN(std::string said, git.text(call));
   for (const std::string& file : except) {

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "environments/borrowed.h"
 #include "environments/copy.h"
 #include "environments/hazards.h"
 #include "git/workspace/git_diff.h"
@@ -154,6 +155,12 @@ Status WorkspaceManager::clone_ground(Workspace& workspace) const {
     EZ_TRY(make_folders(workspace.image_.folder));
     add("/image", workspace.image_.folder);
   }
+  for (const environments::BorrowedFolder& one : environments::borrowed_by(from)) {
+    if (passes_link(from + "/tree", one.target)) continue;
+    const std::string number = std::to_string(mounts.size());
+    mounts.push_back({one.source, root + "/changes/borrowed/" + number, root + "/work-" + number,
+                      workspace.tree_ + "/" + one.target, one.layer});
+  }
   workspace.cloning_ = options_.cloning;
   if (is_mounted(options_.cloning)) {
     for (const environments::PlaceMount& mount : mounts) {
@@ -170,7 +177,10 @@ Status WorkspaceManager::clone_ground(Workspace& workspace) const {
     workspace.cloning_ = environments::Cloning::kCopy;
     EZ_TRY(remove_tree(root + "/changes"));
   }
-  for (const environments::PlaceMount& mount : mounts) EZ_TRY(environments::copy_tree(mount.below, mount.at));
+  for (const environments::PlaceMount& mount : mounts) {
+    EZ_TRY(environments::copy_tree(mount.below, mount.at));
+    if (!mount.above.empty()) EZ_TRY(environments::copy_tree(mount.above, mount.at));
+  }
   return {};
 }
 

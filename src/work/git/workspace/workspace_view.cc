@@ -32,6 +32,7 @@ std::vector<std::string> Workspace::written() const {
   const std::string own = place_ ? root_ + "/changes" : root_;
   std::vector<std::string> folders = {place_ ? own + "/tree" : tree_, own + "/home", tmp()};
   if (!image_.folder.empty()) folders.push_back(own + "/image");
+  if (place_ && exists(own + "/borrowed")) folders.push_back(own + "/borrowed");
   return folders;
 }
 

@@ -105,6 +105,7 @@ std::vector<Ecosystem> ecosystems() {
                 [] { return Paths{own_variable("HOME") + "/.goenv/versions"}; }}};
   out.installations = {{"pkg/tool", "bin pkg src lib api misc go.env VERSION"}};
   out.test_commands = "go test";
+  add_registries(out);
   add_runners(out);
   return {out};
 }

@@ -5,6 +5,7 @@
 
 namespace ez::languages::go {
 
+void add_registries(Ecosystem& out);
 void add_runners(Ecosystem& out);
 
 }  // namespace ez::languages::go

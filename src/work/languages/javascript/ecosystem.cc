@@ -1,6 +1,7 @@
 // JavaScript and TypeScript: Node.js with npm, pnpm, Yarn or Bun, and Deno.
 #include <algorithm>
 #include "base/re2_text.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "languages/javascript/parts.h"
 #include "languages/text.h"
@@ -103,6 +104,22 @@ Renewal node_renewal(const FileTree& files, const std::string& program) {
   return {program + " run --if-present prepare", {"node_modules"}, {{"package.json", packages}}};
 }
 
+// Those that an installation runs after the packages are there.
+std::string own_install_scripts(const FileTree& files, const std::string& program) {
+  std::vector<std::string> folders = workspace_folders(files), commands;
+  std::ranges::rotate(folders, folders.begin() + 1);
+  for (const std::string& folder : folders) {
+    const Value scripts = member_at(files.document(folder + "package.json"), "scripts");
+    for (const std::string name : {"install", "postinstall", "prepublish", "prepare"}) {
+      const bool is_run = name.ends_with("install") || !files.has(".yarnrc.yml");
+      if (is_run && scripts.find(name) != nullptr &&
+          (name != "postinstall" || scripts.find("install") == nullptr))
+        commands.push_back("(cd './" + folder + "' && " + program + " run " + name + ")");
+    }
+  }
+  return join_texts(commands, " &&\n");
+}
+
 std::optional<Project> detect_deno(const FileTree& folder) {
   if (!folder.has_any("deno.json deno.jsonc")) return std::nullopt;
   return tested_by("JavaScript", "deno.json", "deno", {"deno test"});
@@ -128,6 +145,8 @@ std::optional<Installer> javascript_installer(const InstallPlace& place) {
       out.build = without_cache(place, R"(bun (install|i|ci)\b)", "~/.bun/install/cache/*@*");
     if (program == "yarn") out.build = without_cache(place, "yarn( install| -| *&|$)", "~/.cache/yarn");
     out.renewal = node_renewal(files, program);
+    out.with_packages = own_install_scripts(files, program);
+    if (program == "pnpm") out.offline = {{"pnpm_config_verify_deps_before_run", "false"}};
     out.title = command.substr(0, command.find(" -"));
     return out;
   };
@@ -196,6 +215,8 @@ std::vector<Ecosystem> ecosystems() {
       {"commitlint", ".commitlintrc* commitlint.config.*"},
       {"eslint", ".eslintrc* eslint.config.*"},
       {"prettier", ".prettierrc* prettier.config.*"}};
+  add_installed(out);
+  add_registries(out);
   add_products(out);
   out.test_commands = "(?:npm|pnpm|yarn|bun|deno)(?: run)? test|jest|vitest|node --test";
   out.lacks_tests = "no test files found|Missing script: .?test";

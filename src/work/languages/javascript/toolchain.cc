@@ -62,7 +62,13 @@ void add_toolchain(Ecosystem& out) {
                {"bun", "bun", "--version", 1},
                {"pnpm", "pnpm", "", 1, "", [] { return Paths{volta_folder() / "image/pnpm"}; }},
                {"yarn", "yarn", "", 1, "", [] { return Paths{volta_folder() / "image/yarn"}; }}};
-  out.tools.front().resolve_alias = behind_nvm_alias;
+  ManagedTool& node = out.tools.front();
+  node.resolve_alias = behind_nvm_alias;
+  node.ci_action = "actions/setup-node";
+  node.ci_input = "node-version";
+  node.range_file = "package.json";
+  node.range_setting = "engines.node";
+  node.conda_package = "nodejs";
   // Without etc/npmrc.
   out.installations = {{"lib/node_modules/npm", "bin lib include"}, {"include/node", "bin lib include"}};
   out.libraries = {{"node", "include/node"}};

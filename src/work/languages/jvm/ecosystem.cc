@@ -4,6 +4,7 @@
 #include <charconv>
 #include "base/re2_text.h"
 #include "languages/jvm/products.h"
+#include "languages/jvm/registries.h"
 #include "languages/text.h"
 
 namespace ez::languages::jvm {
@@ -179,6 +180,7 @@ std::vector<Ecosystem> ecosystems() {
   out.manifests = kJvmManifests;
   out.detect = detect_jvm;
   out.registry = "maven";
+  out.checkout.registries = read_maven_registries;
   out.dependency_lists = {{R"(pom\.xml)", "", R"((?s)<artifactId>([^<]+)(?:.*?<version>([^<]*))?.*)",
                            "(?s)<dependency>(.*?)</dependency>"},
                           {R"(build\.gradle(?:\.kts)?|libs\.versions\.toml)", "",

@@ -252,6 +252,8 @@ std::vector<Ecosystem> ecosystems() {
   out.found_no_tests = "^(Ran|Found) 0 test";
   out.build_failures = R"(\b(?:Indentation|Tab|Import|ModuleNotFound)Error\b)";
   add_installer(out);
+  add_installed(out);
+  add_registries(out);
   add_dependencies(out);
   add_products(out);
   add_toolchain(out);

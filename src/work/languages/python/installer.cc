@@ -30,13 +30,25 @@ project = tomllib.load(open("pyproject.toml", "rb"))["project"]
 extras = [project.get("optional-dependencies", {}).get(name, []) for name in sys.argv[1:]]
 print(*sum(extras, project.get("dependencies", [])), sep="\n")')sh";
 
+// For a virtual environment that may have come without pip. Empty: the steps need nothing more.
+std::string missing_tools(const StepTools& tools, const std::string& venv) {
+  std::string present = "true";
+  for (const std::string& name : tools.programs) present += " && test -x " + venv + "/bin/" + name;
+  if (!tools.isolated.empty()) present = "false";
+  if (present == "true") return "";
+  const std::string python = venv + "/bin/python -I -m ";
+  return "{ " + present + " || { { " + python + "pip --version || " + python + "ensurepip || true; }" +
+         tools.additions(python + "pip", venv, tools.lists.pip_lists()) + "; }; }";
+}
+
 // `python3 -m` without -I lists the current folder, which would make each new file in it an input.
 std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPackages& packages,
                                        const StepTools& tools) {
   const FileTree& files = place.files;
   const bool listed = files.has("requirements.txt");
   const std::vector<std::string> lists = packages.pip_lists();
-  if (!listed && !packages.is_package && lists.empty()) return std::nullopt;
+  const bool is_declared = listed || packages.is_package || !lists.empty();
+  if (!is_declared && (!place.has_packages || files.files("", ".py").empty())) return std::nullopt;
   std::string file = files.first("requirements.txt pyproject.toml setup.py tox.ini");
   if (file.empty()) file = packages.requirements.empty() ? "setup.cfg" : packages.requirements.front();
   Installer out{file, listed, "python3", "pypi"};
@@ -47,6 +59,8 @@ std::optional<Installer> pip_installer(const InstallPlace& place, const PythonPa
   const std::string python = venv + "/bin/python";
   const std::string pip = venv + "/bin/pip install";
   out.title = std::string("pip install") + (listed ? " -r requirements.txt" : "") + packages.pip_project();
+  out.package_folder = owns_venv ? ".venv" : "/.venv";
+  out.with_packages = missing_tools(tools, venv);
   out.setup = "python3 -I -m venv " + venv;
   const std::size_t after_venv = out.setup.size();
   if (listed) out.setup += " &&\n" + pip + " -r requirements.txt";
@@ -126,6 +140,8 @@ std::optional<Installer> python_installer(const InstallPlace& place) {
     Installer out{locked ? program + ".lock" : "pyproject.toml", locked, program, "pypi"};
     out.title = program + (program == "uv" ? " sync" : " install") + options;
     out.setup = command;
+    out.package_folder = ".venv";
+    out.with_packages = missing_tools(tools, ".venv");
     if (!options.empty()) {
       out.setup = "{ " + command + options + " || { echo '[ez] could not be installed:" + options + "'; " +
                   command + "; }; }";
@@ -153,15 +169,19 @@ std::optional<Installer> python_installer(const InstallPlace& place) {
     return by("poetry", "POETRY_VIRTUALENVS_IN_PROJECT=1 poetry install --no-interaction",
               packages.poetry_options());
   }
+  const auto synced = [](const char* lock, const std::string& program, const char* command) {
+    Installer out{lock, true, program, "pypi", program + " sync", command};
+    out.package_folder = ".venv";
+    return out;
+  };
   if (files.has("Pipfile.lock") && contains(place.steps, "pipenv run"))
-    return Installer{"Pipfile.lock", true,          "pipenv",
-                     "pypi",         "pipenv sync", "PIPENV_VENV_IN_PROJECT=1 pipenv sync --dev"};
-  if (files.has("pdm.lock") && contains(place.steps, "pdm run"))
-    return Installer{"pdm.lock", true, "pdm", "pypi", "pdm sync", "pdm sync"};
+    return synced("Pipfile.lock", "pipenv", "PIPENV_VENV_IN_PROJECT=1 pipenv sync --dev");
+  if (files.has("pdm.lock") && contains(place.steps, "pdm run")) return synced("pdm.lock", "pdm", "pdm sync");
   return is_set_up_for("uv") ? by_uv() : pip_installer(place, packages, tools);
 }
 
-// Linters and test runners name folders in their tables, which no installer looks for.
+}  // namespace
+
 std::string without_tool_tables(std::string_view name, std::string text) {
   static const RE2 kOfCheck(
       R"((?m)^\[+tool\.(?:ruff|black|isort|mypy|pyright|basedpyright|ty|pytest|coverage|pylint|flake8)"
@@ -171,8 +191,6 @@ std::string without_tool_tables(std::string_view name, std::string text) {
   if (name == "pyproject.toml") RE2::GlobalReplace(&text, kOfCheck, "");
   return text;
 }
-
-}  // namespace
 
 void add_installer(Ecosystem& out) {
   out.installer = python_installer;

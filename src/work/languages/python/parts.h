@@ -6,10 +6,14 @@
 namespace ez::languages::python {
 
 void add_installer(Ecosystem& out);
+void add_installed(Ecosystem& out);
+void add_registries(Ecosystem& out);
 void add_dependencies(Ecosystem& out);
 void add_products(Ecosystem& out);
 void add_toolchain(Ecosystem& out);
 
+// Linters and test runners name folders in their tables, which no installer looks for.
+[[nodiscard]] std::string without_tool_tables(std::string_view name, std::string text);
 // The text of the settings module that manage.py names.
 [[nodiscard]] std::string django_settings(const FileTree& folder);
 [[nodiscard]] bool is_django_script(const FileTree& folder, const std::string& path);

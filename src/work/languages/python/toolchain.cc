@@ -45,7 +45,13 @@ void add_toolchain(Ecosystem& out) {
   out.tools = {{"python3", "python", "--version", 2, ".python-version", python_stores},
                {"uv", "uv", "--version", 1},
                {"poetry", "poetry", "", 1}};
-  out.tools.front().bound = "pip pip3 pytest";
+  ManagedTool& python = out.tools.front();
+  python.bound = "pip pip3 pytest";
+  python.ci_action = "actions/setup-python";
+  python.ci_input = "python-version";
+  python.range_file = "pyproject.toml";
+  python.range_setting = "project.requires-python";
+  python.conda_package = "python";
   // Without pip.conf, .condarc and the receipts of pipx and uv.
   out.installations = {{"pyvenv.cfg", "bin lib lib64 pyvenv.cfg"},
                        {"lib/python*", "bin lib include share ssl"},

@@ -123,6 +123,7 @@ std::vector<Ecosystem> ecosystems() {
   out.credentials = ".cargo/credentials.toml";
   out.test_commands = "cargo test";
   out.mutation_tools = {{"mutants.out/outcomes.json", "outcomes", cargo_mutant}};
+  add_registries(out);
   add_runners(out);
   return {out};
 }

@@ -5,6 +5,7 @@
 
 namespace ez::languages::rust {
 
+void add_registries(Ecosystem& out);
 void add_runners(Ecosystem& out);
 
 }  // namespace ez::languages::rust

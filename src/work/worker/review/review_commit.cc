@@ -10,6 +10,7 @@
 #include "checks/probes/probe_review.h"
 #include "checks/trials/gaps.h"
 #include "checks/trials/tree_runs.h"
+#include "project/own_description.h"
 #include "worker/attempt/reviewer.h"
 #include "worker/review/failures.h"
 #include "worker/steps/dependency_remarks.h"
@@ -75,6 +76,23 @@ class CommitReview {
   }
 
  private:
+  // The cure is in the last line, where `ez review` looks for it.
+  [[nodiscard]] std::string cause_and_cure(const checks::WorkChanges& changes) const {
+    const SetupReport& setup = *place_.job().host.setup;
+    const std::string failure = setup.trouble(TroubleKind::kFailure);
+    const std::string cause = failure.empty() ? checks::last_words_of(checked_.details) : failure;
+    const auto used = project::description_file_at(git_, base_);
+    const auto own = project::description_file_at(git_, changes.work());
+    if (used.ok() && own.ok() && !own->empty() && *own != *used && !is_of_stranger(place_.item())) {
+      return cause + "\nthe change's own description is not used unasked; `ez env allow " +
+             std::string(orchestration::kEnvironmentFile) + "` accepts it";
+    }
+    if (!failure.empty()) return failure;
+    const std::string other = setup.trouble();
+    return cause + "\n" +
+           (other.empty() ? "--verify names another, and `ez env setup` sets the project up" : other);
+  }
+
   // Records it as the check of a merge is recorded, and gives the failures that are due to the change.
   Result<std::vector<checks::Finding>> take_check(const checks::WorkChanges& changes) {
     const checks::CheckRun& work = checked_.work;
@@ -90,12 +108,13 @@ class CommitReview {
     }
     std::vector<checks::Finding> failures;
     if (checked_.failure && !ran.failed_before) failures = findings_of_check(place_, changes, checked_);
-    if (ran.failed_before) {
-      checked_.remarks.push_back({"check_broken",
-                                  "the check cannot pass here: " + checks::last_words_of(checked_.details) +
-                                      "\n--verify names another, and `ez env setup` sets the project up",
-                                  {}});
-    }
+    // Tests that all fail for lack of their packages are no old failures.
+    const bool lacks_packages = !checked_.failure && work.tests &&
+                                work.tests->count(checks::TestOutcome::kPassed) == 0 &&
+                                !place_.job().host.setup->trouble(TroubleKind::kFailure).empty();
+    if (ran.failed_before || lacks_packages)
+      checked_.remarks.push_back(
+          {"check_broken", "the check cannot pass here: " + cause_and_cure(changes), {}});
     checked_.evidence.check = std::move(ran);
     return failures;
   }

@@ -156,6 +156,7 @@ class DescriptionTrier {
   // Each look has its own files and services, so that no run fails for what an earlier one has left.
   Status in_checkout(const std::function<Status(Workplace&)>& look) const {
     VisitRequest visit{view_of(job_.item, job_.item.workspace.base)};
+    visit.is_check = true;
     visit.quiet = true;
     EZ_TRY(provide_environment(job_, {visit.tree, true}, visit.environment.emplace()));
     if (!visit.environment->failure.empty())

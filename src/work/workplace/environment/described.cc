@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "orchestration/job_workflow.h"
 #include "project/commit_tree.h"
+#include "project/own_description.h"
 #include "project/runnable.h"
 
 namespace ez::agents {
@@ -15,52 +16,67 @@ namespace {
 constexpr std::size_t kMaxKeptDescriptions = 64;
 constexpr std::chrono::minutes kDescriptionLife{10};  // programs get installed
 
+struct Description {
+  orchestration::Environment environment;
+  project::CiNeeds needs = {};
+};
+
 // `given` is null, for the file alone, or has `from`.
-Result<orchestration::Environment> read_description(const Git& git, const std::string& commit,
-                                                    const Value& given) {
+Result<Description> read_description(const Git& git, const std::string& commit, const Value& given,
+                                     const project::OwnDescription& own) {
+  Description out;
   if (!given.is_null()) {
-    EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, commit));
-    return project::describe_here(tree, given);
+    EZ_ASSIGN(const project::FileTree committed, project::commit_tree(git, commit));
+    const project::FileTree tree = own.applied_to(committed);
+    EZ_ASSIGN(out.environment, project::describe_here(tree, given));
+    out.needs = project::ci_needs_of(tree, out.environment);
+    return out;
   }
   EZ_ASSIGN(const std::string file, project::environment_file_at(git, commit));
-  return orchestration::parse_environment_file(file);
+  EZ_ASSIGN(out.environment, orchestration::parse_environment_file(own.file_for(file)));
+  return out;
 }
 
 class KeptDescriptions {
  public:
-  std::optional<orchestration::Environment> find(const std::string& commit, const Value& given) {
+  std::shared_ptr<const Description> find(const std::string& key) {
     const std::lock_guard lock(mutex_);
     if (const auto now = std::chrono::steady_clock::now(); now > until_) {
       kept_.clear();
       until_ = now + kDescriptionLife;
     }
-    const auto known = kept_.find(commit + to_json(given));
-    return known == kept_.end() ? std::nullopt : std::optional(known->second);
+    const auto known = kept_.find(key);
+    return known == kept_.end() ? nullptr : known->second;
   }
 
-  void keep(const std::string& commit, const Value& given, const orchestration::Environment& read) {
+  void keep(const std::string& key, std::shared_ptr<const Description> read) {
     const std::lock_guard lock(mutex_);
     if (kept_.size() >= kMaxKeptDescriptions) kept_.clear();
-    kept_.emplace(commit + to_json(given), read);
+    kept_.emplace(key, std::move(read));
   }
 
  private:
   std::mutex mutex_;
-  std::map<std::string, orchestration::Environment> kept_;
+  std::map<std::string, std::shared_ptr<const Description>> kept_;
   std::chrono::steady_clock::time_point until_;
 };
 
-KeptDescriptions& kept_descriptions() {
+Result<std::shared_ptr<const Description>> whole_description_at(const Git& git, const std::string& commit,
+                                                                const Value& given) {
   static KeptDescriptions kept;
-  return kept;
+  const project::OwnDescription own = project::OwnDescription::of(git);
+  const std::string key = commit + to_json(given) + own.stamp();
+  if (auto known = kept.find(key)) return known;
+  EZ_ASSIGN(Description read, read_description(git, commit, given, own));
+  auto shared = std::make_shared<const Description>(std::move(read));
+  if (is_object_id(commit)) kept.keep(key, shared);
+  return shared;
 }
 
 Result<orchestration::Environment> description_at(const Git& git, const std::string& commit,
                                                   const Value& given) {
-  if (auto known = kept_descriptions().find(commit, given)) return std::move(*known);
-  EZ_ASSIGN(orchestration::Environment read, read_description(git, commit, given));
-  if (is_object_id(commit)) kept_descriptions().keep(commit, given, read);
-  return read;
+  EZ_ASSIGN(const auto whole, whole_description_at(git, commit, given));
+  return whole->environment;
 }
 
 Result<std::string> commit_of_description(const protocol::WorkItem& item, const Git& git) {
@@ -73,7 +89,6 @@ Result<orchestration::Environment> base_description(const protocol::WorkItem& it
                                                     const std::function<Result<Git>()>& open) {
   if (!item.environment.is_null() && !learns_from_repository(item))
     return orchestration::parse_environment(item.environment);
-  if (auto known = kept_descriptions().find(item.workspace.base, item.environment)) return std::move(*known);
   EZ_ASSIGN(const Git git, open());
   EZ_ASSIGN(const std::string start, commit_of_description(item, git));
   if (start.empty()) return project::describe(project::FileTree({}, {}), item.environment);
@@ -159,7 +174,7 @@ Result<orchestration::Environment> environment_at(const protocol::WorkItem& item
   EZ_TRY(take_own_settings(item, git, first));
   if (commit == start || (item.is<protocol::ReviewTask>() && item.settings_from.empty())) return first;
   if (is_described_anew(item, git, start)) return description_at(git, commit, item.environment);
-  EZ_ASSIGN(const std::string file, project::environment_file_at(git, commit));
+  EZ_ASSIGN(const std::string file, project::description_file_at(git, commit));
   EZ_ASSIGN(const Value said, project::written_description(file, item.environment));
   EZ_ASSIGN(const orchestration::Environment now, orchestration::parse_environment(said));
   if (now.none || (first.none && now.setup_optional)) return first;
@@ -173,6 +188,15 @@ Result<orchestration::Environment> environment_at(const protocol::WorkItem& item
   first.setup_optional = first.setup_optional && now.setup_optional;
   gain_services(first.services, now.services);
   return first;
+}
+
+Result<project::CiNeeds> ci_needs_for(const protocol::WorkItem& item, const Git& git,
+                                      const std::string& commit) {
+  EZ_ASSIGN(std::string start, commit_of_description(item, git));
+  if (start.empty() || (commit != start && is_described_anew(item, git, start))) start = commit;
+  if (!item.settings_from.empty()) start = item.settings_from;
+  EZ_ASSIGN(const auto whole, whole_description_at(git, start, item.environment));
+  return whole->needs;
 }
 
 std::string tests_of_tree(const protocol::WorkItem& item, const project::FileTree& tree) {

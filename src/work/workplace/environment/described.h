@@ -6,14 +6,14 @@
 
 #include "git/workspace/git.h"
 #include "orchestration/file/environment.h"
-#include "project/trees.h"
+#include "project/ci_needs.h"
 #include "protocol/work_item.h"
 
 namespace ez::agents {
 
 [[nodiscard]] bool learns_from_repository(const protocol::WorkItem& item);
 
-// REQUEST_INVALID, GIT_FAILED. The repository is opened only if the description is not cached.
+// REQUEST_INVALID, GIT_FAILED.
 [[nodiscard]] Result<orchestration::Environment> described_at_base(const protocol::WorkItem& item);
 // The same; a task of a goal also gets the parts and kinds of steps that the goal has added so far.
 [[nodiscard]] Result<orchestration::Environment> described_for(const protocol::WorkItem& item,
@@ -24,6 +24,10 @@ namespace ez::agents {
 // do`.
 [[nodiscard]] Result<orchestration::Environment> environment_at(const protocol::WorkItem& item,
                                                                 const Git& git, const std::string& commit);
+
+// From the commit that has that description.
+[[nodiscard]] Result<project::CiNeeds> ci_needs_for(const protocol::WorkItem& item, const Git& git,
+                                                    const std::string& commit);
 
 // Adds those of `later` that are new. A server that the project had keeps its place.
 void gain_services(std::vector<orchestration::Service>& services,

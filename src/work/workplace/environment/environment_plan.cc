@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "base/json.h"
+#include "base/split.h"
 #include "config/network_list.h"
 #include "config/sandbox_choice.h"
 #include "environments/devcontainer.h"
@@ -15,13 +16,17 @@
 #include "git/workspace/repository_path.h"
 #include "git/workspace/workspace_parts.h"
 #include "languages/ecosystem.h"
+#include "languages/text.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/services.h"
 #include "project/commit_tree.h"
+#include "project/hook_tools.h"
+#include "project/runnable.h"
 #include "project/setup_guess.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_versions.h"
 #include "workplace/environment/described.h"
+#include "workplace/environment/project_tools.h"
 #include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
@@ -94,10 +99,13 @@ class EnvironmentPlanner {
     if (declared.wish.none) return std::optional<EnvironmentPlan>();
     EZ_TRY(keep_trusted(declared.wish));
     EZ_TRY(add_planned_services(declared));
-    const bool has_needs =
+    EZ_TRY(learn_needs(declared.wish));
+    bool has_needs =
         !declared.wish.services.empty() || !declared.wish.env.empty() || !declared.wish.files.empty();
     EZ_TRY(take(std::move(declared)));
     EZ_TRY(fill_in_guess());
+    has_needs = has_needs || tools_.is_unusual || !plan_.preparation.empty() ||
+                !plan_.settings.for_checks.empty() || !plan_.wish.setup.empty();
     if (plan_.asked_by.empty() && has_needs) {
       plan_.asked_by = "the repository";
       plan_.guessed = true;
@@ -201,6 +209,55 @@ class EnvironmentPlanner {
     return {};
   }
 
+  Status learn_needs(orchestration::Environment& wish) {
+    if (!learns_from_repository(from_.item)) return {};
+    EZ_ASSIGN(needs_, ci_needs_for(from_.item, from_.git, from_.commit));
+    for (const std::string& program : project::started_programs(from_.item.verify))
+      needs_.programs.insert(program);
+    if (needs_.runs_pre_commit) needs_.programs.emplace("pre-commit");
+    plan_.preparation = needs_.preparation;
+    if (needs_.searches_leaks && from_.report != nullptr) {
+      from_.report->add({"leaks_not_searched",
+                         "the sanitizer's search for leaks is off, since it cannot run in a sandbox",
+                         {}});
+    }
+    plan_.own = checkout_for(from_.item, from_.git, from_.person_data, wish);
+    if (!plan_.own) return {};
+    plan_.registries = plan_.own->registry_access();
+    if (plan_.own->is_for_stranger) {
+      plan_.own.reset();
+      return {};
+    }
+    EZ_ASSIGN(base_, is_object_id(from_.item.workspace.base) ? Result<std::string>(from_.item.workspace.base)
+                                                             : from_.git.start_of(from_.item.workspace.base));
+    if (base_.empty()) base_ = from_.commit;
+    plan_.settings = plan_.own->settings(from_.git, base_);
+    std::erase_if(wish.files, [this](const auto& file) {
+      return std::ranges::count(plan_.settings.for_checks, file.first,
+                                &languages::NamedTexts::value_type::first) > 0;
+    });
+    if (!plan_.settings.unasked.empty() && from_.report != nullptr) {
+      from_.report->add_trouble(TroubleKind::kOffer,
+                                "your " + line_safe(plan_.settings.unasked) +
+                                    " is not read unasked; `ez env allow .env` lends it to the checks");
+    }
+    // A learned setup makes an empty virtual environment.
+    const auto has_own = [this](const languages::Ecosystem& one) { return has_packages(one, ""); };
+    if (wish.setup_optional && languages::contains(wish.setup, ".venv") &&
+        std::ranges::any_of(languages::all_ecosystems(), has_own))
+      wish.setup.clear();
+    return {};
+  }
+
+  [[nodiscard]] bool may_borrow() const {
+    return plan_.own && plan_.own->consents.answer_to(kPackagesConsent).value_or(true);
+  }
+
+  [[nodiscard]] bool has_packages(const languages::Ecosystem& ecosystem, const std::string& folder) const {
+    return may_borrow() && from_.borrowing != Borrowing::kNone && ecosystem.checkout.interpreter != nullptr &&
+           !ecosystem.checkout.interpreter({plan_.own->top, folder}).empty();
+  }
+
   Status take(DeclaredEnvironment declared) {
     plan_.wish = std::move(declared.wish);
     for (const std::string& path : plan_.wish.key) {
@@ -221,7 +278,11 @@ class EnvironmentPlanner {
       auto text = file_at(from_.commit, name);
       return text.ok() ? std::move(*text) : std::nullopt;
     };
-    plan_.tools = plan_.wish.image.empty() ? from_.tools.view(at_top) : std::make_shared<const ToolView>();
+    tools_ = plan_.wish.image.empty()
+                 ? choose_project_tools(from_.tools, at_top, needs_, plan_.own ? &*plan_.own : nullptr,
+                                        shown_search_path(from_.shown))
+                 : ProjectTools{std::make_shared<const ToolView>()};
+    plan_.tools = tools_.view;
     std::string path = plan_.tools->path;
     environments::Variables variables = plan_.tools->variables;
     if (const std::string& name = plan_.wish.image; !name.empty()) {
@@ -265,13 +326,13 @@ class EnvironmentPlanner {
     sources.parts = parts;
     sources.commands = commands_of(from_.item);
     sources.failure_stops = !plan_.asked_by.empty();
-    const project::Guess guess = project::guess_setup(sources);
+    const project::Guess guess = written ? project::guess_setup(sources) : guess_with_checkout(sources);
     if (wish.setup.empty() && guess.setup.empty()) {
       for (const std::string& note : guess.notes) from_.log.note("environment: " + line_safe(note));
     }
     if (plan_.asked_by.empty() && !guess.setup.empty()) {
       plan_.guessed = true;
-      plan_.asked_by = guess.key[0];
+      plan_.asked_by = guess.key.empty() ? "the repository" : guess.key[0];
       // One registry that does not answer must not hold a task for long that has not asked for it.
       for (const auto& [name, value] : languages::list_of_all(&languages::Ecosystem::few_retries))
         wish.env.emplace_back(name, value);
@@ -294,6 +355,14 @@ class EnvironmentPlanner {
     }
     if (wish.key.empty()) wish.key = guess.key;
     if (wish.network.empty()) wish.network = guess.network;
+    if (plan_.own) std::ranges::copy(plan_.own->consents.hosts(), std::back_inserter(wish.network));
+    if ((!written || wish.setup_optional) && !plan_.image) add_tool_installs(guess.programs);
+    if (!wish.setup.empty()) {
+      wish.env.insert(wish.env.begin(), plan_.registries.variables.begin(), plan_.registries.variables.end());
+    }
+    used_programs_ = stamp_of_used_programs(*plan_.tools, tree, wish);
+    plan_.group =
+        environments::environment_key({from_.git.common_dir(), written ? wish.setup : "", "", {}, {}});
     // What an agent has added from a host has to be installed for the checks too.
     for (const std::string& entry : orchestration::agent_network_of(from_.item.conversation)) {
       if (entry != orchestration::kRegistries && wish.secrets.empty() &&
@@ -303,15 +372,72 @@ class EnvironmentPlanner {
     return {};
   }
 
+  project::Guess guess_with_checkout(project::GuessSources sources) {
+    std::optional<Borrower> borrower;
+    if (may_borrow()) {
+      borrower.emplace(*plan_.own, from_.git, from_.commit, base_, from_.borrowing);
+      sources.borrow = std::bind_front(&Borrower::borrow, &*borrower);
+      sources.has_packages = std::bind_front(&EnvironmentPlanner::has_packages, this);
+    }
+    if (learns_from_repository(from_.item) && !plan_.image) {
+      sources.can_install = [this](const std::string& program) {
+        return project::install_of_program(program, needs_).has_value();
+      };
+    }
+    project::Guess guess = project::guess_setup(sources);
+    if (from_.report != nullptr) from_.report->add_trouble(TroubleKind::kFailure, line_safe(guess.lack));
+    if (!borrower) return guess;
+    plan_.borrowed = std::move(borrower->borrowed);
+    for (const std::string& note : borrower->notes) plan_.notes.push_back(line_safe(note));
+    return guess;
+  }
+
+  // Interpreters and installers come before the packages, which may bring the other programs along.
+  void add_tool_installs(const std::vector<std::string>& installers) {
+    orchestration::Environment& wish = plan_.wish;
+    std::string before, after, path;
+    const auto add = [&](const project::ToolInstall& tool, std::string& script, const std::string& unless) {
+      script += languages::or_pass_over(unless + "{ " + tool.command + "; }", tool.name) + "\n";
+      if (!languages::contains(path, tool.folder + ":")) path += tool.folder + ":";
+      plan_.title += (plan_.title.empty() ? "" : "; ") + tool.name;
+      for (const std::string& entry : tool.network) {
+        if (std::ranges::count(wish.network, entry) == 0) wish.network.push_back(entry);
+      }
+    };
+    for (const project::ToolInstall& tool : tools_.interpreters) add(tool, before, "");
+    for (const std::string& program : installers)
+      add(*project::install_of_program(program, needs_), before, "");
+    // Its hooks are repositories at GitHub.
+    const bool has_hooks = needs_.runs_pre_commit && std::ranges::count(wish.network, "github.com") > 0;
+    for (const std::string& program : tools_.missing) {
+      const std::optional<project::ToolInstall> tool = project::install_of_program(program, needs_);
+      if (tool && std::ranges::count(installers, program) == 0 && (program != "pre-commit" || has_hooks))
+        add(*tool, after,
+            "test -x .venv/bin/" + program + " || test -x node_modules/.bin/" + program + " || ");
+    }
+    if (has_hooks) {
+      add({"the hooks of pre-commit", "PATH=.venv/bin:$PATH pre-commit install-hooks", {"pypi", "npm", "go"}},
+          after, "");
+      wish.key.emplace_back(project::kHookSettingsFile);
+    }
+    if (path.empty()) return;
+    wish.setup = before + wish.setup + after;
+    const std::string whole = path + search_path_in(wish.env);
+    std::erase_if(wish.env, [](const auto& variable) { return variable.first == "PATH"; });
+    wish.env.emplace_back("PATH", whole);
+  }
+
   Status make_key() {
     const orchestration::Environment& wish = plan_.wish;
     environments::KeyParts parts;
-    parts.base = plan_.image ? plan_.image->digest : environments::machine_base(from_.shown);
+    parts.base = plan_.image ? plan_.image->digest : environments::system_base(from_.shown) + used_programs_;
     parts.base += (wish.setup_as_root ? " as root " : " ") + plan_.folder + plan_.tools->stamp;
     parts.setup = wish.setup + plan_.build;
     parts.variables = wish.env;
     if (!wish.services.empty()) parts.services = to_json(orchestration::services_value(wish.services));
     for (const auto& [path, example] : wish.files) parts.services += "file " + path + "\n" + example + "\n";
+    parts.services += plan_.borrowed.stamp + plan_.borrowed.unmatched + plan_.registries.stamp;
+    if (plan_.own) parts.services += join_texts(plan_.own->consents.hosts(), " ");
     // What a secret has fetched is not for workflows without it, or for other namespaces.
     const std::string& name_space = from_.item.namespace_name;
     for (const orchestration::SetupSecret& secret : wish.secrets)
@@ -360,6 +486,10 @@ class EnvironmentPlanner {
   const PlanSources& from_;
   std::vector<TreeEntry> top_;
   languages::Renewal renewal_;
+  project::CiNeeds needs_;
+  ProjectTools tools_;
+  std::string base_;  // the commit with which the run began; only for a person's own work
+  std::string used_programs_;
   EnvironmentPlan plan_;
 };
 
@@ -374,6 +504,20 @@ void EnvironmentPlan::apply(const Workspace& workspace, const std::vector<std::s
     spec.environment.emplace_back("VIRTUAL_ENV", "/workspace/.venv");
   }
   if (!folder.empty() && link_to_workspace(folder, shown, spec)) spec.directory = folder;
+}
+
+std::optional<OwnCheckout> checkout_for(const protocol::WorkItem& item, const Git& git,
+                                        const std::string& person_data,
+                                        const orchestration::Environment& wish) {
+  if (person_data.empty() || git.top().empty() || !learns_from_repository(item) || !wish.secrets.empty() ||
+      !wish.image.empty())
+    return std::nullopt;
+  std::vector<std::string> folders;
+  for (const auto& part : wish.parts.value_or(std::vector<orchestration::ProjectPart>()))
+    folders.push_back(part.folder);
+  OwnCheckout own = own_checkout_of(person_data, git, folders);
+  own.is_for_stranger = is_of_stranger(item);
+  return own;
 }
 
 Result<std::optional<EnvironmentPlan>> plan_environment(const PlanSources& sources) {

@@ -1,5 +1,5 @@
 // What an attempt's environment is to be: what its task says, or else the repository's own file, or else its
-// lock files and manifests. Read from a commit, never from a working tree.
+// lock files and manifests. Read from a commit; a person's checkout only lends what matches it.
 //
 // Threads: any.
 #pragma once
@@ -13,9 +13,11 @@
 #include "orchestration/file/environment.h"
 #include "protocol/work_item.h"
 #include "sandbox/sandbox.h"
+#include "workplace/checkout/borrowing.h"
 #include "workplace/environment/image_cache.h"
 #include "workplace/environment/setup_inputs.h"
 #include "workplace/job/log_spool.h"
+#include "workplace/job/setup_report.h"
 
 namespace ez::agents {
 
@@ -40,6 +42,13 @@ struct EnvironmentPlan {
   std::string renewal;
   std::vector<std::string> package_folders;
   bool guessed = false;
+  std::string group;        // as in environments::EnvironmentStore::Request
+  std::string preparation;  // as in project::CiNeeds; it runs in each workspace
+  std::optional<OwnCheckout>
+      own;  // nullopt: the work has nothing of a person's checkout, and the next are empty
+  BorrowedPackages borrowed;
+  LentSettings settings;
+  RegistryAccess registries;                    // also for a stranger's work
   EnvironmentFit fit = EnvironmentFit::kHolds;  // of the variant that was chosen for the commit
 
   // Its variables and paths, for a command in that workspace. `shown`: Sandbox::read_only().
@@ -54,8 +63,16 @@ struct PlanSources {
   std::function<Result<CachedImage>(const std::string& name)> image;
   LogSpool& log;
   const ToolChains& tools;
-  bool is_written_in = false;  // the workspace is for the work, not for a check
+  bool is_written_in = false;    // the workspace is for the work, not for a check
+  std::string person_data = "";  // the data directory of the person for whom the worker runs; empty: none
+  Borrowing borrowing = Borrowing::kMatching;
+  SetupReport* report = nullptr;  // may be null
 };
+
+// Nullopt: the item may have nothing of it.
+[[nodiscard]] std::optional<OwnCheckout> checkout_for(const protocol::WorkItem& item, const Git& git,
+                                                      const std::string& person_data,
+                                                      const orchestration::Environment& wish);
 
 // Nullopt: it needs none. REQUEST_INVALID, GIT_FAILED, and the errors of `image`.
 [[nodiscard]] Result<std::optional<EnvironmentPlan>> plan_environment(const PlanSources& sources);

@@ -2,24 +2,18 @@
 
 #include <algorithm>
 
-#include "base/plain_output.h"
 #include "environments/copy.h"
 #include "environments/key.h"
 #include "git/workspace/secret_mark.h"
 #include "git/workspace/workspace_parts.h"
 #include "languages/text.h"
 #include "sandbox/files.h"
-#include "sandbox/sandbox_image.h"
 #include "sandbox/timed_step.h"
-#include "workplace/environment/example_files.h"
+#include "workplace/environment/borrowed_files.h"
 #include "workplace/environment/kept_packages.h"
 #include "workplace/environment/project_limits.h"
-#include "workplace/environment/services.h"
-#include "workplace/environment/setup_secrets.h"
-#include "workplace/environment/setup_watch.h"
-#include "workplace/environment/shared_network.h"
+#include "workplace/environment/setup_scripts.h"
 #include "workplace/job/disk_watch.h"
-#include "workplace/job/secret_forms.h"
 
 namespace ez::agents {
 namespace {
@@ -29,35 +23,13 @@ using Steady = std::chrono::steady_clock;
 
 constexpr std::size_t kMaxMeasured = 5'000'000;
 constexpr std::size_t kMaxFailedGuesses = 200;
-constexpr milliseconds kServiceEnd{60'000};
-
-std::string first_lines(std::string_view text) {
-  std::string out;
-  while (!text.empty() && out.size() < 200) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    if (end > 0) out += (out.empty() ? "" : "; ") + std::string(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return out.substr(0, 200);
-}
+constexpr std::size_t kMaxNoteBytes = 4096;
+constexpr const char* kTroubleFile = "/trouble";
+// Of an environment that lacks something: the machine's programs at that time.
+constexpr const char* kMachineFile = "/machine";
 
 std::string title_of(const EnvironmentPlan& plan) {
   return first_lines(plan.title.empty() ? plan.wish.setup : plan.title);
-}
-
-// Install scripts set up hooks: they call `git config` and write into the hooks folder. They get a scratch
-// folder for both, in which the read-only parts of the repository are mounted.
-Status give_scratch_git(const std::string& scratch, SandboxSpec& spec) {
-  const auto config =
-      std::ranges::find_if(spec.files, [](const auto& file) { return file.first == "/git/config"; });
-  if (config == spec.files.end()) return {};
-  if (scratch.empty()) return Error(Code::IoFailed, "no temporary folder for the setup");
-  EZ_TRY(write_file(scratch + "/config", replace_all(config->second, "\thooksPath = /dev/null\n", "")));
-  EZ_TRY(make_folders(scratch + "/hooks"));
-  spec.files.erase(config);
-  spec.mounts.insert(spec.mounts.begin(), {scratch, "/git", true});
-  spec.measured.push_back(scratch);
-  return {};
 }
 
 std::string seconds(Steady::duration took) {
@@ -70,45 +42,17 @@ bool is_interruption(const Error& error) {
   return error.code() == Code::TaskCancelled || error.code() == Code::DiskFull;
 }
 
-// ENVIRONMENT_FAILED with the end of what it printed; TASK_CANCELLED; SANDBOX_UNAVAILABLE.
-Status run_setup(const Sandbox& sandbox, SandboxSpec spec, const std::string& script, LogSpool& log,
-                 const Cancellation& cancel, const AttemptSecrets* secrets = nullptr) {
-  const TemporaryFolder scratch("setup-git");
-  EZ_TRY(give_scratch_git(scratch.path(), spec));
-  if (secrets != nullptr) secrets->show_in(spec);
-  spec.argv = {shell_of(spec.image), "-e", "/ez/setup.sh"};
-  spec.files.emplace_back("/ez/setup.sh", script + "\n");
-  spec.core_wait = CoreWait::kFirst;
-  std::string tail;
-  const auto sink = [&](std::string_view bytes) {
-    log.append(bytes);
-    tail.append(bytes);
-    if (tail.size() > 2 * kMaxSetupText) tail.erase(0, tail.size() - kMaxSetupText);
-  };
-  EZ_ASSIGN(const SandboxOutcome ran, secrets != nullptr ? secrets->run(sandbox, spec, sink, cancel)
-                                                         : sandbox.run(spec, sink, &cancel));
-  const std::optional<Error>& stopped = ran.process.stopped;
-  if (stopped && stopped->code() == Code::TaskCancelled) return *stopped;
-  if (ran.process.succeeded()) return {};
-  tail = plain_output(tail);
-  if (secrets != nullptr) tail = secrets->masked(tail);
-  if (tail.size() > kMaxSetupText) tail.erase(0, tail.size() - kMaxSetupText);
-  const std::string how = stopped ? stopped->message() + limit_advice(stopped->code(), spec.limits)
-                                  : "it ended with status " + std::to_string(ran.process.exit_code);
-  return Error(Code::EnvironmentFailed, "the setup failed: " + how + "\n" + tail);
-}
-
-// Those that run during the setup, since an install script may need them. A failure does not count yet: the
-// setup may install the server. None where a secret could get into their files, or the setup handles a
-// server.
-std::vector<orchestration::Service> services_of_setup(const orchestration::Environment& wish) {
-  if (wish.services.empty() || wish.setup.empty() || !wish.secrets.empty() ||
-      languages::has_match(wish.setup, R"(initdb|pg_ctl|redis-server|(~|HOME\W*)/(postgres|redis))"))
-    return {};
-  std::vector<orchestration::Service> early = wish.services;
-  std::erase_if(early, [](const auto& service) { return !service.run.empty() || !service.ready.empty(); });
-  for (orchestration::Service& service : early) service.is_optional = true;
-  return early;
+void report_on(const EnvironmentPlan& plan, const std::string& trouble, bool is_prepared, bool is_written_in,
+               SetupReport& report) {
+  const bool is_pressing = !is_prepared || languages::contains(trouble, "`ez env allow ");
+  report.add_trouble(is_pressing ? TroubleKind::kFailure : TroubleKind::kGap, trouble);
+  if (!is_prepared || is_written_in || plan.borrowed.folders.empty()) return;
+  report.add({"packages_borrowed", "checked with your installed packages", {}});
+  if (plan.borrowed.unmatched.empty()) return;
+  report.add({"packages_unmatched",
+              "your installed packages do not match " + line_safe(plan.borrowed.unmatched) +
+                  ". They were used because " + trouble,
+              {}});
 }
 
 // Empty: the folder holds no environment.
@@ -138,6 +82,21 @@ struct Environments::Search {
   }
 };
 
+struct Environments::Try {
+  EnvironmentPlan plan;
+  Result<WorkspaceGround> held;
+  std::string refused;    // as in Search
+  std::string lost_host;  // as in EnvironmentNeed
+  std::string trouble;
+
+  // Whether the person's packages would serve where the setup has not installed any.
+  [[nodiscard]] bool lacks_packages() const {
+    const auto is_named = [this](const std::string& file) { return trouble.starts_with(file + " "); };
+    return !plan.borrowed.others.empty() &&
+           (!held.ok() || std::ranges::any_of(plan.borrowed.others, is_named));
+  }
+};
+
 Environments::Environments(const Sandbox& sandbox, WorkspaceManager& workspaces, const std::string& root)
     : sandbox_(sandbox),
       workspaces_(workspaces),
@@ -146,11 +105,12 @@ Environments::Environments(const Sandbox& sandbox, WorkspaceManager& workspaces,
 
 Status Environments::earlier_failure(const Search& search) {
   std::vector<std::shared_ptr<const FailedGuess>> failures;
+  const std::string machine = environments::machine_base({});
   {
     const std::lock_guard lock(mutex_);
     while (!failed_.empty() && Steady::now() - failed_.front()->at >= kGuessPause) failed_.pop_front();
     for (auto it = failed_.rbegin(); it != failed_.rend() && failures.size() < kMaxVariants; ++it) {
-      if ((*it)->key == search.plan.key && (*it)->network == search.plan.wish.network)
+      if ((*it)->key == search.plan.key + machine && (*it)->network == search.plan.wish.network)
         failures.push_back(*it);
     }
   }
@@ -199,14 +159,19 @@ std::optional<WorkspaceGround> Environments::find_variant(Search& search, std::v
 Result<WorkspaceGround> Environments::find_or_make(Search& search) {
   EnvironmentPlan& plan = search.plan;
   const std::string ending = environments::variant_ending(plan.key);
-  if (renew_) {
-    for (const std::string& key : store_.keys_ending(ending)) EZ_TRY(store_.remove(key));
+  for (const std::string& key : store_.keys_ending(ending)) {
+    if (renew_) EZ_TRY(store_.remove(key));
+    // What was missing may have been installed since.
+    if (const auto machine = read_file(store_.folder_of(key) + kMachineFile, kMaxNoteBytes);
+        machine.ok() && *machine != environments::machine_base({})) [[maybe_unused]]
+      const Status unless_in_use = store_.remove(key);
   }
   const std::vector<std::string> keys = store_.keys_ending(ending);
   if (std::optional<WorkspaceGround> found = find_variant(search, keys)) return std::move(*found);
   environments::EnvironmentStore::Request wanted;
   wanted.title = search.item.workspace.repository + ": " + title_of(plan);
   wanted.source = search.commit;
+  wanted.group = plan.group;
   wanted.make = [&](const std::string& folder) { return prepare(search, folder); };
   wanted.tell = [&](std::string_view line) { search.log.note(line); };
   wanted.cancelled = [&] { return search.cancel.cancelled(); };
@@ -229,6 +194,48 @@ Result<WorkspaceGround> Environments::find_or_make(Search& search) {
   return made;
 }
 
+Result<std::optional<Environments::Try>> Environments::try_plan(const PlanSources& sources,
+                                                                const Cancellation& cancel,
+                                                                const EnvironmentNeed& need) {
+  EZ_ASSIGN(std::optional<EnvironmentPlan> plan, plan_environment(sources));
+  if (!plan) return std::optional<Try>();
+  environments::HostRecord hosts;
+  Search search{sources.item, sources.git, sources.commit, *plan, need, sources.log, cancel, hosts};
+  auto held = find_or_make(search);
+  std::string lost, trouble;
+  if (!held.ok()) {
+    lost = hosts.lost(hosts_);
+    trouble = SetupTrouble::of_error(held.error());
+  } else if (auto gap = read_file(held->folder() + kTroubleFile, kMaxNoteBytes); gap.ok()) {
+    trouble = std::move(*gap);
+  }
+  return std::optional(Try{std::move(*plan), std::move(held), search.refused, lost, trouble});
+}
+
+// With the person's packages where they match; then without them; then with those that do not match.
+Result<std::optional<Environments::Try>> Environments::best_try(PlanSources sources,
+                                                                const Cancellation& cancel,
+                                                                const EnvironmentNeed& need) {
+  const auto has_failed = [](const std::optional<Try>& one) {
+    return !one->held.ok() && one->held.error().code() == Code::EnvironmentFailed && one->lost_host.empty();
+  };
+  EZ_ASSIGN(std::optional<Try> best, try_plan(sources, cancel, need));
+  if (best && has_failed(best) && !best->plan.borrowed.folders.empty()) {
+    sources.log.note("the setup fails on your installed packages; it runs once more without them");
+    sources.borrowing = Borrowing::kNone;
+    EZ_ASSIGN(best, try_plan(sources, cancel, need));
+  }
+  if (!best || !best->lacks_packages() || (!best->held.ok() && !has_failed(best))) return best;
+  // Then it is the change that cannot be installed, and no other packages may hide that.
+  if (best->plan.borrowed.others_fit_base && languages::contains(best->trouble, "`ez env setup`"))
+    return best;
+  sources.borrowing = Borrowing::kUnmatched;
+  EZ_ASSIGN(std::optional<Try> unmatched, try_plan(sources, cancel, need));
+  if (!unmatched || !unmatched->held.ok()) return best;
+  unmatched->trouble = best->trouble;
+  return unmatched;
+}
+
 Result<std::optional<Environments::Prepared>> Environments::of(const protocol::WorkItem& item,
                                                                WorkspaceRequest& request, LogSpool& log,
                                                                const Cancellation& cancel,
@@ -242,27 +249,38 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
   const std::string& commit = start.commit;
   if (commit.empty()) return std::optional<Prepared>();
   const auto image = [&](const std::string& name) { return cached_image(store_, name, renew_, log, cancel); };
-  const PlanSources sources{item,  git, commit,           sandbox_.read_only(),
-                            image, log, sandbox_.tools(), request.mode == WorkspaceMode::kWrite};
-  EZ_ASSIGN(std::optional<EnvironmentPlan> plan, plan_environment(sources));
-  if (!plan) {
+  const EnvironmentNeed usual;
+  SetupReport* report = need == nullptr ? nullptr : need->report;
+  const bool is_written_in = request.mode == WorkspaceMode::kWrite;
+  const PlanSources sources{item,
+                            git,
+                            commit,
+                            sandbox_.read_only(),
+                            image,
+                            log,
+                            sandbox_.tools(),
+                            is_written_in,
+                            person_data_,
+                            Borrowing::kMatching,
+                            report};
+  EZ_ASSIGN(std::optional<Try> tried, best_try(sources, cancel, need == nullptr ? usual : *need));
+  if (!tried) {
     request.start = start;  // a later commit might need an environment
     return std::optional<Prepared>();
   }
-  const EnvironmentNeed usual;
-  environments::HostRecord hosts;
-  Search search{item, git, commit, *plan, need == nullptr ? usual : *need, log, cancel, hosts};
-  auto held = find_or_make(search);
+  EnvironmentPlan* plan = &tried->plan;
+  Result<WorkspaceGround>& held = tried->held;
   if (need != nullptr) {
-    need->lost_host = held.ok() ? "" : hosts.lost(hosts_);
+    need->lost_host = tried->lost_host;
     if (!need->lost_host.empty()) return held.error();
   }
-  const bool broken = !held.ok() && held.error().code() == Code::EnvironmentFailed && !search.refused.empty();
+  if (report != nullptr) report_on(*plan, tried->trouble, held.ok(), is_written_in, *report);
+  const bool broken = !held.ok() && held.error().code() == Code::EnvironmentFailed && !tried->refused.empty();
   if (need != nullptr) need->tree_breaks_setup = broken;
   const bool may_fix =
       request.mode == WorkspaceMode::kWrite && (!item.prompt.empty() || !item.verify.empty());
   if (broken && may_fix) {
-    if (std::optional<WorkspaceGround> older = store_.find(search.refused)) {
+    if (std::optional<WorkspaceGround> older = store_.find(tried->refused)) {
       log.note(
           "the setup fails on this commit; the work begins in an older environment, where no check counts");
       plan->fit = EnvironmentFit::kStale;
@@ -325,6 +343,7 @@ Status Environments::install(const Search& search, const std::string& folder) {
   EZ_ASSIGN(Workspace place,
             workspaces_.create(WorkspaceRequest{WorkspaceMode::kRead, item.run, item.task, item.attempt,
                                                 item.workspace.repository, "", "", "", search.commit}));
+  auto borrowed = lay_out_borrowed(plan, place, folder, workspaces_.options().cloning);
   SetupWatch watch(place, plan);
   const auto make_spec = [&] {
     SandboxSpec spec;
@@ -333,6 +352,10 @@ Status Environments::install(const Search& search, const std::string& folder) {
     plan.apply(place, sandbox_.read_only(), spec);
     spec.environment.emplace_back("HOME", "/home/ez");
     place.show_in(spec);
+    if (*borrowed) {
+      spec.place = (*borrowed)->door();
+      spec.measured.push_back(folder + "/borrowed");
+    }
     spec.image = {image, image};
     if (plan.image) spec.measured.push_back(image);
     spec.limits = item.sandbox;
@@ -344,9 +367,21 @@ Status Environments::install(const Search& search, const std::string& folder) {
   };
   std::vector<std::string> written = {place.tree(), place.root() + "/home"};
   if (plan.image) written.push_back(image);
-  Status ran = secrets.get() == nullptr ? Status() : write_file(secret_mark(place), "");
+  const auto on_connect = [this, &search](const std::string& host, std::uint16_t port, bool reached) {
+    for (auto* record : {&search.hosts, &hosts_}) record->note(host + ":" + std::to_string(port), reached);
+  };
+  SetupTrouble trouble;
+  const auto said = [&](const std::string& failure) {
+    const std::string text = trouble.text(plan, failure);
+    return secrets.get() == nullptr ? text : secrets.get()->masked(text);
+  };
+  SetupScripts scripts{sandbox_,  item,       plan,   search.kept != nullptr, log, search.cancel,
+                       make_spec, on_connect, trouble};
+  Status ran = borrowed.ok() ? Status() : borrowed.error();
+  if (ran.ok() && secrets.get() != nullptr) ran = write_file(secret_mark(place), "");
   if (ran.ok() && search.kept != nullptr) ran = search.kept->copy_into(place, plan);
-  if (ran.ok()) ran = run_scripts(search, make_spec, watch, secrets, written, place);
+  if (ran.ok()) ran = scripts.run(watch, secrets, written, place);
+  if (borrowed.ok()) borrowed->reset();
   SetupInputs inputs = watch.finish(log);
   if (ran.ok() && search.kept != nullptr) ran = search.kept->complete(inputs, place);
   if (const Status room = check_disks(workspaces_, ""); !ran.ok() && !room.ok()) ran = room;
@@ -356,93 +391,27 @@ Status Environments::install(const Search& search, const std::string& folder) {
     return ran.error();
   }();
   if (!notes.ok()) {
+    const Error error = SetupTrouble::added_to(notes.error(), said(notes.error().message()));
     if (!plan.guessed || search.kept != nullptr || is_interruption(notes.error()) ||
         !search.hosts.lost(hosts_).empty())
-      return notes.error();
+      return error;
     inputs.shrink();
     const std::lock_guard lock(mutex_);
     if (failed_.size() >= kMaxFailedGuesses) failed_.pop_front();
-    failed_.push_back(std::make_shared<const FailedGuess>(FailedGuess{
-        plan.key, plan.wish.network, search.commit, std::move(inputs), notes.error(), Steady::now()}));
-    return notes.error();
+    failed_.push_back(std::make_shared<const FailedGuess>(
+        FailedGuess{plan.key + environments::machine_base({}), plan.wish.network, search.commit,
+                    std::move(inputs), error, Steady::now()}));
+    return error;
   }
   EZ_TRY(inputs.save(folder));
+  const std::string gap = said("");
+  if (!gap.empty()) EZ_TRY(write_file(folder + kTroubleFile, gap));
+  if (!gap.empty() || scripts.lacks_service)
+    EZ_TRY(write_file(folder + kMachineFile, environments::machine_base({})));
   EZ_TRY(KeptPackages::offer(folder, plan));
   for (const std::string& note : *notes) log.note(note);
   log.note("the environment is ready after " + seconds(Steady::now() - began));
   return {};
-}
-
-// The setup; then the services are started, filled, and ended so that what they keep is
-// whole.
-Status Environments::run_scripts(const Search& search, const std::function<SandboxSpec()>& make_spec,
-                                 SetupWatch& watch, const SetupSecrets& secrets,
-                                 const std::vector<std::string>& written, Workspace& place) const {
-  const EnvironmentPlan& plan = search.plan;
-  LogSpool& log = search.log;
-  const Cancellation& cancel = search.cancel;
-  const auto network_to = [&](const std::vector<std::string>& hosts) {
-    environments::EgressRules rules{hosts, "environment.network", {}};
-    rules.on_connect = [this, &search](const std::string& host, std::uint16_t port, bool reached) {
-      for (auto* record : {&search.hosts, &hosts_}) record->note(host + ":" + std::to_string(port), reached);
-    };
-    return SharedNetwork::open({}, std::move(rules), log);
-  };
-  for (const orchestration::Service& service : plan.wish.services) {
-    const std::string script = install_script_of(service);
-    if (script.empty()) continue;
-    EZ_ASSIGN(const SharedNetwork registry, network_to({"pypi"}));  // which the project's setup may lack
-    SandboxSpec spec = make_spec();
-    spec.directory = "/tmp";  // Python would load modules of the project
-    registry.join(spec);
-    EZ_TRY(run_setup(sandbox_, std::move(spec), script, log, cancel));
-  }
-  std::optional<SharedNetwork> network;
-  if (!plan.wish.network.empty() || !plan.wish.services.empty()) {
-    EZ_ASSIGN(network, network_to(plan.wish.network));
-  }
-  AbsentServices absent;
-  const auto in_place = [&] {
-    SandboxSpec spec = make_spec();
-    if (network) network->join(spec);
-    show_services(plan.wish, absent, spec);
-    return spec;
-  };
-  const auto run = [&](const std::string& script) {
-    if (script.empty()) return Status();
-    SandboxSpec spec = in_place();
-    spec.as_root = plan.wish.setup_as_root;
-    return run_setup(sandbox_, std::move(spec), script, log, cancel, secrets.get());
-  };
-  Services services(sandbox_, in_place, kServiceEnd);
-  AbsentServices failed;
-  EZ_TRY(services.start(services_of_setup(plan.wish), cancel, failed));
-  for (const AbsentService& one : failed) {
-    log.note("before the setup, " + one.reason);
-    if (std::ranges::find(plan.wish.services, one.service.name, &orchestration::Service::name)->is_optional)
-      absent.push_back(one);
-  }
-  EZ_ASSIGN(const ExampleFiles files, reserve_examples(search.item, place, plan.wish.files, log));
-  const std::string remove_files = remove_examples_script(files, absent);  // each workspace copies its own
-  EZ_TRY(run(copy_examples_script(files, absent)));
-  EZ_TRY(run(search.kept != nullptr ? plan.renewal : plan.wish.setup));
-  services.stop();
-  watch.set_paused(true);
-  EZ_TRY(run(plan.build));
-  EZ_TRY(secrets.cut_from(written, log));
-  watch.set_paused(false);
-  absent.clear();
-  EZ_TRY(services.start(plan.wish.services, cancel, absent));
-  for (const orchestration::Service& service : plan.wish.services) {
-    if (service.setup.empty()) continue;
-    log.note("setup of the service " + service.name + ": " + first_lines(service.setup));
-    Status filled = run_setup(sandbox_, in_place(), service.setup, log, cancel);
-    if (filled.ok()) continue;
-    if (!service.is_optional || filled.error().code() != Code::EnvironmentFailed) return filled;
-    log.note("the setup of the optional service " + service.name + " failed");
-  }
-  services.stop();
-  return remove_files.empty() ? Status() : run_setup(sandbox_, in_place(), remove_files, log, cancel);
 }
 
 }  // namespace ez::agents

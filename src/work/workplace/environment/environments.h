@@ -33,12 +33,9 @@ inline constexpr std::chrono::minutes kSetupLimit{60};
 inline constexpr std::chrono::minutes kGuessLimit{15};            // of a setup that nobody asked for
 inline constexpr std::chrono::minutes kGuessPause{60};            // before a guess that failed is tried again
 inline constexpr std::uint64_t kEnvironmentBudget = 20ULL << 30;  // of all environments of one folder
-inline constexpr std::size_t kMaxSetupText = 1'600;               // of what a failed setup printed, its end
 inline constexpr std::size_t kMaxVariants = 8;  // of one key that are kept, besides those in use
 
 class SecretPort;
-class SetupSecrets;
-class SetupWatch;
 
 struct EnvironmentNeed {
   bool certain = false;            // one whose fit is uncertain does not serve
@@ -47,6 +44,7 @@ struct EnvironmentNeed {
   std::string failure;             // set by of(): why a setup that was guessed gave no environment
   bool tree_breaks_setup = false;  // set by of(): the same setup has worked on another tree, and fails here
   std::string lost_host;  // set by of(): the setup has failed without this host, which earlier ones reached
+  SetupReport* report = nullptr;  // may be null
 };
 
 class Environments {
@@ -70,6 +68,9 @@ class Environments {
   [[nodiscard]] environments::EnvironmentStore& store() { return store_; }
   // Makes each anew that it is asked for. Before the first call of of().
   void set_renew(bool renew) { renew_ = renew; }
+  // Likewise. The worker runs for the person with that data directory, whose checkouts it may use.
+  void set_person(std::string data) { person_data_ = std::move(data); }
+  [[nodiscard]] const std::string& person_data() const { return person_data_; }
 
  private:
   struct Search;
@@ -81,14 +82,16 @@ class Environments {
     Error error;
     std::chrono::steady_clock::time_point at;
   };
+  struct Try;
+  [[nodiscard]] Result<std::optional<Try>> try_plan(const PlanSources& sources, const Cancellation& cancel,
+                                                    const EnvironmentNeed& need);
+  [[nodiscard]] Result<std::optional<Try>> best_try(PlanSources sources, const Cancellation& cancel,
+                                                    const EnvironmentNeed& need);
   [[nodiscard]] FitVerdict fit_of(const std::string& folder, const Search& search) const;
   [[nodiscard]] std::optional<WorkspaceGround> find_variant(Search& search, std::vector<std::string> keys);
   [[nodiscard]] Result<WorkspaceGround> find_or_make(Search& search);
   [[nodiscard]] Status prepare(const Search& search, const std::string& folder);
   [[nodiscard]] Status install(const Search& search, const std::string& folder);
-  [[nodiscard]] Status run_scripts(const Search& search, const std::function<SandboxSpec()>& make_spec,
-                                   SetupWatch& watch, const SetupSecrets& secrets,
-                                   const std::vector<std::string>& written, Workspace& place) const;
   // The error of a guessed setup that failed lately on the same inputs.
   [[nodiscard]] Status earlier_failure(const Search& search);
 
@@ -96,6 +99,7 @@ class Environments {
   WorkspaceManager& workspaces_;
   environments::EnvironmentStore store_;
   bool renew_ = false;
+  std::string person_data_;
   std::mutex mutex_;
   std::deque<std::shared_ptr<const FailedGuess>> failed_;  // the oldest first; shared with who compares them
   mutable environments::HostRecord hosts_;                 // of all setups

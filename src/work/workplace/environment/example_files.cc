@@ -58,6 +58,13 @@ Result<std::optional<std::string>> original_example(const protocol::WorkItem& it
 
 }  // namespace
 
+std::string ignore_pattern_of(const std::string& path) {
+  std::string line = "/";
+  for (const char c : std::filesystem::path(path).lexically_normal().string())
+    line.append(is_letter_or_digit(c) || c == '/' ? "" : "\\") += c;
+  return line;
+}
+
 Result<ExampleFiles> reserve_examples(const protocol::WorkItem& item, Workspace& workspace,
                                       const ExampleFiles& wanted, LogSpool& log) {
   const auto exists = [&](const std::string& path) {
@@ -66,10 +73,8 @@ Result<ExampleFiles> reserve_examples(const protocol::WorkItem& item, Workspace&
   };
   ExampleFiles files;
   for (const auto& [path, example] : wanted) {
-    std::string line = "/";
-    for (const char c : std::filesystem::path(path).lexically_normal().string())
-      line.append(is_letter_or_digit(c) || c == '/' ? "" : "\\") += c;
-    EZ_TRY(workspace.keep_out({line}));  // also one that the setup has left, whatever becomes of .gitignore
+    // Also one that the setup has left, whatever becomes of .gitignore.
+    EZ_TRY(workspace.keep_out({ignore_pattern_of(path)}));
     if (exists(path)) continue;
     EZ_ASSIGN(const ProcessOutcome ignored,
               workspace.git()->run(workspace.git_call({"check-ignore", "-q", "--", "./" + path})));

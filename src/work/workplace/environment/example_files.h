@@ -19,5 +19,7 @@ using ExampleFiles = std::vector<std::pair<std::string, std::string>>;  // a pat
 [[nodiscard]] std::string copy_examples_script(const ExampleFiles& files, const AbsentServices& absent);
 // Removes those that are still as they were written.
 [[nodiscard]] std::string remove_examples_script(const ExampleFiles& files, const AbsentServices& absent);
+// A line of .gitignore for this path alone.
+[[nodiscard]] std::string ignore_pattern_of(const std::string& path);
 
 }  // namespace ez::agents

@@ -3,7 +3,9 @@
 #include <cstdlib>
 
 #include "base/authorities.h"
+#include "environments/registry_proxy.h"
 #include "languages/ecosystem.h"
+#include "sandbox/machine.h"
 
 namespace ez::agents {
 namespace {
@@ -19,17 +21,34 @@ std::string authorities_of_worker() {
 }  // namespace
 
 Result<SharedNetwork> SharedNetwork::open(const PlaceDoor& door, environments::EgressRules rules,
-                                          LogSpool& log) {
+                                          LogSpool& log, const environments::Egress::Report& observe) {
   SharedNetwork out;
   if (!door.open()) {
-    EZ_ASSIGN(out.own_, environments::Place::make({}));
+    auto made = environments::Place::make({});
+    if (!made.ok()) return namespaces_refused(made.error().message());
+    out.own_ = std::move(*made);
   }
   if (rules.allow.empty()) return out;
-  EZ_ASSIGN(UniqueFd listener, environments::listen_in(out.own_ ? out.own_->door() : door, kListProxyPort));
+  const PlaceDoor inside = out.own_ ? out.own_->door() : door;
+  const auto report = [&log, observe](const std::string& line) {
+    log.note(line);
+    if (observe) observe(line);
+  };
+  EZ_ASSIGN(UniqueFd listener, environments::listen_in(inside, kListProxyPort));
   rules.site = environments::site_of_process();
-  EZ_ASSIGN(out.proxy_, environments::Egress::serve(std::move(listener), rules,
-                                                    [&log](const std::string& line) { log.note(line); }));
+  EZ_ASSIGN(out.proxy_, environments::Egress::serve(std::move(listener), rules, report));
   out.authorities_ = authorities_of_worker();
+  if (!rules.registries) return out;
+  const std::string own = rules.registries->authority();
+  out.has_own_authority_ = !own.empty();
+  if (out.has_own_authority_)
+    out.authorities_ = (out.authorities_.empty() ? authorities_with({}) : out.authorities_) + "\n" + own;
+  for (const auto& address : rules.registries->on_loopback()) {
+    std::tie(rules.direct_host, rules.direct_port) = address;
+    EZ_ASSIGN(listener, environments::listen_in(inside, rules.direct_port));
+    EZ_ASSIGN(out.registries_.emplace_back(),
+              environments::Egress::serve(std::move(listener), rules, report));
+  }
   return out;
 }
 
@@ -44,6 +63,8 @@ void SharedNetwork::join(SandboxSpec& spec) const {
   // At the front: what the task says itself holds.
   for (const std::string_view name : languages::list_of_all(&languages::Ecosystem::authority_variables))
     spec.environment.emplace(spec.environment.begin(), name, kAuthoritiesFile);
+  // A `cafile` in npm's settings would replace those.
+  if (has_own_authority_) spec.environment.emplace_back("npm_config_cafile", kAuthoritiesFile);
 }
 
 }  // namespace ez::agents

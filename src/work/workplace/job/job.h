@@ -19,6 +19,7 @@ namespace ez::agents {
 class DiskWatch;
 class Environments;
 class LeaseWaits;
+class SetupReport;
 namespace checks {
 class IdleSlots;
 class RunningBaselines;
@@ -33,7 +34,8 @@ struct Host {
   checks::VerdictCache* verdicts = nullptr;       // null: every check runs
   checks::IdleSlots* slots = nullptr;             // null: a job has only its own
   checks::RunningBaselines* baselines = nullptr;  // null: agents wait for the whole baseline
-  DiskWatch* disk = nullptr;                      // set by run_job()
+  DiskWatch* disk = nullptr;                      // set by run_job(), like the next
+  SetupReport* setup = nullptr;
 };
 
 struct Job {

@@ -1,11 +1,15 @@
 #include "workplace/steps/environment.h"
 
+#include "languages/text.h"
 #include "workplace/environment/environments.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/job/outage_wait.h"
 
 namespace ez::agents {
 namespace {
+
+// As known_services.sh says it. No plan can mend that.
+constexpr std::string_view kMissingProgram = R"(([\w./-]+ is not installed\. Install it with: .*))";
 
 Status provide_environment_once(const Job& job, const EnvironmentRequest& request,
                                 EnvironmentResponse& response) {
@@ -15,6 +19,7 @@ Status provide_environment_once(const Job& job, const EnvironmentRequest& reques
   need.certain = request.certain;
   need.preferred = request.preferred;
   need.secrets = job.secrets.source();
+  need.report = job.host.setup;
   const auto prepare = [&] {
     return job.host.environments->of(job.item, request.tree, job.log, job.cancel, &need);
   };
@@ -23,6 +28,10 @@ Status provide_environment_once(const Job& job, const EnvironmentRequest& reques
     if (!wait.pause(
             {OutageCause::kNetwork, "the setup has no connection to " + std::exchange(need.lost_host, "")}))
       break;
+  }
+  for (OutageWait wait(job); job.item.goal && !prepared.ok(); prepared = prepare()) {
+    const std::string lack = languages::captured(prepared.error().message(), kMissingProgram);
+    if (lack.empty() || !wait.pause({OutageCause::kProgram, lack})) break;
   }
   response.failure = std::move(need.failure);
   response.tree_breaks_setup = need.tree_breaks_setup;

@@ -1,0 +1,357 @@
+#include "environments/registry_proxy.h"
+
+#include <poll.h>
+#include <re2/re2.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include "base/ascii.h"
+#include "base/base64.h"
+#include "base/clock.h"
+#include "base/split.h"
+#include "environments/relay.h"
+#include "environments/web_reader.h"
+#include "http/proxy.h"
+#include "http/tls.h"
+
+namespace ez::environments {
+namespace {
+
+constexpr std::uint64_t kMaxRegistryAnswer = 4ULL << 30;
+constexpr std::int64_t kProxyCertificateMs = 365LL * 24 * 3'600'000;
+constexpr std::size_t kShortestGuardedLogin = 16;  // shorter texts turn up in packages by chance
+constexpr char kTlsHandshake = 0x16;
+
+security::CertifiedKey certified(security::CertificateOrder order, const security::CertifiedKey* issuer) {
+  security::CertifiedKey out{security::Key::generate(security::KeyType::kP256), {}};
+  order.now_ms = system_clock().now_ms();
+  order.lifetime_ms = kProxyCertificateMs;
+  auto issued = security::issue_certificate(order, out.key, issuer == nullptr ? out : *issuer);
+  if (issued.ok()) out.chain.push_back(std::move(*issued));
+  return out;
+}
+
+const security::CertifiedKey& proxy_authority() {
+  static const security::CertifiedKey authority =
+      certified({security::CertificateOrder::Use::kAuthority, "ez registry proxy"}, nullptr);
+  return authority;
+}
+
+Result<ProxyRequest> request_for(const std::string& url) {
+  const bool is_secure = url.starts_with("https://");
+  std::string_view rest = url;
+  rest.remove_prefix(std::min(rest.size(), rest.find("//") + 2));
+  const std::string authority(take_until(rest, '/'));
+  const bool needs_port = is_secure && !RE2::PartialMatch(authority, R"(:\d+$)");
+  return parse_proxy_request("GET http://" + authority + (needs_port ? ":443/" : "/") + std::string(rest) +
+                             " HTTP/1.1\r\n\r\n");
+}
+
+// Registries keep their files outside of the folder of their lists.
+bool names_package_file(const std::string& path) {
+  static const RE2 kFile(
+      R"([^?]*(?:\.(?:tgz|whl|zip|crate|tar\.\w+)(?:\.metadata)?|/download)(?:\?.*)?|/download/.*)");
+  return RE2::FullMatch(path, kFile);
+}
+
+// Those that leave their folder, and those at which registries hand out tokens.
+bool is_forbidden_path(const std::string& path) {
+  static const RE2 kForbidden(
+      R"((?i)(?:/|\\|%2f|%5c)(?:\.|%2e){2}|%25|\\|/-/(?:npm/v1/(?:tokens|user)|user|whoami|v1/))"
+      R"(|/api/npm/(?:[^/]+/)?auth(?:$|/[^-]))");
+  return RE2::PartialMatch(path, kForbidden);
+}
+
+// The forms in which an answer could give the login away.
+std::vector<std::string> forms_of_login(const std::string& header) {
+  std::vector<std::string> forms{header.substr(header.rfind(' ') + 1)};
+  if (const auto decoded = from_base64(forms[0]); decoded && decoded->find(':') != std::string::npos)
+    forms.push_back(decoded->substr(decoded->find(':') + 1));
+  std::erase_if(forms, [](const std::string& one) { return one.size() < kShortestGuardedLogin; });
+  return forms;
+}
+
+std::string status_head(int status, std::string reason) {
+  std::ranges::replace_if(
+      reason, [](char c) { return c < ' ' || c > '~'; }, '?');
+  return "HTTP/1.1 " + std::to_string(status) + " " + reason + "\r\n";
+}
+
+}  // namespace
+
+// One connection of a client.
+class RegistryProxy::Session {
+ public:
+  Session(const RegistryProxy& proxy, const Client& client)
+      : proxy_(proxy), client_(client), reader_(site(), [this] { return is_stopped(); }) {
+    reader_.trust(proxy.rules_.authorities);
+  }
+
+  void run() {
+    if (!client_.first.tunnel) {
+      answer(client_.first);
+    } else {
+      while (const std::optional<ProxyRequest> request = next_request()) {
+        if (!answer(*request)) break;
+      }
+    }
+    std::string wire;
+    if (tls_) tls_->close(wire);
+    std::ignore = send_all(client_.socket, wire, client_.limits.head);
+  }
+
+ private:
+  [[nodiscard]] EgressSite site() const {
+    EgressSite site = client_.site;
+    for (const Route& route : proxy_.routes_) {
+      if (proxy_.rules_.may_be_inside && route.registry.withheld.empty() &&
+          (site.proxy.empty() || http::proxy_for(route.registry.url).url.empty()))
+        site.internal.push_back(route.at.authority());
+    }
+    return site;
+  }
+
+  [[nodiscard]] bool is_stopped() const {
+    pollfd stop{client_.stop, POLLIN, 0};
+    return ::poll(&stop, 1, 0) > 0;
+  }
+
+  bool receive(std::chrono::steady_clock::time_point end) {
+    std::array<char, 4096> piece{};
+    if (!wait_readable(client_.socket, client_.stop, end)) return false;
+    const ssize_t got = ::recv(client_.socket, piece.data(), piece.size(), 0);
+    if (got <= 0) return false;
+    if (!std::exchange(has_begun_, true) && piece[0] == kTlsHandshake) {
+      context_ = proxy_.context_for(client_.first.host);
+      if (!context_) return false;
+      tls_.emplace(*context_, "");
+    }
+    const std::string_view came(piece.data(), static_cast<std::size_t>(got));
+    if (!tls_) {
+      received_ += came;
+      return true;
+    }
+    std::string wire;
+    const Status read = tls_->receive(came, received_, wire);
+    return send_all(client_.socket, wire, client_.limits.head) && read.ok() && !tls_->closed_by_peer();
+  }
+
+  std::optional<ProxyRequest> next_request() {
+    const auto end = std::chrono::steady_clock::now() + client_.limits.head;
+    while (received_.find("\r\n\r\n") == std::string::npos) {
+      if (received_.size() > kMaxProxyHead || !receive(end)) return std::nullopt;
+    }
+    std::string head = received_.substr(0, received_.find("\r\n\r\n") + 4);
+    received_.erase(0, head.size());
+    const std::size_t target = head.find(' ') + 1;
+    if (head[target] != '/') return std::nullopt;
+    auto request = parse_proxy_request(head.insert(target, "http://" + client_.first.authority()));
+    return request.ok() ? std::optional(std::move(*request)) : std::nullopt;
+  }
+
+  bool send(std::string_view bytes) {
+    std::string wire;
+    if (tls_ && !tls_->send(bytes, wire)) return false;
+    return send_all(client_.socket, tls_ ? wire : bytes, client_.limits.idle);
+  }
+
+  bool send_whole(const std::string& head, const std::string& body) {
+    return send(head + connection_line() + "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" +
+                (is_head_ ? "" : body));
+  }
+
+  [[nodiscard]] std::string connection_line() const {
+    return client_.first.tunnel ? "" : "Connection: close\r\n";
+  }
+
+  // Many clients show nothing but the status line: the reason is in it.
+  bool fail(int status, const std::string& why) {
+    client_.report(why, status < 500);
+    send_whole(status_head(status, why) + (client_.first.tunnel ? "Connection: close\r\n" : ""),
+               "ez: " + why + "\n");
+    return false;
+  }
+
+  // False: the connection ends.
+  bool answer(const ProxyRequest& request) {
+    is_head_ = request.method == "HEAD";
+    if ((request.method != "GET" && !is_head_) || request.body_bytes > 0)
+      return fail(405, "a sandbox may only read from " + request.host);
+    if (is_forbidden_path(request.path))
+      return fail(403, "that path of " + request.host + " holds no package");
+    if (request.host == proxy_.rules_.first_index_host) return lead_to_index(request);
+    const std::vector<const Route*> routes = proxy_.routes_to(request);
+    const Route* route = route_for(request);
+    if (route != nullptr && !route->registry.withheld.empty()) return fail(403, route->registry.withheld);
+    if (route == nullptr && !client_.is_listed)
+      return fail(403, "that path of " + request.host + " is outside of your registries");
+    std::vector<std::string> headers;
+    for (const std::string& line : split_ended(request.headers, '\n')) {
+      if (lower(line).starts_with("accept:")) headers.emplace_back(strip(line));
+    }
+    const bool is_secure = (route == nullptr ? routes.front() : route)->is_secure;
+    const std::string server = (is_secure ? "https://" : "http://") + request.authority();
+    return pass_on(server + request.path, headers, route == nullptr ? "" : route->registry.header);
+  }
+
+  // Of those that fit equally, the one with a login.
+  [[nodiscard]] const Route* route_for(const ProxyRequest& request) const {
+    std::vector<const Route*> fitting = proxy_.routes_to(request);
+    const auto is_elsewhere = [&](const Route* one) {
+      return !(request.path + "/").starts_with(one->at.path);
+    };
+    if (!names_package_file(request.path) || !std::ranges::all_of(fitting, is_elsewhere))
+      std::erase_if(fitting, is_elsewhere);
+    std::ranges::stable_partition(fitting, [](const Route* one) {
+      return !one->registry.header.empty() || !one->registry.withheld.empty();
+    });
+    return fitting.empty() ? nullptr : fitting.front();
+  }
+
+  bool pass_on(const std::string& url, const std::vector<std::string>& headers, const std::string& login) {
+    std::vector<std::string> with_login = headers;
+    if (!login.empty()) with_login.push_back(login);
+    guarded_ = forms_of_login(login);
+    held_.clear();
+    is_streaming_ = false;
+    const auto sink = [this](std::string_view bytes) { return stream(bytes, false); };
+    Result<WebAnswer> got = reader_.get_once(url, with_login, kMaxRegistryAnswer, sink);
+    // A client follows a redirect within the host itself, since links in the answer may be relative.
+    if (got.ok() && got->status / 100 == 3 && !got->location.empty()) {
+      const std::string location = got->location;
+      const auto next = request_for(location);
+      if (next.ok() && next->authority() == client_.first.authority() && !gives_login_away(next->path))
+        return send_whole(status_head(got->status, "Moved") + "Location: " + next->path + "\r\n", "");
+      got = reader_.get(location, headers, kMaxRegistryAnswer, sink);
+    }
+    if (!got.ok()) return !is_streaming_ && fail(502, got.error().message());
+    client_.report("", false);
+    if (got->status == 200) return stream("", true).ok();
+    if (got->status == 401 && !login.empty())
+      return fail(403, client_.first.host + " refuses the login that your settings have for it");
+    return send_whole(status_head(got->status, "From the registry") + got->about_body,
+                      gives_login_away(got->body) ? "" : got->body);
+  }
+
+  [[nodiscard]] bool gives_login_away(std::string_view text) const {
+    return std::ranges::any_of(guarded_, [&](const auto& form) { return text.find(form) != text.npos; });
+  }
+
+  // Holds back as much as the start of a login could take.
+  Status stream(std::string_view bytes, bool is_end) {
+    held_ += bytes;
+    if (gives_login_away(held_)) return Error(Code::PermissionDenied, "the answer has the login in it");
+    std::string out;
+    if (!std::exchange(is_streaming_, true)) {
+      out = status_head(200, "OK") + reader_.current().about_body + connection_line() +
+            "Transfer-Encoding: chunked\r\n\r\n";
+    }
+    const std::size_t kept = is_end || guarded_.empty() ? 0 : std::min(held_.size(), guarded_[0].size());
+    if (const std::size_t size = held_.size() - kept; size > 0 && !is_head_) {
+      std::array<char, 20> digits{};
+      out.append(digits.data(), std::to_chars(digits.begin(), digits.end(), size, 16).ptr);
+      out.append("\r\n").append(held_, 0, size) += "\r\n";
+    }
+    held_.erase(0, held_.size() - kept);
+    if (is_end && !is_head_) out += "0\r\n\r\n";
+    return send(out) ? Status() : Status(Error(Code::TaskCancelled, "the client has gone"));
+  }
+
+  // Only a clear "not here" lets the name go on to the next index.
+  bool lead_to_index(const ProxyRequest& request) {
+    std::string name;
+    if (!RE2::FullMatch(request.path, R"(/simple/([\w.-]+)/?)", &name))
+      return fail(404, "that is no package");
+    for (const std::string& index : proxy_.rules_.indexes) {
+      const std::string url = std::string(strip(index, "/")) + "/" + name + "/";
+      const auto at = request_for(url);
+      const Route* route = at.ok() ? route_for(*at) : nullptr;
+      if (route != nullptr && !route->registry.withheld.empty()) return fail(403, route->registry.withheld);
+      if (&index != &proxy_.rules_.indexes.back()) {
+        std::vector<std::string> headers;
+        if (route != nullptr && !route->registry.header.empty()) headers.push_back(route->registry.header);
+        const auto got =
+            reader_.get_once(url, headers, kMaxRegistryAnswer, [](std::string_view) { return Status(); });
+        if (!got.ok()) return fail(502, got.error().message());
+        if (got->status == 404) continue;
+        if (got->status >= 400)
+          return fail(502, index + " answers with status " + std::to_string(got->status));
+      }
+      return send_whole(status_head(302, "Found") + "Location: " + url + "\r\n", "");
+    }
+    return false;
+  }
+
+  const RegistryProxy& proxy_;
+  const Client& client_;
+  WebReader reader_;
+  std::shared_ptr<http::TlsContext> context_;
+  std::optional<http::TlsSession> tls_;
+  bool has_begun_ = false;
+  std::string received_;
+  // Of the request that is being answered:
+  bool is_head_ = false;
+  bool is_streaming_ = false;
+  std::vector<std::string> guarded_;  // the longest first
+  std::string held_;
+};
+
+RegistryProxy::RegistryProxy(RegistryRules rules) : rules_(std::move(rules)) {
+  for (const ProxiedRegistry& registry : rules_.registries) {
+    Result<ProxyRequest> at = request_for(registry.url);
+    if (!at.ok()) continue;
+    if (!at->path.ends_with('/')) at->path += '/';
+    routes_.push_back({registry, std::move(*at), registry.url.starts_with("https://")});
+  }
+  std::ranges::stable_sort(routes_, std::greater(), [](const Route& one) { return one.at.path.size(); });
+}
+
+std::vector<const RegistryProxy::Route*> RegistryProxy::routes_to(const ProxyRequest& request) const {
+  std::vector<const Route*> found;
+  for (const Route& route : routes_) {
+    if (route.at.host == request.host && route.at.port == request.port) found.push_back(&route);
+  }
+  return found;
+}
+
+bool RegistryProxy::answers_for(const ProxyRequest& request, bool is_listed) const {
+  if (!rules_.indexes.empty() && request.host == rules_.first_index_host) return true;
+  const std::vector<const Route*> routes = routes_to(request);
+  const auto is_withheld = [](const Route* one) { return !one->registry.withheld.empty(); };
+  return !routes.empty() && (!is_listed || std::ranges::none_of(routes, is_withheld));
+}
+
+std::vector<std::pair<std::string, std::uint16_t>> RegistryProxy::on_loopback() const {
+  std::vector<std::pair<std::string, std::uint16_t>> found;
+  for (const Route& route : routes_) {
+    const auto has_port = [&](const auto& one) { return one.second == route.at.port; };
+    if ((route.at.host == "localhost" || route.at.host == "127.0.0.1") &&
+        std::ranges::none_of(found, has_port))
+      found.emplace_back(route.at.host, route.at.port);
+  }
+  return found;
+}
+
+std::string RegistryProxy::authority() const {
+  return std::ranges::any_of(routes_, &Route::is_secure) ? proxy_authority().chain.at(0).pem() : "";
+}
+
+std::shared_ptr<http::TlsContext> RegistryProxy::context_for(const std::string& host) const {
+  const std::lock_guard lock(mutex_);
+  std::shared_ptr<http::TlsContext>& context = contexts_[host];
+  if (context) return context;
+  const security::CertifiedKey key =
+      certified({.use = security::CertificateOrder::Use::kServer, .common_name = "registry", .hosts = {host}},
+                &proxy_authority());
+  if (key.chain.empty()) return nullptr;
+  context = http::TlsContext::for_server(proxy_authority().chain.at(0));
+  context->present(key);
+  return context;
+}
+
+void RegistryProxy::serve(const Client& client) const { Session(*this, client).run(); }
+
+}  // namespace ez::environments

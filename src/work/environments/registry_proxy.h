@@ -1,0 +1,75 @@
+// Answers a sandbox in the name of a person's package registries, and adds their logins on the way, so that
+// nothing inside holds one (docs/adr/sandbox.md). It only reads: GET and HEAD, of packages and their lists.
+// For https:// it shows a certificate of an authority that lives as long as this process.
+//
+// Bounds: those of Egress, and 4 GiB of an answer. Thread-safe.
+#pragma once
+
+#include <map>
+#include <mutex>
+
+#include "environments/egress.h"
+#include "environments/proxy_request.h"
+
+namespace ez::http {
+class TlsContext;
+}
+
+namespace ez::environments {
+
+struct ProxiedRegistry {
+  std::string url;            // all paths below it belong to it
+  std::string header = "";    // "Authorization: Bearer …"; empty: it needs none
+  std::string withheld = "";  // why it may not be asked; empty: it may
+};
+
+struct RegistryRules {
+  std::vector<ProxiedRegistry> registries;
+  // That host is a Python index which leads to the first of `indexes` with a package, so that the later ones
+  // never see its name.
+  std::string first_index_host = "";
+  std::vector<std::string> indexes = {};
+  std::string authorities = "";  // of their certificates, as PEM; empty: those of this process
+  bool may_be_inside = true;     // this network, as for EZ_INTERNAL_HOSTS
+};
+
+class RegistryProxy {
+ public:
+  struct Client {
+    int socket;
+    int stop;                   // readable when it has to end
+    const ProxyRequest& first;  // a tunnel is open already
+    bool is_listed;             // the sandbox may ask this host for anything
+    const EgressSite& site;
+    const EgressLimits& limits;
+    std::function<void(const std::string& trouble, bool is_refusal)> report;  // empty: it was reached
+  };
+
+  explicit RegistryProxy(RegistryRules rules);
+
+  // One that is withheld stays as reachable as any other host.
+  [[nodiscard]] bool answers_for(const ProxyRequest& request, bool is_listed) const;
+  // Host and port of those that programs ask without a proxy.
+  [[nodiscard]] std::vector<std::pair<std::string, std::uint16_t>> on_loopback() const;
+  // What clients have to trust, as PEM; empty: no registry has https://.
+  [[nodiscard]] std::string authority() const;
+  // Until the client ends.
+  void serve(const Client& client) const;
+
+ private:
+  class Session;
+  struct Route {
+    ProxiedRegistry registry;
+    ProxyRequest at;  // its path ends with a slash
+    bool is_secure;
+  };
+  [[nodiscard]] std::vector<const Route*> routes_to(const ProxyRequest& request) const;
+  [[nodiscard]] std::shared_ptr<http::TlsContext> context_for(const std::string& host) const;
+
+  const RegistryRules rules_;
+  std::vector<Route> routes_;  // the longest path first
+  mutable std::mutex mutex_;
+  mutable std::map<std::string, std::shared_ptr<http::TlsContext>> contexts_;
+};
+
+}  // namespace ez::environments
