@@ -64,7 +64,7 @@ class Checkout:
         suite_s = self.shell(self.entry["test"])[1]
         real = first = self.review()
         consent = re.search(r"`ez env allow ([\w./]+)`", first.said)
-        if consent and first.outcome != "checked":
+        if consent and "cannot pass here" in first.said:
             self.shell(f'"$EZ" env allow {consent[1]}')
             real = self.review()
         log = self.shell('"$EZ" logs r1 change')[0]

@@ -11,6 +11,8 @@
 #include <mutex>
 #include <thread>
 
+#include "environments/registry_proxy.h"
+
 namespace ez::environments {
 namespace {
 
@@ -98,6 +100,52 @@ class EgressTest : public testing::Test {
     return read_all(client.get());
   }
 };
+
+class RegistryEgressTest : public EgressTest {
+ protected:
+  static constexpr std::string_view kLogin = "Authorization: Bearer a-token-of-this-test";
+  const Port registry, elsewhere;
+  const std::string url = "http://127.0.0.1:" + std::to_string(registry.number());
+
+  void SetUp() override {
+    rules.site.internal = {"127.0.0.1:" + std::to_string(elsewhere.number())};
+    rules.registries = std::make_shared<RegistryProxy>(RegistryRules{{{url + "/npm/", std::string(kLogin)}}});
+    serve();
+  }
+  std::future<std::string> get(const std::string& path) {
+    return std::async(std::launch::async,
+                      [this, path] { return ask("GET " + url + path + " HTTP/1.1\r\n\r\n"); });
+  }
+  // Gives the request.
+  static std::string answer(const Port& server, const std::string& head, const std::string& body) {
+    const UniqueFd connection = server.accept();
+    std::string request = read_until(connection.get(), "\r\n\r\n");
+    say(connection.get(),
+        "HTTP/1.1 " + head + "\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body);
+    return request;
+  }
+};
+
+TEST_F(RegistryEgressTest, TheLoginGoesToTheRegistryAloneAndNeverComesBack) {
+  auto moved = get("/npm/words");
+  const std::string next =
+      "302 Found\r\nLocation: http://127.0.0.1:" + std::to_string(elsewhere.number()) + "/words";
+  EXPECT_THAT(answer(registry, next, ""), HasSubstr(kLogin));
+  EXPECT_THAT(answer(elsewhere, "200 OK", "the package"), Not(HasSubstr("Authorization")));
+  EXPECT_THAT(moved.get(), HasSubstr("the package"));
+  for (const char* status : {"200 OK", "500 Error"}) {
+    auto echoed = get("/npm/words");
+    answer(registry, status, std::string(kLogin));
+    EXPECT_THAT(echoed.get(), Not(HasSubstr("a-token")));
+  }
+}
+
+TEST_F(RegistryEgressTest, OnlyPackagesAreRead) {
+  for (const char* path :
+       {"/admin", "/npm/../admin", "/npm/%2e%2e/admin", "/npm/-/npm/v1/tokens", "/npm/-/whoami"})
+    EXPECT_THAT(get(path).get(), HasSubstr("HTTP/1.1 403 ")) << path;
+  EXPECT_THAT(ask("PUT " + url + "/npm/words HTTP/1.1\r\n\r\n"), HasSubstr("HTTP/1.1 405 "));
+}
 
 TEST_F(EgressTest, ATunnelCarriesBothWaysUntilBothHaveEnded) {
   const Port server;

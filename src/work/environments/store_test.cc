@@ -50,6 +50,22 @@ class StoreTest : public ::testing::Test {
   std::string root_;
 };
 
+TEST_F(StoreTest, OnlyTheTwoNewestOfAGroupOutlastTheirGrace) {
+  EnvironmentStore store = this->store();
+  int age = 100;
+  for (const std::string key : {"other", "1-a", "1-b", "2-b", "1-c"}) {
+    EnvironmentStore::Request request = this->request(key);
+    request.group = key == "other" ? "another" : "shop";
+    ASSERT_TRUE(store.get(request).ok());
+    std::ofstream(store.folder_of(key) + "/environment.json")
+        << R"({"bytes": 1, "group": ")" << request.group << "\"}";
+    fs::last_write_time(store.folder_of(key) + ".lock",
+                        fs::file_time_type::clock::now() - std::chrono::minutes(--age));
+    EXPECT_TRUE(store.keys_ending("-a").size() == (key == "other" || key == "1-c" ? 0U : 1U)) << key;
+  }
+  EXPECT_EQ(store.list().size(), 4U);
+}
+
 TEST_F(StoreTest, OneMakesItAndTheOthersWaitForIt) {
   EnvironmentStore store = this->store();
   std::atomic<int> made{0};

@@ -103,8 +103,8 @@ class CiNeedsFinder {
 
   // Packages, servers, migrations and example files are provided in other ways.
   [[nodiscard]] bool only_prepares(const std::string& piece, const TracedCalls& calls) const {
-    static const RE2 kOutside(
-        R"(\b(?:sudo|apt|apt-get|brew|curl|wget|docker|docker-compose|git|gh|sleep|source|psql|createdb|mysql|rm)\b|^\s*\. )");
+    static const RE2 kOutside(R"(\b(?:sudo|apt|apt-get|brew|curl|wget|docker|docker-compose|git|gh)"
+                              R"(|sleep|source|psql|createdb|mysql|rm)\b|^\s*\. )");
     const auto is_plain = [](const TracedCall& call) {
       using enum languages::ToolRole;
       return (call.role == kHarmless || call.role == kUnknown) && !call.in_background && !call.has_secret;

@@ -77,6 +77,7 @@ class Guesser {
     }
     for (const auto& part : steps_) folders.insert(part.first);
     for (const std::string& folder : folders) look_into(folder);
+    drop_unused_installers();
     for (const Ecosystem& ecosystem : languages::all_ecosystems()) add_tools(ecosystem);
     for (const std::string& path : unknown) {
       if (!is_among(out_.key, path)) pass_over(path, "ez knows no installer for it");
@@ -224,6 +225,8 @@ class Guesser {
       projects_[&ecosystem].push_back(folder);
       const Lent lent = from_.borrow ? from_.borrow(ecosystem, folder, one) : Lent::kNothing;
       if (lent != Lent::kNothing) one.renewal = {};
+      has_borrowed_ = has_borrowed_ || lent != Lent::kNothing;
+      if (lent == Lent::kNothing && !is_started(ecosystem)) unused_.insert(folder + one.file);
       if (lent == Lent::kAll) {
         one.setup = one.with_packages.empty() ? "true" : one.with_packages;
         one.title = "your installed packages";
@@ -242,6 +245,25 @@ class Guesser {
     for (const std::string_view name : manifests_) add_key(folder + std::string(name));
     for (const std::string_view name : list_of_all(&Ecosystem::install_settings))
       add_key(folder + std::string(name));
+  }
+
+  [[nodiscard]] bool is_started(const Ecosystem& ecosystem) const {
+    std::string all = commands_;
+    for (const auto& part : steps_) all += "\n" + part.second;
+    return ecosystem.checkout.find == nullptr ||
+           std::ranges::any_of(languages::words_of(all, " \t\r\n;&|()\"'/"), [&](std::string_view word) {
+             return is_listed(ecosystem.programs, word) || is_listed(ecosystem.installed, word);
+           });
+  }
+
+  // A checkout that works without them shows that the steps do not need them.
+  void drop_unused_installers() {
+    if (!has_borrowed_) return;
+    std::erase_if(chosen_, [this](const auto& one) {
+      const std::string path = one.first + one.second.file;
+      if (unused_.contains(path)) pass_over(path, "no step uses it");
+      return unused_.contains(path);
+    });
   }
 
   bool provide_program(const std::string& folder, const Installer& one) {
@@ -314,6 +336,8 @@ class Guesser {
   std::size_t below_top_ = 0;
   std::size_t passed_over_ = 0;
   std::set<const Ecosystem*> at_top_;  // that have an installer there
+  bool has_borrowed_ = false;
+  std::set<std::string> unused_;  // the files of installers whose programs no step starts
   Guess out_;
 };
 

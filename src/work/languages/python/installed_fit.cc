@@ -57,7 +57,7 @@ struct Distribution {
 };
 
 std::set<std::string> modules_in(const fs::path& record) {
-  static const RE2 kTop(R"((?m)^([A-Za-z]\w*)(?:/|\.py,|\.[\w-]+\.so,))");
+  static const RE2 kTop(R"((?m)^([A-Za-z]\w*)(?:/|\.py,|\.[\w-]+\.so,).*)");
   std::set<std::string> modules;
   const std::string text = text_of_file(record / "RECORD");
   re2::StringPiece rest(text);

@@ -1,0 +1,123 @@
+#include "languages/checkout.h"
+
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "languages/ecosystem.h"
+#include "languages/version_range.h"
+
+namespace ez::languages {
+namespace {
+
+namespace fs = std::filesystem;
+using CheckoutFiles = std::map<std::string, std::string>;
+
+FileTree tree_with(const CheckoutFiles& files) {
+  std::vector<std::string> paths;
+  for (const auto& file : files) paths.push_back(file.first);
+  return {paths, [files](const std::string& path) { return files.at(path); }};
+}
+
+class CheckoutTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    std::string name = fs::temp_directory_path() / "ez-checkout-XXXXXX";
+    ASSERT_NE(::mkdtemp(name.data()), nullptr);
+    top_ = fs::canonical(name);
+  }
+  void TearDown() override { fs::remove_all(top_); }
+
+  void write(const CheckoutFiles& files) const {
+    for (const auto& [path, text] : files) {
+      fs::create_directories((top_ / path).parent_path());
+      std::ofstream(top_ / path) << text;
+    }
+  }
+
+  void make_venv() const {
+    write({{".venv/pyvenv.cfg", "home = /usr/bin\n"}, {".venv/bin/activate", ""}});
+    fs::create_symlink("/usr/bin/python3", top_ / ".venv/bin/python");
+  }
+
+  void install(const std::string& name, const std::string& version, const std::string& record) const {
+    const std::string folder = ".venv/lib/python3/site-packages/" + name + "-" + version + ".dist-info/";
+    write({{folder + "METADATA", "Name: " + name + "\nVersion: " + version + "\n"},
+           {folder + "RECORD", record}});
+  }
+
+  // Nullopt: the checkout has no packages that could serve.
+  [[nodiscard]] std::optional<PackageFit> fit_of(std::string_view registry,
+                                                 const CheckoutFiles& files) const {
+    const CheckoutRules& rules =
+        std::ranges::find(all_ecosystems(), registry, &Ecosystem::registry)->checkout;
+    const ComparedTrees trees{tree_with(files), tree_with(files), [](auto&&...) { return std::string(); }};
+    std::optional<InstalledPackages> found = rules.find({top_}, trees, ".venv");
+    return found ? std::optional(rules.compare({top_}, trees, *found).fit) : std::nullopt;
+  }
+
+  fs::path top_;
+};
+
+TEST_F(CheckoutTest, NodeModulesAreComparedWithEachKindOfLockFile) {
+  using enum PackageFit;
+  const std::string manifest = R"({"dependencies": {"words": "^1.0.0"}})";
+  write({{"package.json", manifest},
+         {"node_modules/words/package.json", R"({"version": "1.1.0"})"},
+         {"node_modules/.pnpm/lock.yaml", "words: 1.1.0\n"}});
+  for (const auto& [version, fit] :
+       {std::pair<std::string, PackageFit>("1.1.0", kMatches), {"1.2.0", kDiffers}}) {
+    const CheckoutFiles locks = {
+        {"package-lock.json", R"({"packages": {"node_modules/words": {"version": ")" + version + "\"}}}"},
+        {"yarn.lock", "words@^1.0.0:\n  version \"" + version + "\"\n"},
+        {"bun.lock", R"({"packages": {"words": ["words@)" + version + "\"]}}"},
+        {"pnpm-lock.yaml", "words: " + version + "\n"}};
+    for (const auto& lock : locks)
+      EXPECT_EQ(fit_of("npm", {{"package.json", manifest}, lock}), fit) << lock.first;
+  }
+  EXPECT_EQ(fit_of("npm", {{"package.json", manifest}}), kMatches);
+  EXPECT_EQ(fit_of("npm", {{"package.json", R"({"dependencies": {"words": "^2.0.0"}})"}}), kDiffers);
+  fs::create_directory_symlink("/usr", top_ / "node_modules/linked");
+  EXPECT_EQ(fit_of("npm", {{"package.json", manifest}}), kMisleading);
+}
+
+TEST_F(CheckoutTest, AVirtualEnvironmentMustNotHoldACopyOfTheProject) {
+  using enum PackageFit;
+  make_venv();
+  install("web", "2.0", "web/app/__init__.py,,\nweb/shop.py,,\n");
+  EXPECT_EQ(fit_of("pypi", {{"requirements.txt", "web==2.0\n"}, {"app/__init__.py", ""}, {"shop.py", ""}}),
+            kMatches);
+  EXPECT_EQ(fit_of("pypi", {{"requirements.txt", "web==2.1\n"}}), kIncomplete);
+  EXPECT_EQ(fit_of("pypi", {{"requirements.txt", "web\nwords\n"}}), kIncomplete);
+  EXPECT_EQ(fit_of("pypi", {{"uv.lock", "name = \"web\"\nversion = \"1.9\"\n"}}), kIncomplete);
+  EXPECT_EQ(fit_of("pypi", {{"src/web/__init__.py", ""}}), kMisleading);
+}
+
+TEST_F(CheckoutTest, AnInterpreterThatTheRepositoryBringsIsNeverTaken) {
+  make_venv();
+  install("web", "2.0", "");
+  write({{"tools/python3", "#!/bin/sh\n"}});
+  fs::remove(top_ / ".venv/bin/python");
+  fs::create_symlink(top_ / "tools/python3", top_ / ".venv/bin/python");
+  EXPECT_EQ(fit_of("pypi", {}), std::nullopt);
+}
+
+TEST(OwnRegistries, ARepositoryCannotNameAnAddressWithoutALogin) {
+  OwnRegistries own;
+  EXPECT_EQ(own.add("https://intranet.test/npm/", ""), "https://intranet.test/npm/");
+  EXPECT_TRUE(own.registries.empty());
+  EXPECT_EQ(own.add("https://ada:p%40ss@files.test/simple", "pip.conf"), "https://files.test/simple");
+  ASSERT_EQ(own.registries.size(), 1U);
+  EXPECT_EQ(own.registries[0].header, basic_header("ada", "p@ss"));
+}
+
+TEST(VersionRange, NpmPipAndPoetry) {
+  for (const char* range : {"^1.2.0", "~1.4", ">=1.0,<2", "1.x", "*", "~=1.4.0", "==1.4.2", "^0.9 || ^1"})
+    EXPECT_EQ(is_in_range("1.4.2", range), true) << range;
+  for (const char* range : {"^2", "~1.3.0", ">=1.5", "!=1.4.2", "==1.4.1", "<1.4"})
+    EXPECT_EQ(is_in_range("1.4.2", range), false) << range;
+  EXPECT_EQ(is_in_range("1.4.2", "github:shop/words"), std::nullopt);
+}
+
+}  // namespace
+}  // namespace ez::languages
