@@ -101,6 +101,18 @@ def call(tool: str, **arguments: Any) -> list[Block]:
     return [{"type": "tool_use", "id": f"toolu_{time.time_ns()}", "name": tool, "input": arguments}]
 
 
+def as_events(message: Block) -> str:
+    [block] = message["content"]
+    start, delta = (({**block, "input": {}}, {"type": "input_json_delta", "partial_json": json.dumps(block["input"])}) if block["type"] == "tool_use"
+                    else ({**block, "text": ""}, {"type": "text_delta", "text": block["text"]}))
+    events: list[Block] = [
+        {"type": "message_start", "message": {**message, "content": [], "stop_reason": None}},
+        {"type": "content_block_start", "index": 0, "content_block": start}, {"type": "content_block_delta", "index": 0, "delta": delta},
+        {"type": "content_block_stop", "index": 0},
+        {"type": "message_delta", "delta": {"stop_reason": message["stop_reason"]}, "usage": message["usage"]}, {"type": "message_stop"}]
+    return "".join(f"event: {event['type']}\ndata: {json.dumps(event)}\n\n" for event in events)
+
+
 class Provider:
     """Answers ez's agents: `first` are the commands with which the first agent of `ez do --each` begins."""
 
@@ -112,10 +124,12 @@ class Provider:
 
         class Handler(BaseHTTPRequestHandler):
             def do_POST(self) -> None:  # the name that http.server asks for
-                body = provider.respond(json.loads(self.rfile.read(int(self.headers["content-length"]))))
+                request = json.loads(self.rfile.read(int(self.headers["content-length"])))
+                message = provider.respond(request)
+                body = (as_events(message) if request.get("stream") else json.dumps(message)).encode()
                 try:
                     self.send_response(200)
-                    self.send_header("content-type", "application/json")
+                    self.send_header("content-type", "text/event-stream" if request.get("stream") else "application/json")
                     self.send_header("content-length", str(len(body)))
                     self.end_headers()
                     self.wfile.write(body)
@@ -152,7 +166,7 @@ class Provider:
             return call("run_command", command=commands[turn])
         return call("finish", summary="Change the files as asked\n\nTheir check passes.", outcome="done")
 
-    def respond(self, request: Block) -> bytes:
+    def respond(self, request: Block) -> Block:
         answer = self.answer(request)
         with self.lock:
             usage = self.account.charge(request, answer, time.monotonic())
@@ -161,5 +175,5 @@ class Provider:
         time.sleep(seconds_for(usage))
         with self.lock:
             self.under_way -= 1
-        return json.dumps({"id": "msg", "type": "message", "role": "assistant", "model": request["model"], "content": answer,
-                           "stop_reason": "tool_use", "usage": usage}).encode()
+        return {"id": f"msg_{time.time_ns()}", "type": "message", "role": "assistant", "model": request["model"], "content": answer,
+                "stop_reason": "tool_use" if answer[0]["type"] == "tool_use" else "end_turn", "usage": usage}

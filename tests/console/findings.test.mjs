@@ -1,8 +1,8 @@
 // From flagged work to a decision, over the run of test_findings.py. The tests build on each other.
 import assert from "node:assert/strict";
 import { opened, testAccess } from "./axe.mjs";
-import { world } from "./browser.mjs";
-import { dialog, go, page, press, runIs, see, start, test } from "./person.mjs";
+import { api, world } from "./browser.mjs";
+import { confirm, dialog, go, page, press, runIs, see, start, test } from "./person.mjs";
 
 const findings = page.getByRole("list", { name: "Findings" });
 const file = (name) => page.getByRole("region", { name, exact: true });
@@ -83,4 +83,17 @@ test("a large change is drawn as it is read, becomes a pull request, and is disc
   await see(/PR #\d+/, page.getByLabel("Overview"));
   await decide("d", "Discard");
   await see("branch deleted");
+});
+
+test("a finding of a person's review is dismissed, restored and handed to an agent", async () => {
+  const { run } = await api("POST", "/v1/jobs", { repository: world.repository, change: { target: "HEAD" }, review: false, verify: "python3 -B -m unittest a_test" });
+  await go(`/runs/${run}/changes`);
+  const card = page.getByRole("group", { name: "Finding 1" });
+  await see("behaviour changed", card);
+  await confirm("Dismiss", "Dismiss", card);
+  await see("dismissed", card);
+  await confirm("Restore", "Restore", card);
+  await confirm("Fix", "Start the job", card);
+  await page.waitForURL((url) => !url.pathname.includes(`/${run}/`));
+  await see("Fix a finding of the review: behaviour changed");
 });

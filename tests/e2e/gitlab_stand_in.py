@@ -216,7 +216,7 @@ class GitLab(StandIn):
     def trigger_jobs(self, number: str) -> list:
         return [{**shown_job(job), "downstream_pipeline": shown_pipeline(job.child)} for job in self.pipeline(number).jobs if job.child]
 
-    @route("POST ~/statuses/{}", "state! name description target_url")
+    @route("POST ~/statuses/{}", "state! name description target_url pipeline_id")
     def create_status(self, commit: str, given: Json) -> Json:
         assert given["state"] in ("pending", "running", "success", "failed", "canceled")
         self.statuses.append((commit, given["name"], None if given["state"] == "pending" else given["state"] == "success"))

@@ -127,8 +127,9 @@ class Devpi:
         listen(test, [python_tools() / "devpi-server", "--serverdir", state, "--host", "127.0.0.1", "--port", str(port), "--offline-mode"],
                port, folder / "log")
         self.url, self.login = f"http://127.0.0.1:{port}", {"X-Devpi-Auth": base64.b64encode(f"ada:{PASSWORD}".encode()).decode()}
-        call(f"{self.url}/ada", "PUT", json.dumps({"password": PASSWORD}).encode(), {})
-        call(f"{self.url}/ada/shop", "PUT", b'{"bases": []}', self.login)
+        admin = {"X-Devpi-Auth": base64.b64encode(b"root:").decode()}
+        call(f"{self.url}/ada", "PUT", json.dumps({"password": PASSWORD}).encode(), admin)
+        call(f"{self.url}/ada/shop", "PUT", b'{"bases": []}', admin)
         self.front = Nginx(test, folder / "front", self.url)
         self.index = f"http://ada:{PASSWORD}@{self.front.host}/ada/shop/+simple/"
 

@@ -48,7 +48,7 @@ class DoTest(DoCase):
         self.assertRegex(self.ez("follow", "r2"), "Partly checked: .* but some tests failed in their set-up")
 
     def test_a_sentence_becomes_a_checked_branch_and_a_file_that_runs_again(self):
-        said = self.ez("do", "Say ${{ nothing }} by: echo '# once' >> shop.py", "--save", "again.yaml")
+        said = self.ez("do", "Say ${{ nothing }} by: echo 'ONCE = 1' >> shop.py", "--save", "again.yaml")
         self.assertRegex(said, r"^check +python3 -m unittest discover\nproject +Python .*\nagent +mine ")
         self.assertRegex(said, r"(?s)Each line was rounded.*Checked: .* passes; not reviewed; 1 file changed, \+1 -0; cost .*ez review r1 .*ez apply r1 ")
         self.assertEqual(git(self.repository, "log", "--format=%s", "HEAD..ez/r1").splitlines(),

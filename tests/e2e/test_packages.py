@@ -270,8 +270,9 @@ class Declarations(unittest.TestCase):
                 self.assertEqual(manager.recv(100), b"READY=1")
                 server.stop()
 
-    def test_actionlint_takes_the_release_workflow(self) -> None:
-        self.assertEqual(output_of([conda_prefix("actionlint") / "bin/actionlint", ".github/workflows/release.yml"], ROOT), "")
+    def test_actionlint_takes_the_release_workflow_and_the_example_of_the_action(self) -> None:
+        workflows = [".github/workflows/release.yml", "deploy/ci/github-example.yml"]
+        self.assertEqual(output_of([conda_prefix("actionlint") / "bin/actionlint", *workflows], ROOT), "")
 
     def test_setup_names_what_another_distribution_lacks(self) -> None:
         box = Sandbox()

@@ -24,9 +24,8 @@ class ReviewCase(test_do.DoCase):
     def review(self, *arguments, status=0):
         return json.JSONDecoder().raw_decode(self.ez("review", "--json", *arguments, status=status))[0]
 
-    def reviewer(self, **cli):
-        answer = json.dumps({"summary": "Read", "probes": [PROBE]})
-        command = ["sh", "-c", 'printf %s "$0" > "$EZ_OUTPUT"', answer, "{prompt_file}"]
+    def reviewer(self, answer=None, **cli):
+        command = ["sh", "-c", 'printf %s "$0" > "$EZ_OUTPUT"', json.dumps(answer or {"summary": "Read", "probes": [PROBE]}), "{prompt_file}"]
         (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"critic": {"runner": "cli", "cli": {"command": command, **cli}}}}))
 
 
@@ -41,7 +40,7 @@ class ReviewTest(ReviewCase):
         def state():
             return [(self.repository / ".git/index").read_bytes(), git(self.repository, "for-each-ref"), git(self.repository, "worktree", "list")]
         before = state()
-        self.assertRegex(self.ez("review", status=1), r"(?s)Needs review.*not reviewed.*test_more")
+        self.assertRegex(self.ez("review", status=1), r"(?s)Needs review.*no agent read it.*test_more")
         self.assertEqual(state(), before)
         self.assertFalse((self.box.data / "server.json").exists())
         view = self.review("r1", status=1)
@@ -58,7 +57,9 @@ class ReviewTest(ReviewCase):
         self.assertEqual(places(view)[:2], [("test_failed", "test_shop.py", 3), ("step_failed", "shop.py", 2)])
         self.assertIn("tests_removed", [one[0] for one in places(view)])
         first = json.loads((self.repository / "ez.sarif").read_text())["runs"][0]["results"][0]
-        self.assertEqual((first["level"], first["locations"][0]["physicalLocation"]["region"]["startLine"]), ("error", 3))
+        shown = [(place["artifactLocation"]["uri"], place["region"]["startLine"])
+                 for key in ("locations", "relatedLocations") for place in (first[key][0]["physicalLocation"],)]
+        self.assertEqual((first["level"], shown), ("error", [("shop.py", 1), ("test_shop.py", 3)]))
         self.assertIsNone(self.review("--uncommitted", "--sarif", "ez.sarif")["run"])
 
     def test_a_reviewer_shows_what_the_tests_miss(self):

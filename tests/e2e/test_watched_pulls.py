@@ -98,6 +98,12 @@ class WatchedPullsTest(WatchCase):
         self.assertFalse(self.is_green(request))
         self.assertIn(f"{head}/app.py#L3)", summary.text)
         self.assertEqual((request.notes, len(self.runs())), (first, 2))
+        self.assertIn("/ez dismiss", line.text)
+        for number, author in enumerate(("mallory", "ada")):
+            forge.say(request, author, "/ez dismiss", line.path, parent=line.id, lines=line.lines)
+            forge.say(request, "ada", "/ez review")
+            self.until(lambda run=f"[Run r{3 + number}]": run in summary.text)
+            self.assertEqual("app.py#L3)" in summary.text, author == "mallory", summary.text)
 
     def test_a_stranger_gets_one_review_for_each_comment_of_a_maintainer(self):
         forge = self.begin(AdministeredGitHub)
@@ -197,7 +203,7 @@ class WatchedPullsTest(WatchCase):
             self.assertEqual(done.returncode, status, done.stdout + done.stderr)
             return done.stdout + done.stderr if status else self.server.run(json.loads(done.stdout)["run"])["inputs"]
 
-        wanted = {"repo": str(clone), "base": base, "commit": forge.head(request), "request": "Count items\n\nAs discussed."}
+        wanted = {"repo": str(clone), "change": f"pull/{request.number}", "base": base, "commit": forge.head(request), "request": "Count items\n\nAs discussed."}
         self.assertEqual(review(f"{forge.address}/-/merge_requests/{request.number}/diffs#note_1"), wanted)
         git(forge.bare, "update-ref", "refs/heads/main", forge.merge_commit(request))
         git(clone, "remote", "set-url", "origin", str(forge.bare))

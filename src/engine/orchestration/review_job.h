@@ -15,6 +15,14 @@ inline constexpr std::string_view kUntrustedCommit = "REVIEW_JOB_UNTRUSTED";
 // Set where the person has declined a reviewer.
 inline constexpr std::string_view kWithoutReviewer = "REVIEW_JOB_CHECKS_ONLY";
 
+// More inputs, which may be missing: the name under which the clone remembers the review; the keys of
+// findings that were dismissed at a forge; and whether the reviewer is to read all of the change again.
+inline constexpr std::string_view kChangeName = "change";
+inline constexpr std::string_view kDismissedFindings = "dismissed";
+inline constexpr std::string_view kReadsAgain = "again";
+// An input of the job of `ez do` that fixes a finding: its key.
+inline constexpr std::string_view kFixedFinding = "fixes";
+
 // Of a task's definition.
 [[nodiscard]] bool is_review_task(const auto& task) {
   return std::ranges::any_of(task.env, [](const auto& one) { return one.first == kReviewedCommit; });

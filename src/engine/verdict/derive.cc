@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "base/name_list.h"
 #include "verdict/findings.h"
@@ -63,6 +64,7 @@ class Deriver {
     }
     for (NamedStep& check : checks_) {
       if (has_remark(run_, kBorrowedRemark)) check.step.text += ", with your installed packages";
+      check.step.text += std::exchange(limits_, "");
       out_.steps.push_back(std::move(check.step));
     }
     out_.steps.insert(out_.steps.end(), project_.steps.begin(), project_.steps.end());
@@ -171,6 +173,7 @@ class Deriver {
     if (run_.goal && !is_merged && task.progress != Progress::kFlagged) return;
     if (task.progress == Progress::kAnswered) return;
     for (Finding& finding : findings_of(task)) out_.findings.push_back(std::move(finding));
+    limits_ += limits_of(task);
     if (auto step = step_before_merge(task)) out_.steps.push_back(std::move(*step));
     if (!is_merged) return;
     if (const auto origin = origin_of(task)) out_.origin = std::min(*origin, out_.origin.value_or(*origin));
@@ -333,6 +336,7 @@ class Deriver {
   std::map<std::string, std::size_t> places_;
   std::vector<std::string> unchecked_;
   std::set<std::string> old_failures_;
+  std::string limits_;
   bool has_old_failures_ = false;
   const TaskFacts* named_ = nullptr;  // by the summary
   Verdict out_;

@@ -56,6 +56,10 @@ Value evidence_value(const Finding& finding) {
   out("text", finding.text, true);
   out("severity", to_text(finding.severity));
   out("test", finding.test());
+  out("key", finding.key);
+  if (finding.locations.size() > 1 && finding.locations.size() <= kMaxFindingPlaces)
+    out("locations", finding.locations);
+  if (finding.tests.size() > 1 && finding.tests.size() <= kMaxFindingPlaces) out("tests", finding.tests);
   if (const auto& probe = finding.probe) {
     FieldWriter inner;
     inner("script", probe->script, true);

@@ -310,6 +310,7 @@ struct Evidence {
   std::string red_by{};
   std::string red_before_skipped{};
   std::vector<Finding> flags{};
+  std::vector<Finding> facts{};           // of a review; they stop nothing
   std::vector<std::string> flag_texts{};  // all that earlier releases recorded of them
   std::optional<CoverageEvidence> coverage{};
   std::optional<HunksEvidence> hunks{};
@@ -339,6 +340,7 @@ struct Evidence {
     io("red_by", it.red_by);
     io("red_before_skipped", it.red_before_skipped);
     io("findings", it.flags, true);
+    io("facts", it.facts);
     io("doubts", it.flag_texts, judged);
     io("coverage", it.coverage);
     io("hunks", it.hunks);
@@ -361,7 +363,8 @@ struct Evidence {
 [[nodiscard]] Value evidence_value(const CheckCounts& counts);
 [[nodiscard]] Value evidence_value(const StepsEvidence& steps);
 [[nodiscard]] Value evidence_value(const ReviewEvidence& review);
-// With its first location and its first test.
+// With all its locations and tests if there are at most so many, and otherwise with the first.
+inline constexpr std::size_t kMaxFindingPlaces = 5;
 [[nodiscard]] Value evidence_value(const Finding& finding);
 
 }  // namespace ez::verdict

@@ -47,7 +47,18 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"tests_renamed", Severity::kNote},
                                        {"code_renamed", Severity::kNote},
                                        {"change_accepted", Severity::kNote},
+                                       {"dismissed", Severity::kNote},
                                        {"conflict_settled", Severity::kNote}};
+
+// A review tells these beside its check, since they are about ez and not about the change.
+constexpr std::string_view kLimitRemarks[] = {"tests_not_listed", "tests_not_compared", "tests_not_parsed",
+                                              "leaks_not_searched", "dismissed"};
+// These concern only an agent's task.
+constexpr std::string_view kTaskRemarks[] = {"check_green_before", "tests_renamed", "code_renamed"};
+
+bool is_limit(const TaskFacts& task, const Finding& remark) {
+  return task.only_reviews && std::ranges::count(kLimitRemarks, remark.kind) > 0;
+}
 
 const RemarkKind* remark_kind(std::string_view name) {
   const auto* found = std::ranges::find(kRemarkKinds, name, &RemarkKind::name);
@@ -112,6 +123,8 @@ void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
     const RemarkKind* kind = remark_kind(finding.kind);
     // Without a check, what `true` did says nothing.
     if (kind == nullptr || (task.checks.empty() && finding.kind == "check_green_before")) continue;
+    if (is_limit(task, finding) || (task.only_reviews && std::ranges::count(kTaskRemarks, finding.kind) > 0))
+      continue;
     finding.severity = kind->severity;
     if (kind->tests != nullptr && task.evidence.tests) finding.tests = (*task.evidence.tests).*kind->tests;
     if (finding.kind == "tests_without_assertion") finding.tests = task.evidence.tests_without_assertion;
@@ -127,8 +140,17 @@ void add_remarks(const TaskFacts& task, std::vector<Finding>& out) {
 
 bool covers_remark(std::string_view kind) { return remark_kind(kind) != nullptr || kind == kBorrowedRemark; }
 
+std::string limits_of(const TaskFacts& task) {
+  std::string text;
+  for (const Finding& remark : task.remarks) {
+    if (is_limit(task, remark)) text += "; " + remark.text;
+  }
+  return text;
+}
+
 std::vector<Finding> findings_of(const TaskFacts& task) {
   std::vector<Finding> out = flags_of(task.evidence);
+  out.insert(out.end(), task.evidence.facts.begin(), task.evidence.facts.end());
   if (const std::vector<std::string>& tests = task.evidence.tests_not_run; !tests.empty()) {
     out.push_back({.kind = "tests_not_run",
                    .severity = Severity::kWarning,

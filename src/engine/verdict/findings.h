@@ -13,4 +13,7 @@ inline constexpr std::string_view kBorrowedRemark =
 
 [[nodiscard]] std::vector<Finding> findings_of(const TaskFacts& task);
 
+// Of a review: what ez could not look at, to follow the text of its check.
+[[nodiscard]] std::string limits_of(const TaskFacts& task);
+
 }  // namespace ez::verdict

@@ -15,6 +15,11 @@ constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"probe_regression", "regression"},
     {"probe_unmet", "request not met"},
     {"probe_fixed", "fixed in review"},
+    {"probe_unconfirmed", "not confirmed"},
+    {"behaviour_changed", "behaviour changed"},
+    {"signature_changed", "public signature"},
+    {"lines_not_covered", "never ran"},
+    {"test_passes_before", "passes without it"},
     {"review_note", "opinion"},
     {"review_objection", "objection"},
     {"change_asked", "as requested"},
@@ -66,7 +71,9 @@ std::string subject_of(const Finding& finding) {
     return all > 1 ? " and " + std::to_string(all - 1) + " more" : "";
   };
   if (!finding.tests.empty()) return after_last(finding.tests[0], "::") + others(finding.tests.size());
-  if (finding.locations.empty() || finding.kind.starts_with("dependencies_")) return finding.text;
+  if (finding.locations.empty() || finding.kind.starts_with("dependencies_") ||
+      finding.kind == "signature_changed")
+    return finding.text;
   const Location& first = finding.locations[0];
   const std::string place =
       after_last(first.file, "/") + (first.line > 0 ? ":" + std::to_string(first.line) : "");

@@ -48,6 +48,11 @@ std::optional<ReviewStep> review_step_of(const RunFacts& run) {
   }
   if (all.tasks.empty()) return std::nullopt;
   ReviewStep out{{StepKind::kReview, StepResult::kNotTried, "review"}, "not reviewed"};
+  // "Not reviewed" would be an odd end of a review for which nobody has asked an agent.
+  const auto has_only_checks = [](const TaskFacts& task) {
+    return task.only_reviews && task.evidence.review && task.evidence.review->agent_type.empty();
+  };
+  if (std::ranges::all_of(run.tasks, has_only_checks)) out.reservation = "no agent read it";
   Step& step = out.step;
   step.tasks = all.tasks;
   if (!all.reasons.empty()) step.reason = first_names({all.reasons.begin(), all.reasons.end()});
@@ -72,6 +77,10 @@ std::optional<ReviewStep> review_step_of(const RunFacts& run) {
 bool quotes_reviewer(const Finding& finding) {
   return finding.kind.starts_with("probe_") || finding.kind == "review_note" ||
          finding.kind == "change_asked";
+}
+
+bool may_be_dismissed(const Finding& finding) {
+  return !finding.key.empty() && !finding.kind.ends_with("_failed");
 }
 
 Value without_quotes(const Value& verdict) {

@@ -19,4 +19,7 @@ struct ReviewStep {
 // not travel in a proof.
 [[nodiscard]] Value without_quotes(const Value& verdict);
 
+// It has a key, and is no failure of a check.
+[[nodiscard]] bool may_be_dismissed(const Finding& finding);
+
 }  // namespace ez::verdict

@@ -104,16 +104,18 @@ Value finding_value(const Finding& finding) {
     one.set("line", location.line);
     one.set("end_line", std::max(location.line, location.end_line));
   }
-  return Value::Map{{"kind", finding.kind},
-                    {"severity", name_in(kSeverities, finding.severity)},
-                    {"task", text_or_null(finding.task)},
-                    {"text", finding.text},
-                    {"locations", std::move(locations)},
-                    {"tests", Value::List(finding.tests.begin(), finding.tests.end())},
-                    {"command", text_or_null(finding.command)},
-                    {"probe", finding.probe ? probe_value(*finding.probe) : Value()},
-                    {"label", finding.label},
-                    {"subject", finding.subject}};
+  Value out = Value::Map{{"kind", finding.kind},
+                         {"severity", name_in(kSeverities, finding.severity)},
+                         {"task", text_or_null(finding.task)},
+                         {"text", finding.text},
+                         {"locations", std::move(locations)},
+                         {"tests", Value::List(finding.tests.begin(), finding.tests.end())},
+                         {"command", text_or_null(finding.command)},
+                         {"probe", finding.probe ? probe_value(*finding.probe) : Value()},
+                         {"label", finding.label},
+                         {"subject", finding.subject}};
+  if (!finding.key.empty()) out.set("key", finding.key);
+  return out;
 }
 
 }  // namespace
@@ -162,7 +164,8 @@ Finding read_finding(const Value& value) {
       text_in(value, "label"),
       text_in(value, "subject")};
   for (const Value& one : list_at(value, "locations")) finding.locations.push_back(location_of(one));
-  // Evidence names one place and one test.
+  finding.key = text_in(value, "key");
+  // Evidence has lists only where there are several.
   if (finding.locations.empty() && !value.string_or("file", "").empty())
     finding.locations.push_back(location_of(value));
   if (finding.tests.empty() && !value.string_or("test", "").empty())

@@ -87,6 +87,9 @@ struct Finding {
   std::string lines = "";  // at its first location: changed ones behind - or +, or an excerpt of the file
   std::int64_t first_line = 0;      // of such an excerpt
   std::vector<Finding> parts = {};  // one for each test that it is about
+  // In JSON again. Of a finding of `ez review` that can be fixed or dismissed; it is the same in the next
+  // review.
+  std::string key = "";
 
   // The first of each; empty where there is none.
   [[nodiscard]] Location place() const { return locations.empty() ? Location() : locations.front(); }

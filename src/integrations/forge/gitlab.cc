@@ -198,13 +198,39 @@ class GitLabProject final : public Project {
     return gitlab_checks(*this, known, commit);
   }
 
+  Result<std::vector<CommitStatus>> request_statuses(std::int64_t number,
+                                                     const std::string& commit) override {
+    EZ_ASSIGN(const Value pipeline, gitlab_pipeline(*this, number, commit));
+    Result<std::vector<CommitStatus>> found = statuses(std::string(pipeline.string_or("sha", commit)));
+    return is_gone(pipeline, found) ? std::vector<CommitStatus>() : found;
+  }
+
+  // A status outside of the request's pipeline makes a new one, which then decides about the merge.
+  Status set_request_status(std::int64_t number, const std::string& commit,
+                            const CommitStatus& status) override {
+    EZ_ASSIGN(const Value pipeline, gitlab_pipeline(*this, number, commit));
+    const Status set =
+        post_status(std::string(pipeline.string_or("sha", commit)), pipeline.int_or("id", 0), status);
+    return number > 0 && !set.ok() && set.error().code() == Code::ForgeNotFound ? Status() : set;
+  }
+
   Status set_status(const std::string& commit, const CommitStatus& status) override {
+    return post_status(commit, 0, status);
+  }
+
+  // The pipeline is a fork's, or its merge commit was removed.
+  static bool is_gone(const Value& pipeline, const Result<std::vector<CommitStatus>>& found) {
+    return !pipeline.is_null() && !found.ok() && found.error().code() == Code::ForgeNotFound;
+  }
+
+  Status post_status(const std::string& commit, std::int64_t pipeline, const CommitStatus& status) {
     Value::Map body{{"name", status.name},
                     {"state", status.pending  ? "pending"
                               : status.failed ? "failed"
                                               : "success"},
                     {"description", status.description}};
     if (!status.url.empty()) body.emplace_back("target_url", status.url);
+    if (pipeline > 0) body.emplace_back("pipeline_id", pipeline);
     Status set = change("POST", "/statuses/" + commit, std::move(body));
     // GitLab refuses to make a status pending that is so already.
     if (!set.ok() && status.pending && contains_ignoring_case(set.error().message(), "cannot transition"))

@@ -47,25 +47,51 @@ class GitLabCiReader {
   Result<Checks> read(const PullRequest& request, const std::string& commit) {
     const auto posted = project_.list("/repository/commits/" + commit + "/statuses");
     if (!posted.ok()) EZ_TRY(checks_.cannot_read("commit statuses", posted.error()));
-    const auto listed = project_.optional_list(
-        "pipelines", "/merge_requests/" + std::to_string(request.number) + "/pipelines");
+    const auto listed = pipelines_of(request.number);
     if (!listed.ok()) EZ_TRY(checks_.cannot_read("pipelines", listed.error()));
-    Value::List pipelines = listed.ok() ? *listed : Value::List();
-    std::erase_if(pipelines, [](const Value& each) {
-      return text_at(each, "source") == "external" || text_at(each, "ref").ends_with("/train");
-    });
+    const Value::List pipelines = listed.ok() ? *listed : Value::List();
     EZ_ASSIGN(const Value current, newest_for(pipelines, request, commit));
     std::set<std::string> superseded;
     for (const Value& each : pipelines) {
       if (!current.is_null() && each != current) superseded.insert(text_at(each, "id"));
     }
     if (posted.ok()) checks_.all = newest_statuses(*posted, project_.root(), superseded);
+    if (!current.is_null() && text_at(current, "sha") != commit) add_joined_statuses(current);
     if (!current.is_null()) EZ_TRY(add_pipeline(current));
     return checks_;
   }
 
+  Result<Value> pipeline_of(std::int64_t number, const std::string& commit) {
+    PullRequest request;
+    request.number = number;
+    request.head = commit;
+    EZ_ASSIGN(const Value::List pipelines, pipelines_of(number));
+    return newest_for(pipelines, request, commit);
+  }
+
  private:
   static constexpr int kMaxChildPipelines = 10;
+
+  Result<Value::List> pipelines_of(std::int64_t number) {
+    EZ_ASSIGN(
+        Value::List pipelines,
+        project_.optional_list("pipelines", "/merge_requests/" + std::to_string(number) + "/pipelines"));
+    std::erase_if(pipelines, [](const Value& each) {
+      return text_at(each, "source") == "external" || text_at(each, "ref").ends_with("/train");
+    });
+    return pipelines;
+  }
+
+  // Those of a merged results pipeline are on its merge commit.
+  void add_joined_statuses(const Value& pipeline) {
+    auto posted = project_.list("/repository/commits/" + text_at(pipeline, "sha") + "/statuses");
+    if (!posted.ok()) return;
+    std::erase_if(*posted, std::not_fn(is_external_status));
+    for (CommitStatus& status : newest_statuses(*posted, project_.root(), {})) {
+      std::erase_if(checks_.all, [&](const CommitStatus& older) { return older.name == status.name; });
+      checks_.all.push_back(std::move(status));
+    }
+  }
 
   Result<Value> newest_for(Value::List pipelines, const PullRequest& request, const std::string& commit) {
     // When a push starts a branch pipeline too, GitLab shows that of the merge request.
@@ -152,6 +178,11 @@ class GitLabCiReader {
 Result<std::vector<CommitStatus>> gitlab_statuses(Project& project, const std::string& commit) {
   EZ_ASSIGN(Value::List items, project.list("/repository/commits/" + commit + "/statuses"));
   return newest_statuses(std::move(items), project.root(), {});
+}
+
+Result<Value> gitlab_pipeline(Project& project, std::int64_t number, const std::string& commit) {
+  if (number == 0) return Value();
+  return GitLabCiReader(project).pipeline_of(number, commit);
 }
 
 Result<Checks> gitlab_checks(Project& project, const PullRequest& request, const std::string& commit) {

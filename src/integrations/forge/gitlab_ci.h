@@ -11,4 +11,7 @@ namespace ez::forge {
 [[nodiscard]] Result<Checks> gitlab_checks(Project& project, const PullRequest& request,
                                            const std::string& commit);
 
+// The one that decides about that commit of the request; null: there is none.
+[[nodiscard]] Result<Value> gitlab_pipeline(Project& project, std::int64_t number, const std::string& commit);
+
 }  // namespace ez::forge

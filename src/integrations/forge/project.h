@@ -131,6 +131,16 @@ class Project : public IssueSource {
   [[nodiscard]] virtual Result<Checks> checks(const PullRequest& known, const std::string& commit) = 0;
   // Commit statuses only: the newest of each name.
   [[nodiscard]] virtual Result<std::vector<CommitStatus>> statuses(const std::string& commit) = 0;
+  // For a commit of that request, whose statuses GitLab keeps in the request's pipeline. 0: of no request
+  // here.
+  [[nodiscard]] virtual Result<std::vector<CommitStatus>> request_statuses(std::int64_t /*number*/,
+                                                                           const std::string& commit) {
+    return statuses(commit);
+  }
+  [[nodiscard]] virtual Status set_request_status(std::int64_t /*number*/, const std::string& commit,
+                                                  const CommitStatus& status) {
+    return set_status(commit, status);
+  }
   [[nodiscard]] virtual Status set_status(const std::string& commit, const CommitStatus& status) = 0;
   [[nodiscard]] virtual Result<std::string> job_log(const std::string& job) = 0;
 

@@ -1,7 +1,7 @@
 ez_module(app DEPS base languages config expression protocol orchestration core fleet telemetry security log
           storage http queue environments identity secrets models engine project planning cluster messaging
           observability rehearsal kube healing forge teamwork previews datadir api cli serving sandbox personal git workplace
-          checks runners worker backup)
+          checks verdict runners worker backup)
 
 add_executable(ez main.cc)
 ez_use_modules(ez app base config expression orchestration storage http models languages project planning datadir api cli backup telemetry sandbox)

@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <filesystem>
 #include <sstream>
+#include <utility>
 
+#include "base/split.h"
 #include "cli/agent_types_file.h"
+#include "cli/do_ci_event.h"
 #include "cli/do_consent.h"
 #include "cli/do_setup.h"
 #include "cli/pull_request_target.h"
@@ -24,7 +27,7 @@ constexpr std::size_t kMaxListedReviewWorkers = 20'000;
 std::vector<std::string> files_of_report(const Arguments& given) {
   std::vector<std::string> paths;
   for (const std::string& name :
-       {given.text("sarif"), std::string("/dev/stdout"), std::string("/dev/stderr")}) {
+       {given.text("sarif"), given.text("report"), std::string("/dev/stdout"), std::string("/dev/stderr")}) {
     std::error_code failed;
     if (const auto path = std::filesystem::canonical(name, failed); !failed) paths.push_back(path.string());
   }
@@ -58,6 +61,7 @@ class ChangeReview {
       target.review.asked = given_.text("message");
       target.review.is_asked_by_caller = true;
     }
+    target.review.reads_again = given_.has("again");
     request.work = target.review;
     const std::string check = jobs::check_of(request, target.repository);
     say("check", check.empty() ? "no tests were found before the change; --verify names a command" : check);
@@ -106,7 +110,26 @@ class ChangeReview {
                    << std::endl;
   }
 
+  // Whatever names the change, a fork's request is a stranger's code.
   Result<jobs::ReviewTarget> find_target() {
+    EZ_ASSIGN(const std::optional<CiEvent> event, read_ci_event());
+    if (!event) return find_named_target();
+    const bool is_named = given_.has("CHANGE") || given_.has("uncommitted");
+    Result<jobs::ReviewTarget> target =
+        is_named ? find_named_target() : jobs::find_review_target(top_, event->base + "..." + event->head);
+    if (!target.ok()) return target;
+    jobs::Review& review = target->review;
+    if (!is_named) {
+      review.name = "pull/" + std::to_string(event->number);
+      review.asked = join_texts({event->asked, review.asked}, "\n\n");
+      target->text = "pull request " + std::to_string(event->number) + ", " + review.base.substr(0, 8) +
+                     ".." + review.commit.substr(0, 8);
+    }
+    if (event->is_fork && !std::exchange(review.untrusted, true)) target->text += ", as untrusted code";
+    return target;
+  }
+
+  Result<jobs::ReviewTarget> find_named_target() {
     const std::string name = given_.text("CHANGE");
     if (given_.has("uncommitted")) return jobs::find_uncommitted_target(top_, files_of_report(given_));
     if (!names_pull_request(name)) return jobs::find_review_target(top_, name, files_of_report(given_));
@@ -121,6 +144,7 @@ class ChangeReview {
     if (!pull.note.empty()) session_.err << "note: " << printable(pull.note) << "\n";
     EZ_ASSIGN(jobs::ReviewTarget target,
               jobs::target_of_review(top_, {pull.base, pull.head, pull.asked, pull.is_fork}));
+    target.review.name = "pull/" + std::to_string(pull.number);
     target.text = "pull request " + std::to_string(pull.number) + ", " + target.text +
                   (pull.is_fork ? ", as untrusted code" : "");
     return target;

@@ -84,6 +84,7 @@ std::string check_of_note(std::string_view note) {
       {"verify on the merged tree", "Check the merged tree"},
       {"checking ", "Check "},
       {"acceptance, by an agent: ", "Try: "},
+      {"the checks are done: ", "Result: "},
       {"probe ", "Probe "},
       {"review, round ", "Review, round "}};
   for (const auto& [start, shown] : kStarts) {

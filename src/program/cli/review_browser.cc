@@ -67,8 +67,36 @@ std::vector<std::string> ReviewBrowser::footer() const {
     if (review_.offers("send_back") && page_.kind != Target::kSummary) hints.emplace_back("[c]omment");
     hints.push_back("row " + std::to_string(cursor_ + 1) + " of " + std::to_string(lines_.size()));
   }
+  if (const verdict::Finding* at = finding(); at != nullptr && !commented_ && !asks_to_discard_) {
+    if (review_.offers("dismiss", *at))
+      hints.insert(hints.begin(), marks_.dismissed.contains(at->key) ? "[x] restore" : "[x] dismiss");
+    if (review_.offers("fix", *at)) hints.insert(hints.begin(), "[f]ix");
+  }
   add_key_hints(rows, hints, limits_.width);
   return rows;
+}
+
+const verdict::Finding* ReviewBrowser::finding() const {
+  const Target at =
+      page_.kind == Target::kOverview && cursor_ < lines_.size() ? lines_[cursor_].opens : page_;
+  return at.kind == Target::kFinding ? &review_.findings[at.index] : nullptr;
+}
+
+ReviewRow ReviewBrowser::with_dismissal(ReviewRow row, std::size_t finding) const {
+  if (!marks_.dismissed.contains(review_.findings[finding].key)) return row;
+  row.text.replace(1, 2, "  (dismissed) ");
+  row.color = "2";
+  return row;
+}
+
+std::optional<ReviewChoice> ReviewBrowser::act_on_finding(char key) {
+  const verdict::Finding* at = finding();
+  if (at == nullptr) return std::nullopt;
+  if (key == 'x' && review_.offers("dismiss", *at)) {
+    if (marks_.dismissed.erase(at->key) == 0) marks_.dismissed.insert(at->key);
+    lay_out();
+  }
+  return key == 'f' && review_.offers("fix", *at) ? std::optional(ReviewChoice::kFix) : std::nullopt;
 }
 
 std::size_t ReviewBrowser::room() const {
@@ -111,7 +139,7 @@ void ReviewBrowser::lay_out_findings() {
   }
   if (has_room()) add_line({}, {});
   for (std::size_t i = 0; i < review_.findings.size(); ++i)
-    add_line(finding_row(review_, i), {Target::kFinding, i});
+    add_line(with_dismissal(finding_row(review_, i), i), {Target::kFinding, i});
   if (review_.findings.empty()) add_line({"No findings."}, {});
   if (review_.verdict.left_out > 0) add_line({review_.verdict.lines().back()}, summary);
   for (const auto& [place, comment] : marks_.comments)
@@ -146,10 +174,11 @@ void ReviewBrowser::lay_out() {
     lay_out_findings();
     lay_out_files();
   } else {
-    const ReviewRows rows = page_.kind == Target::kFinding
-                                ? finding_rows(review_, page_.index, kMaxFindingPartLines)
-                            : page_.kind == Target::kFile ? file_rows(review_, files()[page_.index])
-                                                          : summary_rows(review_, SIZE_MAX);
+    ReviewRows rows = page_.kind == Target::kFinding
+                          ? finding_rows(review_, page_.index, kMaxFindingPartLines)
+                      : page_.kind == Target::kFile ? file_rows(review_, files()[page_.index])
+                                                    : summary_rows(review_, SIZE_MAX);
+    if (page_.kind == Target::kFinding) rows.front() = with_dismissal(rows.front(), page_.index);
     for (const ReviewRow& row : rows) {
       add_wrapped(row);
       if (!row.place.empty() && marks_.comments.contains(row.place))
@@ -313,6 +342,7 @@ std::optional<ReviewChoice> ReviewBrowser::press(const std::vector<KeyPress>& ke
       choice = ReviewChoice::kLeave;
     } else if (!is_pasted || letter != 'c') {
       if (!is_pasted) choice = decide(letter);
+      if (!is_pasted && !choice && key.key == Key::kCharacter) choice = act_on_finding(key.character);
       navigate(key);
     }
     if (choice) return choice;

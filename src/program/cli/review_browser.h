@@ -8,7 +8,7 @@
 
 namespace ez::cli {
 
-enum class ReviewChoice { kLeave, kInterrupted, kApply, kPullRequest, kSendBack, kDiscard };
+enum class ReviewChoice { kLeave, kInterrupted, kApply, kPullRequest, kSendBack, kDiscard, kFix };
 
 class ReviewBrowser {
  public:
@@ -19,6 +19,8 @@ class ReviewBrowser {
   [[nodiscard]] std::vector<std::string> draw();
   // The keys of one read. A choice ends the screen.
   [[nodiscard]] std::optional<ReviewChoice> press(const std::vector<KeyPress>& keys);
+  // The one that is open, or at the cursor; null: none. After kFix, that is to be fixed.
+  [[nodiscard]] const verdict::Finding* finding() const;
 
  private:
   struct Target {
@@ -46,6 +48,8 @@ class ReviewBrowser {
   void open_neighbour(int direction);
   void move(std::ptrdiff_t distance);
   void toggle_viewed();
+  [[nodiscard]] ReviewRow with_dismissal(ReviewRow row, std::size_t finding) const;
+  [[nodiscard]] std::optional<ReviewChoice> act_on_finding(char key);
   void begin_comment(const std::string& place, const std::string& task);
   void comment_here();
   void navigate(const KeyPress& key);

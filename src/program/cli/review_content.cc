@@ -4,6 +4,7 @@
 
 #include "base/value_members.h"
 #include "orchestration/each_job.h"
+#include "verdict/review.h"
 
 namespace ez::cli {
 namespace {
@@ -26,6 +27,11 @@ ReviewFile read_review_file(const Value& file) {
 }  // namespace
 
 bool ReviewContent::offers(std::string_view action) const { return std::ranges::count(actions, action) > 0; }
+
+bool ReviewContent::offers(std::string_view action, const verdict::Finding& finding) const {
+  return std::ranges::count(finding_actions, action) > 0 &&
+         (action == "dismiss" ? verdict::may_be_dismissed(finding) : !finding.key.empty());
+}
 
 std::vector<std::string> ReviewContent::held_work() const {
   std::vector<std::string> held = waiting;
@@ -62,6 +68,8 @@ ReviewContent read_review(const Value& view) {
   review.waiting = texts_at(view, "waiting");
   review.authors = texts_at(view, "authors");
   review.actions = texts_at(view, "actions");
+  review.finding_actions = texts_at(view, "finding_actions");
+  for (std::string& key : texts_at(view, "dismissed")) review.dismissed.insert(std::move(key));
   for (const Value& finding : list_at(view, "findings")) {
     const Value& excerpt = member_at(finding, "excerpt");
     verdict::Finding& read = review.findings.emplace_back(verdict::read_finding(finding));

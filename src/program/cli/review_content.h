@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 
 #include "verdict/verdict.h"
 
@@ -22,13 +23,16 @@ struct ReviewContent {
   verdict::Verdict verdict;  // without its findings
   bool applied = false;
   std::int64_t added = 0, removed = 0, more_files = 0;
-  std::vector<std::string> waiting, authors, actions;
+  std::vector<std::string> waiting, authors, actions, finding_actions;
+  std::set<std::string> dismissed;  // keys of findings
   std::vector<verdict::Finding> findings;
   std::vector<ReviewFile> files;
   std::optional<std::vector<ReviewFile>> news;  // what differs from the person's last look
   std::function<std::optional<std::string>(const std::string& path)> load_patch;  // may be empty
 
   [[nodiscard]] bool offers(std::string_view action) const;
+  // "fix" or "dismiss".
+  [[nodiscard]] bool offers(std::string_view action, const verdict::Finding& finding) const;
   // Those of `waiting` that an agent can take back, unlike an approval.
   [[nodiscard]] std::vector<std::string> held_work() const;
   // By its present or former path; that task's version where there are several. May be null.

@@ -65,6 +65,28 @@ Status await_run(Session& session, const Arguments& arguments, const std::string
   return end.interrupted ? Error(Code::CallCancelled, "interrupted; " + run + " goes on") : Status();
 }
 
+Result<int> fix_finding(Session& session, const Arguments& given, const verdict::Finding& finding) {
+  Arguments arguments = given.only(
+      {"server", "token-file", "ca-file", "data", "namespace", "plain", "json", "show", "verify", "budget"});
+  if (given.has("reviewer")) arguments.add("agent", given.text("reviewer"));
+  arguments.add("fixes", finding.key);
+  session.when_idle = do_command().when_idle;
+  return do_command().run(session, arguments);
+}
+
+Status dismiss_finding(Session& session, const Arguments& given, const ReviewContent& review,
+                       const verdict::Finding& finding, bool dismissed) {
+  Session writer(session.ports, session.out, session.err);
+  writer.when_idle = WhenIdle::kStart;
+  EZ_ASSIGN(const auto api, writer.connect(given));
+  EZ_ASSIGN(const Value answer, api->post(run_target(review.run, "/dismissals"),
+                                          Value::Map{{"key", finding.key}, {"dismissed", dismissed}}));
+  session.print_answer(given, answer,
+                       (dismissed ? "Dismissed for later reviews: " : "Restored: ") +
+                           printable(finding.label + ", " + finding.subject) + "\n");
+  return {};
+}
+
 Result<int> carry_out_review(Session& session, const Arguments& given, const ReviewContent& review,
                              ReviewChoice choice, ReviewMarks& marks) {
   Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace"});

@@ -12,6 +12,13 @@ namespace ez::cli {
                                            const ReviewContent& review, ReviewChoice choice,
                                            ReviewMarks& marks);
 
+// Has an agent fix it, as a job of `ez do` in the repository here.
+[[nodiscard]] Result<int> fix_finding(Session& session, const Arguments& given,
+                                      const verdict::Finding& finding);
+// Or takes that back. Starts a server if none runs.
+[[nodiscard]] Status dismiss_finding(Session& session, const Arguments& given, const ReviewContent& review,
+                                     const verdict::Finding& finding, bool dismissed);
+
 // Follows the run until it is over or waits for a person. CALL_CANCELLED after a signal.
 [[nodiscard]] Status await_run(Session& session, const Arguments& arguments, const std::string& run);
 

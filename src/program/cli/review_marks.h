@@ -19,6 +19,7 @@ struct ReviewMarks {
   std::string head;                              // at the last look
   std::set<std::string> viewed;                  // versions of files
   std::map<std::string, DraftComment> comments;  // not sent yet, by place; "" is the whole change
+  std::set<std::string> dismissed;               // keys of findings; the repository keeps these, not the file
 };
 
 // A damaged file counts as empty.

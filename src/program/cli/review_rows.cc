@@ -80,6 +80,7 @@ ReviewRows location_rows(const ReviewContent& review, const verdict::Finding& fi
 ReviewRows add_probe_rows(ReviewRows& rows, const verdict::Probe& probe, bool is_fixed, std::size_t most) {
   ReviewRows below;
   const auto add = [&](const std::string& when, const verdict::ProbeRun& ran) {
+    if (ran.status < 0 && ran.output.empty()) return;
     const std::string result = ran.status == 0 ? "passes" : "fails with status " + std::to_string(ran.status);
     std::vector<std::string> lines = split_ended(strip(ran.output), '\n');
     if (std::ssize(lines) > kProbeEndLines + 1) {
@@ -118,6 +119,16 @@ std::string review_commands_text(const ReviewContent& review) {
   const std::string& run = review.run;
   if (!review.head.empty())
     add("git diff " + review.base.substr(0, 12) + " " + review.head.substr(0, 12), "shows the whole change");
+  for (const auto& [action, effect] :
+       {std::pair("fix", "has an agent fix that finding"), {"dismiss", "leaves it out of later reviews"}}) {
+    const auto first = std::ranges::find_if(review.findings, [&](const verdict::Finding& one) {
+      return review.offers(action, one) && !review.dismissed.contains(one.key);
+    });
+    if (first != review.findings.end())
+      add("ez review " + run + " --" + action + " " +
+              finding_key(static_cast<std::size_t>(first - review.findings.begin())),
+          effect);
+  }
   for (const std::string& task : review.waiting) {
     add("ez approve " + run + " " + task, "accepts it");
     if (!review.held_work().empty()) add("ez retry " + run + " " + task + " -m TEXT", "sends it back");
@@ -195,6 +206,9 @@ ReviewRows summary_rows(const ReviewContent& review, std::size_t most) {
 ReviewRows finding_rows(const ReviewContent& review, std::size_t index, std::size_t most) {
   const verdict::Finding& finding = review.findings[index];
   ReviewRows rows{finding_row(review, index)};
+  // A subject that is the beginning of the text gives way to it.
+  if (finding.subject.ends_with("…"))
+    rows[0].text.resize(rows[0].text.size() - printable(finding.subject).size());
   if (!finding.subject.ends_with(finding.text)) rows.push_back({"   " + printable(finding.text)});
   const ReviewRows below = finding.probe
                                ? add_probe_rows(rows, *finding.probe, finding.kind == "probe_fixed", most)
@@ -244,7 +258,10 @@ std::string review_text(const ReviewContent& review) {
     out += "\n";
   };
   ReviewRows list;
-  for (std::size_t i = 0; i < review.findings.size(); ++i) list.push_back(finding_row(review, i));
+  for (std::size_t i = 0; i < review.findings.size(); ++i) {
+    list.push_back(finding_row(review, i));
+    if (review.dismissed.contains(review.findings[i].key)) list.back().text += " (dismissed)";
+  }
   add(list);
   add(summary_rows(review, kMaxPlainNoteLines));
   for (std::size_t i = 0; i < review.findings.size(); ++i) {

@@ -34,7 +34,9 @@ void load_review_news(Api& api, const std::string& last_head, ReviewContent& rev
   if (auto files = read_review(*view).files; !files.empty()) review.news = std::move(files);
 }
 
-Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& marks) {
+// `fixed`: the finding that is chosen with kFix.
+Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& marks,
+                                   const verdict::Finding*& fixed) {
   StopSignals signals;
   EZ_ASSIGN(const std::unique_ptr<FullScreen> screen, FullScreen::enter());
   discard_typed_input();
@@ -44,7 +46,9 @@ Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& mar
     screen->draw(browser.draw());
     const auto keys = screen->wait_for_keys(signals, kReviewIdleTime);
     if (!keys) return ReviewChoice::kInterrupted;
-    if (const auto choice = browser.press(*keys)) return *choice;
+    const auto choice = browser.press(*keys);
+    fixed = browser.finding();
+    if (choice) return *choice;
   }
 }
 
@@ -85,13 +89,24 @@ Result<int> show_review(Session& session, const Arguments& arguments, const std:
                   << "\n";
   };
   session.out.flush();
-  EZ_ASSIGN(const ReviewChoice choice, browse_review(review, marks));
+  marks.dismissed = review.dismissed;
+  const verdict::Finding* fixed = nullptr;
+  EZ_ASSIGN(const ReviewChoice choice, browse_review(review, marks, fixed));
   save();
+  if (choice != ReviewChoice::kInterrupted) session.out << review_title(review) << std::endl;
+  for (const verdict::Finding& finding : review.findings) {
+    const bool dismissed = marks.dismissed.contains(finding.key);
+    if (dismissed != review.dismissed.contains(finding.key))
+      EZ_TRY(dismiss_finding(session, arguments, review, finding, dismissed));
+  }
+  review.dismissed = marks.dismissed;
   if (choice == ReviewChoice::kInterrupted) return kExitInterrupted;
-  session.out << review_title(review) << std::endl;
+  if (choice == ReviewChoice::kFix) return fix_finding(session, arguments, *fixed);
   if (choice == ReviewChoice::kLeave) {
-    for (std::size_t i = 0; i < review.findings.size(); ++i)
-      session.out << finding_row(review, i).text << "\n";
+    for (std::size_t i = 0; i < review.findings.size(); ++i) {
+      if (!review.dismissed.contains(review.findings[i].key))
+        session.out << finding_row(review, i).text << "\n";
+    }
     if (!marks.comments.empty()) session.out << "Your comments are kept, and not sent yet.\n";
     return kExitOk;
   }

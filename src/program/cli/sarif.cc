@@ -1,8 +1,10 @@
 #include "cli/sarif.h"
 
+#include <algorithm>
 #include <set>
 
 #include "base/split.h"
+#include "cli/review_places.h"
 #include "cli/session.h"
 
 namespace ez::cli {
@@ -44,14 +46,15 @@ Value sarif_entry(const verdict::Finding& finding) {
 
 }  // namespace
 
-Value sarif_log(const verdict::Verdict& verdict, const std::string& version, bool has_result) {
+Value sarif_log(const ReviewContent& review, const std::string& version, bool has_result) {
   Value::List rules, results, notifications;
-  notifications.emplace_back(
-      Value::Map{{"level", has_result ? "note" : "error"}, {"message", sarif_message(verdict.headline())}});
+  notifications.emplace_back(Value::Map{{"level", has_result ? "note" : "error"},
+                                        {"message", sarif_message(review.verdict.headline())}});
   std::set<std::string> kinds;
-  for (const verdict::Finding& finding : verdict.findings) {
+  for (const verdict::Finding& finding : review.findings) {
     Value entry = sarif_entry(finding);
-    if (finding.locations.empty()) {
+    const std::vector<verdict::Location> places = shown_places(review, finding);
+    if (places.empty()) {
       notifications.push_back(std::move(entry));
       continue;
     }
@@ -59,8 +62,16 @@ Value sarif_log(const verdict::Verdict& verdict, const std::string& version, boo
       rules.emplace_back(
           Value::Map{{"id", finding.kind}, {"shortDescription", sarif_message(finding.label)}});
     entry.set("ruleId", finding.kind);
-    // Readers show only the first location of a result.
+    Value::List related;
     for (const verdict::Location& place : finding.locations) {
+      const auto is_same = [&](const verdict::Location& one) {
+        return one.file == place.file && one.line == place.line;
+      };
+      if (std::ranges::none_of(places, is_same)) related.push_back(sarif_location(place));
+    }
+    if (!related.empty()) entry.set("relatedLocations", std::move(related));
+    // Readers show only the first location of a result.
+    for (const verdict::Location& place : places) {
       entry.set("locations", Value::List{sarif_location(place)});
       results.push_back(entry);
     }

@@ -1,2 +1,2 @@
 ez_module(evaluation DEPS base config expression protocol orchestration languages environments project sandbox git
-          workplace checks jobs LIBS re2)
+          workplace checks verdict jobs LIBS re2)

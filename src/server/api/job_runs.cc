@@ -12,6 +12,7 @@
 #include "core/subscription.h"
 #include "git/workspace/git_start.h"
 #include "jobs/agents.h"
+#include "jobs/finding_fix.h"
 #include "jobs/review_target.h"
 #include "jobs/workflow_text.h"
 #include "models/gateway/gateway.h"
@@ -144,7 +145,20 @@ void register_job(Context& context, const DeferredPtr& answer, const JobStartPtr
   });
 }
 
+Status take_fix(const Services& services, JobStart& job) {
+  EZ_TRY(config::parse_repository_sources(job.order.repository));
+  EZ_TRY(security::confine_repository(job.order.repository, services.repository_roots));
+  if (config::is_mirrored(job.order.repository))
+    return Error(Code::RequestInvalid, "repository: a finding can be fixed only in a folder on the server");
+  EZ_ASSIGN(const jobs::FindingFix fix, jobs::fix_of_finding(job.order.repository, job.order.fixes));
+  job.order.wanted.work = jobs::Changes{fix.change};
+  job.order.with_changes = fix.with_changes;
+  job.start.set("with_changes", fix.with_changes);
+  return {};
+}
+
 Status begin_job(Context& context, const DeferredPtr& answer, const JobStartPtr& job) {
+  if (!job->order.fixes.empty()) EZ_TRY(take_fix(context.services, *job));
   const jobs::Request& wanted = job->order.wanted;
   EZ_ASSIGN(const jobs::Repository repository,
             job->target ? job->target->repository : look_at_job_repository(context.services, job->order));
@@ -206,6 +220,7 @@ Status admit_review(Context& context, const DeferredPtr& answer, const JobStartP
   jobs::Review& review = std::get<jobs::Review>(order.wanted.work);
   if (!review.asked.empty()) target.review.asked = review.asked;
   review = target.review;
+  review.reads_again = order.again;
   EZ_ASSIGN(const agents::Git git, agents::Git::open(order.repository));
   EZ_ASSIGN(const std::string tree, git.text({"rev-parse", review.commit + "^{tree}"}));
   order.key = "job-" + sha256_hex(order.key + review.base + tree + review.asked) + "-";

@@ -10,6 +10,7 @@ struct JobOrder {
   jobs::Request wanted;
   std::string repository;
   std::string target;  // of a review, as jobs::find_review_target() takes it
+  std::string fixes;   // the key of a finding, in place of `wanted.work`
   bool with_changes = false;
   bool dry_run = false;
   bool tells_terms = false;  // the answer also has agent, verify and budget_microusd

@@ -68,7 +68,11 @@ Status create_job(Context& context, Request& request, const DeferredPtr& answer)
   const bool reviews = member_at(body, "change").is_map();
   if (reviews && !(changes.empty() && goal.empty()))
     fields.fail("change", "goes with neither tasks nor a goal");
-  if (!reviews && changes.empty() == goal.empty()) fields.fail("tasks", "give either these or a goal");
+  const std::string fixes = fields.line("fixes", kMaxJobNameBytes);
+  if (!fixes.empty() && (reviews || !changes.empty() || !goal.empty()))
+    fields.fail("fixes", "goes with neither tasks, a goal nor a change");
+  if (!reviews && fixes.empty() && changes.empty() == goal.empty())
+    fields.fail("tasks", "give either these or a goal");
   JobOrder order = read_job_order(fields, fields.text("verify", kMaxJobCheckBytes));
   const std::string each = fields.text("each", kMaxJobCheckBytes);
   if (!each.empty() && changes.size() != 1) fields.fail("each", "goes with exactly one task");
@@ -76,6 +80,7 @@ Status create_job(Context& context, Request& request, const DeferredPtr& answer)
   if (!each.empty() && !changes.empty()) order.wanted.work = jobs::Each{changes[0].sentence, each};
   if (!goal.empty()) order.wanted.work.emplace<jobs::Goal>().description = goal;
   if (reviews) EZ_TRY(read_job_change(change, order));
+  order.fixes = fixes;
   order.tells_terms = true;
   order.again = fields.flag("again", false);
   order.dry_run = fields.flag("dry_run", false);

@@ -7,9 +7,11 @@
 #include "base/fields.h"
 #include "base/own_program.h"
 #include "base/value_members.h"
+#include "checks/probes/review_memory.h"
 #include "config/repository_source.h"
 #include "core/goal_sync.h"
 #include "core/take_over.h"
+#include "core/verdict_view.h"
 #include "core/view.h"
 #include "git/workspace/git_run_branch.h"
 #include "git/workspace/goal_branch.h"
@@ -19,6 +21,7 @@
 #include "security/confinement.h"
 #include "teamwork/publishing/target.h"
 #include "teamwork/teamwork.h"
+#include "teamwork/verdict_text.h"
 
 namespace ez::api {
 namespace {
@@ -27,6 +30,8 @@ using security::Permission;
 
 constexpr std::chrono::seconds kDiscardLockWait{10};
 constexpr std::size_t kMaxOntoBytes = 1'024;
+constexpr std::size_t kMaxFindingKeyBytes = 64;
+constexpr std::size_t kReviewMarkdownBytes = 60'000;
 
 // The branch to which the server may apply the run for this caller; empty: none. The checkout has to be
 // plainly the caller's: they hold the token file of a single server, call from its machine and started the
@@ -52,13 +57,17 @@ bool has_disposable_branch(const core::Run& run) {
          agents::run_of_branch(run.branch) == to_text(run.id);
 }
 
+// Whoever reads a data directory without a server can start one, and decide there.
+bool is_owner_without_server(const Services& services, const Deferred& caller) {
+  return services.comments == nullptr && caller.principal() == identity::kTokenFilePrincipal;
+}
+
 // The decisions that fit the state of the run and the rights of the caller.
 Value::List review_actions(const Services& services, const Actions& actions, const Deferred& caller,
                            const core::Run& run, const Value& view, bool has_branch) {
   if (member_at(view, "head").is_null() || view.string_or("kind", "") == "review") return {};
   const Offer offer = actions.of_run(caller, run);
-  // Whoever reads a data directory without a server can start one, and decide there.
-  const bool owns_data = services.comments == nullptr && caller.principal() == identity::kTokenFilePrincipal;
+  const bool owns_data = is_owner_without_server(services, caller);
   const auto may = [&](std::string_view name) {
     return owns_data || std::ranges::count(offer.actions, Value(name)) > 0;
   };
@@ -86,6 +95,43 @@ Value::List review_actions(const Services& services, const Actions& actions, con
   return out;
 }
 
+std::vector<verdict::Finding> findings_of_run(const core::Run& run) {
+  const Value view = Value::Map{{"verdict", core::Verdicts(run).of_run()}};
+  return verdict::verdict_in(view).value_or(verdict::Verdict()).findings;
+}
+
+// A forge's pull request is reviewed in a mirror, and its findings are dismissed by a reply.
+void set_finding_actions(const Services& services, const Deferred& caller, const core::Run& run,
+                         const agents::Git& git, Value& view) {
+  if (view.string_or("kind", "") != "review") return;
+  Value::List dismissed, actions;
+  for (const verdict::Finding& finding : findings_of_run(run)) {
+    if (agents::checks::is_dismissed(git, finding.key)) dismissed.emplace_back(finding.key);
+  }
+  const std::string& home = run.workflow->namespace_name;
+  if (!config::is_mirrored(run.repository)) {
+    const bool owns_data = is_owner_without_server(services, caller);
+    if (owns_data || caller.may(Permission::kWorkflowWrite, home)) actions.emplace_back("fix");
+    if (owns_data || caller.may(Permission::kRunControl, home)) actions.emplace_back("dismiss");
+  }
+  view.set("dismissed", std::move(dismissed));
+  view.set("finding_actions", std::move(actions));
+}
+
+Result<Value> dismiss_finding(const Services& services, const core::Run& run, const agents::Git& git,
+                              const std::string& key, bool dismissed) {
+  if (config::is_mirrored(run.repository))
+    return Error(Code::WrongState, to_text(run.id) + " has no local repository",
+                 "Reply `/ez dismiss` to the finding at the forge.");
+  EZ_TRY(security::confine_repository(run.repository, services.repository_roots));
+  const std::vector<verdict::Finding> findings = findings_of_run(run);
+  const auto finding = std::ranges::find(findings, key, &verdict::Finding::key);
+  if (finding == findings.end())
+    return Error(Code::RequestInvalid, "key: " + to_text(run.id) + " has no such finding");
+  EZ_TRY(agents::checks::set_dismissed(git, *finding, dismissed));
+  return Value(Value::Map{{"key", key}, {"dismissed", dismissed}});
+}
+
 Result<Value> review_for_caller(const Services& services, const Actions& actions, const Deferred& caller,
                                 const core::Run& run, const agents::Git& git, const ReviewQuery& query) {
   EZ_ASSIGN(Value view, review_view(services, git, run, query));
@@ -96,6 +142,13 @@ Result<Value> review_for_caller(const Services& services, const Actions& actions
   const std::string onto = callers_branch(services, caller, run, git);
   view.set("apply_to", onto.empty() ? Value() : Value(onto));
   view.set("actions", review_actions(services, actions, caller, run, view, has_result && !tip.empty()));
+  set_finding_actions(services, caller, run, git, view);
+  if (query.with_markdown) {
+    const auto no_links = [](const verdict::Location&) { return std::string(); };
+    verdict::Verdict said = verdict::verdict_in(view).value_or(verdict::Verdict());
+    for (verdict::Finding& finding : said.findings) finding.task.clear();
+    view.set("markdown", teamwork::verdict_text(said, no_links, kReviewMarkdownBytes));
+  }
   return view;
 }
 
@@ -170,8 +223,9 @@ Status answer_from_repository(
 
 Status show_review(Context& context, const std::shared_ptr<const Actions>& actions, Request& request,
                    const DeferredPtr& answer) {
-  EZ_TRY(request.query.only({"namespace", "since", "path"}));
+  EZ_TRY(request.query.only({"namespace", "since", "path", "markdown"}));
   ReviewQuery query;
+  if (const std::string* markdown = request.query.find("markdown")) query.with_markdown = *markdown == "true";
   if (const std::string* path = request.query.find("path")) query.path = *path;
   if (const std::string* since = request.query.find("since")) {
     if (!agents::is_object_id(*since))
@@ -203,9 +257,24 @@ Status discard_reviewed_run(Context& context, Request& request, const DeferredPt
                                 std::bind_front(discard_run_branch, std::cref(context.services)));
 }
 
+Status dismiss_reviewed_finding(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_ASSIGN(const Value body, request.json_object());
+  Fields fields(body);
+  const std::string key = fields.need_line("key", kMaxFindingKeyBytes);
+  const bool dismissed = fields.flag("dismissed", true);
+  EZ_TRY(fields.done());
+  return answer_from_repository(context, request, answer, Permission::kRunControl,
+                                [&context, key, dismissed](const core::Run& run, const agents::Git& git) {
+                                  return dismiss_finding(context.services, run, git, key, dismissed);
+                                });
+}
+
 }  // namespace
 
 void add_review_routes(Router& router, Context& context) {
+  add_route(router, context,
+            {Method::kPost, "/v1/runs/{run}/dismissals", Permission::kRunControl,
+             "Dismiss a finding of a review", dismiss_reviewed_finding});
   add_route(router, context,
             {Method::kPost, "/v1/runs/{run}/apply", Permission::kRunControl,
              "Apply the work of a run to your checkout", apply_reviewed_run});

@@ -3,6 +3,7 @@
 #include "jobs/workflows.h"
 #include "orchestration/applied_check.h"
 #include "orchestration/baseline.h"
+#include "orchestration/review_job.h"
 #include "prompts/prompts.h"
 
 namespace ez::jobs {
@@ -57,6 +58,11 @@ void add_changes(Value& workflow, const Request& request, const Changes& changes
   for (Change change : changes) {
     if (change.id.empty()) change.id = "change" + (tasks.empty() ? "" : std::to_string(tasks.size() + 1));
     tasks.push_back(change_task(request, change, Template::escape(change.sentence), check));
+    if (!change.fixes.empty()) {
+      set_within(workflow, "inputs", orchestration::kFixedFinding,
+                 Value::Map{{"type", "string"}, {"default", change.fixes}});
+      if (!check.empty()) tasks.back().set("proof", "red-green");
+    }
     // One that fails must not stop the others.
     if (changes.size() > 1) tasks.back().set("on_failure", "pause");
     asked += change.sentence + "\n";

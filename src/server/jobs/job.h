@@ -19,7 +19,8 @@ struct Change {
   std::string sentence;
   std::string id;  // empty: change, change2, …
   std::vector<std::string> after;
-  std::string verify;  // in addition to the job's check
+  std::string verify;   // in addition to the job's check
+  std::string fixes{};  // the key of a finding whose probe has to pass, and to be kept as a test
 };
 
 // The check on the untouched tree, then one task for each change.
@@ -54,6 +55,8 @@ struct Review {
   std::string asked;
   bool untrusted = false;  // a stranger's: it meets no subscription, personal setting or shared cache
   bool is_asked_by_caller = false;  // otherwise `asked` is the text of the change's author
+  std::string name{};               // the same in each review of the change; empty: it has none
+  bool reads_again = false;         // also what the reviewer has read in the last one
 };
 
 struct Goal {

@@ -76,6 +76,14 @@ class TargetFinder {
     return single(commit, "commit ");
   }
 
+  // A branch has the same one whether it is named or checked out.
+  [[nodiscard]] std::string name_of_change(const std::string& typed) const {
+    if (typed.empty()) return ask({"rev-parse", "--symbolic-full-name", "HEAD"});
+    const std::vector<std::string> refs =
+        typed.find("..") == typed.npos ? refs_named(typed) : std::vector<std::string>();
+    return refs.empty() ? typed : refs.front();
+  }
+
  private:
   struct Fork {
     std::string base;  // empty: there is no other branch to compare with
@@ -257,13 +265,19 @@ class TargetFinder {
 Result<ReviewTarget> find_review_target(const std::string& folder, const std::string& name,
                                         const std::vector<std::string>& outputs) {
   EZ_ASSIGN(const agents::Git git, agents::Git::open(folder));
-  return name.empty() ? TargetFinder(git).current(outputs) : TargetFinder(git).named(name);
+  const TargetFinder finder(git);
+  EZ_ASSIGN(ReviewTarget target, name.empty() ? finder.current(outputs) : finder.named(name));
+  target.review.name = finder.name_of_change(name);
+  return target;
 }
 
 Result<ReviewTarget> find_uncommitted_target(const std::string& folder,
                                              const std::vector<std::string>& outputs) {
   EZ_ASSIGN(const agents::Git git, agents::Git::open(folder));
-  return TargetFinder(git).uncommitted(outputs);
+  const TargetFinder finder(git);
+  EZ_ASSIGN(ReviewTarget target, finder.uncommitted(outputs));
+  target.review.name = finder.name_of_change("") + " uncommitted";
+  return target;
 }
 
 Result<ReviewTarget> target_of_review(const std::string& folder, Review review) {

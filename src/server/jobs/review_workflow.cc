@@ -40,6 +40,10 @@ void add_review_of_commit(Value& workflow, const Request& request, const Review&
   add_input("base", review.base);
   add_input("commit", review.commit);
   add_input("request", shortened(review.asked, kMaxReviewRequestBytes));
+  add_input(orchestration::kChangeName, review.name);
+  if (review.reads_again)
+    set_within(workflow, "inputs", orchestration::kReadsAgain,
+               Value::Map{{"type", "bool"}, {"default", true}});
   workflow.set("base", "${{ inputs.base }}");
   Value task = review_task(workflow, request, check, "${{ inputs.commit }}");
   task.set("id", "change");

@@ -48,6 +48,7 @@ std::string finding_title(const verdict::Finding& finding, const LineLinks& link
 }
 
 std::string probe_run_text(const std::string& when, const verdict::ProbeRun& run) {
+  if (run.status < 0 && run.output.empty()) return "";
   const std::string printed = code_block(text_end(run.output, kQuoteBytes));
   return when + ", the probe " +
          (run.status == 0 ? "passes" : "fails with status " + std::to_string(run.status)) +

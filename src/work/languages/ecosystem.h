@@ -35,6 +35,7 @@ struct Ecosystem {
   std::vector<ProductRule> products;
   // In a package, a server further down is its documentation or a test project. Left out: it has a manifest.
   bool (*is_package)(const FileTree& folder) = nullptr;
+  bool (*is_library)(const FileTree& top) = nullptr;  // other projects may call its functions
 
   // Packages.
   CheckoutRules checkout;
@@ -81,6 +82,9 @@ struct Ecosystem {
   // Test runners.
   std::optional<RunnerOptions> (*runner_options)(const RunnerCommand& command) = nullptr;
   RunnerHook hook;
+  std::string_view measured_files;  // names, with stars, of the sources whose lines runners are asked about
+  std::string_view
+      starts_programs;  // a pattern of tests, for `grep -E`, that run code where no runner sees it
   std::vector<std::unique_ptr<ResultLines> (*)(RunnerOutput&)> result_lines;
   std::string_view report_folders;      // a pattern of the names of folders with JUnit or TAP reports
   std::string_view reports_in_modules;  // a pattern of commands that leave such folders in subfolders too

@@ -19,6 +19,7 @@ struct RunnerCommand {
   std::vector<std::string_view> words;  // parts of `line`, at least one
   const TestList& only;                 // the tests that are enough; empty: all
   bool goes_on = false;                 // failed tests are not to end the script
+  std::string coverage_file{};          // where it is to write which lines have run; empty: nowhere
 
   [[nodiscard]] bool starts(std::string_view program, std::string_view subcommand) const {
     return words.size() > 1 && words[0] == program && words[1] == subcommand;

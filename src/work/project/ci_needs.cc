@@ -22,7 +22,7 @@ constexpr std::size_t kMaxPreparationBytes = 16 * 1024;
 // Each line of a script, unless its lines belong together.
 std::vector<std::string> pieces_of_script(const std::string& script) {
   static const RE2 kJoined(
-      R"((?m)<<|[\\|&({] *$|^\s*(?:if|for|while|case|until)\b|^[^"\n]*"(?:[^"\n]*"[^"\n]*")*[^"\n]*$)");
+      R"((?m)<<|(?:[\\|({]|&&) *$|^\s*(?:if|for|while|case|until)\b|^[^"\n]*"(?:[^"\n]*"[^"\n]*")*[^"\n]*$)");
   if (RE2::PartialMatch(script, kJoined)) return {script};
   const std::vector<std::string_view> lines = languages::words_of(script, "\n");
   return {lines.begin(), lines.end()};

@@ -21,6 +21,7 @@ export interface WorkFinding {
   tests: string[];
   command: string | null;
   probe: { script: string; artifact: string | null; before: ProbeRun; after: ProbeRun; dispute: string | null } | null;
+  key?: string;
   excerpt?: { line: number; text: string };
 }
 // The changes of one task lack these members.
@@ -48,4 +49,6 @@ export interface Review {
   findings: WorkFinding[];
   files: ReviewFile[];
   actions: string[];
+  finding_actions?: string[];
+  dismissed?: string[];
 }

@@ -2,6 +2,7 @@
 import type { ProbeRun, WorkFinding } from "../api/review";
 import { line, plain } from "../lib/text";
 import { Copy } from "../ui/basics";
+import { FindingActions } from "./finding-actions";
 import type { Pin } from "./pins";
 
 function Label({ finding, number }: { finding: WorkFinding; number: number }) {
@@ -22,6 +23,7 @@ export function FindingList({ findings, show }: { findings: WorkFinding[]; show:
 }
 
 function Output({ name, ran }: { name: string; ran: ProbeRun }) {
+  if (ran.status < 0 && ran.output === "") return null; // it has not run
   return (
     <figure>
       <figcaption>{name}: <b class={ran.status === 0 ? "good" : "bad"}>{ran.status === 0 ? "passes" : `fails with status ${ran.status}`}</b></figcaption>
@@ -47,6 +49,7 @@ export function FindingCard({ pin: { id, number, finding, place }, apart = false
         </>
       )}
       {command && !probe && <p><code>{plain(command)}</code> <Copy text={command} what="the command that reproduces it" /></p>}
+      <FindingActions finding={finding} number={number} />
     </div>
   );
 }

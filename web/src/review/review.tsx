@@ -11,6 +11,7 @@ import { Acceptance, lastScenarios, scenariosOf } from "./acceptance";
 import { ChangesView } from "./changes";
 import { RunChecks, TaskCheck } from "./check";
 import type { Jump } from "./file";
+import { ReviewedContext } from "./finding-actions";
 import { recordLook } from "./looks";
 import { Overview } from "./overview";
 import { useRemarks } from "./remarks";
@@ -49,7 +50,7 @@ function useReview(run: FullRun, since: string | undefined) {
 
 export function RunReview({ run }: { run: FullRun }) {
   const since = usePlace().query.get("since") ?? undefined;
-  const { data: review, problem } = useReview(run, since);
+  const { data: review, problem, again } = useReview(run, since);
   const [jump, setJump] = useState<Jump>();
   const remarks = useRemarks(run, (file, signal) => authorsOf(run, review?.authors ?? [], file, signal));
   const load = async (file: ReviewFile, _: number, signal: AbortSignal): Promise<ReviewFile | undefined> =>
@@ -59,7 +60,7 @@ export function RunReview({ run }: { run: FullRun }) {
     go(withQuery({ since: commit }));
   };
   return (
-    <>
+    <ReviewedContext.Provider value={review && { run, review, again }}>
       {review && <><Trouble problem={problem} /><Overview run={run} review={review} sendBack={remarks.sendBack(review.authors)} show={(id) => setJump({ id })} /></>}
       {remarks.element}
       <div class="review">
@@ -78,7 +79,7 @@ export function RunReview({ run }: { run: FullRun }) {
           <Acceptance scenarios={lastScenarios(run.tasks)} run={run.id} /><RunChecks run={run} />
         </div>
       </div>
-    </>
+    </ReviewedContext.Provider>
   );
 }
 

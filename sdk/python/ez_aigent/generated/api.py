@@ -587,6 +587,10 @@ class Api:
         """Delete the branch of a finished run."""
         return cast("T.DecidedWork", self._transport.call("POST", f"/v1/runs/{segment(run)}/discard", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def dismiss_finding(self, run: str, body: T.DismissFindingBody, *, namespace: str | None = None, repeatable: bool = False) -> T.DismissFindingAnswer:
+        """Dismiss a finding of a review."""
+        return cast("T.DismissFindingAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/dismissals", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def export_run(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.ExportedRun:
         """The whole record of a run."""
         return cast("T.ExportedRun", self._transport.call("GET", f"/v1/runs/{segment(run)}/export", query={"namespace": namespace}, repeatable=repeatable))
@@ -667,9 +671,9 @@ class Api:
         """Retry the paused tasks of a live run, or take up a finished one."""
         return cast("T.RetryRunAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/retry", body, query={"namespace": namespace}, repeatable=repeatable))
 
-    def show_review(self, run: str, *, since: str | None = None, path: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.Review:
+    def show_review(self, run: str, *, since: str | None = None, path: str | None = None, markdown: bool | None = None, namespace: str | None = None, repeatable: bool = False) -> T.Review:
         """The findings and files of a run, for its review."""
-        return cast("T.Review", self._transport.call("GET", f"/v1/runs/{segment(run)}/review", query={"since": since, "path": path, "namespace": namespace}, repeatable=repeatable))
+        return cast("T.Review", self._transport.call("GET", f"/v1/runs/{segment(run)}/review", query={"since": since, "path": path, "markdown": markdown, "namespace": namespace}, repeatable=repeatable))
 
     def mark_comments_sent(self, run: str, body: T.MarkCommentsSentBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ReviewComments:
         """Mark comments as sent to their agent."""

@@ -736,6 +736,14 @@ DiscardDeadLettersBody = TypedDict("DiscardDeadLettersBody", {
     "topic": NotRequired["str"],
 })
 DiscardRunBody: TypeAlias = "dict[str, Any]"
+DismissFindingAnswer = TypedDict("DismissFindingAnswer", {
+    "dismissed": "bool",
+    "key": "str",
+})
+DismissFindingBody = TypedDict("DismissFindingBody", {
+    "dismissed": NotRequired["bool"],
+    "key": "str",
+})
 DropRequirementEdit = TypedDict("DropRequirementEdit", {
     "edit": "Literal['drop_requirement']",
     "id": "str",
@@ -2455,12 +2463,15 @@ Review = TypedDict("Review", {
     "authors": "list[str]",
     "base": "str | None",
     "branch": "str | None",
+    "dismissed": NotRequired["list[str]"],
     "files": "list[ReviewFile]",
+    "finding_actions": NotRequired["list[Literal['fix', 'dismiss']]"],
     "findings": "list[VerdictFinding]",
     "head": "str | None",
     "headline": "str",
     "includes": NotRequired["list[Review_Includes_Item]"],
     "kind": "str",
+    "markdown": NotRequired["str"],
     "more_files": "int",
     "removed": "int",
     "review_summary": "str",
@@ -3104,6 +3115,7 @@ StartJobBody = TypedDict("StartJobBody", {
     "cost_budget": NotRequired["float"],
     "dry_run": NotRequired["bool"],
     "each": NotRequired["str"],
+    "fixes": NotRequired["str"],
     "goal": NotRequired["str"],
     "repository": "str",
     "review": NotRequired["bool"],
@@ -3438,6 +3450,7 @@ VerdictFinding_Probe_1 = TypedDict("VerdictFinding_Probe_1", {
 VerdictFinding = TypedDict("VerdictFinding", {
     "command": "str | None",
     "excerpt": NotRequired["VerdictFinding_Excerpt"],
+    "key": NotRequired["str"],
     "kind": "str",
     "label": NotRequired["str"],
     "locations": "list[VerdictFinding_Locations_Item]",

@@ -725,6 +725,11 @@ export class Api {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/discard`, { body, query, ...options });
   }
 
+  /** Dismiss a finding of a review. */
+  dismissFinding(run: string, body: T.DismissFindingBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.DismissFindingAnswer> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/dismissals`, { body, query, ...options });
+  }
+
   /** The whole record of a run. */
   exportRun(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ExportedRun> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/export`, { query, ...options });
@@ -826,7 +831,7 @@ export class Api {
   }
 
   /** The findings and files of a run, for its review. */
-  showReview(run: string, query: { since?: string; path?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.Review> {
+  showReview(run: string, query: { since?: string; path?: string; markdown?: boolean; namespace?: string; } = {}, options?: CallOptions): Promise<T.Review> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/review`, { query, ...options });
   }
 

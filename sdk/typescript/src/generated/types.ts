@@ -923,6 +923,18 @@ export type DiscardDeadLettersBody = {
 
 export type DiscardRunBody = Record<string, unknown>;
 
+export type DismissFindingAnswer = {
+  dismissed: boolean;
+  key: string;
+};
+
+export type DismissFindingBody = {
+  /** False restores it. */
+  dismissed?: boolean;
+  /** Of a finding of the run. */
+  key: string;
+};
+
 export type DropRequirementEdit = {
   edit: "drop_requirement";
   id: string;
@@ -3158,8 +3170,12 @@ export type Review = {
   base: string | null;
   /** Of the run, while it exists. */
   branch: string | null;
+  /** Of the kind `review`: the keys of its findings that are dismissed by now. */
+  dismissed?: Array<string>;
   /** In reading order. */
   files: Array<ReviewFile>;
+  /** Of the kind `review`: what you may do with a finding that has a key. */
+  finding_actions?: Array<"fix" | "dismiss">;
   findings: Array<VerdictFinding>;
   /** Null: nothing was changed. */
   head: string | null;
@@ -3171,6 +3187,8 @@ export type Review = {
   }>;
   /** job, goal, review or workflow. */
   kind: string;
+  /** The verdict and its findings, as a forge gets them. */
+  markdown?: string;
   /** Files that are not named here. */
   more_files: number;
   removed: number;
@@ -3899,6 +3917,8 @@ export type StartJobBody = {
   dry_run?: boolean;
   /** With one task: a command that lists the items that are left, as in `ez do --each`. */
   each?: string;
+  /** In place of tasks: the key of a finding of the latest review of a change that is checked out in the repository. */
+  fixes?: string;
   /** In place of tasks. */
   goal?: string;
   /** A path on the server, or an address. */
@@ -4327,6 +4347,8 @@ export type VerdictFinding = {
     line?: number;
     text?: string;
   };
+  /** Of a finding of `ez review` that can be fixed or dismissed. It is the same in the next review. */
+  key?: string;
   kind: string;
   /** Its kind, for people. */
   label?: string;

@@ -17,6 +17,7 @@
 #include "cli/text.h"
 #include "config/usual_budget.h"
 #include "jobs/checkout.h"
+#include "jobs/finding_fix.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -103,10 +104,9 @@ Status heed_stopped_operation(Session& session, const Arguments& given, const st
           operation + " first.");
 }
 
-Result<int> run_do(Session& session, const Arguments& given) {
+Result<int> run_changes_of(Session& session, const Arguments& given, const std::string& top,
+                           const DoMessage& message) {
   DoJob about;
-  EZ_ASSIGN(const std::string top, repository_here());
-  EZ_ASSIGN(const DoMessage message, read_do_message(given, top, session.err));
   // After piped text is read, standard input is the terminal, at which a host can be asked for.
   EZ_ASSIGN(about.request, read_job_options(given, given.has("each") ? config::kUsualBudgetMicrousd : 0));
   about.request.work = message.changes;
@@ -193,6 +193,19 @@ Result<int> run_do(Session& session, const Arguments& given) {
     if (apply) EZ_TRY(prepare_applying(*apply));
     EZ_TRY(find_check());
   }
+}
+
+// `fixes` is given by `ez review`, and is the key of a finding.
+Result<int> run_do(Session& session, const Arguments& given) {
+  EZ_ASSIGN(const std::string top, repository_here());
+  if (!given.has("fixes")) {
+    EZ_ASSIGN(const DoMessage message, read_do_message(given, top, session.err));
+    return run_changes_of(session, given, top, message);
+  }
+  EZ_ASSIGN(const jobs::FindingFix fix, jobs::fix_of_finding(top, given.text("fixes")));
+  Arguments arguments = given;
+  if (fix.with_changes) arguments.add("with-changes", "");
+  return run_changes_of(session, arguments, top, {{fix.change}, {}});
 }
 
 }  // namespace

@@ -94,7 +94,8 @@ Result<orchestration::Task> standalone_check(const core::Run& run, const WantedC
 Result<std::set<std::string>> statuses_on(const Proposal& proposal, const std::string& commit) {
   std::vector<forge::CommitStatus> statuses = proposal.checks.all;
   if (commit != proposal.tip || proposal.target->reports_to_fork) {
-    EZ_ASSIGN(statuses, proposal.target->status_project().statuses(commit));
+    EZ_ASSIGN(statuses,
+              proposal.target->status_project().request_statuses(proposal.status_request(), commit));
   }
   std::set<std::string> names;
   if (commit == proposal.head) names = proposal.reported;
@@ -149,6 +150,7 @@ Status HeadChecks::start_on(const Publication& publication, const Proposal& prop
   EZ_ASSIGN(std::set<std::string> known, statuses_on(proposal, commit));
   Checking checking;
   checking.repository = proposal.target->status_project().url();
+  checking.request = proposal.status_request();
   std::vector<orchestration::Task> tasks;
   std::map<std::string, std::uint32_t> distinct;
   for (const WantedCheck& check : wanted) {
@@ -205,9 +207,10 @@ Result<bool> HeadChecks::report() {
       }
       const bool failed = std::ranges::any_of(
           at->second, [&](std::uint32_t i) { return run->tasks[i].state == core::TaskState::kFailed; });
-      EZ_TRY(project->set_status(
-          commit, {at->first, failed, failed ? "failed on this commit" : "passed on this commit",
-                   ports_.link_to(*run), ""}));
+      EZ_TRY(project->set_request_status(
+          checking.request, commit,
+          {at->first, failed, failed ? "failed on this commit" : "passed on this commit",
+           ports_.link_to(*run), ""}));
       has_red = has_red || failed;
     }
   }

@@ -28,6 +28,7 @@ class HeadChecks {
     RunId run;                                                // invalid: it cannot be checked
     std::string repository;                                   // that gets the statuses
     std::map<std::string, std::vector<std::uint32_t>> tasks;  // by status that is still to be set
+    std::int64_t request = 0;                                 // in that repository
     std::string problem;
     int hindered = 0;      // runs that got no verdict
     bool repeats = false;  // at the next look

@@ -467,17 +467,19 @@ Status Publication::invite(const Proposal& proposal) const {
 // Each on the commit that was checked, and on no later one.
 Status Publication::set_statuses(Proposal& proposal) const {
   Target& target = *proposal.target;
+  const std::int64_t number = proposal.status_request();
   std::map<std::string, std::vector<forge::CommitStatus>> known;
   const auto set_once = [&](const std::string& commit, const forge::CommitStatus& status) -> Status {
     if (commit == proposal.head) proposal.reported.insert(status.name);
     if (!known.contains(commit)) {
-      EZ_ASSIGN(known[commit], target.status_project().statuses(commit));
+      EZ_ASSIGN(known[commit], target.status_project().request_statuses(number, commit));
     }
     const auto same = [&](const auto& other) {
       return other.name == status.name && other.failed == status.failed && !other.pending;
     };
-    return std::ranges::any_of(known[commit], same) ? Status()
-                                                    : target.status_project().set_status(commit, status);
+    return std::ranges::any_of(known[commit], same)
+               ? Status()
+               : target.status_project().set_request_status(number, commit, status);
   };
   if (shows_requirements(*run_, proposal.layer)) {
     return set_once(proposal.head, {std::string(kGoalStatus), !is_goal_met(*run_), goal_verdict(*run_),

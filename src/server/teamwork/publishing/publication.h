@@ -27,6 +27,8 @@ struct Proposal {
   forge::Checks checks;            // of `tip`
 
   [[nodiscard]] bool is_open() const { return request.state == "open"; }
+  // Its number in the project that gets the statuses; 0: that is a fork.
+  [[nodiscard]] std::int64_t status_request() const { return target->reports_to_fork ? 0 : request.number; }
 };
 
 // The newest output of the run's waiting tasks that lists `requests`; null when there is none.

@@ -11,6 +11,7 @@
 #include "teamwork/markdown.h"
 #include "teamwork/reviews/diff_lines.h"
 #include "teamwork/verdict_text.h"
+#include "verdict/review.h"
 
 namespace ez::teamwork {
 namespace {
@@ -32,6 +33,7 @@ verdict::Verdict verdict_of_review(const core::Run& run) {
 
 // Neither the number of the line nor the reviewer's words: both change from one push to the next.
 std::string finding_key(const verdict::Finding& finding, const ShownLine& line) {
+  if (!finding.key.empty()) return "finding " + finding.key;
   const std::string about = finding.tests.empty() ? std::string(strip(line.text)) : finding.tests.front();
   return "finding " + sha256_hex(join_texts({finding.kind, line.place.old_path, about}, "\n")).substr(0, 16);
 }
@@ -67,8 +69,12 @@ class ReviewReport {
       if (keys.size() == kMaxLineComments) break;
       const std::string key = finding_key(finding, *line);
       if (!keys.insert(key).second || has_mark(comments_, account_, key)) continue;
-      Status sent =
-          project_.comment_on_line(request_, line->place, with_mark(finding_text(finding, links), key));
+      const std::string reply =
+          verdict::may_be_dismissed(finding)
+              ? "Reply `" + std::string(kDismissCommand) + "` if this is as it should be."
+              : "";
+      Status sent = project_.comment_on_line(request_, line->place,
+                                             with_mark(finding_text(finding, links) + reply, key));
       if (!sent.ok() && sent.error().retry()) return sent;
     }
     return {};
@@ -94,12 +100,12 @@ class ReviewReport {
     const forge::CommitStatus status{
         std::string(kReviewStatus), outcome != kChecked && outcome != kPartlyChecked && outcome != kUnchanged,
         single_line(verdict_.headline(), 130), run_link, ""};
-    EZ_ASSIGN(const auto known, project_.statuses(request_.head));
+    EZ_ASSIGN(const auto known, project_.request_statuses(request_.number, request_.head));
     const bool is_set = std::ranges::any_of(known, [&](const forge::CommitStatus& each) {
       return each.name == status.name && each.url == status.url && each.failed == status.failed &&
              !each.pending;
     });
-    return is_set ? Status() : project_.set_status(request_.head, status);
+    return is_set ? Status() : project_.set_request_status(request_.number, request_.head, status);
   }
 
   forge::Project& project_;
@@ -119,6 +125,19 @@ std::string review_version(const forge::PullRequest& request) {
 bool is_reported(const forge::PullRequest& request, const std::vector<forge::Comment>& comments,
                  const std::string& account) {
   return has_mark(comments, account, "review " + review_version(request));
+}
+
+std::string finding_dismissed_by(const forge::Comment& reply, const std::vector<forge::Comment>& comments,
+                                 const std::string& account) {
+  if (strip(reply.text) != kDismissCommand || reply.thread.empty()) return "";
+  const std::string mark = "\n" + std::string(kMarkStart) + "finding ";
+  for (const forge::Comment& each : comments) {
+    const std::size_t at = each.text.rfind(mark);
+    if (each.author.login != account || each.thread != reply.thread || at == each.text.npos) continue;
+    std::string_view rest = std::string_view(each.text).substr(at + mark.size());
+    return std::string(take_until(rest, ' '));
+  }
+  return "";
 }
 
 Status report_review(const Ports& ports, forge::Project& project, const forge::PullRequest& request,

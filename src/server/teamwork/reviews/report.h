@@ -13,6 +13,12 @@ namespace ez::teamwork {
 [[nodiscard]] bool is_reported(const forge::PullRequest& request, const std::vector<forge::Comment>& comments,
                                const std::string& account);
 
+inline constexpr std::string_view kDismissCommand = "/ez dismiss";
+// The key of the finding below which that command stands, whoever wrote it; empty: it is another comment.
+[[nodiscard]] std::string finding_dismissed_by(const forge::Comment& reply,
+                                               const std::vector<forge::Comment>& comments,
+                                               const std::string& account);
+
 [[nodiscard]] Status report_review(const Ports& ports, forge::Project& project,
                                    const forge::PullRequest& request, const core::Run& run);
 

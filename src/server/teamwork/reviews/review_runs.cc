@@ -38,6 +38,7 @@ Result<Value> review_event(const Ports& ports, const std::string& name_space, co
       {"request",
        trusted ? unmark_untrusted(title + "\n\n" + text_start(request.body, kDescriptionBytes)) : ""},
       {"trusted", trusted},
+      {"change", "pull/" + std::to_string(request.number)},
       {"review", key}});
 }
 

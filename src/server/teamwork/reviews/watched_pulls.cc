@@ -86,7 +86,7 @@ Result<std::int64_t> WatchedPulls::consider(const forge::PullRequest& request) {
   Value::List& reviews = trigger_.reviews;
   EZ_ASSIGN(const std::string account, project_->connection().account());
   EZ_ASSIGN(const auto comments, project_->request_comments(request.number));
-  EZ_ASSIGN(const std::string command, new_command(comments));
+  EZ_ASSIGN(const std::string command, new_command(comments, account));
   const auto is_its = [&](const Value& review) { return review.int_or("number", 0) == request.number; };
   const auto last = std::find_if(reviews.rbegin(), reviews.rend(), is_its);
   const bool is_current = last != reviews.rend() && text_at(*last, "version") == review_version(request) &&
@@ -123,13 +123,14 @@ Result<std::int64_t> WatchedPulls::consider(const forge::PullRequest& request) {
   return kNever;
 }
 
-Result<std::string> WatchedPulls::new_command(const std::vector<forge::Comment>& comments) {
+Result<std::string> WatchedPulls::new_command(const std::vector<forge::Comment>& comments,
+                                              const std::string& account) {
   const std::int64_t since_ms =
       std::max(now_ms_ - kCommandAgeMs, forge::time_at(trigger_.source, "since") / 1000 * 1000);
   std::set<std::string> authors;
   for (auto at = comments.rbegin(); at != comments.rend() && authors.size() < kMaxCommandAuthors; ++at) {
-    if (strip(at->text) != "/ez review" || at->created_ms < since_ms || !at->path.empty() ||
-        at->id.starts_with("review-"))
+    const bool asks = strip(at->text) == "/ez review" && at->path.empty() && !at->id.starts_with("review-");
+    if (at->created_ms < since_ms || (!asks && finding_dismissed_by(*at, comments, account).empty()))
       continue;
     const auto has_used = [&](const Value& review) { return text_at(review, "command") == at->id; };
     if (std::ranges::any_of(trigger_.reviews, has_used)) break;
@@ -140,16 +141,33 @@ Result<std::string> WatchedPulls::new_command(const std::vector<forge::Comment>&
   return std::string();
 }
 
+Result<std::string> WatchedPulls::dismissed_findings(const forge::PullRequest& request) const {
+  EZ_ASSIGN(const std::string account, project_->connection().account());
+  EZ_ASSIGN(const auto comments, project_->request_comments(request.number));
+  std::map<std::string, bool> trusted;
+  std::string keys;
+  for (const forge::Comment& comment : comments) {
+    const std::string key = finding_dismissed_by(comment, comments, account);
+    if (key.empty()) continue;
+    if (!trusted.contains(comment.author.login) && trusted.size() < kMaxCommandAuthors) {
+      EZ_ASSIGN(trusted[comment.author.login], trusts(comment.author));
+    }
+    const auto author = trusted.find(comment.author.login);
+    if (author != trusted.end() && author->second && keys.find(key) == keys.npos) keys += key + " ";
+  }
+  return keys;
+}
+
 Result<bool> WatchedPulls::trusts(const forge::Person& person) const {
   return forge::is_trusted(*project_, person, texts_at(trigger_.source, "allow"));
 }
 
 // Never over a verdict: anybody can propose a commit that another pull request has too.
 Status WatchedPulls::say_waiting(const forge::PullRequest& request, const std::string& why) {
-  EZ_ASSIGN(const auto known, project_->statuses(request.head));
+  EZ_ASSIGN(const auto known, project_->request_statuses(request.number, request.head));
   const std::string name(kReviewStatus);
   if (std::ranges::count(known, name, &forge::CommitStatus::name) > 0) return {};
-  return project_->set_status(request.head, {name, false, why, "", "", true});
+  return project_->set_request_status(request.number, request.head, {name, false, why, "", "", true});
 }
 
 Status WatchedPulls::advance(Value& review, const std::map<std::string, RunId>& live) {
@@ -161,6 +179,8 @@ Status WatchedPulls::advance(Value& review, const std::map<std::string, RunId>& 
     EZ_ASSIGN(const bool trusted,
               request.from_fork ? Result<bool>(false) : trusts({request.author, request.author_id}));
     EZ_ASSIGN(Value event, review_event(ports_, trigger_.name_space, *project_, request, key, trusted));
+    EZ_ASSIGN(const std::string dismissed, dismissed_findings(request));
+    event.set("dismissed", dismissed);
     EZ_TRY(trigger_.emit(key, std::move(event)));
     return enter(review, "sent");
   }
@@ -175,8 +195,9 @@ Status WatchedPulls::advance(Value& review, const std::map<std::string, RunId>& 
     return enter(review, "reported");
   }
   if (text_at(review, "state") == "running") return {};
-  EZ_TRY(project_->set_status(
-      request.head, {std::string(kReviewStatus), false, "Reviewing", ports_.link_to(*run), "", true}));
+  EZ_TRY(project_->set_request_status(
+      request.number, request.head,
+      {std::string(kReviewStatus), false, "Reviewing", ports_.link_to(*run), "", true}));
   review.set("head", request.head);
   review.set("run", static_cast<std::int64_t>(id.value));
   return enter(review, "running");
@@ -188,10 +209,12 @@ Status WatchedPulls::withdraw(Value& review) {
   EZ_TRY(enter(review, "withdrawn"));  // first, so that a forge that refuses keeps no run going
   const std::string head = text_at(review, "head"), name(kReviewStatus);
   if (head.empty()) return {};  // it has set no status
-  EZ_ASSIGN(const auto known, project_->statuses(head));
+  const std::int64_t number = review.int_or("number", 0);
+  EZ_ASSIGN(const auto known, project_->request_statuses(number, head));
   const auto status = std::ranges::find(known, name, &forge::CommitStatus::name);
   if (status == known.end() || !status->pending) return {};
-  return project_->set_status(head, {name, true, "Not checked: the review was cancelled", status->url, ""});
+  return project_->set_request_status(number, head,
+                                      {name, true, "Not checked: the review was cancelled", status->url, ""});
 }
 
 Status WatchedPulls::enter(Value& review, std::string_view state) {

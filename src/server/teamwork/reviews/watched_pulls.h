@@ -38,7 +38,10 @@ class WatchedPulls {
   // Gives the time at which a limit may let it through; never, if none holds it back.
   [[nodiscard]] Result<std::int64_t> consider(const forge::PullRequest& request);
   // The id of a trusted `/ez review` that has started nothing yet; empty: there is none.
-  [[nodiscard]] Result<std::string> new_command(const std::vector<forge::Comment>& comments);
+  [[nodiscard]] Result<std::string> new_command(const std::vector<forge::Comment>& comments,
+                                                const std::string& account);
+  // Their keys, by the replies of people whom it trusts.
+  [[nodiscard]] Result<std::string> dismissed_findings(const forge::PullRequest& request) const;
   [[nodiscard]] Result<bool> trusts(const forge::Person& person) const;
   [[nodiscard]] Status say_waiting(const forge::PullRequest& request, const std::string& why);
   [[nodiscard]] Status advance(Value& review, const std::map<std::string, RunId>& live);

@@ -19,7 +19,7 @@ struct CheckRun {
   std::string text;                         // the end of what it printed
   std::string output_sha256;
   std::string environment;  // its key; empty: none
-  std::string coverage;     // a report that it left
+  std::string coverage;     // the reports that it left
   std::vector<MutationReport> mutation_reports;
   std::vector<protocol::ArtifactRef> artifacts;
   bool clean = true;         // it saw no file that a fresh checkout lacks

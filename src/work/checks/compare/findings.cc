@@ -47,6 +47,7 @@ Finding flag_at(std::string kind, std::string text, const std::string& file, std
 Finding shortened_finding(const Finding& finding) {
   Finding out{finding.kind,      finding.severity, "", shortened(finding.text, kMaxFindingText),
               finding.locations, finding.tests};
+  out.key = finding.key;
   for (verdict::Location& place : out.locations) place.file = shortened(place.file, kMaxFindingText);
   for (std::string& test : out.tests) test = shortened(test, kMaxFindingText);
   return out;

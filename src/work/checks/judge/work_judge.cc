@@ -10,11 +10,13 @@
 #include "checks/run/verdict_cache.h"
 #include "checks/run/verdict_key.h"
 #include "checks/run/workspace_state.h"
+#include "checks/trials/causes.h"
 #include "checks/trials/given_tests.h"
 #include "checks/trials/tree_runs.h"
 #include "git/workspace/changes.h"
 #include "git/workspace/git_diff.h"
 #include "prompts/prompts.h"
+#include "workplace/job/task_kinds.h"
 #include "workplace/job/tree_secrets.h"
 
 namespace ez::agents {
@@ -211,7 +213,8 @@ Result<bool> WorkJudge::tell_findings(const Mend& mend) {
   std::string text = prompts::text("feedback/probes") + "\n\n" + last_.details;
   if (!std::ranges::all_of(last_.flags, is_of_probe) && !std::exchange(told_flags_, true))
     text += "\n" + prompts::text("feedback/flags");
-  return mend(Error(Code::CheckRefused, flags_text(last_)), text);
+  const std::string why = last_.flags.empty() ? "a reviewer suspects a fault" : flags_text(last_);
+  return mend(Error(Code::CheckRefused, why), text);
 }
 
 WorkJudge::Passed WorkJudge::as_passed() const {
@@ -289,7 +292,9 @@ void WorkJudge::report(protocol::TaskResult& result) {
   if (result.outcome != protocol::Outcome::kSucceeded) return;
   const bool has_review = probes_ && probes_->record && !result.commit.empty();
   last_.evidence.needs_no_review = probes_ && !has_review;
-  checks::report_judged_work(last_, has_review ? &*probes_->record : nullptr, result);
+  checks::JudgedWork reported = last_;
+  if (is_of_job(place_.item())) reported.flags = checks::flags_by_cause(last_);
+  checks::report_judged_work(reported, has_review ? &*probes_->record : nullptr, result);
 
   const Status same = is_as_judged(result.commit.empty() ? result.base : result.commit);
   if (same.ok() && last_.flags.empty()) return;

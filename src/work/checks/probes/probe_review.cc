@@ -7,17 +7,19 @@
 #include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/json.h"
+#include "base/sha256.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
 #include "checks/plan/colleagues.h"
 #include "checks/plan/request.h"
+#include "checks/probes/probe_prompts.h"
 #include "checks/reading/check_text.h"
-#include "checks/run/skeleton_check.h"
 #include "checks/trials/asked_changes.h"
-#include "orchestration/goal/briefs.h"
-#include "orchestration/goal/check_sequence.h"
+#include "git/workspace/changes.h"
+#include "orchestration/review_job.h"
 #include "prompts/prompts.h"
 #include "sandbox/files.h"
+#include "verdict/review.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -26,7 +28,6 @@ constexpr std::size_t kMaxHandedInProbes = 8;  // of one answer; also the findin
 constexpr std::size_t kMaxReviewNotes = 5;
 constexpr std::size_t kMaxClaimLength = 300;
 constexpr std::size_t kMaxDisputeBytes = 1'000;
-constexpr std::size_t kMaxRequestBytes = 16 * 1024;
 constexpr std::size_t kMaxFindingsText = 8 * 1024;
 constexpr std::size_t kMaxTriedOutput = 3 * 1024;
 constexpr std::int64_t kFirstEarlierProbe = 101;  // above the numbers that a reviewer's trials get
@@ -72,18 +73,17 @@ std::string runnable_probe(const ReproducedProbe& finding) {
 }
 
 // Of a probe in evidence, which may have cut it. One that is lost fails, so that a person decides.
-std::string whole_probe_script(const Job& job, const Value& probe) {
+std::string whole_probe_script(const Job& job, const verdict::Probe& probe) {
   const TemporaryFolder folder("probes");
   const auto stored = [&]() -> Result<std::string> {
-    const std::string sha256(probe.string_or("sha256", ""));
-    if (folder.path().empty() || sha256.empty()) return std::string();
-    EZ_TRY(job.artifacts.fetch(sha256, folder.path() + "/script"));
+    if (folder.path().empty() || probe.sha256.empty()) return std::string();
+    EZ_TRY(job.artifacts.fetch(probe.sha256, folder.path() + "/script"));
     EZ_ASSIGN(const auto file, open_beneath(folder.path(), "script"));
     return read_all(file.get(), 2 * kMaxProbeBytes);
   }();
   if (stored.ok() && stored->starts_with(kProbeHeader))
     return std::string(strip(std::string_view(*stored).substr(kProbeHeader.size())));
-  const std::string_view shown = probe.string_or("script", "");
+  const std::string_view shown = probe.script;
   const bool is_lost = shown.empty() || contains(shown, " bytes left out ");
   return std::string(is_lost ? "echo 'the script of this probe is lost'; exit 1" : shown);
 }
@@ -97,32 +97,21 @@ std::string dispute_in(const Workplace& place, const ReproducedProbe& finding) {
   return text.ok() ? shortened(place.job().secrets.masked(strip(*text)), kMaxDisputeBytes) : "";
 }
 
-// What all reviews of a goal share comes first, where providers cache it.
-std::string goal_sections(const Workplace& place) {
-  namespace goals = orchestration::goals;
-  const std::string description(place.item().goal->description);
-  const std::string shared = goals::shared_brief(goals::Role::kWork, description);
-  std::string own = request_of(place.item());
-  if (const std::size_t at = own.rfind(shared); at != std::string::npos) own.erase(at, shared.size());
-  for (const Value& file : list_at(place.item().goal->test_files, "lay")) {
-    const std::string name = "==> " + std::string(file.string_or("path", "")) + " <==\n";
-    const std::string whole = name + std::string(file.string_or("text", ""));
-    if (const std::size_t at = own.find(whole); at != std::string::npos)
-      own.replace(at, whole.size(), name + "(not shown; its tests have run)\n");
-  }
-  const auto quoted = [&](const char* title, const std::string& text) {
-    return quoted_section(title, shortened(place.job().secrets.masked(text), 2 * kMaxRequestBytes));
-  };
-  return quoted("The goal; other tasks build what the request below leaves out", description) +
-         "\n\n## Your task\n\nReview this part of it.\n" + quoted("The request", own);
+std::string result_of_checks(const JudgedWork& judged) {
+  if (judged.failure) return printable(judged.failure->message());
+  if (!judged.steps.failure.empty()) return printable(judged.steps.failure);
+  return judged.flags.empty() ? "they pass" : "they pass, but " + printable(judged.flags.front().text);
 }
 
-// Without the shell text that a goal puts around its checks.
-std::string bare_checks(const std::string& verify) {
-  std::string out;
-  for (const auto& check : orchestration::goals::checks_in_sequence(verify))
-    out += "bash -ec " + check.word + "\n";
-  return out.empty() ? verify : out;
+Finding as_unconfirmed(Finding claim) {
+  claim.kind = "probe_unconfirmed";
+  claim.severity = verdict::Severity::kWarning;
+  return claim;
+}
+
+Result<std::int64_t> changed_line_count(const Git& git, const WorkChanges& changes) {
+  EZ_ASSIGN(const Changes all, read_changes(git, changes.base(), changes.work()));
+  return all.added + all.removed;
 }
 
 ReviewSize review_size_of(const protocol::WorkItem& item) {
@@ -140,12 +129,36 @@ ProbeReview::ProbeReview(Workplace& place, Reviewer reviewer, const orchestratio
       rules_(rules),
       paths_(paths),
       shares_(shares),
-      agent_(rules.agents.empty() ? reviewer_.own_type : rules.agents.front()) {}
+      agent_(rules.agents.empty() ? reviewer_.own_type : rules.agents.front()) {
+  for (const Value& finding : list_at(place.item().conversation, "open_probes"))
+    earlier_.findings.push_back(verdict::read_finding(finding));
+  const std::string_view fixed = place.item().inputs.string_or(orchestration::kFixedFinding, "");
+  if (!earlier_.findings.empty() || !place.item().is<protocol::ChangeTask>()) return;
+  if (auto review = review_with_finding(*place.workspace().git(), fixed))
+    earlier_.findings = std::move(review->findings);
+}
+
+void ProbeReview::go_on_from(RememberedReview earlier, std::vector<Finding> dismissed) {
+  earlier_ = std::move(earlier);
+  dismissed_ = std::move(dismissed);
+}
+
+RememberedReview::Reading ProbeReview::reading() const {
+  if (!record || !record->answered || !record->reason.empty()) return {};
+  const auto answers = flag_answers_.find(last_flags_);
+  return {
+      probed_,         reviewer_name(),         request_of(place_.item()),
+      record->summary, sha256_hex(last_flags_), answers == flag_answers_.end() ? Value() : answers->second};
+}
+
+std::string ProbeReview::reviewer_name() const { return agent_ + "/" + place_.item().agent_model; }
 
 Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
-  const std::string flags = flags_section(judged);
-  const Value::List& earlier = list_at(place_.item().conversation, "open_probes");
-  if (!record && flags.empty() && earlier.empty() && changes.paths(affects_behaviour).empty()) return {};
+  const std::string flags = last_flags_ = flags_section(judged);
+  const bool has_probes =
+      std::ranges::any_of(earlier_.findings, [](const Finding& one) { return one.probe.has_value(); });
+  if (!record && flags.empty() && !has_probes && !changes_behaviour(*place_.workspace().git(), changes))
+    return {};
   const bool outdated = is_outdated(changes);
   if (outdated) record->reason = "its code was changed after the review";
   if (!record || (outdated && calls_ < rules_.rounds)) {
@@ -154,7 +167,9 @@ Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
     probed_ = changes.work();
     has_news_ = true;
     trials_.emplace(place_, paths_, changes.base(), probed_, judged.work.process.duration);
-    for (std::size_t i = 0; i < std::min(earlier.size(), kMaxHandedInProbes); ++i) run_earlier(earlier[i]);
+    for (const Finding& finding : earlier_.findings) {
+      if (finding.probe && record->findings.size() < kMaxHandedInProbes) run_earlier(finding, changes.base());
+    }
     if (const Status searched = search(changes, judged); !searched.ok())
       record->reason = searched.error().message();
     if (!record->answered) place_.log().note("not reviewed: " + record->reason);
@@ -170,66 +185,78 @@ Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
   }
   std::string details;
   for (const ReproducedProbe& finding : record->findings) {
-    if (!finding.is_open()) continue;
-    judged.flags.push_back(finding.claim);
+    if (!finding.is_left()) continue;
+    if (finding.is_open()) judged.flags.push_back(finding.claim);
     details += finding.text(kMaxFindingsText / record->findings.size());
   }
   if (!details.empty()) judged.details.insert(0, std::string(strip(details)) + "\n\n");
   return {};
 }
 
-void ProbeReview::run_earlier(const Value& finding) {
-  const Value& probe = member_at(finding, "probe");
-  const Value& before = member_at(probe, "before");
-  const bool is_unmet = finding.string_or("kind", "") == "probe_unmet";
-  Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression", finding.string_or("text", ""),
-                                 finding, *place_.workspace().git(), probed_);
-  ProbeTrial trial;
+void ProbeReview::run_earlier(const Finding& finding, const std::string& base) {
+  ReproducedProbe again{flag_at(finding.kind, finding.text), {}};
+  again.claim.locations = finding.locations;
+  again.claim.key = finding.key;
+  ProbeTrial& trial = again.trial;
+  trial.script = whole_probe_script(place_.job(), *finding.probe);
+  trial.before = {static_cast<int>(finding.probe->before.status), finding.probe->before.output};
+  trial.after = {static_cast<int>(finding.probe->after.status), finding.probe->after.output};
+  const bool has_moved = !earlier_.base.empty() && earlier_.base != base;
+  if (!again.is_confirmed()) {
+    trial = trials_->attempt(trial.script, place_.cancel());
+    if (trial.outcome != ProbeOutcome::kRegression && trial.outcome != ProbeOutcome::kUntried) return;
+    again.claim.kind = "probe_regression";
+    if (trial.outcome == ProbeOutcome::kUntried) again.claim = as_unconfirmed(std::move(again.claim));
+  } else if (const ProbeRun ran = trials_->repeat(trial.script, probed_); ran.status == 0) {
+    place_.log().note("an earlier probe passes now: " + finding.text);
+    if (!place_.item().is<protocol::ReviewTask>()) return;
+    again.fixed = true;
+  } else {
+    trial.after = ran;
+    // On another base, it is this change's fault only if it passes there.
+    if (has_moved) trial.before = trials_->repeat(trial.script, base);
+    if (has_moved && trial.before.status != 0) return;
+    place_.log().note("an earlier probe still fails: " + finding.text);
+  }
   trial.number = kFirstEarlierProbe + std::ssize(record->findings);
-  trial.script = whole_probe_script(place_.job(), probe);
-  trial.before = {static_cast<int>(before.int_or("status", -1)), std::string(before.string_or("output", ""))};
-  trial.after = trials_->repeat(trial.script, probed_);
-  if (trial.after.status == 0) return place_.log().note("an earlier probe passes now: " + claim.text);
-  place_.log().note("an earlier probe still fails: " + claim.text);
   ++record->handed_in;
-  record->findings.push_back({std::move(claim), std::move(trial)});
+  record->findings.push_back(std::move(again));
+}
+
+std::optional<WorkChanges> ProbeReview::news_since_last_review(const WorkChanges& changes) const {
+  const RememberedReview::Reading& read = earlier_.read;
+  const std::string request = request_of(place_.item());
+  if (read.commit.empty() || earlier_.base != changes.base() || read.reviewer != reviewer_name() ||
+      !contains(request, read.request))
+    return std::nullopt;
+  const Git& git = *place_.workspace().git();
+  Result<WorkChanges> news = WorkChanges::read(git, paths_, read.commit, changes.work());
+  // Other words about the same code may ask for more.
+  if (!news.ok() || (news->files().empty() && request != read.request && !read.request.empty()))
+    return std::nullopt;
+  const Result<std::int64_t> new_lines = changed_line_count(git, *news),
+                             all_lines = changed_line_count(git, changes);
+  if (!new_lines.ok() || !all_lines.ok() || *new_lines >= *all_lines) return std::nullopt;
+  return std::move(*news);
+}
+
+std::string ProbeReview::known_claims() const {
+  std::string lines;
+  const auto add = [&](const Finding& claim) { lines += claim.place().file + ": " + claim.text + "\n"; };
+  for (const ReproducedProbe& finding : record->findings) {
+    if (finding.is_left() && !finding.claim.key.empty()) add(finding.claim);
+  }
+  std::ranges::for_each(record->notes, add);
+  for (const Finding& finding : dismissed_) {
+    if (verdict::quotes_reviewer(finding)) add(finding);
+  }
+  return lines;
 }
 
 bool ProbeReview::is_outdated(const WorkChanges& changes) const {
   if (!record || !record->answered || !record->findings.empty()) return false;
   const auto since = WorkChanges::read(*place_.workspace().git(), paths_, probed_, changes.work());
-  return since.ok() && !since->paths(affects_behaviour).empty();
-}
-
-std::string ProbeReview::request_section() const {
-  return quoted_section("The request",
-                        shortened(place_.job().secrets.masked(request_of(place_.item())), kMaxRequestBytes));
-}
-
-std::string ProbeReview::search_prompt(const ReviewParts& all, const ReviewPart& part) const {
-  std::string out =
-      prompts::text("team/prober", {{"seconds", std::to_string(trials_->run_limit().count() / 1'000)}}) +
-      "\n";
-  if (!rules_.focus.empty()) out += "\nLook above all at: " + name_list(rules_.focus) + ".\n";
-  out += !place_.item().goal ? request_section() : goal_sections(place_);
-  const bool is_sample = review_size_of(place_.item()) == ReviewSize::kSample && !all.unread.empty();
-  out += quoted_section(
-      is_sample ? "A sample of the change; other files were changed in the same way, and need not be read"
-      : all.parts.size() == 1 ? "The change"
-                              : "Your part of the change; others review the rest",
-      part.diff);
-  if (!all.others.empty()) out += quoted_section("Also changed", name_list(all.others));
-  out += quoted_section("Some uses of the changed names", part.callers);
-  const std::string own(without_skeleton_check(place_.item().verify));
-  if (is_skeleton_check(place_.item().verify)) {
-    out +=
-        "\nThis is a product's skeleton. On a clean checkout, ez has seen the lint and test commands of "
-        ".ez/environment.yaml pass, and its migrations run and its server start, if it has them. It has "
-        "found the same commands in the CI. There is no need to run these again.\n";
-    if (own.empty()) return out;
-  }
-  return out + quoted_section("The check that ez ran",
-                              shortened(place_.job().secrets.masked(bare_checks(own)), 600));
+  return since.ok() && changes_behaviour(*place_.workspace().git(), *since);
 }
 
 Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged) {
@@ -239,7 +266,23 @@ Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged)
     return Error(Code::WrongState, "recorded runs have no reviewer");
   if (calls_++ >= rules_.rounds) return Error(Code::WrongState, "its code was changed too late");
   const ReviewSize size = review_size_of(place_.item());
-  EZ_ASSIGN(const ReviewParts all, review_parts(*place_.workspace().git(), paths_, changes, size));
+  const Git& git = *place_.workspace().git();
+  const std::optional<WorkChanges> news = news_since_last_review(changes);
+  for (const Finding& finding : earlier_.findings) {
+    if (news && finding.kind == "review_note") record->notes.push_back(finding);
+  }
+  if (news && !changes_behaviour(git, *news) &&
+      (last_flags_.empty() || sha256_hex(last_flags_) == earlier_.read.flags_sha256)) {
+    place_.log().note("the code is as the reviewer last read it");
+    record->answered = true;
+    record->agent_type = agent_;
+    record->summary = earlier_.read.summary;
+    flag_answers_[last_flags_] = earlier_.read.flag_answers;
+    return {};
+  }
+  place_.log().note("the checks are done: " + result_of_checks(judged));
+  EZ_ASSIGN(const ReviewParts all, review_parts(git, paths_, news ? *news : changes, size));
+  const std::string known = known_claims();
   record->rounds = calls_;
   record->unread = all.unread;
   if (!all.unread.empty()) record->reason = "the change is too large to be read whole";
@@ -249,8 +292,15 @@ Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged)
   }
   Status status;
   for (const ReviewPart& part : all.parts) {
-    const Result<Value> answer = status.ok() ? ask(changes, search_prompt(all, part), kSearchSchema,
-                                                   record->answered ? "" : flags_section(judged))
+    const SearchBrief brief{all,
+                            part,
+                            rules_.focus,
+                            trials_->run_limit(),
+                            size == ReviewSize::kSample && !all.unread.empty(),
+                            news.has_value(),
+                            known};
+    const Result<Value> answer = status.ok() ? ask(changes, search_prompt(place_, brief), kSearchSchema,
+                                                   record->answered ? "" : last_flags_)
                                              : status.error();
     if (answer.ok()) {
       take_findings(*answer, changes.work());
@@ -273,13 +323,15 @@ Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& pr
     return "Probe " + std::to_string(trial.number) + ", " + std::string(explanation_of(trial.outcome)) +
            (differs ? ", but its two outputs differ\n" : "\n") + trial.outputs(kMaxTriedOutput);
   };
-  ReviewerCall call{item_without_secrets(place_.job()), changes.work(), try_probe, record->cost_microusd};
+  ReviewerCall call{item_without_secrets(place_.job()), changes.base(), changes.work(), try_probe,
+                    record->cost_microusd};
   protocol::WorkItem& item = call.item;
   const std::size_t slash = agent_.find('/');
   give_to(item, agent_.substr(0, slash));
   if (slash != std::string::npos) item.agent_model = agent_.substr(slash + 1);
   item.env.emplace_back("EZ_BASE", changes.base());
   item.conversation.set("reviews", true);
+  item.conversation.set("shared_bytes", 0);  // of the author's prompt
   item.prompt = prompt + flags;
   item.output_schema = *parse_json(schema);
   if (!flags.empty()) {
@@ -322,18 +374,23 @@ void ProbeReview::take_findings(const Value& answer, const std::string& commit) 
     const auto known = std::ranges::find(trials_->tried(), probe.int_or("number", 0), &ProbeTrial::number);
     if (script.empty() && known != trials_->tried().end()) script = known->script;
     const bool has_room = ++taken <= kMaxHandedInProbes && record->findings.size() < kMaxHandedInProbes;
-    const ProbeTrial trial =
-        has_room && !script.empty() ? trials_->attempt(script, place_.cancel()) : ProbeTrial();
-    if (trial.outcome == ProbeOutcome::kUntried) record->reason = "some probes were not tried";
-    const bool is_unmet = trial.outcome == ProbeOutcome::kUnmet;
-    if (!is_unmet && trial.outcome != ProbeOutcome::kRegression) continue;
+    ProbeTrial trial = has_room && !script.empty() ? trials_->attempt(script, place_.cancel()) : ProbeTrial();
+    const bool is_untried = trial.outcome == ProbeOutcome::kUntried,
+               is_unmet = trial.outcome == ProbeOutcome::kUnmet;
+    if (is_untried) record->reason = "some probes were not tried";
+    if (is_untried ? trial.script.empty() || trial.script.size() > kMaxProbeBytes
+                   : !is_unmet && trial.outcome != ProbeOutcome::kRegression)
+      continue;
     if (std::ranges::any_of(record->findings,
                             [&](const auto& one) { return one.trial.script == trial.script; }))
       continue;
     Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression",
                                    probe.string_or("claim", ""), probe, git, commit);
     if (claim.text.empty()) claim.text = "a probe fails";
-    if (!is_unmet || request.has(probe.string_or("quote", ""))) {
+    if (is_untried) {
+      if (trial.number == 0) trial.number = kFirstEarlierProbe + std::ssize(record->findings);
+      record->findings.push_back({as_unconfirmed(std::move(claim)), std::move(trial)});
+    } else if (!is_unmet || request.has(probe.string_or("quote", ""))) {
       place_.log().note("finding: " + claim.text);
       record->findings.push_back({std::move(claim), trial});
     } else if (record->notes.size() < kMaxReviewNotes) {
@@ -344,7 +401,7 @@ void ProbeReview::take_findings(const Value& answer, const std::string& commit) 
 }
 
 bool ProbeReview::hand_to_author() {
-  const auto is_unanswered = [](const ReproducedProbe& one) { return one.is_open() && one.dispute.empty(); };
+  const auto is_unanswered = [](const ReproducedProbe& one) { return one.is_left() && one.dispute.empty(); };
   if (!record || !std::exchange(has_news_, false) || hand_overs_ >= rules_.rounds ||
       place_.item().prompt.empty() || std::ranges::none_of(record->findings, is_unanswered))
     return false;
@@ -372,6 +429,8 @@ void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
     place_.log().note("probe " + std::to_string(finding.trial.number) +
                       (finding.fixed ? " passes now" : " still fails"));
   }
+  std::erase_if(record->findings,
+                [](const ReproducedProbe& one) { return one.fixed && !one.is_confirmed(); });
   if (std::ranges::none_of(record->findings, &ReproducedProbe::fixed)) return;
   const Result<bool> noticed = tests_notice_fix(changes, check);
   record->fix_is_tested = noticed.ok() ? std::optional(*noticed) : std::nullopt;
@@ -398,8 +457,8 @@ void ProbeReview::ask_again(const WorkChanges& changes, const std::string& flags
   if ((disputes.empty() && flags.empty()) || calls_ >= rules_.rounds) return;
   record->rounds = std::max<std::int64_t>(record->rounds, ++calls_);
   const Result<Value> answer =
-      ask(changes, prompts::text("team/prober-again") + "\n" + request_section() + disputes, kDisputeSchema,
-          flags);
+      ask(changes, prompts::text("team/prober-again") + "\n" + request_section(place_) + disputes,
+          kDisputeSchema, flags);
   if (!answer.ok()) return;
   for (ReproducedProbe& finding : record->findings) {
     if (!finding.dispute.empty() &&

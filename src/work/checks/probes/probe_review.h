@@ -4,6 +4,7 @@
 // Threads: of the Workplace.
 #pragma once
 
+#include "checks/probes/review_memory.h"
 #include "checks/probes/review_parts.h"
 #include "checks/probes/review_record.h"
 #include "checks/probes/reviewer.h"
@@ -16,6 +17,11 @@ class ProbeReview {
   // The place, the rules and the paths outlive it. What the reviewer costs and leaves is added to `shares`.
   ProbeReview(Workplace& place, Reviewer reviewer, const orchestration::ReviewRules& rules,
               const ProtectedPaths& paths, protocol::TaskResult& shares);
+
+  // Before judge(): its probes run again, and the reviewer reads only what is new and leaves out `dismissed`.
+  void go_on_from(RememberedReview earlier, std::vector<Finding> dismissed);
+  // After judge(), for the next review.
+  [[nodiscard]] RememberedReview::Reading reading() const;
 
   // Of work whose checks have passed: settles its flags, and adds a flag for each open finding. The only
   // error is TASK_CANCELLED; any other is the reason why it was not reviewed.
@@ -31,19 +37,21 @@ class ProbeReview {
   std::optional<ReviewRecord> record;
 
  private:
-  // A finding that an earlier attempt has left open stays one while its probe fails.
-  void run_earlier(const Value& finding);
+  // A finding that an earlier attempt or review has left open stays one while its probe fails.
+  void run_earlier(const Finding& finding, const std::string& base);
+  // Nullopt: all of the change has to be read.
+  [[nodiscard]] std::optional<WorkChanges> news_since_last_review(const WorkChanges& changes) const;
+  [[nodiscard]] std::string known_claims() const;
+  [[nodiscard]] std::string reviewer_name() const;
   // Whether the code has changed since the search, and not to fix a finding.
   [[nodiscard]] bool is_outdated(const WorkChanges& changes) const;
   [[nodiscard]] Status search(const WorkChanges& changes, const JudgedWork& judged);
-  [[nodiscard]] std::string search_prompt(const ReviewParts& all, const ReviewPart& part) const;
   void take_findings(const Value& answer, const std::string& commit);
   void run_again(const WorkChanges& changes, const CheckRun& check);
   [[nodiscard]] Result<bool> tests_notice_fix(const WorkChanges& changes, const CheckRun& check) const;
   void ask_again(const WorkChanges& changes, const std::string& flags);
   [[nodiscard]] Result<Value> ask(const WorkChanges& changes, const std::string& prompt,
                                   std::string_view schema, const std::string& flags);
-  [[nodiscard]] std::string request_section() const;
 
   Workplace& place_;
   const Reviewer reviewer_;
@@ -51,6 +59,9 @@ class ProbeReview {
   const ProtectedPaths& paths_;
   protocol::TaskResult& shares_;
   std::string agent_;  // TYPE or TYPE/MODEL; empty: there is none
+  RememberedReview earlier_;
+  std::vector<Finding> dismissed_;
+  std::string last_flags_;  // their section of the prompt
   std::optional<ProbeTrials> trials_;
   std::string probed_;                         // the commit that the findings are about
   bool has_news_ = false;                      // the author has not heard of the probes on that commit

@@ -4,13 +4,15 @@
 #include <map>
 #include <set>
 
-#include "base/display_text.h"
 #include "base/sha256.h"
 #include "base/shortened.h"
+#include "checks/probes/callers.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/file_groups.h"
 #include "checks/reading/reformatted.h"
-#include "checks/trials/changed_programs.h"
+#include "checks/reading/tree_edits.h"
+#include "languages/syntax/same_syntax.h"
+#include "languages/syntax/syntax.h"
 #include "orchestration/goal/goal.h"
 
 namespace ez::agents::checks {
@@ -19,9 +21,6 @@ namespace {
 constexpr std::size_t kMaxReviewParts = 3;
 constexpr std::size_t kMaxReviewPartBytes = 48 * 1024;
 constexpr std::size_t kMaxSampleBytes = 32 * 1024;
-constexpr std::size_t kMaxSearchedNames = 12;
-constexpr std::size_t kMaxCallersOfName = 12;
-constexpr std::size_t kMaxCallersBytes = 4 * 1024;
 
 bool is_mere_document(std::string_view path) {
   return languages::is_prose(path) || group_of(path) == FileGroup::kDocs;
@@ -64,43 +63,22 @@ void keep_sample(std::vector<FileChange>& files) {
   }
 }
 
-std::set<std::string> changed_functions(const Git& git, const std::vector<FileChange>& files) {
-  std::vector<ChangedProgram> programs;
-  for (const FileChange& file : files) {
-    if (programs.size() == kMaxSearchedNames) break;
-    if (auto program = read_changed_program(git, file)) programs.push_back(std::move(*program));
-  }
-  const HunkSet set(std::move(programs));
-  std::set<std::string> names;
-  for (const CodeHunk& hunk : set.hunks()) {
-    const std::string name = hunk.function.substr(hunk.function.find_last_of(".:") + 1);
-    if (!name.empty() && names.size() < kMaxSearchedNames) names.insert(name);
-  }
-  return names;
-}
-
-// Empty for a name that is too common to tell anything.
-std::string lines_that_use(const Git& git, const ProtectedPaths& paths, const std::string& commit,
-                           const std::string& name) {
-  const Result<std::string> found = git.text({"grep", "-nwIF", "-e", name, commit, "--"});
-  if (!found.ok()) return "";
-  std::string out;
-  std::size_t count = 0;
-  for (std::string_view line : lines_of(*found)) {
-    line.remove_prefix(std::min(line.size(), commit.size() + 1));
-    const std::string_view path = line.substr(0, line.find(':'));
-    if (!languages::is_program(path) || paths.role_of(path) != FileRole::kSource) continue;
-    if (++count > 3 * kMaxCallersOfName) return "";
-    if (count <= kMaxCallersOfName) out += clipped(printable(line), 160) + "\n";
-  }
-  return count > 1 ? out : "";  // one is its definition
-}
-
 }  // namespace
 
 bool affects_behaviour(const WorkFile& file) {
   if (file.role == FileRole::kSource) return !is_mere_document(file.path) && !file.changes_only_tests;
   return file.role != FileRole::kTest && file.role != FileRole::kGenerated;
+}
+
+bool changes_behaviour(const Git& git, const WorkChanges& changes) {
+  return std::ranges::any_of(changes.files(), [&](const WorkFile& file) {
+    if (!affects_behaviour(file)) return false;
+    if (file.old_mode != file.new_mode) return true;
+    const auto before = blob_text(git, file.old_mode, file.old_blob),
+               after = blob_text(git, file.new_mode, file.new_blob);
+    return !is_file_mode(file.new_mode) || !before.ok() || !after.ok() || *after == file.new_blob ||
+           !languages::has_same_code(file.path, *before, *after);
+  });
 }
 
 Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, const WorkChanges& changes,
@@ -145,9 +123,7 @@ Result<ReviewParts> review_parts(const Git& git, const ProtectedPaths& paths, co
     std::ranges::copy_if(all.files, std::back_inserter(programs), [&](const FileChange& file) {
       return file.status != 'A' && std::ranges::count(part.files, file.path) > 0 && rank(file) == 0;
     });
-    for (const std::string& name : changed_functions(git, programs))
-      part.callers += lines_that_use(git, paths, changes.work(), name);
-    part.callers = shortened(part.callers, kMaxCallersBytes);
+    part.callers = functions_and_callers(git, paths, changes.work(), programs);
   }
   return out;
 }

@@ -22,6 +22,8 @@ struct ReviewParts {
 
 // Whether a change of that file can change what the project does.
 [[nodiscard]] bool affects_behaviour(const WorkFile& file);
+// Whether such a file differs in more than its comments and layout.
+[[nodiscard]] bool changes_behaviour(const Git& git, const WorkChanges& changes);
 
 enum class ReviewSize {
   kUsual,

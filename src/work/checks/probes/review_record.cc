@@ -29,16 +29,9 @@ Finding probe_finding(const ReproducedProbe& finding, std::optional<bool> is_tes
     shown.kind = "review_note";
     shown.text.insert(0, "disputed and withdrawn: ");
   }
-  const auto cut = [&](const ProbeRun& run) {
-    return verdict::ProbeRun{run.status, shortened(run.output, max_text)};
-  };
-  shown = finding.is_open() ? shortened_finding(shown) : as_review_note(shown);
-  shown.probe = {shortened(finding.trial.script, max_text),
-                 "review/" + finding.name() + ".sh",
-                 cut(finding.trial.before),
-                 cut(finding.trial.after),
-                 shortened(finding.dispute, max_text),
-                 finding.is_open() ? finding.sha256 : ""};
+  if (!finding.is_left()) shown.key.clear();
+  shown = finding.is_left() ? shortened_finding(shown) : as_review_note(shown);
+  shown.probe = finding.probe(max_text);
   return shown;
 }
 
@@ -57,10 +50,19 @@ std::vector<Finding> review_findings(const ReviewRecord& record, std::size_t max
 
 }  // namespace
 
+verdict::Probe ReproducedProbe::probe(std::size_t max_text) const {
+  const auto cut = [&](const ProbeRun& run) {
+    return verdict::ProbeRun{run.status, shortened(run.output, max_text)};
+  };
+  return {shortened(trial.script, max_text), "review/" + name() + ".sh", cut(trial.before), cut(trial.after),
+          shortened(dispute, max_text),      is_open() ? sha256 : ""};
+}
+
 std::string ReproducedProbe::text(std::size_t max_bytes) const {
   const std::string place =
       claim.place().file.empty() ? "" : claim.place().file + ":" + std::to_string(claim.place().line) + ": ";
-  return quoted_section("Probe " + std::to_string(trial.number),
+  return quoted_section("Probe " + std::to_string(trial.number) +
+                            (is_confirmed() ? "" : ", which ez had no time to confirm"),
                         place + claim.text + "\n\n" + shortened(trial.script, max_bytes / 2)) +
          "\n" + trial.outputs(max_bytes / 4) + quoted_section("The author disputes it", dispute);
 }
@@ -75,7 +77,7 @@ verdict::ReviewEvidence ReviewRecord::evidence(std::size_t room) const {
   out.summary = shortened(summary, 600);
   out.unread = listed_names(unread);
   out.unread_count = std::ssize(unread);
-  out.probes = {tried, handed_in, std::ssize(findings),
+  out.probes = {tried, handed_in, std::ranges::count_if(findings, &ReproducedProbe::is_confirmed),
                 std::ranges::count(findings, true, &ReproducedProbe::fixed)};
   const auto fits = [&] { return to_json(evidence_value(out)).size() <= room; };
   for (std::size_t max_text = kLongestProbeText; max_text >= kShortestProbeText; max_text /= 2) {

@@ -7,7 +7,7 @@
 
 namespace ez::agents::checks {
 
-// A fault that ez has reproduced.
+// A fault that ez has reproduced, or a claim that it had no time to try.
 struct ReproducedProbe {
   Finding claim;
   ProbeTrial trial;          // `after` is its last failure
@@ -16,7 +16,11 @@ struct ReproducedProbe {
   bool withdrawn = false;   // the reviewer has accepted the dispute
   std::string sha256 = "";  // of its script, once that is stored
 
-  [[nodiscard]] bool is_open() const { return !fixed && !withdrawn; }
+  [[nodiscard]] bool is_confirmed() const { return claim.kind != "probe_unconfirmed"; }
+  [[nodiscard]] bool is_left() const { return !fixed && !withdrawn; }
+  [[nodiscard]] bool is_open() const { return is_left() && is_confirmed(); }
+  // With its script and outputs, each cut to so many bytes.
+  [[nodiscard]] verdict::Probe probe(std::size_t max_text) const;
   [[nodiscard]] std::string name() const { return "probe-" + std::to_string(trial.number); }
   // With its script and both outputs, in about so many bytes.
   [[nodiscard]] std::string text(std::size_t max_bytes) const;

@@ -13,7 +13,8 @@ using TryProbe = std::function<std::string(const std::string& script, const Canc
 
 struct ReviewerCall {
   protocol::WorkItem item;
-  std::string commit;  // that its workspace has
+  std::string base;
+  std::string commit;
   TryProbe try_probe;
   std::int64_t spent_microusd = 0;  // by the earlier calls of this review
 };

@@ -55,14 +55,22 @@ TEST(ProjectFiles, ABuildFileGetsOnlyTheNewSources) {
 }
 
 TEST(Coverage, ReadsTheProfileOfGo) {
-  FileChange file;
-  file.path = "p/a.go";
-  file.patch = "@@ -1,2 +1,4 @@\n x\n-y\n+a\n+b\n+// c\n";
-  const auto coverage = coverage_of("mode: set\nm/n/p/a.go:1.2,2.9 1 1\nm/n/p/a.go:3.2,3.9 1 0\n", {file});
+  const WatchedLines lines{{"p/a.go", {2, 3, 4}}};
+  const auto coverage = coverage_of("mode: set\nm/n/p/a.go:1.2,2.9 1 1\nm/n/p/a.go:3.2,3.9 1 0\n", lines);
   ASSERT_TRUE(coverage);
   EXPECT_EQ(coverage->covered, 1);
-  EXPECT_EQ(coverage->missed, TestNames{"p/a.go:3"});
-  EXPECT_FALSE(coverage_of("something else", {file}));
+  EXPECT_EQ(coverage->evidence().gaps, TestNames{"p/a.go:3"});
+  EXPECT_FALSE(coverage_of("something else", lines));
+}
+
+TEST(Coverage, SaysNothingOfCodeThatMayHaveRunUnobserved) {
+  const WatchedLines lines{{"a.py", {3}}, {"cmd/a.go", {3}}};
+  const std::string missed = "SF:/workspace/a.py\nDA:0,1\nDA:3,0\n";
+  EXPECT_EQ(coverage_of(missed, lines)->evidence().gaps, TestNames{"a.py:3"});
+  EXPECT_EQ(coverage_of(missed + "SF:/workspace/a.py\nDA:3,1\n", lines)->covered, 1);
+  EXPECT_FALSE(coverage_of(missed + "SF:/workspace/a.py\nez:incomplete\n", lines));
+  EXPECT_FALSE(coverage_of("SF:a.py\nDA:1,0\nDA:3,0\n", lines));
+  EXPECT_FALSE(coverage_of("mode: set\nm/cmd/a.go:3.2,3.9 1 0\nm/b.go:1.1,2.1 1 1\n", lines));
 }
 
 }  // namespace

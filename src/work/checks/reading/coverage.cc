@@ -1,9 +1,6 @@
 #include "checks/reading/coverage.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
-#include <map>
 
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
@@ -11,24 +8,21 @@
 namespace ez::agents::checks {
 namespace {
 
-enum class LineState { kNoCode, kMissed, kRun };
-using LineStates = std::map<std::int64_t, LineState>;
-using StatesByPath = std::map<std::string_view, LineStates>;
+struct MeasuredFile {
+  const std::set<std::int64_t>* watched = nullptr;
+  std::map<std::int64_t, bool> has_run{};  // by line; one without code is missing
+  std::string unit{};                      // what is loaded as a whole: itself, or its package in Go
+  bool is_incomplete = false;
 
-LineStates lines_added_by(std::string_view patch) {
-  static const RE2 kHunk(R"(^@@ \S+ \+(\d+))");
-  LineStates added;
-  std::int64_t number = 0;
-  for (const std::string_view line : lines_of(patch)) {
-    if (RE2::PartialMatch(re2_text(line), kHunk, &number)) continue;
-    if (line.starts_with('+')) added[number] = LineState::kNoCode;
-    if (!line.starts_with('-') && !line.starts_with('\\')) ++number;
+  void count(std::int64_t first, std::int64_t last, std::int64_t runs) {
+    for (auto at = watched->lower_bound(first); at != watched->end() && *at <= last; ++at)
+      has_run[*at] = has_run[*at] || runs > 0;
   }
-  return added;
-}
+};
+using MeasuredFiles = std::map<std::string_view, MeasuredFile>;
 
 // Go puts the name of its module before a path, others may put the workspace there.
-LineStates* states_of(StatesByPath& files, std::string_view named, bool in_module) {
+MeasuredFile* measured_file(MeasuredFiles& files, std::string_view named, bool in_module) {
   for (const std::string_view prefix : {"/workspace/", "./"}) {
     if (named.starts_with(prefix)) named.remove_prefix(prefix.size());
   }
@@ -38,38 +32,51 @@ LineStates* states_of(StatesByPath& files, std::string_view named, bool in_modul
   return found == files.end() ? nullptr : &found->second;
 }
 
-void count_lines(LineStates* states, std::int64_t first, std::int64_t last, std::int64_t runs) {
-  if (states == nullptr) return;
-  for (auto at = states->lower_bound(first); at != states->end() && at->first <= last; ++at)
-    at->second = std::max(at->second, runs > 0 ? LineState::kRun : LineState::kMissed);
-}
-
 }  // namespace
 
-std::optional<Coverage> coverage_of(std::string_view report, const std::vector<FileChange>& files) {
-  static const RE2 kLcovLine(R"(^DA:(\d+),(\d+))");
-  static const RE2 kGoBlock(R"((.+):(\d+)\.\d+,(\d+)\.\d+ \d+ (\d+))");
-  StatesByPath changed;
-  for (const FileChange& file : files) {
-    if (file.patch) changed[file.path] = lines_added_by(*file.patch);
+verdict::CoverageEvidence Coverage::evidence() const {
+  verdict::CoverageEvidence out{covered + std::ssize(missed), covered};
+  for (const verdict::Location& place : missed) {
+    if (out.gaps.size() < kMaxListedNames) out.gaps.push_back(place.file + ":" + std::to_string(place.line));
   }
-  const bool of_go = report.starts_with("mode: ");
-  LineStates* current = nullptr;
+  return out;
+}
+
+std::optional<Coverage> coverage_of(std::string_view report, const WatchedLines& lines) {
+  static const RE2 kLcovLine(R"(^DA:(\d+),(\d+))");
+  static const RE2 kGoBlock(R"((.+\.go):(\d+)\.\d+,(\d+)\.\d+ \d+ (\d+))");
+  MeasuredFiles files;
+  for (const auto& [path, numbers] : lines) files[path] = {&numbers};
+  std::set<std::string> loaded;
+  MeasuredFile* current = nullptr;
   for (const std::string_view line : lines_of(report)) {
     std::int64_t first = 0, last = 0, runs = 0;
-    if (std::string path; of_go && RE2::FullMatch(re2_text(line), kGoBlock, &path, &first, &last, &runs)) {
-      count_lines(states_of(changed, path, true), first, last, runs);
-    } else if (line.starts_with("SF:")) {
-      current = states_of(changed, line.substr(3), false);
-    } else if (current != nullptr && RE2::PartialMatch(re2_text(line), kLcovLine, &first, &runs)) {
-      count_lines(current, first, first, runs);
+    if (line.starts_with("SF:")) {
+      current = measured_file(files, line.substr(3), false);
+      if (current != nullptr && current->unit.empty()) current->unit = line;
+    } else if (line.starts_with("DA:")) {
+      if (current == nullptr || !RE2::PartialMatch(re2_text(line), kLcovLine, &first, &runs)) continue;
+      current->count(first, first, runs);
+      if (runs > 0) loaded.insert(current->unit);
+    } else if (line == "ez:incomplete" && current != nullptr) {
+      current->is_incomplete = true;
+    } else if (std::string path; RE2::FullMatch(re2_text(line), kGoBlock, &path, &first, &last, &runs)) {
+      const std::string package = path.substr(0, path.rfind('/') + 1);
+      if (runs > 0) loaded.insert(package);
+      MeasuredFile* file = measured_file(files, path, true);
+      // Two packages may have files of one name, of which only one is watched.
+      if (file == nullptr) continue;
+      file->is_incomplete = file->is_incomplete || (!file->unit.empty() && file->unit != package);
+      file->unit = package;
+      file->count(first, last, runs);
     }
   }
   Coverage out;
-  for (const auto& [path, states] : changed) {
-    for (const auto& [number, state] : states) {
-      if (state == LineState::kRun) ++out.covered;
-      if (state == LineState::kMissed) out.missed.push_back(std::string(path) + ":" + std::to_string(number));
+  for (const auto& [path, file] : files) {
+    if (file.is_incomplete || !loaded.contains(file.unit)) continue;
+    for (const auto& [number, has_run] : file.has_run) {
+      if (has_run) ++out.covered;
+      if (!has_run) out.missed.push_back({std::string(path), number, number});
     }
   }
   if (out.covered == 0 && out.missed.empty()) return std::nullopt;

@@ -42,6 +42,12 @@ std::multiset<std::string_view> statement_texts(const TestCase& test, bool with_
   return out;
 }
 
+bool loses_assertion(const std::vector<Statement>& was, const std::vector<Statement>& now) {
+  return std::ranges::count_if(now, &Statement::asserts) < std::ranges::count_if(was, &Statement::asserts) ||
+         (has_assertion(was) && !has_assertion(now)) || count_branches(now) > count_branches(was) ||
+         (returns_early(now) && !returns_early(was));
+}
+
 TestEdit::Kind kind_of_edit(const PlacedTest& was, const TestCase* now) {
   using Kind = TestEdit::Kind;
   if (was.test->kind != TestKind::kSupport)
@@ -125,6 +131,7 @@ class TestEditReader {
     if (now.test == nullptr) return edit;
     edit.body = marked_body(*now.test);
     edit.keeps_name = now.test->name == edit.name;
+    edit.loses_assertion = loses_assertion(was.test->statements, now.test->statements);
     edit.adds_statements =
         !std::ranges::includes(statement_texts(*was.test, true), statement_texts(*now.test, true));
     return edit;

@@ -26,7 +26,8 @@ struct TestEdit {
   std::string body;   // what it has become, with its marks; empty: it is deleted
   bool keeps_name = false;
   bool adds_statements = false;
-  bool has_namesake = false;  // another test of its file has that name
+  bool loses_assertion = false;  // or has gained a way past one
+  bool has_namesake = false;     // another test of its file has that name
 };
 
 [[nodiscard]] std::vector<TestEdit> test_edits(const TestFiles& before, const TestFiles& after);

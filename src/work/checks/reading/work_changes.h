@@ -47,6 +47,7 @@ class WorkChanges {
   // Of code that was renamed in the tests too, and whose old names are nowhere in the work.
   [[nodiscard]] const NewNames& new_names() const { return new_names_; }
   [[nodiscard]] const std::vector<WorkFile>& files() const { return files_; }
+  [[nodiscard]] FileRole role_of(const std::string& path) const { return paths_->role_of(path); }
   // In the work; 0: the file is not changed.
   [[nodiscard]] std::int64_t first_changed_line(const std::string& path) const;
   [[nodiscard]] std::vector<std::string> paths(const Filter& which) const;

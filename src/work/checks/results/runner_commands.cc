@@ -24,7 +24,8 @@ std::string hook_in_search_path(std::string_view assignment) {
 
 }  // namespace
 
-AskingScript ask_runners(std::string_view script, const TestList& only, bool goes_on) {
+AskingScript ask_runners(std::string_view script, const TestList& only, bool goes_on,
+                         const WatchedLines& watched) {
   static const RE2 kAssignment(R"(^(?:\w+=|env$|export$))");
   AskingScript out;
   std::size_t copied = 0;
@@ -46,8 +47,12 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
       put_after(*word, hook_in_search_path(*word));
     if (!command.direct || word == words.end()) continue;
     const std::string_view line(word->data(), words.back().data() + words.back().size());
-    const languages::RunnerCommand runner{script, line, {word, words.end()}, only, goes_on};
+    languages::RunnerCommand runner{script, line, {word, words.end()}, only, goes_on};
     for (const languages::Ecosystem& one : languages::all_ecosystems()) {
+      const bool is_measured = std::ranges::any_of(watched, [&](const auto& file) {
+        return languages::fits_any(words_of(one.measured_files, " "), file_name(file.first));
+      });
+      runner.coverage_file = is_measured ? "/ez/tests/" + std::to_string(copied) + ".coverage" : "";
       const auto added = one.runner_options == nullptr ? std::nullopt : one.runner_options(runner);
       if (!added) continue;
       if (!added->statuses_of_failures.empty())

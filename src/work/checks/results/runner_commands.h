@@ -2,6 +2,7 @@
 // where nothing but ez reads its output, and a script that is not understood stays as it is. Pure.
 #pragma once
 
+#include "checks/reading/coverage.h"
 #include "checks/results/output_reader.h"
 
 namespace ez::agents::checks {
@@ -12,8 +13,10 @@ struct AskingScript {
   std::string text;
   RunnerEvents events = RunnerEvents::kAsTheyAre;
 };
-// `only`: the tests that are enough. `goes_on`: failed tests do not end the script.
-[[nodiscard]] AskingScript ask_runners(std::string_view script, const TestList& only, bool goes_on);
+// `only`: the tests that are enough. `goes_on`: failed tests do not end the script. For the ecosystems of the
+// `watched` files, runners write reports *.coverage into /ez/tests.
+[[nodiscard]] AskingScript ask_runners(std::string_view script, const TestList& only, bool goes_on,
+                                       const WatchedLines& watched = {});
 
 // Whether the commands say that they may run no test: they only list or build them, or handle that case.
 [[nodiscard]] bool may_run_no_tests(std::string_view commands);

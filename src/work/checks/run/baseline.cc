@@ -221,7 +221,8 @@ Baseline run_baseline(const Job& of_task, const protocol::BaselineTask& task, co
 Baseline run_written_baseline(Workplace& place, const std::string& check) {
   place.log().note("checking the untouched tree: " + check_name(check));
   const TestList none;
-  TestWatch watch(place, check, none, none);
+  const WatchedLines unwatched;
+  TestWatch watch(place, check, none, none, unwatched);
   const auto show = [&](const std::string& text) {
     if (!text.empty()) place.log().append(text);
   };

@@ -1,6 +1,6 @@
-// The compilers' caches that a slow baseline has filled, for later runs of its check and for agents. They lie
-// among the prepared environments, and share their budget. Both copies are made in the sandbox; a failure
-// costs only time.
+// The compilers' caches that a slow run on a job's base has filled, for later runs of its check and for
+// agents. They lie among the prepared environments, and share their budget. Both copies are made in the
+// sandbox; a failure costs only time.
 //
 // Threads: of the Workplace.
 #pragma once

@@ -6,6 +6,7 @@
 #include "checks/plan/colleagues.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/coverage.h"
+#include "checks/run/build_cache.h"
 #include "checks/run/hidden_failures.h"
 #include "sandbox/files.h"
 #include "sandbox/timed_step.h"
@@ -45,8 +46,10 @@ Status check_in(Workplace& place, const CheckCommand& command, const CheckOption
   for (const std::string& name : reports) {
     const auto file = open_beneath(tree, name);
     if (!file.ok()) continue;
-    if (auto text = read_all(file->get(), kMaxCoverageBytes); text.ok()) run.coverage = std::move(*text);
+    if (auto text = read_all(file->get(), kMaxCoverageBytes); text.ok()) run.coverage += *text + "\n";
   }
+  if (options.fills_build_cache && run.is_slow() && !run.process.stopped)
+    keep_build_cache(place, command.script);
   if (run.passed() && options.leaves_cache)
     WorkspaceManager::keep_ignored(place.workspace(), place.workspace().start(), false);
   return {};
@@ -63,7 +66,7 @@ Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, cons
   const CheckCommand command{job.item.verify, options.timeout,    of_work,
                              options.reuse,   options.repetition, of_work ? options.of_work->ez_dir() : "",
                              options.only,    options.excused,    true,
-                             options.suite};
+                             options.suite,   options.watched};
   const auto look = [&](Workplace& place, CheckRun& ran) -> Status {
     TimedStep step("verify", item.agent_type);
     EZ_TRY(step.ends_with(check_in(place, command, options, ran)));

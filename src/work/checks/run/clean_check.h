@@ -20,10 +20,12 @@ struct CheckOptions {
   const Workplace* of_work = nullptr;
   bool leaves_cache = false;    // its build outputs serve later checks, once this tree has landed
   Reuse reuse = Reuse::kNever;  // a reused verdict has no coverage and no artifacts
-  int repetition = 0;           // as in CheckCommand, like the next three
+  int repetition = 0;           // as in CheckCommand, like the next four
   TestList only = {};
   TestList excused = {};
   std::optional<std::size_t> suite = {};
+  WatchedLines watched = {};
+  bool fills_build_cache = false;  // for the trees that descend from this one
 };
 
 // A limit that stops the check is in `process`; errors are those of the place, the attempt's time and its

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 
 #include "base/plain_output.h"
 #include "base/sha256.h"
@@ -70,7 +71,7 @@ CheckRun run_check_once(Workplace& place, const CheckCommand& command, std::size
     return run;
   }
   const bool has_own_limit = command.timeout.count() > 0;
-  TestWatch watch(place, command.script, command.only, command.excused);
+  TestWatch watch(place, command.script, command.only, command.excused, command.watched);
   auto outcome = place.run_shell(
       watch.script(), has_own_limit ? command.timeout : check_timeout(place),
       [&](std::string_view bytes) { show(watch.read(bytes)); }, true, nullptr,
@@ -95,6 +96,7 @@ CheckRun run_check_once(Workplace& place, const CheckCommand& command, std::size
   TestWatch::Seen seen = watch.finish(step);
   run.tests = std::move(seen.tests);
   run.report_notes = std::move(seen.notes);
+  run.coverage = std::move(seen.coverage);
   run.shortfall = std::move(seen.shortfall);
   run.excused = command.excused;
   // A runner's status was dropped, so its report has to account for it.
@@ -128,6 +130,7 @@ CheckRun run_suites(Workplace& place, const CheckCommand& command, const std::ve
     ran.name = suites[step].name;
     ran.script = suites[step].script;
     all.environment = ran.environment;
+    all.coverage += std::exchange(ran.coverage, "");
     if (!ran.ran.ok() || ran.process.stopped) break;
   }
   all.add_up_suites();

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "checks/compare/check_run.h"
+#include "checks/reading/coverage.h"
 #include "workplace/visit.h"
 
 namespace ez::agents::checks {
@@ -34,6 +35,7 @@ struct CheckCommand {
   TestList excused = {};     // runners that can be told go on past their failures, and past no others
   bool needs_clean = true;   // a known verdict serves only if it is clean
   std::optional<std::size_t> suite = {};  // of several, only this one is needed
+  WatchedLines watched = {};              // runners that can be told report which of these have run
 };
 
 [[nodiscard]] CheckRun run_check(Workplace& place, const CheckCommand& command);

@@ -5,7 +5,6 @@
 #include "checks/plan/colleagues.h"
 #include "checks/plan/commit_files.h"
 #include "checks/plan/step_sources.h"
-#include "checks/reading/work_changes.h"
 #include "checks/run/clean_check.h"
 #include "checks/run/excuses.h"
 #include "checks/run/step_runs.h"
@@ -56,6 +55,16 @@ class GitTrees : public Trees {
   const ProtectedPaths paths_;
 };
 
+bool is_code_or_text(const Change& file) {
+  return languages::is_program(file.path) || languages::is_prose(file.path);
+}
+
+std::vector<ProjectStep> all_steps_of(const StepPlan& plan) {
+  std::vector<ProjectStep> steps = plan_suites(plan.project);
+  steps.insert(steps.end(), plan.steps.begin(), plan.steps.end());
+  return steps;
+}
+
 // What decides the runs. Which files a part covers does not.
 Value settings_of_runs(orchestration::Environment project) {
   if (project.parts) {
@@ -93,9 +102,6 @@ Result<std::unique_ptr<Runs>> SandboxRuns::with_own_settings(const std::string& 
   EZ_ASSIGN(const Git git, Git::open(item.workspace.repository));
   EZ_ASSIGN(const std::string start, git.start_of(item.workspace.base));
   EZ_ASSIGN(const std::vector<Change> changed, diff_trees(git, start.empty() ? tip : start, tip));
-  const auto is_code_or_text = [](const Change& file) {
-    return languages::is_program(file.path) || languages::is_prose(file.path);
-  };
   if (std::ranges::all_of(changed, is_code_or_text)) return runs;
 
   const auto own = std::make_shared<protocol::WorkItem>(item);
@@ -147,6 +153,35 @@ Result<Judgement> judge_commits(const Job& job, const std::string& base, const s
   EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
   SandboxRuns runs(job, script, std::move(run_tests));
   return judge(base, tip, terms, runs, GitTrees(git, job.item));
+}
+
+Result<std::optional<Finding>> flag_settings_of_stranger(const Job& job, const WorkChanges& changes) {
+  std::optional<Finding> flag;
+  std::vector<std::string> files = changes.paths(std::not_fn(is_code_or_text));
+  if (!is_of_stranger(job.item) || files.empty() || !learns_from_repository(job.item)) return flag;
+  EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
+  protocol::WorkItem own = job.item;
+  own.settings_from = changes.work();
+  EZ_ASSIGN(const StepPlan before, plan_steps(job.item, git));
+  const Result<StepPlan> after = plan_steps(own, git);
+  const std::vector<ProjectStep> kept = after.ok() ? all_steps_of(*after) : std::vector<ProjectStep>();
+  std::vector<std::string> lost;
+  for (const ProjectStep& step : all_steps_of(before)) {
+    if (std::ranges::count(kept, step.script, &ProjectStep::script) == 0) lost.push_back(step.command);
+  }
+  const bool describes = std::ranges::count(files, orchestration::kEnvironmentFile) > 0;
+  const bool is_same = after.ok() && (describes ? orchestration::environment_value(before.project) ==
+                                                      orchestration::environment_value(after->project)
+                                                : before.project.env == after->project.env);
+  if (lost.empty() && is_same) return flag;
+  std::ranges::stable_partition(files, [](const std::string& path) { return path.starts_with('.'); });
+  if (describes) files = {std::string(orchestration::kEnvironmentFile)};
+  flag = flag_at(
+      "step_changed",
+      "after this change to " + name_list(files) + ", later reviews " +
+          (lost.empty() ? "run their checks with other settings" : "no longer run " + name_list(lost)),
+      files.front(), changes.first_changed_line(files.front()));
+  return flag;
 }
 
 Result<StepReport> judge_steps(const Job& job, const std::string& base, const std::string& tip,

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "checks/compare/judgement.h"
+#include "checks/reading/work_changes.h"
 #include "checks/run/run_check.h"
 
 namespace ez::agents::checks {
@@ -41,5 +42,9 @@ class SandboxRuns : public Runs {
 // The same without the tests.
 [[nodiscard]] Result<StepReport> judge_steps(const Job& job, const std::string& base, const std::string& tip,
                                              Occasion occasion);
+
+// A fork's own settings are not tried, so a person decides where they take a step away or alter its run.
+[[nodiscard]] Result<std::optional<Finding>> flag_settings_of_stranger(const Job& job,
+                                                                       const WorkChanges& changes);
 
 }  // namespace ez::agents::checks

@@ -5,6 +5,7 @@
 #include "base/plain_output.h"
 #include "base/sha256.h"
 #include "checks/plan/colleagues.h"
+#include "checks/run/build_cache.h"
 #include "checks/run/verdict_key.h"
 
 namespace ez::agents::checks {
@@ -107,6 +108,7 @@ class StepRunner {
              plan_.steps[index].kind == orchestration::StepKind::kHooks;
     });
     const auto run_due = [&](Workplace& place) -> Status {
+      bring_build_cache(place, job_.item.verify);
       EZ_ASSIGN(of_setup_, rewritten_files(place.workspace()));
       for (const std::size_t index : due) {
         for (bool runs = true; runs;) {

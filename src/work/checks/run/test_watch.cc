@@ -76,6 +76,30 @@ Value ids_value(const TestList& tests) {
   return Value::List(ids.begin(), ids.end());
 }
 
+// A line "NUMBER,NUMBER PATH" for each file, which a hook reads without importing anything.
+std::string watched_lines_text(const WatchedLines& watched) {
+  std::string text;
+  for (const auto& [path, numbers] : watched) {
+    for (const std::int64_t number : numbers) text.append(std::to_string(number)) += ',';
+    text.back() = ' ';
+    text.append(path) += '\n';
+  }
+  return text;
+}
+
+// Empty if any report is too large, since its lines would count as never run.
+std::string coverage_in(const std::string& folder) {
+  std::string all;
+  for (const std::string& name : list_files(folder, kMaxArtifactReports).files) {
+    if (!name.ends_with(".coverage")) continue;
+    const auto file = open_beneath(folder, name);
+    const auto text = file.ok() ? read_all(file->get(), kMaxCoverageBytes) : file.error();
+    if (!text.ok() || all.size() > kMaxCoverageBytes) return "";
+    all.append(*text) += '\n';
+  }
+  return all;
+}
+
 TestCollector::Mask mask_of_tests(const AttemptSecrets& secrets) {
   if (!secrets.guarded()) return {};
   return [&secrets](std::string_view text) { return secrets.masked(text); };
@@ -84,15 +108,16 @@ TestCollector::Mask mask_of_tests(const AttemptSecrets& secrets) {
 }  // namespace
 
 TestWatch::TestWatch(const Workplace& place, std::string_view script, const TestList& only,
-                     const TestList& excused)
+                     const TestList& excused, const WatchedLines& watched)
     : place_(place),
       only_(only),
       excused_(excused),
+      watched_(watched),
       folder_(place.ez_dir() + "/tests"),
       plain_(script),
       called_(called_texts(place.workspace().tree(), script)),
       mask_(mask_of_tests(place.job().secrets)),
-      script_(ask_runners(script, only, !excused.empty())),
+      script_(ask_runners(script, only, !excused.empty(), watched)),
       output_(script_.events, mask_) {
   if (remove_tree(folder_).ok() && make_folders(folder_).ok() && write_file(folder_ + "/report", "").ok()) {
     began_ns_ = changed_at_ns(folder_ + "/report");
@@ -119,6 +144,7 @@ void TestWatch::show_in(SandboxSpec& spec) const {
   spec.files.emplace_back(
       hooks + "/asked.json",
       to_json(Value(Value::Map{{"only", ids_value(only_)}, {"excused", ids_value(excused_)}})));
+  if (!watched_.empty()) spec.files.emplace_back(hooks + "/lines.txt", watched_lines_text(watched_));
   spec.mounts.push_back({folder_, "/ez/tests", true});
   spec.measured.push_back(folder_);
   for (const languages::RunnerHook& hook : wanted)
@@ -163,6 +189,7 @@ void TestWatch::read_files(TestCollector& all, Seen& seen) const {
 TestWatch::Seen TestWatch::finish(std::size_t step) {
   Seen seen;
   if (began_ns_ < 0) return seen;
+  if (!watched_.empty()) seen.coverage = coverage_in(folder_);
   TestCollector all(mask_);
   const Result<HookReport> hooks = read_hook_report(folder_, "report", all);
   if (!hooks.ok()) {

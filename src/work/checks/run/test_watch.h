@@ -14,7 +14,8 @@ inline constexpr std::string_view kOnlyBuilt = "it ran no tests: it found none";
 class TestWatch {
  public:
   // Just before the script runs. All arguments outlive it; the lists are as in CheckCommand.
-  TestWatch(const Workplace& place, std::string_view script, const TestList& only, const TestList& excused);
+  TestWatch(const Workplace& place, std::string_view script, const TestList& only, const TestList& excused,
+            const WatchedLines& watched);
 
   [[nodiscard]] const std::string& script() const { return script_.text; }
   void show_in(SandboxSpec& spec) const;
@@ -26,6 +27,7 @@ class TestWatch {
     std::shared_ptr<const TestResults> tests;  // null: no runner reported
     std::vector<std::string> notes;            // on reports that are ignored
     bool only_excused = false;                 // it is certain that nothing else failed in a runner
+    std::string coverage;                      // of the watched lines
     std::string shortfall;                     // why a status of 0 would say nothing; empty: it counts
   };
   // Once, after end_output(). `step`: as in TestResult.
@@ -38,6 +40,7 @@ class TestWatch {
   const Workplace& place_;
   const TestList& only_;
   const TestList& excused_;
+  const WatchedLines& watched_;
   const std::string folder_;
   const std::string_view plain_;
   const std::string called_;  // the texts of the files that the script is likely to run

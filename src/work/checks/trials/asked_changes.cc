@@ -147,6 +147,7 @@ std::vector<Finding> settle_flags(const protocol::WorkItem& item, const Value& a
   for (Finding& open : raised) {
     if (keep_unsettled(open, settled, judged)) judged.flags.push_back(std::move(open));
   }
+  judged.settled = std::move(settled);
   judged.details = judged.flags.empty() ? "" : flagged_lines(judged.flags) + judged.details;
   return notes.size() > kFewFlags ? std::vector{one_note_of(notes, first_quote)} : notes;
 }

@@ -9,12 +9,12 @@
 #include "checks/compare/named_tests.h"
 #include "checks/plan/request_words.h"
 #include "checks/reading/check_text.h"
-#include "checks/reading/coverage.h"
 #include "checks/reading/merged_tests.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/excuses.h"
 #include "checks/run/sandbox_runs.h"
 #include "checks/trials/asked_changes.h"
+#include "checks/trials/changed_lines.h"
 #include "checks/trials/edited_tests.h"
 #include "checks/trials/old_failures.h"
 #include "checks/trials/protected_tree.h"
@@ -159,6 +159,11 @@ class WorkTrials {
             })
             .empty();
     options.excused = trees_.failures_of_baseline();
+    if (const auto* review = std::get_if<protocol::ReviewTask>(&place_.item().task_kind);
+        review != nullptr && review->list_command.empty()) {
+      EZ_ASSIGN(watched_lines_, lines_to_watch(*place_.workspace().git(), changes_));
+      options.watched = watched_lines_;
+    }
     Result<Judgement> ran = judge_tip(options);
     if (!ran.ok() &&
         lacks_environment(ran.error())) {  // for the author to mend: it has begun in one that worked
@@ -346,7 +351,10 @@ class WorkTrials {
   // What no run of a check shows.
   Status read_work() {
     if (!rules_.protect) return {};
-    if (const std::vector<std::string> weakened = unaccepted(tests_.weakened); !weakened.empty()) {
+    std::vector<std::string> weakened = unaccepted(tests_.weakened);
+    std::erase_if(weakened,
+                  [this](const std::string& title) { return out_.earlier_forms.harmless.contains(title); });
+    if (!weakened.empty()) {
       const std::string lead = "it changed what tests assert: ";
       std::vector<Finding> parts;
       add_parts(parts, "expectation_changed", lead, weakened);
@@ -362,6 +370,7 @@ class WorkTrials {
       const bool holds_tests = file.role == FileRole::kTest || file.role == FileRole::kSource;
       if (retired_files_.contains(file.path)) return false;
       if (file.is_new() && place_.item().goal->skeleton) return false;
+      if (holds_tests && is_review() && out_.flags.empty()) return false;
       return holds_tests ? tests_.changed_files.contains(file.path) : is_worth_showing(file);
     };
     changed = changes_.paths(is_remarkable);
@@ -423,18 +432,19 @@ class WorkTrials {
 
   Status measure_coverage() {
     if (out_.work.coverage.empty()) return {};
-    const auto listed = changes_.paths([](const WorkFile& file) { return file.role == FileRole::kSource; });
-    const std::set<std::string> sources(listed.begin(), listed.end());
-    EZ_ASSIGN(Changes all, read_changes(*place_.workspace().git(), base_, changes_.work()));
-    std::erase_if(all.files, [&](const FileChange& file) { return !sources.contains(file.path); });
-    const std::optional<Coverage> coverage = coverage_of(out_.work.coverage, all.files);
+    if (is_review()) {
+      report_lines_not_run(out_.work, watched_lines_, out_.evidence);
+      return {};
+    }
+    EZ_ASSIGN(const WatchedLines lines, changed_code_lines(*place_.workspace().git(), changes_));
+    const std::optional<Coverage> coverage = coverage_of(out_.work.coverage, lines);
     if (!coverage) return {};
-    const std::int64_t lines = coverage->covered + std::ssize(coverage->missed);
-    out_.evidence.coverage = {lines, coverage->covered, listed_names(coverage->missed)};
+    out_.evidence.coverage = coverage->evidence();
     if (coverage->missed.empty()) return {};
     out_.remarks.push_back({"lines_not_covered",
                             "its check ran " + std::to_string(coverage->covered) + " of " +
-                                std::to_string(lines) + " changed lines, not " + name_list(coverage->missed),
+                                std::to_string(out_.evidence.coverage->changed_lines) +
+                                " changed lines, not " + name_list(out_.evidence.coverage->gaps),
                             {}});
     return {};
   }
@@ -447,6 +457,7 @@ class WorkTrials {
   EditedTests edited_;
   const bool is_reviewed_;  // a reviewer may settle flags about tests, so they end no trial early
   const std::string wording_;
+  WatchedLines watched_lines_;
   TestList changed_failures_;
   LostTests lost_;
   std::set<std::string> retired_files_;

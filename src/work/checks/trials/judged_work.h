@@ -27,6 +27,7 @@
 #include "checks/compare/project_steps.h"
 #include "checks/reading/work_changes.h"
 #include "checks/run/clean_check.h"
+#include "checks/trials/earlier_forms.h"
 
 namespace ez::agents::checks {
 
@@ -44,9 +45,12 @@ struct JudgedWork {
   std::vector<Remark> remarks;
   verdict::Evidence evidence;
 
+  EarlierForms earlier_forms;
+
   // For asked_changes.h; empty unless the rules have a reviewer with probes.
   std::vector<Finding> reviewable;        // what a reviewer may settle, one for each test
   std::set<std::string> needed_edits;     // the tests whose edits are all that `protected_changed` is about
+  std::set<std::string> settled;          // the tests whose changes were asked for
   std::vector<Finding> excused_by_words;  // (request_words.h); flags, once a reviewer answers
 };
 

@@ -27,7 +27,18 @@ void add_edit_words(std::string_view line, EditWords& words) {
   }
 }
 
-// Empty: the edit is like no other.
+Finding flag_of_group(const std::vector<Finding>& members) {
+  const std::size_t samples = std::min(members.size(), kSamplesOfGroup);
+  Finding group = finding_of_parts(
+      std::to_string(members.size()) + " tests are changed in the same way, such as " + members[0].test(),
+      members);
+  group.lines.clear();
+  for (std::size_t i = 0; i < samples; ++i) group.lines += members[i * members.size() / samples].lines;
+  return group;
+}
+
+}  // namespace
+
 std::string shape_of_edit(const Finding& flag) {
   EditWords removed, added;
   for (const std::string_view line : split_ended<std::string_view>(flag.lines, '\n')) {
@@ -45,18 +56,6 @@ std::string shape_of_edit(const Finding& flag) {
   for (const auto& [word, count] : balance) shape.append(count > 0 ? " +" : " -").append(word);
   return shape;
 }
-
-Finding flag_of_group(const std::vector<Finding>& members) {
-  const std::size_t samples = std::min(members.size(), kSamplesOfGroup);
-  Finding group = finding_of_parts(
-      std::to_string(members.size()) + " tests are changed in the same way, such as " + members[0].test(),
-      members);
-  group.lines.clear();
-  for (std::size_t i = 0; i < samples; ++i) group.lines += members[i * members.size() / samples].lines;
-  return group;
-}
-
-}  // namespace
 
 std::vector<Finding> group_like_flags(std::vector<Finding> flags) {
   std::vector<Finding> out;

@@ -5,6 +5,9 @@
 
 namespace ez::agents::checks {
 
+// Equal for flags whose edits are alike; empty: its edit is like no other.
+[[nodiscard]] std::string shape_of_edit(const Finding& flag);
+
 // Edits are alike if they take out and put in the same words, and keep the order of all others. A test in
 // which a value changes as well is thus in no group with the rest. Each group is one flag, with a count and
 // samples.

@@ -116,7 +116,8 @@ Result<CheckRun> run_earlier_tests(TreeRuns& trees, const std::string& commit) {
       return ran;
     run_all_tests(trees, "the selected ones do not decide");
   }
-  CheckOptions options;
+  // The earlier tests may never end on the new code, and a job's checks have hours.
+  CheckOptions options = trees.is_lean() ? limited_by(trees.work().process.duration) : CheckOptions();
   options.reuse = Reuse::kAny;
   return trees.run_settled("protected", commit, options);
 }

@@ -37,7 +37,10 @@ class ProtectedTree {
     EZ_ASSIGN(std::string commit, without(is_guarded));
     if (commit == changes_.work()) return {};
     EZ_ASSIGN(CheckRun ran, run_protected(commit));
+    if (trees_.is_lean())
+      out_.earlier_forms.harmless = harmless_edits(edited_, ran, changes_.paths(is_guarded));
     if (ran.passed()) return {};
+    if (ran.process.stopped) ran.text += "\n[ez] stopped: " + ran.process.stopped->message();
     EZ_ASSIGN(const WorkChanges::Filter needed, needed_files());
     const auto is_withheld = [&](const WorkFile& file) { return is_guarded(file) && !needed(file); };
     const std::vector<std::string> withheld = changes_.paths(is_withheld);
@@ -55,6 +58,13 @@ class ProtectedTree {
                 "the check passes only with its changes to protected files: " + name_list(withheld),
                 withheld.front(), changes_.first_changed_line(withheld.front()));
     const EditedTests::Edits causes = edited_.causes_of(ran, out_.work);
+    EarlierForms& forms = out_.earlier_forms;
+    forms.failing = failing_earlier_forms(edited_, ran, trees_.before(), out_.work);
+    forms.only_tests_matter =
+        (!causes.empty() || !forms.failing.empty()) &&
+        std::ranges::all_of(changes_.files(), [&](const WorkFile& file) {
+          return !is_withheld(file) || file.role == FileRole::kTest || file.has_inline_tests;
+        });
     const bool is_at_test = !causes.empty() && (!is_reviewed_ || !out_.needed_edits.empty());
     out_.flags.push_back(is_at_test ? edited_.at(flag, causes.front()->title) : flag);
     out_.details =
@@ -156,7 +166,7 @@ class ProtectedTree {
     EZ_ASSIGN(const std::vector<Change> rest, diff_trees(*place_.workspace().git(), commit, changes_.work()));
     if (rest.empty()) return out_.work;
     if (!trees_.has_time()) return failed_run("");
-    CheckOptions options;
+    CheckOptions options = trees_.is_lean() ? limited_by(out_.work.process.duration) : CheckOptions();
     options.reuse = Reuse::kAny;
     return failed_without_environment(trees_.run_settled("edited_tests", commit, options));
   }

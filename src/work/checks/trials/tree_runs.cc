@@ -69,7 +69,15 @@ Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
     return *plain_before_;
   }
   if (tree != "work") place_.log().note("checking " + trial_subject(tree));
-  EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, options));
+  CheckOptions asked = options;
+  // A review has no baseline. The code of its base is trusted as that of one.
+  asked.fills_build_cache = is_plain_before && place_.item().is<protocol::ReviewTask>();
+  EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, asked));
+  // Measuring must not be why it fails. Failed tests are run again in any case.
+  if (!options.watched.empty() && !ran.passed() && !ran.process.stopped && ran.failures().empty()) {
+    asked.watched.clear();
+    EZ_ASSIGN(ran, run_clean_check(place_.job(), commit, asked));
+  }
   if (!options.suite) ran.leave_out_like(work_);
   if (is_plain_before && (ran.is_slow() || is_of_job(place_.item()))) {
     plain_before_ = ran;
@@ -113,6 +121,7 @@ RunTests TreeRuns::runs_on(std::string_view tree, const std::string& commit, con
     other.excused = request.excused;
     other.repetition = request.repetition;
     other.suite = request.suite;
+    if (request.repetition > 0) other.watched.clear();
     return request.on_base ? run("before", changes_.base(), other) : run(tree, commit, other);
   };
 }

@@ -106,6 +106,7 @@ std::vector<Ecosystem> ecosystems() {
   out.installations = {{"pkg/tool", "bin pkg src lib api misc go.env VERSION"}};
   out.test_commands = "go test";
   add_registries(out);
+  out.is_library = [](const FileTree& top) { return top.has("go.mod") && !top.has("main.go"); };
   add_runners(out);
   return {out};
 }

@@ -181,6 +181,8 @@ std::optional<RunnerOptions> go_options(const RunnerCommand& command) {
     return std::nullopt;
   const std::string pattern = go_run_pattern(command.only);  // the script's own -run comes later, and wins
   RunnerOptions out{1, pattern.empty() ? " -json" : " -json -run '" + pattern + "'"};
+  if (!command.coverage_file.empty() && !contains(command.line, "-cover"))
+    out.options += " -coverpkg=./... -coverprofile=" + command.coverage_file;
   if (command.goes_on && !contains(command.script, "failfast")) out.statuses_of_failures = "1";
   out.events =
       std::ranges::count(command.words, "-v") > 0 ? RunnerEvents::kAsVerboseText : RunnerEvents::kAsText;
@@ -191,6 +193,8 @@ std::optional<RunnerOptions> go_options(const RunnerCommand& command) {
 
 void add_runners(Ecosystem& out) {
   out.runner_options = go_options;
+  out.measured_files = "*.go";
+  out.starts_programs = R"("os/exec"|testscript|AllocsPerRun)";
   out.selection_variable = go_selection_variable;
   out.shared_state = R"(^func (?:init|TestMain)\(|^var _ =|\bos\.(?:Setenv|Chdir)\()";
   out.tests_share_folder = R"(.*_test\.go)";

@@ -188,6 +188,9 @@ std::optional<ProductGuess> node_migrations(const FileTree& folder) {
 }  // namespace
 
 void add_products(Ecosystem& out) {
+  out.is_library = [](const FileTree& top) {
+    return top.has("package.json") && !top.document("package.json").bool_or("private", false);
+  };
   out.products = {{ProductKind::kProcfile, node_in_procfile},
                   {ProductKind::kScript, node_product},
                   {ProductKind::kMigrations, node_migrations}};

@@ -262,6 +262,8 @@ void BunLines::read(std::string_view line) {
 }  // namespace
 
 void add_runners(Ecosystem& out) {
+  out.measured_files = "*.js *.jsx *.cjs *.mjs *.ts *.tsx *.cts *.mts";
+  out.starts_programs = "child_process|execa|worker_threads|@playwright/test";
   out.hook = {.variable = "NODE_OPTIONS",
               .value = "--require=/ez/hooks/node.cjs",
               .wanted_by = R"(jest|vitest|mocha|playwright|react-scripts|\s--test\b)",

@@ -229,6 +229,7 @@ std::vector<Ecosystem> ecosystems() {
   out.read_in_git_hooks = {{"tox nox", "tox.ini noxfile.py"},
                            {"pip pip3 uv poetry", "pyproject.toml setup.py"}};
 
+  out.measured_files = "*.py";
   out.hook = {
       .variable = "PYTHONPATH",
       .separator = ':',

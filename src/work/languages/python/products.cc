@@ -92,6 +92,9 @@ void add_products(Ecosystem& out) {
   out.products = {{ProductKind::kFramework, django_product},
                   {ProductKind::kScript, flask_or_fastapi_product},
                   {ProductKind::kMigrations, alembic_migrations}};
+  out.is_library = [](const FileTree& top) {
+    return top.has_any("setup.py pyproject.toml") && !top.has_any("manage.py Dockerfile Procfile");
+  };
   out.is_package = [](const FileTree& folder) {
     return folder.has("setup.py") || has_setting(folder.document("pyproject.toml"), "build-system");
   };

@@ -124,6 +124,7 @@ std::vector<Ecosystem> ecosystems() {
   out.test_commands = "cargo test";
   out.mutation_tools = {{"mutants.out/outcomes.json", "outcomes", cargo_mutant}};
   add_registries(out);
+  out.is_library = [](const FileTree& top) { return top.has("Cargo.toml") && !top.has("src/main.rs"); };
   add_runners(out);
   return {out};
 }

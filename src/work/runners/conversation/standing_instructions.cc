@@ -7,6 +7,7 @@
 #include "base/shortened.h"
 #include "base/split.h"
 #include "runners/instructions/imports.h"
+#include "runners/instructions/steering_files.h"
 #include "runners/instructions/tool_settings.h"
 
 namespace ez::agents {
@@ -17,28 +18,6 @@ constexpr std::size_t kMaxQuotedInstructions = 32 * 1024;  // beyond it files ar
 constexpr std::size_t kMaxNamedInstructions = 12 * 1024;
 constexpr std::size_t kMaxFrontMatter = 600;
 
-constexpr std::string_view kInstructionGlobs[] = {"**/AGENTS.md",
-                                                  "**/AGENTS.override.md",
-                                                  "**/CLAUDE.md",
-                                                  "**/GEMINI.md",
-                                                  "**/QWEN.md",
-                                                  "AGENT.md",
-                                                  "CLAUDE.local.md",
-                                                  "CONVENTIONS.md",
-                                                  "WARP.md",
-                                                  ".cursorrules",
-                                                  ".windsurfrules",
-                                                  ".clinerules",
-                                                  ".roorules",
-                                                  ".rules",
-                                                  ".goosehints",
-                                                  ".junie/guidelines.md",
-                                                  ".github/copilot-instructions.md",
-                                                  ".github/instructions/**/*.md",
-                                                  ".kiro/steering/*.md",
-                                                  "**/.*/rules/**/*.md",
-                                                  "**/.*/rules/**/*.mdc",
-                                                  "**/.*/skills/**/SKILL.md"};
 // Where repositories have links to folders, into which git does not look.
 constexpr std::string_view kLinkedFolderGlobs[] = {".*/rules", ".*/rules/*", ".*/skills", ".*/skills/*"};
 
@@ -58,7 +37,7 @@ Result<std::vector<std::string>> committed_paths(const Workspace& workspace,
 Result<std::vector<std::string>> paths_for_agents(const Workspace& workspace) {
   std::vector<std::string> paths, wanted, globs = tool_settings_globs();
   if (workspace.git() == nullptr) return paths;
-  globs.insert(globs.end(), std::begin(kInstructionGlobs), std::end(kInstructionGlobs));
+  globs.insert(globs.end(), instruction_globs().begin(), instruction_globs().end());
   for (const std::string& glob : globs) wanted.push_back("/" + glob);
   globs.insert(globs.end(), std::begin(kLinkedFolderGlobs), std::end(kLinkedFolderGlobs));
   EZ_ASSIGN(const auto listed, committed_paths(workspace, globs));

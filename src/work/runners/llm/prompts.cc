@@ -213,8 +213,12 @@ std::string task_prompt(const protocol::WorkItem& item, PromptReader reader, con
     section(out, "Acceptance", prompts::text("task/acceptance", {{"scenarios", scenarios}}));
   }
   // The built-in agent has the schema in its tool `finish`.
-  if (!item.output_schema.is_null() && reader == PromptReader::kProgram)
-    section(out, "Output", prompts::text("task/output-file", {{"schema", to_json(item.output_schema)}}));
+  if (item.output_schema.is_null() || reader != PromptReader::kProgram) return out;
+  const std::string schema = to_json(item.output_schema);
+  section(out, "Output",
+          item.conversation.bool_or("reviews", false)
+              ? prompts::text("task/output-said", {{"schema", schema}})
+              : prompts::text("task/output-file", {{"schema", schema}}));
   return out;
 }
 

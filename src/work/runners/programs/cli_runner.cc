@@ -509,10 +509,21 @@ class CliRunner final : public Runner {
   }
 
   // The task's output: what it wrote, fitting the schema where there is one, or its last words.
+  // A reviewer saves a call by answering in its last message.
+  Status take_said_output(const Workplace& place) {
+    const std::size_t start = std::min(said_.find('{'), said_.size());
+    Value said = parsed_or_null(std::string_view(said_).substr(start, said_.rfind('}') + 1 - start));
+    if (!place.item().conversation.bool_or("reviews", false) || !said.is_map() ||
+        !schema_->check(said).empty())
+      return Error(Code::OutputInvalid, "the agent wrote no /ez/out/output.json");
+    response_->output = std::move(said);
+    return {};
+  }
+
   Status take_output(Workplace& place) {
     const std::string folder = place.ez_dir() + "/out";
     if (has_handed_in_ || !wrote_output(place)) {
-      if (schema_) return Error(Code::OutputInvalid, "the agent wrote no /ez/out/output.json");
+      if (schema_) return take_said_output(place);
       Value said = read_agent_ending(said_).output();
       if (place.item().verify.empty()) said.set("verified", false);
       response_->output = std::move(said);

@@ -9,6 +9,7 @@
 #include "orchestration/file/shell_place.h"
 #include "prompts/prompts.h"
 #include "worker/attempt/colleagues.h"
+#include "worker/attempt/judges.h"
 #include "worker/attempt/reviewer.h"
 #include "worker/steps/artifacts.h"
 #include "worker/steps/check.h"
@@ -86,10 +87,17 @@ class Attempt {
     const Status connected = AgentNetwork::provide(job_, *workspace_, options);
     place_.emplace(job_, *workspace_, std::move(options));
     work_.emplace(runner_, request_.work_in(*place_));
-    check_.emplace(CheckRequest{*place_, std::bind_front(checks::ask_colleague, std::cref(request_)),
+    check_.emplace(CheckRequest{*place_, std::bind_front(&Attempt::ask_judge, this),
                                 std::bind_front(&Attempt::fix, this), reviewer_of(request_)});
     EZ_TRY(connected);
     return check_->begin();
+  }
+
+  protocol::TaskResult ask_judge(const std::string& type, protocol::WorkItem& item,
+                                 const std::string& commit) {
+    const Result<std::string> seen = commit_for_judge(request_, result_.base, commit, item);
+    return seen.ok() ? checks::ask_colleague(request_, type, item, *seen)
+                     : failure_of(item, protocol::Outcome::kFailed, seen.error());
   }
 
   Status prepare() {

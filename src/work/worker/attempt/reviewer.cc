@@ -6,6 +6,7 @@
 #include "orchestration/agent_types/reviewers.h"
 #include "orchestration/file/check_rules.h"
 #include "runners/programs/usage_check.h"
+#include "worker/attempt/judges.h"
 #include "worker/attempt/probe_command.h"
 
 namespace ez::agents {
@@ -108,6 +109,8 @@ checks::ReviewerAnswer ask_reviewer(const AttemptRequest& attempt, const checks:
   const auto agent = within.ok() ? attempt.agents.make(item) : within.error();
   if (!agent.ok()) return {failure_of(item, protocol::Outcome::kFailed, agent.error())};
   const orchestration::AgentType* type = attempt.agents.types.find(item.agent_type);
+  const Result<std::string> commit = commit_for_judge(attempt, call.base, call.commit, item);
+  if (!commit.ok()) return {failure_of(item, protocol::Outcome::kFailed, commit.error())};
   ReviewerRunner runner(**agent, call.try_probe, type != nullptr && type->runner == "cli");
   Cancellation over;
   checks::ReviewerAnswer answer;
@@ -122,7 +125,10 @@ checks::ReviewerAnswer ask_reviewer(const AttemptRequest& attempt, const checks:
       while (!over.wait_for(kReviewerUsagePoll) && within.ok()) within = share.check(over);
       over.cancel();
     });
-    answer.result = run_attempt(attempt.of(attempt.job.of(item, over).restarted(), call.commit), runner);
+    AttemptRequest own = attempt.of(attempt.job.of(item, over).restarted(), *commit);
+    // Elsewhere a person waits for the result of the checks.
+    if (!attempt.job.item.goal) own.job.may_wait = false;
+    answer.result = run_attempt(own, runner);
     over.cancel();
   }
   if (answer.result.outcome == protocol::Outcome::kCancelled && !within.ok())

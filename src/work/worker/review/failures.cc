@@ -9,9 +9,12 @@
 #include "checks/compare/diagnostics.h"
 #include "checks/compare/test_report.h"
 #include "checks/plan/commit_files.h"
+#include "checks/probes/review_parts.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
+#include "checks/trials/causes.h"
 #include "checks/trials/edited_tests.h"
+#include "git/workspace/changes.h"
 
 namespace ez::agents {
 namespace {
@@ -39,6 +42,16 @@ std::vector<checks::Finding> places_in_output(const Git& git, const std::string&
   return found;
 }
 
+// Apart from tests and documents, it has one hunk.
+bool is_one_edit(const Git& git, const checks::WorkChanges& changes) {
+  const std::vector<std::string> files = changes.paths(checks::affects_behaviour);
+  if (files.size() != 1) return false;
+  const Result<Changes> all = read_changes(git, changes.base(), changes.work());
+  return all.ok() && std::ranges::any_of(all->files, [&](const FileChange& file) {
+           return file.path == files.front() && file.patch && !checks::contains(*file.patch, "\n@@ ");
+         });
+}
+
 // A changed file comes first. Where the output names none, it is a changed file without a line.
 checks::Finding at_likely_place(const Git& git, const checks::WorkChanges& changes, const char* kind,
                                 const std::string& what, const std::string& output) {
@@ -62,16 +75,26 @@ std::vector<checks::Finding> findings_of_check(const Workplace& place, const che
   const checks::Finding whole = at_likely_place(*place.workspace().git(), changes, "check_failed",
                                                 failed.failure->message(), failed.details);
   const checks::EditedTests sources(place, changes);
-  std::vector<checks::Finding> findings;
+  const bool has_one_cause = is_one_edit(*place.workspace().git(), changes);
+  std::vector<checks::TestList> causes;
   for (const checks::TestResult& test : tests) {
-    if (findings.size() == kMaxFailureFindings) {
-      findings.back().text.insert(0,
-                                  std::to_string(tests.size() - findings.size()) + " more tests fail, and ");
-      break;
-    }
-    const std::string text = test.id() + " fails" + (test.message.empty() ? "" : ": ") + test.message;
-    findings.push_back(sources.at_unedited(
-        checks::flag_at("test_failed", text, whole.place().file, whole.place().line), test));
+    const auto same = std::ranges::find_if(causes, [&](const checks::TestList& cause) {
+      return has_one_cause || (!test.message.empty() && cause.front().message == test.message);
+    });
+    const bool is_new = same == causes.end() && causes.size() < kMaxFailureFindings;
+    (is_new ? causes.emplace_back() : same == causes.end() ? causes.back() : *same).push_back(test);
+  }
+  std::vector<checks::Finding> findings;
+  for (const checks::TestList& cause : causes) {
+    std::vector<checks::Finding> members(
+        cause.size(), checks::flag_at("test_failed", "", whole.place().file, whole.place().line));
+    const std::size_t placed = cause.size() > verdict::kMaxFindingPlaces ? 1 : cause.size();
+    for (std::size_t i = 0; i < placed; ++i) members[i] = sources.at_unedited(members[i], cause[i]);
+    const checks::TestResult& first = cause.front();
+    const std::string others =
+        cause.size() == 1 ? " fails" : " and " + std::to_string(cause.size() - 1) + " more fail";
+    findings.push_back(checks::one_finding_of(
+        members, first.id() + others + (first.message.empty() ? "" : ": ") + first.message));
   }
   if (findings.empty()) findings.push_back(whole);
   return findings;

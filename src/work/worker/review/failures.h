@@ -6,7 +6,7 @@
 
 namespace ez::agents {
 
-// One for each test that the change makes fail, or else one for the check.
+// One for the tests that fail for one cause, or else one for the check.
 [[nodiscard]] std::vector<checks::Finding> findings_of_check(const Workplace& place,
                                                              const checks::WorkChanges& changes,
                                                              const checks::JudgedWork& failed);

@@ -8,10 +8,14 @@
 #include "checks/judge/report.h"
 #include "checks/plan/colleagues.h"
 #include "checks/probes/probe_review.h"
+#include "checks/run/sandbox_runs.h"
+#include "checks/trials/causes.h"
 #include "checks/trials/gaps.h"
+#include "checks/trials/review_facts.h"
 #include "checks/trials/tree_runs.h"
 #include "project/own_description.h"
 #include "worker/attempt/reviewer.h"
+#include "worker/review/continued_review.h"
 #include "worker/review/failures.h"
 #include "worker/steps/dependency_remarks.h"
 #include "workplace/job/task_kinds.h"
@@ -41,8 +45,9 @@ std::string question_about(std::vector<checks::Finding> flags) {
 
 class CommitReview {
  public:
-  CommitReview(const AttemptRequest& request, Workplace& place, protocol::TaskResult& result)
-      : request_(request), place_(place), result_(result) {}
+  CommitReview(const AttemptRequest& request, const Value& inputs, Workplace& place,
+               protocol::TaskResult& result)
+      : request_(request), inputs_(inputs), place_(place), result_(result) {}
 
   Status run(const std::string& commit) {
     EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, commit));
@@ -54,10 +59,19 @@ class CommitReview {
     if (!checked_.failure && checks::has_check(place_.item()))
       std::ignore =
           checks::find_gaps(place_, rules_, changes, {}, checked_);  // nobody is asked to close them
-    EZ_ASSIGN(const std::optional<checks::ReviewRecord> review, probe(changes));
-    checked_.flags.insert(checked_.flags.begin(), failures.begin(), failures.end());
+    EZ_ASSIGN(const std::optional<checks::Finding> narrowed,
+              checks::flag_settings_of_stranger(place_.job(), changes));
+    if (narrowed) checked_.flags.insert(checked_.flags.begin(), *narrowed);
+    ContinuedReview continued(place_, inputs_, changes);
+    checks::RememberedReview::Reading read;
+    EZ_ASSIGN(std::optional<checks::ReviewRecord> review, probe(changes, continued, read));
     const std::string& list_command = std::get<protocol::ReviewTask>(place_.item().task_kind).list_command;
-    if (!list_command.empty()) {
+    if (list_command.empty()) checked_.flags = checks::flags_by_cause(checked_);
+    checked_.flags.insert(checked_.flags.begin(), failures.begin(), failures.end());
+    if (list_command.empty()) {
+      add_facts(changes);
+      continued.finish(checked_, review ? &*review : nullptr, std::move(read));
+    } else {
       EZ_ASSIGN(const std::vector<checks::Finding> escapes,
                 checks::find_escapes(place_.job(), git_, changes, list_command));
       checked_.flags.insert(checked_.flags.begin(), escapes.begin(), escapes.end());
@@ -119,22 +133,36 @@ class CommitReview {
     return failures;
   }
 
-  Result<std::optional<checks::ReviewRecord>> probe(const checks::WorkChanges& changes) {
-    if (!rules_.review || rules_.review->agents.empty()) {
-      checks::ReviewRecord none;
-      none.reason = why_no_reviewer(place_.item());
-      return std::optional(std::move(none));
+  void add_facts(const checks::WorkChanges& changes) {
+    std::vector<checks::Finding>& facts = checked_.evidence.facts;
+    std::ranges::move(checks::tests_that_pass_before(git_, changes, checked_), std::back_inserter(facts));
+    std::ranges::move(checks::changed_signatures(git_, changes), std::back_inserter(facts));
+    for (checks::Finding& fact : facts) fact = checks::shortened_finding(fact);
+  }
+
+  Result<std::optional<checks::ReviewRecord>> probe(const checks::WorkChanges& changes,
+                                                    const ContinuedReview& continued,
+                                                    checks::RememberedReview::Reading& read) {
+    const bool has_reviewer = rules_.review && !rules_.review->agents.empty();
+    std::optional<checks::ReviewRecord> record;
+    if (has_reviewer || (rules_.review && continued.has_probes())) {
+      protocol::TaskResult shares;
+      checks::ProbeReview probes(place_, has_reviewer ? reviewer_of(request_) : checks::Reviewer(),
+                                 *rules_.review, paths_, shares);
+      continued.prepare(probes);
+      const Status judged = probes.judge(changes, checked_);
+      probes.store_probes();
+      checks::add_share(result_, shares, "");
+      EZ_TRY(judged);
+      read = probes.reading();
+      record = std::move(probes.record);
     }
-    protocol::TaskResult shares;
-    checks::ProbeReview probes(place_, reviewer_of(request_), *rules_.review, paths_, shares);
-    const Status judged = probes.judge(changes, checked_);
-    probes.store_probes();
-    checks::add_share(result_, shares, "");
-    EZ_TRY(judged);
-    return probes.record;
+    if (!has_reviewer) (record ? *record : record.emplace()).reason = why_no_reviewer(place_.item());
+    return record;
   }
 
   const AttemptRequest& request_;
+  const Value& inputs_;  // of the run
   Workplace& place_;
   protocol::TaskResult& result_;
   const Git& git_ = *place_.workspace().git();
@@ -145,7 +173,8 @@ class CommitReview {
 };
 
 // Every check has a tree of its own, so the place from which they start needs none.
-Status review_without_checkout(const AttemptRequest& request, protocol::TaskResult& result) {
+Status review_without_checkout(const AttemptRequest& request, const Value& inputs,
+                               protocol::TaskResult& result) {
   const Job& job = request.job;
   WorkspaceRequest tree = view_of(job.item, "");
   tree.mode = WorkspaceMode::kNone;
@@ -157,7 +186,7 @@ Status review_without_checkout(const AttemptRequest& request, protocol::TaskResu
     return Error(Code::RepositoryInvalid, "the repository lacks the commit " + named + " or its base");
   EZ_ASSIGN(Workspace workspace, job.host.workspaces.create(tree));
   Workplace place(job, workspace, {});
-  Status status = CommitReview(request, place, result).run(commit);
+  Status status = CommitReview(request, inputs, place, result).run(commit);
   remove_workspace(job, std::move(workspace));
   return status;
 }
@@ -176,7 +205,7 @@ protocol::TaskResult review_commit(const AttemptRequest& request) {
   item.checks.set("gated", true);  // as strict as `ez do`
   const AttemptRequest without_author = request.of(request.job.of(item));
   protocol::TaskResult result = unfinished_result(without_author.job);
-  const Status status = review_without_checkout(without_author, result);
+  const Status status = review_without_checkout(without_author, request.job.item.inputs, result);
   conclude(without_author.job, status, result);
   return result;
 }

@@ -7,6 +7,7 @@
 #include "checks/reading/check_text.h"
 #include "prompts/prompts.h"
 #include "sandbox/timed_step.h"
+#include "worker/attempt/judges.h"
 #include "worker/calls/server_calls.h"
 #include "worker/team/ballots.h"
 #include "worker/team/candidates.h"
@@ -104,8 +105,9 @@ class VotedAttempt {
   Status have_it_judged() {
     result_ = checks::execute_checked(attempt_, runner_);
     if (result_.outcome != protocol::Outcome::kSucceeded) return {};
-    EZ_ASSIGN(const protocol::WorkItem judging, item_for_judges(attempt_.job.item, result_));
-    const Status decided = TimedStep("vote").ends_with(hold_vote(judging, result_.commit));
+    EZ_ASSIGN(protocol::WorkItem judging, item_for_judges(attempt_.job.item, result_));
+    EZ_ASSIGN(const std::string commit, commit_for_judge(attempt_, result_.base, result_.commit, judging));
+    const Status decided = TimedStep("vote").ends_with(hold_vote(judging, commit));
     if (decided.ok() && voters_[*tally_.winner].result.output.bool_or("approved", false)) return {};
     for (const Voter& judge : voters_) {
       if (!judge.result.output.bool_or("approved", true))

@@ -38,6 +38,15 @@ function report(records, excused) {
   return bad.length > 0 && bad.every(([, suite, name]) => excused.includes(suite + '::' + name));
 }
 
+// A run that has to go on after failures is not measured, since runners then decide their status in other ways.
+function measure(how, ...given) {
+  try {
+    if (fs.existsSync(path.join(__dirname, 'lines.txt')) && !readAsked().excused.length) require('./lines.cjs')[how](...given);
+  } catch (error) {
+    // The lines stay unknown.
+  }
+}
+
 function afterFirstCall(prototype, method, work) {
   const plain = prototype[method];
   let called = false;
@@ -85,6 +94,7 @@ function jestRecords(results) {
 }
 
 function hookJest({ only, excused }) {
+  measure('inJest');
   const Module = require('module');
   const load = Module._load;
   Module._load = function (...given) {
@@ -115,6 +125,7 @@ function addVitestRecords(records, file, task, titles) {
 }
 
 function hookVitest(folder, { only, excused }) {
+  measure('inVitest', folder);
   const importModule = new Function('url', 'return import(url)');  // a syntax error in old versions
   const load = (name) => importModule(require('url').pathToFileURL(path.join(folder, 'dist', name)).href);
   if (only.length) {
@@ -134,6 +145,7 @@ function hookVitest(folder, { only, excused }) {
 }
 
 function hookMocha(folder, { only, excused }) {
+  measure('inProcess');
   const { prototype } = require(folder).Runner;
   const run = prototype.run;
   const fileOf = (one) => path.relative('/workspace', one.file || '/workspace');
@@ -212,6 +224,7 @@ function narrowNodeTest(only) {
 // As go-on.sh does it: the tests are read from the output.
 function hookNodeTest({ only, excused }) {
   narrowNodeTest(only);
+  measure('inChildren');
   if (!excused.length || process.execArgv.some((option) => /coverage|bail/.test(option))) return;
   process.on('exit', (status) => {
     if (status !== 1) return;
@@ -228,6 +241,7 @@ safely(() => {
   if (/\/(jest(-cli)?\/bin\/jest|react-scripts\/scripts\/test)\.js$/.test(program)) hookJest(leaveEnvironment());
   const mocha = /^(.*\/mocha)\/(bin\/_?mocha|lib\/cli\/cli)(\.c?js)?$/.exec(program);
   if (mocha && !process.argv.some((word) => /(^|=)tap$/.test(word))) hookMocha(mocha[1], readAsked());
+  if (program.endsWith('/tape/bin/tape')) measure('inProcess');
   const isPlaywright = /\/(@playwright\/test|playwright)\/cli\.js$/.test(program) && process.argv[2] === 'test';
   if (isPlaywright && !process.env.PW_TEST_REPORTER && !process.argv.includes('--list')) hookPlaywright(leaveEnvironment());
   if (program.endsWith('/vitest/vitest.mjs') && !process.argv.includes('bench')) hookVitest(path.dirname(program), leaveEnvironment());

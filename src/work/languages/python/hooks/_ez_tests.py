@@ -15,6 +15,7 @@ HERE = os.path.dirname(__file__)
 MAX_TEXT = 4000
 NO_TESTS = 5  # an exit status
 SETUP = ("setUp", "asyncSetUp", "setUpClass", "setUpModule", "setUpTestData")
+LINES = __import__("_ez_lines") if sys.version_info >= (3, 8) and os.path.exists(HERE + "/lines.txt") else None  # noqa: UP036
 
 
 class Report:
@@ -38,6 +39,8 @@ class Report:
                 os.environ[name] = separator.join(part for part in parts if part != own)
         Report.active = True
         self.write("begin", "python")
+        if LINES is not None:
+            LINES.begin_tests()
 
     def write(self, *parts: str) -> None:
         cut = (part if len(part) <= MAX_TEXT else f"{part[:MAX_TEXT]} ({len(part)} characters)" for part in parts)
@@ -51,6 +54,8 @@ class Report:
 
     def end(self) -> None:
         if Report.active:
+            if LINES is not None:
+                LINES.end_tests()
             self.write("end")
             os.close(self.file)
         Report.active = False
@@ -256,3 +261,5 @@ class Finder:
 
 if os.access("/ez/tests/report", os.W_OK):
     sys.meta_path.insert(0, Finder())
+    if LINES is not None:
+        LINES.start(HERE + "/lines.txt")

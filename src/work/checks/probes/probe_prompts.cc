@@ -1,0 +1,83 @@
+#include "checks/probes/probe_prompts.h"
+
+#include "base/shortened.h"
+#include "base/value_members.h"
+#include "checks/plan/request.h"
+#include "checks/reading/check_text.h"
+#include "checks/run/skeleton_check.h"
+#include "orchestration/goal/briefs.h"
+#include "orchestration/goal/check_sequence.h"
+#include "prompts/prompts.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxRequestBytes = 16 * 1024;
+
+// What all reviews of a goal share comes first, where providers cache it.
+std::string goal_sections(const Workplace& place) {
+  namespace goals = orchestration::goals;
+  const std::string description(place.item().goal->description);
+  const std::string shared = goals::shared_brief(goals::Role::kWork, description);
+  std::string own = request_of(place.item());
+  if (const std::size_t at = own.rfind(shared); at != std::string::npos) own.erase(at, shared.size());
+  for (const Value& file : list_at(place.item().goal->test_files, "lay")) {
+    const std::string name = "==> " + std::string(file.string_or("path", "")) + " <==\n";
+    const std::string whole = name + std::string(file.string_or("text", ""));
+    if (const std::size_t at = own.find(whole); at != std::string::npos)
+      own.replace(at, whole.size(), name + "(not shown; its tests have run)\n");
+  }
+  const auto quoted = [&](const char* title, const std::string& text) {
+    return quoted_section(title, shortened(place.job().secrets.masked(text), 2 * kMaxRequestBytes));
+  };
+  return quoted("The goal; other tasks build what the request below leaves out", description) +
+         "\n\n## Your task\n\nReview this part of it.\n" + quoted("The request", own);
+}
+
+// Without the shell text that a goal puts around its checks.
+std::string bare_checks(const std::string& verify) {
+  std::string out;
+  for (const auto& check : orchestration::goals::checks_in_sequence(verify))
+    out += "bash -ec " + check.word + "\n";
+  return out.empty() ? verify : out;
+}
+
+const char* title_of_part(const SearchBrief& brief) {
+  if (brief.is_sample)
+    return "A sample of the change; other files were changed in the same way, and need not be read";
+  if (brief.is_news) return "What is new in the change; the rest has been reviewed";
+  return brief.all.parts.size() == 1 ? "The change" : "Your part of the change; others review the rest";
+}
+
+}  // namespace
+
+std::string request_section(const Workplace& place) {
+  return quoted_section("The request",
+                        shortened(place.job().secrets.masked(request_of(place.item())), kMaxRequestBytes));
+}
+
+std::string search_prompt(const Workplace& place, const SearchBrief& brief) {
+  const protocol::WorkItem& item = place.item();
+  std::string out = prompts::text("team/prober") + "\n";
+  out +=
+      item.goal ? goal_sections(place) : "\n## Your task\n\nReview this change.\n" + request_section(place);
+  if (!brief.focus.empty()) out += "\nLook above all at: " + name_list(brief.focus) + ".\n";
+  out += "\nA probe may take " + std::to_string(brief.probe_limit.count() / 1'000) + " seconds.\n";
+  out += quoted_section(title_of_part(brief), brief.part.diff);
+  if (!brief.all.others.empty()) out += quoted_section("Also changed", name_list(brief.all.others));
+  out +=
+      quoted_section("The changed functions and some of their callers, without comments", brief.part.callers);
+  out += quoted_section("Known already; do not hand these in", brief.known);
+  const std::string own(without_skeleton_check(item.verify));
+  if (is_skeleton_check(item.verify)) {
+    out +=
+        "\nThis is a product's skeleton. On a clean checkout, ez has seen the lint and test commands of "
+        ".ez/environment.yaml pass, and its migrations run and its server start, if it has them. It has "
+        "found the same commands in the CI. There is no need to run these again.\n";
+    if (own.empty()) return out;
+  }
+  return out + quoted_section("The check that ez ran",
+                              shortened(place.job().secrets.masked(bare_checks(own)), 600));
+}
+
+}  // namespace ez::agents::checks

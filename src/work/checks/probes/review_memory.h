@@ -1,0 +1,47 @@
+// What a clone keeps of its reviews: the last one of each change, and the findings that a person has
+// dismissed (ADR 283). It lies in the git directory, which no sandbox
+// sees.
+//
+// Threads: any. What cannot be read counts as absent.
+#pragma once
+
+#include <optional>
+
+#include "checks/compare/findings.h"
+#include "git/workspace/git.h"
+
+namespace ez::agents::checks {
+
+struct RememberedReview {
+  std::string change{};  // its name, such as a branch's reference
+  std::string base{};
+  std::string commit{};
+  bool of_stranger = false;
+  std::vector<Finding> findings{};  // with their keys, and their probes whole
+
+  struct Reading {
+    std::string commit{};  // up to which a reviewer has read all of the change; empty: none has
+    std::string reviewer{};
+    std::string request{};
+    std::string summary{};
+    std::string flags_sha256{};  // of the flags that it was asked about
+    Value flag_answers{};
+  } read{};
+};
+
+// Equal in a later review while the lines that it is about are the same.
+[[nodiscard]] std::string key_of_finding(const Git& git, const std::string& commit, const Finding& finding);
+
+// The places of its findings are those in `commit`. A note whose line is gone is left out.
+[[nodiscard]] RememberedReview last_review_of(const Git& git, const std::string& change,
+                                              const std::string& commit);
+// The latest that has a finding with that key, with only that one.
+[[nodiscard]] std::optional<RememberedReview> review_with_finding(const Git& git, std::string_view key);
+// IO_FAILED, DISK_FULL.
+[[nodiscard]] Status remember_review(const Git& git, const RememberedReview& review);
+
+[[nodiscard]] bool is_dismissed(const Git& git, const std::string& key);
+// Also INVALID_ARGUMENT for a failed check, or when the clone has too many.
+[[nodiscard]] Status set_dismissed(const Git& git, const Finding& finding, bool dismissed);
+
+}  // namespace ez::agents::checks

@@ -1,0 +1,58 @@
+// What a person can do with a finding of `ez review`: have it fixed, or dismiss it.
+import { createContext } from "preact";
+import { useContext } from "preact/hooks";
+import { path, post } from "../api/client";
+import type { Review, WorkFinding } from "../api/review";
+import type { Run } from "../api/types";
+import { go } from "../lib/router";
+import { Button } from "../ui/basics";
+import { ask, type Question } from "../ui/dialog";
+
+interface Reviewed {
+  run: Run;
+  review: Review;
+  again: () => void; // reads the review anew
+}
+export const ReviewedContext = createContext<Reviewed | undefined>(undefined);
+
+function fixing({ run }: Reviewed, finding: WorkFinding, number: number): Question {
+  return {
+    title: `Have finding ${number} fixed?`, confirm: "Start the job", command: () => `ez review ${run.id} --fix ${finding.key ?? ""}`,
+    text: `An agent works on a branch of its own${finding.probe ? ", and keeps the probe as a test" : ""}. Your checkout stays as it is until you apply the work.`,
+    act: async () => {
+      const started = await post<{ run: string }>("/v1/jobs", { repository: run.repository, fixes: finding.key });
+      go(path`/runs/${started.run}`);
+      return `${started.run} fixes the finding`;
+    },
+  };
+}
+
+function dismissing({ run, again }: Reviewed, key: string, number: number, dismissed: boolean): Question {
+  const verb = dismissed ? "Dismiss" : "Restore";
+  return {
+    title: `${verb} finding ${number}?`, confirm: verb, command: () => `ez review ${run.id} --${verb.toLowerCase()} ${key}`,
+    text: dismissed ? "Later reviews in this repository leave it out." : "Later reviews show it again.",
+    act: async () => {
+      await post(path`/v1/runs/${run.id}/dismissals`, { key, dismissed });
+      again();
+      return dismissed ? "The finding is dismissed" : "The finding is restored";
+    },
+  };
+}
+
+export function FindingActions({ finding, number }: { finding: WorkFinding; number: number }) {
+  const reviewed = useContext(ReviewedContext);
+  const { key } = finding;
+  if (!reviewed || key === undefined) return null;
+  const may = (action: string): boolean => reviewed.review.finding_actions?.includes(action) ?? false;
+  const isDismissed = reviewed.review.dismissed?.includes(key) ?? false;
+  return (
+    <div class="decide">
+      {may("fix") && <Button onClick={() => ask(fixing(reviewed, finding, number))}>Fix</Button>}
+      {may("dismiss") && !finding.kind.endsWith("_failed") && (
+        <Button onClick={() => ask(dismissing(reviewed, key, number, !isDismissed))}>{isDismissed ? "Restore" : "Dismiss"}</Button>
+      )}
+      {isDismissed && <span class="badge">dismissed</span>}
+    </div>
+  );
+}
