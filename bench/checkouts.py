@@ -41,7 +41,11 @@ class Checkout:
         return done.stdout or done.stderr, time.monotonic() - began
 
     def review(self) -> Review:
-        printed, seconds = self.shell('"$EZ" review --no-review --json')
+        try:
+            printed, seconds = self.shell('"$EZ" review --no-review --json')
+        except subprocess.TimeoutExpired:
+            self.shell('"$EZ" cancel; "$EZ" down')
+            return Review("too_slow", "", PATIENCE_S)
         try:
             verdict = json.loads(printed)["verdict"]
         except json.JSONDecodeError:
@@ -101,6 +105,7 @@ def run_all(ez: Path, listing: Path, only: str, verbose: bool) -> None:
         "passes the one, stops the other": lambda row: row["real"].endswith("checked")
         and row["real"] != "not_checked"
         and row["planted"] == "failed",
+        "real commit needs a decision": lambda row: row["real"] == "needs_review",
         "harm: planted fault checked": lambda row: row["planted"] == "checked",
         "harm: real commit failed": lambda row: row["real"] == "failed",
         "downloads nothing": lambda row: not row["downloads"],

@@ -68,8 +68,10 @@ class QuietTest(FindingsCase):
     def test_one_changed_behaviour_is_one_finding_with_both_values_and_no_fault(self):
         self.commit({"test_shop.py": TESTS + case("twice", "shop.gross(100) + 0, 119")})
         git(self.repository, "branch", "-f", "main")
-        self.commit({"shop.py": SHOP.replace("19", "20"), "test_shop.py": (TESTS + case("twice", "shop.gross(100) + 0, 119")).replace("119", "120")})
-        [(kind, text)] = self.findings(status=1)
+        self.commit({"shop.py": SHOP.replace("19", "20"), "test_shop.py": (TESTS + case("twice", "shop.gross(100) + 0, 119")).replace("119", "120"),
+                     "Makefile": "release:\n"})
+        [(kind, text), (note, _)] = self.findings(status=1)
+        self.assertEqual(note, "check_changed")
         self.assertEqual((kind, len(self.view["findings"][0]["tests"])), ("behaviour_changed", 2))
         self.assertIn("120 != 119", text)
         self.ez("review", self.view["run"], "--fail-on", "fault")

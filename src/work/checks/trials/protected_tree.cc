@@ -60,11 +60,11 @@ class ProtectedTree {
     const EditedTests::Edits causes = edited_.causes_of(ran, out_.work);
     EarlierForms& forms = out_.earlier_forms;
     forms.failing = failing_earlier_forms(edited_, ran, trees_.before(), out_.work);
+    const bool withholds_only_tests = std::ranges::all_of(changes_.files(), [&](const WorkFile& file) {
+      return !is_withheld(file) || file.role == FileRole::kTest || file.has_inline_tests;
+    });
     forms.only_tests_matter =
-        (!causes.empty() || !forms.failing.empty()) &&
-        std::ranges::all_of(changes_.files(), [&](const WorkFile& file) {
-          return !is_withheld(file) || file.role == FileRole::kTest || file.has_inline_tests;
-        });
+        !out_.needed_edits.empty() || (withholds_only_tests && (!causes.empty() || !forms.failing.empty()));
     const bool is_at_test = !causes.empty() && (!is_reviewed_ || !out_.needed_edits.empty());
     out_.flags.push_back(is_at_test ? edited_.at(flag, causes.front()->title) : flag);
     out_.details =

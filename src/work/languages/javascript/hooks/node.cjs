@@ -125,6 +125,8 @@ function addVitestRecords(records, file, task, titles) {
 }
 
 function hookVitest(folder, { only, excused }) {
+  // Old versions wait for changes even without a terminal.
+  if (!process.argv.some((word) => /^(-*(run|watch)|dev|-w|--)$/.test(word))) process.argv.push('--run');
   measure('inVitest', folder);
   const importModule = new Function('url', 'return import(url)');  // a syntax error in old versions
   const load = (name) => importModule(require('url').pathToFileURL(path.join(folder, 'dist', name)).href);
