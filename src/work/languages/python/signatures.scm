@@ -8,3 +8,5 @@
 [(dictionary_splat_pattern) (typed_parameter (dictionary_splat_pattern))] @named_rest
 (keyword_separator) @last_positional
 (positional_separator) @separator
+; A script that builds the package is no part of it.
+((module [(import_statement) (import_from_statement)] @_import) @hidden (#match? @_import "^\\w+ (?:setuptools|distutils)\\b"))

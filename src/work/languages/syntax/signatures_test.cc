@@ -27,6 +27,7 @@ TEST(Signatures, OnlyWhatBreaksACallerOfAPublicFunctionIsNamed) {
       {"a.py", "class _A:\n  def f(self, a): pass", "class _A:\n  def f(self): pass", ""},
       {"a.py", "def f():\n  def g(a): pass", "def f():\n  def g(): pass", ""},
       {"p/_a.py", "def f(a): pass", "def f(): pass", ""},
+      {"setup.py", "from setuptools import setup\ndef f(a): pass", "", ""},
       {"a.js", "module.exports = f\nfunction f(a, b) {}", "module.exports = f\nfunction f(a, c, b) {}",
        "`b` has moved"},
       {"a.js", "exports.f = function (a, b) {}", "exports.f = function (x, y, z) {}", ""},
