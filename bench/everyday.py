@@ -36,13 +36,19 @@ class ClaudeProvider(Provider):
         return [{"type": "text", "text": last}]
 
 
-def commits_with_tests(clone: Path) -> list[tuple[str, list[str]]]:
-    """The newest small ones that change one source file, and only add to one test file."""
+def passes_at(clone: Path, commit: str, suite: str, place: Path) -> bool:
+    copy_commit(clone, commit, place)
+    return subprocess.run(suite, shell=True, cwd=place, capture_output=True, check=False).returncode == 0
+
+
+def commits_with_tests(clone: Path, suite: str, folder: Path) -> list[tuple[str, list[str]]]:
+    """The newest small ones that change one source file, only add to one test file, and pass."""
     found = []
     for commit in output_of(clone, "git", "rev-list", "--first-parent", "--min-parents=1", "HEAD").split():
         rows = [line.split("\t") for line in output_of(clone, "git", "diff", "--numstat", "--diff-filter=M", f"{commit}^", commit).splitlines()]
         is_pair = [path.split("/")[0] for _, _, path in rows] == ["algorithms", "tests"] and rows[1][1] == "0"
-        if is_pair and len(output_of(clone, "git", "diff", "--name-only", f"{commit}^", commit).split()) == 2 and sum(int(row[0]) for row in rows) <= MOST_LINES:
+        is_whole = len(output_of(clone, "git", "diff", "--name-only", f"{commit}^", commit).split()) == len(rows)
+        if is_pair and is_whole and sum(int(row[0]) for row in rows) <= MOST_LINES and passes_at(clone, commit, suite, folder / commit):
             found.append((commit, [path for _, _, path in rows]))
         if len(found) == JOBS:
             break
@@ -56,14 +62,15 @@ def everyday(clone: Path, python: Path, folder: Path, ez: Path) -> dict[str, Any
     provider.configure(data)
     variables = {**os.environ, "PATH": f"{python.parent}:{os.environ['PATH']}", "HOME": str(folder), "EZ_DATA": str(data), "ANTHROPIC_API_KEY": "replayed"}
     alone = {"ANTHROPIC_BASE_URL": f"http://127.0.0.1:{provider.server.server_port}", "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1", "IS_SANDBOX": "1"}
+    suite = f"{python} -m pytest -q -p no:cacheprovider"
+    commits = commits_with_tests(clone, suite, folder)
     figures: dict[str, Any] = {}
     for name in ("alone", "ez"):
         provider.account, seconds, said = Account(), 0.0, []
-        for number, (commit, paths) in enumerate(commits_with_tests(clone)):
+        for number, (commit, paths) in enumerate(commits):
             place = folder / name / str(number)
             copy_commit(clone, f"{commit}^", place)
             edits = Edits({path: ((place / path).read_text(), output_of(clone, "git", "show", f"{commit}:{path}")) for path in paths}, set())
-            suite = f"{python} -m pytest -q -p no:cacheprovider"
             provider.first = [edits.read(paths), "".join(map(edits.write, paths)), f"{suite} | tail -n 10"]
             sentence = output_of(clone, "git", "log", "-1", "--format=%s", commit).strip()
             words = ([str(ez), "do", sentence, "--agent", f"claude-code/{MODEL}", "--verify", suite, "--json", "--show", ",".join(map(str, folders_of(python)))]
