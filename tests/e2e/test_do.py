@@ -31,8 +31,8 @@ class DoCase(unittest.TestCase):
         git(self.repository, "add", "-A")
         git(self.repository, "commit", "-qm", "Change the project")
 
-    def ez(self, *arguments, status=0, **variables):
-        done = ez(*arguments, data=self.box.data, cwd=self.repository,
+    def ez(self, *arguments, status=0, timeout=120, **variables):
+        done = ez(*arguments, data=self.box.data, cwd=self.repository, timeout=timeout,
                   env={"HOME": str(self.box.root / "home"), "PATH": "/usr/bin:/bin", **dict.fromkeys(KEYS, ""), **variables})
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr

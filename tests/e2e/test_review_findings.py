@@ -100,7 +100,7 @@ class QuietTest(FindingsCase):
 class FactsTest(FindingsCase):
     def ez(self, *arguments, **variables):
         folders = [os.path.dirname(shutil.which(name) or "/usr/bin/") for name in ("go", "node")]
-        return super().ez(*arguments, PATH=":".join(["/usr/bin:/bin", *folders]), **variables)
+        return super().ez(*arguments, PATH=":".join(["/usr/bin:/bin", *folders]), timeout=600, **variables)  # Go compiles its library first
 
     def test_three_facts_inform_and_stop_nothing(self):
         changed = SHOP.replace("10, upper", "10, fill=' ', upper").replace("    text =", "    if width < 0:\n        return nmae\n    text =")

@@ -107,7 +107,10 @@ class CiNeedsFinder {
                               R"(|sleep|source|psql|createdb|mysql|rm)\b|^\s*\. )");
     const auto is_plain = [](const TracedCall& call) {
       using enum languages::ToolRole;
-      return (call.role == kHarmless || call.role == kUnknown) && !call.in_background && !call.has_secret;
+      // A later line may write into the folder that this one makes.
+      const bool makes_folder = call.role == kGenerate && call.command.starts_with("mkdir -p ");
+      return (call.role == kHarmless || call.role == kUnknown || makes_folder) && !call.in_background &&
+             !call.has_secret;
     };
     const auto is_copied = [&](const auto& file) {
       return languages::contains(piece, languages::file_name(file.second));
