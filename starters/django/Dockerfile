@@ -1,0 +1,12 @@
+FROM python:3.11-slim-bookworm
+ENV PYTHONUNBUFFERED=1
+WORKDIR /app
+COPY requirements.txt ./
+RUN pip install --no-cache-dir --no-deps -r requirements.txt && pip check
+COPY . .
+# Collecting needs the production settings, but uses none of these values.
+RUN SECRET_KEY=unused DOMAIN=unused SMTP_URL=unused DATABASE_URL=postgres://unused/unused python manage.py collectstatic --noinput
+RUN useradd --system --no-create-home app
+USER app
+EXPOSE 8000
+CMD ["sh", "-c", "python manage.py migrate --noinput && exec gunicorn --config config/gunicorn.py"]

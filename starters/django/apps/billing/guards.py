@@ -1,0 +1,22 @@
+from functools import wraps
+from typing import Any
+
+from django.contrib import messages
+from django.http import HttpResponseBase
+from django.shortcuts import redirect
+
+from apps.core.http import Request, View
+from apps.core.links import url_for
+
+
+def paid_only(view: View) -> View:
+    """Sends a team on the free plan to the billing page."""
+
+    @wraps(view)
+    def guarded(request: Request, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        if request.team.is_paid:
+            return view(request, *args, **kwargs)
+        messages.info(request, "This needs the paid plan.")
+        return redirect(url_for("billing", request))
+
+    return guarded

@@ -1,0 +1,52 @@
+from typing import Any
+
+from django import forms
+from django.core.exceptions import ImproperlyConfigured
+
+from apps.core.http import Request
+
+PICKERS: dict[type, tuple[str, str]] = {
+    forms.DateField: ("date", "%Y-%m-%d"),
+    forms.DateTimeField: ("datetime-local", "%Y-%m-%dT%H:%M"),
+    forms.TimeField: ("time", "%H:%M"),
+}
+
+
+class ScopedFields(forms.BaseForm):
+    """Selects offer and accept only records that the request may see."""
+
+    def __init__(self, *args: Any, request: Request, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.request = request
+        for field in self.fields.values():
+            if isinstance(field, forms.ModelChoiceField) and field.queryset is not None:
+                model = field.queryset.model
+                if not hasattr(model, "of"):
+                    raise ImproperlyConfigured(f"{model.__name__} is offered in a select, so it must extend Record.")
+                field.queryset = field.queryset.filter(pk__in=model.of(request).values("pk"))
+                if type(field.widget) is forms.SelectMultiple:
+                    field.widget = forms.CheckboxSelectMultiple()
+                    field.widget.choices = field.choices
+            elif type(field) in PICKERS and not field.widget.is_hidden:
+                kind, pattern = PICKERS[type(field)]
+                field.widget = forms.DateTimeInput({**field.widget.attrs, "type": kind}, pattern)
+
+
+class Form(ScopedFields, forms.Form):
+    pass
+
+
+class ModelForm(ScopedFields, forms.ModelForm):
+    def __init__(self, *args: Any, request: Request, preset: dict[str, Any] | None = None, **kwargs: Any) -> None:
+        super().__init__(*args, request=request, **kwargs)
+        self.preset = {**self.instance.owners(request), **(preset or {})}
+        if self.instance._state.adding:
+            if hasattr(type(self.instance), "created_by") and request.user.is_authenticated:
+                self.preset["created_by"] = request.user
+            for name, value in self.preset.items():
+                setattr(self.instance, name, value)
+
+    def _get_validation_exclusions(self) -> set[str]:
+        # Django skips constraints on fields that the form lacks, so a duplicate name would end as a server error.
+        excluded: set[str] = super()._get_validation_exclusions()  # type: ignore[misc]
+        return excluded - self.preset.keys()

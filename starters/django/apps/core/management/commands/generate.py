@@ -1,0 +1,18 @@
+import subprocess
+import sys
+from typing import Any
+
+from django.conf import settings
+from django.core.management import call_command
+from django.core.management.base import BaseCommand
+
+
+class Command(BaseCommand):
+    help = "Adds the package files and migrations that the apps lack, and formats the code."
+
+    def handle(self, *args: Any, **options: Any) -> None:
+        for area in settings.AREAS:
+            (settings.BASE_DIR / "apps" / area / "__init__.py").touch()
+        call_command("makemigrations", *settings.AREAS, interactive=False)
+        for arguments in (["check", "--fix-only"], ["format"]):
+            subprocess.run([sys.executable, "-m", "ruff", *arguments, "--quiet"], cwd=settings.BASE_DIR, check=True)

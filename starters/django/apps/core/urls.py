@@ -1,0 +1,13 @@
+from django.urls import path
+
+from apps.core import views
+
+NAV = [(0, "Home", "home")]
+urlpatterns = [
+    path("", views.landing, name="landing"),
+    path("health", views.health, name="health"),
+    path("home/", views.home, name="home"),
+    # starter:begin teams
+    path("t/<team>/", views.home, name="home"),
+    # starter:end teams
+]

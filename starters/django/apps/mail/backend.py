@@ -1,0 +1,20 @@
+from collections.abc import Sequence
+
+from django.core.mail import EmailMessage
+from django.core.mail.backends.base import BaseEmailBackend
+
+from apps.mail.models import QueuedMail
+
+
+class QueueBackend(BaseEmailBackend):
+    """Stores mail in the caller's transaction. The worker sends it."""
+
+    def send_messages(self, email_messages: Sequence[EmailMessage]) -> int:
+        for message in email_messages:
+            raw = message.message().as_bytes(linesep="\r\n")  # type: ignore[call-arg]
+            subject, body = str(message.subject), str(message.body)
+            QueuedMail.objects.bulk_create(
+                QueuedMail(sender=message.from_email, to=to, subject=subject, body=body, raw=raw)
+                for to in message.recipients()
+            )
+        return len(email_messages)

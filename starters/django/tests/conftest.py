@@ -1,0 +1,85 @@
+import pytest
+from django.conf import settings as django_settings
+
+from apps.core.worker import all_jobs
+from apps.mail.models import QueuedMail
+from tests.support.browser import Browser
+from tests.support.factory import Factory
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _real_mail_queue(django_test_environment):
+    django_settings.EMAIL_BACKEND = "apps.mail.backend.QueueBackend"
+
+
+@pytest.fixture(autouse=True)
+def _database(db):
+    pass
+
+
+@pytest.fixture
+def make():
+    return Factory()
+
+
+@pytest.fixture
+def other():
+    """Makes the records of another customer."""
+    return Factory()
+
+
+@pytest.fixture
+def visitor():
+    return Browser()
+
+
+@pytest.fixture
+def user(make):
+    """The user whom `make` puts into records."""
+    return make.browser(make.user)
+
+
+# starter:begin teams
+@pytest.fixture
+def team(make):
+    return make.team
+
+
+@pytest.fixture
+def owner(user):
+    return user
+
+
+@pytest.fixture
+def admin(make):
+    return make.browser(make.join("admin").user)
+
+
+@pytest.fixture
+def member(make):
+    return make.browser(make.join("member").user)
+
+
+# starter:end teams
+# starter:begin billing
+@pytest.fixture
+def paid(make):
+    return make("stripe_subscription")
+
+
+# starter:end billing
+@pytest.fixture
+def outsider(other):
+    return other.browser(other.user)
+
+
+@pytest.fixture
+def mails():
+    """mails(to) gives the queued mail, oldest first."""
+    return lambda to="": list(QueuedMail.objects.filter(**({"to": to} if to else {})).order_by("pk"))
+
+
+@pytest.fixture
+def run_jobs():
+    """Runs every periodic job once, due or not."""
+    return lambda: [job() for job in all_jobs().values()]

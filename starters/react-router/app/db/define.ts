@@ -1,0 +1,7 @@
+export * from "drizzle-orm/pg-core";
+export { instant, optionalRef, record, ref, secret } from "./columns";
+export { users } from "./schema/accounts";
+// starter:begin teams
+export { teamTable } from "./team-table";
+// starter:end teams
+export { userTable } from "./user-table";

@@ -1,0 +1,1 @@
+export default { label: "Billing", to: "~/billing/", order: 91 };

@@ -1,0 +1,1 @@
+export default { label: "Home", to: "~/", order: 0 };

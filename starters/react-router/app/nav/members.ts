@@ -1,0 +1,1 @@
+export default { label: "Members", to: "~/members/", order: 90 };

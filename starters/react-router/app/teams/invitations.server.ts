@@ -1,0 +1,20 @@
+import { eq } from "drizzle-orm";
+import { invitations } from "~/db/schema/teams";
+import { absoluteUrl, db, invalid, queueMail, type TeamContext } from "~/kit.server";
+import { limit } from "~/lib/rate-limit.server";
+import { product } from "~/product";
+import type { Role } from "./roles";
+
+/** Mails an invitation, which replaces any earlier one to that address. */
+export async function invite(c: TeamContext, email: string, role: Role): Promise<void> {
+  if ((await c.members()).some((member) => member.email === email))
+    invalid("This person is already a member.", "email");
+  await limit(`invite:${c.user.id}`, 50);
+  await db.delete(invitations).where(c.mine(invitations, eq(invitations.email, email)));
+  const { token } = await c.insert(invitations, { email, role, expiresAt: new Date(Date.now() + 7 * 86_400_000) });
+  await queueMail({
+    to: email,
+    subject: `Join ${c.team.name} on ${product.name}`,
+    text: `${c.user.email} has invited you to ${c.team.name}. Accept within seven days:\n\n${absoluteUrl(`/invitations/${token}/`)}\n`,
+  });
+}

@@ -1,0 +1,88 @@
+import { invitations, memberships } from "~/db/schema/teams";
+import { db, expect, mails, PASSWORD, rows, signedIn, test, visitor } from "./support";
+import type { Person } from "./support/person";
+
+async function invite(by: Person, Email: string, Role = "Member") {
+  await by.submit("~/members/", "Invite", { Email, Role });
+  return (await mails(Email)).at(-1)!.link;
+}
+
+const open = async (by: Person, member: Person) => (await by.get("~/members/")).click(member.user.email);
+const roles = async () => (await rows(memberships)).map(({ role }) => role);
+
+test("a new user creates a team and owns it", async () => {
+  const ann = visitor();
+  const page = await ann.submit("/accounts/signup/", "Sign up", { Email: "ann@example.org", Password: PASSWORD });
+  expect(page.path).toBe("/teams/new/");
+  const home = await page.submit("Create team", { Name: "Rockets" });
+  expect(home.text).toContain("Rockets");
+  expect((await ann.get("/")).path).toBe(home.path);
+  expect(await roles()).toEqual(["owner"]);
+});
+
+test("an invited person signs up through the link, which works once", async () => {
+  const ann = await signedIn();
+  const link = await invite(ann, "bo@example.org", "Admin");
+  expect((await ann.get("~/members/")).body).not.toContain((await rows(invitations))[0].token);
+  const bo = visitor();
+  const signUp = await (await bo.get(link)).click("Sign up");
+  const offer = await signUp.submit("Sign up", { Email: "bo@example.org", Password: PASSWORD });
+  expect((await offer.submit("Accept invitation")).path).toBe(`/t/${ann.team.id}/`);
+  expect(await roles()).toEqual(["owner", "admin"]);
+  expect((await bo.get(link)).status).toBe(404);
+});
+
+test("only the invited address can accept", async () => {
+  const link = await invite(await signedIn(), "bo@example.org");
+  expect((await (await signedIn()).post(link, { _form: "Accept invitation" })).status).toBe(403);
+  expect(await rows(invitations)).toHaveLength(1);
+});
+
+test("replaced, expired and revoked invitations are refused", async () => {
+  const ann = await signedIn();
+  const [replaced, expired] = [await invite(ann, "bo@example.org"), await invite(ann, "bo@example.org")];
+  expect((await visitor().get(replaced)).status).toBe(404);
+  await db.update(invitations).set({ expiresAt: new Date(0) });
+  const revoked = await invite(ann, "cy@example.org");
+  await ann.submit("~/members/", "Revoke", {}, "cy@example.org");
+  for (const link of [expired, revoked]) expect((await visitor().get(link)).status).toBe(404);
+});
+
+test("an admin can neither make nor change an owner", async () => {
+  const ann = await signedIn();
+  const admin = await ann.teammate("admin");
+  expect((await admin.submit("~/members/", "Invite", { Email: "bo@example.org", Role: "owner" })).status).toBe(400);
+  expect((await (await open(admin, admin)).submit("Change role", { Role: "owner" })).status).toBe(400);
+  expect((await admin.post((await open(ann, ann)).path, { _form: "Remove" })).status).toBe(403);
+  expect(await roles()).toEqual(["owner", "admin"]);
+});
+
+test("an owner changes a role and removes a member", async () => {
+  const ann = await signedIn();
+  const bo = await ann.teammate();
+  await (await open(ann, bo)).submit("Change role", { Role: "Admin" });
+  expect(await roles()).toEqual(["owner", "admin"]);
+  await (await open(ann, bo)).submit("Remove");
+  expect((await bo.get("~/")).status).toBe(404);
+});
+
+test("the last owner can neither leave nor step down", async () => {
+  const ann = await signedIn();
+  const page = await open(ann, ann);
+  for (const answer of [
+    await ann.submit("~/members/", "Leave team"),
+    await page.submit("Remove"),
+    await page.submit("Change role", { Role: "Admin" }),
+  ]) {
+    expect(answer.text).toContain("at least one owner");
+  }
+  expect(await roles()).toEqual(["owner"]);
+});
+
+test("of two owners who leave at once, one stays", async () => {
+  const ann = await signedIn();
+  await Promise.all(
+    [ann, await ann.teammate("owner")].map((owner) => owner.post("~/members/", { _form: "Leave team" })),
+  );
+  expect(await roles()).toEqual(["owner"]);
+});

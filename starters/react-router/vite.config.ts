@@ -1,0 +1,10 @@
+import { reactRouter } from "@react-router/dev/vite";
+import { defineConfig } from "vite";
+
+export default defineConfig({
+  plugins: [reactRouter()],
+  resolve: { alias: { "~": `${import.meta.dirname}/app` } },
+  // Only loaders use these. Vite would otherwise bundle them for the browser, and reload the first page.
+  optimizeDeps: { exclude: ["better-auth", "drizzle-orm", "pg", "zod"] },
+  server: { host: "127.0.0.1", port: Number(process.env.PORT ?? 3000), strictPort: true },
+});
