@@ -1,7 +1,7 @@
 # The front door. `make demo` and `make test` are all that a newcomer needs; both install what is missing.
 SHELL := /bin/bash
 PREFIX ?= /usr/local
-.PHONY: client install package prompts reference screenshots help setup dev build asan demo test check lint bench live soak mutate clean sim
+.PHONY: client install package prompts reference screenshots pictures help setup dev build asan demo test check lint bench live soak mutate clean sim
 help:          ## This list
 	@grep -E '^[a-z]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*##/\t/' | expand -t 12
 setup:         ## Install missing Debian packages
@@ -27,7 +27,7 @@ else
 endif
 asan: setup    ## Build with AddressSanitizer and UndefinedBehaviorSanitizer
 	@scripts/build asan
-demo: setup    ## Build, and show ez do, its review, and a goal that builds a product; needs no key
+demo: setup    ## Build, and show a review, two jobs, a change to many files and a product; needs no key
 	@scripts/demo
 test: setup    ## Build, and run every test but the long ones
 	@scripts/setup scripts/packages.test
@@ -37,25 +37,33 @@ check: setup   ## Build, lint, and test what the uncommitted and unpushed change
 	@scripts/setup scripts/packages.test
 	@scripts/setup scripts/packages.lint
 	@scripts/test --changed
-screenshots: build ## Every page of the console as PNG, in build/screenshots; refreshes the README's picture
+screenshots: build ## Every page of the console as PNG, in build/screenshots
 	@scripts/setup scripts/packages.test
 	@EZ_BINARY=build/release/bin/ez tests/console/screenshots.py build/screenshots
-	@cp build/screenshots/review-light.png docs/console.png
+pictures: build ## Run the demo, and draw the README's pictures from its runs
+	@scripts/setup scripts/packages.test
+	@scripts/demo < /dev/null
+	@EZ_BINARY=build/release/bin/ez tests/console/pictures.py
 reference: build ## Make the parts of the manual that come from the product anew
 	@scripts/reference
 prompts: build ## Write the snapshots of what agents are told anew
 	@cd tests/e2e && EZ_UPDATE_PROMPTS=1 python3 -B -m unittest test_asked_changes.AskedTest test_auctions test_do_follow_up test_env_setup.WordingTest test_final_check \
-	  test_apply.Applying test_goal_access test_goal_design test_goal_disputes test_goal_exploration test_goal_launch test_goal_test_files test_goal_scale test_goal_sync.BesideTest test_new test_overlaps test_prompts test_review_findings.ReviewerTest test_sessions
+	  test_apply.Applying test_goal_access test_goal_design test_goal_disputes test_goal_exploration test_goal_launch test_goal_test_files test_goal_scale test_goal_starters.OwnStarterTest test_goal_starters.FindingsTest test_goal_starters.NotesTest test_goal_sync.BesideTest test_new test_overlaps test_prompts test_review_findings.ReviewerTest test_sessions
 lint: setup    ## The rules of the house, and linters over what changed
 	@scripts/setup scripts/packages.lint
 	@scripts/lint
 bench: setup   ## Benchmarks; docs/PERFORMANCE.md says how to read them
 	@scripts/build package ez bench/all
 	@EZ_BINARY=$(CURDIR)/build/package/bin/ez scripts/bench
-live: build    ## Goals on public problems with your own keys, and a scorecard: make live BUDGET=50 SHOP=web-bench
+live: build    ## The README's table with your own key: make live BUDGET=50 [CLONE=algorithms]; SHOP=web-bench runs goals on public problems
 	@scripts/setup scripts/packages.test
+ifeq ($(SHOP)$(DATA)$(TINYDB),)
+	@python3 -B bench/live_table.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(CLONE),--clone "$(CLONE)") $(if $(AGENT),--agent "$(AGENT)") \
+	  $(if $(PYTHON),--python "$(PYTHON)") $(if $(ROWS),--rows $(ROWS))
+else
 	@python3 -B bench/live.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(DATA),--data "$(DATA)") $(if $(TINYDB),--tinydb "$(TINYDB)") \
 	  $(if $(SHOP),--shop "$(SHOP)") $(if $(AGENT),--agent "$(AGENT)") $(if $(PYTHON),--python "$(PYTHON)") $(if $(PROBLEMS),--problems $(PROBLEMS))
+endif
 soak: setup    ## Long runs, several hours: sanitizers, fuzzing, kills; resumes; PARTS="kills neo4j" for some, SMALL=1 for the smallest sizes
 	@scripts/soak $(PARTS)
 mutate: setup  ## Plant bugs and see that the simulation finds each; about half an hour

@@ -1,4 +1,4 @@
-# The client: `ez` without server and worker, made of what needs nothing but POSIX (docs/adr/0151-the-client.md).
+# The client: `ez` without server and worker, made of what needs nothing but POSIX (ADR 151).
 # EZ_PORTABLE is defined, and sources *_portable.cc stand in for *_linux.cc; on Linux too, where tests run it.
 
 # ez_client_part(<module> <glob>... [BUT <glob>...]): the sources of a module that the client has.

@@ -1,4 +1,4 @@
-# Gives the module `languages` tree-sitter, and the grammars and queries of its folders (docs/adr/0231-tree-sitter.md).
+# Gives the module `languages` tree-sitter, and the grammars and queries of its folders (ADR 231).
 set(generated ${EZ_ROOTS}/languages.gen/languages)
 file(GLOB pins CONFIGURE_DEPENDS */grammars.json)
 execute_process(COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/cmake/grammars.py ${generated}/grammars.cc ${pins}

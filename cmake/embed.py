@@ -11,6 +11,7 @@ import sys
 from collections.abc import Iterator
 
 PIECE = 4096  # bytes of a line
+NOT_SOURCES = ("__pycache__", "node_modules", ".venv", ".react-router", "build", "staticfiles")  # what trying a starter leaves
 
 
 def literal(data: bytes) -> str:
@@ -28,8 +29,8 @@ def read(path: str) -> bytes:
 
 def files_of(folder: str) -> Iterator[str]:
     for at, folders, names in os.walk(folder):
-        folders[:] = sorted(name for name in folders if name != "__pycache__")
-        yield from (os.path.join(at, name) for name in sorted(names))
+        folders[:] = sorted(name for name in folders if name not in NOT_SOURCES and not name.endswith("_cache"))
+        yield from (os.path.join(at, name) for name in sorted(names) if name != ".env")
 
 
 def main(out: str, space: str, function: str, *paths: str) -> None:

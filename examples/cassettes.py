@@ -1,6 +1,7 @@
 """Makes a cassette (docs/formats/cassette.md) from scripted model replies. Each task gets its replies in order, whatever it asks."""
 import hashlib
 import json
+from pathlib import Path
 from typing import NamedTuple
 
 MODEL = "scripted"
@@ -23,6 +24,10 @@ def turn(text: str, *calls: Call) -> Turn:
 
 def edit(path: str, old: str, new: str) -> Call:
     return Call("edit_file", {"path": path, "old_text": old, "new_text": new})
+
+
+def files_in(folder: Path) -> dict[str, str]:
+    return {str(path.relative_to(folder)): path.read_text(encoding="utf-8") for path in sorted(folder.rglob("*")) if path.is_file()}
 
 
 def run(command: str) -> Call:

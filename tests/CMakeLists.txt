@@ -24,7 +24,8 @@ foreach(file ${files})
   ez_python_tests(e2e_tests.${name} tests/e2e ${file} 15)
 endforeach()
 foreach(name addresses cheating_agents cluster cluster_stores conversations crash do environment_inputs environments
-             far_workers final_check forge_faults healing judged_work knowledge_neo4j operator pull_requests sessions)
+             far_workers final_check forge_faults healing judged_work knowledge_neo4j operator pull_requests sessions
+             starters)
   set_tests_properties(e2e_tests.${name} PROPERTIES COST 50)
 endforeach()
 set_tests_properties(e2e_tests.client PROPERTIES COST 200)  # it compiles the client, twice

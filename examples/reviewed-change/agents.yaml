@@ -1,4 +1,4 @@
-# Two shell scripts that play the agents of `ez do 'Totals are rounded twice; fix that'`.
+# Shell scripts that play the agents of `make demo`.
 version: 1
 types:
   author:
@@ -35,4 +35,29 @@ types:
               "script": "node -e \"got = require('./invoice').total([{ cents: 100 }], 0); console.log('expected 100, got', got); process.exit(got === 100 ? 0 : 42)\"" }] }
           END
           echo 'One probe.'
+        - "{prompt_file}"
+  writer:
+    runner: cli
+    models: [scripted]
+    cli:
+      events: text
+      command:
+        - bash
+        - -ec
+        - |
+          printf '# Invoices\n\n`total(lines, taxRate)` adds up an invoice, in cents.\n' > README.md
+          echo 'Add a README'
+        - "{prompt_file}"
+  migrator:
+    runner: cli
+    models: [scripted]
+    cli:
+      events: text
+      command:
+        - bash
+        - -ec
+        - |
+          grep -o 'rates/[a-z]*[.]js' "$0" | xargs sed -i 's/^var /const /'
+          echo 'Replace `var` with `const`.' > /ez/out/guide.md
+          echo 'Declare the tax rates with const'
         - "{prompt_file}"

@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from cassettes import Call, Turn, cassette, edit, finish, plan, run, turn  # noqa: E402
+from cassettes import Call, Turn, cassette, edit, files_in, finish, plan, run, turn  # noqa: E402
 
 WORK = Path(__file__).resolve().parent / "work"
 ROLES = ["member", "owner"]
@@ -39,8 +39,7 @@ def does(summary: str, *calls: Call) -> list[Turn]:
 
 
 def files(folder: str) -> list[Call]:
-    return [Call("write_file", {"path": str(path.relative_to(WORK / folder)), "content": path.read_text(encoding="utf-8")})
-            for path in sorted((WORK / folder).rglob("*")) if path.is_file()]
+    return [Call("write_file", {"path": path, "content": text}) for path, text in files_in(WORK / folder).items()]
 
 
 def adds_test(name: str) -> Call:

@@ -78,12 +78,12 @@ class BuiltIn(ModelGoalCase):
     def test_five_hundred_tasks_are_planned_over_several_turns(self):
         edits = [checked("A"), task("a", "A"), *(task(f"t{n}", verify="true", dependencies=["a"], prompt="Long. " * 40) for n in range(499))]
         self.model.output_tokens["plan"] = 900
-        self.play({"plan": [calls(*edits[:33]), *(calls(*edits[at:at + 32]) for at in range(32, len(edits), 32))]})
+        self.play({"plan": [calls(*edits[:129]), *(calls(*edits[at:at + 128]) for at in range(128, len(edits), 128))]})
         self.hold("a", 0)
         self.wait_for_turn("a", 0)
         self.assertEqual(sum(bool(re.fullmatch(r"a|t\d+", name)) for name in self.tasks()), 500)
-        self.assert_heard("plan", "at most 32 calls in one turn")
-        self.assertEqual(self.model.turns("plan"), list(range(17)))
+        self.assert_heard("plan", "at most 128 calls in one turn")
+        self.assertEqual(self.model.turns("plan"), list(range(5)))
 
     def test_an_untrusted_description_keeps_its_frames_and_a_check_may_quote_it(self):
         line = "the file A has to say yes"

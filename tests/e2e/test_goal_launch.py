@@ -91,8 +91,8 @@ class ReleaseTest(FilesCase):
         self.agents(plan_1=LOGS_PROMPT + plans(checked("B"), task("b", "B")), tests_1=records("tags"),
                     plan_2=plans(checked("B"), launch("migrations", "phone"), task("b", "B", "launch-migrations", "launch-phone")),
                     b=writes({"B": "yes", "migrations/3": "drop table tags; create table tags (name, colour)"}), plan_3=plans(retry),
-                    b_2=writes({"B": "yes", "migrations/2": "create table tags (name, colour)"}), plan_4=plans(retry | {"id": "b-2"}),
-                    b_2_2=writes({"B": "yes", "migrations/3": "alter table tags add colour"}))
+                    b_2="rm migrations/3\n" + writes({"migrations/2": "create table tags (name, colour)"}), plan_4=plans(retry | {"id": "b-2"}),
+                    b_2_2=writes({"migrations/2": "create table tags (name)", "migrations/3": "alter table tags add colour"}))
         asked = subprocess.run([EZ, "goal", "change", self.run_id, "Tags have colours.", "--data", self.box.data],
                                input="strike launch-phone\ny\n", capture_output=True, text=True, timeout=300, check=True)
         self.assertIn("Struck out: launch-phone", asked.stdout)

@@ -64,12 +64,12 @@ class WritingTest(FilesCase):
         imports = "import unittest\n\nimport prices\n\n\nclass Prices(unittest.TestCase):\n    def test_r3_tax(self):\n        self.assertEqual(prices.TAX, 7)\n"
         self.agents(plan_1=plans(requirement("R1", test=A, accept=["A reader sees yes."]), requirement("R2", test=A), requirement("R3", test=B),
                                  task("one", "R1", "R2"), task("two", "R3", dependencies=["one"])),
-                    tests_1=KEEPS_PROMPT + hands_in({A: cases(R1="yes", R2="yes"), B: imports, WORDS: FIXTURE, "R1": "yes"}),
+                    tests_1=KEEPS_PROMPT + hands_in({A: cases(R1="yes", R2="yes"), WORDS: FIXTURE, "R1": "yes"}), tests_2=hands_in({B: imports}),
                     one=KEEPS_PROMPT + f"test ! -e {B}; test ! -e R1; echo yes | tee R1 R2; rm {A}",
                     two=f"echo 'TAX = 7' > prices.py; echo 'word = lambda _: \"yes\"' > {WORDS}")
         self.start()
         self.end()
-        self.assertEqual([name for name in self.tasks() if "tests" in name], ["tests-1"])
+        self.assertEqual([name for name in self.tasks() if "tests" in name], ["tests-1", "tests-2"])
         self.assertEqual(self.goal()["verdict"]["outcome"], "checked")
         assert_paragraph(self, "goal/test-writer", self.prompt("tests-1"))
         assert_paragraph(self, "goal/own-tests", self.prompt("one"))
@@ -93,9 +93,11 @@ class WritingTest(FilesCase):
                "R7": (cases(R7="yes"), "does not run tests/r7_spec.py"), "R8": (cases(R8=""), "even without the project's files"),
                "R9": ("", "a matter of taste")}
         paths = {name: f"tests/test_{name.lower()}.py" for name in bad} | {"R7": "tests/r7_spec.py"}
+        self.commit({WORDS: FIXTURE})
         self.agents(plan_1=plans(requirement("R1", test=A), *(requirement(name, test=paths[name], already_holds=name == "R8") for name in bad),
                                  task("one", "R1"), task("rest", *bad)), one="echo yes > R1",
-                    tests_1=hands_in({A: cases(R1="yes"), WORDS: FIXTURE} | {paths[name]: text for name, (text, _) in bad.items() if text},
+                    tests_1=hands_in({paths["R8"]: bad["R8"][0]}), tests_2=hands_in({A: cases(R1="yes")}),
+                    tests_3=hands_in({paths[name]: text for name, (text, _) in bad.items() if text and name != "R8"},
                                      cannot_be_checked={"R9": "a matter of taste"}), **{f"plan_{n}": gives_up(*bad) for n in range(2, 10)})
         self.start()
         self.end("failed")
@@ -121,10 +123,11 @@ class WritingTest(FilesCase):
         self.assertEqual(self.merged(A), cases(R1="yes"))
 
     def test_tests_that_do_not_run_prove_nothing(self):
+        self.commit({WORDS: FIXTURE})
         skips = "import unittest\nraise unittest.SkipTest('later')\n"
         self.agents(plan_1=plans(requirement("R1", test=A), requirement("R2", test=B), task("one", "R1"), task("two", "R2"),
                                  task("hide", verify="test -e hidden", dependencies=["one"])),
-                    tests_1=hands_in({A: cases(R1="yes"), B: cases(R2="yes") + "\n    def test_r2_loads(self):\n        import extra\n", WORDS: FIXTURE}),
+                    tests_1=hands_in({A: cases(R1="yes")}), tests_2=hands_in({B: cases(R2="yes") + "\n    def test_r2_loads(self):\n        import extra\n"}),
                     one="echo yes > R1", two=writes({"R2": "yes", "extra.py": skips}), hide="touch hidden; sed -i 's/discover -s/discover -p test_old.py -s/' Makefile",
                     **{f"plan_{n}": gives_up("R2") for n in range(2, 5)})
         self.start()
@@ -152,12 +155,12 @@ class LaterWritersTest(FilesCase):
     def test_a_passing_test_a_waiver_and_a_stop(self):
         self.commit({"R3": "yes", WORDS: FIXTURE})
         self.agents(plan_1=plans(requirement("R1", test=A), requirement("R2", test=A), requirement("R3", test=B, already_holds=True), task("one", "R1", "R2")),
-                    tests_1=hands_in({A: cases(R1="yes", R2="yes"), B: cases(R3="yes")}), one=self.until("never"),
-                    tests_2=hands_in({A: cases(R1="yes")}) + self.until("writer"), one_2="echo yes > R1")
+                    tests_1=hands_in({B: cases(R3="yes")}), tests_2=hands_in({A: cases(R1="yes", R2="yes")}), one=self.until("never"),
+                    tests_3=hands_in({A: cases(R1="yes")}) + self.until("writer"), one_2="echo yes > R1")
         self.start()
         self.wait_for("land-tests", "succeeded")
         self.ez("goal", "waive", self.run_id, "R2", "Later.")
-        self.wait_for("tests-2", "running")
+        self.wait_for("tests-3", "running")
         self.ez("cancel", self.run_id)
         self.end("cancelled")
         self.release("writer")

@@ -16,6 +16,7 @@ from postgres import Postgres  # noqa: E402
 
 PATIENCE = 900.0
 RECORD = "Record the requirements"
+needs_postgres = unittest.skipUnless(list(Path("/usr/lib/postgresql").glob("*/bin/postgres")), "PostgreSQL is not installed")
 
 
 @unittest.skipUnless(shutil.which("npm"), "npm is not installed")
@@ -33,7 +34,7 @@ class ExampleCase(unittest.TestCase):
 
     def serve(self, types: str, *options: str) -> None:
         # A mirror may answer for the registry.
-        self.server = Server(self.box.data, agents=2, wrapper=["env", "EZ_INTERNAL_HOSTS=npm"], extra=["--agent-types", f"exec,{types}", *options]).start()
+        self.server = Server(self.box.data, agents=2, wrapper=["env", "EZ_INTERNAL_HOSTS=npm,pypi"], extra=["--agent-types", f"exec,{types}", *options]).start()
         wait_until(lambda: {one["type"] for one in self.server.call("GET", "/v1/agents")["items"]} >= set(types.split(",")), "workers", PATIENCE)
 
     def ez(self, *arguments: str) -> str:
@@ -57,7 +58,24 @@ class ReviewedChange(ExampleCase):
         self.assertIn("net += line.cents * (line.quantity ?? 1);", git(self.repository, "show", "ez/r1:invoice.js"))
 
 
-@unittest.skipUnless(list(Path("/usr/lib/postgresql").glob("*/bin/postgres")), "PostgreSQL is not installed")
+@needs_postgres
+class Studio(ExampleCase):
+    example = ROOT / "examples/studio"
+
+    def test_a_product_is_built_on_the_django_starter(self) -> None:
+        self.repository.mkdir()
+        cassette = self.box.root / "studio.jsonl"
+        cassette.write_bytes(subprocess.check_output([sys.executable, "-B", self.example / "replies.py"]))
+        self.serve("claude", "--cassette", str(cassette), "--cassette-mode", "strict", "--show", browser_tools.shown())
+        said = self.ez("goal", f"@{self.example}/PRODUCT.md", "--agent", "claude", "--yes")
+        self.assertRegex(said, r"(?s)Checked: 4 of 4 requirements hold.*docker compose up")
+        self.assertEqual([Path(path).read_bytes()[1:4] for path in re.findall(r"/\S+/pages/r1/\S+", said)], [b"PNG"] * 2)
+        files = git(self.repository, "ls-tree", "-r", "--name-only", "ez/r1")
+        self.assertIn("apps/bookings/migrations/0001_initial.py", files)
+        self.assertNotIn("billing", files)
+
+
+@needs_postgres
 class TeamNotes(ExampleCase):
     example = ROOT / "examples/team-notes"
 

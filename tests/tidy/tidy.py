@@ -54,6 +54,7 @@ FORBIDDEN = [
 # /home/ez is the home folder inside the sandbox, the same everywhere.
 MACHINE_PATH = re.compile(r"(?<![\w.$}~/-])/(work|home|root|Users)/(?!ez\b)[\w.-]+")
 
+ERRORS = "docs/reference/errors.md"
 RELEASED_LINKS = "tests/tidy/released_links.txt"
 MANUAL_PATH = re.compile(r"(?<![\w/])docs/[a-z]+/[\w-]+\.md(?:#[\w-]+)?")
 # All that is left of a page that has moved. The index need not list it.
@@ -137,7 +138,7 @@ def rule_machine_paths(tree: Tree) -> Iterator[Finding]:
 
 
 def rule_errors(tree: Tree) -> Iterator[Finding]:
-    """Every code of the catalogue has an operator page, and every page a code."""
+    """Every code of the catalogue has one section in the reference, and every section a code."""
     catalog = "src/foundation/base/error_catalog.def"
     codes: dict[str, int] = {}
     ids: dict[str, int] = {}
@@ -148,16 +149,16 @@ def rule_errors(tree: Tree) -> Iterator[Finding]:
                 if key in seen:
                     yield Finding(catalog, number, "errors", f"{key} is there twice")
                 seen[key] = number
-    pages = {posixpath.basename(path)[:-3]: path for path in tree.files
-             if re.fullmatch(r"docs/errors/[A-Z0-9_]+\.md", path)}
+    sections = [(line[3:], number) for number, line in lines(tree.files.get(ERRORS, "")) if line.startswith("## ")]
+    first = dict(reversed(sections))
     for name, number in codes.items():
-        if name not in pages:
-            yield Finding(catalog, number, "errors", f"{name} has no page docs/errors/{name}.md")
-        elif name not in tree.files[pages[name]].splitlines()[0]:
-            yield Finding(pages[name], 1, "errors", f"the first line does not name {name}")
-    for name, path in pages.items():
+        if name not in first:
+            yield Finding(catalog, number, "errors", f"{name} has no section in {ERRORS}")
+    for name, number in sections:
         if name not in codes:
-            yield Finding(path, 1, "errors", f"no code {name} in {catalog}")
+            yield Finding(ERRORS, number, "errors", f"no code {name} in {catalog}")
+        elif number != first[name]:
+            yield Finding(ERRORS, number, "errors", f"{name} is there twice")
 
 
 class Module(NamedTuple):

@@ -17,9 +17,9 @@ GOOD = {
     "src/engine/log/CMakeLists.txt": "ez_module(log\n  DEPS base  # the ground\n  LIBS zstd)\n",
     "src/engine/log/log.cc": '#include <sqlite3.h>\n\n#include "base/x.h"\n',
     "src/engine/log/log_test.cc": 'void f() { EXPECT_TRUE(g()); }\n',
-    "docs/errors/INTERNAL.md": "# INTERNAL\n",
+    tidy.ERRORS: "# Errors\n\n## INTERNAL\n",
     "docs/ARCHITECTURE.md": "# Map\n\n## The map\n\n`base`, `log`\n\n```mermaid\ngraph TD\n  engine --> foundation\n```\n"
-                            "[code](errors/INTERNAL.md) [here](#the-map) [web](https://example.org/x) [all](errors/)\n",
+                            "[code](reference/errors.md#internal) [here](#the-map) [web](https://example.org/x) [all](reference/)\n",
 }
 
 
@@ -67,9 +67,9 @@ class TidyTest(unittest.TestCase):
         self.assertEqual(self.findings({"docs/a.md": "POST /v1/work, https://x.org/home/a, ./work/x, /v1/work/7\n"}), [])
 
     def test_errors(self):
-        self.assertIn(("src/foundation/base/error_catalog.def", "errors"), self.findings({"docs/errors/INTERNAL.md": None}))
-        self.breaks("docs/errors/GONE.md", "# GONE\n", "errors")
-        self.breaks("docs/errors/INTERNAL.md", "# OTHER\n", "errors")
+        self.assertIn(("src/foundation/base/error_catalog.def", "errors"), self.findings({tidy.ERRORS: "# Errors\n"}))
+        self.breaks(tidy.ERRORS, GOOD[tidy.ERRORS] + "## GONE\n", "errors")
+        self.breaks(tidy.ERRORS, GOOD[tidy.ERRORS] + "## INTERNAL\n", "errors")
         twice = self.findings({"src/foundation/base/error_catalog.def": GOOD["src/foundation/base/error_catalog.def"] * 2})
         self.assertEqual(twice, [("src/foundation/base/error_catalog.def", "errors")] * 2)
 
@@ -111,7 +111,7 @@ class TidyTest(unittest.TestCase):
         self.assertEqual(self.findings({"docs/a.md": "[x](ARCHITECTURE.md#the-map) `[no](link)`\n```\n[x](y)\n```\n"}), [])
 
     def test_reach(self):
-        start = {"README.md": "[all](docs/README.md)\n", "docs/README.md": "[a](run/a.md) [map](ARCHITECTURE.md) [errors](errors)\n",
+        start = {"README.md": "[all](docs/README.md)\n", "docs/README.md": "[a](run/a.md) [map](ARCHITECTURE.md) [errors](reference)\n",
                  "docs/run/a.md": "# A\n"}
         self.assertEqual(self.findings(start), [])
         far = {"docs/run/a.md": "[b](b.md)\n", "docs/run/b.md": "# B\n"}
@@ -130,7 +130,7 @@ class TidyTest(unittest.TestCase):
 
     def test_sources_name_pages_that_exist(self):
         self.breaks("src/engine/log/a.cc", 'auto hint = "See docs/run/absent.md.";\n', "manual-path")
-        self.assertEqual(self.findings({"src/engine/log/a.cc": "// docs/errors/INTERNAL.md, https://x.org/docs/a/b.md\n"}), [])
+        self.assertEqual(self.findings({"src/engine/log/a.cc": "// docs/reference/errors.md, https://x.org/docs/a/b.md\n"}), [])
 
     def test_untracked_outputs_do_not_count(self):
         self.assertEqual(self.findings({".gitignore": "/build/\n", "build/a.cc": "// TODO\n"}), [])

@@ -141,7 +141,9 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
     failed.set_findings("What was handed in was not taken: " + refused->message);
     return executed(context, run, lease, failed);
   }
-  if (take_question(context, run, lease, command) || take_dispute(context, run, lease, command)) return;
+  if (take_question(context, run, lease, command) || take_dispute(context, run, lease, command) ||
+      take_draft(context, run, lease, command))
+    return;
   if (run.plan && end_selected_attempt(context, run, lease, command, error_of(command))) return;
   if (hold(context, run, index, command)) return;
   if (unvoted && command.outcome() == pb::ReportResult::SUCCEEDED) {
@@ -153,6 +155,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
   if (command.outcome() != pb::ReportResult::SUCCEEDED) {
     if (put_off(context, run, index, lease, command, error_of(command))) return;
     if (wait_for_larger_share(context, run, lease, command, error_of(command))) return;
+    note_failed_work(context, run, lease, command);
     if (!command.findings().empty() || !run.tasks[index].get().findings.empty())
       run.tasks.write(index).edit().findings = bounded(command.findings(), kMaxFindingsBytes);
     return attempt_failed(context, run, index, error_of(command), command.exit_code(), command.final(),

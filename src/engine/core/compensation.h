@@ -1,4 +1,4 @@
-// A failed run that undoes what it did (on_failure: rollback). docs/workflows/release.md is the promise.
+// A failed run that undoes what it did (on_failure: rollback). docs/workflows/files.md is the promise.
 //
 // What is under way is stopped, and when the agents have said so, the compensations of the tasks that had
 // succeeded run one after the other: the last one that succeeded is undone first, and never before what

@@ -13,6 +13,7 @@
 #include "orchestration/goal/corrections.h"
 #include "orchestration/goal/dispute_words.h"
 #include "orchestration/goal/disputes.h"
+#include "orchestration/goal/waves.h"
 
 namespace ez::core {
 namespace {
@@ -21,14 +22,14 @@ TaskError disputed_error() {
   return {"CHECK_REFUSED", "a check is disputed; the work goes on after the ruling"};
 }
 
-void send_back_to_wait(Context& context, Run& run, std::uint32_t index) {
+void send_back_to_wait(Context& context, Run& run, std::uint32_t index, TaskError why = disputed_error()) {
   if (run.tasks[index].state == TaskState::kWaiting) return;
   end_lease(context, run, index, true);
   leave_merge_queue(context, run, index);
   move(context, run, index, TaskEvent::kRestart);
   Task& task = run.tasks.write(index);
   release_places(context.state, run, task, index, context.freed_keys);
-  task.edit().error = disputed_error();
+  task.edit().error = std::move(why);
   task.losses = task.delays = 0;
   task.scheduled_ms = 0;
 }
@@ -51,7 +52,41 @@ void follow_ruling(Context& context, Run& run, std::uint32_t index, const goals:
   }
 }
 
+// What it cost counts; nothing is held against the agent.
+void end_unjudged(Context& context, Run& run, const Lease& lease, pb::ReportResult result,
+                  const TaskError& why) {
+  result.set_outcome(pb::ReportResult::CANCELLED);
+  (void)end_selected_attempt(context, run, lease, result, why);
+  Task& task = run.tasks.write(lease.task);
+  record_attempt(context, task.edit(), task, why, 0);
+  task.edit().findings.clear();
+}
+
 }  // namespace
+
+bool take_draft(Context& context, Run& run, const Lease& lease, const pb::ReportResult& result) {
+  const goals::Step* step = step_of(run, lease.task);
+  const auto is_draft = [](const pb::Remark& remark) { return remark.kind() == goals::kDraftRemark; };
+  if (step == nullptr || !step->drafting || result.outcome() != pb::ReportResult::FAILED ||
+      std::ranges::none_of(result.remarks(), is_draft))
+    return false;
+  end_unjudged(context, run, lease, result, {});
+  goals::Goal goal = *run.goal;
+  goal.steps[lease.task].drafting = false;
+  goal.due = true;
+  send_back_to_wait(context, run, lease.task, {});
+  set_goal(context, run, std::move(goal));
+  return true;
+}
+
+void note_failed_work(Context& context, Run& run, const Lease& lease, const pb::ReportResult& result) {
+  const goals::Step* step = step_of(run, lease.task);
+  if (step == nullptr || !run.goal->wide || step->role != goals::Role::kWork || result.commit().empty())
+    return;
+  goals::Goal goal = *run.goal;
+  goal.steps[lease.task].left = result.commit().substr(0, 64);
+  set_goal(context, run, std::move(goal));
+}
 
 bool take_dispute(Context& context, Run& run, const Lease& lease, const pb::ReportResult& result) {
   const goals::Step* step = step_of(run, lease.task);
@@ -70,15 +105,9 @@ bool take_dispute(Context& context, Run& run, const Lease& lease, const pb::Repo
   dispute.reason = result.error_message();
   dispute.work = shortened(result.commit(), 64);
   dispute.base = shortened(result.base(), 64);
-  // What it cost counts; nothing is held against the agent.
-  pb::ReportResult unjudged = result;
-  unjudged.set_outcome(pb::ReportResult::CANCELLED);
-  (void)end_selected_attempt(context, run, lease, unjudged, disputed_error());
-  Task& task = run.tasks.write(lease.task);
-  record_attempt(context, task.edit(), task, disputed_error(), 0);
-  task.edit().findings.clear();
+  end_unjudged(context, run, lease, result, disputed_error());
   goals::Goal goal = *run.goal;
-  goals::dispute_by_task(goal, std::move(dispute), task.started_ms, moment_of(run, context));
+  goals::dispute_by_task(goal, std::move(dispute), run.tasks[lease.task].started_ms, moment_of(run, context));
   send_back_to_wait(context, run, lease.task);
   set_goal(context, run, std::move(goal));
   return true;

@@ -108,7 +108,7 @@ void end_tasks_out_of_plan(Context& context, Run& run) {
 
 bool has_same_tasks(const goals::Goal& one, const goals::Goal& other) {
   const auto is_same = [](const goals::Step& a, const goals::Step& b) {
-    return a.checks == b.checks && a.dispute == b.dispute &&
+    return a.checks == b.checks && a.dispute == b.dispute && a.drafting == b.drafting &&
            (a.role != goals::Role::kDispute || a.outcome == b.outcome) &&
            (a.outcome == goals::Outcome::kDropped) == (b.outcome == goals::Outcome::kDropped);
   };

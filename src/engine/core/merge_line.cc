@@ -5,9 +5,11 @@
 #include "base/json.h"
 #include "core/auction.h"
 #include "core/final_check.h"
+#include "core/goal_run.h"
 #include "core/selection.h"
 #include "orchestration/candidate_size.h"
 #include "orchestration/file/environment.h"
+#include "orchestration/goal/waves.h"
 #include "orchestration/resolver.h"
 
 namespace ez::core {
@@ -108,6 +110,7 @@ bool may_hand_back(const Run& run, const Task& task) {
 }
 
 bool merges_in_batches(const Run& run, const Task& task) {
+  if (const goals::Step* step = step_of(run, task.definition)) return goals::is_of_wave(*step);
   return task.instance != kNoInstance && run.definition().gate && run.definition_of(task).prompt;
 }
 

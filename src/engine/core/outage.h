@@ -1,5 +1,5 @@
 // Tasks that wait for trouble outside their work, and the run's history of that
-// (docs/adr/0256-outages-make-a-run-wait.md). A task waits with its lease (ReportOutage) or is put off
+// (ADR 256). A task waits with its lease (ReportOutage) or is put off
 // (delay.h). Tasks that wait for the same cause share one entry.
 #pragma once
 

@@ -57,6 +57,15 @@ void add_proposal_view(Value& change, const goals::Goal& goal, const goals::Goal
     requirements.push_back(std::move(one));
   }
   change.set("requirements", std::move(requirements));
+  Value::List tasks;
+  for (std::size_t i = goal.steps.size(); i < planned.steps.size(); ++i) {
+    const goals::Step& step = planned.steps[i];
+    if (step.role != goals::Role::kWork || step.outcome != goals::Outcome::kOpen) continue;
+    Value::List ids;
+    for (const goals::Index index : step.requirements) ids.emplace_back(planned.requirements[index].id);
+    tasks.push_back(Value::Map{{"id", step.id}, {"title", step.title}, {"requirements", std::move(ids)}});
+  }
+  change.set("tasks", std::move(tasks));
 }
 
 }  // namespace ez::core

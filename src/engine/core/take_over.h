@@ -1,5 +1,5 @@
 // A run that goes on with a stopped goal takes over its tasks: the results of those that have ended, and the
-// sessions, conversations and unmerged commits of the others (docs/adr/0257-a-stopped-goal-is-taken-over.md).
+// sessions, conversations and unmerged commits of the others (ADR 257).
 //
 // A cancel or a deadline ends a run before its workers have reported. Their sessions wait for the next run in
 // State::late_sessions, which keeps those of the newest runs.

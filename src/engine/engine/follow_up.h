@@ -1,5 +1,5 @@
 // A follow-up: a new run in which a task continues its earlier work and its agent's session with a person's
-// message (docs/adr/0237-follow-ups.md). Pure.
+// message (ADR 237). Pure.
 #pragma once
 
 #include "engine/resume.h"

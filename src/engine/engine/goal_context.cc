@@ -8,6 +8,7 @@
 #include "orchestration/goal/asked_words.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/starter.h"
 
 namespace ez::engine {
 namespace {
@@ -30,7 +31,9 @@ void show_design(protocol::WorkItem& item, const core::Run& run, std::uint32_t t
 void add_design_files(protocol::GoalWork& work, const core::Run& run, std::uint32_t task) {
   const goals::Step& step = run.goal->steps[task];
   work.design = step.design;
-  if (!step.skeleton) return;
+  work.files = step.files;
+  if (!step.agent.empty()) work.format = run.goal->design.starter.string_or("format", "");
+  if (!step.skeleton || goals::writes_starter(step)) return;
   work.skeleton = true;
   work.stack = run.goal->design.stack;
   work.environment = run.goal->design.environment;

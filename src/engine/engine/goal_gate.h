@@ -1,4 +1,4 @@
-// Which checks of a goal's other requirements a merge runs (docs/adr/0260-checks-scale.md).
+// Which checks of a goal's other requirements a merge runs (ADR 260).
 #pragma once
 
 #include <span>

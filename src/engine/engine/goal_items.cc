@@ -116,15 +116,30 @@ std::string red_commit(const core::Run& run, const goals::Step& step) {
   return commit;
 }
 
-protocol::GoalWork work_request(const core::Run& run, const goals::Step& step, const core::Task& task) {
+// Of the failed task that this one repeats. Another approach begins anew, but a skeleton always keeps it.
+Value failed_work(const core::Run& run, std::uint32_t index) {
+  const goals::Step& step = run.goal->steps[index];
+  for (std::uint32_t i = 0; i < index && !step.agent.empty(); ++i) {
+    const goals::Step& earlier = run.goal->steps[i];
+    const bool is_same =
+        step.skeleton || (!earlier.prompt.empty() && step.prompt.starts_with(earlier.prompt));
+    if (is_same && std::ranges::count(earlier.replaced_by, index) != 0 && !earlier.left.empty())
+      return Value::Map{{"commit", earlier.left}};
+  }
+  return {};
+}
+
+protocol::GoalWork work_request(const core::Run& run, std::uint32_t own) {
   const goals::Goal& goal = *run.goal;
+  const goals::Step& step = goal.steps[own];
+  const core::Task& task = run.tasks[own];
   const std::string head = goal.earlier_runs.empty() ? run.head : core::goal_commit(run);
   Value::List must_fail;
   for (const goals::Index index : step.requirements) {
     const goals::Requirement& requirement = goal.requirements[index];
     const bool seen =
         head.empty() || requirement.probe.string_or("commit", "") == head || !task.get().commit.empty();
-    if (!seen && must_still_fail(run, index, step))
+    if (!seen && !step.drafting && must_still_fail(run, index, step))
       must_fail.push_back(Value::Map{{"requirement", requirement.id},
                                      {"script", goals::check_script(requirement)},
                                      {"must_fail", true},
@@ -143,7 +158,10 @@ protocol::GoalWork work_request(const core::Run& run, const goals::Step& step, c
           .tests = project_tests_request(run),
           .must_fail = std::move(must_fail),
           .probed = step.verify.empty(),
-          .red_on = std::move(red_on)};
+          .red_on = std::move(red_on),
+          .drafts = step.drafting,
+          .failed_work = task.get().commit.empty() ? failed_work(run, own) : Value(),
+          .beside = step.beside};
 }
 
 // The newest commits of people that the run has merged.
@@ -207,7 +225,7 @@ protocol::GoalWork request_of_role(const core::Run& run, std::uint32_t index) {
     case kRecord:
       return record_request(run);
     case kWork:
-      return work_request(run, step, run.tasks[index]);
+      return work_request(run, index);
     case kSync:
       return {.sources = goals::sync_request(goal)};
     case kDispute:
@@ -237,6 +255,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
         goal.steps[needed].role == goals::Role::kDispute)
       item.dependencies.erase(goal.steps[needed].id);
   }
+  if (step->drafting) item.verify = {};
   if (!item.verify.empty()) item.verify = goals::without_repeated_checks(item.verify);
   if (lease.merge) {
     // The record of a milestone is the last one if nothing changes after it.

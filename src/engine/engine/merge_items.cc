@@ -5,13 +5,16 @@
 
 #include "base/json.h"
 #include "core/final_check.h"
+#include "core/goal_run.h"
 #include "core/merge_line.h"
 #include "core/variables.h"
 #include "engine/check_items.h"
 #include "engine/goal_gate.h"
 #include "engine/goal_items.h"
+#include "engine/test_items.h"
 #include "engine/work_item.h"
 #include "orchestration/goal/check_sequence.h"
+#include "orchestration/goal/waves.h"
 #include "orchestration/resolver.h"
 
 namespace ez::engine {
@@ -77,6 +80,14 @@ class CheckList {
     return {};
   }
 
+  // The change still gets the evidence of a check.
+  Status require_nothing(const QueuedWork& work) {
+    static const std::optional<Template> kNothing = *Template::parse("true");
+    EZ_ASSIGN(protocol::MergeCheck * check, add(work, kNothing));
+    check->required = true;
+    return {};
+  }
+
   // It runs once for the changes of a run that it cannot tell apart, with the variables that they share. So
   // no change passes thanks to a variable of its neighbour.
   Status require_gate(const core::Run& run, std::span<const QueuedWork> own) {
@@ -100,7 +111,8 @@ class CheckList {
   }
 
   // A sample of a goal's requirements, and the project's tests, whose command the worker finds in the tree.
-  Status require_goal_checks(const QueuedWork& last, std::span<const QueuedWork> own) {
+  Status require_goal_checks(const QueuedWork& last, std::span<const QueuedWork> own,
+                             const Value::List& demanded) {
     const core::Run& run = *last.run;
     CheckSample sample = check_sample(run, tasks_in(run, own), tasks_in(run, ahead_));
     if (!sample.checks.empty())
@@ -109,7 +121,7 @@ class CheckList {
                           std::move(sample.script)));
     const std::optional<protocol::GoalTests> tests = project_tests_request(run);
     if (!tests) return {};
-    return require_role(last, own, {.role = protocol::GoalRole::kTests, .suite = *tests},
+    return require_role(last, own, {.role = protocol::GoalRole::kTests, .checks = demanded, .suite = *tests},
                         "# the project's own tests\n");
   }
 
@@ -296,6 +308,21 @@ bool is_last_merge(const QueuedWork& work, std::span<const QueuedWork> ahead,
   return true;
 }
 
+// What the project's tests have to show, in the place of these changes' own checks. Empty: those run.
+Value::List tests_of_wave(std::span<const QueuedWork> own) {
+  Value::List demanded;
+  for (const QueuedWork& work : own) {
+    const core::Run& run = *work.run;
+    const orchestration::goals::Step* step = core::step_of(run, work.index);
+    if (own.size() < 2 || run.id != own[0].run->id || step == nullptr ||
+        !orchestration::goals::is_shown_by_suite(*run.goal, *step) || !project_tests_request(run))
+      return {};
+    for (const auto index : step->requirements)
+      demanded.push_back(demanded_tests(run.goal->requirements[index]));
+  }
+  return demanded;
+}
+
 Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<const QueuedWork> ahead,
                   std::span<const QueuedWork> own) {
   Value agent_work;
@@ -305,12 +332,13 @@ Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<
   if (!own.empty() && is_last_merge(own.back(), ahead, own)) item.checks.set("last_merge", true);
   CheckList list(item, holder, ahead);
   std::map<RunId, const QueuedWork*> last_of_runs;
+  const Value::List of_wave = tests_of_wave(own);
   for (const QueuedWork& work : own) {
-    EZ_TRY(list.require_own(work));
+    EZ_TRY(of_wave.empty() ? list.require_own(work) : list.require_nothing(work));
     last_of_runs[work.run->id] = &work;
   }
   for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_gate(*last->run, own));
-  for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_goal_checks(*last, own));
+  for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_goal_checks(*last, own, of_wave));
   for (const auto& [id, last] : last_of_runs) offer_earlier_checks(list, *last, ahead, own);
   return {};
 }

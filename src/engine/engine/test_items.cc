@@ -55,7 +55,9 @@ protocol::GoalWork test_writer_request(const goals::Goal& goal, goals::Index wri
           .asked = std::move(asked),
           .retired = std::move(retired),
           .shared = std::move(shared),
-          .access = std::move(access)};
+          .access = std::move(access),
+          .test_file = std::string(goal.design.starter.string_or("test_file", "")),
+          .beside = goal.steps[writer].beside};
 }
 
 Value relayed_verdict(const goals::Goal& goal, const goals::Step& check) {

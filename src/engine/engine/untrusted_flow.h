@@ -1,7 +1,7 @@
 // Where untrusted text (base/untrusted.h) has flowed in a run: the output of a task that was given such text
 // is untrusted too, and so is what expressions, `for_each` items and the inputs of sub-workflows make of it.
 // This follows from the workflow's definition and the run; nothing is stored, and the values stay as they
-// are (docs/adr/0159-untrusted-text-is-followed-through-the-definition.md).
+// are (ADR 159).
 //
 // Cost: nothing for a script that reads no outputs; otherwise one walk over the tasks upstream.
 // Threads: one at a time. The runs outlive it.

@@ -1,4 +1,4 @@
-// `publish` of a workflow as ordinary tasks behind those of the file (docs/adr/0123-publishing-is-tasks.md):
+// `publish` of a workflow as ordinary tasks behind those of the file (ADR 123):
 //
 //   pr-check-N    a `verify` once more, on the final tree
 //   pr-open       waits until the server has pushed and opened the request

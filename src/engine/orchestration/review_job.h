@@ -1,4 +1,4 @@
-// The job of `ez review`, as workers and views recognise it (docs/adr/0253-a-review-is-a-run.md). Its task
+// The job of `ez review`, as workers and views recognise it (ADR 253). Its task
 // judges a commit that exists already, and succeeds with whatever it finds. Nothing is committed or merged.
 #pragma once
 

@@ -1,7 +1,7 @@
 // Errors: a stable code, what happened, what to do, and whether a retry helps.
 //
-// The catalogue (base/error_catalog.def) is the only list of codes. Each code has an operator page
-// docs/errors/<NAME>.md; the tidy test compares the two. A name never changes its meaning once released.
+// The catalogue (base/error_catalog.def) is the only list of codes. Each code has a section in
+// docs/reference/errors.md; the tidy test compares the two. A name never changes its meaning once released.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // How ez starts itself again.
 //
-// A bundle (docs/adr/0150-bundles-carry-their-loader.md) runs the program through a loader of its own, in
+// A bundle (ADR 150) runs the program through a loader of its own, in
 // PREFIX/lib/ez. The kernel then takes the loader for the program, and what starts ez is PREFIX/bin/ez.
 #pragma once
 

@@ -1,4 +1,4 @@
-// YAML into a tree, over the events of libyaml (docs/adr/0005-libyaml.md says why not yaml-cpp). The only
+// YAML into a tree, over the events of libyaml (ADR 5 says why not yaml-cpp). The only
 // file that knows the library.
 #include <yaml.h>
 

@@ -3,7 +3,7 @@
 //   {"type":"/errors/RUN_NOT_FOUND","title":"Run not found","status":404,"code":"RUN_NOT_FOUND",
 //    "detail":"…",    "hint":"…","retry":false,"instance":"<request id>"}
 //
-// `code` is the stable name of base/error_catalog.def; `type` leads to its operator page.
+// `code` is the stable name of base/error_catalog.def; docs/reference/errors.md explains it.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // StreamClient: calls to model providers over HTTP/1.1 and HTTP/2, with TLS, streams and many at a time.
-// Hides libcurl's multi interface (docs/adr/0028-libcurl-for-model-providers.md).
+// Hides libcurl's multi interface (ADR 28).
 //
 // Threads. One thread of its own waits for all connections and calls every sink; sinks must not block. All
 // methods from any thread, also from inside a sink. start() → calls → stop(); a sink whose call has ended is

@@ -23,6 +23,12 @@ void goal_work_fields(auto& io, auto& it) {
   io("checks", it.checks, role == kVerify || role == kRequirements);
   io("message", it.message);
   io("design", it.design);
+  io("format", it.format);
+  io("files", it.files);
+  io("drafts", it.drafts);
+  io("failed_work", it.failed_work);
+  io("test_file", it.test_file);
+  io("beside", it.beside);
   io("state", it.state);
   io("task_text", it.task_text, role == kWork);
   io("specifications", it.specifications, role == kWork);

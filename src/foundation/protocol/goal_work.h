@@ -67,6 +67,7 @@ struct GoalWork {
   Value::List checks{};       // of requirements
   std::optional<PlannedMessage> message{};
   std::string design{};  // text for DESIGN.md
+  std::string format{};  // a starter's command, which formats an agent's work
 
   // kPlan
   Value state{};  // the whole goal
@@ -82,6 +83,9 @@ struct GoalWork {
   bool skeleton = false;
   std::string stack{};
   std::string environment{};  // text for .ez/environment.yaml
+  Value files{};              // of a starter, to be written
+  bool drafts = false;        // the attempt ends without a check
+  Value failed_work{};        // {commit} of the task that this one tries again
 
   // kCheck and kDispute
   std::string requirement{};
@@ -107,6 +111,9 @@ struct GoalWork {
   Value::List retired{};
   std::vector<std::string> shared{};  // files with tests that wait for their task
   Value access{};
+  std::string test_file{};  // a starter's command for one file
+  bool beside =
+      false;  // others write tests meanwhile, so it changes no shared file. Of kWork: it is of a wave
 
   // kExplore
   std::string requirements{};  // that are built

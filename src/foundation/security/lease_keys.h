@@ -1,5 +1,5 @@
 // Keys of tasks: what an agent uses instead of a provider's key while it holds a lease. A key is derived, not
-// stored: "ezl_r12_345_" and a tag of run and fence under the server's secret (docs/adr/0030), so it survives
+// stored: "ezl_r12_345_" and a tag of run and fence under the server's secret (ADR 30), so it survives
 // a restart, cannot be guessed and says nothing about any other. Whether its lease still lives is asked when
 // it is used.
 //

@@ -1,4 +1,4 @@
-// Comments on the changes of runs, in <folder>/comments.db (docs/runs/console.md). The first comment
+// Comments on the changes of runs, in <folder>/comments.db (docs/runs/start-and-watch.md). The first comment
 // creates the file. A change is one transaction and durable on return; in a cluster the file is replicated.
 //
 // Thread-safe; blocks. Errors of all methods: IO_FAILED, DISK_FULL, OUTCOME_UNKNOWN, and those of the keys.

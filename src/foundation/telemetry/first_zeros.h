@@ -1,5 +1,5 @@
 // Prometheus does not count the first value of a series as an increase. So a new series of a counter or
-// histogram reads zero until each scraper has seen it once (docs/adr/0209). Thread-safe.
+// histogram reads zero until each scraper has seen it once (ADR 209). Thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Consents: the authorization code grant of OAuth 2.1, by which whoever is signed in at the console gives an
-// MCP client a session of its own (docs/adr/0211-mcp-over-http-and-oauth.md).
+// MCP client a session of its own (ADR 211).
 //
 // Codes are kept in memory only. Thread-safe; blocks.
 #pragma once

@@ -1,5 +1,5 @@
 // Sources: the accounts and API keys that something came from, so that it ends with any of them
-// (docs/adr/0160-credentials-end-with-their-sources.md).
+// (ADR 160).
 //
 // An entry is the id of an API key, or a principal. A principal may have the time of its account's creation
 // in front ("1790000000000/user:ada"), so that a later account of that name inherits nothing.

@@ -1,5 +1,5 @@
 // Terminals: `ez login` shows a code, and a person who is signed in at the console enters and confirms it.
-// This is RFC 8628 with the server as its own provider (docs/adr/0205-the-console-confirms-terminals.md).
+// This is RFC 8628 with the server as its own provider (ADR 205).
 //
 // Waiting terminals are kept in memory only. Thread-safe; blocks.
 #pragma once

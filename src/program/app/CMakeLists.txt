@@ -7,7 +7,7 @@ add_executable(ez main.cc)
 ez_use_modules(ez app base config expression orchestration storage http models languages project planning datadir api cli backup telemetry sandbox)
 target_compile_definitions(ez PRIVATE EZ_VERSION="${EZ_VERSION}")
 set_target_properties(ez PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
-# The sanitizers bring allocators of their own (docs/adr/0054-jemalloc.md).
+# The sanitizers bring allocators of their own (ADR 54).
 if(NOT EZ_SANITIZE)
   find_library(JEMALLOC jemalloc REQUIRED)
   target_link_libraries(ez PRIVATE -Wl,--push-state,--no-as-needed ${JEMALLOC} -Wl,--pop-state)

@@ -1,5 +1,5 @@
 // Gives each command that starts work on a background server its own tools and keys
-// (docs/adr/0230-a-run-uses-its-terminal.md). A shell is one environment, with a worker process and a
+// (ADR 230). A shell is one environment, with a worker process and a
 // configuration of the gateway. Thread-safe.
 #pragma once
 

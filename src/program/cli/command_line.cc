@@ -251,6 +251,10 @@ int run_command_line(const std::vector<std::string>& typed, const Ports& ports, 
                      std::ostream& err) {
   Session session(ports, out, err);
   const std::vector<std::string> given = with_start(with_help(typed));
+  if (given.size() == 2 && given.back() == "--help" && find_code(given.front()) != nullptr) {
+    out << error_help(given.front());
+    return kExitOk;
+  }
   if (given.front() == "--help" || given.front() == "-h") {
     out << (given.back() == "--all" ? help_text(all_commands()) : std::string(short_help()));
     return kExitOk;

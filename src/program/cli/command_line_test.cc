@@ -144,6 +144,23 @@ TEST_F(CommandLine, HelpBeginsWithWhatANewcomerNeeds) {
   EXPECT_THAT(out_.str(), HasSubstr("--header"));
 }
 
+TEST_F(CommandLine, HelpExplainsEveryErrorCode) {
+  const std::vector<std::string> codes = {
+#define EZ_ERROR(id, name, http, exit, retry, hint) name,
+#include "base/error_catalog.def"
+#undef EZ_ERROR
+  };
+  for (const std::string& code : codes) {
+    EXPECT_EQ(ez({"help", code}), 0);
+    EXPECT_THAT(out_.str(), testing::StartsWith(code + "\n\n"));
+    EXPECT_THAT(out_.str(), testing::Not(testing::AnyOf(HasSubstr("**"), HasSubstr("]("), HasSubstr("##"))));
+  }
+  EXPECT_EQ(ez({"help", "REVIEW_NEEDED"}), 0);
+  EXPECT_THAT(out_.str(), HasSubstr("hunks (docs/workflows/checks.md#untested-changes)"));
+  EXPECT_THAT(out_.str(), testing::EndsWith("until a person asks for it.\n"));
+  EXPECT_EQ(ez({"help", "NO_SUCH_CODE"}), 2);
+}
+
 TEST_F(CommandLine, NamesTheWordThatIsNoCommand) {
   const auto said = [&](const std::vector<std::string>& arguments) {
     EXPECT_EQ(ez(arguments), 2);

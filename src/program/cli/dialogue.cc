@@ -111,6 +111,8 @@ void Dialogue::send(Effects& effects) {
     if (!text.empty()) tell(draft_address_.tasks, text, effects);
   } else if (!is_asking()) {
     effects.notes.push_back("Not sent, " + request_->task + " no longer waits for it: " + printable(text));
+  } else if (asks_for_details(*request_, text)) {
+    effects.notes.push_back(request_->details + request_hint(*request_));
   } else if (auto reply = reply_to(*request_, text)) {
     is_replied_ = reply->settles;
     effects.replies.push_back(std::move(*reply));

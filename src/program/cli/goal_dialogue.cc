@@ -35,6 +35,10 @@ Result<bool> ask_on_lines(Session& session, Api& api, const PersonRequest& reque
   discard_typed_input();
   session.out << "\n" << request.text;
   while (const auto typed = typed_line(session, request_hint(request))) {
+    if (asks_for_details(request, *typed)) {
+      session.out << request.details;
+      continue;
+    }
     auto reply = reply_to(request, *typed);
     if (!reply && is_question) reply = reply_to(request, "Decide yourself.");
     if (!reply) continue;

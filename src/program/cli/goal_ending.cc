@@ -6,6 +6,7 @@
 #include "base/value_members.h"
 #include "cli/goal_dialogue.h"
 #include "cli/goal_figures.h"
+#include "cli/goal_pictures.h"
 #include "cli/goal_requirements.h"
 #include "cli/goal_text.h"
 #include "cli/terminal.h"
@@ -75,13 +76,16 @@ void add_ways_to_go_on(const Value& run, NextSteps& steps) {
 
 std::string goal_next_steps(Api& api, const Value& view, const FrameLimits& limits) {
   const Value& run = member_at(view, "run");
-  std::string merge;
+  std::string merge, online;
   NextSteps steps;
   add_ways_to_go_on(run, steps);
   if (is_over(run.string_or("state", "")) && member_at(run, "goal").int_or("holding", 0) > 0 &&
       !run.string_or("head", "").empty()) {
     const auto handover = api.get(run_target(run.string_or("id", ""), "/handover"));
     add_ways_to_the_work(view, handover.ok() ? *handover : Value(), steps);
+    if (handover.ok() && run.string_or("state", "") == "succeeded") {
+      for (const std::string& line : texts_at(*handover, "deploy")) online += "    " + printable(line) + "\n";
+    }
     merge = handover.ok() ? join_texts(texts_at(*handover, "notes"), "\n")
                           : "It is not known whether the work merges cleanly: " + handover.error().message();
   }
@@ -91,7 +95,8 @@ std::string goal_next_steps(Api& api, const Value& view, const FrameLimits& limi
   if (steps.empty()) return "";
   return "\n" +
          indented_lines(table_text(steps) + word_wrapped(merge, std::max<std::size_t>(limits.width, 30) - 2),
-                        "  ");
+                        "  ") +
+         (online.empty() ? "" : "\n  To put it online, as its README explains:\n" + online);
 }
 
 std::string goal_ending_text(Api& api, const Value& view) {
@@ -132,7 +137,8 @@ std::string goal_ending_text(Api& api, const Value& view) {
                printable(change.string_or("text", "")) + "\n";
   }
   return "\n" + requirements_text(view, limits) + "\n" +
-         (is_live_terminal() ? word_wrapped(outcome, limits.width) : outcome) + next;
+         (is_live_terminal() ? word_wrapped(outcome, limits.width) : outcome) +
+         page_pictures_text(api, view) + next;
 }
 
 }  // namespace ez::cli

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "cli/goal_figures.h"
 #include "cli/text.h"
 
 namespace ez::cli {
@@ -54,6 +55,36 @@ std::string planned_requirement_text(const Value& one) {
 std::string stack_text(const Value& design) {
   return std::string(design.string_or("stack", "")) +
          (design.bool_or("accounts", false) ? "; with accounts" : "");
+}
+
+std::string plan_overview_text(const Value& change) {
+  constexpr std::size_t kMaxNamedRequirements = 12, kOverviewWidth = 74;
+  const Value::List& requirements = list_at(change, "requirements");
+  const auto is_by_ez = [](const Value& one) { return one.string_or("proposed_by", "") == "ez"; };
+  const bool names_each =
+      requirements.size() - static_cast<std::size_t>(std::ranges::count_if(requirements, is_by_ez)) <=
+      kMaxNamedRequirements;
+  std::string out = labelled_lines("  Built with: ", stack_text(member_at(change, "design"))), proposed;
+  for (const Value& task : list_at(change, "tasks")) {
+    const std::size_t count = list_at(task, "requirements").size();
+    const std::string_view title = task.string_or("title", "");
+    if (count > 0 && !names_each)
+      out += "  - " + on_line(title.empty() ? task.string_or("id", "") : title, kOverviewWidth - 20) + " (" +
+             std::to_string(count) + (count == 1 ? " requirement)\n" : " requirements)\n");
+  }
+  for (const Value& one : requirements) {
+    if (is_by_ez(one)) {
+      proposed += " " + std::string(one.string_or("id", ""));
+    } else if (!one.bool_or("new", true)) {
+      out += labelled_lines("  " + requirement_lead(one), one.string_or("text", ""));
+    } else if (names_each) {
+      out += "  - " + on_line(one.string_or("text", ""), kOverviewWidth) + "\n";
+    }
+  }
+  for (const std::string& line : texts_at(change, "lines")) {
+    if (line.starts_with("- ") || line.starts_with("+ starter: ")) out += "  " + printable(line) + "\n";
+  }
+  return out + labelled_lines("  For its launch, ez adds: ", proposed);
 }
 
 std::string planned_changes_text(const Value& change) {

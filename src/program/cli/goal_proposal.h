@@ -9,5 +9,7 @@ namespace ez::cli {
 [[nodiscard]] std::string planned_changes_text(const Value& change);
 // Empty for null.
 [[nodiscard]] std::string stack_text(const Value& design);
+// For an owner: the parts to be built. What is changed, dropped or proposed by ez is never left out.
+[[nodiscard]] std::string plan_overview_text(const Value& change);
 
 }  // namespace ez::cli

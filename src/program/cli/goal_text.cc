@@ -107,12 +107,12 @@ std::string waiting_disputes_text(const Value& view) {
   return out;
 }
 
-std::string proposal_text(const Value& view, const Value& change) {
+std::string proposal_text(const Value& view, const Value& change, bool as_overview) {
   std::string out = "\n";
   for (const std::string& line : split_ended(strip(change.string_or("summary", "")), '\n'))
     out += "  " + printable(line) + "\n";
   if (out.size() > 1) out += "\n";
-  out += planned_changes_text(change);
+  out += as_overview ? plan_overview_text(change) : planned_changes_text(change);
   const Value* own = change.find("estimate");
   out += "\n  " + std::string(own != nullptr ? "New work: " : "Open work: ") +
          estimate_text(own != nullptr ? *own : member_at(view, "estimate"),

@@ -18,6 +18,6 @@ namespace ez::cli {
 // The corrections of checks that wait for a person, with the commands that decide.
 [[nodiscard]] std::string waiting_disputes_text(const Value& view);
 // An entry of `changes` that is proposed or accepted: what it does, and what that may cost.
-[[nodiscard]] std::string proposal_text(const Value& view, const Value& change);
+[[nodiscard]] std::string proposal_text(const Value& view, const Value& change, bool as_overview = false);
 
 }  // namespace ez::cli

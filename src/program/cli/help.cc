@@ -151,6 +151,25 @@ std::string help_text(const std::vector<Command>& commands) {
   return out;
 }
 
+std::string error_help(std::string_view code) {
+  const std::string_view reference = error_reference_text();
+  const std::size_t heading = reference.find("\n## " + std::string(code) + "\n");
+  if (heading == std::string_view::npos) return {};
+  const std::string_view rest = reference.substr(heading + std::string_view("\n## ").size());
+  std::string text(rest.substr(0, rest.find("\n## ")));
+  for (std::size_t at = text.find("**"); at != std::string::npos; at = text.find("**", at)) text.erase(at, 2);
+  // A link becomes its words, followed by the path of its page unless it leads to another code.
+  for (std::size_t at = text.find("]("); at != std::string::npos; at = text.find("](")) {
+    const std::size_t begin = text.rfind('[', at);
+    const std::size_t end = text.find(')', at);
+    if (begin == std::string::npos || end == std::string::npos) break;
+    const std::string target = text.substr(at + 2, end - at - 2);
+    text.replace(at, end + 1 - at, target.starts_with("../") ? " (docs/" + target.substr(3) + ")" : "");
+    text.erase(begin, 1);
+  }
+  return text;
+}
+
 std::string_view meant_command(std::string_view word, const std::vector<std::string_view>& known) {
   const auto is_known = [&](std::string_view name) {
     return std::find(known.begin(), known.end(), name) != known.end();

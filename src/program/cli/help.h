@@ -16,6 +16,12 @@ namespace ez::cli {
 // `ez help --all`. Each command, or group of commands such as `queue`, is on one line.
 [[nodiscard]] std::string help_text(const std::vector<Command>& commands);
 
+// `ez help CODE`: that error's section of the reference, without markup. Empty: there is no such code.
+[[nodiscard]] std::string error_help(std::string_view code);
+
+// docs/reference/errors.md, which the build embeds.
+[[nodiscard]] std::string_view error_reference_text();
+
 // What a group of commands is for: "Messages: publish, take, watch, and topics".
 [[nodiscard]] std::string group_summary(std::string_view group);
 

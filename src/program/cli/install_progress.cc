@@ -27,7 +27,9 @@ void InstallProgress::take(const std::string& line, Watch& watch, std::vector<st
   const std::string text = is_note ? line.substr(kNote.size()) : line;
   const auto says = [&](std::string_view words) { return is_note && text.find(words) != std::string::npos; };
   if (is_note && text.starts_with(kBegin)) {
-    watch.installs = true;
+    // While it waits for a program, ez tries again and again.
+    if (std::exchange(watch.installs, true) && text == watch.begun) return;
+    watch.begun = text;
     told.push_back(text == kBegin ? "preparing an environment" : "installing: " + text.substr(kBegin.size()));
   } else if (says("could not be installed") || says("the environment is ready")) {
     told.push_back(text);

@@ -33,6 +33,7 @@ class InstallProgress {
     bool installs = false;
     bool over = false;
     std::size_t read = 0;  // bytes of whole lines
+    std::string begun;     // the line with which the last installation began
     std::string latest;    // not told yet
   };
   static void take(const std::string& line, Watch& watch, std::vector<std::string>& told);

@@ -1,5 +1,5 @@
 // Tells a background server that another command started about this command's environment, so that the work
-// uses its tools and keys (docs/adr/0230-a-run-uses-its-terminal.md).
+// uses its tools and keys (ADR 230).
 #pragma once
 
 #include <ostream>

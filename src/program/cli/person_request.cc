@@ -18,6 +18,7 @@ namespace ez::cli {
 namespace {
 
 constexpr std::size_t kMaxRequestLines = 60;
+constexpr std::ptrdiff_t kMaxWholePlanLines = 40;
 
 std::optional<PersonReply> answer_to(const PersonRequest& request, const std::string& typed) {
   Value body = answer_body(request.question, typed);
@@ -43,8 +44,11 @@ PersonRequest question_request(const std::string& run, const Value& task, const 
 std::optional<PersonRequest> plan_request(const std::string& run, const Value& goal) {
   for (const Value& change : list_at(goal, "changes")) {
     if (change.string_or("state", "") != "proposed") continue;
-    return PersonRequest{PersonRequest::Kind::kPlan, run, std::string(change.string_or("task", "")),
-                         "The plan:" + proposal_text(goal, change)};
+    PersonRequest request{PersonRequest::Kind::kPlan, run, std::string(change.string_or("task", "")),
+                          "The plan:" + proposal_text(goal, change)};
+    if (std::ranges::count(request.text, '\n') > kMaxWholePlanLines)
+      request.details = std::exchange(request.text, "The plan:" + proposal_text(goal, change, true));
+    return request;
   }
   return std::nullopt;
 }
@@ -114,10 +118,15 @@ PersonReply strike_reply(const std::string& run, std::string ids) {
           done, false};
 }
 
+bool asks_for_details(const PersonRequest& request, const std::string& typed) {
+  return !request.details.empty() && (lower(typed) == "d" || lower(typed) == "details");
+}
+
 std::string request_hint(const PersonRequest& request) {
   using enum PersonRequest::Kind;
-  if (offers_strike(request)) return "Go ahead? [y]es, [n]o, strike launch-ITEM, or say what to change";
-  if (request.kind == kPlan) return "Go ahead? [y]es, [n]o, or say what to change";
+  if (request.kind == kPlan)
+    return std::string("Go ahead? [y]es, [n]o, ") + (request.details.empty() ? "" : "[d]etails, ") +
+           (offers_strike(request) ? "strike launch-ITEM, " : "") + "or say what to change";
   if (request.kind == kApproval) return "Approve? [y]es or [n]o";
   if (request.kind == kReview) return "Accept it? [y]es, [n]o, or say what to change";
   if (request.kind == kFailure) return "Try again? [y]es, [n]o, or say what to do";

@@ -15,6 +15,7 @@ struct PersonRequest {
   std::string task;
   std::string text;  // printable lines, ended
   Value question = {};
+  std::string details = {};  // of a plan whose text is an overview
 };
 
 struct PersonReply {
@@ -39,6 +40,7 @@ struct PersonReply {
 // Strikes these requirements, between commas or blanks, out of the plan that waits.
 [[nodiscard]] PersonReply strike_reply(const std::string& run, std::string ids);
 
+[[nodiscard]] bool asks_for_details(const PersonRequest& request, const std::string& typed);
 // One line that says what can be typed.
 [[nodiscard]] std::string request_hint(const PersonRequest& request);
 // Nothing when that is no reply to it.

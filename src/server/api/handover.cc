@@ -7,6 +7,8 @@
 #include "config/repository_source.h"
 #include "git/workspace/goal_branch.h"
 #include "orchestration/goal/goal.h"
+#include "orchestration/goal/markdown_lines.h"
+#include "project/commit_tree.h"
 #include "teamwork/publishing/preview_link.h"
 
 namespace ez::api {
@@ -70,6 +72,21 @@ Value::List handover_notes(const core::Run& run, const Value& facts) {
   return notes;
 }
 
+// The first code block under the heading that starters have for it.
+Value::List deploy_commands(const std::string& readme) {
+  using Kind = orchestration::goals::MarkdownLine::Kind;
+  constexpr std::size_t kMaxDeployLines = 12;
+  Value::List lines;
+  bool is_inside = false;
+  for (const orchestration::goals::MarkdownLine& line : orchestration::goals::markdown_lines(readme)) {
+    if (line.kind == Kind::kHeading) is_inside = line.body == "Put it online";
+    if (is_inside && line.kind == Kind::kClosingFence) break;
+    if (is_inside && line.kind == Kind::kCode && lines.size() < kMaxDeployLines)
+      lines.emplace_back(orchestration::goals::plain_line(line.text));
+  }
+  return lines;
+}
+
 Result<Value> handover_facts(const Services& services, const core::Run& run) {
   Value view = Value::Map{
       {"has_product", false}, {"branch_is_behind", false}, {"branch_has_more", false}, {"merge", Value()}};
@@ -77,6 +94,7 @@ Result<Value> handover_facts(const Services& services, const core::Run& run) {
   EZ_ASSIGN(const agents::Git git, open_repository_of(services, run));
   EZ_ASSIGN(const bool has_product, teamwork::has_product(git, run, run.head));
   view.set("has_product", has_product);
+  if (has_product) view.set("deploy", deploy_commands(project::text_in_commit(git, run.head, "README.md")));
   if (config::is_mirrored(run.repository)) return view;
   if (run.goal && core::is_terminal(run.state)) EZ_TRY(agents::finish_landing(git, run.branch));
   EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));

@@ -1,4 +1,4 @@
-// The review of a run, and the decisions on its work (docs/adr/0255-one-review-view.md).
+// The review of a run, and the decisions on its work (ADR 255).
 #pragma once
 
 #include "api/context.h"

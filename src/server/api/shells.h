@@ -1,4 +1,4 @@
-// The environments of the commands that use a background server (docs/adr/0230-a-run-uses-its-terminal.md).
+// The environments of the commands that use a background server (ADR 230).
 // A request names its shell in the header X-Ez-Shell. Thread-safe.
 #pragma once
 

@@ -1,5 +1,5 @@
 // Which files of an agent's work the person's git would execute, or take commands from, once they are in the
-// working tree: docs/adr/0226-the-command-line-does-not-trust-a-repository.md. Reads files, and runs nothing.
+// working tree (ADR 226). Reads files, and runs nothing.
 #pragma once
 
 #include <string>

@@ -67,7 +67,7 @@ Result<Config> load_config(const std::string& path) {
   Result<Config> config = read_knowledge_file(path);
   if (config.ok()) return config;
   return Error(Code::InvalidArgument, config.error().message(),
-               "Mend knowledge.yaml and start again; docs/knowledge/lessons.md lists the fields.");
+               "Mend knowledge.yaml and start again; docs/formats/knowledge.md lists the fields.");
 }
 
 }  // namespace ez::knowledge

@@ -1,4 +1,4 @@
-// knowledge.yaml of a data directory (docs/knowledge/lessons.md). It need not be there.
+// knowledge.yaml of a data directory (docs/formats/knowledge.md). It need not be there.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Dispatch: tasks for consumers that take them from a topic instead of asking the API
-// (docs/messaging/queues.md, docs/adr/0064-a-topic-is-an-agent.md). Each entry of `dispatch:` in
+// (docs/messaging/queues.md, ADR 64). Each entry of `dispatch:` in
 // queues.yaml is an agent of the server's own.
 //
 // Threads: one for each entry. start() and stop() from one thread.

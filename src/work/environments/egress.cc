@@ -188,8 +188,9 @@ class Egress::Impl {
     if (by_proxy ? !open_by_proxy(client, server.get(), *request) : !open(client, server.get(), *request))
       return;
     if (on_connect_) on_connect_(request->host, request->port, true);
-    relay(client, server.get(), stop_.descriptor(), limits_.idle,
-          request->tunnel ? RelayWay::kNoLimit : request->body_bytes);
+    const bool has_lasted = relay(client, server.get(), stop_.descriptor(), limits_.idle,
+                                  request->tunnel ? RelayWay::kNoLimit : request->body_bytes);
+    if (on_connect_ && !has_lasted) on_connect_(request->host, request->port, false);
   }
 
   [[nodiscard]] bool any_inside(const std::vector<Address>& addresses) const {

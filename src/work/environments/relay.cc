@@ -34,10 +34,11 @@ bool RelayWay::push(int into) {
   return true;
 }
 
-void relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit) {
+bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit) {
   constexpr short kReadable = POLLIN | POLLHUP | POLLERR;
   RelayWay there(limit);
   RelayWay back;
+  bool has_answered = false, is_dropped = false;
   const auto wanted = [](int fd, const RelayWay& in, const RelayWay& out) {
     short events = 0;
     if (in.wants_read()) events |= POLLIN;
@@ -49,11 +50,15 @@ void relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t
     std::array<pollfd, 3> fds{wanted(a, there, back), wanted(b, back, there), pollfd{stop, POLLIN, 0}};
     const int ready = ::poll(fds.data(), fds.size(), static_cast<int>(idle.count()));
     if (ready < 0 && errno == EINTR) continue;
-    if (ready <= 0 || fds[2].revents != 0) return;
-    if ((fds[0].revents & kReadable) != 0 && there.wants_read() && !there.pull(a)) return;
-    if ((fds[1].revents & kReadable) != 0 && back.wants_read() && !back.pull(b)) return;
-    if (!there.push(b) || !back.push(a)) return;
+    if (ready <= 0 || fds[2].revents != 0) return true;
+    if ((fds[0].revents & kReadable) != 0 && there.wants_read() && !there.pull(a)) return true;
+    if ((fds[1].revents & kReadable) != 0 && back.wants_read() && !back.pull(b)) return there.over();
+    has_answered = has_answered || !back.empty();
+    if (!there.push(b)) return false;
+    if (!back.push(a)) return true;
+    is_dropped = is_dropped || (back.over() && !there.over() && !has_answered);
   }
+  return !is_dropped;
 }
 
 bool wait_readable(int fd, int stop, std::chrono::steady_clock::time_point end) {

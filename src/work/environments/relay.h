@@ -38,8 +38,8 @@ class RelayWay {
 };
 
 // Until both sides have ended, one is broken, nothing has moved for `idle`, or `stop` is readable. At most
-// `limit` bytes go from `a` to `b`.
-void relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit = RelayWay::kNoLimit);
+// `limit` bytes go from `a` to `b`. False: `b` has broken the connection, or has ended it without a byte.
+bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit = RelayWay::kNoLimit);
 
 // Whether `fd` can be read before `end`, and before `stop` can.
 [[nodiscard]] bool wait_readable(int fd, int stop, std::chrono::steady_clock::time_point end);

@@ -1,5 +1,5 @@
 // What no sandbox shows, whichever folder holds it: data directories, the key files that belong to them, and
-// the usual places of a person's credentials (docs/adr/0156-private-paths-are-covered.md).
+// the usual places of a person's credentials (ADR 156).
 //
 // Paths are compared by the identity of their files, so links and bind mounts change nothing. Thread-safe.
 #pragma once

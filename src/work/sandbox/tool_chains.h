@@ -1,4 +1,4 @@
-// The tool chains on the PATH of this process, as sandboxes get them (docs/adr/0165-tools-of-the-path.md).
+// The tool chains on the PATH of this process, as sandboxes get them (ADR 165).
 //
 // Nothing is searched before the first question, and an answer is kept for a few seconds, so a tool that is
 // installed or updated is found without a restart. No version manager is run. Thread-safe.

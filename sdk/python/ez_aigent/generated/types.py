@@ -227,12 +227,27 @@ AddAccountBody = TypedDict("AddAccountBody", {
     "name": "str",
     "roles": NotRequired["list[str]"],
 })
+AddAreaEdit = TypedDict("AddAreaEdit", {
+    "edit": "Literal['add_area']",
+    "id": "str",
+    "title": "str",
+    "requirements": "list[str]",
+    "test": "str",
+    "prompt": NotRequired["str"],
+    "milestone": NotRequired["str"],
+    "dependencies": NotRequired["list[str]"],
+})
 AddCommentBody = TypedDict("AddCommentBody", {
     "line": "int",
     "path": "str",
     "quote": NotRequired["str"],
     "task": "str",
     "text": "str",
+})
+AddFileEdit = TypedDict("AddFileEdit", {
+    "edit": "Literal['add_file']",
+    "path": "str",
+    "text": NotRequired["str"],
 })
 AddForgeBody = TypedDict("AddForgeBody", {
     "api": NotRequired["str"],
@@ -1034,6 +1049,7 @@ GetHandoverAnswer_Merge_1 = TypedDict("GetHandoverAnswer_Merge_1", {
 GetHandoverAnswer = TypedDict("GetHandoverAnswer", {
     "branch_has_more": "bool",
     "branch_is_behind": "bool",
+    "deploy": NotRequired["list[str]"],
     "has_product": "bool",
     "merge": "GetHandoverAnswer_Merge_1 | None",
     "notes": "list[str]",
@@ -1301,6 +1317,11 @@ Goal = TypedDict("Goal", {
     "unapproved": NotRequired["list[Goal_Unapproved_Item]"],
     "verdict": NotRequired["Verdict | None"],
 })
+GoalChange_Tasks_Item = TypedDict("GoalChange_Tasks_Item", {
+    "id": "str",
+    "requirements": "list[str]",
+    "title": "str",
+})
 GoalChange = TypedDict("GoalChange", {
     "by": "str | None",
     "design": NotRequired["GoalDesign"],
@@ -1313,6 +1334,7 @@ GoalChange = TypedDict("GoalChange", {
     "state": "Literal['pending', 'proposed', 'accepted', 'rejected', 'failed']",
     "summary": "str | None",
     "task": "str | None",
+    "tasks": NotRequired["list[GoalChange_Tasks_Item]"],
     "text": "str | None",
 })
 GoalDesign = TypedDict("GoalDesign", {
@@ -1906,7 +1928,7 @@ PlaceBidBody = TypedDict("PlaceBidBody", {
     "task": "str",
     "time_ms": NotRequired["int"],
 })
-PlanEdit: TypeAlias = "SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit"
+PlanEdit: TypeAlias = "SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | UseStarterEdit | AddFileEdit | AddAreaEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit"
 PlanLaunchEdit_Take_Item = TypedDict("PlanLaunchEdit_Take_Item", {
     "item": "Literal['reset', 'payments', 'settings', 'health', 'migrations', 'container', 'readme', 'phone']",
     "test": NotRequired["str"],
@@ -2868,6 +2890,7 @@ SetDesignEdit = TypedDict("SetDesignEdit", {
     "edit": "Literal['set_design']",
     "stack": NotRequired["str"],
     "text": NotRequired["str"],
+    "starter": NotRequired["dict[str, Any]"],
     "accounts": NotRequired["bool"],
     "access": NotRequired["SetDesignEdit_Access"],
     "environment": NotRequired["str"],
@@ -3406,6 +3429,21 @@ Trigger = TypedDict("Trigger", {
 })
 TriggerScheduleBody = TypedDict("TriggerScheduleBody", {
     "idempotency_key": NotRequired["str"],
+})
+UseStarterEdit_Files_Item = TypedDict("UseStarterEdit_Files_Item", {
+    "path": "str",
+    "text": "str",
+    "mode": "Literal['', '100644', '100755']",
+})
+UseStarterEdit = TypedDict("UseStarterEdit", {
+    "edit": "Literal['use_starter']",
+    "name": "str",
+    "leave_out": NotRequired["list[str]"],
+    "stack": NotRequired["str"],
+    "format": NotRequired["str"],
+    "test_file": NotRequired["str"],
+    "access_test": NotRequired["str"],
+    "files": NotRequired["list[UseStarterEdit_Files_Item]"],
 })
 ValidateWorkflowAnswer = TypedDict("ValidateWorkflowAnswer", {
     "errors": "list[Mistake]",

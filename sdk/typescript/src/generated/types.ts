@@ -239,6 +239,20 @@ export type AddAccountBody = {
   roles?: Array<string>;
 };
 
+export type AddAreaEdit = {
+  edit: "add_area";
+  id: string;
+  title: string;
+  /** Their texts. */
+  requirements: Array<string>;
+  /** The file of their tests. */
+  test: string;
+  /** Only what the builder needs besides. */
+  prompt?: string;
+  milestone?: string;
+  dependencies?: Array<string>;
+};
+
 export type AddCommentBody = {
   /** In the new version of the file. */
   line: number;
@@ -249,6 +263,13 @@ export type AddCommentBody = {
   task: string;
   /** Markdown, at most 3,000 bytes. */
   text: string;
+};
+
+export type AddFileEdit = {
+  edit: "add_file";
+  path: string;
+  /** Left out: takes an earlier call back. */
+  text?: string;
 };
 
 export type AddForgeBody = {
@@ -1307,6 +1328,8 @@ export type GetHandoverAnswer = {
   branch_has_more: boolean;
   /** The run's branch lacks its head. */
   branch_is_behind: boolean;
+  /** With a product: at most 12 lines of the first code block under "Put it online" in its README.md. */
+  deploy?: Array<string>;
   /** A preview has something to start. */
   has_product: boolean;
   /** Of the head, into the branch that is checked out in the repository. Null without work or such a branch, and for a remote repository. */
@@ -1618,6 +1641,13 @@ export type GoalChange = {
   summary: string | null;
   /** That plans it, or waits for its approval. */
   task: string | null;
+  /** While it is proposed: the tasks of work that it adds. */
+  tasks?: Array<{
+    id: string;
+    /** Their ids. */
+    requirements: Array<string>;
+    title: string;
+  }>;
   /** Null for the goal's description. */
   text: string | null;
 };
@@ -2422,7 +2452,7 @@ export type PlaceBidBody = {
   time_ms?: number;
 };
 
-export type PlanEdit = SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit;
+export type PlanEdit = SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | UseStarterEdit | AddFileEdit | AddAreaEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit;
 
 export type PlanLaunchEdit = {
   edit: "plan_launch";
@@ -2537,7 +2567,7 @@ export type Problem = {
   retry: boolean;
   status: number;
   title: string;
-  /** Path of its page: /errors/<code>. */
+  /** /errors/<code>; `ez help <code>` explains it. */
   type: string;
 };
 
@@ -3582,6 +3612,8 @@ export type SetDesignEdit = {
   stack?: string;
   /** Markdown that is added to DESIGN.md: data model, interfaces, layout, conventions. */
   text?: string;
+  /** Set by ez, when a goal goes on in a new run: what use_starter has left. */
+  starter?: Record<string, unknown>;
   /** People sign in over HTTP. It needs `access`. */
   accounts?: boolean;
   /** Who may call each route and page. It is added to DESIGN.md. ez adds the requirement `access`, which tries them all and needs no task. Later calls give the roles and new routes. */
@@ -4314,6 +4346,27 @@ export type Trigger = {
 export type TriggerScheduleBody = {
   /** The same key starts the same run. */
   idempotency_key?: string;
+};
+
+export type UseStarterEdit = {
+  edit: "use_starter";
+  name: string;
+  /** Its optional parts that the product does not need. */
+  leave_out?: Array<string>;
+  /** Set by ez, from the starter. */
+  stack?: string;
+  /** Set by ez: the command that formats agents' work. */
+  format?: string;
+  /** Set by ez: the command that runs one test file. */
+  test_file?: string;
+  /** Set by ez: the command that joins each builder's check. */
+  access_test?: string;
+  /** Set by ez: all files that the first commit writes. An empty mode removes one. */
+  files?: Array<{
+    path: string;
+    text: string;
+    mode: "" | "100644" | "100755";
+  }>;
 };
 
 export type ValidateWorkflowAnswer = {

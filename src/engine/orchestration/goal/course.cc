@@ -13,10 +13,12 @@
 #include "orchestration/goal/reasons.h"
 #include "orchestration/goal/repairs.h"
 #include "orchestration/goal/rounds.h"
+#include "orchestration/goal/starter.h"
 #include "orchestration/goal/sync.h"
 #include "orchestration/goal/test_files.h"
 #include "orchestration/goal/test_writers.h"
 #include "orchestration/goal/verification.h"
+#include "orchestration/goal/waves.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -86,7 +88,10 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
                ending.message + (ending.findings.empty() ? "" : "\n" + ending.findings));
   }
   end_repair(goal, index);
-  if (ending.outcome == Outcome::kDone) land_test_files(goal, index);
+  if (ending.outcome == Outcome::kDone) {
+    land_test_files(goal, index);
+    goal.steps[index].files = {};
+  }
   for (std::size_t i = 0; i < step.requirements.size(); ++i) {
     Requirement& requirement = goal.requirements[step.requirements[i]];
     if (!is_in_force(requirement) || requirement.check_step != step.checks[i]) continue;
@@ -126,6 +131,13 @@ bool check_before_planning(Goal& goal, const Moment& moment) {
 
 bool plans_beside_explorer(const Goal& goal) {
   return goal.stop == Stop::kNot && has_open(goal, Role::kExplore) && needs_planner(goal);
+}
+
+// The last checks use the cores while the explorer waits for its model. They are repeated if it finds faults.
+bool only_explores(const Goal& goal) {
+  return goal.wide && has_starter(goal) && !goal.closing && goal.stop == Stop::kNot &&
+         has_open(goal, Role::kExplore) && !needs_planner(goal) &&
+         std::ranges::count(live_steps(goal), true) == 1;
 }
 
 void go_on_idle(Goal& goal, const Moment& moment) {
@@ -193,6 +205,9 @@ std::optional<Refusal> judge_output(const Goal& goal, Index step, const Value& o
     const std::vector<std::string> gaps = plan_gaps(tried->goal, edits.as_list(), step);
     if (!gaps.empty()) return Refusal{Error(Code::PlanInvalid, gaps.front())};
   }
+  if (goal.steps[step].drafting)
+    return Refusal{
+        Error(Code::CheckRefused, "its tests have not run; goals need `ez agent` of this version")};
   if (role == Role::kTests) {
     if (const Status kept = can_keep_test_files(goal, list_at(output, "files")); !kept.ok())
       return Refusal{kept.error(), true};
@@ -274,6 +289,8 @@ void advance(Goal& goal, const Moment& moment) {
       begin_verification(goal, moment, Scope::kAwaiting);
     }
     explore_milestone(goal, moment);
+    if (only_explores(goal)) begin_last_checks(goal, moment);
+    begin_drafts(goal);
   }
   if (goal.closing && !has_open(goal, Role::kRecord) && !has_open(goal, Role::kVerify) &&
       !verify_after_failed_record(goal, moment)) {

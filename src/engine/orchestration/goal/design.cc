@@ -3,10 +3,13 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/access_rules.h"
+#include "orchestration/goal/markdown_lines.h"
+#include "orchestration/goal/starter.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -29,7 +32,13 @@ Error refused_in_older_goal(const std::string& what) {
 Result<std::string> set_design(const PlanEdit& edit) {
   Goal& goal = edit.goal;
   if (!goal.products) return refused_in_older_goal("set_design");
+  if (has_starter(goal) && (edit.given.find("access") != nullptr || !edit.text("environment").empty()))
+    return refused_edit("the starter has its own access test and environment; give only `text`");
   Design design = goal.design;
+  if (const Value* starter = edit.given.find("starter")) {
+    if (edit.editor.authority != Authority::kPerson) return refused_edit("a plan uses use_starter");
+    design.starter = *starter;
+  }
   const bool is_first = design.stack.empty();
   if (const std::string stack(strip(edit.text("stack"))); !stack.empty()) design.stack = stack;
   std::ranges::replace_if(
@@ -41,7 +50,7 @@ Result<std::string> set_design(const PlanEdit& edit) {
   const std::string addition = extended_design(text, access_rules_text(member_at(edit.given, "access")));
   if (extended_design(unmerged_design(goal), addition).size() > kMaxUnmergedDesign)
     return refused_edit("a design has at most 32,000 bytes that are not merged yet");
-  design.accounts = edit.given.bool_or("accounts", design.accounts);
+  design.accounts = !has_starter(goal) && edit.given.bool_or("accounts", design.accounts);
   if (goal.design.accounts && !design.accounts && edit.editor.authority == Authority::kPlanner)
     return refused_edit("only a person says that the product no longer has accounts");
   if (const std::string file = edit.text("environment"); !file.empty()) {
@@ -55,6 +64,8 @@ Result<std::string> set_design(const PlanEdit& edit) {
   EZ_TRY(set_access(edit, design));
   goal.design = std::move(design);
   if (is_first && awaits_skeleton(goal)) assign_design(goal, goal.design.skeleton);
+  if (Step* starter = unbegun_starter(goal))
+    starter->design = extended_design(starter->design, std::exchange(goal.design.unassigned, ""));
   return (is_first ? "+ design: " : "~ design: ") + excerpt(goal.design.stack) +
          (goal.design.accounts ? "; with accounts" : "");
 }
@@ -119,10 +130,34 @@ std::string design_gap(const Goal& goal, const Value::List& edits) {
 }
 
 Value design_edit(const Goal& goal) {
-  return Value::Map{{"edit", "set_design"},
-                    {"stack", goal.design.stack},
-                    {"accounts", goal.design.accounts},
-                    {"text", unmerged_design(goal)}};
+  Value edit = Value::Map{{"edit", "set_design"},
+                          {"stack", goal.design.stack},
+                          {"accounts", goal.design.accounts},
+                          {"text", unmerged_design(goal)}};
+  if (has_starter(goal) && !awaits_skeleton(goal)) edit.set("starter", goal.design.starter);
+  return edit;
+}
+
+std::string extended_design_file(std::string file, std::string_view addition) {
+  const bool has_returns = file.find("\r\n") != std::string::npos;
+  std::erase(file, '\r');
+  std::string out;
+  for (const char c : extended_design(std::move(file), addition))
+    out += c == '\n' && has_returns ? "\r\n" : std::string(1, c);
+  return out;
+}
+
+std::vector<std::string> paths_to_read_first(std::string_view design) {
+  std::vector<std::string> words;
+  bool is_inside = false;
+  for (const MarkdownLine& line : markdown_lines(design)) {
+    if (line.kind == MarkdownLine::Kind::kHeading) {
+      is_inside = lower(line.body) == "read first";
+    } else if (is_inside) {
+      std::ranges::move(split_between(line.body, '`'), std::back_inserter(words));
+    }
+  }
+  return words;
 }
 
 }  // namespace ez::orchestration::goals

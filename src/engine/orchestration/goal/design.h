@@ -25,6 +25,10 @@ void assign_design(Goal& goal, Index step);
 [[nodiscard]] std::string unmerged_design(const Goal& goal);
 // `design` followed by `addition`, unless it has that text already.
 [[nodiscard]] std::string extended_design(std::string design, std::string_view addition);
+// Likewise for the file, whose line ends it keeps.
+[[nodiscard]] std::string extended_design_file(std::string file, std::string_view addition);
+// The words in and between backticks under the heading "Read first".
+[[nodiscard]] std::vector<std::string> paths_to_read_first(std::string_view design);
 // What a plan with these edits still needs; empty: nothing.
 [[nodiscard]] std::string design_gap(const Goal& goal, const Value::List& edits);
 // The edit that gives a new goal this design.

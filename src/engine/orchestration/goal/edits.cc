@@ -12,6 +12,7 @@
 #include "orchestration/goal/launch.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
+#include "orchestration/goal/starter.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -30,6 +31,9 @@ constexpr EditKind kEditKinds[] = {
     {"add_requirement", Authority::kPlanner, add_requirement},
     {"plan_launch", Authority::kPlanner, plan_launch, true},
     {"add_task", Authority::kPlanner, add_task},
+    {"add_area", Authority::kPlanner, add_area, true},
+    {kUseStarterEdit, Authority::kPlanner, use_starter, true},
+    {kAddFileEdit, Authority::kPlanner, add_file, true},
     {"retry_task", Authority::kPlanner, retry_task},
     {"drop_task", Authority::kPlanner, drop_task},
     {"rewrite_check", Authority::kPlanner, rewrite_check},
@@ -70,8 +74,8 @@ Value::Map edit_schemas(Authority authority) {
     if (authority != Authority::kPerson) {
       Value::Map members = schema.find("properties")->as_map();
       std::erase_if(members, [](const auto& member) {
-        return member.first == "source" || member.first == "has_held" || member.first == "gradual" ||
-               member.first == "written_by";
+        const std::string_view about = member.second.string_or("description", "");
+        return about.starts_with("For people only") || about.starts_with("Set by ez");
       });
       schema.set("properties", std::move(members));
     }

@@ -10,7 +10,9 @@
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/check_sequence.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/starter.h"
 #include "orchestration/goal/test_writers.h"
+#include "orchestration/goal/waves.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -130,6 +132,10 @@ class Expansion {
 
   void add_checks(Task& task, const Step& step) const {
     task.dependencies = needs_of(goal_, step);
+    if (step.drafting || writes_starter(step)) {
+      task.verify = literal(step.drafting ? "false" : step.verify);
+      return;
+    }
     std::vector<NamedCheck> checks;
     if (!step.verify.empty()) checks.push_back({"the task's own check", literal_word(step.verify)});
     for (std::size_t i = 0; i < step.checks.size(); ++i) {
@@ -139,6 +145,10 @@ class Expansion {
       if (const std::string& corrected = goal_.steps[step.checks[i]].verify; !corrected.empty())
         checks.back().word = literal_word(corrected);
     }
+    // Otherwise only the merge would run it, and would have to find out whose routes fail.
+    if (const std::string access(goal_.design.starter.string_or("access_test", ""));
+        !access.empty() && is_of_wave(step))
+      checks.push_back({"the access test", literal_word(access)});
     CheckRules rules = check_rules_of(model_.checks);
     rules.scenarios = scenarios_of(goal_, step.checks);
     const std::string scripts = std::string(step.skeleton ? kSkeletonCheck : "") + check_sequence(checks);

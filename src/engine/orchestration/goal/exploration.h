@@ -13,6 +13,8 @@ inline constexpr std::size_t kMaxJourneys = 50;
 inline constexpr std::size_t kMaxExplorerFindings = 8;  // failures, and as many gaps
 inline constexpr std::size_t kMaxJourneyBytes = 8'000;
 inline constexpr std::size_t kMaxJourneyNameBytes = 200;
+// The artifacts with an explorer's pictures have names that begin so.
+inline constexpr std::string_view kPagePictures = "pages/";
 
 // Of a milestone that is reached, beside the work that goes on.
 void explore_milestone(Goal& goal, const Moment& moment);

@@ -93,7 +93,7 @@ bool is_met(const Goal& goal) {
 
 std::vector<Index> needs_of(const Goal& goal, const Step& step) {
   std::set<Index> seen;
-  std::vector<Index> needs = step.checks;
+  std::vector<Index> needs = step.drafting ? std::vector<Index>() : step.checks;
   std::vector<Index> open(step.dependencies.rbegin(), step.dependencies.rend());
   if (step.dispute != kNone) open.push_back(step.dispute);
   while (!open.empty()) {

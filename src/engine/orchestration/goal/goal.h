@@ -132,13 +132,17 @@ struct Step {
   std::string design;         // what it adds to the file at kDesignPath
   bool skeleton = false;
   bool review = false;
-  bool repairs = false;  // of work: it repairs what the merge of its dependency broke
-  bool alone = false;    // of a verification: no checks share a product
+  bool repairs = false;   // of work: it repairs what the merge of its dependency broke
+  bool alone = false;     // of a verification: no checks share a product
+  bool beside = false;    // of work: it began before its tests. Of a writer: it may change only its own files
+  bool drafting = false;  // of such work: it does not wait for its checks yet (waves.h)
   std::int64_t candidates = 0;
   std::int64_t budget_microusd = 0;
   std::int64_t questions = 0;
   std::string commit;  // on which checks run; empty: the start of the run
+  std::string left;    // of work: the commit of its last failed attempt
   std::string note;    // why it failed or was dropped
+  Value files;         // of the step that writes a starter, until it is done: {path, text, mode} each
   Value relayed;       // of a check: the verdict of the test writer that it waits for
 };
 
@@ -232,6 +236,7 @@ struct Design {
   Value access;                 // who may call which route (access_rules.h)
   Value approved_access;        // those of them that are still to replace the repository's
   bool has_new_access = false;  // no test writer has been asked about it yet
+  Value starter;                // {name, format, test_file, access_test}; null: it has none (starter.h)
   Index skeleton = kNone;       // the task for which all other work waits
 };
 
@@ -266,6 +271,7 @@ struct Goal {
   bool publishes = false;
   bool samples = false;  // a merge runs a share of the checks; false in a goal from before semantics 11
   bool products = true;  // it knows designs, test files and disputes; false before semantics 12
+  bool wide = false;     // each task has a test writer of its own, and those work side by side
   Design design;
   Tests tests;
   std::string recorded;  // a digest of the states for which the final record was last begun

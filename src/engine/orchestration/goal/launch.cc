@@ -8,6 +8,7 @@
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/design.h"
 #include "orchestration/goal/launch_catalogue.h"
+#include "orchestration/goal/starter.h"
 #include "prompts/prompts.h"
 
 namespace ez::orchestration::goals {
@@ -112,7 +113,9 @@ std::string launch_gap(const Goal& goal, const Value::List& edits, Index planner
   if (!goal.products || wish == nullptr) return "";
   if (wish->first && has_unrecorded_release(goal))
     return "the data of the present version has to survive; take `migrations` again with plan_launch";
-  if (!goal.design.is_server || !awaits_skeleton(goal) || std::ranges::none_of(edits, sets_design)) return "";
+  if (has_starter(goal) || !goal.design.is_server || !awaits_skeleton(goal) ||
+      std::ranges::none_of(edits, sets_design))
+    return "";
   std::set<std::string_view> left;
   for (const Value& edit : edits) {
     for (const Value& name : list_at(edit, "leave_out")) left.insert(name.as_string());

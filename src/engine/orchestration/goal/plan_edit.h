@@ -37,6 +37,7 @@ struct PlanEdit {
 
 // task_edits.cc
 [[nodiscard]] Result<std::string> add_task(const PlanEdit& edit);
+[[nodiscard]] Result<std::string> add_area(const PlanEdit& edit);
 [[nodiscard]] Result<std::string> retry_task(const PlanEdit& edit);
 [[nodiscard]] Result<std::string> drop_task(const PlanEdit& edit);
 

@@ -51,7 +51,7 @@ std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, I
   std::vector<std::string> gaps;
   const Wish* wish = goal.wish_of(planner);
   const auto names_requirement = [](const Value& edit) {
-    return edit.string_or("edit", "").ends_with("_requirement");
+    return edit.string_or("edit", "").ends_with("_requirement") || edit.string_or("edit", "") == "add_area";
   };
   if (wish != nullptr && wish->first && std::ranges::none_of(edits, names_requirement)) {
     gaps.emplace_back("the plan has no requirement for what the person asks; use add_requirement");

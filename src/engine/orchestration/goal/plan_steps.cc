@@ -8,7 +8,8 @@
 
 namespace ez::orchestration::goals {
 
-void add_check_step(Goal& goal, Index index, std::string_view implementer, const std::string& head) {
+void add_check_step(Goal& goal, Index index, std::string_view implementer, const std::string& head,
+                    Index sibling) {
   Requirement& requirement = goal.requirements[index];
   Step step;
   step.role = Role::kCheck;
@@ -18,7 +19,7 @@ void add_check_step(Goal& goal, Index index, std::string_view implementer, const
   step.title = (requirement.check.empty() ? "Write the check of " : "Try the check of ") + requirement.id;
   if (requirement.check.empty() && !requirement.test.empty()) {
     step.title = std::string(kRelayTitle) + requirement.id;
-    step.dependencies = {ask_for_test(goal, index, implementer)};
+    step.dependencies = {ask_for_test(goal, index, implementer, sibling)};
   } else if (requirement.check.empty()) {
     step.agent = other_agent(goal, implementer);
   }
@@ -62,8 +63,11 @@ Index add_work(Goal& goal, Step step, Index replaced, const std::string& head) {
   step.note.clear();
   step.replaced_by.clear();
   step.checks.clear();
+  step.beside = step.drafting = false;
+  step.left.clear();
   for (const Index index : step.requirements) {
-    if (goal.requirements[index].check_step == kNone) add_check_step(goal, index, step.agent, head);
+    if (goal.requirements[index].check_step == kNone)
+      add_check_step(goal, index, step.agent, head, step.requirements[0]);
     Requirement& requirement = goal.requirements[index];
     requirement.set_aside = false;
     if (requirement.state == Standing::kUncheckable) requirement.state = Standing::kOpen;

@@ -9,7 +9,8 @@ namespace ez::orchestration::goals {
 inline constexpr std::string_view kRelayTitle = "Take the tests of ";
 
 // For the requirement at `index`: the step tries its check, or has one written if it has none.
-void add_check_step(Goal& goal, Index index, std::string_view implementer, const std::string& head);
+void add_check_step(Goal& goal, Index index, std::string_view implementer, const std::string& head,
+                    Index sibling = kNone);
 // The requirement is open again, and gets a new check step.
 void renew_check(Goal& goal, Index index, const std::string& head);
 [[nodiscard]] bool lost_its_check(const Goal& goal, const Requirement& requirement);

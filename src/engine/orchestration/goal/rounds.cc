@@ -132,6 +132,9 @@ void end_plan(Goal& goal, Index index, const Ending& ending, const Moment& momen
   const bool is_late = goal.stop != Stop::kNot && !moment.long_goal;
   if (ending.outcome != Outcome::kDone || is_late) return fail_round(goal, index, ending);
   const Value& edits = member_at(ending.output, "edits");
+  // The worker decides, because a recording has the writers of the release that made it.
+  if (goal.products && ending.output.bool_or("wide", false) && !has_open(goal, Role::kTests))
+    goal.wide = true;
   auto tried = try_plan(goal, index, edits, moment);
   if (!tried.ok()) return fail_round(goal, index, ending);  // judge_output() lets none such through
   std::string summary = shortened(ending.output.string_or("summary", ""), kMaxSummaryBytes);

@@ -71,6 +71,10 @@ void members(auto& io, Is<Step> auto& it) {
   io("review", it.review);
   io("repairs", it.repairs);
   io("alone", it.alone);
+  io("beside", it.beside);
+  io("drafting", it.drafting);
+  io("left", it.left);
+  io("files", it.files);
   io("candidates", it.candidates);
   io("budget_microusd", it.budget_microusd);
   io("questions", it.questions);
@@ -203,6 +207,7 @@ void members(auto& io, Is<Design> auto& it) {
   io("access", it.access);
   io("approved_access", it.approved_access);
   io("has_new_access", it.has_new_access);
+  io("starter", it.starter);
   io("skeleton", it.skeleton);
 }
 
@@ -235,6 +240,7 @@ void members(auto& io, Is<Goal> auto& it) {
   io("publishes", it.publishes);
   io("samples", it.samples);
   io("products", it.products);
+  io("wide", it.wide);
   if (it.products) io("design", it.design);
   if (it.products) io("tests", it.tests);
   io("recorded", it.recorded);

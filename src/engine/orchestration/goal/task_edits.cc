@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "base/name_list.h"
+#include "base/value_members.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/bookkeeping.h"
@@ -101,6 +102,27 @@ Result<std::string> add_task(const PlanEdit& edit) {
                            (replaced == kNone ? "" : ", in place of " + edit.text("replaces")) + ": " +
                            excerpt(!step.title.empty() ? step.title : step.prompt + step.run);
   add_work(edit.goal, std::move(step), replaced, edit.editor.head);
+  return line;
+}
+
+Result<std::string> add_area(const PlanEdit& edit) {
+  Goal planned = edit.goal;
+  Value::List ids;
+  std::size_t number = 0;
+  for (const Value& text : edit.names("requirements")) {
+    std::string id;
+    do id = "R" + std::to_string(++number);
+    while (planned.find_requirement(id) != kNone);
+    Value requirement = Value::Map{{"edit", "add_requirement"}, {"id", id}, {"text", text}};
+    for (const char* key : {"test", "milestone"}) requirement.set(key, member_at(edit.given, key));
+    EZ_TRY(apply_edit(planned, requirement, edit.editor));
+    ids.emplace_back(id);
+  }
+  Value task = Value::Map{{"edit", "add_task"}, {"requirements", std::move(ids)}};
+  for (const char* key : {"id", "title", "dependencies"}) task.set(key, member_at(edit.given, key));
+  task.set("prompt", edit.text(edit.text("prompt").empty() ? "title" : "prompt"));
+  EZ_ASSIGN(std::string line, apply_edit(planned, task, edit.editor));
+  edit.goal = std::move(planned);
   return line;
 }
 

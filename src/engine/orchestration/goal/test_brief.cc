@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "base/name_list.h"
 #include "base/shortened.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/briefs.h"
+#include "orchestration/goal/starter.h"
 #include "orchestration/goal/test_files.h"
 #include "orchestration/goal/test_writers.h"
 #include "prompts/prompts.h"
@@ -49,7 +51,16 @@ std::string earlier_tasks_text(const Goal& goal, const Step& task) {
 }  // namespace
 
 std::string test_writer_brief(const Goal& goal, Index writer, const std::string& description) {
-  std::string out = prompts::text("goal/test-writer", {{"commands_file", kTestCommandsFile}});
+  const bool knows_command = !goal.design.starter.string_or("test_file", "").empty();
+  std::string out = prompts::text(
+      "goal/test-writer", {{"tools", has_starter(goal) ? prompts::text("goal/test-tools-starter")
+                                                       : prompts::text("goal/test-tools")},
+                           {"sharing", goal.steps[writer].beside ? prompts::text("goal/test-fixtures-own")
+                                                                 : prompts::text("goal/test-fixtures")},
+                           {"command", knows_command ? ""
+                                                     : prompts::text("goal/test-command",
+                                                                     {{"commands_file", kTestCommandsFile}}) +
+                                                           "\n\n"}});
   add_description(out, description);
   const std::vector<Index> indexes = asked_of(goal, writer);
   std::string asked, tasks;
@@ -71,9 +82,14 @@ std::string test_writer_brief(const Goal& goal, Index writer, const std::string&
 std::string own_tests_brief(const Goal& goal, const Step& task) {
   std::set<std::string> commands;
   for (const Index index : task.requirements) {
-    if (!goal.requirements[index].test.empty()) commands.insert(goal.requirements[index].check);
+    const Requirement& one = goal.requirements[index];
+    if (!one.test.empty()) commands.insert(task.beside ? one.test : one.check);
   }
   if (commands.empty()) return "";
+  // The same words for the draft and for its check, so that the agent is not asked again.
+  if (task.beside)
+    return "\n\n## Your tests\n\n" +
+           prompts::text("goal/tests-beside", {{"files", name_list({commands.begin(), commands.end()})}});
   std::string out, text = prompts::text("goal/own-tests") + "\n\n";
   for (const std::string& command : commands) text += "    " + command + "\n";
   add_section(out, "Your tests", text + "\n" + pending_texts(goal, task), 2 * kMaxShownTestsText);

@@ -55,7 +55,7 @@ bool brings_file(const Goal& goal, const Step& step, const TestFile& file) {
          (lander != kNone && &goal.steps[lander] == &step);
 }
 
-// The steps whose files the task is sure to have had. Test writers work one after the other.
+// The steps whose files the task is sure to have had. Unless Goal::wide, writers work one after the other.
 std::set<Index> writers_before(const Goal& goal, const Step& task) {
   std::set<Index> before;
   for (const Index needed : needs_of(goal, task)) {
@@ -65,6 +65,11 @@ std::set<Index> writers_before(const Goal& goal, const Step& task) {
   bool reached = false;
   for (auto i = static_cast<Index>(goal.steps.size()); i-- > 0;) {
     if (goal.steps[i].role != Role::kTests) continue;
+    if (goal.wide) {
+      if (before.contains(i))
+        before.insert(goal.steps[i].dependencies.begin(), goal.steps[i].dependencies.end());
+      continue;
+    }
     reached = reached || (before.contains(i) && goal.steps[i].outcome == Outcome::kDone);
     if (reached) before.insert(i);
   }

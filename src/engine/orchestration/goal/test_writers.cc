@@ -4,10 +4,12 @@
 
 #include "base/shortened.h"
 #include "base/value_members.h"
+#include "orchestration/goal/access.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
 #include "orchestration/goal/reasons.h"
+#include "orchestration/goal/starter.h"
 #include "orchestration/goal/test_files.h"
 
 namespace ez::orchestration::goals {
@@ -17,8 +19,47 @@ constexpr std::size_t kMaxRequirementsOfWriter = 40;
 
 bool is_open_writer(const Step& step) { return step.role == Role::kTests && step.outcome == Outcome::kOpen; }
 
+Index add_writer(Goal& goal, std::string title, std::vector<Index> earlier) {
+  const Index index = add_own_step(goal, Role::kTests, std::move(title));
+  goal.steps[index].agent = other_agent(goal, goal.agents.front());
+  goal.steps[index].dependencies = std::move(earlier);
+  return index;
+}
+
+// It waits for those that have begun and, for their fixtures, for those of earlier milestones. Of those that
+// begin together, one may change shared files. A starter has the fixtures. A small job needs no writer of its
+// own.
+Index writer_of_file(Goal& goal, const std::string& path, Index milestone, Index sibling, bool is_small) {
+  std::vector<Index> awaited;
+  Index of_sibling = kNone;
+  bool is_beside = has_starter(goal);
+  for (Index i = 0; i < goal.steps.size(); ++i) {
+    const Step& step = goal.steps[i];
+    if (!is_open_writer(step)) continue;
+    if (i < goal.tests.begun_steps) {
+      awaited.push_back(i);
+      continue;
+    }
+    const auto is_in_it = [&](Index index) { return goal.requirements[index].test == path; };
+    const auto leaves_it = [&](const RetiredTest& one) { return one.writer == i && one.path == path; };
+    if (std::ranges::any_of(step.requirements, is_in_it) ||
+        std::ranges::any_of(goal.tests.retired, leaves_it))
+      return i;
+    if (is_small || std::ranges::count(step.requirements, sibling) != 0) of_sibling = i;
+    if (!has_starter(goal) && milestone != kNone && step.milestone < milestone) {
+      awaited.push_back(i);
+    } else {
+      is_beside = true;
+    }
+  }
+  if (of_sibling != kNone) return of_sibling;
+  const Index index = add_writer(goal, "Write " + excerpt(path), std::move(awaited));
+  goal.steps[index].beside = is_beside;
+  return index;
+}
+
 // It waits for all others, so that it finds their fixtures.
-Index writer_for(Goal& goal, Index milestone) {
+Index writer_of_milestone(Goal& goal, Index milestone) {
   std::vector<Index> open;
   for (Index i = 0; i < goal.steps.size(); ++i) {
     const Step& step = goal.steps[i];
@@ -28,10 +69,12 @@ Index writer_for(Goal& goal, Index milestone) {
       return i;
     open.push_back(i);
   }
-  const Index index = add_own_step(goal, Role::kTests, "Write the tests");
-  goal.steps[index].agent = other_agent(goal, goal.agents.front());
-  goal.steps[index].dependencies = std::move(open);
-  return index;
+  return add_writer(goal, "Write the tests", std::move(open));
+}
+
+bool is_left_to(const Goal& goal, const RetiredTest& one, Index writer) {
+  if (!goal.wide || one.writer >= writer) return one.writer <= writer;
+  return goal.steps[one.writer].outcome != Outcome::kOpen && !goal.steps[writer].beside;
 }
 
 bool may_have_tests(const Goal& goal, const Requirement& requirement) {
@@ -52,18 +95,20 @@ Value verdict_of_writer(const Value& said) {
 
 }  // namespace
 
-Index ask_for_test(Goal& goal, Index requirement, std::string_view implementer) {
+Index ask_for_test(Goal& goal, Index requirement, std::string_view implementer, Index sibling) {
   Requirement& asking = goal.requirements[requirement];
   asking.test_pending = true;
   asking.test_count = 0;
   std::erase_if(goal.tests.retired,
                 [&](const RetiredTest& one) { return one.id == asking.id && one.path == asking.test; });
-  const Index index = writer_for(goal, asking.milestone);
+  const Index index =
+      goal.wide ? writer_of_file(goal, asking.test, asking.milestone, sibling, asking.test == kAccessFixture)
+                : writer_of_milestone(goal, asking.milestone);
   Step& writer = goal.steps[index];
   if (writer.requirements.empty() && !implementer.empty()) writer.agent = other_agent(goal, implementer);
   if (writer.milestone == kNone && asking.milestone != kNone) {
     writer.milestone = asking.milestone;
-    writer.title += ": " + excerpt(goal.milestones[asking.milestone].title);
+    if (!goal.wide) writer.title += ": " + excerpt(goal.milestones[asking.milestone].title);
   }
   if (std::ranges::count(writer.requirements, requirement) == 0) writer.requirements.push_back(requirement);
   return index;
@@ -76,7 +121,8 @@ void retire_test(Goal& goal, Index requirement, const std::string& head) {
   leaving.test_pending = false;
   leaving.test_count = 0;
   if (!is_written) return;
-  const Index writer = writer_for(goal, kNone);
+  const Index writer =
+      goal.wide ? writer_of_file(goal, path, kNone, kNone, true) : writer_of_milestone(goal, kNone);
   goal.tests.retired.push_back({leaving.id, path, writer});
   const auto is_in_it = [&](Index index) { return goal.requirements[index].test == path; };
   for (Index i = 0, end = static_cast<Index>(goal.steps.size()); i < end; ++i) {
@@ -112,7 +158,7 @@ std::vector<Index> asked_of(const Goal& goal, Index writer) {
 
 std::vector<RetiredTest> retired_by(const Goal& goal, Index writer) {
   std::vector<RetiredTest> retired = goal.tests.retired;
-  std::erase_if(retired, [&](const RetiredTest& one) { return one.writer > writer; });
+  std::erase_if(retired, [&](const RetiredTest& one) { return !is_left_to(goal, one, writer); });
   return retired;
 }
 
@@ -129,7 +175,11 @@ void end_tests(Goal& goal, Index index, const Ending& ending) {
   }
   writer.commit = shortened(ending.output.string_or("commit", ""), 64);
   keep_test_files(goal, index, list_at(ending.output, "files"));
-  std::erase_if(goal.tests.retired, [&](const RetiredTest& one) { return one.writer <= index; });
+  std::erase_if(goal.tests.retired, [&](const RetiredTest& one) {
+    const auto has_path = [&](const Value& file) { return file.string_or("path", "") == one.path; };
+    return is_left_to(goal, one, index) && (!goal.wide || one.writer == index ||
+                                            std::ranges::any_of(list_at(ending.output, "files"), has_path));
+  });
   for (const Index asked : asked_of(goal, index)) {
     Requirement& requirement = goal.requirements[asked];
     const TestFile* file = find_test_file(goal, requirement.test);

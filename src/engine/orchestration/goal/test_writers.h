@@ -1,14 +1,14 @@
-// One agent writes the tests that a plan asks for in a milestone. Each requirement still has a check step,
-// which waits for that writer and passes its verdict on, so one refused test holds back only its own task.
-// Pure.
+// One agent writes the tests of a task, or unless Goal::wide those of a milestone. Each requirement still has
+// a check step, which waits for that writer and passes its verdict on, so one refused test holds back only
+// its own task. Pure.
 #pragma once
 
 #include "orchestration/goal/course.h"
 
 namespace ez::orchestration::goals {
 
-// The writer that the check step of this requirement has to wait for.
-Index ask_for_test(Goal& goal, Index requirement, std::string_view implementer);
+// The writer that the check step of this requirement has to wait for. `sibling`: a requirement of its task.
+Index ask_for_test(Goal& goal, Index requirement, std::string_view implementer, Index sibling);
 // Call before the requirement leaves its test file: a writer takes its tests out of there.
 void retire_test(Goal& goal, Index requirement, const std::string& head);
 

@@ -1,4 +1,4 @@
-// Runs of the requirements' checks on the branch, and their verdicts (docs/adr/0260-checks-scale.md).
+// Runs of the requirements' checks on the branch, and their verdicts (ADR 260).
 #pragma once
 
 #include "orchestration/goal/course.h"

@@ -12,7 +12,7 @@ constexpr double kMaxRating = 12;
 constexpr double kAlarmDoubt = 8;
 constexpr double kUsuallyFinishes = 0.8;
 constexpr std::uint64_t kTrialEvery = 15;  // verdicts
-// Fitted to real outcomes: docs/adr/0220-a-refusal-tells-more-about-the-task.md.
+// Fitted to real outcomes: ADR 220.
 constexpr double kDifficultyWidth = 4;
 constexpr double kRatingSlope = 1.42;  // with this width, first_score()'s rating solves its share
 constexpr double kCostAfterRefusal = 1.25;

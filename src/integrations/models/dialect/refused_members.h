@@ -1,6 +1,6 @@
 // Finding in a request what a provider's error refuses by name, and leaving that out of requests. What a call
 // cannot do without, and what bounds its cost, is never left out
-// (docs/adr/0158-what-a-provider-refuses-by-name-is-left-out.md). Pure; thread-safe.
+// (ADR 158). Pure; thread-safe.
 #pragma once
 
 #include <string>

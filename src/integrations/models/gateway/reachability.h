@@ -1,5 +1,5 @@
 // Reachability: the addresses of providers that have lost a paid call, and when the next one may be risked
-// there (docs/adr/0258-a-crash-costs-the-calls-in-flight.md). Internal to gateway/.
+// there (ADR 258). Internal to gateway/.
 //
 //   lost ─▶ silent ─ probe ─▶ on trial ─ an answer begins ─▶ answering ─ an answer is whole ─▶ forgotten
 //

@@ -1,5 +1,5 @@
 // Ledger: reserve before a call leaves, settle when it is over, exact under any concurrency
-// (docs/adr/0029-allowances.md).
+// (ADR 29).
 //
 //   lease's reserve ── draw (log) ──▶ free ── reserve ──▶ reserved by calls ── settle ──▶ rows (log, batched)
 //                   ◀─ give back ────────◀──────────────────────────── rest ──┘

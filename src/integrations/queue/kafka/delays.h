@@ -5,7 +5,7 @@
 //
 // At least once: a message is moved, and then its old place is committed. A handle that dies in between moves
 // it twice; a transaction would prevent that, but one that a dead process left open holds back all readers of
-// its partitions until it times out (docs/adr/0050).
+// its partitions until it times out (ADR 50).
 #pragma once
 
 #include <condition_variable>

@@ -1,5 +1,5 @@
 // The queue manager: the server's bus. To its callers it is the embedded bus; behind it, messages also travel
-// through the brokers that the configuration names (docs/adr/0053-the-log-holds-what-brokers-carry.md).
+// through the brokers that the configuration names (ADR 53).
 //
 // What is acknowledged is in the log: a receipt means that the message is there, durable, and an
 // acknowledgement that the log has settled it. Brokers carry messages and never own them, so that one may die

@@ -1,5 +1,5 @@
 // Migration: moves what lies at one backend to another, in the server, on a thread of its own
-// (docs/adr/0063-messages-are-moved-in-the-server.md).
+// (ADR 63).
 //
 //   copying    topics of both backends are held: what is published goes no further than the log, nothing is
 //              taken in from the two brokers. What lies at the source is published at the target, topic by

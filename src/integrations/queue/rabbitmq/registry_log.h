@@ -1,7 +1,7 @@
 // RegistryLog: the registry's events on RabbitMQ, in one order that all handles see.
 //
 // AMQP has nothing that many can read without taking it away, but streams, and those of RabbitMQ 3.10 may
-// stay away for minutes after the broker was killed (docs/adr/0051). So the log is one message in a durable
+// stay away for minutes after the broker was killed (ADR 51). So the log is one message in a durable
 // queue: it holds all events, and is replaced by a longer one. Who replaces it holds a lock (an exclusive
 // queue, which ends with its connection), and then tells the event through a fanout exchange to a queue of
 // each handle. A handle that misses one notices by its number, and opens anew.

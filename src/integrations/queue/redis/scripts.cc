@@ -70,7 +70,7 @@ redis.call('PUBLISH', base .. 'wake', '1')
 return table.concat(out)
 )lua";
 
-// What a transaction that was none has left behind (docs/adr/0065). A stream that was made meanwhile stays,
+// What a transaction that was none has left behind (ADR 65). A stream that was made meanwhile stays,
 // and the other is kept aside.
 #define EZ_PUT_BACK                                                                        \
   "local function put_back(queue, lane)\n"                                                 \

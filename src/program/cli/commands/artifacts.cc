@@ -1,6 +1,5 @@
 #include "base/json.h"
-#include "base/output_file.h"
-#include "base/sha256.h"
+#include "cli/artifact_file.h"
 #include "cli/commands/commands.h"
 #include "cli/latest_run.h"
 #include "cli/text.h"
@@ -28,20 +27,6 @@ Result<Value> pick(const Value::List& artifacts, const std::string& name) {
   return *found;
 }
 
-Status fetch(Api& api, const std::string& sha256, OutputFile& file) {
-  Sha256 hash;
-  Status written;
-  EZ_TRY(api.download("/v1/artifacts/" + sha256, [&](std::string_view piece) {
-    hash.update(piece);
-    written = file.write(piece);
-    return written.ok();
-  }));
-  EZ_TRY(written);
-  if (hash.finish_hex() != sha256)
-    return Error(Code::BlobDamaged, "the bytes that arrived do not have the hash " + sha256);
-  return file.finish();
-}
-
 Result<int> run_artifacts(Session& session, const Arguments& arguments) {
   if (arguments.has("out") != arguments.has("get")) {
     return Error(Code::InvalidArgument, "--get NAME and --out FILE go together");
@@ -61,7 +46,7 @@ Result<int> run_artifacts(Session& session, const Arguments& arguments) {
       return kExitOk;
     }
     EZ_ASSIGN(const auto file, OutputFile::create(out));
-    EZ_TRY(fetch(*api, sha256, *file));
+    EZ_TRY(download_artifact(*api, sha256, *file));
     if (!arguments.has("json")) {
       // What went into a stream may be read from standard output.
       (file->is_regular() ? session.out : session.err)

@@ -1,4 +1,4 @@
-// Takes one backup. docs/adr/0196-a-backup-is-one-moment.md explains the order of capture.
+// Takes one backup. ADR 196 explains the order of capture.
 #pragma once
 
 #include "backup/capture/source.h"

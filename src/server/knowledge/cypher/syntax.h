@@ -1,4 +1,4 @@
-// A query in the part of Cypher that docs/knowledge/lessons.md states. Names are resolved: each variable,
+// A query in the part of Cypher that docs/formats/knowledge.md states. Names are resolved: each variable,
 // column and aggregate has a slot of its own in the row.
 #pragma once
 

@@ -16,7 +16,7 @@ class Exporters {
   void send_traces(std::span<const Trace> traces);
   // `signal`: "logs" or "output".
   void send_lines(std::string_view signal, std::span<const LogLine> lines);
-  // A series that counts, and is new, is first sent as zero (docs/adr/0209). One thread at a time.
+  // A series that counts, and is new, is first sent as zero (ADR 209). One thread at a time.
   void send_metrics(std::span<const telemetry::FamilySnapshot> families, std::int64_t now_ms);
   [[nodiscard]] std::list<Outbox>& outboxes() { return outboxes_; }
 

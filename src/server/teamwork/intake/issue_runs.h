@@ -1,5 +1,5 @@
 // IssueRuns: keeps each live run in step with the issue that started it. Comments go to its agents, and it is
-// cancelled when the issue is withdrawn (docs/adr/0190-an-issue-is-a-conversation.md).
+// cancelled when the issue is withdrawn (ADR 190).
 //
 // It works from the list of issues that the run's trigger reads anyway, and calls the forge only about an
 // issue that has changed or left that list. It stores nothing. Thread-safe; no method but stop() waits.

@@ -1,5 +1,5 @@
 // WatchedPulls: decides which pull requests of a trigger get a review, and takes each review to its report
-// (docs/adr/0254-watched-pull-requests-are-a-trigger.md).
+// (ADR 254).
 //
 // A review is stored before it is started, and for a day. After that, the summary at the forge tells what was
 // reviewed. One thread at a time; blocks.

@@ -1,5 +1,5 @@
 // Decides whether a check passes although tests in it have failed: tests that failed before the change, flaky
-// ones (docs/adr/0216-test-results.md), and suites that cannot run. No failed run is turned into a pass. The
+// ones (ADR 216), and suites that cannot run. No failed run is turned into a pass. The
 // whole suite runs again while its runners go on past just the old failures, and has to end with 0.
 #pragma once
 

@@ -1,5 +1,5 @@
 // A check on a merged tree, in a workplace of its own: at a merge, on the final tree, or for a person
-// (docs/adr/0223-the-last-check-is-strict.md).
+// (ADR 223).
 //
 // Threads: any number at once.
 #pragma once

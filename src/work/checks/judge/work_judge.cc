@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shortened.h"
 #include "checks/compare/project_steps.h"
 #include "checks/judge/report.h"
 #include "checks/plan/colleagues.h"
@@ -15,6 +16,7 @@
 #include "checks/trials/tree_runs.h"
 #include "git/workspace/changes.h"
 #include "git/workspace/git_diff.h"
+#include "orchestration/goal/goal.h"
 #include "prompts/prompts.h"
 #include "workplace/job/task_kinds.h"
 #include "workplace/job/tree_secrets.h"
@@ -134,7 +136,9 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   if (rules_.review && !work.id.empty()) {
     if (!probes_) return ask_reviewers(changes, mend);
     EZ_TRY(probes_->judge(changes, last_));
-    if (probes_->hand_to_author()) return tell_findings(mend);
+    const std::string notes = probes_->notes_for_author();
+    if (const bool has_findings = probes_->hand_to_author(); has_findings || !notes.empty())
+      return tell_findings(mend, notes + (has_findings ? prompts::text("feedback/probes") + "\n\n" : ""));
     if (std::ranges::any_of(last_.flags, is_of_probe)) return false;
     if (before_fix_) before_fix_ = as_passed();
   }
@@ -204,13 +208,13 @@ Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const 
               review_.findings);
 }
 
-Result<bool> WorkJudge::tell_findings(const Mend& mend) {
+Result<bool> WorkJudge::tell_findings(const Mend& mend, const std::string& lead) {
   if (const auto left = place_.job().time_left(); left && !before_fix_) {
     reserve_ = *left / 4;
     place_.reserve_time(reserve_);
   }
   before_fix_ = as_passed();
-  std::string text = prompts::text("feedback/probes") + "\n\n" + last_.details;
+  std::string text = lead + last_.details;
   if (!std::ranges::all_of(last_.flags, is_of_probe) && !std::exchange(told_flags_, true))
     text += "\n" + prompts::text("feedback/flags");
   const std::string why = last_.flags.empty() ? "a reviewer suspects a fault" : flags_text(last_);
@@ -290,6 +294,11 @@ void WorkJudge::report(protocol::TaskResult& result) {
   if (probes_) probes_->store_probes();
   checks::add_share(result, shares_, "");
   if (result.outcome != protocol::Outcome::kSucceeded) return;
+  if (const std::string notes = probes_ ? probes_->untold_notes() : ""; !notes.empty()) {
+    result.remarks.push_back({std::string(orchestration::goals::kFindingRemark),
+                              shortened("its reviewer notes:" + notes, protocol::kMaxRemarkBytes - 100),
+                              {}});
+  }
   const bool has_review = probes_ && probes_->record && !result.commit.empty();
   last_.evidence.needs_no_review = probes_ && !has_review;
   checks::JudgedWork reported = last_;

@@ -46,7 +46,7 @@ class WorkJudge {
   [[nodiscard]] Status check_unless_unchanged(const checks::WorkChanges& changes, const std::string& earlier);
   [[nodiscard]] Status check(const checks::WorkChanges& changes);
   [[nodiscard]] Result<bool> ask_reviewers(const checks::WorkChanges& changes, const Mend& mend);
-  [[nodiscard]] Result<bool> tell_findings(const Mend& mend);
+  [[nodiscard]] Result<bool> tell_findings(const Mend& mend, const std::string& lead);
   [[nodiscard]] Passed as_passed() const;
   [[nodiscard]] Status go_back_to(const Passed& passed, const Error& why);
   // Of work that has passed. Its author may add tests, once; unless that passes too, it is undone.

@@ -1,5 +1,5 @@
 // The English words by which a request excuses changes to tests when no reviewer answers. Released workflows
-// rely on them. Frozen: add no word and no language (docs/adr/0251-asked-changes.md). Pure.
+// rely on them. Frozen: add no word and no language (ADR 251). Pure.
 #pragma once
 
 #include "checks/reading/retired_tests.h"

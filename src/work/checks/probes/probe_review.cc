@@ -29,7 +29,7 @@ constexpr std::size_t kMaxReviewNotes = 5;
 constexpr std::size_t kMaxClaimLength = 300;
 constexpr std::size_t kMaxDisputeBytes = 1'000;
 constexpr std::size_t kMaxFindingsText = 8 * 1024;
-constexpr std::size_t kMaxTriedOutput = 3 * 1024;
+constexpr std::size_t kMaxTriedOutput = 8 * 1024;
 constexpr std::int64_t kFirstEarlierProbe = 101;  // above the numbers that a reviewer's trials get
 constexpr std::string_view kProbeHeader = "#!/bin/bash\nset -eo pipefail\n";
 
@@ -254,7 +254,7 @@ std::string ProbeReview::known_claims() const {
 }
 
 bool ProbeReview::is_outdated(const WorkChanges& changes) const {
-  if (!record || !record->answered || !record->findings.empty()) return false;
+  if (!record || !record->answered || !record->findings.empty() || has_told_notes_) return false;
   const auto since = WorkChanges::read(*place_.workspace().git(), paths_, probed_, changes.work());
   return since.ok() && changes_behaviour(*place_.workspace().git(), *since);
 }
@@ -416,11 +416,32 @@ bool ProbeReview::hand_to_author() {
   return true;
 }
 
+std::string ProbeReview::untold_notes() const {
+  std::string text;
+  if (!record || !place_.item().goal || has_told_notes_) return text;
+  for (const Finding& note : record->notes) {
+    const auto [file, line] = std::pair(note.place().file, note.place().line);
+    text += "\n- " + (file.empty() ? "" : file + ":" + std::to_string(line) + ": ") + note.text;
+  }
+  return text;
+}
+
+std::string ProbeReview::notes_for_author() {
+  const std::string notes = reviewer_.author_resumes ? untold_notes() : "";
+  if (notes.empty()) return "";
+  has_told_notes_ = true;
+  return prompts::text("feedback/notes") + "\n" + notes + "\n\n";
+}
+
 void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
   const auto since =
       diff_trees(*place_.workspace().git(), std::exchange(probed_, changes.work()), changes.work());
   if (since.ok() && since->empty()) return;
   has_news_ = true;
+  constexpr std::string_view kAnswered = " (Its author has read this, and changed the code since.)";
+  for (Finding& note : record->notes) {
+    if (has_told_notes_ && !note.text.ends_with(kAnswered)) note.text += kAnswered;
+  }
   for (ReproducedProbe& finding : record->findings) {
     if (finding.withdrawn) continue;
     const ProbeRun ran = trials_->repeat(finding.trial.script, probed_);

@@ -28,6 +28,10 @@ class ProbeReview {
   [[nodiscard]] Status judge(const WorkChanges& changes, JudgedWork& judged);
   // Whether the author is to hear the open findings now. Their scripts are then in its place.
   [[nodiscard]] bool hand_to_author();
+  // In a goal, an author that keeps its conversation hears the reviewer's notes once. Empty: not now.
+  [[nodiscard]] std::string notes_for_author();
+  // The others are for the planner.
+  [[nodiscard]] std::string untold_notes() const;
   // From now on no agent is asked.
   void end_rounds() { calls_ = hand_overs_ = rules_.rounds; }
   // Adds scripts and outputs to the shares.
@@ -68,6 +72,7 @@ class ProbeReview {
   std::map<std::string, Value> flag_answers_;  // by the flags' section of the prompt
   std::uint32_t calls_ = 0;                    // the parts of the search count as one
   std::uint32_t hand_overs_ = 0;
+  bool has_told_notes_ = false;
   int transcripts_ = 0;
 };
 

@@ -27,6 +27,7 @@ struct ReviewerAnswer {
 struct Reviewer {
   std::string own_type;  // the author's, if that can review; otherwise empty
   std::function<ReviewerAnswer(const ReviewerCall&)> ask;
+  bool author_resumes = false;  // a further turn of the author is cheap, because it keeps its conversation
 };
 
 }  // namespace ez::agents::checks

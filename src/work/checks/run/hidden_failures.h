@@ -1,5 +1,5 @@
 // Tests that fail in a check which ends with status 0. They count, unless the script tolerates them on
-// purpose (docs/adr/0223-the-last-check-is-strict.md).
+// purpose (ADR 223).
 //
 // Threads: any number at once.
 #pragma once

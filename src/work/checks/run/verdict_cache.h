@@ -1,4 +1,4 @@
-// The verdicts that this process has seen, in memory (docs/adr/0175-verdicts-are-cached-by-content.md).
+// The verdicts that this process has seen, in memory (ADR 175).
 // Checks use it through verdict_turn.h.
 //
 // Bounds: kMaxVerdicts, each with at most kMaxCheckText of output, and kMaxCachedTestBytes of test

@@ -8,6 +8,7 @@
 #include "checks/reading/check_text.h"
 #include "checks/run/skeleton_check.h"
 #include "checks/trials/narrow_trials.h"
+#include "git/workspace/changes.h"
 #include "languages/syntax/syntax.h"
 #include "prompts/attached.h"
 
@@ -87,10 +88,26 @@ class ProtectedTree {
       const std::vector<std::string_view> words = words_of(place_.item().verify, " \t\n\"';");
       return contains(said, file.path) || std::count(words.begin(), words.end(), module) > 0;
     });
-    return WorkChanges::Filter([first_tests, asks = !named.empty()](const WorkFile& file) {
+    EZ_ASSIGN(const std::set<std::string> extended, extended_ci_files());
+    return WorkChanges::Filter([first_tests, asks = !named.empty(), extended](const WorkFile& file) {
+      if (extended.contains(file.path)) return true;
       if (!file.is_new() || file.role == FileRole::kGenerated) return false;
       return first_tests || (asks && file.role == FileRole::kTest);
     });
+  }
+
+  // A requirement may ask for a job in the CI. No check runs such a file, so lines that are only added to it
+  // matter to none but the tests that another agent wrote to read them.
+  [[nodiscard]] Result<std::set<std::string>> extended_ci_files() const {
+    std::set<std::string> paths;
+    if (!place_.item().goal->probed) return paths;
+    EZ_ASSIGN(const Changes lines, read_changes(*place_.workspace().git(), changes_.base(), changes_.work()));
+    for (const FileChange& file : lines.files) {
+      const bool is_pipeline = file.path.starts_with(".github/workflows/") || file.path == ".gitlab-ci.yml";
+      if (is_pipeline && file.removed == 0 && (file.path.ends_with(".yml") || file.path.ends_with(".yaml")))
+        paths.insert(file.path);
+    }
+    return paths;
   }
 
   // The earlier test files are there for their tests. If all of these pass, a linter has objected to their

@@ -203,7 +203,8 @@ bool TreeRuns::lacks_earlier_tests() const {
 }
 
 bool TreeRuns::is_known_red() const {
-  return !rules_.red_green && work_.is_slow() && place_.item().goal->red_on == place_.workspace().start();
+  const protocol::GoalWork& goal = *place_.item().goal;
+  return !rules_.red_green && (work_.is_slow() || goal.beside) && goal.red_on == place_.workspace().start();
 }
 
 bool TreeRuns::accepts_changes() const {

@@ -1,5 +1,5 @@
 // The batch API of Git LFS with its basic transfers, over calls that pass the outbound guard
-// (docs/adr/0161-the-server-transfers-large-files-itself.md).
+// (ADR 161).
 //
 // Blocks, with a few threads of its own. Errors: those of guarded_http.h.
 #pragma once

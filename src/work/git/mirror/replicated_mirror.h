@@ -2,7 +2,7 @@
 //
 // The copy is a chain of layers, each with changed entries and a pack of the objects that they add. A pin
 // holds a commit that a run may need without a ref. A file ez-stored/LAYER in the mirror says that it has
-// that layer. docs/adr/0197-mirrors-are-caches.md has the reasons.
+// that layer. ADR 197 has the reasons.
 //
 // Threads: any, but compact() on one at a time; calls block. Errors: those of bare.h and of MirrorStore,
 // BLOB_DAMAGED, OUTCOME_UNKNOWN (the folder has vanished), OVERLOADED.

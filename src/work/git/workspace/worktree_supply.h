@@ -2,7 +2,7 @@
 //
 // A checkout of a large tree costs more than many short attempts together. So those who find no idle worktree
 // form a queue, few checkouts run at once, and none begins while worktrees come back sooner than a new one
-// would pay off (docs/adr/0177-wait-for-a-used-worktree.md).
+// would pay off (ADR 177).
 //
 // Flow control: the queue has one entry for each thread that waits. The first one waits for a used worktree
 // at most as long as a checkout takes, and for the checkouts of others at most kStuckCheckout.

@@ -10,6 +10,7 @@
 
 #include "base/json.h"
 #include "prompts/prompts.h"
+#include "runners/conversation/check_turns.h"
 #include "runners/conversation/conversation.h"
 #include "runners/conversation/equipment.h"
 #include "runners/conversation/session_files.h"
@@ -236,7 +237,7 @@ class LlmRunner final : public Runner {
     for (bool told = false; done.ok() && !loop_->output(); told = true) {
       if (loop_->ending().outcome == AgentOutcome::kAnswered || (has_handed_in_ && has_handed_in_())) break;
       const auto question = find_question(loop_->summary());
-      if (!question || (question->is_offer && !place.item().verify.empty())) break;
+      if (!question || (question->is_offer && gets_checked(place.item()))) break;
       if (talk_->ask_in_words(question->text) || told) return Error(Code::AgentAsked, question->text);
       log_->note("the model asks, and is told to decide by itself");
       response_->remark_on_question(question->text);

@@ -37,4 +37,9 @@ class CheckTurns {
   std::thread server_;
 };
 
+// A draft is checked later, when its tests are there.
+[[nodiscard]] inline bool gets_checked(const protocol::WorkItem& item) {
+  return !item.verify.empty() || item.goal->drafts;
+}
+
 }  // namespace ez::agents

@@ -12,7 +12,6 @@
 #include "languages/text.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/design.h"
-#include "orchestration/goal/markdown_lines.h"
 #include "project/commit_tree.h"
 #include "prompts/prompts.h"
 #include "runners/conversation/named_files.h"
@@ -24,6 +23,7 @@ namespace {
 namespace goals = orchestration::goals;
 
 constexpr std::size_t kMaxQuotedDesign = 32 * 1024;
+constexpr std::size_t kMaxReadFirst = 40 * 1024;
 constexpr std::size_t kMaxQuotedFiles = 24 * 1024;
 constexpr std::size_t kMaxQuotedOwnFile = 12 * 1024;
 constexpr std::size_t kMaxQuotedOtherFixture = 2 * 1024;
@@ -48,19 +48,6 @@ std::string commit_with_design(const Workplace& place) {
   if (!item.workspace.run_head.empty()) return item.workspace.run_head;
   const auto start = place.workspace().git()->start_of(item.workspace.base);
   return start.ok() ? *start : "";
-}
-
-std::vector<std::string_view> words_under_read_first(std::string_view design) {
-  std::vector<std::string_view> words;
-  bool is_inside = false;
-  for (const goals::MarkdownLine& line : goals::markdown_lines(design)) {
-    if (line.kind == goals::MarkdownLine::Kind::kHeading) {
-      is_inside = lower(line.body) == "read first";
-    } else if (is_inside) {
-      std::ranges::copy(languages::words_of(line.body, "`"), std::back_inserter(words));
-    }
-  }
-  return words;
 }
 
 std::string in_code_fence(std::string_view text) {
@@ -129,15 +116,20 @@ std::string own_files_text(const Workplace& place, const std::vector<std::string
 
 }  // namespace
 
+bool is_no_code(std::string_view path) {
+  return path.starts_with('.') || path.ends_with(".md") || path == "LICENSE";
+}
+
 std::string design_context(const Workplace& place) {
   const Value& design = member_at(place.item().conversation, "design");
   if (design.is_null() || place.workspace().git() == nullptr) return "";
   const std::string commit = commit_with_design(place);
-  const std::string text = goals::extended_design(
+  std::string text = goals::extended_design_file(
       commit.empty()
           ? ""
           : project::text_in_commit(*place.workspace().git(), commit, std::string(goals::kDesignPath)),
       design.string_or("unmerged", ""));
+  std::erase(text, '\r');
   return "Stack: " + std::string(design.string_or("stack", "")) + "\n\n" +
          prompts::text("goal/design", {{"file", goals::kDesignPath}}) + "\n\n" +
          shortened(strip(text), kMaxQuotedDesign);
@@ -153,9 +145,10 @@ QuotedFiles files_context(const Workplace& place, std::string_view design,
   std::string out;
   std::set<std::string_view> unread(paths.begin(), paths.end()), seen;
   if (!design.empty()) seen.insert(unread.extract(goals::kDesignPath));
-  for (const std::string_view path : words_under_read_first(design)) {
-    if (out.size() >= kMaxQuotedFiles || unread.erase(path) == 0) continue;
-    const std::string section = whole_file_section(place, path, kMaxQuotedFiles - out.size());
+  const std::vector<std::string> first = goals::paths_to_read_first(design);
+  for (const std::string_view path : first) {
+    if (out.size() >= kMaxReadFirst || unread.erase(path) == 0) continue;
+    const std::string section = whole_file_section(place, path, kMaxReadFirst - out.size());
     if (!section.empty()) seen.insert(path);
     out += section;
   }
@@ -176,9 +169,6 @@ std::string whole_file_list(const std::vector<std::string_view>& paths) {
 
 std::string machine_context(Workplace& place, const std::vector<std::string_view>& paths) {
   const protocol::GoalWork& goal = *place.item().goal;
-  const auto is_no_code = [](std::string_view path) {
-    return path.starts_with('.') || path.ends_with(".md") || path == "LICENSE";
-  };
   const bool chooses = goal.role == protocol::GoalRole::kPlan && std::ranges::all_of(paths, is_no_code);
   if (!chooses && !goal.skeleton) return "";
   SandboxSpec spec = place.sandbox_spec();

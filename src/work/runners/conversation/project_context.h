@@ -19,4 +19,7 @@ struct QuotedFiles {
 // For those who choose or set up a stack: the programs that the sandbox has.
 [[nodiscard]] std::string machine_context(Workplace& place, const std::vector<std::string_view>& paths);
 
+// A repository with only such files is one in which a product begins.
+[[nodiscard]] bool is_no_code(std::string_view path);
+
 }  // namespace ez::agents

@@ -107,9 +107,10 @@ Value finish_schema(const std::optional<JsonSchema>& output) {
 
 Loop::Loop(LoopSettings settings, std::string system, std::string task, Value tools)
     : settings_(std::move(settings)), system_(std::move(system)), task_(std::move(task)), tools_([&] {
-        tools.push(Value::Map{{"name", kFinishTool},
-                              {"description", "Ends your work. Call it alone."},
-                              {"input_schema", finish_schema(settings_.output_schema)}});
+        tools.push(
+            Value::Map{{"name", kFinishTool},
+                       {"description", "Ends your work. It can follow your last edits in the same turn."},
+                       {"input_schema", finish_schema(settings_.output_schema)}});
         return std::move(tools);
       }()) {
   EZ_CHECK(!settings_.models.empty(), "a loop needs a model");

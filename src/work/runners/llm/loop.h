@@ -26,7 +26,7 @@
 namespace ez::agents {
 
 inline constexpr std::string_view kFinishTool = "finish";
-inline constexpr std::size_t kMaxCallsPerTurn = 32;
+inline constexpr std::size_t kMaxCallsPerTurn = 128;
 inline constexpr int kMaxRepairs = 4;    // replies in a row that were no use: empty, cut off, bad output
 inline constexpr int kStaleWarning = 3;  // turns in a row with nothing but known calls and known results
 inline constexpr int kStaleEnd = 6;      // AGENT_STUCK

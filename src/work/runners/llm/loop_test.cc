@@ -260,7 +260,7 @@ TEST_F(LoopTest, TooManyCallsOfOneTurnAreNotRun) {
   ASSERT_EQ(it.calls().size(), kMaxCallsPerTurn);
   it.answered(std::vector<ToolAnswer>(kMaxCallsPerTurn, good("r")));
   check_conversation(it.request());
-  EXPECT_THAT(to_json(it.request()), HasSubstr("not run: at most 32 calls"));
+  EXPECT_THAT(to_json(it.request()), HasSubstr("not run: at most 128 calls"));
 }
 
 TEST_F(LoopTest, OldResultsGoFirstThenASummaryReplacesAll) {

@@ -131,7 +131,7 @@ class CliRunner final : public Runner {
     has_handed_in_ = request.has_handed_in;
     Workplace& place = request.place;
     const protocol::WorkItem& item = place.item();
-    if (item.workspace.mode == "write" && item.verify.empty() &&
+    if (item.workspace.mode == "write" && !gets_checked(item) &&
         item.goal->role != protocol::GoalRole::kTests) {
       return Error(Code::VerifyMissing, "a task of agent type " + type_.name +
                                             " changes the repository, but has no `verify` to check it");
@@ -477,7 +477,7 @@ class CliRunner final : public Runner {
     const bool has_answer = schema_ || wrote_output(place) || (has_handed_in_ && has_handed_in_());
     const CliVerdict verdict =
         judge_cli_life({events.report(), events.ends_by_exit(), events.unreadable_lines(), process.exit_code,
-                        lingered, errors, !place.item().verify.empty(), has_answer},
+                        lingered, errors, gets_checked(place.item()), has_answer},
                        system_clock().now_ms());
     const Code code = verdict.status.ok() ? Code::Internal : verdict.status.error().code();
     if (code == Code::AgentFailed || code == Code::CommandFailed || code == Code::AgentNoResult)
@@ -525,7 +525,7 @@ class CliRunner final : public Runner {
     if (has_handed_in_ || !wrote_output(place)) {
       if (schema_) return take_said_output(place);
       Value said = read_agent_ending(said_).output();
-      if (place.item().verify.empty()) said.set("verified", false);
+      if (!gets_checked(place.item())) said.set("verified", false);
       response_->output = std::move(said);
       return {};
     }

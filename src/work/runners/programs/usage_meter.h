@@ -1,5 +1,5 @@
 // One life of an agent on a subscription: the server says whether it may begin, learns what each turn used,
-// and says when a limit is reached (docs/adr/0229-subscriptions-have-owners-and-budgets.md).
+// and says when a limit is reached (ADR 229).
 #pragma once
 
 #include <chrono>

@@ -7,6 +7,7 @@
 #include "checks/run/build_cache.h"
 #include "checks/run/running_baselines.h"
 #include "orchestration/file/shell_place.h"
+#include "orchestration/goal/waves.h"
 #include "prompts/prompts.h"
 #include "worker/attempt/colleagues.h"
 #include "worker/attempt/judges.h"
@@ -131,6 +132,11 @@ class Attempt {
   Status output() { return take_output({*place_, work_->response.output}, output_); }
 
   Status check() {
+    if (job_.item.goal->drafts) {
+      result_.remarks.push_back(
+          {std::string(orchestration::goals::kDraftRemark), "it waits for its tests", {}});
+      return Error(Code::CheckRefused, "the work is checked as soon as its tests are written");
+    }
     const bool answered = output_.output.string_or("outcome", "") == "answered";
     if (baseline_ != nullptr && !answered) EZ_TRY(baseline_->wait());
     EZ_TRY(resolve_conflicts());

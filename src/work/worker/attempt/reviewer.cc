@@ -144,7 +144,8 @@ checks::ReviewerAnswer ask_reviewer(const AttemptRequest& attempt, const checks:
 checks::Reviewer reviewer_of(const AttemptRequest& attempt) {
   const orchestration::AgentType* own = attempt.agents.types.find(attempt.job.item.agent_type);
   return {own != nullptr && orchestration::can_review(*own) ? own->name : "",
-          std::bind_front(ask_reviewer, std::cref(attempt))};
+          std::bind_front(ask_reviewer, std::cref(attempt)),
+          own != nullptr && (own->runner != "cli" || own->cli.acp || !own->cli.resume.empty())};
 }
 
 }  // namespace ez::agents

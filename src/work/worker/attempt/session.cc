@@ -12,6 +12,7 @@
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/goal/disputes.h"
+#include "orchestration/goal/waves.h"
 #include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
@@ -37,14 +38,17 @@ constexpr std::string_view kNoChangesAreThere =
 // Every change of an agent pays for this upload, and few of them come back.
 constexpr std::size_t kMaxAcceptedSessionBytes = 8 * 1024 * 1024;
 
-bool is_dispute(const protocol::TaskResult& result) {
-  return std::ranges::count(result.remarks, orchestration::goals::kDisputeRemark, &Remark::kind) != 0;
+// It goes on once an arbiter or a test writer is done.
+bool awaits_check(const protocol::TaskResult& result) {
+  return std::ranges::any_of(result.remarks, [](const Remark& one) {
+    return one.kind == orchestration::goals::kDisputeRemark || one.kind == orchestration::goals::kDraftRemark;
+  });
 }
 
 // What an end says of going on: nothing was wrong with the work; it can be mended; or it is better begun
 // anew.
 std::string_view session_end_of(const protocol::TaskResult& result, std::string_view error_before) {
-  if (result.outage || is_dispute(result)) return "interrupted";
+  if (result.outage || awaits_check(result)) return "interrupted";
   if (result.error_code == "AGENT_FAILED" && error_before == "AGENT_FAILED") return "spoiled";
   const auto among = [&](std::initializer_list<std::string_view> codes) {
     return std::find(codes.begin(), codes.end(), result.error_code) != codes.end();
@@ -154,7 +158,7 @@ class SessionRunner final : public Runner {
       result.question.choices = {std::string(orchestration::kAllowHosts), result.question.default_answer};
     }
     state_.set("commit", result.commit);
-    if (is_dispute(result)) state_.set("disputed", true);
+    if (awaits_check(result)) state_.set("disputed", true);
     state_.set("session", talk_->has_session());
     state_.set("end", session_end_of(result, item_.conversation.string_or("last_error", "")));
     if (store_ != nullptr) keep([&] { return store_->save(item_.fence, state_); });

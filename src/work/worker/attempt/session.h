@@ -1,5 +1,5 @@
 // An attempt of one agent whose session outlives it: before the work, what an earlier attempt or a dead
-// worker left is put in place; after it, what the next one needs is kept. docs/agents/talking.md is the
+// worker left is put in place; after it, what the next one needs is kept. docs/runs/start-and-watch.md is the
 // user's side.
 #pragma once
 

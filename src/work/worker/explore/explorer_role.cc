@@ -3,10 +3,12 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/picture.h"
 #include "base/value_members.h"
 #include "checks/plan/request.h"
 #include "orchestration/goal/exploration.h"
 #include "prompts/prompts.h"
+#include "sandbox/files.h"
 #include "worker/explore/explore_step.h"
 #include "worker/explore/journeys.h"
 #include "worker/goal/roles.h"
@@ -140,6 +142,8 @@ class ExplorerRole final : public AgentRole {
     EZ_TRY(keep());
     ++calls_;
     EZ_ASSIGN(JourneyRun ran, run(std::move(wanted)));
+    pictures_.insert(pictures_.end(), ran.pictures.begin(), ran.pictures.end());
+    if (pictures_.size() > kMaxPictures) pictures_.erase(pictures_.begin(), pictures_.end() - kMaxPictures);
     ToolAnswer answer{"", false, std::nullopt, std::move(ran.pictures)};
     for (const Journey& one : ran.journeys) {
       const std::size_t room = kMaxJourneysAnswer - std::min(answer.text.size(), kMaxJourneysAnswer - 1'000);
@@ -229,7 +233,22 @@ class ExplorerRole final : public AgentRole {
     return take(place, response);
   }
 
+  // For the goal's ending.
+  void finish(const RunnerRequest& request, RunnerResponse& response) override {
+    AgentRole::finish(request, response);
+    const std::string path = request.place.ez_dir() + "/page";
+    for (std::size_t i = 0; i < pictures_.size(); ++i) {
+      const auto info = picture_info(pictures_[i]);
+      if (!info || !write_file(path, pictures_[i]).ok()) continue;
+      const std::string name =
+          std::string(goals::kPagePictures) + std::to_string(i + 1) + "." + std::string(info->extension);
+      if (auto stored = store_artifact(name, path, job_.artifacts); stored.ok())
+        response.artifacts.push_back(std::move(*stored));
+    }
+  }
+
   const Job job_;
+  std::vector<std::string> pictures_;  // the newest
   Workplace* place_ = nullptr;
   std::string helpers_;
   std::vector<Journey> journeys_;

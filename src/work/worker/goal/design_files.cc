@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/name_list.h"
+#include "checks/reading/tree_edits.h"
 #include "orchestration/goal/design.h"
 #include "worker/goal/own_files.h"
 
@@ -67,13 +68,40 @@ Status write_design_files(const Workplace& place) {
     EZ_ASSIGN(const FileText now, text_in_tree(workspace, path));
     const bool is_edited = now && comparable_design(now) != comparable_design(before);
     const std::string start = before.value_or(design_heading(*place.item().goal));
-    EZ_TRY(write_planned_file(place, path, is_edited ? *now : goals::extended_design(start, planned)));
+    EZ_TRY(write_planned_file(place, path, is_edited ? *now : goals::extended_design_file(start, planned)));
   }
   const std::string environment(place.item().goal->environment);
   if (environment.empty()) return {};
   const std::string file(orchestration::kEnvironmentFile);
   EZ_ASSIGN(const FileText present, text_in_tree(workspace, file));
   return write_planned_file(place, file, present.value_or(environment));
+}
+
+Status write_starter_files(const Workplace& place) {
+  const protocol::GoalWork& goal = *place.item().goal;
+  if (!goal.files.is_list()) return {};
+  const Workspace& workspace = place.workspace();
+  const Git& git = *workspace.git();
+  std::string entries;
+  for (const Value& file : goal.files.as_list()) {
+    const std::string path(file.string_or("path", ""));
+    std::string text(file.string_or("text", ""));
+    if (path == goals::kDesignPath) text = goals::extended_design_file(std::move(text), goal.design);
+    EZ_ASSIGN(const std::string blob, checks::stored_blob(git, std::move(text)));
+    entries += checks::index_entry(workspace.start(), std::string(file.string_or("mode", "")), blob, path);
+  }
+  EZ_ASSIGN(const std::string commit,
+            checks::edited_commit(git, workspace.start(), workspace.start(), std::move(entries)));
+  EZ_TRY(git.text(workspace.git_call({"read-tree", "--reset", "-u", commit})));
+  return {};
+}
+
+void format_work(Workplace& place) {
+  constexpr std::chrono::minutes kFormatTime{2};
+  // What it cannot mend is left to the linters.
+  if (const std::string& command = place.item().goal->format; !command.empty())
+    std::ignore = place.run_shell(
+        command, kFormatTime, [](std::string_view) {}, false);
 }
 
 Status keep_design_files(const Workplace& place) {

@@ -11,4 +11,9 @@ namespace ez::agents {
 // or the server that was planned.
 [[nodiscard]] Status keep_design_files(const Workplace& place);
 
+// Of the step that writes a starter.
+[[nodiscard]] Status write_starter_files(const Workplace& place);
+// By the starter's command, if the goal has one.
+void format_work(Workplace& place);
+
 }  // namespace ez::agents

@@ -8,6 +8,8 @@
 #include "base/shortened.h"
 #include "base/split.h"
 #include "orchestration/goal/briefs.h"
+#include "prompts/prompts.h"
+#include "runners/conversation/earlier_work.h"
 #include "worker/goal/design_files.h"
 #include "worker/goal/own_files.h"
 #include "worker/goal/roles.h"
@@ -28,11 +30,20 @@ class ImplementerRole final : public AgentRole {
  private:
   Status begin(Workplace& place) override {
     place_ = &place;
-    EZ_TRY(write_design_files(place));
-    return {};
+    const protocol::GoalWork& goal = *place.item().goal;
+    EZ_TRY(write_starter_files(place));
+    // Work that no longer applies is begun anew.
+    has_failed_work_ = !goal.failed_work.is_null() && place.item().attempt == 1 &&
+                       restore_what_applies(place.workspace(), goal.failed_work).ok();
+    return write_design_files(place);
+  }
+
+  [[nodiscard]] std::string briefing() const override {
+    return has_failed_work_ ? prompts::text("goal/earlier-attempt") : "";
   }
 
   Status take(Workplace& place, RunnerResponse&) override {
+    format_work(place);
     EZ_TRY(keep_design_files(place));
     return restore_own_files(place);
   }
@@ -93,6 +104,7 @@ class ImplementerRole final : public AgentRole {
   }
 
   Workplace* place_ = nullptr;
+  bool has_failed_work_ = false;
 };
 
 }  // namespace

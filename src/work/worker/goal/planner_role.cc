@@ -3,8 +3,10 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "orchestration/goal/plan_draft.h"
+#include "orchestration/goal/starter.h"
 #include "prompts/prompts.h"
 #include "worker/goal/roles.h"
+#include "worker/goal/starter_choice.h"
 
 namespace ez::agents {
 namespace {
@@ -26,24 +28,38 @@ class PlannerRole final : public AgentRole {
     EZ_ASSIGN(goals::Goal goal, goals::goal_of(place.item().goal->state));
     const goals::Index step = goal.find_step(place.item().task);
     const goals::Authority authority = goals::authority_of(goal, step);
+    if (goal.products && goal.design.stack.empty() &&
+        std::ranges::count(goal.steps, goals::Role::kWork, &goals::Step::role) == 0)
+      EZ_TRY(starters_.look(place));
     draft_.emplace(std::move(goal), step, kMaxDraftBytes);
     EZ_TRY(show_file(place, "goal.json", to_json(place.item().goal->state)));
     EZ_TRY(show_file(place, "plan-edits.json", to_json(Value(goals::edit_schemas(authority)))));
     EZ_ASSIGN(const auto draft, handed_in(place, kDraftFile));
     const std::string lines = draft.value_or("");
     for (const std::string_view line : split_ended<std::string_view>(lines, '\n')) {
-      const auto edit = parse_json(line);
-      const Result<std::string> added = edit.ok() ? draft_->add(*edit) : edit.error();
+      Result<Value> edit = parse_json(line);
+      const Status completed =
+          edit.ok() ? starters_.complete(std::string(edit->string_or("edit", "")), *edit) : edit.error();
+      const Result<std::string> added = completed.ok() ? draft_->add(*edit) : completed.error();
       // The plan may have moved on; what is missing then is named at the end.
       if (!added.ok()) place.log().note("an earlier edit no longer fits: " + added.error().message());
     }
     return {};
   }
 
+  [[nodiscard]] std::string briefing() const override { return starters_.briefing(); }
+
+  Result<std::string> call_tool(const std::string& kind, Value input) {
+    if (input.is_map()) EZ_TRY(starters_.complete(kind, input));
+    EZ_ASSIGN(const std::string line, draft_->call(kind, input));
+    return kind == goals::kUseStarterEdit ? line + "\n\n" + starters_.begin_with_choice() : line;
+  }
+
   Status add_tools(ToolBox& box) override {
     for (const auto& [name, schema] : draft_->tools()) {
+      if (!starters_.has_any() && (name == goals::kUseStarterEdit || name == goals::kAddFileEdit)) continue;
       const auto call = [this, kind = name](const Value& input) -> ToolAnswer {
-        const Result<std::string> line = draft_->call(kind, input);
+        const Result<std::string> line = call_tool(kind, input);
         if (!line.ok()) return tool_error(line.error().message());
         const Status kept = keep_in_session(*place_, kDraftFile, draft_->lines());
         return kept.ok() ? ToolAnswer{*line, false, std::nullopt} : tool_failure(kept.error());
@@ -74,19 +90,35 @@ class PlannerRole final : public AgentRole {
     return output->is_list() ? Value(Value::Map{{"edits", std::move(*output)}}) : std::move(*output);
   }
 
-  Status take(Workplace&, RunnerResponse& response) override {
+  Status take(Workplace& place, RunnerResponse& response) override {
     EZ_ASSIGN(const Value output, written_output());
     if (const Value& more = member_at(output, "edits"); !more.is_null() && !more.is_list())
       return Error(Code::PlanInvalid, "/ez/out/output.json: `edits` has to be a list");
-    EZ_ASSIGN(Value::List edits, draft_->finish(list_at(output, "edits")));
+    Value::List written = list_at(output, "edits");
+    for (Value& edit : written) EZ_TRY(starters_.complete(std::string(edit.string_or("edit", "")), edit));
+    EZ_ASSIGN(Value::List edits, draft_->finish(written));
+    const auto is_new_kind = [](const Value& edit) {
+      return edit.string_or("edit", "") == goals::kUseStarterEdit;
+    };
+    // A recording of an earlier release has one test writer for all tasks.
+    const bool is_wide =
+        !place.item().conversation.bool_or("recorded", false) || std::ranges::any_of(edits, is_new_kind);
+    EZ_TRY(starters_.try_plan(edits));
     const std::string said(response.output ? response.output->string_or("summary", "") : "");
     response.output = Value::Map{{"summary", shortened(output.string_or("summary", said), kMaxPlanSummary)},
-                                 {"edits", std::move(edits)}};
+                                 {"edits", std::move(edits)},
+                                 {"wide", is_wide}};
     return {};
+  }
+
+  void finish(const RunnerRequest& request, RunnerResponse& response) override {
+    starters_.end();
+    AgentRole::finish(request, response);
   }
 
   Workplace* place_ = nullptr;
   std::optional<goals::PlanDraft> draft_;
+  StarterChoice starters_;
 };
 
 }  // namespace

@@ -50,6 +50,12 @@ class ProjectTestGuard {
     out_.run.process.exit_code = 0;
     const Status status = check_commands();
     out_.run.ran = status;
+    if (out_.run.passed() && !unshown_.empty()) {
+      std::vector<std::string> ids;
+      for (const Value& one : unshown_) ids.emplace_back(one.string_or("requirement", ""));
+      out_.run.refused = true;
+      out_.run.text = out_.run.shortfall = "they do not show passing tests of " + name_list(ids);
+    }
     return std::move(out_);
   }
 
@@ -134,6 +140,12 @@ class ProjectTestGuard {
     const std::string name = "`" + checks::check_name(command) + "`";
     job_.log.note("the project's tests, " + name + (green ? ": passed" : ": failed"));
     out_.run.process.duration += now.process.duration;
+    std::erase_if(unshown_, [&](const Value& asked) {
+      const checks::TestResults own{checks::tests_of_requirement(now, asked)};
+      return std::ssize(own.tests) >= std::max<std::int64_t>(asked.int_or("count", 0), 1) &&
+             std::ranges::all_of(
+                 own.tests, [](const auto& test) { return test.outcome == checks::TestOutcome::kPassed; });
+    });
     Value entry =
         Value::Map{{"command", command == given_ ? shortened(command, kMaxGivenCommandText) : command},
                    {"found", command != given_},
@@ -256,7 +268,8 @@ class ProjectTestGuard {
   const std::string start_;
   const std::string given_;
   const bool is_final_;
-  std::map<std::string, std::string> commands_;  // by commit
+  std::map<std::string, std::string> commands_;   // by commit
+  Value::List unshown_ = job_.item.goal->checks;  // tests of a wave's requirements, which no other check runs
   ProjectTests out_;
 };
 

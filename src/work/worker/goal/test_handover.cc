@@ -131,8 +131,10 @@ class TestSorting {
     const auto is_in_it = [&](const std::string& title) { return title.starts_with(file.path + "::"); };
     if (std::ranges::any_of(changes_.tests().added, is_in_it))
       return "tests belong into the files of their requirements";
-    if (file.role != checks::FileRole::kSource && file.role != checks::FileRole::kGenerated)
+    if (file.role != checks::FileRole::kSource && file.role != checks::FileRole::kGenerated) {
+      if (goal_.beside) return "others write tests at the same time; put what you need into your own file";
       return std::nullopt;
+    }
     const auto uses_it = [&](const WrittenTest& test) { return checks::mentions_file(test.text, file.path); };
     return std::ranges::any_of(out_.tests, uses_it) ? "it is product code; fixtures belong into a test folder"
                                                     : "";

@@ -13,6 +13,7 @@
 #include "expression/expression.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/goal.h"
+#include "orchestration/goal/waves.h"
 #include "project/commit_tree.h"
 #include "worker/goal/access_fixture.h"
 #include "worker/goal/roles.h"
@@ -37,8 +38,10 @@ std::string command_for(const WrittenTests& files) {
       append_shell_word(words, file->path);
     }
   }
-  for (std::size_t at = 0; (at = command.find(kFileInCommand, at)) != std::string::npos; at += words.size())
-    command.replace(at, kFileInCommand.size(), words);
+  for (std::size_t at = 0;
+       (at = command.find(orchestration::goals::kFileInTestCommand, at)) != std::string::npos;
+       at += words.size())
+    command.replace(at, orchestration::goals::kFileInTestCommand.size(), words);
   return command;
 }
 
@@ -266,6 +269,11 @@ Status try_known_tests(const Workplace& place, const checks::WorkChanges& change
   }
   for (const auto& [command, together] : by_command) EZ_TRY(trials.try_together(together));
   return {};
+}
+
+bool declares_tests(const std::string& path, const std::string& text) {
+  const checks::TestOutline outline = checks::outline_of(path, text, checks::TestHost::kTestFile, false);
+  return std::ranges::count(outline.cases, checks::TestKind::kCase, &checks::TestCase::kind) != 0;
 }
 
 bool declares_test_of(const std::string& path, const std::string& text, std::string_view id) {

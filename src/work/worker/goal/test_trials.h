@@ -8,12 +8,10 @@
 
 namespace ez::agents {
 
-inline constexpr std::string_view kFileInCommand = "{file}";
-
 struct WrittenTest {
   std::string path;
   std::string text;
-  std::string command;  // may have kFileInCommand
+  std::string command;  // may have goals::kFileInTestCommand
   Value::List asked;    // {requirement, path, may_hold} each
   // By requirement: {script, passes, seen_to_fail, tests}, or {refused}. Null: it is still to be tried.
   Value verdicts = {};
@@ -33,6 +31,7 @@ struct WrittenTest {
                                      const std::string& base, std::vector<WrittenTest>& files);
 
 // By the text of a file.
+[[nodiscard]] bool declares_tests(const std::string& path, const std::string& text);
 [[nodiscard]] bool declares_test_of(const std::string& path, const std::string& text, std::string_view id);
 
 }  // namespace ez::agents

@@ -1,8 +1,10 @@
 // The test writer has a working tree like any task, so that its files outlive a stop. They are handed in as
 // its output, and nothing is merged.
+#include "base/json.h"
 #include "base/shortened.h"
 #include "checks/trials/given_tests.h"
 #include "orchestration/goal/test_brief.h"
+#include "worker/goal/design_files.h"
 #include "worker/goal/roles.h"
 #include "worker/goal/test_handover.h"
 #include "worker/steps/unapproved_remarks.h"
@@ -19,7 +21,10 @@ class TestWriterRole final : public AgentRole {
  private:
   Status begin(Workplace& place) override {
     EZ_ASSIGN(base_, checks::lay_given_tests(place, place.workspace().start()));
-    return {};
+    const std::string& command = place.item().goal->test_file;
+    if (command.empty()) return {};
+    return keep_in_session(place, orchestration::goals::kTestCommandsFile,
+                           to_json(Value(Value::Map{{"command", command}})));
   }
 
   [[nodiscard]] std::vector<std::string_view> result_files() const override {
@@ -35,6 +40,7 @@ class TestWriterRole final : public AgentRole {
 
   Status take(Workplace& place, RunnerResponse& response) override {
     last_.details.clear();
+    format_work(place);
     EZ_ASSIGN(TestHandover now, take_written_tests(place, base_, last_));
     const bool is_stuck = now.output == last_.output;
     last_ = std::move(now);

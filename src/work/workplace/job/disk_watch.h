@@ -1,5 +1,5 @@
 // A full disk is no fault of the work: a job waits for room, and repeats what has failed without it
-// (docs/adr/0258-a-crash-costs-the-calls-in-flight.md). The file system says whether it is full, never a
+// (ADR 258). The file system says whether it is full, never a
 // command's output.
 #pragma once
 

@@ -6,6 +6,7 @@ const MAX_REDIRECTS = 8;
 const MAX_BODY_BYTES = 8 << 20;
 const REQUEST_MS = 30_000;
 const STREAM_MS = 300;
+const LEAST_TOKEN_LENGTH = 16;
 
 export const isMap = (value) => value?.constructor === Object;
 
@@ -40,6 +41,18 @@ async function bodyOf({ method, raw, json, form, files }, fields) {
   return [encoded.headers.get('content-type'), Buffer.from(await encoded.arrayBuffer())];
 }
 
+// The tokens that a page hands to its forms and scripts, by name. Short values and paths are settings of one form, such as `_method` or `next`.
+function tokensIn(html) {
+  const attribute = (tag, name) => tag.match(new RegExp(`\\s${name}=(?:"([^"]*)"|'([^']*)'|([^\\s>]+))`, 'i'))?.slice(1).find((one) => one !== undefined);
+  const unescaped = (text) => text.replace(/&#(x?)(\w+);/gi, (_, hex, code) => String.fromCharCode(parseInt(code, hex ? 16 : 10))).replace(/&amp;/g, '&');
+  const hidden = (html.match(/<input\s[^>]*>/gi) ?? []).filter((tag) => attribute(tag, 'type')?.toLowerCase() === 'hidden');
+  const fields = hidden.map((tag) => [attribute(tag, 'name'), unescaped(attribute(tag, 'value') ?? '')]);
+  const meta = html.match(/<meta\s[^>]*csrf-token[^>]*>/i)?.[0];
+  const tokens = fields.filter(([name, value]) => name && value.length >= LEAST_TOKEN_LENGTH && !/^(\/[\w./?=&%-]*|https?:.*)$/.test(value));
+  const token = (meta && attribute(meta, 'content')) || tokens[0]?.[1];
+  return { fields: Object.fromEntries(tokens), headers: token ? { 'x-csrf-token': token, 'x-csrftoken': token } : {} };
+}
+
 // Of an event stream, it reads only the beginning.
 function exchange(url, options, body) {
   let timer;
@@ -63,6 +76,7 @@ export class Client {
   cookies = {};
   headers = {}; // sent with every request
   fields = {}; // sent with every form
+  #page = { fields: {}, headers: {} }; // the tokens of the sign-in page, and the cookies with which they were issued
 
   // `fill` replaces the placeholders in what the fixture sends.
   constructor(origin, fill, facts) {
@@ -75,6 +89,7 @@ export class Client {
     let url = new URL(request.path, this.origin);
     if (url.origin !== this.origin) throw new Error(`${request.path} is no address of the product; give only its path`);
     for (const [key, value] of pairs(request.query)) url.searchParams.append(key, value);
+    if (request.method !== 'GET') await this.#openSignInPage();
     const answer = { asked: `${request.method} ${url.pathname}${url.search}`, seen: '' };
     for (let hop = 0; hop < MAX_REDIRECTS && url.origin === this.origin; hop++) {
       const response = await this.#fetch(url, request);
@@ -105,11 +120,19 @@ export class Client {
   post = (path, json) => this.call('POST', path, { json });
   form = (path, form = {}) => this.call('POST', path, { form });
 
+  // Otherwise a framework would refuse a form for its missing CSRF token, before any rule of access is reached.
+  async #openSignInPage() {
+    if (!this.signInPage || this.#page.cookies === JSON.stringify(this.cookies)) return;
+    const tokens = tokensIn((await this.send({ method: 'GET', path: this.signInPage })).text);
+    this.#page = { ...tokens, cookies: JSON.stringify(this.cookies) };
+  }
+
   async #fetch(url, request) {
-    const [type, body] = await bodyOf(request, this.fields);
+    const ofPage = Object.entries(this.#page.fields).filter(([name]) => name in this.fields || !(name in (request.form ?? {})));
+    const [type, body] = await bodyOf(request, { ...this.fields, ...Object.fromEntries(ofPage) });
     const cookie = pairs(this.cookies).map((pair) => pair.join('=')).join('; ') || undefined;
     const usual = { accept: '*/*', origin: this.origin, cookie, 'content-type': type, 'content-length': body && Buffer.byteLength(body) };
-    const headers = Object.fromEntries(pairs({ ...usual, ...this.headers, ...request.headers }).filter(([, value]) => value !== ''));
+    const headers = Object.fromEntries(pairs({ ...usual, ...(request.method === 'GET' ? {} : this.#page.headers), ...this.headers, ...request.headers }).filter(([, value]) => value !== ''));
     const response = await exchange(url, { method: request.method, headers }, body).catch((error) => {
       throw new Error(`${request.method} ${url.pathname} as ${this.label} got no answer: ${error.message}`);
     });

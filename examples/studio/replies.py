@@ -1,0 +1,56 @@
+#!/usr/bin/env python3
+"""Prints the cassette of the goal. The files that its agents write are in work/."""
+import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from cassettes import Call, Turn, cassette, files_in, finish, plan, turn  # noqa: E402
+
+WORK = Path(__file__).resolve().parent / "work"
+FIRST_BOOKING = """await page.goto('/accounts/signup/');
+await page.getByLabel('Email').fill(`ada-${unique}@example.com`);
+for (const field of await page.getByLabel('Password').all()) await field.fill('sun salutation 108');
+await page.getByRole('button', {name: /sign up/i}).click();
+await page.getByLabel('Name').fill('Riverside Yoga');
+await page.getByLabel('Name').press('Enter');
+await page.getByRole('link', {name: 'Lessons'}).first().click();
+await page.getByRole('link', {name: 'New lesson'}).first().click();
+await page.getByLabel('Name').fill('Sunrise flow');
+await page.getByRole('button', {name: 'Save'}).click();
+await page.getByRole('link', {name: 'Bookings'}).first().click();
+await page.getByRole('link', {name: 'New booking'}).first().click();
+await page.getByLabel('Lesson').selectOption({label: 'Sunrise flow'});
+await page.getByRole('button', {name: 'Save'}).click();
+await expect(page.getByRole('table')).toContainText('Sunrise flow');
+await picture(page);
+await phone(page);
+await picture(page);"""
+
+
+def writes(summary: str, files: dict[str, str]) -> list[Turn]:
+    return [turn("", *(Call("write_file", {"path": path, "content": text}) for path, text in files.items()), finish(summary))]
+
+
+def writes_tests(name: str) -> list[Turn]:
+    return writes("The tests.", {f"tests/{name}": (WORK / "tests" / name).read_text()})
+
+
+TURNS = {
+    "plan-1": [
+        turn("", plan("use_starter", name="django", leave_out=["billing"])),
+        turn("", *(plan("add_file", path=path, text=text) for path, text in files_in(WORK / "lead").items()),
+             plan("add_area", id="lessons", title="Add lessons", test="tests/test_lessons.py",
+                  requirements=["Admins list lessons.", "A lesson has 1 to 30 seats."]),
+             plan("add_area", id="bookings", title="Add bookings", test="tests/test_bookings.py",
+                  requirements=["A member books a lesson once, and gets a mail.", "A full lesson takes no booking."]),
+             finish("Lessons and bookings, on the Django starter without its paid plan."))],
+    "tests-1": writes_tests("test_lessons.py"),
+    "tests-2": writes_tests("test_bookings.py"),
+    "lessons": writes("Admins keep the list of lessons.", files_in(WORK / "lessons")),
+    "bookings": writes("A booking locks its lesson, so the last seat is given once.", files_in(WORK / "bookings")),
+    "explore-1": [turn("", Call("run_journeys", {"journeys": [{"name": "Found a studio and book its first lesson", "script": FIRST_BOOKING}]})),
+                  turn("", Call("finish", {"output": {"failures": [], "gaps": []}}))],
+}
+
+if __name__ == "__main__":
+    sys.stdout.write(cassette(TURNS, "see examples/studio."))

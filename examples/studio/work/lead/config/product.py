@@ -1,0 +1,3 @@
+NAME = "Studio"
+HEADLINE = "Full classes, no spreadsheets"
+PITCH = "List your lessons, and let your members book their seats."

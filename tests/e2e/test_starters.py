@@ -1,0 +1,183 @@
+"""Each starter as its owner gets it: its own CI passes, it goes online behind Caddy, and a backup brings it back."""
+import json
+import re
+import shutil
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import yaml
+from harness import ROOT, git, wait_until
+from starter_deployment import Deployment, create_database, on_loopback, run
+from starter_visitor import Mailbox, Visitor
+
+sys.path.append(str(ROOT / "tests/servers"))
+from postgres import Postgres  # noqa: E402
+from processes import Unavailable, answers  # noqa: E402
+
+ACCOUNT = {"Email": "ann@example.com", "Password": "a phrase of Ann's own"}
+
+
+class Starter:
+    name: str
+
+    def setUp(self) -> None:
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="ez-starter-")))
+        try:
+            self.postgres = Postgres().start()
+        except Unavailable as reason:
+            self.skipTest(str(reason))
+        self.addCleanup(self.postgres.stop)
+        self.clone = self.fresh_clone()
+
+    def fresh_clone(self) -> Path:
+        starter, origin = ROOT / "starters" / self.name, self.folder / "origin"
+        for name in git(starter, "ls-files", "--cached", "--others", "--exclude-standard").splitlines():
+            if (starter / name).exists():
+                (origin / name).parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(starter / name, origin / name)
+        git(origin, "init", "-q", "-b", "main")
+        git(origin, "add", ".")
+        git(origin, "commit", "-qm", "Begin")
+        git(self.folder, "clone", "-q", "origin", "clone")
+        return self.folder / "clone"
+
+    def test_its_ci_passes(self) -> None:
+        workflow = yaml.safe_load((self.clone / ".github/workflows/ci.yml").read_text())
+        [job] = (job for job in workflow["jobs"].values() if "services" in job)
+        create_database(self.postgres, job["services"]["postgres"]["env"])
+        before = git(self.clone, "status", "--porcelain")
+        for step in job["steps"]:
+            if "run" in step:
+                variables = {"CI": "true"} | workflow.get("env", {}) | job.get("env", {}) | step.get("env", {})
+                run(step["run"], self.clone, on_loopback(variables, r"localhost|127\.0\.0\.1", self.postgres))
+        self.assertEqual(git(self.clone, "status", "--porcelain"), before, "its checks leave files that git does not ignore")
+
+    @unittest.skipUnless(shutil.which("caddy"), "caddy is not installed")
+    def test_it_goes_online_and_comes_back_from_a_backup(self) -> None:
+        mailbox = Mailbox()
+        self.addCleanup(mailbox.close)
+        self.site = site = Deployment(self.clone, self.folder, self.postgres, mailbox.port)
+        self.addCleanup(site.stop)
+        self.assertEqual(set(site.services), {"db", "web", "worker", "proxy", "backup"})
+        self.assertEqual([name for name, service in site.services.items() if "ports" in service], ["proxy"])
+        self.assertNotIn(site.image.user, ("root", "0"))
+        self.assertFalse(site.image.path(".env").exists(), "the image holds the secrets")
+        try:
+            self.refuses_to_start_without_its_secret()
+            self.start("proxy", "web", "worker")
+            home = self.sign_up()
+            self.reset_mail_arrives(mailbox)
+            self.restore_after_a_loss(home)
+        except Exception as error:
+            error.add_note(site.logs())
+            raise
+
+    def start(self, *services: str) -> None:
+        def healthy() -> bool:
+            self.site.check()
+            try:
+                return answers(self.site.web_port) and self.visitor().open("/health").status == 200
+            except OSError:  # Caddy has no certificate yet
+                return False
+
+        for name in services:
+            self.site.start(name)
+            if name == "web":
+                wait_until(healthy, "/health over HTTPS")
+
+    def visitor(self) -> Visitor:
+        return Visitor(self.site.url, self.site.authority)
+
+    def refuses_to_start_without_its_secret(self) -> None:
+        command, folder, variables = self.site.application("web")
+        secret = next(name for name in self.site.secrets if "SECRET" in name)
+        with self.assertRaisesRegex(AssertionError, rf"(?s)ended with (?!124).*{secret}"):
+            run(["timeout", "60", *command], folder, variables | {secret: ""})
+
+    def sign_up(self) -> str:
+        ann = self.visitor()
+        page = ann.open("/accounts/signup/")
+        style = ann.open(page.stylesheets[0])
+        self.assertEqual((style.status, style.headers.get_content_type()), (200, "text/css"))
+        page = ann.submit(page, **ACCOUNT)
+        self.assertEqual(page.path, "/teams/new/")
+        home = ann.submit(page, Name="Roofers")
+        self.assertRegex(home.url, rf"^{self.site.url}/t/[^/]+/$")
+        self.assertIn("Roofers", home.body)
+        self.assertTrue(any("session" in cookie.name for cookie in ann.cookies))
+        self.assertEqual([cookie.name for cookie in ann.cookies if not cookie.secure], [])
+        self.assertEqual(ann.open("/dev/mail").status, 404)
+        return home.path
+
+    def reset_mail_arrives(self, mailbox: Mailbox) -> None:
+        ann = self.visitor()
+        ann.submit(ann.open("/accounts/password/reset/"), Email=ACCOUNT["Email"])
+        wait_until(lambda: self.site.check() or mailbox.texts, "the worker to send the mail")
+        link = re.search(r"https?://\S+", mailbox.texts[0])[0]
+        self.assertTrue(link.startswith(f"{self.site.url}/"), link)
+        self.assertIn('type="password"', ann.open(link).body)
+
+    def restore_after_a_loss(self, home: str) -> None:
+        site, backups = self.site, self.folder / "backups"
+        backups.mkdir()
+        site.in_backup_service("sh", "deploy/backup.sh", "--once")
+        [dump] = backups.iterdir()
+        site.stop("web", "worker")
+        # As on a new server: the database is empty, and the product has already made its tables.
+        name = site.variables("backup")["DATABASE_URL"].rpartition("/")[2]
+        self.assertTrue(self.postgres.query(f'DROP DATABASE "{name}" WITH (FORCE)'))
+        self.assertTrue(self.postgres.query(f"CREATE DATABASE \"{name}\" ENCODING 'UTF8' TEMPLATE template0"))
+        self.start("web")
+        self.assertRegex(self.sign_in(), "^/accounts/login/?$")
+        site.stop("web")
+        site.in_backup_service("sh", "deploy/restore.sh", dump)
+        damaged = self.folder / dump.name
+        damaged.write_bytes(dump.read_bytes()[:-200])
+        with self.assertRaisesRegex(AssertionError, "ended with"):
+            site.in_backup_service("sh", "deploy/restore.sh", damaged)
+        self.start("web")
+        self.assertEqual(self.sign_in(), home)
+
+    def sign_in(self) -> str:
+        ann = self.visitor()
+        return ann.submit(ann.open("/accounts/login/"), **ACCOUNT).path
+
+
+class Newest(Starter):
+    """With the lock files made anew: pip's without any bound, npm's within the ranges of package.json."""
+
+    def fresh_clone(self) -> Path:
+        clone = super().fresh_clone()
+        if (clone / "package-lock.json").exists():
+            (clone / "package-lock.json").unlink()
+            run("npm install --package-lock-only --ignore-scripts", clone, {})
+        for file in sorted(clone.glob("requirements*.txt"), key=lambda file: len(file.name)):
+            file.write_text(re.sub(r"==.*", "", file.read_text()))
+            report = self.folder / "report.json"
+            run(f"python3 -m pip install --dry-run --ignore-installed --report {report} -r {file.name}", clone, {})
+            chosen = (entry["metadata"] for entry in json.loads(report.read_text())["install"])
+            file.write_text("".join(f"{package['name']}=={package['version']}\n" for package in chosen))
+        return clone
+
+
+class Django(Starter, unittest.TestCase):
+    name = "django"
+
+
+class NewestDjango(Newest, Django):
+    pass
+
+
+@unittest.skipUnless(shutil.which("npm"), "npm is not installed")
+class ReactRouter(Starter, unittest.TestCase):
+    name = "react-router"
+
+
+class NewestReactRouter(Newest, ReactRouter):
+    pass
+
+
+if __name__ == "__main__":
+    unittest.main()
