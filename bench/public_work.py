@@ -18,7 +18,7 @@ def copy_commit(clone: Path, commit: str, place: Path) -> None:
     archive = subprocess.run(["git", "-C", clone, "archive", commit], capture_output=True)
     if archive.returncode:
         sys.exit(f"{clone} has to be a clone that has the commit {commit}")
-    place.mkdir(parents=True)
+    place.mkdir(parents=True, exist_ok=True)
     subprocess.run(["tar", "-xC", place], input=archive.stdout, check=True)
     git(place, "init", "-qb", "main")
     git(place, "add", "-Af")

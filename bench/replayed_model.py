@@ -176,4 +176,4 @@ class Provider:
         with self.lock:
             self.under_way -= 1
         return {"id": f"msg_{time.time_ns()}", "type": "message", "role": "assistant", "model": request["model"], "content": answer,
-                "stop_reason": "tool_use" if answer[0]["type"] == "tool_use" else "end_turn", "usage": usage}
+                "stop_reason": "tool_use" if answer[-1]["type"] == "tool_use" else "end_turn", "usage": usage}

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""ez against one agent alone, and against `xargs -P32` without checks, on commits of keon/algorithms that a model replays.
+"""ez against one agent alone, and against `xargs -P32` without checks, on commits of keon/algorithms and on two products that a model replays.
 
-    bench/versus.py CLONE --python VENV/bin/python [migration] [control] [backlog] [scale] [everyday]
+    bench/versus.py CLONE --python VENV/bin/python [migration] [control] [backlog] [scale] [everyday] [small] [large]
 
 The environment has pytest and ruff. ez runs with its defaults and waits for each answer. The rivals have ez's system prompt and tools;
 their commands run, and their waits for the model are added up. A replay measures orchestration, not a model. EZ_BINARY names the ez.
@@ -24,6 +24,7 @@ from pathlib import Path
 from typing import Any
 
 from everyday import everyday
+from products import STARTERS, product
 from public_work import copy_commit, folders_of
 from replayed_model import Account, Block, Edits, Provider, call, seconds_for, tokens
 
@@ -261,7 +262,7 @@ def main() -> None:
     contests = {"migration": migration, "control": migration, "backlog": backlog, "scale": scale}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("clone", type=Path, help="of https://github.com/keon/algorithms")
-    parser.add_argument("contests", nargs="*", default=[*contests, "everyday"])
+    parser.add_argument("contests", nargs="*", default=[*contests, "everyday", *STARTERS])
     parser.add_argument("--python", type=Path, required=True)
     parser.add_argument("--keep", action="store_true", help="leave the temporary folders")
     options = parser.parse_args()
@@ -270,6 +271,9 @@ def main() -> None:
         try:
             if name == "everyday":
                 print(json.dumps({name: everyday(options.clone.absolute(), options.python.absolute(), folder, EZ)}), flush=True)
+                continue
+            if name in STARTERS:
+                print(json.dumps({name: with_ratios(*product(name, folder))}), flush=True)
                 continue
             task = make_task(options.clone.absolute(), options.python.absolute(), folder, name == "control")
             print(json.dumps({name: contests[name](task, options.python.absolute())}), flush=True)

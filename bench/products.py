@@ -1,0 +1,143 @@
+"""A product from its description: `ez goal` against one conversation with the same starter. Both replay a model's play (products/README.md)."""
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from replayed_model import Block, Edits, Provider, call, text_of
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
+from harness import EZ, ROOT, git, wait_until  # noqa: E402
+
+PLAYS = Path(__file__).resolve().parent / "products"
+STARTERS = {"small": ("react-router", ["billing"]), "large": ("django", [])}
+CHECKS = {"small": ["browser.py", "check_small.py"], "large": ["browser.py", "firm.py", "check_office.py", "check_large.py"]}
+ALONE = "Build this product on the base in this repository (read DESIGN.md), with tests of every numbered behaviour.\n\n"
+ROLES = {"You plan work": "lead", "Review a change that": "reviewer", "Write the tests of": "test writer", "Explore a running": "explorer",
+         "You are the arbiter": "arbiter"}
+UNPLAYED = "The play has no answer to this."
+PATIENCE_S = 3600
+Figures = dict[str, Any]
+Ez = Callable[..., subprocess.CompletedProcess[str]]
+
+
+def seat_of(request: Block) -> tuple[str, str]:
+    """The role of a conversation, and the test file of its area."""
+    prompt = text_of(request["messages"][0]["content"])
+    file = re.search(r"(?:^File: |Another agent is writing )(\S+)", prompt, re.M)
+    return next((role for words, role in ROLES.items() if words in prompt), "builder"), file[1] if file else ""
+
+
+class PlayedProvider(Provider):
+    """Gives each conversation the answers that the same seat gave in the play, whatever it is asked."""
+
+    def __init__(self, play: dict[str, list[list[list[Block]]]]):
+        super().__init__(Edits({}, set()), [])
+        self.play = play
+        self.begun: Counter[str] = Counter()
+        self.by_role: dict[str, Counter[str]] = defaultdict(Counter)
+        self.unplayed = 0
+        self.last_answer = self.dollars = 0.0  # of the calls that the play has
+
+    def answer(self, request: Block) -> list[Block]:
+        seat = " ".join(seat_of(request)).strip()
+        earlier = [message for message in request["messages"] if message["role"] == "assistant"]
+        ids = re.findall(r"toolu_(\d+)_", json.dumps(earlier))
+        with self.lock:
+            number = int(ids[0]) if ids else self.begun[seat]
+            self.begun[seat] += not ids
+        turns = (self.play.get(seat, [])[number:] or [[]])[0]
+        if len(earlier) >= len(turns):
+            self.unplayed += 1
+            return call("finish", summary=UNPLAYED, outcome="done", output={"summary": UNPLAYED})
+        return [{**block, "id": f"toolu_{number}_{len(earlier)}_{i}"} if block["type"] == "tool_use" else block for i, block in enumerate(turns[len(earlier)])]
+
+    def respond(self, request: Block) -> Block:
+        message = super().respond(request)
+        with self.lock:
+            if UNPLAYED in json.dumps(message["content"]):
+                return message
+            self.dollars = self.account.dollars
+            self.by_role[seat_of(request)[0]].update(message["usage"], calls=1)
+            self.last_answer = time.monotonic()
+        return message
+
+
+def lay_starter(size: str, folder: Path) -> None:
+    """What ez would begin with, for the conversation alone."""
+    name, left_out = STARTERS[size]
+    source = ROOT / "starters" / name
+    settings = (source / ".ez/starter.yaml").read_text()
+    for path in git(source, "ls-files").splitlines():
+        text = (source / path).read_text()
+        for part in left_out:
+            text = re.sub(rf"(?ms)^[^\n]*starter:begin {part}.*?starter:end {part}[^\n]*\n", "", text)
+        own = "".join(re.findall(rf"(?ms)^  {part}:\n.*?(?=^  \w|\Z)", settings)[0] for part in left_out)
+        if path != ".ez/starter.yaml" and not any(path.startswith(gone) for gone in re.findall(r"(?m)^ +- (\S+)", own)):
+            (folder / path).parent.mkdir(parents=True, exist_ok=True)
+            (folder / path).write_text(re.sub(r"(?m)^.*starter:(begin|end).*\n", "", text))
+            (folder / path).chmod((source / path).stat().st_mode)
+    git(folder, "init", "-qb", "main")
+    git(folder, "add", "-A")
+    git(folder, "commit", "-qm", "The starter")
+
+
+def owners_score(size: str, ez: Ez, folder: Path, commit: str) -> str:
+    """The owner's checks, as one task of a workflow on that commit."""
+    script = "".join(f"cat > /tmp/{name} <<'END_OF_FILE'\n{(PLAYS / name).read_text()}END_OF_FILE\n" for name in CHECKS[size])
+    task = {"id": "owner", "workspace": "read", "timeout": {"start_to_close": "30m"},
+            "run": script.replace("${{", "${{ '${{' }}") + f'python3 /tmp/check_{size}.py "$EZ_PRODUCT_URL" || true'}
+    workflow = folder.parent / f"{folder.name}-owner.yaml"
+    workflow.write_text(json.dumps({"name": "owner", "inputs": {"repo": {"type": "git"}}, "repository": "${{ inputs.repo }}", "base": commit,
+                                    "environment": {"from": "repository"}, "tasks": [task]}))
+    done = ez("run", str(workflow), "--input", f"repo={folder}", "--follow", "--json")
+    said = [line for line in ez("logs", json.loads(done.stdout)["id"], "owner").stdout.splitlines() if not line.startswith("[ez]")]
+    print(*(line for line in said if line.startswith("FAIL")), sep="\n", file=sys.stderr)
+    return said[-1]
+
+
+@contextmanager
+def served(provider: Provider, folder: Path) -> Iterator[Ez]:
+    data = folder.parent / f"{folder.name}-data"
+    data.mkdir(mode=0o700)
+    provider.configure(data)
+    variables = {"EZ_INTERNAL_HOSTS": "npm,pypi", **os.environ, "EZ_DATA": str(data), "ANTHROPIC_API_KEY": "replayed"}
+    tools = subprocess.run([ROOT / "scripts/browser-tools"], capture_output=True, text=True, check=True).stdout.strip()
+
+    def ez(*arguments: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([EZ, *arguments], cwd=folder, env=variables, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_S)
+
+    with subprocess.Popen([str(EZ), "up", "--listen", "127.0.0.1:0", "--show", tools, "--log-level", "error"], env=variables, stdout=subprocess.DEVNULL) as server:
+        try:
+            wait_until(lambda: (data / "server.json").exists() and "claude" in ez("agents").stdout, "the server")
+            yield ez
+        finally:
+            server.terminate()
+
+
+def replay(size: str, contestant: str, folder: Path) -> Figures:
+    folder.mkdir()
+    description = (PLAYS / f"{size}.md").read_text()
+    provider = PlayedProvider(json.loads((PLAYS / f"{size}-{contestant}.json").read_text()))
+    if contestant == "alone":
+        lay_starter(size, folder)
+    with served(provider, folder) as ez:
+        began = time.monotonic()
+        words = ["goal", description, "--yes"] if contestant == "ez" else ["do", ALONE + description, "--no-review"]
+        print(ez(*words, "--agent", "claude", "--plain").stdout, file=sys.stderr)
+        # The conversation alone is done with its last answer; ez's own check of it is not counted.
+        seconds = (time.monotonic() if contestant == "ez" else provider.last_answer) - began
+        run = json.loads(ez("show", "r1", "--json").stdout)
+        return {"seconds": round(seconds), "dollars": round(provider.dollars, 2), "calls": provider.account.calls - provider.unplayed, "state": run["state"],
+                "calls_not_in_the_play": provider.unplayed, "by_role": provider.by_role, "owners_checks": owners_score(size, ez, folder, run["head"])}
+
+
+def product(size: str, folder: Path) -> tuple[Figures, Figures]:
+    return replay(size, "ez", folder / "ez"), replay(size, "alone", folder / "alone")
