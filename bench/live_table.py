@@ -15,7 +15,7 @@ from functools import partial
 from pathlib import Path
 
 from everyday import commits_with_tests
-from products import ALONE, PLAYS, lay_starter, owners_score
+from products import ALONE, PLAYS, lay_starter, owners_score, work_of
 from public_work import copy_commit, folders_of
 from versus import Task, make_task, shell
 
@@ -83,7 +83,7 @@ def run_side(contest: Contest, folder: Path, is_alone: bool, dollars: float, opt
     runs = [json.loads(text) for text in said if text.startswith("{")]
     if len(runs) < len(jobs) or any("cost_microusd" not in run for run in runs):
         sys.exit(f"live: ez did not start. It needs a key such as ANTHROPIC_API_KEY or a signed-in agent.\n{said[0]}")
-    heads = [run["head"] for run in runs if run["head"]]
+    heads = [work_of(run) for run in runs if work_of(run)]
     cost = sum(run["cost_microusd"] + run.get("subscription_microusd", 0) for run in runs) / 1e6
     return f"{seconds:,.0f} s, ${cost:.2f}; {contest.score(folder, heads) if heads else 'nothing was merged'}"
 

@@ -89,6 +89,12 @@ def lay_starter(size: str, folder: Path) -> None:
     git(folder, "commit", "-qm", "The starter")
 
 
+def work_of(run: Figures) -> str:
+    """The commit that a run has made, also if it waits for a person because it changes tests."""
+    held = [task["commit"] for task in run["tasks"] if task["state"] == "conflict" and task["commit"]]
+    return str((held or [run["head"] or ""])[0])
+
+
 def owners_score(size: str, ez: Ez, folder: Path, commit: str) -> str:
     """The owner's checks, as one task of a workflow on that commit."""
     script = "".join(f"cat > /tmp/{name} <<'END_OF_FILE'\n{(PLAYS / name).read_text()}END_OF_FILE\n" for name in CHECKS[size])
@@ -136,7 +142,7 @@ def replay(size: str, contestant: str, folder: Path) -> Figures:
         seconds = (time.monotonic() if contestant == "ez" else provider.last_answer) - began
         run = json.loads(ez("show", "r1", "--json").stdout)
         return {"seconds": round(seconds), "dollars": round(provider.dollars, 2), "calls": provider.account.calls - provider.unplayed, "state": run["state"],
-                "calls_not_in_the_play": provider.unplayed, "by_role": provider.by_role, "owners_checks": owners_score(size, ez, folder, run["head"])}
+                "calls_not_in_the_play": provider.unplayed, "by_role": provider.by_role, "owners_checks": owners_score(size, ez, folder, work_of(run))}
 
 
 def product(size: str, folder: Path) -> tuple[Figures, Figures]:

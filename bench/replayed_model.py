@@ -102,14 +102,13 @@ def call(tool: str, **arguments: Any) -> list[Block]:
 
 
 def as_events(message: Block) -> str:
-    [block] = message["content"]
-    start, delta = (({**block, "input": {}}, {"type": "input_json_delta", "partial_json": json.dumps(block["input"])}) if block["type"] == "tool_use"
-                    else ({**block, "text": ""}, {"type": "text_delta", "text": block["text"]}))
-    events: list[Block] = [
-        {"type": "message_start", "message": {**message, "content": [], "stop_reason": None}},
-        {"type": "content_block_start", "index": 0, "content_block": start}, {"type": "content_block_delta", "index": 0, "delta": delta},
-        {"type": "content_block_stop", "index": 0},
-        {"type": "message_delta", "delta": {"stop_reason": message["stop_reason"]}, "usage": message["usage"]}, {"type": "message_stop"}]
+    events: list[Block] = [{"type": "message_start", "message": {**message, "content": [], "stop_reason": None}}]
+    for index, block in enumerate(message["content"]):
+        start, delta = (({**block, "input": {}}, {"type": "input_json_delta", "partial_json": json.dumps(block["input"])}) if block["type"] == "tool_use"
+                        else ({**block, "text": ""}, {"type": "text_delta", "text": block["text"]}))
+        events += [{"type": "content_block_start", "index": index, "content_block": start}, {"type": "content_block_delta", "index": index, "delta": delta},
+                   {"type": "content_block_stop", "index": index}]
+    events += [{"type": "message_delta", "delta": {"stop_reason": message["stop_reason"]}, "usage": message["usage"]}, {"type": "message_stop"}]
     return "".join(f"event: {event['type']}\ndata: {json.dumps(event)}\n\n" for event in events)
 
 

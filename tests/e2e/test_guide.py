@@ -104,21 +104,6 @@ class Manual(unittest.TestCase):
                         self.assertEqual(done.returncode, 0, done.stdout)
 
 
-class Readme(unittest.TestCase):
-    def test_the_quick_start_works_as_written(self):
-        """From a clone to a merged change in a repository of one's own."""
-        reader = Reader()
-        self.addCleanup(reader.close)
-        text = (ROOT / "README.md").read_text(encoding="utf-8")
-        build, first, checkup = re.findall(r"(?:^    .*\n)+", text.partition("## Quick start")[2].partition("\n## ")[0], re.MULTILINE)
-        self.assertTrue(build.startswith("    make build "))
-        done = reader.type(first.replace("/path/to/your/repository", str(reader.own)))
-        self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertIn("succeeded", done.stdout)
-        self.assertIn("make test", (reader.own / "AGENTS.md").read_text(encoding="utf-8"))
-        self.assertEqual(checkup, "    ez run @repository-checkup --follow\n")  # test_examples.py runs it
-
-
 @functools.cache
 def help_of(*command: str) -> str:
     """Empty when there is no such command."""

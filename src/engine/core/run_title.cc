@@ -11,6 +11,7 @@
 #include "core/variables.h"
 #include "orchestration/issue_labels.h"
 #include "orchestration/job_workflow.h"
+#include "orchestration/review_job.h"
 
 namespace ez::core {
 namespace {
@@ -70,6 +71,11 @@ std::string title_from_sentence(const Run& run) {
   return "";
 }
 
+std::string title_from_review(const Run& run) {
+  if (run.definition().name != orchestration::kReviewWorkflow) return "";
+  return title_line("Review of " + std::string(run.inputs.string_or("commit", "").substr(0, 12)));
+}
+
 // The one text that a workflow with an agent asks for, whatever its name.
 std::string title_from_only_text(const Run& run) {
   std::string_view only;
@@ -88,7 +94,7 @@ std::string title_from_only_text(const Run& run) {
 
 std::string run_title(const Run& run) {
   for (const auto source : {title_from_labels, title_from_publish, title_from_goal, title_from_inputs,
-                            title_from_sentence, title_from_only_text}) {
+                            title_from_sentence, title_from_review, title_from_only_text}) {
     if (std::string title = source(run); !title.empty()) return title;
   }
   return "";
