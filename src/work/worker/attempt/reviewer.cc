@@ -70,9 +70,8 @@ class ReviewerShare {
       return Error(Code::AgentTurnLimit, "it made too many calls of its model");
     if (!item_.budget_microusd || item_.prompt.empty()) return {};
     const std::int64_t of_author = cost_of(*start_) - spent_earlier_;
-    std::int64_t share = (*item_.budget_microusd - of_author) / 2;
-    // Such a budget is only a first share of the run's, and the task borrows what it needs.
-    if (item_.goal || share < 0) share = std::max(share, of_author * 3 / 5);
+    const std::int64_t share =
+        reviewer_share(*item_.budget_microusd, of_author, static_cast<bool>(item_.goal));
     if (cost_of(*now) - of_author <= share) return {};
     return Error(Code::BudgetExceeded, "it has used its share of the budget");
   }
@@ -140,6 +139,15 @@ checks::ReviewerAnswer ask_reviewer(const AttemptRequest& attempt, const checks:
 }
 
 }  // namespace
+
+// A goal's task has only a first share of the run's budget, and borrows what it needs. Its author may have
+// worked in an earlier attempt.
+std::int64_t reviewer_share(std::int64_t budget, std::int64_t of_author, bool is_of_goal) {
+  constexpr std::int64_t kEnoughForReview = 3'000'000;
+  const std::int64_t half = (budget - of_author) / 2, like_author = of_author * 3 / 5;
+  if (is_of_goal) return std::max({half, like_author, 4 * std::min(budget, kEnoughForReview / 4)});
+  return half < 0 ? like_author : half;
+}
 
 checks::Reviewer reviewer_of(const AttemptRequest& attempt) {
   const orchestration::AgentType* own = attempt.agents.types.find(attempt.job.item.agent_type);

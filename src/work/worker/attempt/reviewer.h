@@ -6,6 +6,9 @@
 
 namespace ez::agents {
 
+// What the reviewers of an attempt may spend, in microdollars.
+[[nodiscard]] std::int64_t reviewer_share(std::int64_t budget, std::int64_t of_author, bool is_of_goal);
+
 // The request outlives the result.
 [[nodiscard]] checks::Reviewer reviewer_of(const AttemptRequest& attempt);
 
