@@ -1,4 +1,5 @@
 """Goals that begin with a starter, and what becomes of what their agents find."""
+import re
 import subprocess
 import unittest
 
@@ -95,6 +96,7 @@ class FindingsTest(FilesCase):
         self.assertLess(overview.count("\n"), 22)
         self.assertRegex(overview, r"(?s)- Do a9\. \(7 requirements\).*\[d\]etails")
         self.assertIn("R70: It is rounded.", details)
+        self.assertIn("no commit to preview", self.ez("preview", re.findall(r"run (r\d+)", done.stdout + done.stderr)[0], status=3))
 
 
 class NotesTest(ModelGoalCase):

@@ -95,6 +95,14 @@ class QuietTest(FindingsCase):
         self.assertIn("does not apply", self.ez("review", "r1", "--dismiss", "1", status=2))
         for arguments in (["--fail-on", "all"], ["--fix", "1"], ["r1", "--fix", "9"]):
             self.ez("review", *arguments, status=2)
+        self.assertIn("r1 is a review", self.ez("apply", "r1", status=3))
+        self.assertRegex(self.ez("jobs"), r"r1 +failed .* review: \w")
+
+    def test_a_failed_step_is_named_once(self):
+        self.commit({".ez/environment.yaml": 'setup: "true"\nparts: {shop: {test: python3 -m unittest, lint: "! grep ugly shop.py"}}\n'})
+        self.commit({"shop.py": SHOP + "# ugly\n"})
+        [(_, text)] = self.findings("--no-review", "HEAD~..HEAD", status=1)
+        self.assertEqual((text.count(" fails"), text.endswith("# ugly")), (1, True), text)
 
 
 class FactsTest(FindingsCase):

@@ -68,7 +68,7 @@ std::string job_line(const JobRow& job, bool is_selected, const FrameLimits& lim
   const std::string id = padded(printable(job.run), 4) + " ";
   const std::size_t room = limits.width - std::min(limits.width - 10, 4 + id.size() + end.size());
   const std::size_t note_width = std::min<std::size_t>(room / 3, 40);
-  const std::string title = job.kind == "change" ? job.title : job.kind + ": " + job.title;
+  const std::string title = job.label();
   const std::string text = id + job_cell(printable(title), room - note_width - 1, limits.unicode) + " " +
                            job_cell(job_note(job), note_width, limits.unicode) + end;
   return (is_selected ? "> " : "  ") + state_mark(group_of_job(job).state, limits) + " " +

@@ -14,6 +14,8 @@ struct JobRow {
 
   // "needs you"
   [[nodiscard]] std::string status_text() const;
+  // "review: Round totals once"
+  [[nodiscard]] std::string label() const { return kind == "change" ? title : kind + ": " + title; }
   [[nodiscard]] bool is_open() const {
     return status == "working" || status == "needs_you" || status == "ready";
   }

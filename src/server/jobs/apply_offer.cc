@@ -5,6 +5,7 @@
 #include "git/workspace/goal_branch.h"
 #include "jobs/apply.h"
 #include "orchestration/job_workflow.h"
+#include "orchestration/review_job.h"
 
 namespace ez::jobs {
 namespace {
@@ -15,6 +16,9 @@ bool has_setup_failures(const Value& task) {
 
 Status refuse_unfinished(const Value& run) {
   const std::string id(run.string_or("id", "")), state(run.string_or("state", ""));
+  if (run.string_or("workflow", "") == orchestration::kReviewWorkflow)
+    return Error(Code::WrongState, id + " is a review, and has nothing to apply",
+                 "`ez jobs` lists what is ready.");
   const std::string hint = "`ez review " + id + "` shows its work and what you can do.";
   if (member_at(run, "verdict").string_or("outcome", "") == "needs_review")
     return Error(Code::WrongState, id + " needs review", hint);

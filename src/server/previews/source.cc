@@ -104,7 +104,8 @@ Result<Source> source_of(const core::Run& run, const std::string& task, const Se
   const orchestration::Task* model = nullptr;
   if (task.empty()) {
     source.commit = !run.head.empty() ? run.head : run.resumed_from.valid() ? run.base : "";
-    if (source.commit.empty()) source.commit = run.start_commit;
+    if (source.commit.empty() && !(run.goal && core::is_terminal(run.state)))
+      source.commit = run.start_commit;
     model = model_task(run);
   } else {
     const std::uint32_t index = run.find(task);

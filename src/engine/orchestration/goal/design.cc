@@ -141,9 +141,9 @@ Value design_edit(const Goal& goal) {
 std::string extended_design_file(std::string file, std::string_view addition) {
   const bool has_returns = file.find("\r\n") != std::string::npos;
   std::erase(file, '\r');
+  const std::string extended = extended_design(std::move(file), addition);
   std::string out;
-  for (const char c : extended_design(std::move(file), addition))
-    out += c == '\n' && has_returns ? "\r\n" : std::string(1, c);
+  for (const char c : extended) out += c == '\n' && has_returns ? "\r\n" : std::string(1, c);
   return out;
 }
 

@@ -219,8 +219,8 @@ Result<int> run_jobs(Session& session, const Arguments& given) {
   for (const JobRow& job : jobs) {
     const Value cost = Value::Map{{"cost_microusd", job.cost_microusd},
                                   {"subscription_microusd", job.subscription_microusd}};
-    rows.push_back({printable(job.run), job.status_text(), cost_cell(cost), clipped(printable(job.title), 50),
-                    clipped(printable(job.detail), 60)});
+    rows.push_back({printable(job.run), job.status_text(), cost_cell(cost),
+                    clipped(printable(job.label()), 50), clipped(printable(job.detail), 60)});
   }
   session.out << (jobs.empty() ? "This repository has no jobs; `ez do SENTENCE` starts one.\n"
                                : table_text(rows));

@@ -258,7 +258,7 @@ Result<int> run_doctor(Session& session, const Arguments& arguments) {
             : lacking
                 ? "This machine lacks something that tasks need: see the lines that begin with notice.\n"
             : server.ok() && *server ? "All fine.\n"
-                                     : "All fine, no server runs. `ez run FILE --follow` needs none; "
+                                     : "All fine, no server runs. `ez review` and `ez do` need none; "
                                        "`ez up` starts one that stays.\n");
   }
   return bad ? info(Code::DataDirUnusable).exit_status : broken || no_sandbox ? kExitNegative : kExitOk;

@@ -63,7 +63,9 @@ checks::Finding at_likely_place(const Git& git, const checks::WorkChanges& chang
                                 [&](const std::string& path) { return checks::contains(output, path); });
   checks::Finding finding =
       places.empty() ? checks::flag_at(kind, "", changed.empty() ? "" : changed[0]) : places[0];
-  finding.text = what + (strip(output).empty() ? "" : ":\n" + checks::last_words_of(output));
+  std::string words = checks::last_words_of(output);
+  if (words.starts_with(what + ":\n")) words.erase(0, what.size() + 2);
+  finding.text = what + (strip(words).empty() ? "" : ":\n" + words);
   return finding;
 }
 
