@@ -363,20 +363,17 @@ struct Engine::HeartbeatCall final : Waiting, std::enable_shared_from_this<Heart
     out.unknown = engine->kernel_.heartbeat(agent, fences);
     out.cancel = engine->kernel_.cancelled_work(agent);
     if (!wait || !out.unknown.empty() || !out.cancel.empty()) return finish();
-    engine->heartbeats_.emplace(agent, weak_from_this());
-    keep_alive = shared_from_this();
+    engine->heartbeats_.emplace(agent, shared_from_this());
   }
   void finish() {
     if (!answer) return;
     auto call = std::move(answer);
     answer = nullptr;
+    const auto self = shared_from_this();
     auto [first, last] = engine->heartbeats_.equal_range(agent);
-    for (auto at = first; at != last;) {
-      const auto other = at->second.lock();
-      at = !other || other.get() == this ? engine->heartbeats_.erase(at) : std::next(at);
-    }
+    for (auto at = first; at != last;)
+      at = at->second == self ? engine->heartbeats_.erase(at) : std::next(at);
     call(std::move(out));
-    keep_alive.reset();
   }
   void expire() override {
     auto self = shared_from_this();
@@ -391,7 +388,6 @@ struct Engine::HeartbeatCall final : Waiting, std::enable_shared_from_this<Heart
         },
         [](const Error&) {});
   }
-  std::shared_ptr<HeartbeatCall> keep_alive;
 };
 
 std::shared_ptr<Waiting> Engine::heartbeat(AgentId agent, std::vector<Fence> fences, bool wait,
@@ -435,9 +431,7 @@ void Engine::cancel_work(const core::Lease& lease) {
   lease_ended(lease.fence);
   const auto [first, last] = heartbeats_.equal_range(lease.agent);
   std::vector<std::shared_ptr<HeartbeatCall>> calls;
-  for (auto at = first; at != last; ++at) {
-    if (auto call = at->second.lock()) calls.push_back(std::move(call));
-  }
+  for (auto at = first; at != last; ++at) calls.push_back(at->second);
   for (const auto& call : calls) {
     call->out.cancel.push_back(lease);
     call->finish();

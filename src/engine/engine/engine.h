@@ -166,8 +166,8 @@ class Engine final : private KernelListener {
   std::thread projector_thread_;
   std::thread snapshot_thread_;
   // The loop's thread only:
-  std::multimap<AgentId, std::weak_ptr<HeartbeatCall>> heartbeats_;
-  std::vector<std::shared_ptr<WorkCall>> settling_;  // all results answered in this turn
+  std::multimap<AgentId, std::shared_ptr<HeartbeatCall>> heartbeats_;  // those that wait
+  std::vector<std::shared_ptr<WorkCall>> settling_;                    // all results answered in this turn
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;

@@ -42,6 +42,7 @@ class Connection final : public Watcher, public ExchangeOwner, public DeadlineLi
   void timed_out(Deadline deadline);
   // Ends the open request when its credential or its permission has ended.
   void recheck();
+  [[nodiscard]] const std::string& admitted_id() const { return admission_.request_id; }
   // The server stops: closes what is idle, ends streams, answers long-polls; the rest goes on.
   void drain();
   // The grace is over: answers what still waits and closes.

@@ -56,8 +56,8 @@ ServerFigures Server::figures() const {
                        shared.requests.load()};
 }
 
-void Server::recheck() const {
-  for (const auto& shard : impl_->shards) shard->recheck();
+void Server::recheck(const std::string& except) const {
+  for (const auto& shard : impl_->shards) shard->recheck(except);
 }
 
 void Server::stop(std::chrono::milliseconds grace) {

@@ -90,7 +90,8 @@ class Server {
   [[nodiscard]] const Router& router() const;
 
   // Has all open requests pass the gate again now. One that fails is refused, or its stream ends.
-  void recheck() const;
+  // That precedes whatever other threads send after this call. `except` is the id of a request to leave out.
+  void recheck(const std::string& except = "") const;
 
   // Stops accepting, closes idle connections, ends streams, tells waiting long-polls SHUTTING_DOWN, lets the
   // other requests finish for at most `grace`, then answers SHUTTING_DOWN for them and closes. Returns when

@@ -148,10 +148,10 @@ void Shard::stop(std::int64_t deadline_us) {
   }));
 }
 
-void Shard::recheck() {
-  (void)loop_->post(std::make_shared<Call>([this] {
+void Shard::recheck(const std::string& except) {
+  (void)loop_->post(std::make_shared<Call>([this, except] {
     for (std::size_t i = connections_.size(); i-- > 0;) {
-      if (i < connections_.size()) connections_[i]->recheck();
+      if (i < connections_.size() && connections_[i]->admitted_id() != except) connections_[i]->recheck();
     }
   }));
 }

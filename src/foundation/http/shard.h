@@ -35,7 +35,7 @@ class Shard final : public LoopOwner {
   void adopt(int fd, bool beyond_limit, std::unique_ptr<TlsSession> tls = nullptr);
   // Any thread; ends run() when all connections are gone or at the deadline.
   void stop(std::int64_t deadline_us);
-  void recheck();  // any thread
+  void recheck(const std::string& except);  // any thread
   std::int64_t round_done(std::int64_t now_us) override;
   // Any thread: adopt() on the loop. Closes the socket when the loop has ended.
   void hand_over(int fd, bool beyond_limit);

@@ -41,8 +41,8 @@ void answer_identity_call(Context& context, const IdentityEndpoint& endpoint, Id
   call.refusal = endpoint.refusal;
   const Result<Value> result = endpoint.answer(call);
   if (result.ok()) {
+    if (call.ends_access) return answer_revocation(context, call.answer, call.status, *result);
     call.answer.json(call.status, *result);
-    if (call.ends_access) recheck_open_requests(context);
     return;
   }
   if (!call.refusal.empty())

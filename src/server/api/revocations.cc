@@ -239,9 +239,14 @@ Sources sources_of_caller(const Context& context, const Deferred& answer) {
   });
 }
 
-void recheck_open_requests(Context& context) {
-  const std::lock_guard lock(context.server_mutex);
-  if (context.server != nullptr) context.server->recheck();
+void answer_revocation(Context& context, Deferred& answer, int status, const Value& body) {
+  const auto recheck = [&context](const std::string& except) {
+    const std::lock_guard lock(context.server_mutex);
+    if (context.server != nullptr) context.server->recheck(except);
+  };
+  recheck(answer.responder().request_id());  // the caller may have ended its own access
+  answer.json(status, body);
+  recheck("");  // clients choose request ids, so another request may have had the same
 }
 
 }  // namespace ez::api

@@ -53,7 +53,8 @@ class Revocations {
 
 // Of what the caller makes now. Does not wait.
 [[nodiscard]] identity::Sources sources_of_caller(const Context& context, const Deferred& answer);
-// Has the server look at all open requests now. After the caller's own answer, which may be among them.
-void recheck_open_requests(Context& context);
+// Answers a request that has ended some access, and ends the open requests that depended on it. They get
+// nothing of what happens after that answer.
+void answer_revocation(Context& context, Deferred& answer, int status, const Value& body);
 
 }  // namespace ez::api

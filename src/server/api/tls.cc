@@ -22,8 +22,9 @@ Status change_authority(Context& context, const DeferredPtr& answer, int status,
                         std::function<Result<Value>()> change) {
   transfer(context, answer, [&context, answer, status, run = std::move(change)] {
     const Result<Value> changed = run();
+    const bool revoked = changed.ok() && status == 200;
+    if (revoked) return answer_revocation(context, *answer, status, *changed);
     answer->result(status, changed);
-    if (changed.ok() && status == 200) recheck_open_requests(context);  // a worker was revoked
   });
   return {};
 }
