@@ -83,10 +83,8 @@ bool is_applied(const std::string& repository, const std::string& head) {
     EZ_ASSIGN(const agents::Git git, agents::Git::open(repository));
     EZ_ASSIGN(const auto record, find_apply(git, head));
     if (record) return true;
-    EZ_ASSIGN(const std::string now, git.commit_of("HEAD"));
-    if (git.text({"merge-base", "--is-ancestor", head, now}).ok()) return true;
-    EZ_ASSIGN(const std::string merged, git.text({"merge-tree", "--write-tree", now, head}));
-    EZ_ASSIGN(const std::string present, git.text({"rev-parse", now + "^{tree}"}));
+    EZ_ASSIGN(const std::string merged, git.text({"merge-tree", "--write-tree", "HEAD", head}));
+    EZ_ASSIGN(const std::string present, git.text({"rev-parse", "HEAD^{tree}"}));
     return merged == present;
   }();
   return applied.ok() && *applied;

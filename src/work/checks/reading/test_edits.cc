@@ -43,9 +43,11 @@ std::multiset<std::string_view> statement_texts(const TestCase& test, bool with_
 }
 
 bool loses_assertion(const std::vector<Statement>& was, const std::vector<Statement>& now) {
-  return std::ranges::count_if(now, &Statement::asserts) < std::ranges::count_if(was, &Statement::asserts) ||
-         (has_assertion(was) && !has_assertion(now)) || count_branches(now) > count_branches(was) ||
-         (returns_early(now) && !returns_early(was));
+  const auto fewer = [&](auto kind) {
+    return std::ranges::count_if(now, kind) < std::ranges::count_if(was, kind);
+  };
+  return fewer(&Statement::asserts) || fewer(&Statement::may_assert) ||
+         count_branches(now) > count_branches(was) || (returns_early(now) && !returns_early(was));
 }
 
 TestEdit::Kind kind_of_edit(const PlacedTest& was, const TestCase* now) {

@@ -145,5 +145,19 @@ TEST(TestEdits, HaveTheirPlaceInTheWork) {
   EXPECT_EQ(edits[1].lines, "-    assert c() == 1\n+    assert c() == 2\n");
 }
 
+TEST(TestEdits, LoseAnAssertionAlsoWhereItHasAnUnknownName) {
+  const auto loses = [](const std::string& before, const std::string& after) {
+    const auto files = [](const std::string& body) {
+      return TestFiles{
+          TestFile("a.test.js", "test('a', () => {\n" + body + "});\n", TestHost::kTestFile, false)};
+    };
+    return test_edits(files(before), files(after)).at(0).loses_assertion;
+  };
+  EXPECT_TRUE(loses("same(a(1), 1);\nsame(a(2), 2);\n", "same(a(1), 1);\n"));
+  EXPECT_TRUE(loses("same(a(1), 1);\nassert.ok(a(2));\n", "assert.ok(a(2));\n"));
+  EXPECT_FALSE(loses("same(a(1), 1);\n", "same(a(3), 3);\n"));
+  EXPECT_FALSE(loses("same(a(1), 1);\n", "assert.equal(a(1), 1);\n"));
+}
+
 }  // namespace
 }  // namespace ez::agents::checks
