@@ -15,7 +15,7 @@ from functools import partial
 from pathlib import Path
 
 from everyday import commits_with_tests
-from products import ALONE, PLAYS, lay_starter, owners_score, work_of
+from products import ALONE, PLAYS, browser_tools, lay_starter, owners_score, work_of
 from public_work import copy_commit, folders_of
 from versus import Task, make_task, shell
 
@@ -107,6 +107,7 @@ def main() -> None:
     for name in rows:
         options = ["--agent", given.agent] if given.agent else []
         if name in ("small", "large"):
+            options += ["--show", browser_tools()]
             contest = product_contest(name)
         else:
             options += ["--show", ",".join(map(str, folders_of(python)))]

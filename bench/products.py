@@ -109,18 +109,22 @@ def owners_score(size: str, ez: Ez, folder: Path, commit: str) -> str:
     return said[-1]
 
 
+def browser_tools() -> str:
+    return subprocess.run([ROOT / "scripts/browser-tools"], capture_output=True, text=True, check=True).stdout.strip()
+
+
 @contextmanager
 def served(provider: Provider, folder: Path) -> Iterator[Ez]:
     data = folder.parent / f"{folder.name}-data"
     data.mkdir(mode=0o700)
     provider.configure(data)
     variables = {"EZ_INTERNAL_HOSTS": "npm,pypi", **os.environ, "EZ_DATA": str(data), "ANTHROPIC_API_KEY": "replayed"}
-    tools = subprocess.run([ROOT / "scripts/browser-tools"], capture_output=True, text=True, check=True).stdout.strip()
 
     def ez(*arguments: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([EZ, *arguments], cwd=folder, env=variables, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_S)
 
-    with subprocess.Popen([str(EZ), "up", "--listen", "127.0.0.1:0", "--show", tools, "--log-level", "error"], env=variables, stdout=subprocess.DEVNULL) as server:
+    with subprocess.Popen([str(EZ), "up", "--listen", "127.0.0.1:0", "--show", browser_tools(), "--log-level", "error"], env=variables,
+                          stdout=subprocess.DEVNULL) as server:
         try:
             wait_until(lambda: (data / "server.json").exists() and "claude" in ez("agents").stdout, "the server")
             yield ez

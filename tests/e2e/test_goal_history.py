@@ -95,9 +95,11 @@ class SlowTests(FilesCase, CountingCase):
         ids = {name: [f"{name.upper()}{number}" for number in range(6)] for name in "abcdef"}
         counts = f"\n\ndef setUpModule():\n    print('suite' if 'discover' in sys.argv else __name__[-1], file=open('{self.pipe_path}', 'w'), flush=True)\n"
         files = {f"tests/test_{name}.py": "import sys\n" + cases(**dict.fromkeys(own, "yes")) + counts for name, own in ids.items()}
+        self.commit({WORDS: FIXTURE})
         self.agents(plan_1=plans(DESIGN, *(requirement(one, test=f"tests/test_{name}.py") for name, own in ids.items() for one in own),
                                  *(task(name, *own, dependencies=["a"] if name > "c" else []) for name, own in ids.items())),
-                    tests_1=hands_in({**files, WORDS: FIXTURE}), **{name: "echo yes | tee " + " ".join(own) for name, own in ids.items()})
+                    **{f"tests_{number}": hands_in({path: text}) for number, (path, text) in enumerate(files.items(), 1)},
+                    **{name: "echo yes | tee " + " ".join(own) for name, own in ids.items()})
         # Without the variable that start() sets: tasks share no verdicts once a variable names a shown folder.
         self.server.register(json.dumps({"name": self.name, "repository": str(self.repository), "goal": {"agents": ["author", "other"]},
                                          "tasks": [{"id": "goal", "agent": {"type": "author"}, "prompt": "Files that say yes."}]}))

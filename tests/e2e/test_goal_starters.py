@@ -113,6 +113,8 @@ class BuiltInStarterTest(GoalCase):
     """The smallest form of each passes the check of a skeleton. `make test` has one with teams, in examples/studio."""
 
     def test_without_teams_and_billing(self):
+        git(self.repository, "rm", "-q", "numbers.txt")
+        git(self.repository, "commit", "-qm", "No code")
         for name in ("django", "react-router"):
             self.agents(plan_1=plans({"edit": "use_starter", "name": name, "leave_out": ["billing", "teams"]}, checked("A"), task("a", "A")))
             self.start(top={"environment": {"from": "repository"}}, approve=True)

@@ -82,7 +82,8 @@ std::string plan_overview_text(const Value& change) {
     }
   }
   for (const std::string& line : texts_at(change, "lines")) {
-    if (line.starts_with("- ") || line.starts_with("+ starter: ")) out += "  " + printable(line) + "\n";
+    const bool leaves_out = line.starts_with("+ starter: ") && line.find(", without ") != std::string::npos;
+    if (line.starts_with("- ") || leaves_out) out += "  " + printable(line) + "\n";
   }
   return out + labelled_lines("  For its launch, ez adds: ", proposed);
 }

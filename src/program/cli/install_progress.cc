@@ -13,6 +13,7 @@ namespace {
 constexpr std::size_t kMaxInstallLog = 4 << 20;  // beyond it, nothing more is told
 constexpr std::size_t kMaxLogBeforeInstall = 64 << 10;
 constexpr std::size_t kInstallLineWidth = 160;
+constexpr std::size_t kInstallNewsWidth = 44;
 constexpr int kInstallLooksAtOnce = 3;
 constexpr std::int64_t kInstallLookMs = 900;
 constexpr std::int64_t kInstallLineMs = 5'000;
@@ -74,7 +75,8 @@ std::vector<std::string> InstallProgress::look(Api& api, const std::string& run,
     if (log.size() >= kMaxInstallLog || (!watch.installs && now_ms - watch.first_ms > kInstallBeginsWithinMs))
       watch.over = true;
     if (read.ok() && !watch.over && !watch.latest.empty() && now_ms >= watch.tell_at_ms) {
-      told.push_back("installing … " + std::exchange(watch.latest, ""));
+      told.push_back("installing … " +
+                     clipped(printable(std::exchange(watch.latest, "")), kInstallNewsWidth));
       watch.tell_at_ms = now_ms + kInstallLineMs;
     }
     for (const std::string& line : told)

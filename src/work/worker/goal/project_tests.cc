@@ -15,6 +15,7 @@
 #include "checks/run/clean_check.h"
 #include "checks/run/sandbox_runs.h"
 #include "project/commit_tree.h"
+#include "runners/conversation/project_context.h"
 #include "workplace/environment/described.h"
 
 namespace ez::agents {
@@ -172,6 +173,10 @@ class ProjectTestGuard {
     if (!now.tests || now.tests->partial || !now.passed()) return {};
     entry.set("tests", evidence_value(verdict::CheckCounts{checks::counts_of(*now.tests)}));
     const std::string& earlier = is_final_ ? start_ : before_;
+    EZ_ASSIGN(const Git git, Git::open(job_.item.workspace.repository));
+    EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, earlier));
+    // There `npx` would try for a minute to fetch its program.
+    if (std::ranges::all_of(tree.files(), is_no_code)) return {};
     EZ_ASSIGN(const checks::CheckRun then,
               run_once(earlier, command, {.on_base = true, .excused = now.excused},
                        is_all_green(now) && job_.item.attempt > 1));
@@ -184,7 +189,6 @@ class ProjectTestGuard {
       return checks::ids_of(lost.vanished);
     };
     if (lost_despite({}).empty()) return {};
-    EZ_ASSIGN(const Git git, Git::open(job_.item.workspace.repository));
     const checks::ProtectedPaths paths = checks::protected_paths_of(job_.item);
     EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git, paths, earlier, commit_));
     std::vector<std::string> lost = lost_despite(changes.tests());

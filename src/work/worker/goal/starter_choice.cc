@@ -206,7 +206,7 @@ Result<std::string> StarterChoice::generated(const std::string& commit) const {
 // A person's own starter need not meet the rules for skeletons.
 Status StarterChoice::check(const std::string& commit) const {
   if (is_repository_) return {};
-  place_->log().note("the starter is tried with the plan's files");
+  place_->log().note("checking the starter with the plan's files");
   EZ_ASSIGN(const checks::CheckRun ran,
             run_on_commit(place_->job(), commit, std::string(goals::kSkeletonCheck), kRequirementCheckTime));
   return ran.passed()
