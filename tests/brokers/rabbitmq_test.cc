@@ -199,6 +199,8 @@ TEST(RabbitMqReaders, ReadAQueueAgainThatSomebodyHasDeleted) {
     while (got.empty() && system_clock().monotonic_us() < end) {
       ASSERT_TRUE((*link)->publish_text(prefix + ".x", topic + "!2", "m", "hello").ok());
       auto some = take_and_wait(**consumer, 10, milliseconds(200));
+      // A queue that goes while the reader begins it ends that session, and the next one goes on.
+      if (!some.ok() && some.error().code() == Code::QueueUnreachable) continue;
       ASSERT_TRUE(some.ok()) << some.error().to_string();
       got = std::move(*some);
     }

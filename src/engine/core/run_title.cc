@@ -73,7 +73,7 @@ std::string title_from_sentence(const Run& run) {
 
 std::string title_from_review(const Run& run) {
   if (run.definition().name != orchestration::kReviewWorkflow) return "";
-  return title_line("Commit " + std::string(run.inputs.string_or("commit", "").substr(0, 12)));
+  return title_line("Changes since " + std::string(run.inputs.string_or("base", "").substr(0, 7)));
 }
 
 // The one text that a workflow with an agent asks for, whatever its name.

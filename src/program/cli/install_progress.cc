@@ -27,6 +27,9 @@ void InstallProgress::take(const std::string& line, Watch& watch, std::vector<st
   const bool is_note = line.starts_with(kNote);
   const std::string text = is_note ? line.substr(kNote.size()) : line;
   const auto says = [&](std::string_view words) { return is_note && text.find(words) != std::string::npos; };
+  // A planner works while its starter is installed.
+  const bool is_of_agent =
+      is_note && (text.starts_with("> ") || text.starts_with("  ") || text.starts_with("done after "));
   if (is_note && text.starts_with(kBegin)) {
     // While it waits for a program, ez tries again and again.
     if (std::exchange(watch.installs, true) && text == watch.begun) return;
@@ -39,7 +42,7 @@ void InstallProgress::take(const std::string& line, Watch& watch, std::vector<st
     if (watch.installs) told.push_back(text);
   } else if ((is_note && text.starts_with("environment ")) || (!is_note && !watch.installs)) {
     watch.over = true;
-  } else if (text.find_first_not_of(' ') != std::string::npos && watch.installs) {
+  } else if (!is_of_agent && text.find_first_not_of(' ') != std::string::npos && watch.installs) {
     watch.latest = text;
   }
 }

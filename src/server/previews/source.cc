@@ -118,7 +118,7 @@ Result<Source> source_of(const core::Run& run, const std::string& task, const Se
   }
   if (source.commit.empty()) {
     return Error(Code::WrongState, (task.empty() ? id : id + "/" + task) + " has no commit to preview",
-                 "Name a task that has changed files, or wait until one has.");
+                 "A preview needs a task that has changed files.");
   }
   // With its time: another data directory has the same numbers, and browsers keep what a host has stored.
   const std::string tag = sha256_hex(std::to_string(run.created_ms) + " " + source.commit + " " + task);

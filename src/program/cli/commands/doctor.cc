@@ -136,7 +136,10 @@ class Doctor {
   void look_at_agents() {
     const Result<FoundAgent> agent = find_agent("", data_, nullptr);
     if (agent.ok()) return say(DataVerdict::kGood, "agents", "`ez do` would use " + printable(agent->text));
-    say(DataVerdict::kNotice, "agents", "`ez do` would find no agent; reviews without one, and scripts, run",
+    const auto server = find_server(data_);
+    say(DataVerdict::kNotice, "agents",
+        server.ok() && *server ? "this shell has none; `ez agents` lists those of the running server"
+                               : "`ez do` would find no agent; reviews without one, and scripts, run",
         agent.error().code() == Code::AgentProgramMissing
             ? "Sign in to Claude Code or Codex, or set an API key such as ANTHROPIC_API_KEY."
             : agent.error().message());
