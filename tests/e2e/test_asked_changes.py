@@ -54,7 +54,7 @@ class AskedTest(ShopCase):
                          [("change_asked", f"test_shop.py::test_{name}", line) for name, line in (("rebate", 8), ("total", 4), ("fee", 6))])
         self.assertEqual(self.server.wait_for_run(self.run_id)["verdict"]["outcome"], "checked")
         log = self.ez("logs", self.run_id, self.task)
-        assert_paragraph(self, "team/flags", "\n".join(line.partition("told: ")[2] for line in log.splitlines()))
+        assert_paragraph(self, "team/flags", "\n".join(line.partition("told: ")[2] for line in log.splitlines() if "told: " in line))
         self.assert_waits(task := self.work(TAX + FEE + REMOVAL, approves(ASKED, 2)), "protected files")
         self.assertEqual(places(task["evidence"]["findings"]), [("protected_changed", "test_shop.py::test_fee", 6)])
         self.assertRegex(task["conflict"], r"^--- test_shop.py:6 test_fee\n- +want = 5\n\+ +want = 6\n")
