@@ -200,7 +200,9 @@ TEST(RabbitMqReaders, ReadAQueueAgainThatSomebodyHasDeleted) {
       ASSERT_TRUE((*link)->publish_text(prefix + ".x", topic + "!2", "m", "hello").ok());
       auto some = take_and_wait(**consumer, 10, milliseconds(200));
       // A queue that goes while the reader begins it ends that session, and the next one goes on.
-      if (!some.ok() && some.error().code() == Code::QueueUnreachable) continue;
+      if (!some.ok() && some.error().code() == Code::QueueUnreachable &&
+          some.error().message().find("404 NOT_FOUND") != std::string::npos)
+        continue;
       ASSERT_TRUE(some.ok()) << some.error().to_string();
       got = std::move(*some);
     }
