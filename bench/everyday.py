@@ -1,4 +1,4 @@
-"""Six everyday jobs through the real Claude Code, alone and as `ez do` runs it, for versus.py.
+"""Up to six everyday jobs through the real Claude Code, alone and as `ez do` runs it, for versus.py.
 
 Both replay the edits of the same commits. The reviewer, which only ez has, replays the turns and tokens of a median review without a finding,
 as played for docs/PERFORMANCE.md. So this counts no fixing of findings."""
