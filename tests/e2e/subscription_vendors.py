@@ -18,8 +18,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
+import harness  # noqa: F401 (it sets the path)
 from goal_models import ScriptedModel
 from private_network import PrivateNetwork
+from strict_provider import Provider
 from upstream import anthropic_events
 
 HOSTS = ["api.anthropic.com", "platform.claude.com", "chatgpt.com", "auth.openai.com",
@@ -67,6 +69,7 @@ class Vendors:
 
     def __init__(self, model: ScriptedModel) -> None:
         self.model = model
+        self.provider: Provider | None = None  # if set, it answers Claude Code and Codex in place of the model
         self.changed = threading.Condition()
         self.ends: dict[str, float] = {}  # of each access token
         self.refresh_token = ""  # the one that works
@@ -136,6 +139,8 @@ class Vendors:
                 return send({"error": {"code": 401, "status": "UNAUTHENTICATED", "message": "Request had invalid authentication credentials."}}, 401)
             return send({"type": "error", "error": {"type": "authentication_error", "code": "token_expired", "message": "It has expired."}}, 401)
         if path.endswith(("/v1/messages", "/responses")):
+            if self.provider:
+                return self.provider.serve(call, body)
             self.requests.append((call.headers, body))
         if path == "/v1/messages":
             return self.answer_claude(call, body)
