@@ -31,6 +31,16 @@ def programs() -> Path:
     return newest_npm_agents() if os.environ.get("EZ_SOAK") == "newest_agents" else npm_agents()
 
 
+def sign_in_text(vendors: Vendors, program: str, seconds: int = HOURS) -> str:
+    tokens = vendors.issue(seconds)
+    end_ms = vendors.ends[tokens["access_token"]] * 1000
+    return json.dumps({
+        "claude": {"claudeAiOauth": {"accessToken": tokens["access_token"], "refreshToken": tokens["refresh_token"], "expiresAt": end_ms,
+                                     "scopes": tokens["scope"].split(), "subscriptionType": "max"}},
+        "codex": {"auth_mode": "chatgpt", "tokens": {**tokens, "account_id": "ada"}, "last_refresh": time.strftime("%FT%TZ", time.gmtime())},
+        "gemini": {**tokens, "expiry_date": end_ms}}[program])
+
+
 class SubscriptionCase(AcceptanceCase):
     program = "claude"
     slots = 8
@@ -64,13 +74,7 @@ class SubscriptionCase(AcceptanceCase):
         self.start_worker()
 
     def sign_in(self, seconds: int = HOURS) -> None:
-        tokens = self.vendors.issue(seconds)
-        end_ms = self.vendors.ends[tokens["access_token"]] * 1000
-        self.file.write_text(json.dumps({
-            "claude": {"claudeAiOauth": {"accessToken": tokens["access_token"], "refreshToken": tokens["refresh_token"], "expiresAt": end_ms,
-                                         "scopes": tokens["scope"].split(), "subscriptionType": "max"}},
-            "codex": {"auth_mode": "chatgpt", "tokens": {**tokens, "account_id": "ada"}, "last_refresh": time.strftime("%FT%TZ", time.gmtime())},
-            "gemini": {**tokens, "expiry_date": end_ms}}[self.program]))
+        self.file.write_text(sign_in_text(self.vendors, self.program, seconds))
 
     def in_terminal(self, *words: str) -> subprocess.CompletedProcess:
         """Without words, the person asks their program something."""

@@ -5,9 +5,9 @@ The model has no memory. It reads its place from the conversation and repeats a 
 import re
 import shlex
 
-from billing_provider import blocks_of
 from goal_models import Call
 from llm_provider import REVIEWER
+from strict_provider.wire import blocks_of
 
 PER_TASK = 5
 TASKS_PER_MILESTONE = 5

@@ -1,11 +1,11 @@
 """One goal without faults and with them, on a provider that keeps its own ledger. docs/contributing/testing.md explains it."""
 import errno
 import itertools
-import json
 import os
 import signal
 import subprocess
 import sys
+import threading
 import time
 import unittest
 from collections import Counter
@@ -13,14 +13,15 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Any
 
-from billing_provider import FIRST_MODEL, OFFLINE, BillingProvider, Entry
 from harness import EZ, Sandbox, Server, git, make_repository, wait_until
+from strict_provider import MODELS, Call, Entry, Fault, Move, Provider, Use, transport
 from tariff_model import TariffModel, check, tariff_path
 
 REQUIREMENTS = int(os.environ.get("EZ_GOAL_REQUIREMENTS", "100"))  # a multiple of 10
 ROUNDS = int(os.environ.get("EZ_GOAL_FAULT_ROUNDS", "3"))  # of ten faults
 BUDGET_USD = 100
 AGENTS = 4
+THINKING_TOKENS = 300  # of each answer
 LONGER_THAN_A_LEASE_S = 35
 PATIENCE_S = 600
 BRANCH = "ez/r1"
@@ -40,6 +41,57 @@ def signal_all(pids: list[int], number: int) -> None:
             os.kill(pid, number)
 
 
+class HoldingProvider(Provider):
+    """It has outages, and can hold the answers of calls that it has billed."""
+
+    def __init__(self) -> None:
+        super().__init__(self.move, aside=self.move, retry_after_s=2)
+        self.model = TariffModel(REQUIREMENTS)
+        self.names: dict[int, str] = {}  # of each call's conversation
+        self.outage: Fault | None = None
+        self.refused: Counter[str] = Counter()
+        self.hold_from = sys.maxsize  # answers wait once the bill has so many entries
+        self.held: list[tuple[Entry, threading.Event]] = []
+        self.unanswered: list[Entry] = []
+
+    def move(self, call: Call) -> Move | Fault:
+        if outage := self.outage:
+            self.refused[outage.value] += 1
+            return outage
+        self.names[call.number], calls = self.model(call.body["messages"])
+        return Use(calls, "Next.", thinking=THINKING_TOKENS)
+
+    def serve(self, http: transport.Http, body: dict) -> None:
+        if self.outage is Fault.RESET and http.command == "GET":  # ez asks whether the network is back
+            self.refused[Fault.RESET.value] += 1
+            return transport.reset(http)
+        super().serve(http, body)
+
+    def deliver(self, http: transport.Http, dialect: Any, entry: Entry, *rest: Any) -> None:
+        released = threading.Event()
+        with self.lock:
+            if entry.dollars and len(self.bill) >= self.hold_from:
+                self.held.append((entry, released))
+            else:
+                released.set()
+        released.wait()
+        if entry in self.unanswered:
+            return transport.reset(http)
+        super().deliver(http, dialect, entry, *rest)
+
+    def release(self, cut: bool = False) -> None:
+        """The held calls get their answers, or lose their connections."""
+        with self.lock:
+            while self.held:
+                entry, released = self.held.pop()
+                self.unanswered += [entry] * cut
+                released.set()
+
+    def close(self) -> None:
+        self.release(cut=True)
+        super().close()
+
+
 class Day:
     """`ez goal` on a server, whose data and repository are on a disk of their own. Each fault begins while the provider holds calls."""
 
@@ -52,13 +104,13 @@ class Day:
             raise unittest.SkipTest("mounting a tmpfs needs root")
         cleanup.callback(subprocess.run, ["umount", "-l", self.disk])
         self.repository = make_repository(self.disk / "shop")
-        self.provider = BillingProvider(TariffModel(REQUIREMENTS))
+        self.provider = HoldingProvider()
         self.server = Server(self.disk / "data", agents=AGENTS, wrapper=WITH_KEY)
         cleanup.callback(self.server.stop)
         cleanup.callback(self.provider.close)
         self.server.log = self.box.root / "server.log"
         self.server.data.mkdir()
-        (self.server.data / "models.yaml").write_text(json.dumps({"providers": {"anthropic": {"base_url": self.provider.url}}}))
+        self.provider.configure(self.server.data)
         self.server.listen = self.server.start().url.removeprefix("http://")
         self.commits: list[str] = []  # of the person
         self.round = 0
@@ -88,13 +140,13 @@ class Day:
         """Each fault comes with the number of the paid call at which it begins, and with its round."""
         began = time.monotonic()
         for call, self.round, fault in faults:
-            self.provider.hold_from = max(call, len(self.provider.ledger) + 2)
+            self.provider.hold_from = max(call, len(self.provider.bill) + 2)
             self.provider.release()
             self.until(lambda: self.provider.held, fault.__name__)
             # Real agents spend most of their time in calls. In odd rounds the fault also meets commands, checks and merges.
             if self.round % 2 == 0:
                 self.until(lambda: len(self.provider.held) >= sum(one["state"] == "running" for one in self.server.run("r1")["tasks"]), "all calls")
-            print(f"{time.monotonic() - began:4.0f} s, call {len(self.provider.ledger)}, {len(self.provider.held)} in flight: {fault.__name__}", flush=True)
+            print(f"{time.monotonic() - began:4.0f} s, call {len(self.provider.bill)}, {len(self.provider.held)} in flight: {fault.__name__}", flush=True)
             fault(self)
         self.provider.hold_from = sys.maxsize
         self.provider.release()
@@ -102,26 +154,26 @@ class Day:
         print(f"{time.monotonic() - began:4.0f} s: the end", flush=True)
         return self.server.call("GET", "/v1/runs/r1/goal")
 
-    def outage(self, kind: str, cause: str) -> None:
+    def outage(self, kind: Fault, cause: str) -> None:
         """It lasts until the goal says that it waits; in the first round only until a call is refused."""
         self.provider.outage = kind
-        self.provider.release(cut=kind == OFFLINE)
-        self.until(lambda: self.provider.release() or self.provider.refused[kind] > 0, "a refused call")
+        self.provider.release(cut=kind == Fault.RESET)
+        self.until(lambda: self.provider.release() or self.provider.refused[kind.value] > 0, "a refused call")
         if self.round > 0:
             self.until_it_waits_for(cause)
-        self.provider.outage = ""
+        self.provider.outage = None
 
     def rate_limit(self) -> None:
-        self.outage("rate limit", "provider")
+        self.outage(Fault.RATE_LIMIT, "provider")
 
     def overload(self) -> None:
-        self.outage("overloaded", "provider")
+        self.outage(Fault.OVERLOAD, "provider")
 
     def dropped_connections(self) -> None:
-        self.outage(OFFLINE, "network")
+        self.outage(Fault.RESET, "network")
 
     def empty_credit(self) -> None:
-        self.outage("no credit", "credit")
+        self.outage(Fault.NO_CREDIT, "credit")
 
     def restart_without_key(self) -> None:
         for self.server.wrapper in (WITHOUT_KEY, WITH_KEY):
@@ -199,27 +251,29 @@ FAULTS = (Day.rate_limit, Day.kill, Day.empty_credit, Day.checked_out_branch, Da
           Day.restart_without_key, Day.overload, Day.suspend)
 
 
-def paid(ledger: list[Entry], model: str = "") -> float:
-    return sum(entry.dollars(model) for entry in ledger)
+def paid(ledger: list[Entry], models: dict[str, str] | None = None) -> float:
+    """With `models`, each role is priced on that model."""
+    return sum(MODELS[(models or {}).get(entry.role, entry.model)].dollars(entry.usage) for entry in ledger)
 
 
-def print_extras(calm: list[Entry], troubled: list[Entry]) -> None:
+def print_extras(calm: HoldingProvider, troubled: HoldingProvider) -> None:
     print(f"{'conversation':28}{'calls':>10}{'largest request':>18}{'extra':>10}")
-    for name in dict.fromkeys(entry.conversation for entry in calm + troubled):
-        before, after = ([entry for entry in ledger if entry.conversation == name] for ledger in (calm, troubled))
+    for name in dict.fromkeys([*calm.names.values(), *troubled.names.values()]):
+        before, after = ([entry for entry in one.bill if one.names[entry.number] == name] for one in (calm, troubled))
         if abs(extra := paid(after) - paid(before)) >= 0.001:
-            sizes = " -> ".join(str(max((sum(entry.tokens[:3]) for entry in entries), default=0)) for entries in (before, after))
+            sizes = " -> ".join(str(max((entry.usage.input for entry in entries), default=0)) for entries in (before, after))
             print(f"{name:28}{f'{len(before)} -> {len(after)}':>10}{sizes:>18}{extra:>+10.4f}")
 
 
 class LongGoal(unittest.TestCase):
-    def meet(self, faults: list) -> list[Entry]:
+    def meet(self, faults: list) -> HoldingProvider:
         with ExitStack() as cleanup:
             day = Day(cleanup)
-            run, ledger = day.play(faults)["run"], day.provider.ledger
+            run, ledger = day.play(faults)["run"], day.provider.bill
             cost, unconfirmed = run["cost_microusd"] / 1e6, run.get("unconfirmed_microusd", 0) / 1e6
+            tokens = [sum(getattr(entry.usage, kind) for entry in ledger) for kind in ("plain", "written", "read", "output")]
             print(f"{len(faults)} faults: calls {dict(Counter(entry.model for entry in ledger))}, refused {dict(day.provider.refused)}\n"
-                  f"  tokens (input, cache write, cache read, output): {[sum(counts) for counts in zip(*(entry.tokens for entry in ledger), strict=True)]}\n"
+                  f"  tokens (input, cache write, cache read, output): {tokens}\n"
                   f"  paid ${paid(ledger):.4f}, of which ${paid(day.provider.unanswered):.4f} for {len(day.provider.unanswered)} calls that a fault cut off\n"
                   f"  ez has ${cost - unconfirmed:.4f} known and ${unconfirmed:.4f} unconfirmed", flush=True)
             self.assertEqual((run["state"], day.holding()), ("succeeded", REQUIREMENTS), run.get("error"))
@@ -232,16 +286,17 @@ class LongGoal(unittest.TestCase):
             git(day.repository, "merge", "--ff-only", BRANCH)
             self.assertLessEqual(set(day.commits), set(git(day.repository, "rev-list", "main").split()))
             subprocess.run(["sh", "-ec", "".join(map(check, range(1, REQUIREMENTS + 1)))], cwd=day.repository, check=True)
-            return ledger
+            self.assertEqual(day.provider.invalid, [])
+            return day.provider
 
     def test_it_is_met_through_faults(self):
         calm = self.meet([])
         order = list(itertools.product(range(ROUNDS), FAULTS))
-        troubled = self.meet([(len(calm) * (n + 1) // (len(order) + 2), *fault) for n, fault in enumerate(order)])
+        troubled = self.meet([(len(calm.bill) * (n + 1) // (len(order) + 2), *fault) for n, fault in enumerate(order)])
         print_extras(calm, troubled)
         # An agent that falls back on a cheaper model must not hide repeated work.
-        extras = [paid(troubled, model) / paid(calm) - 1 for model in ("", FIRST_MODEL)]
-        print(f"{extras[0]:+.1%} paid; {extras[1]:+.1%} at the prices of {FIRST_MODEL} alone")
+        extras = [paid(troubled.bill, models) / calm.dollars - 1 for models in (None, {entry.role: entry.model for entry in calm.bill})]
+        print(f"{extras[0]:+.1%} paid; {extras[1]:+.1%} at the prices of each role's usual model")
 
 
 if __name__ == "__main__":

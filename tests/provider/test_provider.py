@@ -174,6 +174,12 @@ class ResponsesTest(Rules, unittest.TestCase):
         results = [{"type": "function_call_output", "call_id": item["call_id"], "output": "ok"} for item in answer["output"] if "call_id" in item]
         return answer["output"] + (results or [{"role": "user", "content": "Go on."}])
 
+    def test_the_turn_outlasts_a_compaction(self):
+        self.turn()
+        self.post(input=[*self.history, {"type": "compaction_trigger"}])
+        [item] = json.loads(self.raw)["output"]
+        self.assertEqual((item["type"], self.post(input=[item]).turn), ("compaction", 1))
+
     def test_a_long_context_costs_more(self):
         self.assertAlmostEqual(MODELS[SOL].dollars(Usage(plain=300_000, output=1000)), 1.2 + 0.015)
 

@@ -52,6 +52,7 @@ MODELS = {
     "claude-sonnet-5-5": Model(2, 0.1, 10),
     "claude-haiku-5-5": Model(0.1, 0.01, 0.5, long=(100_000, 5, 5)),
     "claude-haiku-4-5": Model(1, 0.1, 5, context_tokens=200_000, output_tokens=64_000, min_cached_tokens=4096),
+    "gpt-6.3-astra": gpt(8, 0.4, 40, since_6_2=True),
     "gpt-6.2-astra": gpt(8, 0.4, 40, since_6_2=True),
     "gpt-6.2-sol": gpt(2, 0.1, 10, since_6_2=True),
     "gpt-6.1-sol": gpt(2, 0.1, 10),

@@ -21,7 +21,7 @@ def last_text(history: list[Said]) -> str:
 def purpose_of(request: Request) -> str:
     if request.output_limit == 0:
         return "refresh"
-    if any(words in last_text(request.history) for words in SUMMARY_REQUESTS):
+    if request.asks_for_compaction or any(words in last_text(request.history) for words in SUMMARY_REQUESTS):
         return "summary"
     return "work" if request.tools else "other"
 

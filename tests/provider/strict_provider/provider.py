@@ -159,7 +159,8 @@ class Provider:
         chosen = (self.script if call.purpose == "work" else self.aside)(call)
         move = self.move_for(chosen, call, dialect, usage) if isinstance(chosen, Fault) else chosen
         tier = self.tier if body.get("service_tier") in (None, "auto") else body["service_tier"]
-        answer = Answer("", body["model"], tier if tier in model.tiers else "default", usage, *move.content(call))
+        answer = Answer("", body["model"], tier if tier in model.tiers else "default", usage, *move.content(call),
+                        is_compaction=request.asks_for_compaction)
         fit(answer, move, call.output_limit, model.context_tokens - usage.input)
         outcome = chosen.value if isinstance(chosen, Fault) else "cut" if answer.cut_by and call.output_limit else "answered"
         with self.lock:

@@ -55,6 +55,15 @@ def tool_names(holder: Json) -> Iterator[str]:
         yield from tool_names(tool) if "tools" in tool else [tool.get("name", tool["type"])]
 
 
+def said_in(item: Json) -> Said:
+    kind = item.get("type", "message")
+    if kind in CALLS:
+        return Said(True, item[CALLS[kind]], item["call_id"])
+    if kind == "compaction":
+        return Said(True, item["encrypted_content"])
+    return Said(item.get("role") == "assistant" or kind == "reasoning", text_of(item.get("content") or item.get("output")))
+
+
 def read(body: Json, model: Model) -> Request:
     items: list[Json] = [{"role": "user", "content": body["input"]}] if isinstance(body["input"], str) else body["input"]
     limit = body.get("max_output_tokens")
@@ -63,11 +72,8 @@ def read(body: Json, model: Model) -> Request:
     require(body.get("service_tier") in (None, "auto", *TIER_FACTORS), "Invalid value for 'service_tier'.")
     require(not body.get("previous_response_id"), "Previous response not found.")
     check_conversation(items)
-    history = [Said(True, item[CALLS[item["type"]]], item["call_id"]) if item.get("type") in CALLS
-               else Said(item.get("role") == "assistant" or item.get("type") == "reasoning", text_of(item.get("content") or item.get("output")))
-               for item in items]
-    return Request(parts_of(body, items, model), history, tuple(name for holder in (body, *items) for name in tool_names(holder)), limit,
-                   (body.get("reasoning") or {}).get("effort"), body.get("tool_choice") != "none")
+    return Request(parts_of(body, items, model), list(map(said_in, items)), tuple(name for holder in (body, *items) for name in tool_names(holder)), limit,
+                   (body.get("reasoning") or {}).get("effort"), body.get("tool_choice") != "none", items[-1].get("type") == "compaction_trigger")
 
 
 def whole(answer: Answer) -> Json:
@@ -75,7 +81,9 @@ def whole(answer: Answer) -> Json:
     output: list[Json] = []
     if usage.thinking:
         output.append({"type": "reasoning", "id": f"rs_{answer.id}", "summary": [], "encrypted_content": sealed_thinking(usage.thinking)})
-    if answer.text:
+    if answer.is_compaction:
+        output.append({"type": "compaction", "id": f"cmp_{answer.id}", "encrypted_content": answer.text})
+    elif answer.text:
         output.append({"type": "message", "id": f"msg_{answer.id}", "role": "assistant", "status": status,
                        "content": [{"type": "output_text", "text": answer.text, "annotations": []}]})
     for at, (name, arguments) in enumerate(answer.calls):
@@ -106,7 +114,7 @@ def events(answer: Answer) -> Iterator[Json]:
             yield {"type": "response.content_part.added", **place, "content_index": 0, "part": {**item["content"][0], "text": ""}}
             yield {"type": "response.output_text.delta", **place, "content_index": 0, "delta": answer.text}
         else:
-            yield {**added, "item": {**item, "encrypted_content": None}}
+            yield {**added, "item": {**item, "encrypted_content": ""}}
         yield {"type": "response.output_item.done", "output_index": index, "item": item}
     yield {"type": f"response.{response['status']}", "response": response}
 

@@ -57,18 +57,23 @@ class Use(Move):
 @dataclass(frozen=True)
 class Run(Move):
     command: str
+    beside: Sequence[str] = ()  # further commands, as parallel tool calls
 
     def content(self, call: Call) -> tuple[str, list[tuple[str, Json | str]]]:
-        for name in ("run_command", "Bash"):
-            if name in call.tools:
-                return "", [(name, {"command": self.command})]
-        arguments = {"cmd": self.command, "yield_time_ms": 30_000}
-        if "exec_command" in call.tools:
-            return "", [("exec_command", arguments)]
-        assert "exec" in call.tools, f"no shell among {call.tools}"
-        # Codex's current models reach every tool through JavaScript. A long command returns a session, which has to be polled.
-        return "", [("exec", f'// @exec: {{"yield_time_ms": 900000}}\nlet r = await tools.exec_command({json.dumps(arguments)});\n'
-                             "while (text(r.output), r.session_id) r = await tools.write_stdin({session_id: r.session_id});")]
+        return "", [shell_call(call.tools, command) for command in (self.command, *self.beside)]
+
+
+def shell_call(tools: Sequence[str], command: str) -> tuple[str, Json | str]:
+    for name in ("run_command", "Bash"):
+        if name in tools:
+            return name, {"command": command}
+    arguments = {"cmd": command, "yield_time_ms": 30_000}
+    if "exec_command" in tools:
+        return "exec_command", arguments
+    assert "exec" in tools, f"no shell among {tools}"
+    # Codex's current models reach every tool through JavaScript. A long command returns a session, which has to be polled.
+    return "exec", (f'// @exec: {{"yield_time_ms": 900000}}\nlet r = await tools.exec_command({json.dumps(arguments)});\n'
+                    "while (text(r.output), r.session_id) r = await tools.write_stdin({session_id: r.session_id});")
 
 
 @dataclass(frozen=True)
@@ -101,7 +106,7 @@ class Fault(enum.Enum):
 Script = Callable[[Call], Move | Fault]
 
 
-def in_order(**moves: Sequence[Move]) -> Script:
+def in_order(**moves: Sequence[Move]) -> Callable[[Call], Move]:
     """Each conversation makes the moves of its role, and then finishes. A reviewer finds nothing."""
     def script(call: Call) -> Move:
         left = moves.get(call.role, [])[call.turn:]

@@ -79,6 +79,7 @@ class Request:
     output_limit: int | None
     effort: str | None
     may_use_tools: bool
+    asks_for_compaction: bool = False  # a summary that only the vendor can read
 
 
 @dataclass
@@ -90,6 +91,7 @@ class Answer:
     text: str = ""
     calls: list[tuple[str, Json | str]] = field(default_factory=list)  # a custom tool takes text
     cut_by: str = ""  # "limit" or "context"
+    is_compaction: bool = False
 
 
 class Dialect(Protocol):
