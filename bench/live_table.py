@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from everyday import commits_with_tests
+from everyday import commit_with_tests
 from products import ALONE, PLAYS, browser_tools, lay_starter, owners_score, work_of
 from public_work import copy_commit, folders_of
 from versus import Task, make_task, shell
@@ -46,7 +46,7 @@ def product_contest(size: str) -> Contest:
 
 def fix_contest(clone: Path, python: Path, folder: Path) -> Contest:
     suite = f"{python} -m pytest -q -p no:cacheprovider"
-    commit, (_, tests) = commits_with_tests(clone, suite, folder)[0]
+    commit, (_, tests) = commit_with_tests(clone, suite, folder)
     words = ["do", git(clone, "log", "-1", "--format=%B", commit).strip(), "--verify", suite]
 
     def score(place: Path, heads: list[str]) -> str:

@@ -5,69 +5,50 @@ import re
 import subprocess
 import sys
 import time
-from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from replayed_model import Block, Edits, Provider, call, text_of
+from replayed_model import prices
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from harness import EZ, ROOT, git, wait_until  # noqa: E402
+from strict_provider import Call, Finish, Json, Move, Provider, Use, seconds_for  # noqa: E402
 
 PLAYS = Path(__file__).resolve().parent / "products"
 STARTERS = {"small": ("react-router", ["billing"]), "large": ("django", [])}
 CHECKS = {"small": ["browser.py", "check_small.py"], "large": ["browser.py", "firm.py", "check_office.py", "check_large.py"]}
 ALONE = "Build this product on the base in this repository (read DESIGN.md), with tests of every numbered behaviour.\n\n"
-ROLES = {"You plan work": "lead", "Review a change that": "reviewer", "Write the tests of": "test writer", "Explore a running": "explorer",
-         "You are the arbiter": "arbiter"}
 UNPLAYED = "The play has no answer to this."
 PATIENCE_S = 3600
 Figures = dict[str, Any]
 Ez = Callable[..., subprocess.CompletedProcess[str]]
 
 
-def seat_of(request: Block) -> tuple[str, str]:
+def seat_of(call: Call) -> str:
     """The role of a conversation, and the test file of its area."""
-    prompt = text_of(request["messages"][0]["content"])
-    file = re.search(r"(?:^File: |Another agent is writing )(\S+)", prompt, re.M)
-    return next((role for words, role in ROLES.items() if words in prompt), "builder"), file[1] if file else ""
+    file = re.search(r"(?:^File: |Another agent is writing )(\S+)", call.first_text, re.M)
+    return ("builder" if call.role == "author" else call.role) + (f" {file[1]}" if file else "")
 
 
-class PlayedProvider(Provider):
+class PlayedModel:
     """Gives each conversation the answers that the same seat gave in the play, whatever it is asked."""
 
-    def __init__(self, play: dict[str, list[list[list[Block]]]]):
-        super().__init__(Edits({}, set()), [])
-        self.play = play
-        self.begun: Counter[str] = Counter()
-        self.by_role: dict[str, Counter[str]] = defaultdict(Counter)
+    def __init__(self, play: dict[str, list[list[list[Json]]]]):
+        self.waiting = {seat: iter(conversations) for seat, conversations in play.items()}
+        self.turns: dict[int, list[list[Json]]] = {}  # by conversation
+        self.played: set[int] = set()  # numbers of calls
         self.unplayed = 0
-        self.last_answer = self.dollars = 0.0  # of the calls that the play has
 
-    def answer(self, request: Block) -> list[Block]:
-        seat = " ".join(seat_of(request)).strip()
-        earlier = [message for message in request["messages"] if message["role"] == "assistant"]
-        ids = re.findall(r"toolu_(\d+)_", json.dumps(earlier))
-        with self.lock:
-            number = int(ids[0]) if ids else self.begun[seat]
-            self.begun[seat] += not ids
-        turns = (self.play.get(seat, [])[number:] or [[]])[0]
-        if len(earlier) >= len(turns):
-            self.unplayed += 1
-            return call("finish", summary=UNPLAYED, outcome="done", output={"summary": UNPLAYED})
-        return [{**block, "id": f"toolu_{number}_{len(earlier)}_{i}"} if block["type"] == "tool_use" else block for i, block in enumerate(turns[len(earlier)])]
-
-    def respond(self, request: Block) -> Block:
-        message = super().respond(request)
-        with self.lock:
-            if UNPLAYED in json.dumps(message["content"]):
-                return message
-            self.dollars = self.account.dollars
-            self.by_role[seat_of(request)[0]].update(message["usage"], calls=1)
-            self.last_answer = time.monotonic()
-        return message
+    def __call__(self, call: Call) -> Move:
+        if call.conversation not in self.turns:
+            self.turns[call.conversation] = next(self.waiting.get(seat_of(call), iter([])), [])
+        if left := self.turns[call.conversation][call.turn:]:
+            self.played.add(call.number)
+            return Use([(block["name"], block["input"]) for block in left[0]])
+        self.unplayed += 1
+        return Finish(UNPLAYED, {"summary": UNPLAYED})
 
 
 def lay_starter(size: str, folder: Path) -> None:
@@ -135,18 +116,20 @@ def served(provider: Provider, folder: Path) -> Iterator[Ez]:
 def replay(size: str, contestant: str, folder: Path) -> Figures:
     folder.mkdir()
     description = (PLAYS / f"{size}.md").read_text()
-    provider = PlayedProvider(json.loads((PLAYS / f"{size}-{contestant}.json").read_text()))
+    model = PlayedModel(json.loads((PLAYS / f"{size}-{contestant}.json").read_text()))
     if contestant == "alone":
         lay_starter(size, folder)
-    with served(provider, folder) as ez:
+    with Provider(model, delays=True) as provider, served(provider, folder) as ez:
         began = time.monotonic()
         words = ["goal", description, "--yes"] if contestant == "ez" else ["do", ALONE + description, "--no-review"]
         print(ez(*words, "--agent", "claude", "--plain").stdout, file=sys.stderr)
         # The conversation alone is done with its last answer; ez's own check of it is not counted.
-        seconds = (time.monotonic() if contestant == "ez" else provider.last_answer) - began
+        bill = [entry for entry in provider.bill if contestant == "ez" or entry.number in model.played]
+        seconds = (time.monotonic() if contestant == "ez" else bill[-1].at + seconds_for(bill[-1].usage)) - began
         run = json.loads(ez("show", "r1", "--json").stdout)
-        return {"seconds": round(seconds), "dollars": round(provider.dollars, 2), "calls": provider.account.calls - provider.unplayed, "state": run["state"],
-                "calls_not_in_the_play": provider.unplayed, "by_role": provider.by_role, "owners_checks": owners_score(size, ez, folder, work_of(run))}
+        by_role = {role: prices([entry for entry in bill if entry.role == role]) for role in sorted({entry.role for entry in bill})}
+        return {"seconds": round(seconds), **prices(bill), "state": run["state"], "calls_not_in_the_play": model.unplayed, "by_role": by_role,
+                "owners_checks": owners_score(size, ez, folder, work_of(run))}
 
 
 def product(size: str, folder: Path) -> tuple[Figures, Figures]:

@@ -5,7 +5,7 @@
 
 The environment has pytest and ruff. ez runs with its defaults and waits for each answer. The rivals have ez's system prompt and tools;
 their commands run, and their waits for the model are added up. A replay measures orchestration, not a model. EZ_BINARY names the ez.
-`everyday` needs the real `claude` on PATH."""
+Prices are the bill of the strict provider in tests/provider. `everyday` installs the real Claude Code."""
 import argparse
 import heapq
 import json
@@ -26,10 +26,11 @@ from typing import Any
 from everyday import everyday
 from products import STARTERS, product
 from public_work import copy_commit, folders_of
-from replayed_model import Account, Block, Edits, Provider, call, seconds_for, tokens
+from replayed_model import DONE, Edits, ReplayedModel, prices
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from harness import EZ, git, wait_until  # noqa: E402
+from strict_provider import MODELS, Json, Move, Provider, Run, Say, messages, seconds_for, tokens_in  # noqa: E402
 
 TYPE_RULES = """--isolated --select I002,F403,ANN001,ANN201,D100 --config 'lint.isort.required-imports=["from __future__ import annotations"]'"""
 # Of the migration, every contestant is given the new shared modules, and those whose behaviour changes together with their tests.
@@ -99,42 +100,57 @@ def make_task(clone: Path, python: Path, folder: Path, is_control: bool) -> Task
     return Task(sentence, repository, lint, tool, Edits(texts, wrong), f"{python} -m pytest -q -p no:cacheprovider")
 
 
-def converse(commands: list[str], folder: Path, opening: Block, account: Account, now: float = 0) -> float:
-    """Seconds of one conversation. A full context is replaced by a summary."""
-    began, messages = now, [{"role": "user", "content": [{"type": "text", "text": "The task. " * 30}]}]
+class Rival:
+    """An agent without ez. Its clock advances by the time of each answer and command."""
 
-    def ask(answer: list[Block]) -> float:
-        last = {**messages[-1], "content": [{**messages[-1]["content"][-1], "cache_control": {}}]}  # type: ignore[dict-item]
-        return seconds_for(account.charge({**opening, "messages": [*messages[:-1], last]}, answer, now))
+    def __init__(self, folder: Path, opening: Json, provider: Provider):
+        self.folder, self.opening, self.provider, self.now = folder, opening, provider, 0.0
+        provider.clock = lambda: self.now
 
-    for command in commands:
-        if tokens(messages) > CONTEXT_TOKENS:
-            summary = [{"type": "text", "text": f"{now:.2f}".ljust(4 * SUMMARY_TOKENS)}]
-            now += ask(summary)
-            messages[1:] = [{"role": "user", "content": summary}]
-        answer = call("run_command", command=command)
-        now += ask(answer) - time.monotonic()
-        result = shell(command, folder)[:MAX_RESULT_BYTES]
-        now += time.monotonic()
-        messages += [{"role": "assistant", "content": answer}, {"role": "user", "content": [{"type": "tool_result", "content": result}]}]
-    return now + ask(call("finish", summary="Change the files as asked\n\nTheir check passes.")) - began
+    def ask(self, history: list[Json], move: Move) -> list[Json]:
+        self.provider.script = lambda _: move
+        entry, answer = self.provider.take("messages", {**self.opening, "max_tokens": MODELS[self.opening["model"]].output_tokens,
+                                                        "messages": history, "cache_control": {"type": "ephemeral"}})
+        if isinstance(answer, Exception):
+            raise answer
+        self.now += seconds_for(entry.usage)
+        return list(messages.whole(answer)["content"])
+
+    def converse(self, commands: list[str]) -> None:
+        """A full context is replaced by a summary."""
+        history: list[Json] = [{"role": "user", "content": "The task. " * 30}]
+        for command in commands:
+            if tokens_in(history) > CONTEXT_TOKENS:
+                history[1:] = [{"role": "user", "content": self.ask(history, Say(f"{self.now:.2f}".ljust(4 * SUMMARY_TOKENS)))}]
+            answer, began = self.ask(history, Run(command)), time.monotonic()
+            result = {"type": "tool_result", "tool_use_id": answer[0]["id"], "content": shell(command, self.folder)[:MAX_RESULT_BYTES]}
+            self.now += time.monotonic() - began
+            history += [{"role": "assistant", "content": answer}, {"role": "user", "content": [result]}]
+        self.ask(history, DONE)
 
 
-def one_agent(task: Task, opening: Block) -> Figures:
-    folder, account = task.copy("alone"), Account()
+def rivals(conversations: list[list[str]], folder: Path, opening: Json, at_once: int = 1) -> Figures:
+    with Provider(lambda _: DONE, delays=True) as provider:
+        rival, free_at = Rival(folder, opening, provider), [0.0] * at_once
+        for commands in conversations:
+            rival.now = heapq.heappop(free_at)
+            rival.converse(commands)
+            heapq.heappush(free_at, rival.now)
+        return {"seconds": round(max(free_at)), **prices(provider.bill)}
+
+
+def one_agent(task: Task, opening: Json) -> Figures:
+    folder = task.copy("alone")
     commands = [*task.tool, task.listing, *task.edits.steps(list(task.edits.texts), task.lint), f"{task.suite} | tail -n 10"]
-    seconds = converse(commands, folder, opening, account)
-    return {"seconds": round(seconds), "dollars": round(account.dollars, 2), "calls": account.calls, "is_done": task.is_done_in(folder)}
+    return {**rivals([commands], folder, opening), "is_done": task.is_done_in(folder)}
 
 
-def unchecked(task: Task, opening: Block) -> Figures:
+def unchecked(task: Task, opening: Json) -> Figures:
     """A conversation for each file, 32 at a time."""
-    folder, account, free_at = task.copy("xargs"), Account(), [0.0] * 32
+    folder = task.copy("xargs")
     shell("".join(task.tool), folder)
-    for path in task.edits.texts:
-        start = heapq.heappop(free_at)
-        heapq.heappush(free_at, start + converse([task.edits.read([path]), task.edits.write(path)], folder, opening, account, start))
-    return {"seconds": round(max(free_at)), "dollars": round(account.dollars, 2), "broken_files": len(shell(task.listing, folder).split())}
+    conversations = [[task.edits.read([path]), task.edits.write(path)] for path in task.edits.texts]
+    return {**rivals(conversations, folder, opening, 32), "broken_files": len(shell(task.listing, folder).split())}
 
 
 def own_usage(data: Path) -> dict[int, tuple[float, int]]:
@@ -156,7 +172,8 @@ class Contestant:
 
     def __init__(self, task: Task, python: Path, agents: list[str]):
         self.task, self.folder, self.data = task, task.copy("ez"), task.repository.parent / "data"
-        self.provider, self.shown = Provider(task.edits, task.tool), ",".join(map(str, folders_of(python)))
+        self.model = ReplayedModel(task.edits, task.tool)
+        self.provider, self.shown = Provider(self.model, delays=True), ",".join(map(str, folders_of(python)))
         self.data.mkdir(mode=0o700)
         self.provider.configure(self.data)
         self.suites: set[str] = set()
@@ -187,8 +204,8 @@ class Contestant:
             time.sleep(0.5)
 
     def figures(self) -> Figures:
-        return {"seconds": round(time.monotonic() - self.began), "dollars": round(self.provider.account.dollars, 2),
-                "calls": self.provider.account.calls, "calls_at_once": self.provider.most_at_once, "suites": len(self.suites),
+        return {"seconds": round(time.monotonic() - self.began), **prices(self.provider.bill),
+                "calls_at_once": self.provider.most_in_flight, "suites": len(self.suites),
                 "own_cpu_s": round(sum(self.cpu.values()), 1), "own_megabytes": self.megabytes}
 
 
@@ -202,11 +219,13 @@ def contestant(task: Task, python: Path, *agents: str) -> Iterator[Contestant]:
         for process in reversed(one.processes):
             process.terminate()
             process.wait()
+        one.provider.close()
 
 
 def with_ratios(ours: Figures, alone: Figures, **more: Figures) -> Figures:
     return {"ez": ours, "one_agent": alone, **more, "times_faster": round(alone["seconds"] / ours["seconds"], 1),
-            "price_ratio": round(ours["dollars"] / alone["dollars"], 2)}
+            "price_ratio": round(ours["dollars"] / alone["dollars"], 2),
+            "price_ratio_to_middle_model": round(ours["dollars"] / alone["dollars_on_middle_model"], 2)}
 
 
 def migration(task: Task, python: Path) -> Figures:
@@ -216,7 +235,7 @@ def migration(task: Task, python: Path) -> Figures:
     git(one.folder, "checkout", "-q", "ez/r1")
     ours.update(verdict=view["verdict"]["headline"], questions=view["waiting_for_person"], is_done=task.is_done_in(one.folder))
     return {"items": len((one.folder / "items.txt").read_text().split()), "by_hand": len(task.edits.texts),
-            **with_ratios(ours, one_agent(task, one.provider.opening), xargs=unchecked(task, one.provider.opening))}
+            **with_ratios(ours, one_agent(task, one.model.opening), xargs=unchecked(task, one.model.opening))}
 
 
 def backlog(task: Task, python: Path) -> Figures:
@@ -227,10 +246,8 @@ def backlog(task: Task, python: Path) -> Figures:
             one.ez("do", f"{task.sentence}. The files: {json.dumps([path])}", "--agent", "claude", "--detach")
         wait_until(lambda: "working" not in one.ez("jobs").stdout, "the jobs", PATIENCE_S, 1)
         ours = {**one.figures(), "ready": sum(job["status"] == "ready" for job in json.loads(one.ez("jobs", "--json").stdout)["items"])}
-    folder, account, seconds = task.copy("alone"), Account(), 0.0
-    for path in paths:
-        seconds += converse(task.edits.steps([path], f"{task.suite} | tail -n 10"), folder, one.provider.opening, account, seconds)
-    return with_ratios(ours, {"seconds": round(seconds), "dollars": round(account.dollars, 2), "calls": account.calls})
+    conversations = [task.edits.steps([path], f"{task.suite} | tail -n 10") for path in paths]
+    return with_ratios(ours, rivals(conversations, task.copy("alone"), one.model.opening))
 
 
 def scale(task: Task, python: Path) -> Figures:
@@ -244,7 +261,7 @@ def scale(task: Task, python: Path) -> Figures:
     with contestant(task, python, "--agents", "0") as one:
         one.processes += [one.start("agent", "--name", f"worker-{n}", "--type", "exec,claude", "--capacity", "34") for n in range(3)]
         one.ez("run", str(workflow), "--input", f"repo={one.folder}")
-        wait_until(lambda: one.view("r1")["counts"].get("running", 0) >= 100 and one.provider.account.calls >= 200, "the agents", PATIENCE_S, 1)
+        wait_until(lambda: one.view("r1")["counts"].get("running", 0) >= 100 and len(one.provider.bill) >= 200, "the agents", PATIENCE_S, 1)
         one.processes[-1].kill()
         flagged = set()
         while (view := one.view("r1"))["state"] == "running" and time.monotonic() - one.began < PATIENCE_S:
@@ -270,7 +287,7 @@ def main() -> None:
         folder = Path(tempfile.mkdtemp(prefix="ez-versus-"))
         try:
             if name == "everyday":
-                print(json.dumps({name: everyday(options.clone.absolute(), options.python.absolute(), folder, EZ)}), flush=True)
+                print(json.dumps({name: with_ratios(*everyday(options.clone.absolute(), options.python.absolute(), folder))}), flush=True)
                 continue
             if name in STARTERS:
                 print(json.dumps({name: with_ratios(*product(name, folder))}), flush=True)
