@@ -123,7 +123,7 @@ class Applying(ApplyCase):
             done; git show --format=%s --name-only; git --no-optional-locks status --short"""
         done = subprocess.run(["unshare", "--map-root-user", "--mount", "sh", "-ec", script, EZ], cwd=self.repository, text=True,
                               capture_output=True, timeout=240, env={**os.environ, **self.variables})
-        self.assertRegex(done.stdout + done.stderr, r"^(refused\n){10,}Do the work of r1\n\nlarge\nshop.py\n M shop.py\n$")
+        self.assertRegex(done.stdout + done.stderr, r"^(refused\n){10,50}Do the work of r1\n\nlarge\nshop.py\n M shop.py\n$")
 
 
 class Screen(ApplyCase):

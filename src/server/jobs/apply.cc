@@ -116,6 +116,12 @@ class Applier {
                  "`ez apply` applies it to the branch that you are on.");
   }
 
+  Result<std::string> with_uncommitted(const std::string& head) const {
+    EZ_ASSIGN(const std::string tree, agents::tree_with_changes(git_, head));
+    EZ_ASSIGN(const std::string committed, agents::tree_of(git_, head));
+    return tree == committed ? head : agents::write_scratch_commit(git_, tree, {head}, "Uncommitted changes");
+  }
+
   Result<Plan> make_plan(Group group, bool commits) {
     Plan plan;
     CheckoutUpdate& update = plan.update;
@@ -123,8 +129,7 @@ class Applier {
     if (update.at.commit.empty()) return Error(Code::RepositoryInvalid, "your branch has no commit yet");
     if (!applying_.ref.empty() && applying_.ref != update.at.ref) return switched();
     if (commits) EZ_TRY(refuse_stopped_operation(git_));
-    EZ_ASSIGN(update.from,
-              commits ? update.at.commit : agents::commit_changes(git_.top(), update.at.commit, ""));
+    EZ_ASSIGN(update.from, commits ? update.at.commit : with_uncommitted(update.at.commit));
     plan.merge = update.from;
     for (const std::size_t index : group) EZ_TRY(add_step(plan, index));
     if (plan.steps.empty()) return plan;
@@ -178,7 +183,7 @@ class Applier {
       answer.notes.push_back("Both sides add lines at one place in " + name_list(merged.settled) +
                              "; all are kept.");
     if (work.tip != work.head) answer.notes.push_back("It includes your commits on " + offer.branch + ".");
-    EZ_ASSIGN(plan.merge, agents::write_commit(git_, merged.tree, {plan.merge, work.tip},
+    EZ_ASSIGN(plan.merge, agents::write_scratch_commit(git_, merged.tree, {plan.merge, work.tip},
                                                std::string(orchestration::kMergeToCheck)));
     plan.steps.push_back({index, std::move(commit)});
     return {};

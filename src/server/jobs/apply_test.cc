@@ -104,6 +104,24 @@ TEST_F(ApplyTest, AHookThatRefusesLeavesNothing) {
   EXPECT_EQ(shell("grep -c TEN .git/ez-kept/a"), "1");
 }
 
+// A commit with the time in it would be a new object in each second.
+TEST_F(ApplyTest, RepeatingARefusedApplyTakesNoSpace) {
+  const Offer offer = repository.job("sed -i s/^10$/ten/ a"), red = repository.job("touch red");
+  shell("sed -i s/^1$/staged/ a; git add a; echo mine >> a");
+  hook("exit 1");
+  const auto objects_after_refusals = [&] {
+    applying.commits = true;
+    expect_refusal(offer, "git commit");
+    applying.commits = false;
+    expect_refusal(red, "red");
+    return shell("git count-objects");
+  };
+  const std::string first = objects_after_refusals();
+  EXPECT_EQ(objects_after_refusals(), first);
+  EXPECT_EQ(shell("git fsck --unreachable | sed -n 's/.* commit //p' | git log --stdin --no-walk --format='%as %cs' | uniq"),
+            "2000-01-01 2000-01-01");
+}
+
 TEST_F(ApplyTest, WhatAnEditorSavesDuringAHookThatRefusesStays) {
   const Offer offer = repository.job("echo work >> a");
   for (const std::string save : {"echo saved >> a", "seq 20 > a; echo saved >> a"}) {

@@ -59,6 +59,28 @@ Status add_edits_of_modules(const Git& git, GitCall call, const std::vector<std:
 
 }  // namespace
 
+Result<std::string> tree_with_changes(const Git& git, const std::string& head,
+                                      const std::vector<std::string>& except, int module_depth) {
+  // A copy of the index, which knows what is unchanged and what a sparse checkout leaves out.
+  const TemporaryFolder place("changes");
+  if (place.path().empty()) return Error(Code::IoFailed, "no place for a folder in /tmp");
+  const std::string index = place.path() + "/index";
+  EZ_TRY(copy_index_file(git.own_dir() + "/index", index));
+  GitCall call = owners_call(git, {"add", "--all", "--", "."});
+  for (const std::string& folder : unignored_packages(git))
+    call.arguments.push_back(":(exclude,literal)" + folder);
+  call.index_file = index;
+  EZ_ASSIGN(std::string said, git.text(call));
+  for (const std::string& file : except) {
+    if (!file.starts_with(git.top() + "/")) continue;
+    call.arguments = {"reset", "--quiet", head, "--", ":(top,literal)" + file.substr(git.top().size() + 1)};
+    EZ_TRY(git.text(call));
+  }
+  if (module_depth > 0) EZ_TRY(add_edits_of_modules(git, call, except, module_depth - 1));
+  call.arguments = {"write-tree"};
+  return git.text(call);
+}
+
 Result<std::string> commit_changes(const std::string& path, const std::string& start,
                                    const std::string& branch, const std::vector<std::string>& except,
                                    int module_depth) {
@@ -79,24 +101,7 @@ Result<std::string> commit_changes(const std::string& path, const std::string& s
     }
   }
   if (git.top().empty()) return head;
-  // A copy of the index, which knows what is unchanged and what a sparse checkout leaves out.
-  const TemporaryFolder place("changes");
-  if (place.path().empty()) return Error(Code::IoFailed, "no place for a folder in /tmp");
-  const std::string index = place.path() + "/index";
-  EZ_TRY(copy_index_file(git.own_dir() + "/index", index));
-  GitCall call = owners_call(git, {"add", "--all", "--", "."});
-  for (const std::string& folder : unignored_packages(git))
-    call.arguments.push_back(":(exclude,literal)" + folder);
-  call.index_file = index;
-  EZ_ASSIGN(std::string said, git.text(call));
-  for (const std::string& file : except) {
-    if (!file.starts_with(git.top() + "/")) continue;
-    call.arguments = {"reset", "--quiet", head, "--", ":(top,literal)" + file.substr(git.top().size() + 1)};
-    EZ_TRY(git.text(call));
-  }
-  if (module_depth > 0) EZ_TRY(add_edits_of_modules(git, call, except, module_depth - 1));
-  call.arguments = {"write-tree"};
-  EZ_ASSIGN(const std::string tree, git.text(call));
+  EZ_ASSIGN(const std::string tree, tree_with_changes(git, head, except, module_depth));
   EZ_ASSIGN(const std::string before, git.text({"rev-parse", "--verify", head + "^{tree}"}));
   if (tree == before) return head;
   GitCall write;

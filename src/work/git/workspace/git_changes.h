@@ -20,6 +20,10 @@ namespace ez::agents {
                                                  const std::string& branch,
                                                  const std::vector<std::string>& except = {},
                                                  int module_depth = 0);
+// Only the tree of that commit. `git` was opened by a working tree, which is at `head`.
+[[nodiscard]] Result<std::string> tree_with_changes(const Git& git, const std::string& head,
+                                                    const std::vector<std::string>& except = {},
+                                                    int module_depth = 0);
 // Whether commit_changes() has made it.
 [[nodiscard]] Result<bool> is_snapshot(const Git& git, const std::string& commit);
 

@@ -39,6 +39,15 @@ Result<std::string> blob_with_conflicts(const Git& git, const MergeFile& file, C
   return git.text({"hash-object", "-w", "--no-filters", folder + "/1"});
 }
 
+GitCall commit_tree_call(const std::string& tree, const std::vector<std::string>& parents,
+                         const std::string& message) {
+  GitCall call;
+  call.arguments = {"commit-tree", tree, "-F", "-"};
+  for (const std::string& parent : parents) call.arguments.insert(call.arguments.end(), {"-p", parent});
+  call.input = message.ends_with('\n') ? message : message + "\n";
+  return call;
+}
+
 }  // namespace
 
 Result<MergeProblem> merge_three_way(const Git& git, const ThreeWay& sides) {
@@ -52,9 +61,9 @@ Result<MergeProblem> merge_three_way(const Git& git, const ThreeWay& sides) {
     return clean;
   }
   // Before git 2.40, merge-tree takes its base only from history.
-  EZ_ASSIGN(const std::string base, write_commit(git, trees[0], {}, "base"));
-  EZ_ASSIGN(const std::string ours, write_commit(git, trees[1], {base}, "ours"));
-  EZ_ASSIGN(const std::string theirs, write_commit(git, trees[2], {base}, "theirs"));
+  EZ_ASSIGN(const std::string base, write_scratch_commit(git, trees[0], {}, "base"));
+  EZ_ASSIGN(const std::string ours, write_scratch_commit(git, trees[1], {base}, "ours"));
+  EZ_ASSIGN(const std::string theirs, write_scratch_commit(git, trees[2], {base}, "theirs"));
   const TemporaryFolder folder("three-way");
   if (folder.path().empty()) return Error(Code::IoFailed, "there is no temporary folder");
   EZ_TRY(make_folders(folder.path() + "/tree"));
@@ -107,10 +116,14 @@ Result<std::string> tree_of(const Git& git, const std::string& commit) {
 
 Result<std::string> write_commit(const Git& git, const std::string& tree,
                                  const std::vector<std::string>& parents, const std::string& message) {
-  GitCall call;
-  call.arguments = {"commit-tree", tree, "-F", "-"};
-  for (const std::string& parent : parents) call.arguments.insert(call.arguments.end(), {"-p", parent});
-  call.input = message.ends_with('\n') ? message : message + "\n";
+  return git.text(commit_tree_call(tree, parents, message));
+}
+
+Result<std::string> write_scratch_commit(const Git& git, const std::string& tree,
+                                         const std::vector<std::string>& parents,
+                                         const std::string& message) {
+  GitCall call = commit_tree_call(tree, parents, message);
+  call.environment = {"GIT_AUTHOR_DATE=2000-01-01T00:00:00Z", "GIT_COMMITTER_DATE=2000-01-01T00:00:00Z"};
   return git.text(call);
 }
 

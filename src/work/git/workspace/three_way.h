@@ -33,6 +33,11 @@ enum class ConflictsAre {
                                                const std::vector<std::string>& parents,
                                                const std::string& message);
 
+// For a commit that never enters anybody's history. It has a fixed date, so writing it again takes no space.
+[[nodiscard]] Result<std::string> write_scratch_commit(const Git& git, const std::string& tree,
+                                                       const std::vector<std::string>& parents,
+                                                       const std::string& message);
+
 // A commit with both, which is one of them where possible. Empty: they conflict.
 [[nodiscard]] Result<std::string> commit_with_both(const Git& git, const std::string& ours,
                                                    const std::string& theirs);
