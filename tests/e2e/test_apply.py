@@ -11,8 +11,9 @@ from prompt_snapshots import assert_paragraph
 from terminal import Terminal
 from test_do_follow_up import SCRIPT, JobCase
 
-# It keeps both sides of a conflict, and otherwise does what follows "by: ".
-RESOLVER = """if grep -qs '^<<<<<<<' shop.py; then sed -i '/^[<=>]/d' shop.py; cp "$0" /ez/artifacts/prompt
+# It keeps both sides of a conflict (only its own if there is a file `careless`), and otherwise does what follows "by: ".
+RESOLVER = """if grep -qs '^<<<<<<<' shop.py; then [ ! -e careless ] || sed -i '/^</,/^=/d' shop.py
+  sed -i '/^[<=>]/d' shop.py; cp "$0" /ez/artifacts/prompt
   [ ! -e also ] || echo more >> also; echo 'Keep both sides'; exit; fi\n""" + SCRIPT
 
 
@@ -63,6 +64,46 @@ class Applying(ApplyCase):
         before = self.state()
         self.assertRegex(self.ez("apply", status=2), "(?s)tests that failed before.*it has also changed also")
         self.assertEqual((self.state(), self.statuses()), (before, {"r2": "ready"}))
+
+    def start_careless_conflict(self):
+        self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py")
+        self.commit({"shop.py": "TOTAL = 1 + 0\nLOGIN = True\n", "careless": ""})
+
+    def test_a_resolution_that_drops_lines_of_the_person_waits_until_they_accept_it(self):
+        self.start_careless_conflict()
+        before = self.state()
+        self.assertRegex(self.ez("apply", status=2), "(?s)shop.py:2: LOGIN = True.*`ez apply r2 --drop-lines`")
+        self.assertIn("LOGIN", self.ez("apply", "--all", status=1))
+        self.assertIn("needs the name", self.ez("apply", "--all", "--drop-lines", status=2))
+        self.assertIn("shop.py:2: LOGIN", self.ez("do", "--run", "r2", "More by: touch a", "--apply", status=2))
+        self.assertEqual((self.state(), self.statuses()), (before, {"r3": "ready"}))
+        applied = json.loads(self.ez("apply", "r3", "--drop-lines", "--json"))
+        self.assertEqual((applied["head"] + "\n", self.git("show", "HEAD:shop.py")), (self.git("rev-parse", "HEAD"), "TOTAL = 1 * 1\n"))
+        self.assertIn("1 passed", self.ez("validate", "r3"))
+        self.ez("clean")
+        self.assertEqual(self.git("branch", "--list", "ez/*"), "")
+        self.git("gc", "-q", "--prune=now")
+        self.assertIn("1 passed", self.ez("validate", "r1"))
+        self.ez("apply", "--undo")
+        self.assertEqual((self.state(), self.statuses()), (before, {"r3": "ready"}))
+
+    def test_a_terminal_asks_before_lines_of_the_person_are_dropped(self):
+        self.start_careless_conflict()
+        for answer, status in (("\r", 2), ("y\r", 0)):
+            terminal = Terminal([EZ, "apply"], env=self.variables, cwd=self.repository)
+            self.addCleanup(terminal.close)
+            terminal.wait_for("Apply it anyway? [y/N]")
+            self.assertIn(b"shop.py:2: LOGIN = True", terminal.raw)
+            terminal.press(answer)
+            self.assertEqual((terminal.wait(), "LOGIN" in self.git("show", "HEAD:shop.py")), (status, status != 0))
+
+    def test_a_suite_that_the_branch_has_gained_checks_the_job(self):
+        self.ez("do", "One by: touch a")
+        steps = [{"run": "python3 -m unittest"}, {"run": "python3 -m unittest more.py"}]
+        (self.repository / ".github/workflows").mkdir(parents=True)
+        self.commit({".github/workflows/ci.yml": json.dumps({"on": "push", "jobs": {"test": {"runs-on": "ubuntu-latest", "steps": steps}}}),
+                     "more.py": "import os, unittest\nclass More(unittest.TestCase):\n    def test_a(self): self.assertFalse(os.path.exists('a'))\n"})
+        self.assertIn("the check does not pass", self.ez("apply", status=1))
 
     def test_ready_jobs_share_a_check_and_one_that_fails_it_waits(self):
         for name in "abc":
@@ -120,7 +161,8 @@ class Applying(ApplyCase):
             until "$0" apply r1 > ../said 2>&1; do
               [ "$(state)" = "$before" ] && [ ! -e .git/index.lock ] || { cat ../said; state; exit 1; }
               echo refused; truncate -s -8K .git/filler
-            done; git show --format=%s --name-only; git --no-optional-locks status --short"""
+            done; git show --format=%s --name-only; git --no-optional-locks status --short
+            rm .git/filler; "$0" apply --undo > ../said; [ "$(state)" = "$before" ] || state"""
         done = subprocess.run(["unshare", "--map-root-user", "--mount", "sh", "-ec", script, EZ], cwd=self.repository, text=True,
                               capture_output=True, timeout=240, env={**os.environ, **self.variables})
         self.assertRegex(done.stdout + done.stderr, r"^(refused\n){10,50}Do the work of r1\n\nlarge\nshop.py\n M shop.py\n$")

@@ -11,10 +11,13 @@
 #include "cli/commands/commands.h"
 #include "cli/do_apply_check.h"
 #include "cli/job_rows.h"
+#include "cli/keyboard.h"
+#include "cli/prompt.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
 #include "config/repository_source.h"
 #include "git/workspace/git_changes.h"
+#include "jobs/job.h"
 #include "jobs/own_git.h"
 #include "prompts/prompts.h"
 
@@ -23,6 +26,7 @@ namespace {
 
 constexpr int kMaxContinuedRuns = 50;
 constexpr std::size_t kMaxAppliedAtOnce = 100;
+constexpr std::size_t kMaxShownDroppedLines = 100;
 
 using Fate = jobs::Applied::Fate;
 
@@ -63,8 +67,7 @@ Status fetch_work(Session& session, const Arguments& given, const std::string& r
 struct OfferedRun {
   jobs::Offer offer;
   Value view;
-  Result<std::vector<std::string>> checks =
-      std::vector<std::string>();  // an error counts once they are needed
+  Result<ChecksOfRun> checks = ChecksOfRun();  // an error counts once they are needed
 };
 
 class RunApplier {
@@ -112,15 +115,26 @@ class RunApplier {
       one.checks = checks_of_run(api, one.view);
     }
     jobs::Applying rules = applying_;
-    rules.allows_unchecked = rules.allows_unchecked || (one.checks.ok() && !one.checks->empty());
+    rules.allows_unchecked = rules.allows_unchecked || (one.checks.ok() && !one.checks->commands.empty());
     EZ_ASSIGN(one.offer, jobs::offer_of(rules, one.view, review));
     return one;
+  }
+
+  // The branch may have gained tests since the job began.
+  Result<std::vector<std::string>> present_checks(const OfferedRun& one) const {
+    EZ_ASSIGN(const ChecksOfRun checks, one.checks);
+    if (!checks.are_of_project) return checks.commands;
+    EZ_ASSIGN(const agents::Git git, agents::Git::open(applying_.repository));
+    EZ_ASSIGN(const bool with_changes, agents::is_snapshot(git, one.offer.work.base));
+    const std::string present =
+        jobs::check_of({}, jobs::look_at_repository(applying_.repository, with_changes));
+    return present.empty() ? checks.commands : std::vector{present};
   }
 
   Status check(const std::string& commit, const std::vector<std::string>& runs) {
     std::vector<std::string> checks;
     for (const std::string& run : runs) {
-      EZ_ASSIGN(const std::vector<std::string> own, offered_.at(run).checks);
+      EZ_ASSIGN(const std::vector<std::string> own, present_checks(offered_.at(run)));
       for (const std::string& one : own) {
         if (std::ranges::count(checks, one) == 0) checks.push_back(one);
       }
@@ -144,6 +158,7 @@ class RunApplier {
 
   Status report(const OfferedRun& one, const jobs::Applied& answer) {
     const std::string& run = one.offer.run;
+    if (!answer.dropped.empty()) return ask_to_drop(one, answer);
     if (answer.fate == Fate::kRefused) return refuse(run, answer.refusal.error());
     if (answer.fate == Fate::kConflicts) return resolve(one, answer.conflicts);
     const std::string undo = is_single_ ? " `ez apply --undo` takes it back." : "";
@@ -157,13 +172,36 @@ class RunApplier {
       say(run, "It is merged into your branch." + undo);
     }
     for (const std::string& note : answer.notes) say(run, note);
-    result_.items.emplace_back(
-        Value::Map{{"run", run},
-                   {"head", one.offer.work.head},
-                   {"applied", true},
-                   {"already_applied", answer.fate == Fate::kPresent},
-                   {"commit", answer.commit.empty() ? Value() : Value(answer.commit)}});
+    return add_applied_item(one.offer, answer.fate == Fate::kPresent, answer.commit);
+  }
+
+  Status add_applied_item(const jobs::Offer& offer, bool was_present, const std::string& commit) {
+    EZ_ASSIGN(const agents::Git git, agents::Git::open(applying_.repository));
+    EZ_ASSIGN(const std::string head, jobs::head_after_apply(git, offer.work.head));
+    result_.items.emplace_back(Value::Map{{"run", offer.run},
+                                          {"head", head},
+                                          {"applied", true},
+                                          {"already_applied", was_present},
+                                          {"commit", commit.empty() ? Value() : Value(commit)}});
     return {};
+  }
+
+  Status ask_to_drop(const OfferedRun& one, const jobs::Applied& held) {
+    const std::string& run = one.offer.run;
+    const bool asks = has_keyboard() && !given_.has("json");
+    std::ostream& out = asks ? session_.out : session_.err;
+    out << "\n" << run << " has resolved a conflict, and changes or drops these lines of yours:\n";
+    const std::size_t shown = std::min(held.dropped.size(), kMaxShownDroppedLines);
+    for (std::size_t i = 0; i < shown; ++i) out << "  " << jobs::shown_line(held.dropped[i]) << "\n";
+    if (shown < held.dropped.size()) out << "  and " << held.dropped.size() - shown << " more\n";
+    out << "`ez review " << run << "` shows the whole change.\n";
+    if (asks) discard_typed_input();
+    if (!asks || !prompt_yes(out, "Apply it anyway?")) return refuse(run, held.refusal.error());
+    jobs::Applying agreed = applying_;
+    agreed.allows_dropped_lines = true;
+    EZ_ASSIGN(const std::vector<jobs::Applied> answers,
+              jobs::apply_offers(agreed, {one.offer}, std::bind_front(&RunApplier::check, this)));
+    return report(one, answers[0]);
   }
 
   // By a follow-up, which applies its own result.
@@ -204,9 +242,8 @@ class RunApplier {
       return refuse_with(
           "Its agent has not resolved that, or has changed other files too; `ez review` shows its work.");
     say(run, "Its agent has resolved a conflict in " + name_list(files) + ", and the result is applied.");
-    result_.items.emplace_back(Value::Map{
-        {"run", run}, {"head", one.offer.work.head}, {"applied", true}, {"already_applied", false}});
-    return {};
+    EZ_ASSIGN(const auto record, jobs::find_apply(git, one.offer.work.head));
+    return add_applied_item(one.offer, false, record ? record->commit : "");
   }
 
   Session& session_;
@@ -223,6 +260,7 @@ jobs::Applying applying_of(const Arguments& given, const std::string& top) {
   jobs::Applying applying{top, given.has("squash") || given.has("signoff"), given.has("signoff")};
   applying.commits = !given.has("no-commit");
   applying.allows_unchecked = applying.allows_failed_setups = given.has("unchecked");
+  applying.allows_dropped_lines = given.has("drop-lines");
   if (const Result<std::string> program = own_program(); program.ok()) applying.program = *program;
   return applying;
 }

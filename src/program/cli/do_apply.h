@@ -6,7 +6,7 @@
 
 namespace ez::cli {
 
-// From --squash, --signoff, --no-commit and --unchecked.
+// From --squash, --signoff, --no-commit, --drop-lines and --unchecked.
 [[nodiscard]] jobs::Applying applying_of(const Arguments& given, const std::string& top);
 
 struct AppliedRuns {

@@ -27,7 +27,7 @@ std::string applies_label(std::vector<std::string> runs) {
 
 }  // namespace
 
-Result<std::vector<std::string>> checks_of_run(Api& api, const Value& run) {
+Result<ChecksOfRun> checks_of_run(Api& api, const Value& run) {
   const std::string id(run.string_or("id", "")), name(run.string_or("workflow", ""));
   const Error unknown(Code::VerifyFailed,
                       "your branch has new commits, and the checks of " + id + " cannot run outside of it",
@@ -60,7 +60,12 @@ Result<std::vector<std::string>> checks_of_run(Api& api, const Value& run) {
     }
   }
   EZ_TRY(add_rendered(parsed.workflow->gate));
-  return checks;
+  const auto environment =
+      parsed.workflow->tasks.empty() ? nullptr : parsed.workflow->tasks.front().environment;
+  const bool are_found = name == orchestration::kJobWorkflow && environment &&
+                         environment->find("parts") == nullptr &&
+                         environment->string_or("found_check", "") == join_texts(checks, "\n");
+  return ChecksOfRun{std::move(checks), are_found};
 }
 
 Status check_merge_commit(Session& session, const Arguments& given, const std::string& top,

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "checks/judge/final_check.h"
 #include "git/workspace/run_merges.h"
+#include "jobs/applied.h"
 #include "workplace/run_job.h"
 
 namespace ez::evaluation {
@@ -150,6 +151,14 @@ Status choose_own_commits(const std::string& run, std::int64_t created_ms, Place
                           std::vector<Check>& checks) {
   EZ_ASSIGN(const agents::Git git, agents::Git::open(place.repository));
   EZ_ASSIGN(place.head, git.commit_of("refs/heads/" + place.branch));
+  // An apply moves a job's branch to the person's commit, and its record keeps the merges.
+  EZ_ASSIGN(const std::vector<jobs::ApplyRecord> records, jobs::list_applies(git));
+  const auto applied = std::ranges::find_if(records, [&](const jobs::ApplyRecord& record) {
+    if (record.branch != place.branch) return false;
+    const Result<bool> has_merge = git.is_ancestor(checks.back().head, record.tip);
+    return has_merge.ok() && *has_merge;
+  });
+  if (applied != records.end() && !place.head.empty()) place.head = applied->tip;
   return checks.front().requirement.empty() ? find_own_merges(git, run, created_ms, place, checks)
                                             : find_goal_commit(git, place, checks);
 }

@@ -152,7 +152,9 @@ Result<CommitRange> range_of_run(const Services& services, const Git& git, const
   EZ_ASSIGN(const jobs::Work work, work_of_job(services, git, run));
   CommitRange range{work.base, head, true};
   for (const jobs::EarlierRound& round : work.earlier)
-    range.includes.emplace_back(Value::Map{{"base", round.base}, {"head", round.head}});
+    range.includes.emplace_back(Value::Map{
+        {"base", round.base}, {"head", round.head}, {"tip", round.tip.empty() ? Value() : Value(round.tip)}});
+  range.conflict_base = work.conflict_base;
   return range;
 }
 

@@ -13,7 +13,8 @@ struct Services;
 struct CommitRange {
   std::string from, to;  // commits; empty: nothing was changed
   bool merged = false;
-  Value::List includes = {};  // as the review of the API has them
+  Value::List includes = {};       // as the review of the API has them
+  std::string conflict_base = "";  // likewise
 };
 
 // What an apply brings. Of a job or a goal, that has the work of its earlier runs too.

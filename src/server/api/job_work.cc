@@ -37,6 +37,41 @@ Result<std::string> own_start(const agents::Git& git, const core::Run& run) {
   return range.from.empty() ? git.start_of(run.base) : range.from;
 }
 
+// Empty: the person has committed nothing on its branch.
+Result<std::string> later_tip(const agents::Git& git, const core::Run& run) {
+  EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));
+  if (tip.empty() || tip == run.head) return std::string();
+  const Result<bool> follows = git.is_ancestor(run.head, tip);
+  return follows.ok() && *follows ? tip : "";
+}
+
+// As Work::conflict_base. Unlike the included rounds, it reaches back through work that was never merged.
+Result<std::string> conflict_base_of(const Services& services, const agents::Git& git, const core::Run& run) {
+  std::string base;
+  Cow<core::Run> held;
+  const core::Run* later = &run;
+  for (int round = 0; round < kMaxRoundsOfJob && later->resumed_from.valid(); ++round) {
+    bool is_taken = false;
+    for (std::uint32_t i = 0; i < later->tasks.size(); ++i) {
+      const engine::EarlierWork work = engine::earlier_work_of(*later, later->tasks[i]);
+      is_taken = is_taken || work.is_taken;
+      if (!agents::is_object_id(work.original)) continue;
+      EZ_ASSIGN(base, git.commit_of(work.original + "^"));
+      if (base.empty()) base = work.original;  // both are collected
+    }
+    if (is_taken) break;
+    auto found = engine::wait_for_run(services.engine, later->resumed_from, kRoundPatience);
+    if (!found.ok() && found.error().code() == Code::RunNotFound) break;
+    EZ_TRY(found);
+    held = std::move(*found);
+    later = &*held;
+    if (!base.empty()) {
+      EZ_ASSIGN(base, own_start(git, *later));
+    }
+  }
+  return base;
+}
+
 }  // namespace
 
 bool is_one_change(const core::Run& run) { return engine::is_job(run) && !run.definition().branch; }
@@ -44,6 +79,7 @@ bool is_one_change(const core::Run& run) { return engine::is_job(run) && !run.de
 Result<jobs::Work> work_of_job(const Services& services, const agents::Git& git, const core::Run& run) {
   jobs::Work work{"", run.head, run.head};
   EZ_ASSIGN(work.base, own_start(git, run));
+  EZ_ASSIGN(work.conflict_base, conflict_base_of(services, git, run));
   Cow<core::Run> held;
   const core::Run* later = &run;
   for (int round = 0; round < kMaxRoundsOfJob && later->resumed_from.valid(); ++round) {
@@ -65,7 +101,8 @@ Result<jobs::Work> work_of_job(const Services& services, const agents::Git& git,
     if (!is_retry && !continues) break;
     if ((keeps_merges || continues) && !earlier.head.empty()) {
       EZ_ASSIGN(std::string base, own_start(git, earlier));
-      work.earlier.push_back({std::move(base), earlier.head});
+      EZ_ASSIGN(std::string tip, later_tip(git, earlier));
+      work.earlier.push_back({std::move(base), earlier.head, std::move(tip)});
     }
     held = std::move(*found);
     later = &*held;

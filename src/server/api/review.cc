@@ -178,7 +178,8 @@ Result<Value> apply_for_caller(const Services& services, const Deferred& caller,
   };
   if (const Status applied = apply(); !applied.ok())
     return Error(Code::WrongState, applied.error().message(), by_hand);
-  return Value(Value::Map{{"run", id}, {"branch", branch}, {"commit", run.head}});
+  EZ_ASSIGN(const std::string commit, jobs::head_after_apply(git, run.head));
+  return Value(Value::Map{{"run", id}, {"branch", branch}, {"commit", commit}});
 }
 
 Result<Value> discard_run_branch(const Services& services, const core::Run& run, const agents::Git& git) {

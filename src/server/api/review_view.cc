@@ -285,6 +285,7 @@ Result<Value> review_view(const Services& services, const agents::Git& git, cons
                         {"base", or_null(range.from)},
                         {"head", or_null(range.to)},
                         {"includes", range.includes},
+                        {"conflict_base", or_null(range.conflict_base)},
                         {"since", or_null(since)},
                         {"waiting", work.waiting},
                         {"findings", std::move(findings)}});

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/split.h"
+#include "git/workspace/three_way.h"
 
 namespace ez::jobs {
 namespace {
@@ -17,18 +18,16 @@ Result<std::vector<ApplyRecord>> read_applies(const agents::Git& git, const std:
   agents::GitCall call;
   call.arguments = {"for-each-ref", "--sort=-contents:subject", "--count=" + std::to_string(most),
                     "--format=%(refname:lstrip=3) %(objectname) %(contents:body)", filter};
-  if (filter.starts_with('-')) call.arguments.emplace_back(kAppliedRefs);
   call.max_output_bytes = kMaxApplyListBytes;
   EZ_ASSIGN(const std::string listed, git.text(call));
   std::vector<ApplyRecord> records;
-  for (const std::string_view line : split_ended<std::string_view>(listed, '\n')) {
-    std::vector<std::string> words = split_between(line, ' ');
-    std::ranges::replace(words, kNothingRecorded, "");
-    if (words.size() < 9 || !std::all_of(words.begin() + 3, words.begin() + 6, agents::is_object_id) ||
-        !(words[6].empty() || agents::is_object_id(words[6])))
-      continue;
-    records.push_back(
-        {words[2], words[3], words[4], words[5], words[6], words[7], words[8], words[1], words[0]});
+  for (std::string_view line : split_ended<std::string_view>(listed, '\n')) {
+    const std::string_view found_by = take_until(line, ' '), id = take_until(line, ' ');
+    std::optional<ApplyRecord> record = parse_record_line(line);
+    if (!record) continue;
+    record->found_by = found_by;
+    record->id = id;
+    records.push_back(std::move(*record));
   }
   return records;
 }
@@ -53,16 +52,53 @@ Result<std::vector<ApplyRecord>> list_applies(const agents::Git& git, std::size_
   return read_applies(git, std::string(kAppliedRefs), most);
 }
 
-Status record_apply(const agents::Git& git, const ApplyRecord& record, const std::string& tree,
-                    const std::vector<std::string>& heads) {
-  std::vector<std::string> words{record.run,    record.head,     record.tip,   record.before,
-                                 record.commit, record.checkout, record.branch};
+std::string record_line(const ApplyRecord& record) {
+  std::vector<std::string> words{record.run,
+                                 record.head,
+                                 record.tip,
+                                 record.before,
+                                 record.commit,
+                                 record.checkout,
+                                 record.branch,
+                                 record.source,
+                                 record.planned,
+                                 record.written,
+                                 join_texts(record.includes, ",")};
   std::ranges::replace(words, "", kNothingRecorded);
-  agents::GitCall call;
+  return join_texts(words, " ");
+}
+
+std::optional<ApplyRecord> parse_record_line(std::string_view line) {
+  ApplyRecord record;
+  std::string includes;
+  for (std::string* field :
+       {&record.run, &record.head, &record.tip, &record.before, &record.commit, &record.checkout,
+        &record.branch, &record.source, &record.planned, &record.written, &includes}) {
+    if (const std::string_view word = take_until(line, ' '); word != kNothingRecorded) *field = word;
+  }
+  record.includes = split_ended(includes, ',');
+  if (record.source.empty()) record.source = record.branch;
+  std::vector<std::string> ids = record.includes;
+  ids.insert(ids.end(), {record.commit, record.planned, record.written});
+  std::erase(ids, "");
+  ids.insert(ids.end(), {record.head, record.tip, record.before});
+  if (!std::ranges::all_of(ids, agents::is_object_id)) return std::nullopt;
+  return record;
+}
+
+Status record_apply(const agents::Git& git, const ApplyRecord& record, const std::string& tree) {
   // Its parents keep the work and the earlier state from being collected.
-  call.arguments = {"commit-tree", tree, "-p", record.before, "-p", record.tip, "-F", "-"};
-  call.input = "Applied by ez at " + format_time(system_clock().now_ms()) + "\n\n" + join_texts(words, " ");
-  EZ_ASSIGN(const std::string id, git.text(call));
+  std::vector<std::string> parents{record.before, record.tip, record.planned, record.written};
+  for (const std::string& head : record.includes) {
+    EZ_ASSIGN(parents.emplace_back(), git.commit_of(head));
+  }
+  std::erase(parents, "");
+  EZ_ASSIGN(const std::string id,
+            agents::write_commit(
+                git, tree, parents,
+                "Applied by ez at " + format_time(system_clock().now_ms()) + "\n\n" + record_line(record)));
+  std::vector<std::string> heads = record.includes;
+  heads.push_back(record.head);
   std::string commands;
   for (const std::string& head : heads)
     commands.append("update ").append(kAppliedRefs).append(head).append(" " + id + "\n");
@@ -70,11 +106,18 @@ Status record_apply(const agents::Git& git, const ApplyRecord& record, const std
 }
 
 Status forget_apply(const agents::Git& git, const ApplyRecord& record) {
-  EZ_ASSIGN(const std::vector<ApplyRecord> same, read_applies(git, "--points-at=" + record.id, 0));
+  EZ_ASSIGN(const std::vector<ApplyRecord> all, read_applies(git, std::string(kAppliedRefs), 0));
   std::string commands;
-  for (const ApplyRecord& each : same)
-    commands.append("delete ").append(kAppliedRefs).append(each.found_by + "\n");
+  for (const ApplyRecord& each : all) {
+    if (each.head == record.head)
+      commands.append("delete ").append(kAppliedRefs).append(each.found_by + "\n");
+  }
   return update_apply_refs(git, std::move(commands));
+}
+
+Result<std::string> head_after_apply(const agents::Git& git, const std::string& head) {
+  EZ_ASSIGN(const auto record, find_apply(git, head));
+  return record && !record->branch.empty() ? record->commit : head;
 }
 
 bool is_applied(const std::string& repository, const std::string& head) {

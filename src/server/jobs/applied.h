@@ -20,7 +20,13 @@ struct ApplyRecord {
   std::string before;       // the person's commit, or a snapshot of their working tree
   std::string commit;       // that has the work; empty: it was left uncommitted
   std::string checkout;     // the person's branch as a full name, or HEAD
-  std::string branch = "";  // the run's, if it was moved to `commit`
+  std::string branch = "";  // the run's, if it moves to `commit`
+  // Older records lack the following.
+  std::string source = "";  // the run's branch in any case
+  // Two commits, each of which differs from its first parent by a change of ez, whatever hooks added:
+  std::string planned = "";                // to the person's branch
+  std::string written = "";                // to their files, which may have had uncommitted edits
+  std::vector<std::string> includes = {};  // heads of earlier runs that were applied with it
   // Of a stored record:
   std::string id = "";        // a commit with the tree that came of it
   std::string found_by = "";  // its `head`, or that of an earlier run whose work it includes
@@ -31,10 +37,15 @@ struct ApplyRecord {
 [[nodiscard]] Result<std::optional<ApplyRecord>> find_apply(const agents::Git& git, const std::string& head);
 // The latest first; 0: all.
 [[nodiscard]] Result<std::vector<ApplyRecord>> list_applies(const agents::Git& git, std::size_t most = 0);
-// `heads`: of all runs whose work it has.
-[[nodiscard]] Status record_apply(const agents::Git& git, const ApplyRecord& record, const std::string& tree,
-                                  const std::vector<std::string>& heads);
+[[nodiscard]] Status record_apply(const agents::Git& git, const ApplyRecord& record, const std::string& tree);
 [[nodiscard]] Status forget_apply(const agents::Git& git, const ApplyRecord& record);
+
+// One line, without `id` and `found_by`.
+[[nodiscard]] std::string record_line(const ApplyRecord& record);
+[[nodiscard]] std::optional<ApplyRecord> parse_record_line(std::string_view line);
+
+// The person's commit where that has replaced a run's `head` on its branch, and otherwise `head`.
+[[nodiscard]] Result<std::string> head_after_apply(const agents::Git& git, const std::string& head);
 
 // It is recorded, or the checked-out commit has `head`, merged or squashed. False where that cannot be told.
 [[nodiscard]] bool is_applied(const std::string& repository, const std::string& head);

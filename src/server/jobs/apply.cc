@@ -43,6 +43,7 @@ std::string by_hand(const Work& work) {
 struct Step {
   std::size_t offer;
   PlannedCommit commit;
+  std::string merge;  // of the work onto the steps before it
 };
 
 // What some offers make of the checkout as it is now.
@@ -152,6 +153,32 @@ class Applier {
                                                                          : Result<bool>(false);
   }
 
+  [[nodiscard]] Error drops_lines(const std::string& run, const std::string& lines) const {
+    const char* how = applying_.signoff   ? " --signoff"
+                      : applying_.squash  ? " --squash"
+                      : applying_.commits ? ""
+                                          : " --no-commit";
+    return Error(Code::RepositoryInvalid, "the resolved conflict changes or drops lines of yours: " + lines,
+                 "`ez apply " + run + how + " --drop-lines` accepts that; `ez do --run " + run +
+                     " TEXT` sends it back to the agent.");
+  }
+
+  // Where the run's branch is, if it has nothing beyond the work or an earlier apply of it. Notes other
+  // commits.
+  Result<std::optional<std::string>> spent_branch(std::size_t index) {
+    const Offer& offer = offers_[index];
+    EZ_ASSIGN(const std::string tip, git_.commit_of("refs/heads/" + offer.branch));
+    if (tip.empty()) return std::optional<std::string>();
+    EZ_ASSIGN(const std::string applied, head_after_apply(git_, offer.work.head));
+    EZ_ASSIGN(const bool is_included, git_.is_ancestor(tip, offer.work.tip));
+    if (is_included || tip == applied) return std::optional(tip);
+    EZ_ASSIGN(const std::string head, git_.commit_of("HEAD"));
+    EZ_ASSIGN(const bool is_merged, git_.is_ancestor(tip, head));
+    if (!is_merged)
+      answers_[index].notes.push_back("This leaves out the later commits on " + offer.branch + ".");
+    return std::optional<std::string>();
+  }
+
   Status add_step(Plan& plan, std::size_t index) {
     const Offer& offer = offers_[index];
     const Work& work = offer.work;
@@ -163,6 +190,7 @@ class Applier {
       EZ_ASSIGN(const std::vector<std::string> changed, files_lacking(git_, place, work));
       if (!changed.empty())
         answer.notes.push_back("What you have changed of it since stays, in " + name_list(changed) + ".");
+      EZ_TRY(spent_branch(index));
       return {};
     }
     EZ_ASSIGN(const std::string base, base_of_rest(git_, place, work));
@@ -174,18 +202,33 @@ class Applier {
     EZ_ASSIGN(PlannedCommit commit, commit_for(index, at, merged.tree));
     EZ_ASSIGN(const std::string present, agents::tree_of(git_, plan.merge));
     if (merged.tree == present && commit.existing.empty()) {
-      if (!plan.steps.empty()) return {};
+      EZ_ASSIGN(const auto recorded, find_apply(git_, work.head));
+      // An undo needs the record of the apply that wrote the work.
+      if (!plan.steps.empty() || (recorded && !recorded->branch.empty())) return {};
       return record_apply(
           git_, {offer.run, work.head, work.tip, at.commit, uncommitted_[index] ? "" : at.commit, at.ref},
-          at.commit + "^{tree}", {work.head});
+          at.commit + "^{tree}");
+    }
+    EZ_ASSIGN(std::vector<DroppedLine> dropped, dropped_lines(git_, work, plan.merge, merged.tree));
+    if (!dropped.empty()) {
+      const std::string lines =
+          shown_line(dropped[0]) +
+          (dropped.size() > 1 ? " (and " + std::to_string(dropped.size() - 1) + " more)" : "");
+      if (!applying_.allows_dropped_lines) {
+        answer = {.fate = Applied::Fate::kRefused,
+                  .refusal = drops_lines(offer.run, lines),
+                  .dropped = std::move(dropped)};
+        return {};
+      }
+      answer.notes.push_back("It has changed or dropped lines of yours: " + lines);
     }
     if (!merged.settled.empty())
       answer.notes.push_back("Both sides add lines at one place in " + name_list(merged.settled) +
                              "; all are kept.");
     if (work.tip != work.head) answer.notes.push_back("It includes your commits on " + offer.branch + ".");
     EZ_ASSIGN(plan.merge, agents::write_scratch_commit(git_, merged.tree, {plan.merge, work.tip},
-                                               std::string(orchestration::kMergeToCheck)));
-    plan.steps.push_back({index, std::move(commit)});
+                                                       std::string(orchestration::kMergeToCheck)));
+    plan.steps.push_back({index, std::move(commit), plan.merge});
     return {};
   }
 
@@ -227,8 +270,11 @@ class Applier {
         by_hand(offers_[plan.steps[0].offer].work) + " then takes it over.");
   }
 
-  Status carry_out(const Plan& plan) {
-    const CheckoutUpdate& update = plan.update;
+  Status carry_out(Plan& plan) {
+    CheckoutUpdate& update = plan.update;
+    for (const Step& step : plan.steps) {
+      EZ_ASSIGN(update.records.emplace_back(), record_of(step, update));
+    }
     const Result<UpdatedCheckout> updated = update_checkout(git_, update);
     if (!updated.ok()) {
       const Error& error = updated.error();
@@ -239,19 +285,18 @@ class Applier {
                                                      "` changes only your files."},
                      " "));
     }
-    std::string before = update.from;
     for (std::size_t i = 0; i < plan.steps.size(); ++i) {
       Applied& answer = answers_[plan.steps[i].offer];
       answer.commit = update.commits.empty() ? "" : updated->commits[i];
       answer.fate = answer.commit.empty() ? Applied::Fate::kUncommitted : Applied::Fate::kCommitted;
-      if (const Status recorded = record(plan.steps[i], before, update.at.ref); !recorded.ok())
+      if (!updated->recorded.ok())
         answer.notes.push_back("It is not recorded, so `ez apply --undo` does not know it: " +
-                               recorded.error().message());
-      before = answer.commit;
+                               updated->recorded.error().message());
     }
     if (!updated->changed_by_hooks.empty()) {
-      answers_[plan.steps.back().offer].notes.push_back("After the check, your hooks changed " +
-                                                        name_list(updated->changed_by_hooks) + ".");
+      answers_[plan.steps.back().offer].notes.push_back("After the check, your hooks changed or staged " +
+                                                        name_list(updated->changed_by_hooks) +
+                                                        ", and that is committed too.");
     }
     if (!update.commits.empty())
       (void)own_git_line(
@@ -260,20 +305,21 @@ class Applier {
   }
 
   // The run's branch moves to the person's commit, so that git knows it as merged.
-  Status record(const Step& step, const std::string& before, const std::string& ref) const {
+  Result<RecordChange> record_of(const Step& step, const CheckoutUpdate& update) {
     const Offer& offer = offers_[step.offer];
     const Work& work = offer.work;
-    const std::string& commit = answers_[step.offer].commit;
-    const bool moves = offer.is_job && !commit.empty() && !applying_.squash;
-    std::vector<std::string> heads{work.head};
-    for (const auto& [base, head] : work.earlier) {
-      EZ_ASSIGN(const auto known, find_apply(git_, head));
-      if (!known && std::ranges::count(heads, head) == 0) heads.push_back(head);
+    const bool moves = offer.is_job && !update.commits.empty() && !applying_.squash;
+    ApplyRecord record{
+        offer.run,    work.head, work.tip, update.from, "", update.at.ref, moves ? offer.branch : "",
+        offer.branch, step.merge};
+    for (const EarlierRound& round : work.earlier) {
+      EZ_ASSIGN(const auto known, find_apply(git_, round.head));
+      if ((!known || known->head == work.head) && round.head != work.head &&
+          std::ranges::count(record.includes, round.head) == 0)
+        record.includes.push_back(round.head);
     }
-    EZ_TRY(record_apply(git_,
-                        {offer.run, work.head, work.tip, before, commit, ref, moves ? offer.branch : ""},
-                        commit.empty() ? step.commit.tree : commit + "^{tree}", heads));
-    return moves ? move_free_branch(git_, offer.branch, commit) : Status();
+    EZ_ASSIGN(const std::optional<std::string> branch_at, spent_branch(step.offer));
+    return RecordChange{std::move(record), false, moves ? branch_at : std::nullopt};
   }
 
   const agents::Git& git_;

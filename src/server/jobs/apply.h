@@ -8,6 +8,7 @@
 
 #include "base/value.h"
 #include "jobs/applied.h"
+#include "jobs/dropped_lines.h"
 #include "jobs/work.h"
 
 namespace ez::jobs {
@@ -19,6 +20,7 @@ struct Applying {
   bool commits = true;            // false: only the files change
   bool allows_unchecked = false;  // they named the check, or decide with the verdict before them
   bool allows_failed_setups = false;
+  bool allows_dropped_lines = false;
   std::string ref = "";  // of their branch when the run began, or "HEAD"; empty: whichever they are on now
   std::string program = "";  // as in CheckoutUpdate
 };
@@ -43,8 +45,9 @@ struct Applied {
   Fate fate = Fate::kPresent;
   std::string commit = "";
   std::vector<std::string> conflicts = {};
-  std::vector<std::string> notes = {};  // for the person
-  Status refusal = {};                  // what the check, git or a hook said; its hint is the way on
+  std::vector<std::string> notes = {};    // for the person
+  Status refusal = {};                    // what the check, git or a hook said; its hint is the way on
+  std::vector<DroppedLine> dropped = {};  // if it is refused for those
 };
 
 // `commit` is on no branch, and merges the work of those runs, one after the other. VERIFY_FAILED.
@@ -57,7 +60,8 @@ using CommitCheck = std::function<Status(const std::string& commit, const std::v
                                                         const CommitCheck& check);
 
 // Takes an apply back, so that its job is ready again. Its commit is removed if it is the last one and no
-// remote has it, and reverted otherwise. Gives what it did, for people. REPOSITORY_INVALID for a conflict.
+// remote has it, and reverted otherwise. Only what ez wrote leaves the files (ADR 286). Gives what it did,
+// for people. REPOSITORY_INVALID for a conflict.
 [[nodiscard]] Result<std::string> undo_apply(const Applying& applying, const ApplyRecord& record);
 
 }  // namespace ez::jobs

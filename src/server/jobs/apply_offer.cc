@@ -73,9 +73,13 @@ Result<Offer> offer_of(const Applying& applying, const Value& run, const Value& 
   for (const Value& included : list_at(review, "includes")) {
     EarlierRound round{std::string(included.string_or("base", "")),
                        std::string(included.string_or("head", ""))};
+    if (const std::string_view tip = included.string_or("tip", ""); agents::is_object_id(tip))
+      round.tip = tip;
     if (agents::is_object_id(round.base) && agents::is_object_id(round.head))
       offer.work.earlier.push_back(std::move(round));
   }
+  if (const std::string_view base = review.string_or("conflict_base", ""); agents::is_object_id(base))
+    offer.work.conflict_base = base;
   if (!agents::is_object_id(offer.work.head))
     return Error(Code::WrongState, "the record of " + offer.run + " names no commits");
   EZ_ASSIGN(offer.work.tip, tip_of_offer(git, offer, run));

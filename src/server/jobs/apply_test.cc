@@ -32,9 +32,9 @@ class ApplyTest : public testing::Test {
   // All that is the person's.
   std::string state() {
     return shell(
-        "git rev-parse HEAD; git ls-files -s; git status --short --ignored; ls .git | grep -E "
-        "'index.lock|ez-apply$' || true;"
-        "find . -name .git -prune -o -type f -print | sort | xargs tail -vn+1");
+               "git rev-parse HEAD; git ls-files -s; git status --short --ignored; ls .git | grep -E "
+               "'index.lock|ez-apply$' || true") +
+           files();
   }
   void hook(const std::string& script) {
     agents::spill(repository.top + "/.git/hooks/pre-commit", "#!/bin/sh\n" + script + "\n");
@@ -53,6 +53,55 @@ class ApplyTest : public testing::Test {
     EXPECT_EQ(state(), before);
   }
   std::string undo() { return given(undo_apply(applying, given(list_applies(repository.git()))[0])); }
+
+  std::string files() {
+    return shell("find . -name .git -prune -o -type f -print | sort | xargs tail -vn+1");
+  }
+  // Gives the new tip.
+  std::string commit_on(const std::string& branch, const std::string& script) {
+    return shell("git worktree add -q ../own " + branch + "; (cd ../own; " + script +
+                 "; git add -A; git commit -qnm own; git rev-parse HEAD); git worktree remove ../own");
+  }
+  // The person commits `own` after the job began, and its agent then resolves a conflict.
+  std::vector<std::string> dropped_by(const std::string& own, const std::string& resolution) {
+    const std::string base = shell("git rev-parse HEAD");
+    shell(own + "; git add -A; git commit -qm own");
+    Offer offer = repository.job(resolution);
+    offer.work.conflict_base = base;
+    const std::string before = state();
+    std::vector<std::string> shown;
+    for (const DroppedLine& line : apply(offer).dropped) shown.push_back(shown_line(line));
+    EXPECT_EQ(state() == before, !shown.empty());
+    shell("git reset -q --hard " + base);
+    return shown;
+  }
+  // Kills `work` at every `stride`th step, each time in a fresh copy of the repository. Ends with it done.
+  void expect_all_or_nothing(int stride, const std::function<void()>& work) {
+    const auto everything = [&] {
+      const std::string all = state();
+      return all.substr(all.find('\n')) +
+             shell("git log --format=%T; git for-each-ref --format='%(refname) %(tree)'");
+    };
+    const std::string nothing = everything();
+    shell("rm -rf ../saved; cp -a . ../saved");
+    std::set<std::string> outcomes;
+    for (int step = 0; killed_at_step(repository.git(), step, work); step += stride) {
+      given(recover_checkout(repository.git()));
+      outcomes.insert(everything());
+      // Objects stay, as ez remembers which exist.
+      shell("cp -an .git/objects ../saved/.git || true; find . -mindepth 1 -delete; cp -a ../saved/. .");
+    }
+    EXPECT_THAT(outcomes, testing::UnorderedElementsAre(nothing, everything()));
+  }
+  void kill_applies_and_undos(int stride, const std::vector<Offer>& offers, const std::string& between = "") {
+    shell("sed -i s/^1$/staged/ a; git add a; echo mine >> a; echo note > note");
+    const std::string before = files();
+    expect_all_or_nothing(stride, [&] { apply_all(offers); });
+    shell(between);
+    for (std::size_t i = 0; i < offers.size(); ++i) expect_all_or_nothing(stride, [&] { undo(); });
+    EXPECT_EQ(files(), before);
+  }
+  Offer varied_job() { return repository.job("sed -i s/^10$/ten/ a; echo new > b; rm d/x"); }
 
   PersonsRepository repository{
       "seq 20 > a; echo '- first' > NEWS.md; echo '*.env' > .gitignore; mkdir d; echo x > d/x"};
@@ -118,7 +167,8 @@ TEST_F(ApplyTest, RepeatingARefusedApplyTakesNoSpace) {
   };
   const std::string first = objects_after_refusals();
   EXPECT_EQ(objects_after_refusals(), first);
-  EXPECT_EQ(shell("git fsck --unreachable | sed -n 's/.* commit //p' | git log --stdin --no-walk --format='%as %cs' | uniq"),
+  EXPECT_EQ(shell("git fsck --unreachable | sed -n 's/.* commit //p' | git log --stdin --no-walk "
+                  "--format='%as %cs' | uniq"),
             "2000-01-01 2000-01-01");
 }
 
@@ -134,7 +184,7 @@ TEST_F(ApplyTest, WhatAnEditorSavesDuringAHookThatRefusesStays) {
 TEST_F(ApplyTest, WhatAHookChangesIsCommittedAndTold) {
   const std::vector<Offer> offers{repository.job("echo new > b"), repository.job("echo other > c")};
   outside_hook("sed -i s/new/NEW/ b; git add b");
-  EXPECT_THAT(apply_all(offers)[1].notes, ElementsAre(HasSubstr("your hooks changed b")));
+  EXPECT_THAT(apply_all(offers)[1].notes, ElementsAre(HasSubstr("your hooks changed or staged b")));
   EXPECT_EQ(shell("git show HEAD:b HEAD^:b; git status --short"), "NEW\nNEW");
 }
 
@@ -200,6 +250,127 @@ TEST_F(ApplyTest, AnUndoRemovesTheLastCommitOrRevertsAnEarlierOne) {
   shell("git update-ref refs/remotes/origin/main HEAD");
   EXPECT_THAT(undo(), HasSubstr("reverts"));
   EXPECT_EQ(shell("git log -1 --format=%s; git diff HEAD~2 HEAD; tail -1 a"), "Revert \"Do the work\"\nmine");
+}
+
+TEST_F(ApplyTest, AnUndoLeavesWhatAHookHasStagedOfThePersonsWork) {
+  const Offer offer = repository.job("sed -i s/^10$/ten/ a; echo '- job' >> NEWS.md; echo new > b");
+  shell("sed -i s/^1$/mine/ a; echo '- mine' >> NEWS.md; echo note > note; rm d/x");
+  const std::string before = state();
+  for (const char* script : {"true", "git add -u", "git add .", "git add $(git diff --cached --name-only)",
+                             "sed -i 's/ten/TEN/; s/new/NEW/' a b; git add ."}) {
+    outside_hook(script);
+    ASSERT_EQ(apply(offer).fate, Fate::kCommitted) << script;
+    EXPECT_EQ(shell("git diff --cached"), "") << script;
+    undo();
+    EXPECT_EQ(state(), before) << script;
+  }
+}
+
+TEST_F(ApplyTest, ARevertLeavesWhatAHookHasCommittedAndAnEditorHasSaved) {
+  const Offer offer = repository.job("sed -i s/^10$/ten/ a");
+  shell("echo note > note");
+  outside_hook("sed -i s/^11$/saved/ a; git add .");
+  apply(offer);
+  shell("rm .git/hooks/pre-commit; echo later >> note; git commit -qam later");
+  EXPECT_THAT(undo(), HasSubstr("reverts"));
+  EXPECT_EQ(shell("git status --short; sed -n 10,11p a; cat note"), "10\nsaved\nnote\nlater");
+}
+
+TEST_F(ApplyTest, AnUndoLeavesWhatThePersonHadWrittenJustAsTheJob) {
+  const Offer offer = varied_job();
+  shell("sed -i s/^10$/ten/ a; echo new > b");
+  const std::string before = state();
+  apply(offer);
+  EXPECT_THAT(undo(), HasSubstr("stay uncommitted in a, b"));
+  EXPECT_EQ(state(), before);
+}
+
+TEST_F(ApplyTest, AnApplyOfAnOlderVersionIsUndoneAsSafely) {
+  const Offer offer = varied_job();
+  shell("echo mine >> a; echo note > note");
+  const std::string before = state();
+  hook("git add .");
+  apply(offer);
+  shell("ref=refs/ez/applied/" + offer.work.head +
+        "; git update-ref $ref $(git log -1 --format=%B $ref | "
+        "cut -d' ' -f-7 | git commit-tree HEAD^{tree} -p $ref^1 -p $ref^2)");
+  undo();
+  EXPECT_EQ(state(), before);
+}
+
+TEST_F(ApplyTest, AHookDoesNotPutOneJobIntoTheCommitOfAnother) {
+  const std::vector<Offer> offers{repository.job("touch b"), repository.job("echo more >> a; touch c")};
+  hook("git add -u");
+  apply_all(offers);
+  EXPECT_EQ(shell("git log -2 --format=tformat:- --name-only | xargs"), "- a c - b");
+}
+
+TEST_F(ApplyTest, EditsThatAreHiddenFromGitStayHidden) {
+  const Offer offer = repository.job("sed -i s/^10$/ten/ a; echo y >> d/x");
+  shell("echo local >> a; git update-index --skip-worktree a; git update-index --assume-unchanged d/x");
+  hook("git add -u");
+  apply(offer);
+  EXPECT_EQ(shell("git show HEAD:a | grep '[a-z]'"), "ten");
+  undo();
+  EXPECT_EQ(shell("git ls-files -v a d; grep '[a-z]' a"), "S a\nh d/x\nlocal");
+}
+
+TEST_F(ApplyTest, ThePersonsCommitsOnAJobsBranchStayOnABranch) {
+  Offer offer = repository.job("touch b");
+  offer.work.tip = commit_on("ez/r1", "touch before");
+  apply(offer);
+  const std::string after = commit_on("ez/r1", "touch after");
+  EXPECT_THAT(apply(offer).notes, ElementsAre(HasSubstr("leaves out the later commits on ez/r1")));
+  EXPECT_THAT([&] { undo(); },
+              testing::ThrowsMessage<std::runtime_error>(HasSubstr("ez/r1 has new commits")));
+  shell("git branch -m ez/r1 kept");
+  undo();
+  EXPECT_EQ(shell("git rev-parse kept ez/r1"), after + "\n" + offer.work.tip);
+  const std::string meanwhile = commit_on("ez/r1", "touch meanwhile");
+  EXPECT_THAT(apply(offer).notes, testing::Contains(HasSubstr("leaves out the later commits")));
+  undo();
+  EXPECT_EQ(shell("git rev-parse ez/r1"), meanwhile);
+}
+
+TEST_F(ApplyTest, AResolutionIsHeldForEachNewLineOfThePersonThatItDrops) {
+  EXPECT_THAT(dropped_by("sed -i '5s/.*/one\\ntwo/' a", "sed -i 's/one/job/; /two/d; /^9$/d' a"),
+              ElementsAre("a:5: one", "a:6: two"));
+  EXPECT_THAT(dropped_by("sed -i '3a17' a", "sed -i 4d a; echo 17 >> a"), ElementsAre("a:4: 17"));
+  EXPECT_THAT(dropped_by("echo mine >> a", "rm a"), ElementsAre("a:21: mine"));
+  EXPECT_THAT(dropped_by("mv a z; echo mine >> z", "sed -i '1d; $d' z"), ElementsAre("z:21: mine"));
+  EXPECT_THAT(dropped_by("printf '\\0a' > d/x", "printf '\\0b' > d/x"),
+              ElementsAre("d/x: your version of the file"));
+  EXPECT_THAT(dropped_by("echo mine >> a", "mv a z; sed -i '$d; 1s/.*/  mine/' z"), ElementsAre());
+}
+
+TEST_F(ApplyTest, AResolutionIsHeldForALineThatThePersonCommittedOnTheJobsBranch) {
+  const Work first = repository.job("echo job >> a").work;
+  Offer second = repository.job("echo resolved >> a");
+  second.work.earlier = {{first.base, first.head, commit_on("ez/r1", "echo mine >> a")}};
+  second.work.conflict_base = first.base;
+  expect_refusal(second, "drops lines of yours: a:22: mine");
+  applying.allows_dropped_lines = true;
+  EXPECT_THAT(apply(second).notes, ElementsAre(HasSubstr("a:22: mine")));
+}
+
+TEST_F(ApplyTest, AKillLeavesAllOrNothing) {
+  hook("git add .");
+  kill_applies_and_undos(7, {varied_job()});
+}
+
+TEST_F(ApplyTest, AKillAtEachStepUnderAHookThatStages) {
+  hook("git add .");
+  kill_applies_and_undos(1, {varied_job()});
+}
+
+TEST_F(ApplyTest, AKillAtEachStepOfTwoJobsAndTheirReverts) {
+  kill_applies_and_undos(1, {varied_job(), repository.job("touch c")},
+                         "git update-ref refs/remotes/origin/main HEAD");
+}
+
+TEST_F(ApplyTest, AKillAtEachStepWithoutACommit) {
+  applying.commits = false;
+  kill_applies_and_undos(1, {varied_job()});
 }
 
 TEST_F(ApplyTest, ARunThatIsNoJobKeepsItsCommits) {

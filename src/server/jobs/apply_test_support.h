@@ -1,10 +1,18 @@
 // A person's real repository, and jobs on it whose agent is the test. Used by *_test.cc only.
 #pragma once
 
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <csignal>
 #include <map>
+#include <set>
 
 #include "base/split.h"
 #include "jobs/apply.h"
+#include "jobs/checkout_update.h"
 #include "sandbox/test_support.h"
 
 namespace ez::jobs {
@@ -13,6 +21,43 @@ template <typename T>
 T given(Result<T> result) {
   if (!result.ok()) throw std::runtime_error(result.error().to_string());
   return std::move(*result);
+}
+
+// Runs `work` in a child, and kills that before the given step of its update of the checkout. A step starts a
+// process, or renames or removes a file. False: it has fewer steps, and has ended.
+inline bool killed_at_step(const agents::Git& git, int step, const std::function<void()>& work) {
+  const std::set<std::uint64_t> steps{SYS_clone, SYS_clone3, SYS_renameat, SYS_renameat2, SYS_unlinkat,
+#ifdef SYS_vfork
+                                      SYS_vfork, SYS_rename, SYS_unlink
+#endif
+  };
+  const pid_t child = ::fork();
+  if (child < 0) throw std::runtime_error("fork failed");
+  if (child == 0) {
+    if (::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0) ::_exit(1);
+    ::raise(SIGSTOP);
+    work();
+    ::_exit(0);
+  }
+  int status = 0;
+  ::waitpid(child, &status, 0);
+  ::ptrace(PTRACE_SETOPTIONS, child, nullptr, long{PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL});
+  bool has_begun = false;
+  for (long signal = 0; WIFSTOPPED(status);) {
+    ::ptrace(PTRACE_SYSCALL, child, nullptr, signal);
+    ::waitpid(child, &status, 0);
+    signal = WSTOPSIG(status) == (SIGTRAP | 0x80) ? 0 : WSTOPSIG(status);
+    __ptrace_syscall_info call{};
+    ::ptrace(PTRACE_GET_SYSCALL_INFO, child, sizeof call, &call);
+    if (call.op != PTRACE_SYSCALL_INFO_ENTRY || !steps.contains(call.entry.nr)) continue;
+    has_begun = has_begun || ::access(stage_folder(git).c_str(), F_OK) == 0;
+    if (!has_begun || step-- > 0) continue;
+    ::kill(child, SIGKILL);
+    ::waitpid(child, nullptr, 0);
+    return true;
+  }
+  EXPECT_EQ(status, 0) << "the child cannot be traced, or has crashed";
+  return false;
 }
 
 class PersonsRepository {

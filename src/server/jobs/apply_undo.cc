@@ -1,48 +1,186 @@
-// `ez apply --undo`.
+// `ez apply --undo`. A hook may have put the person's own edits into the commit, so it reverses the change
+// that ez made, and not that commit (ADR 286).
+#include <algorithm>
+
 #include "base/name_list.h"
+#include "base/split.h"
+#include "checks/reading/tree_edits.h"
+#include "git/workspace/git_diff.h"
 #include "jobs/apply.h"
 #include "jobs/checkout_update.h"
+#include "worker/merge/rules/text_merge.h"
 
 namespace ez::jobs {
+namespace {
+
+// Takes the edits of both sides, however close they are. Empty: they edit the same line, or it is no text.
+Result<std::string> blob_merged_by_line(const agents::Git& git, const agents::MergeFile& file) {
+  std::array<std::string, 3> texts;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    const agents::MergeSide& side = file.sides[i];
+    EZ_ASSIGN(texts[i], agents::checks::blob_text(git, side.mode, side.blob));
+    if (!agents::is_file_mode(side.mode) || texts[i] == side.blob || texts[i].find('\0') != std::string::npos)
+      return std::string();
+  }
+  agents::rules::TextMerge merged =
+      agents::rules::merge_text(file.path, {texts[0], texts[1], texts[2]}, true);
+  return merged.problem.empty() ? agents::checks::stored_blob(git, std::move(merged.text)) : std::string();
+}
+
+Result<std::vector<std::string>> differing_paths(const agents::Git& git, const TreeChange& trees) {
+  EZ_ASSIGN(const std::vector<agents::Change> changes, agents::diff_trees(git, trees.from, trees.to));
+  std::vector<std::string> paths;
+  for (const agents::Change& change : changes) paths.push_back(change.path);
+  return paths;
+}
+
+class ApplyUndo {
+ public:
+  ApplyUndo(const agents::Git& git, const ApplyRecord& record) : git_(git), record_(record) {}
+
+  Result<std::string> run(const std::string& program) {
+    EZ_ASSIGN(update_.at, checkout_of(git_));
+    EZ_ASSIGN(planned_, reversal_of(record_.planned));
+    EZ_ASSIGN(written_, reversal_of(record_.written));
+    if (record_.commit.empty()) {
+      update_.files = written_;
+      said_.push_back("Your files are without " + record_.run + " again.");
+    } else {
+      EZ_TRY(plan_commit());
+    }
+    EZ_ASSIGN(const std::optional<std::string> branch_at, branch_to_restore());
+    update_.records = {{record_, true, branch_at}};
+    update_.program = program;
+    EZ_ASSIGN(const UpdatedCheckout updated, update_checkout(git_, update_));
+    if (!rewritten_.empty())
+      said_.push_back("Your hooks had rewritten its lines in " + name_list(rewritten_) + "; `git show " +
+                      record_.commit.substr(0, 12) + "` has that version.");
+    if (!updated.changed_by_hooks.empty())
+      said_.push_back("Your hooks changed or staged " + name_list(updated.changed_by_hooks) +
+                      ", and that is committed too.");
+    if (!updated.recorded.ok()) {
+      said_.push_back("It counts as applied until you undo it again: " + updated.recorded.error().message() +
+                      ".");
+    } else if (record_.tip != record_.head && !record_.source.empty()) {
+      said_.push_back("Your commits on " + record_.source + " stay on that branch.");
+    }
+    return join_texts(said_, " ");
+  }
+
+ private:
+  // Of the record's `planned` or `written`. For an older record, the work is merged again.
+  Result<TreeChange> reversal_of(const std::string& commit) const {
+    if (!commit.empty()) return TreeChange{commit, commit + "^"};
+    if (record_.commit.empty()) return TreeChange{record_.id, record_.before};
+    const Result<std::string> common = git_.text({"merge-base", record_.before, record_.tip});
+    if (!common.ok() || *common == record_.tip)
+      return Error(Code::RepositoryInvalid, "ez cannot tell which lines it wrote for " + record_.run,
+                   "`git revert " + record_.commit.substr(0, 12) + "` reverts the whole commit.");
+    EZ_ASSIGN(const MergedWork merged, merge_work(git_, {*common, record_.before, record_.tip}));
+    EZ_ASSIGN(std::string tree, merged.conflicts.empty()
+                                    ? merged.tree
+                                    : merge_preferring_ours(git_, {*common, record_.tip, record_.before}));
+    return TreeChange{std::move(tree), record_.before};
+  }
+
+  // The commit without what ez wrote. Lines of ez that a hook has formatted become what the person had there.
+  Result<std::string> rest_of_commit() {
+    EZ_ASSIGN(const agents::MergeProblem merged,
+              agents::merge_three_way(git_, {written_.from, written_.to, record_.id}));
+    EZ_ASSIGN(const std::string tree,
+              agents::tree_with_conflicts(git_, merged.tree, merged.files, agents::ConflictsAre::kOurs));
+    EZ_ASSIGN(const std::vector<std::string> by_hooks, differing_paths(git_, {planned_.from, record_.id}));
+    std::string entries;
+    rewritten_.clear();
+    for (const agents::MergeFile& file : merged.files) {
+      EZ_ASSIGN(const std::string blob, blob_merged_by_line(git_, file));
+      if (!blob.empty()) {
+        entries += agents::checks::index_entry(tree, file.sides[1].mode, blob, file.path);
+      } else if (std::ranges::count(by_hooks, file.path) > 0) {
+        rewritten_.push_back(file.path);
+      }
+    }
+    return agents::checks::edited_commit(git_, tree, record_.before, std::move(entries));
+  }
+
+  Result<std::string> head_with(const TreeChange& reversal) {
+    EZ_ASSIGN(MergedWork undone, merge_work(git_, {reversal.from, update_.at.commit, reversal.to}));
+    if (undone.conflicts.empty()) return undone.tree;
+    EZ_ASSIGN(const std::string rest, rest_of_commit());
+    EZ_ASSIGN(undone, merge_work(git_, {record_.id, update_.at.commit, rest}));
+    if (undone.conflicts.empty()) return undone.tree;
+    return Error(Code::RepositoryInvalid,
+                 "later commits have changed the lines of " + record_.run + " in " +
+                     name_list(undone.conflicting_paths()),
+                 "`git revert " + record_.commit.substr(0, 12) + "` lets you resolve that.");
+  }
+
+  Status plan_commit() {
+    EZ_TRY(refuse_stopped_operation(git_));
+    const std::string& head = update_.from = update_.at.commit;
+    EZ_ASSIGN(const std::string pushed,
+              git_.text({"for-each-ref", "--count=1", "--contains", record_.commit, "refs/remotes"}));
+    const bool removes = head == record_.commit && pushed.empty();
+    EZ_ASSIGN(update_.to, removes ? agents::tree_of(git_, record_.before) : head_with(planned_));
+    EZ_ASSIGN(const std::string present, agents::tree_of(git_, head));
+    if (update_.to == present) {
+      if (update_.at.ref != record_.checkout)
+        return Error(Code::WrongState, record_.run + " was applied to " + record_.checkout, "Undo it there.");
+      said_.push_back("Your branch was without " + record_.run + " already.");
+      return {};
+    }
+    EZ_ASSIGN(const std::string subject, git_.text({"log", "-1", "--format=%s", record_.commit, "--"}));
+    update_.commits = {{update_.to, "Revert \"" + subject + "\"", "", removes ? record_.before : ""}};
+    said_.push_back(removes ? "The commit of " + record_.run + " is removed from your branch."
+                            : "A new commit reverts " + record_.run + ".");
+    EZ_ASSIGN(const std::string files, head_with(written_));
+    update_.files = TreeChange{head, files};
+    // Uncommitted lines right beside the work conflict with that, unless they are in the base of the merge.
+    if (!check_update(git_, update_).ok()) update_.files = written_;
+    EZ_ASSIGN(const std::vector<std::string> kept, differing_paths(git_, {update_.to, files}));
+    if (!kept.empty())
+      said_.push_back("Changes that ez did not write stay uncommitted in " + name_list(kept) + ".");
+    return {};
+  }
+
+  // As RecordChange::branch_at. Without the record, only the run's branch holds the work.
+  Result<std::optional<std::string>> branch_to_restore() const {
+    constexpr std::chrono::seconds kLockWait{10};
+    const std::string& branch = record_.source;
+    const std::optional<std::string> stays;
+    if (branch.empty()) return stays;
+    EZ_ASSIGN(const std::string tip, git_.commit_of("refs/heads/" + branch));
+    if (tip.empty()) return std::optional(tip);
+    EZ_ASSIGN(const bool has_work, git_.is_ancestor(record_.tip, tip));
+    if (record_.branch.empty() || (has_work && tip != record_.commit)) return stays;
+    EZ_ASSIGN(const bool is_merged, git_.is_ancestor(tip, update_.at.commit));
+    if (tip != record_.commit && !is_merged)
+      return Error(Code::RepositoryInvalid, branch + " has new commits, which the undo would remove",
+                   "Keep them with `git branch -m " + branch + " NAME`, and try again.");
+    EZ_ASSIGN(const std::string folder, git_.checked_out_at(branch, kLockWait));
+    if (!folder.empty() && !has_work)
+      return Error(Code::RepositoryInvalid, branch + " is checked out in " + folder,
+                   "Switch to another branch there, and try again.");
+    return std::optional(tip);
+  }
+
+  const agents::Git& git_;
+  const ApplyRecord& record_;
+  TreeChange planned_, written_;  // both reversed
+  CheckoutUpdate update_;
+  std::vector<std::string> rewritten_;
+  std::vector<std::string> said_;
+};
+
+}  // namespace
 
 Result<std::string> undo_apply(const Applying& applying, const ApplyRecord& record) {
   EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
   EZ_TRY(recover_checkout(git));
-  CheckoutUpdate update{{}, record.id, record.before, {}};
-  update.program = applying.program;
-  EZ_ASSIGN(update.at, checkout_of(git));
   if (record.commit == record.before)
     return Error(Code::WrongState, "you have merged " + record.run + " yourself",
                  "`git revert` undoes that.");
-  std::string done = "Your files are without " + record.run + " again.";
-  if (!record.commit.empty()) {
-    EZ_TRY(refuse_stopped_operation(git));
-    EZ_ASSIGN(const MergedWork undone, merge_work(git, {record.id, update.at.commit, record.before}));
-    if (!undone.conflicts.empty()) {
-      return Error(Code::RepositoryInvalid,
-                   "later commits have changed the lines of " + record.run + " in " +
-                       name_list(undone.conflicting_paths()),
-                   "`git revert " + record.commit.substr(0, 12) + "` lets you resolve that.");
-    }
-    EZ_ASSIGN(const std::string present, agents::tree_of(git, update.at.commit));
-    if (undone.tree == present && update.at.ref != record.checkout)
-      return Error(Code::WrongState, record.run + " was applied to " + record.checkout, "Undo it there.");
-    EZ_ASSIGN(const std::string pushed,
-              git.text({"for-each-ref", "--count=1", "--contains", record.commit, "refs/remotes"}));
-    EZ_ASSIGN(const std::string subject, git.text({"log", "-1", "--format=%s", record.commit, "--"}));
-    const bool removes = update.at.commit == record.commit && pushed.empty();
-    update.from = update.at.commit;
-    update.to = undone.tree;
-    if (undone.tree != present)
-      update.commits = {{undone.tree, "Revert \"" + subject + "\"", "", removes ? record.before : ""}};
-    done = undone.tree == present ? "Your branch was without " + record.run + " already."
-           : removes              ? "The commit of " + record.run + " is removed from your branch."
-                                  : "A new commit reverts " + record.run + ".";
-  }
-  EZ_TRY(update_checkout(git, update));
-  if (!record.branch.empty()) EZ_TRY(move_free_branch(git, record.branch, record.tip));
-  EZ_TRY(forget_apply(git, record));
-  return done;
+  return ApplyUndo(git, record).run(applying.program);
 }
 
 }  // namespace ez::jobs

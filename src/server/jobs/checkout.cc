@@ -55,12 +55,13 @@ Status refuse_stopped_operation(const agents::Git& git) {
                "Resolve them, and `git add` those files.");
 }
 
-Status move_free_branch(const agents::Git& git, const std::string& branch, const std::string& commit) {
+Status move_free_branch(const agents::Git& git, const std::string& branch, const std::string& from,
+                        const std::string& to) {
   constexpr std::chrono::seconds kLockWait{10};
   EZ_ASSIGN(const agents::FileLock lock, git.lock_branches(kLockWait));
   EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + branch));
   EZ_ASSIGN(const std::string folder, git.checked_out_at(branch, lock));
-  if (!tip.empty() && folder.empty()) EZ_TRY(git.move_branch(branch, commit, tip, "ez apply", lock));
+  if (tip == from && folder.empty()) EZ_TRY(git.move_branch(branch, to, from, "ez apply", lock));
   return {};
 }
 

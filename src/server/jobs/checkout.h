@@ -23,8 +23,8 @@ struct Checkout {
 // REPOSITORY_INVALID with the way out, when either keeps a commit from being made.
 [[nodiscard]] Status refuse_stopped_operation(const agents::Git& git);
 
-// Moves a run's branch, unless it is gone or somebody has it checked out.
+// Moves a run's branch, unless it has left `from` or somebody has it checked out. An empty `from` creates it.
 [[nodiscard]] Status move_free_branch(const agents::Git& git, const std::string& branch,
-                                      const std::string& commit);
+                                      const std::string& from, const std::string& to);
 
 }  // namespace ez::jobs

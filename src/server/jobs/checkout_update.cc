@@ -10,7 +10,7 @@
 #include "git/workspace/git_changes.h"
 #include "git/workspace/git_diff.h"
 #include "jobs/own_git.h"
-#include "jobs/update_journal.h"
+#include "jobs/own_index.h"
 #include "jobs/work.h"
 #include "sandbox/files.h"
 
@@ -21,30 +21,10 @@ constexpr int kMaxSwapTries = 3;  // when an editor saves meanwhile
 
 // How the files that a change touches differ on the disk, now and with it.
 struct FilePlan {
-  std::string tree;  // has the new ones
+  std::string on_disk, tree;  // trees with the old and the new ones
   std::vector<agents::Change> changes;
   std::map<std::string, std::string> stamps;
 };
-
-Result<std::string> tree_of_index(const agents::Git& git, const std::string& index) {
-  EZ_ASSIGN(const std::string tree, own_git(git.top(), {{"write-tree"}, index}));
-  return std::string(strip(tree));
-}
-
-Status move_index(const agents::Git& git, const std::string& index, const std::string& from,
-                  const std::string& to) {
-  EZ_ASSIGN(const std::vector<agents::Change> changes, agents::diff_trees(git, from, to));
-  std::string removed, added;
-  for (const agents::Change& change : changes) {
-    const bool is_gone = change.new_mode.empty();
-    (is_gone ? removed : added) +=
-        (is_gone ? "0 " + change.old_blob : change.new_mode + " " + change.new_blob) + "\t" + change.path +
-        '\0';
-  }
-  if (!changes.empty())
-    EZ_TRY(own_git(git.top(), {{"update-index", "-z", "--index-info"}, index, removed + added}));
-  return {};
-}
 
 // Files that a sparse checkout leaves out are absent, but not deleted.
 Result<std::set<std::string>> sparse_paths(const agents::Git& git) {
@@ -96,9 +76,10 @@ Error uncommitted_conflict(std::string_view what, const MergedWork& merged) {
 
 Result<FilePlan> plan_files(const agents::Git& git, const CheckoutUpdate& update, const std::string& index) {
   FilePlan plan;
-  EZ_ASSIGN(const std::vector<agents::Change> touched, agents::diff_trees(git, update.from, update.to));
-  EZ_ASSIGN(const std::string on_disk, read_touched_files(git, update.from, touched, index, plan));
-  EZ_ASSIGN(const std::vector<agents::Change> unlike, agents::diff_trees(git, on_disk, update.to));
+  const auto [from, to] = update.files.value_or(TreeChange{update.from, update.to});
+  EZ_ASSIGN(const std::vector<agents::Change> touched, agents::diff_trees(git, from, to));
+  EZ_ASSIGN(const std::string on_disk, read_touched_files(git, from, touched, index, plan));
+  EZ_ASSIGN(const std::vector<agents::Change> unlike, agents::diff_trees(git, on_disk, to));
   std::set<std::string_view> added;
   for (const agents::Change& change : touched) {
     if (change.old_mode.empty()) added.insert(change.path);
@@ -112,8 +93,9 @@ Result<FilePlan> plan_files(const agents::Git& git, const CheckoutUpdate& update
                  "it would overwrite your untracked or ignored files: " + name_list(covered),
                  "Commit them or move them away, and try again.");
   }
-  EZ_ASSIGN(const MergedWork merged, merge_work(git, {update.from, on_disk, update.to}));
+  EZ_ASSIGN(const MergedWork merged, merge_work(git, {from, on_disk, to}));
   if (!merged.conflicts.empty()) return uncommitted_conflict("uncommitted", merged);
+  plan.on_disk = on_disk;
   plan.tree = merged.tree;
   EZ_ASSIGN(plan.changes, agents::diff_trees(git, on_disk, plan.tree));
   EZ_TRY(move_index(git, index, on_disk, plan.tree));
@@ -157,41 +139,73 @@ class Update {
       if (now != update_.at) return Error(Code::RepositoryBusy, "your branch has moved meanwhile");
       EZ_TRY(agents::copy_index_file(git_.own_dir() + "/index", next_index_));
       EZ_ASSIGN(staged_, tree_of_index(git_, next_index_));
-      EZ_TRY(restage(update_.from, update_.to));
+      EZ_TRY(restage());
     }
     EZ_ASSIGN(const FilePlan plan, plan_files(git_, update_, folder_ + "/files"));
     EZ_ASSIGN(const FileSwap swap, stage_files(git_, plan, folder_ + "/files"));
-    EZ_TRY(write_journal(git_, {update_.at, std::ssize(update_.commits), plan.tree, swap}));
+    EZ_ASSIGN(std::vector<RecordChange> records, records_with_written(plan));
+    const UpdateJournal journal{update_.at, std::ssize(update_.commits), plan.tree, swap,
+                                update_.to, std::move(records)};
+    EZ_TRY(write_journal(git_, journal));
     EZ_TRY(swap_files(swap));
     if (!update_.commits.empty()) EZ_TRY(commit_all());
-    EZ_TRY(complete_update(git_));
-    return std::move(result_);
+    return complete_update(git_, journal, commits_);
   }
 
  private:
   // What is staged stays staged.
-  Status restage(const std::string& from, const std::string& to) {
-    EZ_ASSIGN(const MergedWork merged, merge_work(git_, {from, staged_, to}));
+  Status restage() {
+    EZ_ASSIGN(const MergedWork merged, merge_work(git_, {update_.from, staged_, update_.to}));
     if (!merged.conflicts.empty()) return uncommitted_conflict("staged", merged);
-    return move_index(git_, next_index_, std::exchange(staged_, merged.tree), merged.tree);
+    return move_index_with_flags(git_, next_index_, std::exchange(staged_, merged.tree), merged.tree);
+  }
+
+  Result<std::vector<RecordChange>> records_with_written(const FilePlan& plan) const {
+    std::vector<RecordChange> changes = update_.records;
+    if (changes.empty() || changes[0].undoes) return changes;
+    EZ_ASSIGN(std::string files,
+              agents::write_scratch_commit(git_, plan.on_disk, {}, "Files before an apply"));
+    for (RecordChange& change : changes) {
+      std::string tree = plan.tree;
+      if (&change != &changes.back()) {
+        EZ_ASSIGN(const MergedWork merged,
+                  merge_work(git_, {update_.from, plan.on_disk, change.record.planned}));
+        if (!merged.conflicts.empty()) return uncommitted_conflict("uncommitted", merged);
+        tree = merged.tree;
+      }
+      EZ_ASSIGN(files, agents::write_scratch_commit(git_, tree, {files}, "Files after an apply"));
+      change.record.written = files;
+    }
+    return changes;
+  }
+
+  // The files have the work of all commits from the start, and a hook may stage it too early.
+  Status refuse_early_work(const std::string& planned, const std::string& made) const {
+    EZ_ASSIGN(const std::vector<agents::Change> by_hooks, agents::diff_trees(git_, planned, made));
+    EZ_ASSIGN(const std::vector<agents::Change> later, agents::diff_trees(git_, planned, update_.to));
+    std::set<std::string_view> staged;
+    for (const agents::Change& change : by_hooks) staged.insert(change.path);
+    for (const agents::Change& change : later) {
+      if (staged.contains(change.path))
+        return Error(Code::GitFailed, "a hook has staged " + change.path + ", which a later commit changes");
+    }
+    return {};
   }
 
   Status commit_all() {
     (void)own_git(git_.top(), {{"update-index", "-q", "--refresh"}, next_index_});
     std::string planned = update_.from, made = update_.from;
     for (const PlannedCommit& commit : update_.commits) {
+      if (!commits_.empty()) EZ_TRY(refuse_early_work(planned, made));
       // A hook may have formatted what the commit before brought.
       EZ_ASSIGN(const MergedWork next, merge_work(git_, {planned, made, commit.tree}));
       if (!next.conflicts.empty())
         return Error(Code::GitFailed, "a hook has changed " + name_list(next.conflicting_paths()));
       EZ_TRY(commit.existing.empty() ? make_commit(commit, next.tree) : move_branch(commit.existing));
       EZ_ASSIGN(made, git_.commit_of("HEAD"));
-      result_.commits.push_back(made);
+      commits_.push_back(made);
       planned = commit.tree;
     }
-    EZ_ASSIGN(const std::vector<agents::Change> by_hooks, agents::diff_trees(git_, update_.to, made));
-    for (const agents::Change& change : by_hooks) result_.changed_by_hooks.push_back(change.path);
-    if (!by_hooks.empty()) (void)restage(update_.to, made);
     return {};
   }
 
@@ -222,7 +236,7 @@ class Update {
   const std::string folder_ = journal_folder(git_);
   const std::string next_index_ = folder_ + "/index";
   std::string staged_;  // the tree of that
-  UpdatedCheckout result_;
+  std::vector<std::string> commits_;
 };
 
 }  // namespace
@@ -240,10 +254,7 @@ Result<UpdatedCheckout> update_checkout(const agents::Git& git, const CheckoutUp
       return Error(error.code(), error.message() + "; and then " + recovered.error().message(),
                    "Once that is cured, `ez apply --abort` restores your files.");
     }
-    if (recovered->completed) {
-      EZ_ASSIGN(const std::string head, git.commit_of("HEAD"));
-      return UpdatedCheckout{std::vector(update.commits.size(), head), {}};
-    }
+    if (recovered->completed) return *recovered->completed;
     if (error.code() != Code::RepositoryBusy || !recovered->was_under_way || tries == kMaxSwapTries)
       return Error(error.code(), error.message(),
                    join_texts({recovered->kept, std::string(error.hint())}, " "));
@@ -261,7 +272,7 @@ Result<std::string> recover_checkout(const agents::Git& git) {
   EZ_ASSIGN(const agents::FileLock lock, lock_updates(git));
   EZ_ASSIGN(const Recovery done, recover_update(git));
   if (!done.was_under_way) return std::string();
-  if (done.completed) return std::string("An apply was cut short after its commit, and is complete now.");
+  if (done.completed) return std::string("An apply was cut short near its end, and is complete now.");
   return std::string(strip("An apply was cut short, and is taken back now. " + done.kept));
 }
 

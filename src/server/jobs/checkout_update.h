@@ -3,7 +3,7 @@
 #pragma once
 
 #include "git/workspace/git.h"
-#include "jobs/checkout.h"
+#include "jobs/update_journal.h"
 
 namespace ez::jobs {
 
@@ -14,6 +14,11 @@ struct PlannedCommit {
   std::string existing = "";  // the branch moves to this commit, and none is made
 };
 
+// Commits or trees.
+struct TreeChange {
+  std::string from, to;
+};
+
 struct CheckoutUpdate {
   Checkout at;
   std::string from, to;                // commits or trees; with commits, `from` is that of `at`
@@ -22,11 +27,8 @@ struct CheckoutUpdate {
   bool runs_hooks = true;
   // Started with `apply --abort` if this process dies halfway. Empty: the next update takes it back.
   std::string program = "";
-};
-
-struct UpdatedCheckout {
-  std::vector<std::string> commits;
-  std::vector<std::string> changed_by_hooks;  // files that were committed otherwise than planned
+  std::optional<TreeChange> files = std::nullopt;  // where they change otherwise than the branch
+  std::vector<RecordChange> records = {};          // one for each commit, or one without commits
 };
 
 // GIT_FAILED, also when uncommitted changes conflict with it or a hook refuses. REPOSITORY_INVALID: files are

@@ -14,7 +14,10 @@
 #include "base/name_list.h"
 #include "base/read_integer.h"
 #include "base/split.h"
+#include "git/workspace/git_diff.h"
 #include "jobs/own_git.h"
+#include "jobs/own_index.h"
+#include "jobs/work.h"
 #include "sandbox/files.h"
 
 namespace ez::jobs {
@@ -25,10 +28,15 @@ constexpr std::chrono::milliseconds kIndexLockPause{50};
 constexpr int kIndexLockTries = 40;  // an editor's `git status` holds it for a moment
 constexpr std::string_view kIndexLockText = "ez apply\n";
 constexpr std::size_t kMaxJournalBytes = 256 << 20;
+constexpr std::size_t kRecordReserveBytes = 32 << 10;
 constexpr std::size_t kJournalHeadFields = 4;
 
 std::string index_lock_path(const agents::Git& git) { return git.own_dir() + "/index.lock"; }
 std::string journal_path(const agents::Git& git) { return journal_folder(git) + "/journal"; }
+// In a file of its own, since older versions read the journal too.
+std::string records_path(const agents::Git& git) { return journal_folder(git) + "/records"; }
+// The point of no return of an update without commits.
+std::string swapped_mark(const agents::Git& git) { return journal_folder(git) + "/swapped"; }
 
 bool holds_index_lock(const agents::Git& git) {
   const auto text = agents::read_file(index_lock_path(git), kIndexLockText.size());
@@ -58,6 +66,11 @@ Result<UpdateJournal> read_journal(const agents::Git& git) {
                         {git.top(), stage_folder(git), {}}};
   for (std::size_t i = kJournalHeadFields; i < fields.size(); i += 3)
     journal.swap.files.push_back({fields[i], fields[i + 1], fields[i + 2]});
+  if (::access(records_path(git).c_str(), F_OK) != 0) return journal;
+  EZ_ASSIGN(const std::string records, agents::read_file(records_path(git), kMaxJournalBytes));
+  std::string_view lines = records;
+  journal.planned_tree = take_until(lines, '\n');
+  EZ_ASSIGN(journal.records, parse_record_changes(lines));
   return journal;
 }
 
@@ -69,11 +82,24 @@ Status clear_update(const agents::Git& git) {
   return agents::remove_tree(journal_folder(git));
 }
 
-Result<bool> has_all_commits(const agents::Git& git, const UpdateJournal& journal, const Checkout& now) {
-  if (journal.commits <= 1) return true;
-  EZ_ASSIGN(const std::string count,
-            git.text({"rev-list", "--count", "--first-parent", now.commit, "^" + journal.at.commit}));
-  return leading_integer<std::int64_t>(count) >= journal.commits;
+// Oldest first, and at most as many as were planned.
+Result<std::vector<std::string>> commits_made(const agents::Git& git, const UpdateJournal& journal,
+                                              const Checkout& now) {
+  if (journal.commits == 0 || now.commit == journal.at.commit) return std::vector<std::string>();
+  if (journal.commits == 1) return std::vector{now.commit};
+  EZ_ASSIGN(const std::string listed, git.text({"rev-list", "--reverse", "--first-parent",
+                                                "--max-count=" + std::to_string(journal.commits), now.commit,
+                                                "^" + journal.at.commit}));
+  return split_ended(listed, '\n');
+}
+
+// As after any commit, what a hook has staged replaces what the person had staged in those lines.
+Status stage_changes_of_hooks(const agents::Git& git, const std::string& index, const std::string& planned,
+                              const std::string& commit) {
+  ::unlink((index + ".lock").c_str());
+  EZ_ASSIGN(const std::string staged, tree_of_index(git, index));
+  EZ_ASSIGN(const std::string tree, merge_preferring_ours(git, {planned, commit, staged}));
+  return move_index_with_flags(git, index, staged, tree);
 }
 
 }  // namespace
@@ -108,15 +134,36 @@ Status write_journal(const agents::Git& git, const UpdateJournal& journal) {
   };
   add({journal.at.commit, journal.at.ref, std::to_string(journal.commits), journal.files_tree});
   for (const SwappedFile& file : journal.swap.files) add({file.path, file.old_stamp, file.new_stamp});
+  EZ_TRY(agents::write_file(records_path(git),
+                            journal.planned_tree + "\n" + record_changes_text(journal.records)));
+  // The records follow the commits, when it is too late to refuse.
+  EZ_TRY(agents::write_file(journal.swap.stage + "/reserve",
+                            std::string(journal.records.size() * kRecordReserveBytes, ' ')));
   return agents::write_file(journal_path(git), text);
 }
 
-Status complete_update(const agents::Git& git) {
+Result<UpdatedCheckout> complete_update(const agents::Git& git, const UpdateJournal& journal,
+                                        std::vector<std::string> commits) {
+  UpdatedCheckout done{std::move(commits)};
+  if (done.commits.empty()) {
+    EZ_TRY(agents::write_file(swapped_mark(git), ""));
+  } else if (agents::is_object_id(journal.planned_tree)) {
+    EZ_ASSIGN(const auto by_hooks, agents::diff_trees(git, journal.planned_tree, done.commits.back()));
+    for (const agents::Change& change : by_hooks) done.changed_by_hooks.push_back(change.path);
+  }
   const std::string next = journal_folder(git) + "/index";
-  if (holds_index_lock(git) && ::rename(next.c_str(), (git.own_dir() + "/index").c_str()) != 0 &&
-      errno != ENOENT)
-    return system_error(Code::IoFailed, Code::DiskFull, "rename of " + next, errno);
-  return clear_update(git);
+  if (holds_index_lock(git) && ::access(next.c_str(), F_OK) == 0) {
+    // Even on a full disk, the index has to be unlocked.
+    if (!done.changed_by_hooks.empty())
+      (void)stage_changes_of_hooks(git, next, journal.planned_tree, done.commits.back());
+    if (::rename(next.c_str(), (git.own_dir() + "/index").c_str()) != 0)
+      return system_error(Code::IoFailed, Code::DiskFull, "rename of " + next, errno);
+  }
+  // This makes room for the records.
+  EZ_TRY(agents::remove_tree(stage_folder(git)));
+  done.recorded = change_records(git, journal.records, done.commits);
+  EZ_TRY(clear_update(git));
+  return done;
 }
 
 Result<Recovery> recover_update(const agents::Git& git) {
@@ -130,13 +177,22 @@ Result<Recovery> recover_update(const agents::Git& git) {
   EZ_ASSIGN(const Checkout now, checkout_of(git));
   const bool is_locked = holds_index_lock(git);
   if (is_locked) ::unlink((git.own_dir() + "/MERGE_HEAD").c_str());
-  if (now != journal.at && journal.commits > 0) {
+  EZ_ASSIGN(const std::vector<std::string> commits, commits_made(git, journal, now));
+  if (journal.commits > 0 && now != journal.at && !is_locked) {
     // Without our lock the commits may be the person's, who has gone on with the files as they were.
-    EZ_ASSIGN(done.completed, is_locked ? has_all_commits(git, journal, now) : Result<bool>(true));
-    if (done.completed) {
-      EZ_TRY(complete_update(git));
-      return done;
-    }
+    done.completed =
+        UpdatedCheckout{std::vector(static_cast<std::size_t>(journal.commits), now.commit),
+                        {},
+                        Error(Code::RepositoryBusy, "the lock of the index was removed meanwhile")};
+    EZ_TRY(clear_update(git));
+    return done;
+  }
+  if (journal.commits > 0 ? std::ssize(commits) == journal.commits
+                          : ::access(swapped_mark(git).c_str(), F_OK) == 0) {
+    EZ_ASSIGN(done.completed, complete_update(git, journal, commits));
+    return done;
+  }
+  if (!commits.empty()) {
     EZ_TRY(own_git(git.top(),
                    {{"update-ref", "-m", "ez apply: taken back", "HEAD", journal.at.commit, now.commit}}));
   }

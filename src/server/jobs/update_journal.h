@@ -5,6 +5,7 @@
 #include "git/workspace/git.h"
 #include "jobs/checkout.h"
 #include "jobs/file_swap.h"
+#include "jobs/record_change.h"
 
 namespace ez::jobs {
 
@@ -13,6 +14,8 @@ struct UpdateJournal {
   std::int64_t commits = 0;  // that are planned
   std::string files_tree;    // has the new files
   FileSwap swap;
+  std::string planned_tree = "";  // of the last commit, before hooks
+  std::vector<RecordChange> records = {};
 };
 
 [[nodiscard]] Result<agents::FileLock> lock_updates(const agents::Git& git);
@@ -24,13 +27,20 @@ struct UpdateJournal {
 [[nodiscard]] Status lock_index(const agents::Git& git);
 // Before the first file changes.
 [[nodiscard]] Status write_journal(const agents::Git& git, const UpdateJournal& journal);
-// Installs the next index, if it is locked, and removes all the rest.
-[[nodiscard]] Status complete_update(const agents::Git& git);
+
+struct UpdatedCheckout {
+  std::vector<std::string> commits;
+  std::vector<std::string> changed_by_hooks = {};  // files that were committed otherwise than planned
+  Status recorded = {};
+};
+// Changes the records, installs the next index if it is locked, and removes all the rest.
+[[nodiscard]] Result<UpdatedCheckout> complete_update(const agents::Git& git, const UpdateJournal& journal,
+                                                      std::vector<std::string> commits);
 
 struct Recovery {
   bool was_under_way = false;
-  bool completed = false;  // its commits existed
-  std::string kept;        // a sentence about edited files that were moved aside; may be empty
+  std::optional<UpdatedCheckout> completed;  // it was past the point of no return
+  std::string kept;  // a sentence about edited files that were moved aside; may be empty
 };
 // As recover_checkout().
 [[nodiscard]] Result<Recovery> recover_update(const agents::Git& git);

@@ -70,9 +70,7 @@ Result<std::string> without_other_applies(const agents::Git& git, const Checkout
   std::string tree = place.commit;
   for (const ApplyRecord& record : records) {
     if (!record.is_own() || record.head == work.head || !was_applied_at(git, place, record)) continue;
-    EZ_ASSIGN(const agents::MergeProblem undone,
-              agents::merge_three_way(git, {record.id, tree, record.before}));
-    EZ_ASSIGN(tree, agents::tree_with_conflicts(git, undone.tree, undone.files, agents::ConflictsAre::kOurs));
+    EZ_ASSIGN(tree, merge_preferring_ours(git, {record.id, tree, record.before}));
   }
   return tree;
 }
@@ -91,6 +89,11 @@ Result<MergedWork> merge_work(const agents::Git& git, const agents::ThreeWay& si
   EZ_ASSIGN(std::optional<agents::Settlement> settled, agents::settle_by_rules(git, problem));
   if (settled) return MergedWork{settled->tree, {}, std::move(settled->files)};
   return MergedWork{problem.tree, std::move(problem.files), {}};
+}
+
+Result<std::string> merge_preferring_ours(const agents::Git& git, const agents::ThreeWay& sides) {
+  EZ_ASSIGN(const agents::MergeProblem merged, agents::merge_three_way(git, sides));
+  return agents::tree_with_conflicts(git, merged.tree, merged.files, agents::ConflictsAre::kOurs);
 }
 
 bool was_applied_at(const agents::Git& git, const Checkout& place, const ApplyRecord& record) {
@@ -121,11 +124,11 @@ Result<std::vector<std::string>> files_lacking(const agents::Git& git, const Che
 }
 
 Result<std::string> base_of_rest(const agents::Git& git, const Checkout& place, const Work& work) {
-  for (const auto& [base, head] : work.earlier) {
-    EZ_ASSIGN(const auto record, find_apply(git, head));
+  for (const EarlierRound& round : work.earlier) {
+    EZ_ASSIGN(const auto record, find_apply(git, round.head));
     if (!record || record->head == work.head || !was_applied_at(git, place, *record)) continue;
-    const std::string& tip = record->is_own() ? record->tip : head;
-    EZ_ASSIGN(const MergedWork with_it, merge_work(git, {base, work.base, tip}));
+    const std::string& tip = record->is_own() ? record->tip : round.head;
+    EZ_ASSIGN(const MergedWork with_it, merge_work(git, {round.base, work.base, tip}));
     if (with_it.conflicts.empty()) return with_it.tree;
   }
   // They may have merged a part of it themselves.

@@ -12,6 +12,7 @@ namespace ez::jobs {
 
 struct EarlierRound {
   std::string base, head;
+  std::string tip = "";  // the person's later commit on that run's branch, if any
 };
 
 struct Work {
@@ -19,6 +20,7 @@ struct Work {
   std::string tip;                         // `head`, or a person's later commit on the run's branch
   std::string head;                        // the run's last commit, by which an apply is recorded
   std::vector<EarlierRound> earlier = {};  // the job's runs whose work it includes, the latest first
+  std::string conflict_base = "";          // where the job began, if its agent has resolved a conflict since
 };
 
 struct MergedWork {
@@ -31,6 +33,9 @@ struct MergedWork {
 
 // git's merge, and then the rules of the merge queue.
 [[nodiscard]] Result<MergedWork> merge_work(const agents::Git& git, const agents::ThreeWay& sides);
+// The tree of git's merge, with our side wherever lines conflict.
+[[nodiscard]] Result<std::string> merge_preferring_ours(const agents::Git& git,
+                                                        const agents::ThreeWay& sides);
 
 // In these, the commit of `place` may be a snapshot of the person's working tree.
 

@@ -17,7 +17,8 @@ using Texts = std::map<std::string, std::vector<std::string>>;  // by file
 using Lines = std::multiset<std::string>;
 using Fate = Applied::Fate;
 
-constexpr int kStepsOfDay = 14;
+constexpr int kStepsOfDay = 16;
+constexpr std::size_t kStepsOfUpdate = 60;  // a few more than killed_at_step() counts
 
 Lines all_lines(const Texts& texts) {
   Lines lines;
@@ -31,6 +32,12 @@ std::string difference(const Lines& found, const Lines& of_twin) {
   std::ranges::set_difference(found, of_twin, std::back_inserter(returned));
   return (lost.empty() ? "" : "lost " + join_texts(lost, " ")) +
          (returned.empty() ? "" : "returned " + join_texts(returned, " "));
+}
+
+std::set<std::string> only_in(const Lines& one, const Lines& other) {
+  std::set<std::string> lines;
+  std::ranges::set_difference(one, other, std::inserter(lines, lines.end()));
+  return lines;
 }
 
 struct Edits {
@@ -52,6 +59,8 @@ struct DayJob {
   bool is_applied = false;
   bool is_taken = false;  // a part, by hand
   std::string commit{};
+  std::string first_base{};
+  Edits written{};  // to the files, by its apply
 };
 
 class Day {
@@ -60,10 +69,13 @@ class Day {
 
   void live() {
     using Step = void (Day::*)();
-    constexpr Step kSteps[] = {&Day::start,    &Day::start,  &Day::start,  &Day::follow_up, &Day::follow_up,
-                               &Day::apply,    &Day::apply,  &Day::commit, &Day::edit,      &Day::amend,
-                               &Day::rebase,   &Day::squash, &Day::stash,  &Day::revert,    &Day::take_part,
-                               &Day::worktree, &Day::undo};
+    constexpr Step kSteps[] = {&Day::start,     &Day::start,  &Day::start,     &Day::follow_up,
+                               &Day::follow_up, &Day::apply,  &Day::apply,     &Day::commit,
+                               &Day::edit,      &Day::amend,  &Day::rebase,    &Day::squash,
+                               &Day::stash,     &Day::revert, &Day::take_part, &Day::worktree,
+                               &Day::undo,      &Day::undo,   &Day::set_hook,  &Day::commit_on_branch,
+                               &Day::contradict};
+    set_hook();
     start();
     for (int i = 0; i < kStepsOfDay && !testing::Test::HasFailure(); ++i)
       (this->*kSteps[below(std::size(kSteps))])();
@@ -148,6 +160,7 @@ class Day {
     if (with_changes) edit();
     const std::string base = with_changes ? given(agents::commit_changes(top_, head, "")) : head;
     job.is_uncommitted = base != head;
+    job.first_base = base;
     job.offer = work(read_tree(base), base, base, job.edits, 1 + below(3));
     tell(job.is_uncommitted ? "start with changes" : "start", job.offer.run);
     jobs_.push_back(std::move(job));
@@ -178,16 +191,36 @@ class Day {
     }
   }
 
+  // A careless agent takes its own side.
+  static void drop_persons_side(const Texts& texts, Edits& edits) {
+    for (const auto& [name, text] : texts) {
+      char side = ' ';
+      for (const std::string& line : text) {
+        if (line[0] != '-') {
+          side = line[0];
+        } else if (side == '<' && !edits.added.contains(line)) {
+          edits.removed.insert(line);
+        }
+      }
+    }
+  }
+
   void continue_on(DayJob& job, const std::string& top, std::size_t changes) {
     const agents::Git there = given(agents::Git::open(top));
     const Continuation next = given(continue_job(there, job.offer.work, ""));
     // What was taken by hand and has been replaced since cannot be told from what was never taken.
     EXPECT_TRUE(job.is_taken || next.is_taken == job.is_applied) << next.is_taken;
-    if (next.is_taken) job.edits = {};
+    std::string conflict_base = next.is_taken ? "" : job.offer.work.conflict_base;
+    if (next.is_taken) {
+      job.edits = {};
+      job.first_base = next.onto;
+    }
     const BroughtWork brought = given(bring_work(there, next, next.work.tip));
     Texts texts = read_tree(brought.commit.empty() ? next.onto : brought.commit);
     if (!brought.conflicts.empty()) {
       tell("conflict");
+      conflict_base = job.first_base;
+      if (below(2) == 0) drop_persons_side(texts, job.edits);
       resolve(texts, brought, job.edits, read_tree(brought.original));
     }
     const Lines theirs = all_lines(read_tree(next.onto));
@@ -201,6 +234,7 @@ class Day {
     }
     job.offer = work(texts, next.onto, brought.clean.empty() ? next.onto : brought.clean, job.edits, changes,
                      earlier);
+    job.offer.work.conflict_base = conflict_base;
     job.is_uncommitted = next.onto != given(there.commit_of("HEAD"));
     job.is_applied = job.is_taken = false;
     job.commit.clear();
@@ -212,6 +246,63 @@ class Day {
     continue_on(job, top_, 1);
   }
 
+  // Sometimes kills `update` at a random step. True: it has taken effect, as the job's record shows.
+  bool survives_kill(const std::string& what, const DayJob& job, const std::string& top,
+                     const std::function<void()>& update) {
+    if (below(2) == 0) return false;
+    const agents::Git there = given(agents::Git::open(top));
+    const auto record = [&] {
+      return given(find_apply(there, job.offer.work.head)).value_or(ApplyRecord()).id;
+    };
+    const auto state = [&] {
+      return std::pair(read_disk(top),
+                       agents::user_shell(top, "git write-tree; git for-each-ref refs/heads"));
+    };
+    const std::string recorded = record();
+    const auto before = state();
+    if (killed_at_step(there, static_cast<int>(below(kStepsOfUpdate)), update)) tell("killed " + what);
+    given(recover_checkout(there));
+    if (record() != recorded) return true;
+    EXPECT_EQ(state(), before);
+    return false;
+  }
+
+  Applied apply_once(const DayJob& job, const Applying& applying) {
+    const auto update = [&] {
+      return apply_offers(applying, {job.offer}, [](const auto&, const auto&) { return Status(); });
+    };
+    if (!survives_kill("apply", job, applying.repository, [&] { (void)update(); })) return given(update())[0];
+    const ApplyRecord record = *given(find_apply(git_, job.offer.work.head));
+    if (record.planned.empty()) return {};
+    return {record.commit.empty() ? Fate::kUncommitted : Fate::kCommitted, record.commit};
+  }
+
+  // After a conflict, the person is asked for exactly those of their new lines that the job removes.
+  Applied apply_and_agree(const DayJob& job, const std::string& top, const Lines& present) {
+    Applying applying{top};
+    Applied applied = apply_once(job, applying);
+    if (applied.fate == Fate::kConflicts) return applied;
+    std::set<std::string> shown, dropped;
+    for (const DroppedLine& line : applied.dropped) shown.insert(line.text);
+    if (const std::string& base = job.offer.work.conflict_base; !base.empty())
+      std::ranges::set_intersection(only_in(present, all_lines(read_tree(base))), job.edits.removed,
+                                    std::inserter(dropped, dropped.end()));
+    EXPECT_EQ(shown, dropped);
+    if (shown.empty()) return applied;
+    tell("asked to drop lines");
+    applying.allows_dropped_lines = true;
+    return apply_once(job, applying);
+  }
+
+  // A hook may also commit what the files have, and nothing else.
+  void expect_committed(const Lines& found, const Lines& planned, const Lines& disk, bool ran_hook) {
+    if (ran_hook && found != planned) tell("hook staged own work");
+    for (const std::string& line : only_in(found, planned))
+      EXPECT_TRUE(ran_hook && disk.count(line) == found.count(line)) << "returned " << line;
+    for (const std::string& line : only_in(planned, found))
+      EXPECT_TRUE(ran_hook && !disk.contains(line)) << "lost " << line;
+  }
+
   // As a person would: what ez advises is done, and the third try has to land.
   void bring(DayJob& job, const std::string& top) {
     const auto committed = [&] {
@@ -220,15 +311,16 @@ class Day {
     for (int tries = 0; tries < 4; ++tries) {
       tell("apply", job.offer.run);
       const Lines head = committed(), disk = all_lines(read_disk(top));
-      const Applied applied =
-          given(apply_offers({top}, {job.offer}, [](const auto&, const auto&) { return Status(); }))[0];
+      const Applied applied = apply_and_agree(job, top, job.is_uncommitted ? disk : head);
       const bool has_landed = applied.fate != Fate::kConflicts && applied.fate != Fate::kRefused;
-      EXPECT_EQ(difference(committed(), has_landed && !job.is_uncommitted ? job.edits.made_in(head) : head),
-                "");
-      EXPECT_EQ(difference(all_lines(read_disk(top)), has_landed ? job.edits.made_in(disk) : disk), "");
+      const bool commits = has_landed && !job.is_uncommitted;
+      const Lines now = all_lines(read_disk(top));
+      expect_committed(committed(), commits ? job.edits.made_in(head) : head, now, commits && has_hook_);
+      EXPECT_EQ(difference(now, has_landed ? job.edits.made_in(disk) : disk), "");
       if (has_landed) {
         job.is_applied = true;
         job.commit = applied.commit;
+        job.written = {only_in(now, disk), only_in(disk, now)};
         return;
       }
       if (applied.fate == Fate::kConflicts) {
@@ -256,16 +348,67 @@ class Day {
     bring(tried, repository_.folder / name);
   }
 
+  // It takes from the files what the apply wrote, and nothing else.
   void undo() {
     DayJob& job = any_job();
-    if (!job.is_applied) bring(job, top_);
-    if (job.commit.empty() || job.commit != given(git_.commit_of("HEAD"))) return;
-    const Lines before = all_lines(read_tree(job.commit + "^"));
-    if (!undo_apply({top_}, *given(find_apply(git_, job.offer.work.head))).ok()) return;
-    tell("undo", job.offer.run);
-    EXPECT_EQ(all_lines(read_tree("HEAD")), before);
+    const bool is_immediate = !job.is_applied;
+    if (is_immediate) {
+      edit();
+      bring(job, top_);
+    }
+    const Lines disk = all_lines(read_disk(top_)), head = all_lines(read_tree("HEAD"));
+    if (job.written.added.empty() || job.written.made_in(disk) != disk) return;
+    if (!is_immediate && (job.commit.empty() || job.written.made_in(head) != head)) return;
+    const ApplyRecord record = *given(find_apply(git_, job.offer.work.head));
+    const bool is_last = job.commit == given(git_.commit_of("HEAD"));
+    if (below(4) == 0) repository_.shell("git update-ref -d refs/heads/" + job.offer.branch);
+    const auto update = [&] { return undo_apply({top_}, record); };
+    if (!survives_kill("undo", job, top_, [&] { (void)update(); })) {
+      if (const Result<std::string> undone = update(); !undone.ok()) {
+        tell("undo refused", job.offer.run);
+        EXPECT_FALSE(is_immediate) << undone.error().message();
+        EXPECT_EQ(difference(all_lines(read_disk(top_)), disk), "");
+        return;
+      }
+    }
+    tell(is_last || job.commit.empty() ? "undo" : "undo by revert", job.offer.run);
+    EXPECT_EQ(
+        difference(all_lines(read_disk(top_)), Edits{job.written.removed, job.written.added}.made_in(disk)),
+        "");
+    EXPECT_TRUE(!is_last || given(git_.commit_of("HEAD")) == record.before);
+    EXPECT_EQ(given(git_.commit_of(job.offer.branch)), job.offer.work.tip);
     job.is_applied = false;
     job.commit.clear();
+  }
+
+  void set_hook() {
+    constexpr const char* kHooks[] = {"", "", "git add -u", "git add .",
+                                      "git diff --cached --name-only --diff-filter=d | xargs -r git add"};
+    const std::string script = kHooks[below(std::size(kHooks))];
+    has_hook_ = !script.empty();
+    tell("hook", script);
+    EXPECT_TRUE(
+        agents::write_file(top_ + "/.git/hooks/pre-commit", "#!/bin/sh\n" + script + "\n", 0755).ok());
+  }
+
+  void commit_on_branch() {
+    DayJob& job = any_job();
+    Work& work = job.offer.work;
+    if (job.is_applied || job.is_taken || given(find_apply(git_, work.head))) return;
+    tell("commit on the branch", job.offer.run);
+    Texts texts = read_tree(work.tip);
+    change(texts, job.edits);
+    work.tip = given(agents::write_commit(git_, write_tree(texts), {work.tip}, "Mine"));
+    given(git_.text({"update-ref", "refs/heads/" + job.offer.branch, work.tip}));
+  }
+
+  // Replaces a line that a job replaces too.
+  void contradict() {
+    const DayJob& job = any_job();
+    if (job.edits.removed.empty()) return;
+    tell("conflicting commit", job.offer.run);
+    repository_.shell("sed -i 's/^" + *job.edits.removed.begin() + "$/- line " +
+                      std::to_string(1000 + ++lines_) + "/' *.md; git add -A; git commit -qm mine || true");
   }
 
   void edit() {
@@ -346,6 +489,7 @@ class Day {
   const agents::Git git_ = repository_.git();
   std::vector<DayJob> jobs_;
   int lines_ = 0;
+  bool has_hook_ = false;
 };
 
 TEST(WorkingDays, NoLineIsLostOrReturnsAndEveryJobLands) {

@@ -2476,6 +2476,7 @@ RetryTaskEdit = TypedDict("RetryTaskEdit", {
 Review_Includes_Item = TypedDict("Review_Includes_Item", {
     "base": "str",
     "head": "str",
+    "tip": NotRequired["str | None"],
 })
 Review = TypedDict("Review", {
     "actions": "list[str]",
@@ -2485,6 +2486,7 @@ Review = TypedDict("Review", {
     "authors": "list[str]",
     "base": "str | None",
     "branch": "str | None",
+    "conflict_base": NotRequired["str | None"],
     "dismissed": NotRequired["list[str]"],
     "files": "list[ReviewFile]",
     "finding_actions": NotRequired["list[Literal['fix', 'dismiss']]"],

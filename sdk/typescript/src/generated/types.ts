@@ -3200,6 +3200,8 @@ export type Review = {
   base: string | null;
   /** Of the run, while it exists. */
   branch: string | null;
+  /** The commit on which the job began, if its agent has resolved a conflict since. */
+  conflict_base?: string | null;
   /** Of the kind `review`: the keys of its findings that are dismissed by now. */
   dismissed?: Array<string>;
   /** In reading order. */
@@ -3214,6 +3216,8 @@ export type Review = {
   includes?: Array<{
     base: string;
     head: string;
+    /** A person's later commit on that run's branch. */
+    tip?: string | null;
   }>;
   /** job, goal, review or workflow. */
   kind: string;

@@ -32,6 +32,12 @@ Status await_work(Session& session, const Arguments& arguments) {
 
 Result<int> undo_applied_run(Session& session, const Arguments& given, const jobs::Applying& applying) {
   EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
+  EZ_ASSIGN(const std::string recovered, jobs::recover_checkout(git));
+  // Which apply is the last one may just have changed.
+  if (!recovered.empty() && !given.has("RUN"))
+    return Error(Code::WrongState, "an apply or undo was under way",
+                 recovered + " Check `ez jobs`, and try again.");
+  if (!recovered.empty()) session.err << printable(recovered) << "\n";
   EZ_ASSIGN(const std::vector<jobs::ApplyRecord> records, jobs::list_applies(git));
   const auto record = std::ranges::find_if(
       records, [&](const jobs::ApplyRecord& one) { return one.run == given.text("RUN", one.run); });
@@ -55,6 +61,8 @@ Status check_apply_options(const Arguments& given) {
     return Error(Code::InvalidArgument, "--all, --undo and --abort exclude each other");
   if (given.has("RUN") && (given.has("all") || given.has("abort")))
     return Error(Code::InvalidArgument, "--all and --abort take no run");
+  if (given.has("drop-lines") && (!given.has("RUN") || given.has("undo")))
+    return Error(Code::InvalidArgument, "--drop-lines needs the name of the run to apply");
   if (given.has("no-commit") && (given.has("squash") || given.has("signoff")))
     return Error(Code::InvalidArgument, "--no-commit goes with neither --squash nor --signoff");
   return {};
@@ -91,6 +99,7 @@ Command apply_command() {
            {"--squash", "", "as one commit of yours, also for a goal or a workflow"},
            {"--signoff", "", "as --squash, with your Signed-off-by"},
            {"--unchecked", "", "also when nothing has checked the work"},
+           {"--drop-lines", "", "also when the conflict that RUN resolved drops lines of yours"},
            {"--undo", "", "take back the last apply, or that of RUN"},
            {"--abort", "", "restore your files after an apply that was cut short"},
            {"--json", "", "as JSON"}},

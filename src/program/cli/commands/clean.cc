@@ -12,6 +12,7 @@
 #include "environments/store.h"
 #include "git/mirror/packing.h"
 #include "git/workspace/git_clean.h"
+#include "jobs/applied.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
@@ -35,6 +36,16 @@ Result<std::set<std::string>> live_runs(Session& session, const Arguments& argum
     if (!is_over(run.string_or("state", ""))) out.insert(std::string(run.string_or("id", "")));
   }
   return out;
+}
+
+Result<std::map<std::string, std::string>> applied_commits(const std::string& repository) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(repository));
+  EZ_ASSIGN(const std::vector<jobs::ApplyRecord> records, jobs::list_applies(git));
+  std::map<std::string, std::string> commits;
+  for (const jobs::ApplyRecord& record : records) {
+    if (!record.commit.empty()) commits[record.is_own() ? record.tip : record.found_by] = record.commit;
+  }
+  return commits;
 }
 
 std::uint64_t unused_bytes(const environments::EnvironmentStore& store) {
@@ -69,6 +80,7 @@ Result<int> clean(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::int64_t days, arguments.number("days", 0, 0, 100'000));
   request.older_than_s = days * 24 * 3600;
   EZ_ASSIGN(request.live_runs, live_runs(session, arguments, request.unmerged));
+  EZ_ASSIGN(request.applied_as, applied_commits(request.repository));
   EZ_ASSIGN(const std::vector<agents::CleanBranch> branches, agents::clean_branches(request));
   if (!request.dry_run && config::is_repository_address(arguments.text("REPOSITORY"))) {
     if (const Status packed = agents::pack_objects(request.repository, agents::Packing::kNow); !packed.ok())

@@ -113,6 +113,25 @@ Status count_commits_beside(const Git& git, const std::vector<CleanBranch*>& bra
   return {};
 }
 
+Status discount_applied(const Git& git, const CleanRequest& request,
+                        const std::vector<CleanBranch*>& branches, std::string others) {
+  std::map<CleanBranch*, CleanBranch> applied;
+  std::vector<CleanBranch*> counted;
+  for (CleanBranch* branch : branches) {
+    const auto found = request.applied_as.find(branch->commit);
+    if (found == request.applied_as.end()) continue;
+    EZ_ASSIGN(std::string commit, git.commit_of(found->second));
+    if (commit.empty()) continue;
+    counted.push_back(&applied[branch]);
+    counted.back()->commit = std::move(commit);
+  }
+  EZ_TRY(count_commits_beside(git, counted, std::move(others)));
+  for (const auto& [branch, commit] : applied) {
+    if (commit.commits == 0) branch->commits = 0;
+  }
+  return {};
+}
+
 Status remove_branches(const Git& git, std::span<CleanBranch* const> branches) {
   EZ_ASSIGN(const FileLock lock, git.lock_branches(kLockWait));
   GitCall call;
@@ -168,7 +187,8 @@ Result<std::vector<CleanBranch>> clean_branches(const CleanRequest& request) {
     }
     if (branch.why.empty()) due.push_back(&branch);
   }
-  EZ_TRY(count_commits_beside(git, due, std::move(others)));
+  EZ_TRY(count_commits_beside(git, due, others));
+  EZ_TRY(discount_applied(git, request, due, std::move(others)));
   for (CleanBranch* branch : due) {
     branch->removed = branch->removed || branch->commits == 0 || request.unmerged;
     if (!branch->removed) branch->why = "its work is in no other branch";

@@ -34,6 +34,8 @@ struct CleanRequest {
   bool not_taken = true;             // also candidates that were not taken
   // Whether a branch of that run and age goes whatever it holds; may be empty.
   std::function<bool(const std::string& run, std::chrono::seconds age)> is_abandoned{};
+  // A branch at one of these commits is judged by the commit as which its work was applied.
+  std::map<std::string, std::string> applied_as{};
 };
 
 struct CleanBranch {
