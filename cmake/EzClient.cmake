@@ -61,12 +61,12 @@ ez_client_part(git file_lock.cc git.cc git_locks.cc git_lookup.cc spool.cc)
 ez_client_part(languages syntax.cc
                dependencies.cc ecosystem.cc installer.cc packages.cc products.cc runners.cc toolchain.cc  # of each folder that has them
                commands.cc foreign_yaml.cc make.cc recipes.cc scripts.cc sessions.cc
-               checkout.cc installed*.cc registries.cc version_range.cc
+               checkout.cc installed*.cc registries.cc settings_source.cc version_range.cc
                file_tree.cc manifests.cc projects.cc step_tools.cc test_results.cc text.cc)
 ez_client_part(checks check_text.cc protected_paths.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.
 ez_client_part(cli *.cc BUT api_artifacts.cc apply.cc local_models.cc run_checks.cc compare_history.cc history/*.cc hook_run.cc hook_turn.cc
-               agent.cc bench*.cc clean.cc do.cc do_*.cc doctor*.cc down.cc environment*.cc flaky.cc goal_start.cc goal_files.cc mcp.cc new.cc new_*.cc operator.cc prices.cc
+               agent.cc bench*.cc clean.cc do.cc do_*.cc doctor*.cc down.cc environment*.cc flaky.cc goal_start.cc goal_files.cc mcp.cc new.cc new_*.cc operator.cc own_secrets.cc prices.cc
                forge_watch.cc pull_request_target.cc queue_bench.cc rollback.cc test.cc up.cc upgrade.cc validate.cc)
 ez_client_part(app main_portable.cc)
 target_compile_definitions(ez_app PRIVATE EZ_VERSION="${EZ_VERSION}")

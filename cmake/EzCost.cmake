@@ -24,7 +24,7 @@ set(EZ_HOT
   languages/syntax/tree.cc languages/syntax/query.cc line_edits.cc
   test_code.cc test_outline.cc test_cases.cc word_set.cc retired_tests.cc protected_paths.cc
   test_results.cc junit_reader.cc languages/*/runners.cc output_reader.cc
-  encrypted_log.cc secret_mask.cc flow_load.cc load_client.cc)
+  encrypted_log.cc secret_mask.cc known_secrets.cc flow_load.cc load_client.cc)
 # Exceptions inside the entries above.
 set(EZ_NOT_HOT
   core/*view.cc core/why*.cc

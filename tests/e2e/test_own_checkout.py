@@ -120,7 +120,7 @@ class SettingsTest(CheckoutCase):
         self.assertRegex(self.review("failed", 1), r"'MAIL': '\[redacted\]', 'ANTHROPIC_API_KEY': 'not-lent-by-ez'")
         (self.repository / "test_more.py").unlink()
         self.ez("do", "Copy it by: rev .env | rev > copy.md", "--no-review")
-        self.assertEqual(git(self.repository, "show", "ez/r4:copy.md"), "ANTHROPIC_API_KEY=not-lent-by-ez\nMAIL=not-lent-by-ez\n")
+        self.assertEqual(git(self.repository, "show", "ez/r4:copy.md"), "MAIL=not-lent-by-ez\nANTHROPIC_API_KEY=not-lent-by-ez\n")
         self.assertEqual(git(self.repository, "diff", "--name-only", "HEAD", "ez/r4"), "copy.md\n")
         self.assertEqual(self.shell(f"grep -rlF {self.SECRET} {self.box.data} || true"), "")
 

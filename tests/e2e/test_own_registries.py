@@ -116,11 +116,11 @@ class CompiledTest(RegistryCase):
         self.use(Path(program("cargo")).parent)
         self.variables["RUSTUP_HOME"] = str(Path.home() / ".rustup")
         crate = tarball({"words-1.0.0/Cargo.toml": '[package]\nname = "words"\nversion = "1.0.0"\n', "words-1.0.0/src/lib.rs": "pub const ONE: i32 = 1;\n"})
-        self.registry.put("config.json", json.dumps({"dl": f"http://{self.registry.host}/files", "auth-required": True}).encode())
+        self.registry.put("index/config.json", json.dumps({"dl": f"http://{self.registry.host}/files", "auth-required": True}).encode())
         self.registry.put("files/words/1.0.0/download", crate)
-        self.registry.put("wo/rd/words", json.dumps({"name": "words", "vers": "1.0.0", "deps": [], "features": {}, "yanked": False,
+        self.registry.put("index/wo/rd/words", json.dumps({"name": "words", "vers": "1.0.0", "deps": [], "features": {}, "yanked": False,
                                                      "cksum": hashlib.sha256(crate).hexdigest()}).encode())
-        self.write({"~/.cargo/config.toml": f'[registries.shop]\nindex = "sparse+http://{self.registry.host}/"\n',
+        self.write({"~/.cargo/config.toml": f'[registries.shop]\nindex = "sparse+http://{self.registry.host}/index/"\n',
                     "~/.cargo/credentials.toml": f'[registries.shop]\ntoken = "{self.registry.login}"\n'})
         source = "#[test]\nfn total() {\n    assert_eq!(words::ONE, 1);\n}\n"
         self.start_with({"src/lib.rs": source, "Cargo.toml": '[package]\nname = "shop"\nversion = "1.0.0"\nedition = "2021"\n'

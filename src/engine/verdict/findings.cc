@@ -34,6 +34,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"no_tests", Severity::kWarning},
                                        {"service_absent", Severity::kWarning},
                                        {"packages_unmatched", Severity::kWarning},
+                                       {"not_lent", Severity::kNote},
                                        {"leaks_not_searched", Severity::kNote},
                                        {"step_silenced", Severity::kWarning},
                                        {"step_settings_changed", Severity::kNote},
@@ -51,8 +52,8 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"conflict_settled", Severity::kNote}};
 
 // A review tells these beside its check, since they are about ez and not about the change.
-constexpr std::string_view kLimitRemarks[] = {"tests_not_listed", "tests_not_compared", "tests_not_parsed",
-                                              "leaks_not_searched", "dismissed"};
+constexpr std::string_view kLimitRemarks[] = {"tests_not_listed",   "tests_not_compared", "tests_not_parsed",
+                                              "leaks_not_searched", "not_lent",           "dismissed"};
 // These concern only an agent's task.
 constexpr std::string_view kTaskRemarks[] = {"check_green_before", "tests_renamed", "code_renamed"};
 

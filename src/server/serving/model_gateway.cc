@@ -11,6 +11,7 @@
 #include "models/config/models_source.h"
 #include "models/ratings.h"
 #include "personal/setup.h"
+#include "sandbox/known_secrets.h"
 #include "security/token_file.h"
 #include "telemetry/log.h"
 
@@ -57,6 +58,18 @@ Result<models::ModelsConfig> read_models_config(const config::ServeOptions& opti
   return models::load_models(source.text, load, environment);
 }
 
+// For workers, which keep these keys out of what they lend to sandboxes.
+std::string key_fingerprints(const models::ModelsConfig& config, const models::Environment& variables,
+                             const std::set<std::string>& taken) {
+  agents::KnownSecrets keys;
+  keys.add_fingerprints(environment_text(agents::kFingerprintsVariable));
+  for (const std::string& name : taken) keys.add(variables(name).value_or(""));
+  for (const models::Provider& provider : config.providers) {
+    for (const models::ProviderKey& key : provider.keys) keys.add(key.secret.value());
+  }
+  return keys.fingerprints();
+}
+
 }  // namespace
 
 Result<models::ModelsConfig> take_models_config(const config::ServeOptions& options,
@@ -70,6 +83,7 @@ Result<models::ModelsConfig> take_models_config(const config::ServeOptions& opti
   EZ_ASSIGN(models::ModelsConfig config, read_models_config(options, given, std::move(names), taken));
   variables[personal::kOnKeysVariable] =
       personal::programs_on_keys([&](const std::string& name) { return given(name).value_or(""); });
+  variables[agents::kFingerprintsVariable] = key_fingerprints(config, given, taken);
   for (const std::string& name : taken) variables.erase(name);
   return config;
 }
@@ -83,6 +97,9 @@ Result<models::ModelsConfig> take_models_config(const config::ServeOptions& opti
   std::set<std::string> taken;
   EZ_ASSIGN(models::ModelsConfig config, read_models_config(options, own, {}, taken));
   EZ_TRY(models::Ratings::load(options.data));  // read again whenever a worker registers
+  // A member of a cluster lends no checkout, and its other threads are reading the environment.
+  if (options.cluster_url.empty())
+    ::setenv(agents::kFingerprintsVariable, key_fingerprints(config, own, taken).c_str(), 1);
   for (const std::string& name : taken) ::unsetenv(name.c_str());
   return config;
 }

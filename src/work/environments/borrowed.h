@@ -4,6 +4,7 @@
 // Threads: any.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,8 +14,9 @@ namespace ez::environments {
 
 struct BorrowedFolder {
   std::string source;
-  std::string target;  // in the tree
-  std::string layer;   // below the environment's folder
+  std::string target;                 // in the tree
+  std::string layer;                  // below the environment's folder
+  std::set<std::string> hidden = {};  // paths in `source` that the layer hides, and that no copy may have
 };
 
 [[nodiscard]] std::string borrowed_layer(const std::string& environment, std::size_t number);

@@ -65,14 +65,15 @@ Status copy_link(int from, int to, const char* name) {
   return {};
 }
 
-Status copy_entries(int from, int to, std::size_t depth) {
+Status copy_entries(int from, int to, std::size_t depth, const std::string& folder,
+                    const std::set<std::string>& left_out) {
   if (depth > kMaxCopyDepth) return Error(Code::IoFailed, "folders are nested too deep to copy them");
   const std::unique_ptr<DIR, CloseDir> dir(::fdopendir(::dup(from)));
   if (dir == nullptr) return failed("a folder");
   while (const dirent* entry = ::readdir(dir.get())) {
     const char* name = entry->d_name;
     const std::string_view text = name;
-    if (text == "." || text == "..") continue;
+    if (text == "." || text == ".." || left_out.contains(folder + name)) continue;
     struct stat info {};
     if (::fstatat(from, name, &info, AT_SYMLINK_NOFOLLOW) != 0) return failed(name);
     if (S_ISREG(info.st_mode)) {
@@ -85,7 +86,7 @@ Status copy_entries(int from, int to, std::size_t depth) {
       const UniqueFd source(::openat(from, name, kFolder));
       const UniqueFd target(::openat(to, name, kFolder));
       if (!source.valid() || !target.valid()) return failed(name);
-      EZ_TRY(copy_entries(source.get(), target.get(), depth + 1));
+      EZ_TRY(copy_entries(source.get(), target.get(), depth + 1, folder + name + "/", left_out));
       const timespec times[2] = {info.st_atim, info.st_mtim};
       if (::fchmod(target.get(), info.st_mode & 0777) != 0 || ::futimens(target.get(), times) != 0)
         return failed(name);
@@ -96,13 +97,13 @@ Status copy_entries(int from, int to, std::size_t depth) {
 
 }  // namespace
 
-Status copy_tree(const std::string& from, const std::string& to) {
+Status copy_tree(const std::string& from, const std::string& to, const std::set<std::string>& left_out) {
   constexpr int kFolder = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
   const UniqueFd source(::open(from.c_str(), kFolder));
   if (!source.valid()) return failed(from);
   const UniqueFd target(::open(to.c_str(), kFolder));
   if (!target.valid()) return failed(to);
-  return copy_entries(source.get(), target.get(), 0);
+  return copy_entries(source.get(), target.get(), 0, "", left_out);
 }
 
 }  // namespace ez::environments

@@ -140,9 +140,32 @@ TEST_F(RegistryEgressTest, TheLoginGoesToTheRegistryAloneAndNeverComesBack) {
   }
 }
 
+TEST_F(RegistryEgressTest, AFileElsewhereGetsTheLoginOnlyIfTheRegistryNamesIt) {
+  const auto list_of = [&](const std::string& path) {
+    return R"({"dist": {"tarball": ")" + url + path + "\"}}";
+  };
+  auto asked = get("/npm/words");
+  answer(registry, "302 Found\r\nLocation: /lists/words", "");
+  EXPECT_THAT(asked.get(), HasSubstr("Location: /lists/words"));
+  for (const char* path : {"/lists/words", "/files/1"}) {
+    asked = get(path);
+    EXPECT_THAT(answer(registry, "200 OK", list_of("/files/1")), HasSubstr(kLogin));
+    EXPECT_THAT(asked.get(), HasSubstr("HTTP/1.1 200 "));
+  }
+  // As from a lock file.
+  asked = get("/7/pad/-/pad-1.0.0.tgz");
+  EXPECT_THAT(answer(registry, "200 OK", list_of("/7/pad/-/pad-1.0.0.tgz")), HasSubstr("GET /npm/pad "));
+  EXPECT_THAT(answer(registry, "200 OK", list_of("/files/2")), HasSubstr(kLogin));
+  EXPECT_THAT(asked.get(), HasSubstr("HTTP/1.1 200 "));
+  EXPECT_THAT(get("/files/2").get(), HasSubstr("HTTP/1.1 403 "));
+  asked = get("/9/pad/-/pad-1.0.0.tgz");
+  answer(registry, "200 OK", list_of("/7/pad/-/pad-1.0.0.tgz"));
+  EXPECT_THAT(asked.get(), HasSubstr("HTTP/1.1 403 "));
+}
+
 TEST_F(RegistryEgressTest, OnlyPackagesAreRead) {
-  for (const char* path :
-       {"/admin", "/npm/../admin", "/npm/%2e%2e/admin", "/npm/-/npm/v1/tokens", "/npm/-/whoami"})
+  for (const char* path : {"/admin", "/source/archive.zip", "/download/a", "/npm/../admin",
+                           "/npm/%2e%2e/admin", "/npm/-/npm/v1/tokens", "/npm/-/whoami"})
     EXPECT_THAT(get(path).get(), HasSubstr("HTTP/1.1 403 ")) << path;
   EXPECT_THAT(ask("PUT " + url + "/npm/words HTTP/1.1\r\n\r\n"), HasSubstr("HTTP/1.1 405 "));
 }

@@ -12,6 +12,7 @@
 #include "base/base64.h"
 #include "base/clock.h"
 #include "base/split.h"
+#include "environments/registry_lists.h"
 #include "environments/relay.h"
 #include "environments/web_reader.h"
 #include "http/proxy.h"
@@ -23,6 +24,9 @@ namespace {
 constexpr std::uint64_t kMaxRegistryAnswer = 4ULL << 30;
 constexpr std::int64_t kProxyCertificateMs = 365LL * 24 * 3'600'000;
 constexpr std::size_t kShortestGuardedLogin = 16;  // shorter texts turn up in packages by chance
+constexpr std::size_t kMaxListBytes = 64 << 20;
+constexpr std::size_t kMaxNamedBytes = 32 << 20;
+constexpr int kMaxListRedirects = 3;
 constexpr char kTlsHandshake = 0x16;
 
 security::CertifiedKey certified(security::CertificateOrder order, const security::CertifiedKey* issuer) {
@@ -45,16 +49,10 @@ Result<ProxyRequest> request_for(const std::string& url) {
   std::string_view rest = url;
   rest.remove_prefix(std::min(rest.size(), rest.find("//") + 2));
   const std::string authority(take_until(rest, '/'));
-  const bool needs_port = is_secure && !RE2::PartialMatch(authority, R"(:\d+$)");
+  static const RE2 kPort(R"(:\d+$)");
+  const bool needs_port = is_secure && !RE2::PartialMatch(authority, kPort);
   return parse_proxy_request("GET http://" + authority + (needs_port ? ":443/" : "/") + std::string(rest) +
                              " HTTP/1.1\r\n\r\n");
-}
-
-// Registries keep their files outside of the folder of their lists.
-bool names_package_file(const std::string& path) {
-  static const RE2 kFile(
-      R"([^?]*(?:\.(?:tgz|whl|zip|crate|tar\.\w+)(?:\.metadata)?|/download)(?:\?.*)?|/download/.*)");
-  return RE2::FullMatch(path, kFile);
 }
 
 // Those that leave their folder, and those at which registries hand out tokens.
@@ -184,10 +182,12 @@ class RegistryProxy::Session {
       return fail(403, "that path of " + request.host + " holds no package");
     if (request.host == proxy_.rules_.first_index_host) return lead_to_index(request);
     const std::vector<const Route*> routes = proxy_.routes_to(request);
-    const Route* route = route_for(request);
+    signer_ = signer_for(request);
+    const Route* route = signer_.route;
     if (route != nullptr && !route->registry.withheld.empty()) return fail(403, route->registry.withheld);
     if (route == nullptr && !client_.is_listed)
-      return fail(403, "that path of " + request.host + " is outside of your registries");
+      return fail(
+          403, "that path of " + request.host + " is outside of your registries, and none of them lists it");
     std::vector<std::string> headers;
     for (const std::string& line : split_ended(request.headers, '\n')) {
       if (lower(line).starts_with("accept:")) headers.emplace_back(strip(line));
@@ -203,12 +203,55 @@ class RegistryProxy::Session {
     const auto is_elsewhere = [&](const Route* one) {
       return !(request.path + "/").starts_with(one->at.path);
     };
-    if (!names_package_file(request.path) || !std::ranges::all_of(fitting, is_elsewhere))
-      std::erase_if(fitting, is_elsewhere);
+    std::erase_if(fitting, is_elsewhere);
     std::ranges::stable_partition(fitting, [](const Route* one) {
       return !one->registry.header.empty() || !one->registry.withheld.empty();
     });
     return fitting.empty() ? nullptr : fitting.front();
+  }
+
+  Signer signer_for(const ProxyRequest& request) {
+    if (const Route* route = route_for(request)) return {route, true};
+    if (const Signer named = proxy_.signer_of_named(request); named.route != nullptr) return named;
+    Signer withheld;
+    for (const Route* route : proxy_.routes_to(request)) {
+      if (route_for(route->at) != route) continue;
+      if (!route->registry.withheld.empty()) {
+        withheld = {route};
+        continue;
+      }
+      for (const std::string& list : lists_that_may_name(request.path)) {
+        fetch_list(*route, route->at.path + list);
+        if (const Signer named = proxy_.signer_of_named(request); named.route != nullptr) return named;
+      }
+    }
+    return withheld;
+  }
+
+  void fetch_list(const Route& route, std::string path) {
+    std::vector<std::string> headers{
+        path.ends_with('/') ? "Accept: text/html" : "Accept: application/vnd.npm.install-v1+json, */*"};
+    if (!route.registry.header.empty()) headers.push_back(route.registry.header);
+    for (int hop = 0; hop <= kMaxListRedirects && !is_forbidden_path(path); ++hop) {
+      const std::string url = (route.is_secure ? "https://" : "http://") + route.at.authority() + path;
+      const Result<WebAnswer> got = reader_.get_once(url, headers, kMaxListBytes);
+      if (!got.ok()) return client_.report(got.error().message(), false);
+      if (got->status == 401 && !route.registry.header.empty())
+        return client_.report(refusal_of_login(), true);
+      if (got->status == 200) return learn_from_list(route, url, got->about_body, got->body);
+      const auto next = request_for(got->location);
+      if (!next.ok() || next->authority() != route.at.authority()) return;
+      path = next->path;
+    }
+  }
+
+  void learn_from_list(const Route& route, const std::string& url, std::string_view type,
+                       std::string_view body) const {
+    for (const std::string& file : downloads_in_list(url, type, body)) proxy_.add_named(file, {&route});
+  }
+
+  [[nodiscard]] std::string refusal_of_login() const {
+    return client_.first.host + " refuses the login that your settings have for it";
   }
 
   bool pass_on(const std::string& url, const std::vector<std::string>& headers, const std::string& login) {
@@ -217,21 +260,30 @@ class RegistryProxy::Session {
     guarded_ = forms_of_login(login);
     held_.clear();
     is_streaming_ = false;
-    const auto sink = [this](std::string_view bytes) { return stream(bytes, false); };
+    std::string list;
+    bool is_list = signer_.may_be_list && signer_.route->at.path != "/";
+    const auto sink = [&](std::string_view bytes) {
+      is_list = is_list && list.size() < kMaxListBytes && bytes.find('\0') == bytes.npos;
+      if (is_list) list += bytes;
+      return stream(bytes, false);
+    };
     Result<WebAnswer> got = reader_.get_once(url, with_login, kMaxRegistryAnswer, sink);
     // A client follows a redirect within the host itself, since links in the answer may be relative.
     if (got.ok() && got->status / 100 == 3 && !got->location.empty()) {
       const std::string location = got->location;
       const auto next = request_for(location);
-      if (next.ok() && next->authority() == client_.first.authority() && !gives_login_away(next->path))
+      if (next.ok() && next->authority() == client_.first.authority() && !gives_login_away(next->path)) {
+        if (signer_.route != nullptr) proxy_.add_named(location, signer_);
         return send_whole(status_head(got->status, "Moved") + "Location: " + next->path + "\r\n", "");
+      }
+      is_list = false;
       got = reader_.get(location, headers, kMaxRegistryAnswer, sink);
     }
     if (!got.ok()) return !is_streaming_ && fail(502, got.error().message());
     client_.report("", false);
+    if (is_list) learn_from_list(*signer_.route, url, got->about_body, list);
     if (got->status == 200) return stream("", true).ok();
-    if (got->status == 401 && !login.empty())
-      return fail(403, client_.first.host + " refuses the login that your settings have for it");
+    if (got->status == 401 && !login.empty()) return fail(403, refusal_of_login());
     return send_whole(status_head(got->status, "From the registry") + got->about_body,
                       gives_login_away(got->body) ? "" : got->body);
   }
@@ -293,6 +345,7 @@ class RegistryProxy::Session {
   bool has_begun_ = false;
   std::string received_;
   // Of the request that is being answered:
+  Signer signer_;
   bool is_head_ = false;
   bool is_streaming_ = false;
   std::vector<std::string> guarded_;  // the longest first
@@ -315,6 +368,31 @@ std::vector<const RegistryProxy::Route*> RegistryProxy::routes_to(const ProxyReq
     if (route.at.host == request.host && route.at.port == request.port) found.push_back(&route);
   }
   return found;
+}
+
+void RegistryProxy::add_named(const std::string& url, Signer signer) const {
+  const ProxyRequest& registry = signer.route->at;
+  const auto at = request_for(url);
+  if (!at.ok() || at->authority() != registry.authority() || at->path.starts_with(registry.path)) return;
+  const std::string key = at->authority() + comparable_path(at->path);
+  const std::lock_guard lock(mutex_);
+  if (named_bytes_ > kMaxNamedBytes) {
+    named_.clear();
+    named_with_markers_.clear();
+    named_bytes_ = 0;
+  }
+  auto& named = at->path.find('{') == std::string::npos ? named_ : named_with_markers_;
+  if (named.insert_or_assign(key, signer).second) named_bytes_ += key.size();
+}
+
+RegistryProxy::Signer RegistryProxy::signer_of_named(const ProxyRequest& request) const {
+  const std::string key = request.authority() + comparable_path(request.path);
+  const std::lock_guard lock(mutex_);
+  if (const auto found = named_.find(key); found != named_.end()) return found->second;
+  for (const auto& [marked, signer] : named_with_markers_) {
+    if (fits_markers(marked, key)) return signer;
+  }
+  return {};
 }
 
 bool RegistryProxy::answers_for(const ProxyRequest& request, bool is_listed) const {

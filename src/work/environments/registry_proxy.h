@@ -1,8 +1,9 @@
 // Answers a sandbox in the name of a person's package registries, and adds their logins on the way, so that
-// nothing inside holds one (docs/adr/sandbox.md). It only reads: GET and HEAD, of packages and their lists.
+// nothing inside holds one (docs/adr/sandbox.md). It only reads: GET and HEAD, below a registry's address
+// and of the files that its lists name.
 // For https:// it shows a certificate of an authority that lives as long as this process.
 //
-// Bounds: those of Egress, and 4 GiB of an answer. Thread-safe.
+// Bounds: those of Egress, 4 GiB of an answer, 64 MiB of a list and 32 MiB of named paths. Thread-safe.
 #pragma once
 
 #include <map>
@@ -63,6 +64,14 @@ class RegistryProxy {
     ProxyRequest at;  // its path ends with a slash
     bool is_secure;
   };
+  // The registry whose login a request gets.
+  struct Signer {
+    const Route* route = nullptr;  // null: none
+    bool may_be_list = false;      // the answer may name more files
+  };
+  // Ignores an address on another host than the route's.
+  void add_named(const std::string& url, Signer signer) const;
+  [[nodiscard]] Signer signer_of_named(const ProxyRequest& request) const;
   [[nodiscard]] std::vector<const Route*> routes_to(const ProxyRequest& request) const;
   [[nodiscard]] std::shared_ptr<http::TlsContext> context_for(const std::string& host) const;
 
@@ -70,6 +79,9 @@ class RegistryProxy {
   std::vector<Route> routes_;  // the longest path first
   mutable std::mutex mutex_;
   mutable std::map<std::string, std::shared_ptr<http::TlsContext>> contexts_;
+  // By authority and path. When they outgrow their bound they are dropped, and lists are read again.
+  mutable std::map<std::string, Signer> named_, named_with_markers_;
+  mutable std::size_t named_bytes_ = 0;
 };
 
 }  // namespace ez::environments

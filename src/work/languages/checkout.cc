@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::size_t kMaxCheckoutFileBytes = 64 << 20;
 constexpr std::size_t kMaxOwnRegistries = 32;
+constexpr std::size_t kMaxRegistryUrlBytes = 2048;
 
 std::filesystem::path netrc_file() { return folder_named_by("NETRC", ".netrc"); }
 
@@ -50,7 +51,7 @@ std::string Checkout::text(std::string_view name) const {
 std::string OwnRegistries::add(const std::string& url, const std::string& origin, std::string header) {
   static const RE2 kAddress(R"((https?://)(?:([^/:]*)(?::([^/]*))?@)?([^\s"'<>\\]+))");
   std::string scheme, user, password, rest;
-  if (!RE2::FullMatch(url, kAddress, &scheme, &user, &password, &rest)) return url;
+  if (!RE2::FullMatch(url, kAddress, &scheme, &user, &password, &rest)) return contains(url, "@") ? "" : url;
   OwnRegistry one{scheme + rest, std::move(header), origin};
   if (one.header.empty() && !password.empty())
     one.header = basic_header(without_escapes(user), without_escapes(password));
@@ -59,10 +60,11 @@ std::string OwnRegistries::add(const std::string& url, const std::string& origin
     if (!one.header.empty()) one.origin = short_path(netrc_file());
   }
   if (one.header.empty() && !user.empty()) one.header = basic_header(without_escapes(user), "");
-  if (one.header.find_first_of("\r\n") != std::string::npos) one.header.clear();
+  if (one.header.find_first_of("\r\n") != std::string::npos) return scheme + rest;
   // An address alone opens a way into the person's network, which is not for a repository to choose.
   const bool counts = !one.header.empty() || !origin.empty();
-  if (counts && registries.size() < kMaxOwnRegistries) registries.push_back(std::move(one));
+  if (counts && one.url.size() <= kMaxRegistryUrlBytes && registries.size() < kMaxOwnRegistries)
+    registries.push_back(std::move(one));
   return scheme + rest;
 }
 

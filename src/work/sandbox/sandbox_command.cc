@@ -11,6 +11,7 @@
 
 #include "config/sandbox_choice.h"
 #include "sandbox/files.h"
+#include "sandbox/lent_tools.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/sandbox_network.h"
 #include "sandbox/tool_chains.h"
@@ -107,8 +108,11 @@ class MachineFolders {
       }
       return !inside_mounts;
     };
+    Substitutes substitutes;
     for (const std::string& path : tools.shown) {
-      if (is_due(path) && hidden_.holder_of(path).empty()) EZ_TRY(bind(path, path));
+      if (!is_due(path) || !hidden_.holder_of(path).empty()) continue;
+      EZ_TRY(bind(path, path));
+      substitutes.merge(substitutes_in_tool(path));
     }
     for (const auto& [path, target] : tools.links) {
       if (is_due(path)) add({"--symlink", target, path});
@@ -117,12 +121,24 @@ class MachineFolders {
       if (is_due(path) && command_.held.size() < kMaxShownFiles)
         EZ_TRY(add_memory_file(command_, path, text, "0555"));
     }
+    for (const auto& [path, text] : substitutes) EZ_TRY(substitute(path, text));
     return {};
   }
 
  private:
   void add(std::initializer_list<std::string> words) {
     command_.options.insert(command_.options.end(), words);
+  }
+
+  // A link needs no cover: what it leads to is shown, or not, by its own path.
+  Status substitute(const std::string& path, const std::optional<std::string>& text) {
+    std::error_code failed;
+    const std::filesystem::file_status status = std::filesystem::symlink_status(path, failed);
+    if (std::filesystem::is_directory(status)) cover_folder(path);
+    if (!std::filesystem::is_regular_file(status)) return {};
+    if (text && command_.held.size() < kMaxShownFiles) return add_memory_file(command_, path, *text, "0555");
+    add({"--ro-bind", "/dev/null", path});
+    return {};
   }
 
   // A script finds its libraries from where it really lies, so a link into a shown folder starts it there.

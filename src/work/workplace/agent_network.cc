@@ -10,6 +10,7 @@
 #include "project/description.h"
 #include "project/own_description.h"
 #include "project/setup_guess.h"
+#include "workplace/checkout/lender.h"
 #include "workplace/environment/described.h"
 #include "workplace/environment/environments.h"
 
@@ -52,7 +53,7 @@ RegistryAccess registries_of_person(const Job& job, const Workspace& workspace, 
   if (plan != nullptr) return plan->registries;
   if (job.host.environments == nullptr) return {};
   const auto own = checkout_for(job.item, *workspace.git(), job.host.environments->person_data(), {});
-  return own ? own->registry_access() : RegistryAccess();
+  return own ? Lender(*own).registries() : RegistryAccess();
 }
 
 }  // namespace

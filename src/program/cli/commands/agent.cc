@@ -7,6 +7,7 @@
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
 #include "cli/logins.h"
+#include "cli/own_secrets.h"
 #include "cli/saved_text.h"
 #include "cli/text.h"
 #include "config/text.h"
@@ -105,6 +106,7 @@ Result<int> run_agent(Session& session, const Arguments& arguments) {
   }
   options.log_level = arguments.text("log-level", options.log_level);
   options.version = session.ports.version;
+  guard_own_secrets(data);
   EZ_TRY(session.ports.work(options));
   return kExitOk;
 }

@@ -14,6 +14,7 @@
 #include "base/stop_signals.h"
 #include "cli/api_artifacts.h"
 #include "cli/commands/commands.h"
+#include "cli/own_secrets.h"
 #include "cli/text.h"
 #include "environments/store.h"
 #include "jobs/repository.h"
@@ -298,6 +299,7 @@ Result<protocol::TaskResult> attempt(Session& session, const Arguments& argument
   agents::Environments prepared(sandbox, workspaces, folder);
   prepared.set_renew(renew);
   prepared.set_person(data);
+  guard_own_secrets(data);
   agents::NoArtifacts artifacts;
   protocol::WorkItem item;
   item.run = "r0";

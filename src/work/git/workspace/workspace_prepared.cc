@@ -155,11 +155,13 @@ Status WorkspaceManager::clone_ground(Workspace& workspace) const {
     EZ_TRY(make_folders(workspace.image_.folder));
     add("/image", workspace.image_.folder);
   }
+  std::map<std::string, std::set<std::string>> hidden;  // by their folders
   for (const environments::BorrowedFolder& one : environments::borrowed_by(from)) {
     if (passes_link(from + "/tree", one.target)) continue;
     const std::string number = std::to_string(mounts.size());
     mounts.push_back({one.source, root + "/changes/borrowed/" + number, root + "/work-" + number,
                       workspace.tree_ + "/" + one.target, one.layer});
+    hidden[one.source] = one.hidden;
   }
   workspace.cloning_ = options_.cloning;
   if (is_mounted(options_.cloning)) {
@@ -178,7 +180,7 @@ Status WorkspaceManager::clone_ground(Workspace& workspace) const {
     EZ_TRY(remove_tree(root + "/changes"));
   }
   for (const environments::PlaceMount& mount : mounts) {
-    EZ_TRY(environments::copy_tree(mount.below, mount.at));
+    EZ_TRY(environments::copy_tree(mount.below, mount.at, hidden[mount.below]));
     if (!mount.above.empty()) EZ_TRY(environments::copy_tree(mount.above, mount.at));
   }
   return {};

@@ -8,6 +8,7 @@
 #include "base/value_members.h"
 #include "languages/foreign_yaml.h"
 #include "languages/javascript/parts.h"
+#include "languages/settings_source.h"
 #include "languages/text.h"
 
 namespace ez::languages::javascript {
@@ -28,95 +29,128 @@ void add_placeholders(const std::string& text, OwnRegistries& out) {
 class NpmSettings {
  public:
   // Later calls win.
-  void read(const std::string& text, const std::string& origin, bool is_of_project) {
+  void read(const std::string& text, const SettingsSource& source) {
     static const RE2 kLine(R"re(\s*"?([^\s=;#"]+)"?\s*(?:=|\s)\s*(.*?)\s*)re");
     const std::string whole = as_text(text);
     for (const std::string_view line : lines_of(whole)) {
       std::string key, value;
-      if (!RE2::FullMatch(re2_text(line), kLine, &key, &value)) continue;
-      const std::string variable = captured(value, R"(\$\{(\w+))");
-      settings_[key] = {with_own_variables(without_quotes(value)),
-                        variable.empty() ? origin : "$" + variable + " in " + origin, is_of_project};
+      if (RE2::FullMatch(re2_text(line), kLine, &key, &value))
+        settings_[key] = {without_quotes(value), source};
     }
   }
 
   void add_to(OwnRegistries& out) const {
     std::string npmrc, yarnrc;
-    std::map<std::string, std::string> schemes;
+    std::vector<std::string> urls;
     for (const auto& [key, setting] : settings_) {
-      if (key == "cafile" && !setting.is_of_project) out.authorities.push_back(setting.value);
-      if ((key != "registry" && !key.ends_with(":registry")) || authority_of(setting.value).empty()) continue;
-      schemes[authority_of(setting.value)] = setting.value.substr(0, setting.value.find("//"));
-      const std::string login = key == "registry" ? header_of("") : "";
-      if (is_public_npm(setting.value) && key == "registry" && login.empty()) continue;
-      const std::string url =
-          out.add(setting.value, setting.is_of_project && login.empty() ? "" : setting.origin, login);
+      if (key == "cafile" && !setting.source.is_of_project)
+        out.authorities.push_back(with_own_variables(setting.written));
+      if (key != "registry" && !key.ends_with(":registry")) continue;
+      const std::string address = setting.source.address(setting.written);
+      // A login without an address goes to the default registry, which a project must not choose for it.
+      const WrittenLogin login =
+          key == "registry" && !setting.source.is_of_project ? login_of("") : WrittenLogin();
+      if (authority_of(address).empty() ||
+          (is_public_npm(address) && key == "registry" && login.header.empty()))
+        continue;
+      const std::string url = setting.source.is_of_project
+                                  ? setting.source.add_registry(setting.written, {}, out)
+                                  : out.add(address, setting.origin_of(login), login.header);
+      if (url.empty()) continue;
+      urls.push_back(url);
       npmrc += key + "=" + url + "\n";
       if (key == "registry") yarnrc = "registry \"" + url + "\"\n";
     }
-    for (const auto& [key, setting] : settings_) {
-      const std::string place = captured(key, R"(\A(//.*):(?:_authToken|_auth|_password)\z)");
-      const std::string header = place.empty() ? "" : header_of(place + ":");
-      if (header.empty()) continue;
-      const auto known = schemes.find(authority_of("https:" + place));
-      out.add((known == schemes.end() ? "https:" : known->second) + place, setting.origin, header);
-    }
+    add_logins(urls, out);
     if (!npmrc.empty()) out.files[".npmrc"] = npmrc;
     if (!yarnrc.empty()) out.files[".yarnrc"] = yarnrc;
   }
 
  private:
   struct Setting {
-    std::string value, origin;
-    bool is_of_project = false;
+    std::string written;
+    SettingsSource source;
+
+    [[nodiscard]] std::string origin_of(const WrittenLogin& login) const {
+      return with_variable_names(written + " " + login.written, source.name);
+    }
   };
 
-  [[nodiscard]] std::string header_of(const std::string& prefix) const {
+  // A login for a whole host is used only for the registries on it, if the settings name any.
+  void add_logins(const std::vector<std::string>& urls, OwnRegistries& out) const {
+    std::map<std::string, const Setting*, std::greater<>> places;  // the more specific first
+    for (const auto& [key, setting] : settings_)
+      places.emplace(captured(key, R"(\A(//.*):(?:_authToken|_auth|_password)\z)"), &setting);
+    places.erase("");
+    for (const auto& [place, setting] : places) {
+      const WrittenLogin login = login_of(place + ":");
+      if (login.header.empty()) continue;
+      std::string whole = "https:" + place;
+      for (const std::string& url : urls) {
+        if (authority_of(url) == authority_of(whole)) whole = url.substr(0, url.find("//")) + place;
+      }
+      std::vector<std::string> served;
+      for (const std::string& url : urls) {
+        if (lies_within(url, whole)) served.push_back(lies_within(whole, url) ? whole : url);
+      }
+      if (served.empty()) served = {whole};
+      for (const std::string& url : served) out.add(url, setting->origin_of(login), login.header);
+    }
+  }
+
+  // Its `written` has only the project's part.
+  [[nodiscard]] WrittenLogin login_of(const std::string& prefix) const {
+    WrittenLogin login;
     const auto value = [&](const char* name) {
       const auto found = settings_.find(prefix + name);
-      // A login without an address goes to the default registry, which a project must not choose for it.
-      const auto registry = settings_.find("registry");
-      const bool is_redirected =
-          prefix.empty() && registry != settings_.end() && registry->second.is_of_project;
-      return found == settings_.end() || is_redirected ? "" : found->second.value;
+      if (found == settings_.end()) return std::string();
+      if (found->second.source.is_of_project) login.written += found->second.written + " ";
+      return with_own_variables(found->second.written);
     };
-    if (!value("_authToken").empty()) return "Authorization: Bearer " + value("_authToken");
-    if (!value("_auth").empty()) return "Authorization: Basic " + value("_auth");
-    const std::string password = from_base64(value("_password")).value_or("");
-    return password.empty() ? "" : basic_header(value("username"), password);
+    if (const std::string token = value("_authToken"); !token.empty()) {
+      login.header = "Authorization: Bearer " + token;
+    } else if (const std::string pair = value("_auth"); !pair.empty()) {
+      login.header = "Authorization: Basic " + pair;
+    } else if (const std::string password = from_base64(value("_password")).value_or(""); !password.empty()) {
+      login.header = basic_header(value("username"), password);
+    }
+    return login;
   }
 
   std::map<std::string, Setting> settings_;
 };
 
+WrittenLogin yarn_login(const Value& settings) {
+  const std::string token(settings.string_or("npmAuthToken", "")),
+      ident(settings.string_or("npmAuthIdent", ""));
+  if (const std::string value = with_own_variables(token); !value.empty())
+    return {"Authorization: Bearer " + value, token};
+  const std::string value = with_own_variables(ident);
+  if (value.empty()) return {};
+  return {"Authorization: Basic " + (contains(value, ":") ? to_base64(value) : value), ident};
+}
+
 // Of Yarn 2 and later. Gives the addresses of `settings` without their logins.
-Value read_yarn_level(const Value& settings, const std::string& server, const std::string& origin,
-                      bool is_of_project, OwnRegistries& out) {
-  const auto text = [&](const char* key) { return with_own_variables(settings.string_or(key, "")); };
-  const std::string ident = text("npmAuthIdent");
-  const std::string header =
-      !text("npmAuthToken").empty() ? "Authorization: Bearer " + text("npmAuthToken")
-      : ident.empty()               ? ""
-                      : "Authorization: Basic " + (contains(ident, ":") ? to_base64(ident) : ident);
-  const std::string own = text("npmRegistryServer");
+Value read_yarn_level(const Value& settings, const std::string& server, const SettingsSource& source,
+                      OwnRegistries& out) {
+  const WrittenLogin login = yarn_login(settings);
+  const std::string own(settings.string_or("npmRegistryServer", ""));
+  const bool has_own = !source.address(own).empty();
   Value kept = Value::Map();
-  if (own.empty() && header.empty()) return kept;
-  const std::string url =
-      out.add(own.empty() ? server : own, is_of_project && header.empty() ? "" : origin, header);
-  if (!own.empty()) kept.set("npmRegistryServer", url);
+  if (!has_own && login.header.empty()) return kept;
+  const std::string url = source.add_registry(has_own ? own : server, login, out);
+  if (has_own) kept.set("npmRegistryServer", url);
   return kept;
 }
 
-Value read_yarn_settings(const std::string& text, const std::string& origin, bool is_of_project,
-                         OwnRegistries& out) {
+Value read_yarn_settings(const std::string& text, const SettingsSource& source, OwnRegistries& out) {
   const Value settings = parse_foreign_yaml(text);
-  const std::string server =
-      with_own_variables(settings.string_or("npmRegistryServer", "https://registry.yarnpkg.com"));
-  Value kept = read_yarn_level(settings, server, origin, is_of_project, out), scopes;
+  const std::string server(settings.string_or("npmRegistryServer", "https://registry.yarnpkg.com"));
+  Value kept = read_yarn_level(settings, server, source, out), scopes;
   for (const auto& [name, scope] : entries_at(settings, "npmScopes"))
-    scopes.set(name, read_yarn_level(scope, server, origin, is_of_project, out));
+    scopes.set(name, read_yarn_level(scope, server, source, out));
   for (const auto& [url, login] : entries_at(settings, "npmRegistries"))
-    (void)read_yarn_level(login, url.starts_with("//") ? "https:" + url : url, origin, is_of_project, out);
+    (void)read_yarn_level(login, url.starts_with("//") ? "https:" + url : url, source, out);
   if (!scopes.is_null()) kept.set("npmScopes", scopes);
   if (!kept.as_map().empty() && settings.find("unsafeHttpWhitelist") != nullptr)
     kept.set("unsafeHttpWhitelist", member_at(settings, "unsafeHttpWhitelist"));
@@ -130,16 +164,16 @@ void read_node_registries(const Checkout& checkout, OwnRegistries& out) {
   NpmSettings npm;
   const std::filesystem::path pnpm = folder_named_by("XDG_CONFIG_HOME", ".config") / "pnpm";
   for (const std::filesystem::path& file : {home / ".yarnrc", pnpm / "rc", pnpm / "auth.ini", npmrc})
-    npm.read(text_of_file(file), short_path(file), false);
-  npm.read(checkout.text(".npmrc"), checkout.folder + ".npmrc", true);
+    npm.read(text_of_file(file), {short_path(file)});
+  npm.read(checkout.text(".npmrc"), {checkout.folder + ".npmrc", true});
   for (const std::string name : {"NPM_CONFIG_REGISTRY", "npm_config_registry"}) {
     if (const std::string url = own_variable(name.c_str()); !url.empty())
-      npm.read("registry=" + url, "$" + name, false);
+      npm.read("registry=" + url, {"$" + name});
   }
   npm.add_to(out);
-  const Value yarn = read_yarn_settings(text_of_file(home / ".yarnrc.yml"), "~/.yarnrc.yml", false, out);
+  const Value yarn = read_yarn_settings(text_of_file(home / ".yarnrc.yml"), {"~/.yarnrc.yml"}, out);
   if (!yarn.as_map().empty()) out.files[".yarnrc.yml"] = to_json(yarn) + "\n";
-  (void)read_yarn_settings(checkout.text(".yarnrc.yml"), checkout.folder + ".yarnrc.yml", true, out);
+  (void)read_yarn_settings(checkout.text(".yarnrc.yml"), {checkout.folder + ".yarnrc.yml", true}, out);
   add_placeholders(checkout.text(".npmrc") + "\n" + checkout.text(".yarnrc.yml"), out);
 }
 

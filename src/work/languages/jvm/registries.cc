@@ -4,6 +4,7 @@
 #include "base/as_text.h"
 #include "base/ascii.h"
 #include "base/re2_text.h"
+#include "languages/settings_source.h"
 #include "languages/text.h"
 #include "languages/toolchain.h"
 
@@ -26,13 +27,18 @@ std::string xml_member(const std::string& element, const std::string& name) {
   return found.empty() ? "" : found.front();
 }
 
-std::string xml_value(const std::string& element, const std::string& name) {
+std::string xml_text(const std::string& element, const std::string& name) {
   std::string text = xml_member(element, name);
   if (RE2::Replace(&text, R"((?s)^<!\[CDATA\[(.*)\]\]>$)", R"(\1)")) return text;
   for (const auto& [entity, letter] :
        {std::pair("&lt;", "<"), {"&gt;", ">"}, {"&quot;", "\""}, {"&apos;", "'"}, {"&amp;", "&"}})
     RE2::GlobalReplace(&text, entity, letter);
-  return with_own_variables(text);
+  return text;
+}
+
+// Only for the person's own settings.
+std::string xml_value(const std::string& element, const std::string& name) {
+  return with_own_variables(xml_text(element, name));
 }
 
 std::string header_of_server(const std::string& settings, const std::string& id) {
@@ -64,7 +70,7 @@ void read_maven_registries(const Checkout& checkout, OwnRegistries& out) {
   // Gives the address without its login.
   const auto add_mirror = [&](const std::string& element, const std::string& mirrored, bool is_of_project) {
     const std::string id = xml_member(element, "id"), header = header_of_server(settings, id);
-    const std::string written = xml_value(element, "url");
+    const std::string written = SettingsSource{"", is_of_project}.address(xml_text(element, "url"));
     if (authority_of(written).empty() || has_match(written, R"(\Ahttps://repo1?\.maven\.|[<&])") ||
         (is_of_project && header.empty()))
       return contains(written, "@") ? "" : xml_member(element, "url");

@@ -7,6 +7,7 @@
 #include "base/hex.h"
 #include "base/re2_text.h"
 #include "base/sha256.h"
+#include "base/shell_word.h"
 #include "languages/python/parts.h"
 #include "languages/text.h"
 
@@ -92,6 +93,18 @@ std::optional<InstalledPackages> find_venv(const Checkout& checkout, const Compa
                            venv.is_of_project};
 }
 
+std::string activation_script(const std::string& venv) {
+  return "export VIRTUAL_ENV=" + pasteable_word(venv) + R"sh(
+_OLD_VIRTUAL_PATH=$PATH
+export PATH="$VIRTUAL_ENV/bin:$PATH"
+deactivate() {
+  PATH=$_OLD_VIRTUAL_PATH
+  unset VIRTUAL_ENV _OLD_VIRTUAL_PATH
+  unset -f deactivate
+}
+)sh";
+}
+
 // Scripts and editable installations have absolute paths.
 void move_venv(const Checkout& checkout, PackageFolder& venv) {
   const fs::path made_at =
@@ -114,10 +127,11 @@ void move_venv(const Checkout& checkout, PackageFolder& venv) {
   for (const fs::path& file : entries_of_folder(venv.source / "bin")) {
     if (file.filename().string().starts_with("python") && real_path_of(file) == interpreter) {
       venv.moved.push_back({"bin/" + file.filename().string(), interpreter, true});
-    } else {
+    } else if (is_venv_program(file)) {
       move(file);
     }
   }
+  venv.moved.push_back({"bin/activate", activation_script(target)});
   for (const fs::path& file : entries_of_folder(site_packages_of(venv.source))) {
     if (is_listed(".pth .egg-link", file.extension().string()) ||
         contains(file.filename().string(), "editable"))
@@ -150,6 +164,10 @@ fs::path site_packages_of(const fs::path& venv) {
       return folder / "site-packages";
   }
   return {};
+}
+
+bool is_venv_program(const fs::path& file) {
+  return is_program_file(file) && !lower(file.stem().string()).ends_with("activate");
 }
 
 void add_installed(Ecosystem& out) {

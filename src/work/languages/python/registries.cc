@@ -9,6 +9,7 @@
 #include "config/network_list.h"
 #include "languages/python/packages.h"
 #include "languages/python/parts.h"
+#include "languages/settings_source.h"
 #include "languages/text.h"
 
 namespace ez::languages::python {
@@ -70,7 +71,7 @@ IndexSettings pip_settings(const Checkout& checkout, OwnRegistries& out) {
   const std::string listed = as_text(checkout.text("requirements.txt"));
   re2::StringPiece rest(listed);
   for (std::string url; RE2::FindAndConsume(&rest, kOption, &url);)
-    out.add(with_own_variables(url), contains(url, "@") ? checkout.folder + "requirements.txt" : "");
+    SettingsSource{checkout.folder + "requirements.txt", true}.add_registry(url, {}, out);
   return settings;
 }
 

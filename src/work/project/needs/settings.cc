@@ -6,6 +6,7 @@
 #include "languages/commands.h"
 #include "languages/foreign_yaml.h"
 #include "languages/text.h"
+#include "project/needs/dotenv.h"
 
 namespace ez::project {
 namespace {
@@ -50,13 +51,13 @@ void add_missing_variables(Value& variables, const Value& more) {
 }
 
 Value dotenv_variables(std::string_view text) {
-  static const RE2 kLine(R"re(\s*(?:export\s+)?(\w+)\s*=\s*("[^"]*"|'[^']*'|.*?)(?:\s+#.*|\s*))re");
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   Value out = Value::Map();
-  for (const std::string_view line : languages::lines_of(text)) {
-    std::string name, value;
-    if (out.as_map().size() < kMaxReadVariables && RE2::FullMatch(re2_text(line), kLine, &name, &value))
-      out.set(name, languages::without_quotes(languages::fill_variables(value, out)));
+  const DotenvFile file = parse_dotenv(text);
+  for (const DotenvEntry& entry : file.entries) {
+    if (out.as_map().size() < kMaxReadVariables && is_alphanumeric_or(entry.name, "_") &&
+        entry.start.ends_with('='))
+      out.set(entry.name,
+              languages::without_quotes(languages::fill_variables(entry.quoted(entry.value), out)));
   }
   return out;
 }

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "runners/instructions/import_syntax.h"
+#include "sandbox/admission.h"
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_versions.h"
@@ -16,7 +17,9 @@ namespace {
 
 class PersonalCopy {
  public:
-  PersonalCopy(const personal::Setup& setup, const std::string& home) : setup_(setup), home_(home) {}
+  PersonalCopy(const personal::Setup& setup, const std::string& home) : setup_(setup), home_(home) {
+    for (const std::string& key : setup.secrets) secrets_.add(key);
+  }
 
   std::vector<std::string> copy_all() {
     for (const auto& [source, target] : setup_.paths) copy(source, target, "", 0);
@@ -26,7 +29,6 @@ class PersonalCopy {
  private:
   using Path = std::filesystem::path;
   static constexpr std::size_t kMaxEntries = 4'000, kMaxBytes = 32 << 20, kMaxFileBytes = 4 << 20;
-  static constexpr std::size_t kLeastKey = 12;  // shorter ones are placeholders, such as "ollama"
   static constexpr int kMaxDepth = 12;
 
   void leave(const Path& source, const std::string& why) {
@@ -56,8 +58,7 @@ class PersonalCopy {
     const auto text = read_file(real, kMaxFileBytes);
     if (!text.ok()) return leave(source, "unreadable or too large");
     const auto has = [&](const std::string& part) { return text->find(part) != std::string::npos; };
-    if (std::ranges::any_of(setup_.secrets,
-                            [&](const auto& key) { return key.size() >= kLeastKey && has(key); }))
+    if (admit({LentKind::kInstructions, *text}, Recipient::kStranger, secrets_).outcome != Admitted::kWhole)
       return leave(source, "holds a key");
     const bool is_subagent =
         target.string().starts_with("." + personal::name_of(setup_.program) + "/agents/");
@@ -88,6 +89,7 @@ class PersonalCopy {
 
   const personal::Setup& setup_;
   const std::string& home_;
+  KnownSecrets secrets_ = *secrets_of_process();
   std::set<std::string> seen_;
   std::vector<std::string> left_out_;
   std::size_t bytes_ = 0;

@@ -3,6 +3,8 @@
 // Threads: one at a time. The last comparisons are cached.
 #pragma once
 
+#include <set>
+
 #include "project/setup_guess.h"
 #include "workplace/checkout/own_checkout.h"
 
@@ -17,6 +19,7 @@ enum class Borrowing {
 
 struct BorrowedPackages {
   std::vector<languages::PackageFolder> folders;
+  std::map<std::string, std::set<std::string>> hidden;  // by a folder's target: its paths that are not lent
   languages::NamedTexts generated;
   std::string stamp;
   std::string unmatched;            // how they differ from what the tree asks for; empty: they do not

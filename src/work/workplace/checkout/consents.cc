@@ -39,7 +39,12 @@ std::optional<bool> Consents::answer_to(std::string_view what) const {
 }
 
 std::optional<bool> Consents::answer_to(const languages::OwnRegistry& registry) const {
-  return answer_in(stored_, kRegistriesConsent, name_of_login(registry));
+  // An answer for an address holds for those below it, unless they have their own.
+  for (languages::OwnRegistry wider = registry; !wider.url.empty(); wider.url.pop_back()) {
+    if (!languages::lies_within(registry.url, wider.url)) continue;
+    if (const auto answer = answer_in(stored_, kRegistriesConsent, name_of_login(wider))) return answer;
+  }
+  return std::nullopt;
 }
 
 std::vector<std::string> Consents::hosts() const {

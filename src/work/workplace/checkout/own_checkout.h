@@ -1,14 +1,17 @@
 // The checkout of the person for whom a worker runs, and what work may have of it and of their home folder
-// (docs/agents/checkout.md).
+// (docs/agents/checkout.md). It reaches a sandbox only through lender.h.
 //
 // Threads: any.
 #pragma once
 
 #include <memory>
 
-#include "environments/registry_proxy.h"
 #include "git/workspace/git.h"
 #include "workplace/checkout/consents.h"
+
+namespace ez::environments {
+class RegistryProxy;
+}
 
 namespace ez::agents {
 
@@ -39,9 +42,7 @@ struct OwnCheckout {
 
   // Each once, with the logins that the person's settings have.
   [[nodiscard]] languages::OwnRegistries registries() const;
-  [[nodiscard]] RegistryAccess registry_access() const;
   [[nodiscard]] std::vector<std::string> settings_files(const Git& git) const;
-  [[nodiscard]] LentSettings settings(const Git& git, const std::string& base) const;
   // Where each is, and its path below a home folder.
   [[nodiscard]] languages::NamedTexts downloads() const;
 };

@@ -1,11 +1,14 @@
 #include "workplace/environment/borrowed_files.h"
 
+#include <sys/stat.h>
+
 #include <filesystem>
 
 #include "environments/borrowed.h"
 #include "environments/copy.h"
 #include "git/workspace/workspace_parts.h"
 #include "sandbox/files.h"
+#include "workplace/checkout/lender.h"
 
 namespace ez::agents {
 namespace {
@@ -18,21 +21,40 @@ Status write_moved_files(const languages::PackageFolder& packages, const std::st
     std::filesystem::remove(path, failed);
     if (file.is_link) std::filesystem::create_symlink(file.text, path, failed);
     if (failed) return system_error(Code::IoFailed, Code::DiskFull, file.path, failed.value());
-    if (!file.is_link) EZ_TRY(write_file(path, file.text, file.path.starts_with("bin/") ? 0755 : 0644));
+    const bool is_program = file.path.starts_with("bin/") || file.path.starts_with(".bin/");
+    if (!file.is_link) EZ_TRY(write_file(path, file.text, is_program ? 0755 : 0644));
   }
   return {};
 }
 
-// An installer fetches what is missing here.
+// One whiteout hides a whole cache at once. Where the kernel refuses it, remove_hidden() does the work.
+void add_whiteouts(const environments::BorrowedFolder& folder) {
+  for (const std::string& path : folder.hidden) {
+    const std::filesystem::path whiteout = folder.layer + "/" + path;
+    if (!passes_link(folder.source, std::filesystem::path(path).parent_path()) &&
+        make_folders(whiteout.parent_path()).ok())
+      ::mknod(whiteout.c_str(), S_IFCHR, 0);
+  }
+}
+
+// `at` is an overlay, so the person's own files stay.
+Status remove_hidden(const environments::BorrowedFolder& folder, const std::string& at) {
+  for (const std::string& path : folder.hidden) {
+    if (passes_link(at, std::filesystem::path(path).parent_path())) continue;
+    std::error_code failed;
+    std::filesystem::remove_all(at + "/" + path, failed);
+    if (failed) {
+      return Error(Code::EnvironmentFailed,
+                   line_safe(folder.target + "/" + path) + " cannot be hidden: " + failed.message());
+    }
+  }
+  return {};
+}
+
 Status copy_own_files(const EnvironmentPlan& plan, const Workspace& workspace) {
   namespace fs = std::filesystem;
   std::error_code ignored;
-  for (const auto& [from, path] : plan.own ? plan.own->downloads() : languages::NamedTexts()) {
-    const fs::path to = workspace.home() + "/" + path;
-    if (!fs::is_regular_file(from, ignored)) continue;
-    fs::create_directories(to.parent_path(), ignored);
-    if (!fs::copy_file(from, to, fs::copy_options::overwrite_existing, ignored)) fs::remove(to, ignored);
-  }
+  if (plan.own) Lender(*plan.own).copy_downloads(workspace.home());
   for (const auto& [path, text] : plan.borrowed.generated) {
     const fs::path to = workspace.tree() + "/" + path;
     if (passes_link(workspace.tree(), path) || fs::exists(to, ignored)) continue;
@@ -57,23 +79,28 @@ Result<std::optional<environments::Place>> lay_out_borrowed(const EnvironmentPla
       return Error(Code::EnvironmentFailed, line_safe(one.target) + " is behind a link");
     const std::string at = workspace.tree() + "/" + one.target;
     EZ_TRY(make_folders(at));
+    const std::set<std::string>& hidden = plan.borrowed.hidden.at(one.target);
     if (!is_mounted(cloning)) {
-      EZ_TRY(environments::copy_tree(one.source, at));
+      EZ_TRY(environments::copy_tree(one.source, at, hidden));
       EZ_TRY(write_moved_files(one, at));
       continue;
     }
-    record.push_back({one.source, one.target, environments::borrowed_layer(folder, record.size())});
+    record.push_back({one.source, one.target, environments::borrowed_layer(folder, record.size()), hidden});
     mounts.push_back(
         {one.source, record.back().layer, workspace.root() + "/work-" + std::to_string(mounts.size()), at});
     EZ_TRY(make_folders(mounts.back().changes));
     EZ_TRY(make_folders(mounts.back().work));
+    add_whiteouts(record.back());
   }
   if (mounts.empty()) return std::optional<environments::Place>();
   auto place = environments::Place::make(mounts, cloning);
   if (!place.ok())
     return Error(Code::EnvironmentFailed,
                  "your installed packages cannot be mounted: " + place.error().message());
-  for (std::size_t i = 0; i < all.size(); ++i) EZ_TRY(write_moved_files(all[i], place->seen(i)));
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    EZ_TRY(remove_hidden(record[i], place->seen(i)));
+    EZ_TRY(write_moved_files(all[i], place->seen(i)));
+  }
   EZ_TRY(environments::record_borrowed(folder, record));
   return std::optional(std::move(*place));
 }

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "base/json.h"
+#include "base/name_list.h"
 #include "base/split.h"
 #include "config/network_list.h"
 #include "config/sandbox_choice.h"
@@ -25,6 +26,7 @@
 #include "project/setup_guess.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_versions.h"
+#include "workplace/checkout/lender.h"
 #include "workplace/environment/described.h"
 #include "workplace/environment/project_tools.h"
 #include "workplace/job/task_kinds.h"
@@ -104,6 +106,8 @@ class EnvironmentPlanner {
         !declared.wish.services.empty() || !declared.wish.env.empty() || !declared.wish.files.empty();
     EZ_TRY(take(std::move(declared)));
     EZ_TRY(fill_in_guess());
+    if (lender_ && !lender_->withheld().empty() && from_.report != nullptr)
+      from_.report->add({"not_lent", line_safe("not lent: " + name_list(lender_->withheld())), {}});
     has_needs = has_needs || tools_.is_unusual || !plan_.preparation.empty() ||
                 !plan_.settings.for_checks.empty() || !plan_.wish.setup.empty();
     if (plan_.asked_by.empty() && has_needs) {
@@ -223,7 +227,7 @@ class EnvironmentPlanner {
     }
     plan_.own = checkout_for(from_.item, from_.git, from_.person_data, wish);
     if (!plan_.own) return {};
-    plan_.registries = plan_.own->registry_access();
+    plan_.registries = lender_.emplace(*plan_.own).registries();
     if (plan_.own->is_for_stranger) {
       plan_.own.reset();
       return {};
@@ -231,7 +235,7 @@ class EnvironmentPlanner {
     EZ_ASSIGN(base_, is_object_id(from_.item.workspace.base) ? Result<std::string>(from_.item.workspace.base)
                                                              : from_.git.start_of(from_.item.workspace.base));
     if (base_.empty()) base_ = from_.commit;
-    plan_.settings = plan_.own->settings(from_.git, base_);
+    plan_.settings = lender_->settings(from_.git, base_);
     std::erase_if(wish.files, [this](const auto& file) {
       return std::ranges::count(plan_.settings.for_checks, file.first,
                                 &languages::NamedTexts::value_type::first) > 0;
@@ -249,9 +253,7 @@ class EnvironmentPlanner {
     return {};
   }
 
-  [[nodiscard]] bool may_borrow() const {
-    return plan_.own && plan_.own->consents.answer_to(kPackagesConsent).value_or(true);
-  }
+  [[nodiscard]] bool may_borrow() const { return lender_ && lender_->lends_packages(); }
 
   [[nodiscard]] bool has_packages(const languages::Ecosystem& ecosystem, const std::string& folder) const {
     return may_borrow() && from_.borrowing != Borrowing::kNone && ecosystem.checkout.interpreter != nullptr &&
@@ -387,7 +389,12 @@ class EnvironmentPlanner {
     project::Guess guess = project::guess_setup(sources);
     if (from_.report != nullptr) from_.report->add_trouble(TroubleKind::kFailure, line_safe(guess.lack));
     if (!borrower) return guess;
-    plan_.borrowed = std::move(borrower->borrowed);
+    plan_.borrowed = lender_->packages(std::move(borrower->borrowed));
+    for (const auto& [folder, paths] : plan_.borrowed.hidden) {
+      if (!paths.empty())
+        plan_.notes.push_back(
+            line_safe("left out of your " + folder + ": " + name_list({paths.begin(), paths.end()})));
+    }
     for (const std::string& note : borrower->notes) plan_.notes.push_back(line_safe(note));
     return guess;
   }
@@ -488,6 +495,7 @@ class EnvironmentPlanner {
   languages::Renewal renewal_;
   project::CiNeeds needs_;
   ProjectTools tools_;
+  std::optional<Lender> lender_;
   std::string base_;  // the commit with which the run began; only for a person's own work
   std::string used_programs_;
   EnvironmentPlan plan_;
