@@ -86,8 +86,8 @@ std::int64_t credit_of(const Run& run, const Lease& lease) {
 }
 
 // What could be lent to the lease of a merge, or of a task that shares the budget.
-std::int64_t lendable(const Run& run, const Lease& lease) {
-  const std::int64_t free = unreserved(run);
+std::int64_t lendable(const Run& run, const Lease& lease, std::int64_t freed_microusd = 0) {
+  const std::int64_t free = unreserved(run) + freed_microusd;
   if (!lease.merge) return std::min(free, credit_of(run, lease));
   const auto& resolver = run.definition_of(run.tasks[lease.task]).resolver;
   if (!resolver || run.budget_microusd == 0 || run.tasks[lease.task].rechecks) return 0;
@@ -120,9 +120,9 @@ void restore_reserve(Context& context, Run& run, Lease& lease, std::int64_t need
     lend_from_others(context, run, lease, std::min(missing, -lease.lent_microusd));
 }
 
-std::int64_t may_cost(const Run& run, const Lease& lease) {
+std::int64_t may_cost(const Run& run, const Lease& lease, std::int64_t freed_microusd) {
   if (lease.reserve_microusd == kNoReserve) return kNoReserve;
-  return lease.reserve_microusd + lendable(run, lease);
+  return lease.reserve_microusd + lendable(run, lease, freed_microusd);
 }
 
 void add_child_cost(Context& context, Run& run, std::uint32_t task, const Run& child) {

@@ -42,8 +42,8 @@ void drop_reserve(Run& run, Task& task);
 // does not spend is free again when the lease ends.
 [[nodiscard]] std::int64_t draw_allowance(State& state, Run& run, Lease& lease, std::int64_t need,
                                           std::int64_t want);
-// What the lease may still cost, with what could be lent; -1: no limit.
-[[nodiscard]] std::int64_t may_cost(const Run& run, const Lease& lease);
+// What the lease may still cost, with what could be lent if others freed `freed_microusd`; -1: no limit.
+[[nodiscard]] std::int64_t may_cost(const Run& run, const Lease& lease, std::int64_t freed_microusd = 0);
 // `sum.microusd` is spent, at most what is open.
 void meter_usage(Context& context, Run& run, Lease& lease, CostKey key, CostSum sum);
 void return_allowance(State& state, Lease& lease, std::int64_t microusd);

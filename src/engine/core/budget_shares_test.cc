@@ -1,6 +1,7 @@
 // Paid tasks without a budget of their own work side by side, and together never pass the run's.
 #include "core/budget_shares.h"
 
+#include "core/budget_pool.h"
 #include "core/goal_run.h"
 #include "core/test_world.h"
 
@@ -60,6 +61,46 @@ TEST_F(BudgetShares, ACallBorrowsWhatNobodyHasReserved) {
   EXPECT_EQ(draw(a, 500), 500);
   EXPECT_EQ(draw(b, 301), 0);
   EXPECT_EQ(draw(b, 300), 300);
+}
+
+TEST_F(BudgetShares, ACallTakesWhatAMeteredSiblingHasNotDrawn) {
+  begin();
+  const Lease a = assign("a");
+  const Lease b = assign("b");
+  EXPECT_EQ(draw(b, 100), 100);
+  const DrawLimits limits = *draw_limits(world.state, now(), a);
+  EXPECT_EQ(limits.free_microusd, 700 * kCent);
+  EXPECT_EQ(limits.ceiling_microusd, 800 * kCent - 1);
+  EXPECT_EQ(draw(a, 701), 0);
+  EXPECT_EQ(world.state.leases.at(b.fence).reserve_microusd, 300 * kCent);
+  EXPECT_EQ(draw(a, 700), 700);
+  EXPECT_EQ(draw(b, 1), 0);
+  world.reread();
+}
+
+TEST_F(BudgetShares, ACallTakesTheShareOfATaskThatHasNotBegun) {
+  begin();
+  const Lease a = assign("a");
+  pb::Command old;
+  old.mutable_draw_allowance()->set_fence(a.fence.value);
+  old.mutable_draw_allowance()->set_need_microusd(700 * kCent);
+  Effects effects;
+  apply(world.state, old, LogIndex{++world.index}, effects, kBudgetPoolSemantics - 1);
+  EXPECT_EQ(effects.reply.microusd, 0) << "an older log replays as it was written";
+  EXPECT_EQ(draw(a, 700), 700);
+  EXPECT_EQ(world.state_of(run, "b"), TaskState::kThrottled);
+  report(a, 0);
+  EXPECT_EQ(world.state_of(run, "b"), TaskState::kReady);
+}
+
+TEST_F(BudgetShares, ATasksOwnBudgetIsNoPartOfThePool) {
+  begin(", budget: {cost_usd: 2}");
+  const Lease a = assign("a");
+  const Lease b = assign("b");
+  EXPECT_EQ(draw(b, 201), 0);
+  EXPECT_EQ(draw(b, 1), 1);
+  EXPECT_EQ(draw(a, 601), 0);
+  EXPECT_EQ(draw(a, 600), 600);
 }
 
 TEST_F(BudgetShares, OneThatRunsShortWaitsForAllAndOnlyThenFails) {

@@ -1,4 +1,5 @@
 #include "core/budget.h"
+#include "core/budget_pool.h"
 #include "core/commands/command.h"
 #include "core/limit_stop.h"
 #include "core/spending.h"
@@ -37,10 +38,12 @@ Status apply_draw_allowance(Context& context, const pb::DrawAllowance& command) 
   const std::int64_t want =
       room == INT64_MAX ? command.want_microusd() : std::min(command.want_microusd(), room / kSharesOfRoom);
   restore_reserve(context, run, lease, command.need_microusd());
+  const auto displaced = free_pool_for(context, run, lease, command.need_microusd());
   reply.microusd = draw_allowance(state, run, lease, command.need_microusd(), want);
+  for (const std::uint32_t index : displaced) enqueue(context, run, index);
   Status drawn;
   if (reply.microusd == 0) {
-    const std::int64_t left = may_cost(run, lease) - lease.open_microusd;
+    const std::int64_t left = draw_limits(state, run, lease).value_or(DrawLimits{}).free_microusd;
     drawn = Error(Code::BudgetExceeded, "the next call may cost " + dollars(command.need_microusd()) +
                                             ", of what task " + lease.task_key + " of " + to_text(lease.run) +
                                             " may cost only " + dollars(std::max<std::int64_t>(left, 0)) +
