@@ -14,6 +14,7 @@ set(EZ_HOT
   orchestration/conversation_rules.cc source_tree.cc source_yaml.cc tree_builder.cc
   queue/embedded/*.cc queue/message.cc queue/topic.cc queue/manager_bus.cc
   models/gateway/answer.cc models/gateway/call.cc models/gateway/gateway.cc models/gateway/gatherer.cc
+  models/gateway/reservation.cc models/gateway/conversations.cc models/gateway/cost_bound.cc
   models/gateway/plan.cc models/ledger/*.cc models/stream_*.cc models/edit_object.cc models/glob.cc
   cluster/log/*.cc cluster/relay/*.cc
   observability/observer.cc observability/run_*.cc observability/tracer.cc observability/otlp_writer.cc

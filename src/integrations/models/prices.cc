@@ -20,8 +20,24 @@ constexpr std::int64_t kPerMillion = 1'000'000;
 
 using Wide = __int128;
 
-std::int64_t rounded_up(Wide microusd_per_million) {
-  const Wide whole = (microusd_per_million + kPerMillion - 1) / kPerMillion;
+// Of the standard rates; docs/formats/prices.md has the table.
+std::int64_t tier_percent(const Price& price, Tier tier) {
+  switch (tier) {
+    case Tier::kFlex:
+      return price.provider == "openai" ? 50 : 100;  // others use the name without a discount
+    case Tier::kFast:
+      return price.model.starts_with("gpt-5.5") ? 250 : 200;
+    case Tier::kUltrafast:
+      return 600;
+    default:
+      return 100;
+  }
+}
+
+std::int64_t rounded_up(Wide microusd_per_million, const Price& price, Tier tier, bool regional) {
+  constexpr Wide kDivisor = Wide{kPerMillion} * 100 * 100;
+  const Wide scaled = microusd_per_million * tier_percent(price, tier) * (regional ? 110 : 100);
+  const Wide whole = (scaled + kDivisor - 1) / kDivisor;
   constexpr Wide kMax = std::numeric_limits<std::int64_t>::max();
   return static_cast<std::int64_t>(std::min(whole, kMax));
 }
@@ -126,19 +142,22 @@ std::int64_t cost_microusd(const Price& price, const Usage& usage) {
   sum += Wide{usage.cache_write_tokens - hour} * rates.cache_write;
   sum += Wide{hour} * rates.cache_write_1h;
   sum += Wide{usage.output_tokens} * rates.output;
-  return rounded_up(sum);
+  return rounded_up(sum, price, usage.tier, usage.regional);
 }
 
-std::int64_t cost_upper_microusd(const Price& price, std::int64_t input_tokens, std::int64_t output_tokens) {
-  const auto dearest = [](const Rates& rates) {
-    return std::max({rates.input, rates.cache_read, rates.cache_write, rates.cache_write_1h});
+std::int64_t cost_upper_microusd(const Price& price, std::int64_t input_tokens, std::int64_t output_tokens,
+                                 const Surcharges& possible) {
+  const auto dearest = [&possible](const Rates& rates) {
+    return std::max({rates.input, rates.cache_read, possible.cache_write ? rates.cache_write : 0,
+                     possible.cache_write_1h ? rates.cache_write_1h : 0});
   };
   std::int64_t input = dearest(price.rates), output = price.rates.output;
   if (price.long_above > 0 && input_tokens > price.long_above) {
     input = std::max(input, dearest(price.long_rates));
     output = std::max(output, price.long_rates.output);
   }
-  return rounded_up(Wide{input_tokens} * input + Wide{output_tokens} * output);
+  return rounded_up(Wide{input_tokens} * input + Wide{output_tokens} * output, price, possible.tier,
+                    possible.regional);
 }
 
 Result<PriceTable> PriceTable::parse(std::string_view json) {

@@ -45,9 +45,17 @@ struct Price {
 // Micro-dollars, rounded up once over the whole sum. Saturates at the largest integer.
 [[nodiscard]] std::int64_t cost_microusd(const Price& price, const Usage& usage);
 
-// An upper bound for a call that has not happened: all input at the dearest of the input prices.
+// The dearest rates that a request can incur.
+struct Surcharges {
+  bool cache_write = true;
+  bool cache_write_1h = true;
+  Tier tier = Tier::kStandard;
+  bool regional = false;
+};
+
+// An upper bound for a call that has not happened: all input misses the cache.
 [[nodiscard]] std::int64_t cost_upper_microusd(const Price& price, std::int64_t input_tokens,
-                                               std::int64_t output_tokens);
+                                               std::int64_t output_tokens, const Surcharges& possible = {});
 
 // The name without a date at its end: "-20250929", "-2025-04-14", "@20250929", "-latest". Empty when there is
 // none.

@@ -1,6 +1,9 @@
 #include "api/engine_bank.h"
 
+#include <atomic>
+
 #include "core/budget.h"
+#include "core/budget_pool.h"
 #include "core/selection.h"
 
 namespace ez::api {
@@ -33,6 +36,7 @@ models::LeaseInfo info_of(const core::State& state, const core::Run& run, const 
   info.repository = run.repository;
   info.limit_microusd = core::may_cost(run, lease);
   info.has_open = lease.open_microusd > 0;
+  info.shares_budget = core::draws_on_pool(run, lease);
   return info;
 }
 
@@ -49,6 +53,22 @@ void EngineBank::find(Fence fence, std::function<void(Result<models::LeaseInfo>)
     if (shells != nullptr) info.shell = shells->shell_of(state, run->id);
     found(std::move(info));
   });
+}
+
+void EngineBank::room(Fence fence, std::function<void(Result<models::Room>)> told) {
+  const auto answered = std::make_shared<std::atomic<bool>>(false);
+  engine_.read([fence, told, answered](const core::State& state) {
+    if (answered->exchange(true)) return;
+    const auto lease = state.leases.find(fence);
+    const core::Run* run = lease == state.leases.end() ? nullptr : state.find_run(lease->second.run);
+    if (run == nullptr || lease->second.cancelled)
+      return told(Error(Code::LeaseStale, "the lease of this key has ended"));
+    const auto limits = core::draw_limits(state, *run, lease->second);
+    told(limits ? models::Room{limits->free_microusd, limits->ceiling_microusd} : models::Room{});
+  });
+  // An engine that is overloaded or stopping has dropped the question.
+  if (answered.use_count() == 1 && !answered->exchange(true))
+    told(Error(Code::Overloaded, "the server cannot read the budget at the moment"));
 }
 
 void EngineBank::draw(Fence fence, std::int64_t need, std::int64_t want, bool fresh,

@@ -16,6 +16,7 @@ class EngineBank final : public models::Bank {
   explicit EngineBank(engine::Engine& engine, const Shells* shells = nullptr)
       : engine_(engine), shells_(shells) {}
   void find(Fence fence, std::function<void(Result<models::LeaseInfo>)> found) override;
+  void room(Fence fence, std::function<void(Result<models::Room>)> told) override;
   void draw(Fence fence, std::int64_t need, std::int64_t want, bool fresh,
             std::function<void(Result<std::int64_t>)> drawn) override;
   void record(models::UsageBatch batch, std::function<void(const Status&)> done) override;

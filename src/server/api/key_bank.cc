@@ -18,6 +18,16 @@ void KeyBank::find(Fence fence, std::function<void(Result<models::LeaseInfo>)> f
   found(std::move(lease));
 }
 
+void KeyBank::room(Fence fence, std::function<void(Result<models::Room>)> told) {
+  if (!secrets::is_gateway_key(fence)) return leases_.room(fence, std::move(told));
+  const bool posted = writer_.post([this, fence, told] {
+    const auto key = keys_.find(fence);
+    if (!key.ok()) return told(key.error());
+    told(models::Room{key->budget_microusd - key->drawn_microusd});
+  });
+  if (!posted) told(Error(Code::Overloaded, "too many keys of the gateway wait for money"));
+}
+
 void KeyBank::draw(Fence fence, std::int64_t need, std::int64_t want, bool fresh,
                    std::function<void(Result<std::int64_t>)> drawn) {
   if (!secrets::is_gateway_key(fence)) return leases_.draw(fence, need, want, fresh, std::move(drawn));

@@ -15,6 +15,7 @@ class KeyBank final : public models::Bank {
   // Both outlive it.
   KeyBank(secrets::GatewayKeys& keys, models::Bank& leases) : keys_(keys), leases_(leases) {}
   void find(Fence fence, std::function<void(Result<models::LeaseInfo>)> found) override;
+  void room(Fence fence, std::function<void(Result<models::Room>)> told) override;
   void draw(Fence fence, std::int64_t need, std::int64_t want, bool fresh,
             std::function<void(Result<std::int64_t>)> drawn) override;
   void record(models::UsageBatch batch, std::function<void(const Status&)> done) override;

@@ -161,42 +161,42 @@ void call_model(Context& context, ModelEndpoint endpoint, Request& request, Resp
   });
 }
 
-// Answers with what `text` says about the caller's account.
-void answer_of_account(Context& context, const Request& request, const std::shared_ptr<ModelClient>& client,
-                       const std::function<Result<std::string>(const models::AccountPtr&)>& text) {
+// Calls `answer` with the caller's account, or refuses the request.
+void with_account(Context& context, const Request& request, const std::shared_ptr<ModelClient>& client,
+                  const std::function<Status(const models::AccountPtr&)>& answer) {
   models::Ledger& ledger = context.services.gateway->ledger();
   const security::Principal& principal = *request.principal;
-  const auto answer = [client, text](const Result<models::AccountPtr>& opened) {
-    const Result<std::string> said = opened.ok() ? text(*opened) : Result<std::string>(opened.error());
-    if (!said.ok()) return models::Gateway::refuse(ModelEndpoint::kChat, said.error(), *client);
-    client->answer(200, {}, *said);
+  const auto go_on = [client, answer](const Result<models::AccountPtr>& opened) {
+    const Status status = opened.ok() ? answer(*opened) : Status(opened.error());
+    if (!status.ok()) models::Gateway::refuse(ModelEndpoint::kChat, status.error(), *client);
   };
   if (!principal.lease.valid())
-    return answer(ledger.open_free(principal.id, std::string(request.name_space())));
-  ledger.open(principal.lease, answer);
+    return go_on(ledger.open_free(principal.id, std::string(request.name_space())));
+  ledger.open(principal.lease, go_on);
 }
 
 void list_models(Context& context, const Request& request, Responder responder) {
-  answer_of_account(context, request, std::make_shared<ModelClient>(std::move(responder)),
-                    [&context](const models::AccountPtr& account) {
-                      return context.services.gateway->list_models(*account);
-                    });
+  const auto client = std::make_shared<ModelClient>(std::move(responder));
+  with_account(context, request, client, [&context, client](const models::AccountPtr& account) {
+    client->answer(200, {}, context.services.gateway->list_models(*account));
+    return Status();
+  });
 }
 
 // What the caller's calls came to: of a lease since it began, of anybody else since the server started.
-std::string usage_text(const models::Ledger::Total& total, const std::string& price_note) {
+Value usage_figures(const models::Ledger::Total& total, const std::string& price_note) {
   const auto number = [](std::uint64_t value) { return Value(static_cast<std::int64_t>(value)); };
-  return to_json(Value(Value::Map{{"calls", number(total.sum.calls)},
-                                  {"price_note", Value(price_note)},
-                                  {"failed_calls", number(total.sum.failed)},
-                                  {"under_way", number(total.under_way)},
-                                  {"input_tokens", number(total.sum.input_tokens)},
-                                  {"cache_read_tokens", number(total.sum.cache_read_tokens)},
-                                  {"cache_write_tokens", number(total.sum.cache_write_tokens)},
-                                  {"output_tokens", number(total.sum.output_tokens)},
-                                  {"cost_microusd", Value(total.sum.microusd)},
-                                  {"refused_calls", number(total.refused)},
-                                  {"refusal", Value(total.refusal)}}));
+  return Value::Map{{"calls", number(total.sum.calls)},
+                    {"price_note", Value(price_note)},
+                    {"failed_calls", number(total.sum.failed)},
+                    {"under_way", number(total.under_way)},
+                    {"input_tokens", number(total.sum.input_tokens)},
+                    {"cache_read_tokens", number(total.sum.cache_read_tokens)},
+                    {"cache_write_tokens", number(total.sum.cache_write_tokens)},
+                    {"output_tokens", number(total.sum.output_tokens)},
+                    {"cost_microusd", Value(total.sum.microusd)},
+                    {"refused_calls", number(total.refused)},
+                    {"refusal", Value(total.refusal)}};
 }
 
 void show_usage(Context& context, const Request& request, Responder responder) {
@@ -207,15 +207,18 @@ void show_usage(Context& context, const Request& request, Responder responder) {
   const auto model = named == nullptr ? std::nullopt : std::optional(*named);
   const std::string* given_type = request.query.find("agent_type");
   const std::string type = given_type == nullptr ? "" : *given_type;
-  answer_of_account(context, request, client,
-                    [&gateway, model, type](const models::AccountPtr& account) -> Result<std::string> {
-                      const auto config = gateway.config_of(account->info.shell);
-                      if (model) EZ_TRY(config->resolve(*model));
-                      if (model && !type.empty())
-                        EZ_TRY(config->check_work(*model, type, account->info.repository));
-                      return usage_text(gateway.ledger().total(account),
-                                        model ? config->assumed_price_note(*model) : "");
-                    });
+  with_account(context, request, client, [&gateway, client, model, type](const auto& account) -> Status {
+    const auto config = gateway.config_of(account->info.shell);
+    if (model) EZ_TRY(config->resolve(*model));
+    if (model && !type.empty()) EZ_TRY(config->check_work(*model, type, account->info.repository));
+    Value figures =
+        usage_figures(gateway.ledger().total(account), model ? config->assumed_price_note(*model) : "");
+    gateway.ledger().spare(account, [client, figures](std::optional<std::int64_t> microusd) mutable {
+      if (microusd) figures.set("spare_microusd", *microusd);
+      client->answer(200, {}, to_json(figures));
+    });
+    return {};
+  });
 }
 
 template <ModelEndpoint endpoint>
@@ -336,7 +339,7 @@ void add_model_routes(Router& router, Context& context) {
   usage.refusal_form = &refusal<ModelEndpoint::kChat>;
   usage.handler = [&context](Request& request, Responder responder) {
     if (context.services.gateway == nullptr) {
-      responder.json(200, usage_text({}, ""));
+      responder.json(200, to_json(usage_figures({}, "")));
       return;
     }
     show_usage(context, request, std::move(responder));

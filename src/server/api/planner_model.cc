@@ -32,6 +32,12 @@ class PlannerBank final : public models::Bank {
     found(fence == kPlannerLease ? Result<models::LeaseInfo>(std::move(info))
                                  : Result<models::LeaseInfo>(Error(Code::LeaseStale, "no such lease")));
   }
+  void room(Fence, std::function<void(Result<models::Room>)> told) override {
+    std::unique_lock lock(mutex_);
+    const models::Room room{limit_ - spent_ - open_, limit_ - spent_};
+    lock.unlock();
+    told(room);
+  }
   void draw(Fence, std::int64_t need, std::int64_t want, bool,
             std::function<void(Result<std::int64_t>)> drawn) override {
     std::unique_lock lock(mutex_);

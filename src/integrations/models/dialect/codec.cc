@@ -175,10 +175,17 @@ bool read_anthropic_usage(const Value* object, Usage& usage) {
     take(*details, "thinking_tokens", read.reasoning_tokens);
   }
   if (wrong || !any) return false;
+  if (const Tier tier = tier_named(object->string_or("speed", "")); tier != Tier::kUnnamed) read.tier = tier;
+  read.regional = read.regional || object->string_or("inference_geo", "") == "us";
   read.cache_write_1h_tokens = std::min(read.cache_write_1h_tokens, read.cache_write_tokens);
   read.reasoning_tokens = std::min(read.reasoning_tokens, read.output_tokens);
   usage = read;
   return true;
+}
+
+void read_openai_tier(const Value& answer, Usage& usage) {
+  const Tier tier = tier_named(answer.string_or("service_tier", ""));
+  if (tier != Tier::kUnnamed) usage.tier = tier;
 }
 
 bool read_openai_usage(const Value* object, Usage& usage) {
@@ -210,6 +217,7 @@ bool read_openai_usage(const Value* object, Usage& usage) {
   const std::optional<std::int64_t> reasoning = take(output_details, "reasoning_tokens");
   if (wrong || !input.has_value()) return false;
   Usage read;
+  read.tier = usage.tier;
   read.cache_read_tokens = std::min(cached.value_or(0), *input);
   read.cache_write_tokens = std::min(written.value_or(0), *input - read.cache_read_tokens);
   read.input_tokens = *input - read.cache_read_tokens - read.cache_write_tokens;

@@ -65,10 +65,16 @@ Value anthropic_call(const Part& call, Value input);
 // An item of the Responses dialect as a message of one or more parts.
 Message parse_responses_item(ReadContext& context, const Value& item, const FieldPath& path);
 
+// Whether the system prompt goes to Responses as a first message, because the cache leaves `instructions`
+// out.
+bool moves_instructions(const ChatRequest& request, const UpstreamTraits& traits);
+
 // Figures. False, and `usage` untouched, when the object has no credible ones (negative, fractional, text).
 // Figures that are absent or null keep what `usage` has (Anthropic's updates are partial and cumulative).
 bool read_anthropic_usage(const Value* object, Usage& usage);
 bool read_openai_usage(const Value* object, Usage& usage);  // Chat and Responses
+// Of an answer or a chunk, which names the tier beside its figures.
+void read_openai_tier(const Value& answer, Usage& usage);
 bool read_gemini_usage(const Value* object, Usage& usage);
 Value anthropic_usage(const Usage& usage);
 Value chat_usage(const Usage& usage);

@@ -193,6 +193,7 @@ std::vector<std::string_view> fit_settings(ChatSettings& settings, Dialect upstr
 
 bool messages_fit(const ChatRequest& request, const UpstreamTraits& traits) {
   if (!traits.images && has_images(request)) return false;
+  if (request.dialect == Dialect::kOpenAiResponses && moves_instructions(request, traits)) return false;
   const Message* last = nullptr;
   for (const Message& message : request.messages) {
     for (const Part& part : message.parts) {

@@ -58,6 +58,27 @@ constexpr std::string_view kAnthropic = R"({
        "content": [{"type": "text", "text": "no such city"}]},
       {"type": "text", "text": "Go on."}]}]})";
 
+TEST(Request, TheSystemPromptStandsWhereTheModelCachesIt) {
+  const auto sent = [](std::string_view model) {
+    const ChatRequest in = request(kA, R"({"model":"m","system":"Be brief.","messages":[]})");
+    return json(render(kR, in, traits_of("openai", model, Passage::kTranslated)).body);
+  };
+  for (const char* model : {"gpt-5.5", "gpt-6-sol", "gpt-6.1-sol"})
+    EXPECT_EQ(sent(model).string_or("instructions", ""), "Be brief.") << model;
+  for (const char* model : {"gpt-6.2-sol", "gpt-6.10", "gpt-7"}) {
+    EXPECT_EQ(sent(model).find("instructions"), nullptr) << model;
+    EXPECT_EQ(*sent(model).find("input"), json(R"([{"type":"message","role":"developer","content":[
+      {"type":"input_text","text":"Be brief.","prompt_cache_breakpoint":{"mode":"explicit"}}]}])"));
+  }
+  for (const std::string store : {"true", "false"}) {
+    const std::string body = R"({"model":"m","instructions":"Be brief.","input":"x","store":)" + store + "}";
+    const auto passed =
+        pass_request(kR, body, request(kR, body), "m", traits_of("openai", "gpt-6.2-sol", Passage::kPassed));
+    EXPECT_THAT(passed->body, HasSubstr("Be brief."));
+    EXPECT_EQ(json(passed->body).find("instructions") != nullptr, store == "true");
+  }
+}
+
 TEST(Request, AnthropicIsReadWhole) {
   const ChatRequest in = request(kA, kAnthropic);
   EXPECT_EQ(in.model, "claude-sonnet-5");

@@ -134,6 +134,7 @@ class Meter final : public StreamMeter {
   void chat(const Value& data) {
     if (const Value* error = data.find("error"); error != nullptr && !error->is_null()) return failed(data);
     set_once(data.string_or("id", ""), data.string_or("model", ""));
+    read_openai_tier(data, summary_.usage);
     const Value* usage = data.find("usage");
     const Value* groq = data.find("x_groq");
     if ((usage == nullptr || usage->is_null()) && groq != nullptr) usage = groq->find("usage");
@@ -149,7 +150,8 @@ class Meter final : public StreamMeter {
 
   void responses(std::string_view name, const Value& data) {
     const std::string_view type = data.string_or("type", name);
-    if (type == "error" || type == "response.failed") return failed(data);
+    const bool is_error = type == "error" || type == "response.failed";
+    if (is_error) failed(data);
     if (type == "response.function_call_arguments.done" || type == "response.output_item.added") {
       has_calls_ = has_calls_ || contains(type, "arguments") || is_call(data.find("item"));
       return;
@@ -160,10 +162,12 @@ class Meter final : public StreamMeter {
       return;
     }
     set_once(response->string_or("id", ""), response->string_or("model", ""));
-    if (type != "response.completed" && type != "response.incomplete") return;
+    if (type != "response.completed" && type != "response.incomplete" && !is_error) return;
+    read_openai_tier(*response, summary_.usage);
     if (read_openai_usage(response->find("usage"), summary_.usage)) {
       summary_.has_usage = summary_.has_input_usage = true;
     }
+    if (is_error) return;
     summary_.stop_reason = responses_stop(*response, has_calls_);
     summary_.finished = !summary_.failed;
   }

@@ -29,6 +29,7 @@ constexpr std::array kNames{
     TraitName{"reasoning_effort", &UpstreamTraits::reasoning_effort},
     TraitName{"sealed_reasoning", &UpstreamTraits::sealed_reasoning},
     TraitName{"store", &UpstreamTraits::store},
+    TraitName{"cached_instructions", &UpstreamTraits::cached_instructions},
     TraitName{"output_effort", &UpstreamTraits::output_effort},
     TraitName{"budget_thinking", &UpstreamTraits::budget_thinking},
     TraitName{"adaptive_thinking", &UpstreamTraits::adaptive_thinking},
@@ -96,6 +97,10 @@ constexpr std::array kTable{
               "+sampling +stop_sequences +max_tokens +max_completion_tokens +forced_tools +chat_tools "
               "-reasoning_effort -sealed_reasoning",
               "https://github.com/CopilotKit/CopilotKit/pull/7191"},
+    TraitLine{"*", "gpt-6.* gpt-7* gpt-8* gpt-9*", "-cached_instructions",
+              "https://docs.apiyi.com/en/live/2026-12/openai-prompt-caching-gpt-6-2.md"},
+    TraitLine{"*", "gpt-6.1 gpt-6.1-*", "+cached_instructions",
+              "https://docs.apiyi.com/en/live/2026-12/openai-prompt-caching-gpt-6-2.md"},
     TraitLine{"*", "*-codex* codex-*", "-chat", "https://github.com/openai/openai-openapi/issues/541"},
     TraitLine{"*", "*claude-*", "-sampling -forced_tools -output_effort -budget_thinking -disabled_thinking",
               "https://platform.claude.com/docs/en/models/opus-5-5/migration-guide.md"},

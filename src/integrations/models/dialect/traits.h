@@ -31,8 +31,9 @@ struct UpstreamTraits {
   // Chat and Responses:
   bool reasoning_effort = true;  // takes an effort
   // Responses:
-  bool sealed_reasoning = false;  // reasons unasked: its sealed reasoning is asked for and given back
-  bool store = false;             // let the provider keep the answer, unless the client said so
+  bool sealed_reasoning = false;    // reasons unasked: its sealed reasoning is asked for and given back
+  bool store = false;               // let the provider keep the answer, unless the client said so
+  bool cached_instructions = true;  // its cache covers the member `instructions`
   // Messages:
   bool output_effort = true;      // takes output_config.effort
   bool budget_thinking = true;    // takes thinking of type "enabled" with a budget

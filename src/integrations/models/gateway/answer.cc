@@ -3,6 +3,7 @@
 
 #include "base/display_text.h"
 #include "models/dialect/dialect.h"
+#include "models/dialect/images.h"
 #include "models/dialect/listing.h"
 #include "models/gateway/call.h"
 #include "telemetry/redact.h"
@@ -19,6 +20,9 @@ constexpr std::uint32_t kMaxSilenceTimers = 1'024;  // more streams than that at
 // A token has seldom more than a few bytes: a stream with so many more than its limit allows is no answer.
 constexpr std::int64_t kBytesPerToken = 64;
 constexpr std::int64_t kSpareBytes = 256 * 1024;
+constexpr std::int64_t kLeastUsPerToken = 2'000;  // of thinking that a provider does not stream (ADR 290)
+// A sign of life sends the headers, which a call that waits for its budget does not know yet.
+constexpr std::int64_t kSilencesInQueue = 6;
 
 std::uint64_t tokens(std::int64_t claimed) {
   return static_cast<std::uint64_t>(std::clamp<std::int64_t>(claimed, 0, kMaxTokens));
@@ -211,6 +215,12 @@ void Call::begin_client() {
   client_->begin_stream(answer_headers("text/event-stream; charset=utf-8"));
 }
 
+void Call::begin_watch() {
+  if (!plan_.stream || watched_) return;
+  spoke_us_ = core_.clock.monotonic_us();
+  watch_silence();
+}
+
 // A model may think for minutes without a byte; its client would take the silence for a broken connection,
 // and ask and pay once more.
 void Call::watch_silence() {
@@ -227,8 +237,9 @@ void Call::sign_of_life() {
   if (concluded_ || broken_off()) return;
   watch_silence();
   const std::int64_t now_us = core_.clock.monotonic_us();
-  const bool silent = now_us - spoke_us_ >= core_.longest_silence.count() * 1'000;
-  if (!silent || legs_.empty() || !pending_.empty() || !between_events_) return;
+  const std::int64_t silences = in_queue_ && !begun_ ? kSilencesInQueue : 1;
+  const bool silent = now_us - spoke_us_ >= core_.longest_silence.count() * 1'000 * silences;
+  if (!silent || (legs_.empty() && !in_queue_) || !pending_.empty() || !between_events_) return;
   begin_client();
   std::string out;
   writer().keep_alive(out);
@@ -241,6 +252,7 @@ http::HeaderList Call::answer_headers(std::string_view content_type) {
                        {"ez-provider", target().provider->name},
                        {"ez-model", target().model}};
   if (plan_.lowered) out.emplace_back("ez-max-tokens", std::to_string(*plan_.lowered));
+  add_spare_header(out);
   if (const auto& price = target().price; price && price->assumed)
     out.emplace_back("ez-price-note", printable(assumed_price_text(*price)));
   if (!dropped_.empty()) out.emplace_back("ez-dropped", joined(dropped_));
@@ -266,28 +278,44 @@ UsageSum Call::sum_of(const Usage& usage) {
   sum.cache_read_tokens = tokens(usage.cache_read_tokens);
   sum.cache_write_tokens = tokens(usage.cache_write_tokens);
   sum.output_tokens = tokens(usage.output_tokens);
-  if (target().price) {
-    sum.microusd = cost_microusd(*target().price, usage);
-    if (sum.microusd > target().upper_microusd) core_.metrics.claimed_too_much(target().provider->name);
-    sum.microusd = cost_of(target(), usage);
-  }
+  const std::int64_t claimed = claimed_cost(target(), usage);
+  if (claimed > target().upper_microusd) core_.metrics.claimed_too_much(target().provider->name);
+  sum.microusd = std::min(claimed, target().upper_microusd);
   return sum;
 }
 
+void Call::settle_answer(const Usage& usage) {
+  if (!reserved_) return;  // a gathered stream is settled already
+  const PlannedTarget& to = target();
+  const bool is_agents = !is_refresh_ && probed_address_.empty();
+  if (is_agents) request_.account->next_call_microusd = next_call_microusd(plan_, to, usage);
+  const bool counts_all = usage.total_input() > 0 && (to.traits.images || !has_images(plan_.request));
+  if (plan_.outline && counts_all) {
+    keep_warm(usage);
+    if (is_agents) {
+      core_.conversations.remember(
+          request_.account->info, plan_.model,
+          {*plan_.outline, to.provider->name, to.model, to.dialect, attempt_.key, usage});
+    }
+  }
+  settle(sum_of(usage));
+}
+
 void Call::settle_stream(const StreamSummary& seen) {
-  if (seen.finished && seen.has_usage) return settle(sum_of(seen.usage));
+  if (seen.finished && seen.has_usage) return settle_answer(seen.usage);
   std::optional<Usage> input;
   if (seen.has_input_usage) input = seen.usage;
-  UsageSum most = most_of(target(), input);
-  if (seen.finished) {
-    // All of it came, only the figures did not: a token is at least a byte.
-    most.failed = 0;
-    Usage usage = input.value_or(Usage{});
-    if (!input) usage.input_tokens = target().input_upper;
-    usage.output_tokens = std::min(seen.output_bytes, target().output_upper);
-    most = sum_of(usage);
-    most.unconfirmed_microusd = most.microusd;
+  if (seen.failed) {
+    // The provider has stopped writing. Chat's figures may be those of an earlier chunk.
+    const bool is_final = seen.has_usage && target().dialect != Dialect::kOpenAiChat;
+    const std::int64_t unseen = (core_.clock.monotonic_us() - attempt_.begin_us) / kLeastUsPerToken;
+    return settle(most_of(target(), input, is_final ? 0 : seen.output_bytes + unseen));
   }
+  if (!seen.finished) return settle(most_of(target(), input));
+  // All of it came, only the figures did not: a token is at least a byte.
+  UsageSum most = most_of(target(), input, seen.output_bytes);
+  most.failed = 0;
+  most.unconfirmed_microusd = most.microusd;
   settle(most);
 }
 
@@ -339,9 +367,11 @@ void Call::gathered(http::CallEnd end, const std::string& detail) {
                               : too_large_ ? invalid(provider, "the stream has no end")
                                            : error_of(end, detail, provider);
   providers_->pool(*target().provider).failed(attempt_.key, target().model, error, now_ms());
-  // An error in place of an answer costs nothing, as an error status does.
+  // An error in place of an answer costs nothing, as an error status does, unless input was counted.
   if (!seen.failed || seen.output_bytes > 0) {
     ++burns_;
+    settle_stream(seen);
+  } else if (seen.has_input_usage) {
     settle_stream(seen);
   }
   retry(error);
@@ -378,7 +408,11 @@ void Call::streamed(http::CallEnd end, const std::string& detail) {
   if (early_error_ && !forwarding_) {
     pool.failed(attempt_.key, target().model, *early_error_, now_ms());
     // An error event in place of an answer: as an error status, it costs nothing. What cannot be read does.
-    if (early_error_->kind == ErrorKind::kInvalidAnswer) burn();
+    if (early_error_->kind == ErrorKind::kInvalidAnswer) {
+      burn();
+    } else if (seen.has_input_usage) {
+      settle_stream(seen);
+    }
     return retry(*early_error_);
   }
   ProviderError error = early_error_ ? *early_error_
@@ -454,7 +488,7 @@ void Call::answered() {
   if (!answer.ok()) return unreadable(answer.error());
   good();
   if (answer->has_usage) {
-    settle(sum_of(answer->usage));
+    settle_answer(answer->usage);
   } else {
     UsageSum most = most_of(target(), std::nullopt);
     most.failed = 0;

@@ -15,14 +15,9 @@ namespace {
 constexpr std::int64_t kFirstBackoffMs = 300;
 constexpr std::int64_t kMaxBackoffMs = 8'000;
 constexpr std::int64_t kLongWaitMs = 250;  // worth two records of the log, to hold no money meanwhile
-constexpr std::int64_t kLogRoomPollMs = 500;
 constexpr std::int64_t kSilentPatienceMs = 10'000;
 constexpr std::int64_t kShortLimitMs = 20'000;
 constexpr std::int64_t kWaitsInQueue = 4;  // times max_wait, behind short limits
-// Whose limit it was is the run's to say: the task's own cannot be raised while it runs.
-constexpr std::string_view kBudgetHint =
-    "`ez budget RUN` shows the limits: the run's can be raised there, a task's own in its workflow "
-    "(budget.cost_usd)";
 
 ProviderError make_error(ErrorKind kind, std::string message) {
   ProviderError error;
@@ -55,7 +50,8 @@ void Call::begin() {
   begin_us_ = core_.clock.monotonic_us();
   // An agent may cut a text in the middle of a character; providers refuse that.
   if (auto mended = mended_json(request_.body)) request_.body = std::move(*mended);
-  auto plan = make_plan(providers_->config, request_.endpoint, request_.account->info, request_.body);
+  auto plan = make_plan(providers_->config, request_.endpoint, request_.account->info, core_.conversations,
+                        request_.body);
   if (!plan.ok()) return Gateway::refuse(request_.endpoint, plan.error(), *client_);
   plan_ = std::move(plan).value();
   if (plan_.local_count) {
@@ -67,40 +63,6 @@ void Call::begin() {
     skip_.emplace_back(providers_->pool(*planned.provider).size(), false);
   }
   reserve();
-}
-
-void Call::reserve() {
-  auto self = shared_from_this();
-  core_.ledger.reserve(request_.account, plan_.upper_microusd, [self](const Status& status) {
-    if (!status.ok()) {
-      const bool poor = status.error().code() == Code::BudgetExceeded;
-      if (poor && lower_output(self->plan_)) return self->reserve();
-      if (poor) self->core_.ledger.refused(self->request_.account, status.error().message());
-      const Error error =
-          poor ? Error(Code::BudgetExceeded, status.error().message(), std::string(kBudgetHint))
-               : status.error();
-      if (!self->core_.http->post([self, error] { self->not_reserved(error); }))
-        self->fail(Gateway::error_of(error));
-      return;
-    }
-    if (self->core_.http->post([self] { self->go(); })) return;
-    self->reserved_ = true;  // the gateway has stopped: nobody else touches this call any more
-    self->settle({});
-    self->fail(Gateway::error_of(Error(Code::ShuttingDown, "the server is stopping")));
-  });
-}
-
-void Call::not_reserved(const Error& error) {
-  if (error.code() == Code::LogDiskFull && waited_ms_ < providers_->config.max_wait.count())
-    return wait(kLogRoomPollMs);
-  fail(Gateway::error_of(error));
-}
-
-// A crash charges what is reserved, and nothing is at a provider while the call waits.
-void Call::release() {
-  if (!std::exchange(reserved_, false)) return;
-  released_ = true;
-  core_.ledger.release(request_.account, plan_.upper_microusd);
 }
 
 void Call::go() {
@@ -133,8 +95,12 @@ void Call::next() {
     }
     if (std::find(skip.begin(), skip.end(), false) == skip.end()) continue;
     if (!reserved_) return reserve();  // it has waited, or an attempt has used up what was set aside
-    const KeyPool::Choice choice = pool.take(now_ms(), plan_.targets[i].model, plan_.input_likely, skip,
-                                             request_.account->info.name_space);
+    const PlannedTarget& to = plan_.targets[i];
+    // Anthropic's rate limits leave out what is read from the cache.
+    const std::int64_t tokens =
+        to.dialect == Dialect::kAnthropicMessages ? likely_input(plan_, to).input_tokens : plan_.input_likely;
+    const KeyPool::Choice choice =
+        pool.take(now_ms(), to.model, tokens, skip, request_.account->info.name_space, to.warm_key);
     if (choice.key) return send(i, *choice.key);
     if (!last_error_) last_error_ = choice.because;
     if (!why.empty()) why += "; ";
@@ -155,18 +121,19 @@ void Call::next() {
 }
 
 void Call::wait(std::int64_t ms) {
+  if (is_refresh_) return conclude("skipped");  // it would come too late
   if (ms >= kLongWaitMs) release();
   waited_ms_ += ms;
   const std::int64_t jitter =
       static_cast<std::int64_t>(core_.random.below(static_cast<std::uint64_t>(ms / 5 + 1)));
   auto self = shared_from_this();
-  if (!core_.http->post_after(std::chrono::milliseconds(ms + jitter), [self] { self->next(); })) {
-    fail(Gateway::error_of(Error(Code::ShuttingDown, "the server is stopping")));
-  }
+  if (!core_.http->post_after(std::chrono::milliseconds(ms + jitter), [self] { self->next(); }))
+    fail_at_stop();
 }
 
 void Call::send(std::size_t target_index, std::size_t key) {
   attempt_ = {target_index, key, core_.clock.monotonic_us()};
+  if (!is_refresh_ && plan_.outline) core_.warm_prompts.in_use(*request_.account, agent_name());
   if (++attempts_ == 1) recall_refused_images();
   const PlannedTarget& to = target();
   KeyPool& pool = providers_->pool(*to.provider);
@@ -195,7 +162,7 @@ void Call::send(std::size_t target_index, std::size_t key) {
 }
 
 void Call::retry(const ProviderError& error) {
-  if (!probed_address_.empty()) return fail(error);
+  if (!probed_address_.empty() || is_refresh_) return fail(error);
   last_error_ = error;
   if (learn_refused_images(error) || learn_refusal(error)) return next();
   const ProviderKey& used = providers_->pool(*target().provider).key(attempt_.key);
@@ -250,7 +217,8 @@ void Call::settle(UsageSum sum) {
   const std::int64_t held_microusd = reserved_ ? plan_.upper_microusd : 0;
   reserved_ = released_ = false;
   const bool sent = attempts_ > 0;
-  if (sent) note_reachability(attempt_, sum);
+  const bool provider_ended_it = summary() != nullptr && summary()->failed;
+  if (sent && !provider_ended_it) note_reachability(attempt_, sum);
   UsageKey key = sent ? usage_key() : UsageKey{"", plan_.model, "", false};
   if (sum.microusd > plan_.upper_microusd) sum.microusd = plan_.upper_microusd;
   core_.metrics.usage(key, sum);
@@ -288,7 +256,7 @@ void Call::conclude(std::string_view outcome) {
 
 void Call::note_outage(const ProviderError* error) {
   if (plan_.endpoint == Endpoint::kCountTokens || !request_.account->info.fence.valid()) return;
-  if (!probed_address_.empty()) return;
+  if (!probed_address_.empty() || is_refresh_) return;
   Outage outage = error == nullptr ? Outage() : outage_of(*error, now_ms());
   if (outage) {
     if (core_.redactor != nullptr) outage.message = core_.redactor->redact(outage.message);
@@ -316,6 +284,7 @@ void Call::fail(ProviderError error) {
     return finish_stream(error_kind_name(error.kind));
   }
   RenderedError rendered = render_error(plan_.client, error);
+  add_spare_header(rendered.headers);
   client_->answer(rendered.status, std::move(rendered.headers), std::move(rendered.body));
 }
 

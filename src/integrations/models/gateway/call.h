@@ -23,6 +23,7 @@
 #include "models/dialect/stream.h"
 #include "models/dialect/stream_mender.h"
 #include "models/gateway/core.h"
+#include "models/gateway/cost_bound.h"
 #include "models/gateway/gatherer.h"
 #include "models/gateway/plan.h"
 
@@ -33,6 +34,9 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   Call(Gateway::Core& core, CallRequest request, std::shared_ptr<CallClient> client);
 
   void begin();
+  // Repeats a request without output, so that its provider keeps the prompt in the cache.
+  static void refresh(Gateway::Core& core, const WarmPrompt& prompt);
+  void fail_at_stop();
   void cancel() override;
   void drained() override;
 
@@ -58,10 +62,24 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   void drop(Leg& leg, http::CallEnd end, const std::string& detail);
   void settle_leg(const Leg& leg, http::CallEnd end);
 
-  // call.cc: money, keys, retries.
+  // reservation.cc: money.
   void reserve();
+  void ask_room();
+  void ask_room_later();
+  void fit_into(const Room& room);
+  void draw(const Reservation& wanted);
+  void drawn(const Reservation& wanted, const Status& status);
   void not_reserved(const Error& error);
+  void join_queue();
+  void leave_queue();
   void release();
+  void add_spare_header(http::HeaderList& headers);
+
+  // refresh.cc: the provider's cache of an idle conversation.
+  [[nodiscard]] std::string agent_name() const;
+  void keep_warm(const Usage& usage);
+
+  // call.cc: keys, retries.
   void go();
   void next();
   void send(std::size_t target, std::size_t key);
@@ -119,11 +137,13 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   [[nodiscard]] bool forward(std::string_view bytes);
   void begin_stream();
   void begin_client();
+  void begin_watch();
   void watch_silence();
   void sign_of_life();
   void finish_stream(std::string_view outcome);
   [[nodiscard]] const StreamSummary* summary() const;
   [[nodiscard]] UsageSum sum_of(const Usage& usage);
+  void settle_answer(const Usage& usage);
   void settle_stream(const StreamSummary& seen);
   [[nodiscard]] http::HeaderList answer_headers(std::string_view content_type);
   void write_error(const ProviderError& error);
@@ -139,6 +159,11 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   std::uint64_t over_id_ = 0;
 
   // The HTTP client's thread only:
+  bool in_queue_ = false;                        // for its budget
+  Room room_;                                    // as last seen
+  std::int64_t most_drawable_ = INT64_MAX;       // after the bank has refused what seemed to fit
+  std::optional<std::int64_t> budget_microusd_;  // what the lease could spend before this call
+  bool is_refresh_ = false;
   bool reserved_ = false;
   bool released_ = false;       // it waits, and the ledger has it with a reservation of nothing
   std::string probed_address_;  // of a small probe
@@ -178,6 +203,15 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   std::unique_ptr<StreamReader> reader_;      // another
   std::unique_ptr<Gatherer> gatherer_;        // a stream that the client did not ask for
   std::unique_ptr<StreamWriter> writer_;
+};
+
+// Of the gateway's own calls.
+class NoClient final : public CallClient {
+ public:
+  void answer(int, http::HeaderList, std::string) override {}
+  void begin_stream(http::HeaderList) override {}
+  bool send(std::string_view) override { return true; }
+  void end_stream() override {}
 };
 
 // Of two waits, where 0 is none.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -9,12 +10,16 @@
 
 #include "http/stream_client.h"
 #include "models/cassette/cassette.h"
+#include "models/gateway/conversations.h"
 #include "models/gateway/gateway.h"
 #include "models/gateway/metrics.h"
 #include "models/gateway/reachability.h"
 #include "models/gateway/refusal_memory.h"
+#include "models/gateway/warm_prompts.h"
 
 namespace ez::models {
+
+class Call;
 
 // A configuration with the state of its keys.
 struct ProviderSet {
@@ -30,6 +35,7 @@ struct Gateway::Core {
        telemetry::Registry& registry, telemetry::Redactor* given_redactor)
       : own(std::make_shared<ProviderSet>(std::move(given.config), given_redactor)),
         longest_silence(given.longest_silence),
+        refresh_poll(given.refresh_poll),
         clock(given_clock),
         random(given_random),
         redactor(given_redactor),
@@ -52,16 +58,22 @@ struct Gateway::Core {
   std::uint32_t silence_timers = 0;  // likewise, streams whose silence is watched
   RefusalMemory refusals;            // likewise
   Reachability reachability;         // likewise
+  WarmPrompts warm_prompts;          // likewise
+  bool polls_prompts = false;        // likewise
+  // Likewise: the calls that wait for each budget, at most kMaxWaiters. No queue is empty.
+  std::map<const BudgetPool*, std::deque<std::shared_ptr<Call>>> budget_queues;
 
   std::atomic<bool> stopped{false};
   const std::shared_ptr<const ProviderSet> own;
   std::mutex workers_mutex;
   std::map<std::string, std::shared_ptr<const ProviderSet>, std::less<>> of_workers;  // calls share them
   const std::chrono::milliseconds longest_silence;
+  const std::chrono::milliseconds refresh_poll;
   Clock& clock;
   Random& random;
   telemetry::Redactor* const redactor;
   Ledger ledger;
+  Conversations conversations;
   GatewayMetrics metrics;
   std::unique_ptr<CassetteFile> cassette;
   std::unique_ptr<http::StreamClient> http;  // last: its thread uses everything above

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "models/cloud/credentials.h"
 #include "models/config/glob.h"
@@ -127,6 +128,9 @@ void Gateway::stop() {
     }
   }
   core_->http->stop();
+  for (const auto& [pool, queue] : std::exchange(core_->budget_queues, {})) {
+    for (std::size_t i = 1; i < queue.size(); ++i) queue[i]->fail_at_stop();  // the first finds out itself
+  }
   (void)core_->ledger.flush();
 }
 

@@ -91,6 +91,8 @@ struct GatewayOptions {
   http::StreamClientOptions http;
   // How long a client that asked for a stream hears nothing before it gets a sign of life.
   std::chrono::milliseconds longest_silence{20'000};
+  // How often idle conversations are checked for a cache that is about to expire.
+  std::chrono::milliseconds refresh_poll{5'000};
 };
 
 class Gateway {

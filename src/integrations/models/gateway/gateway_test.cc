@@ -580,9 +580,9 @@ TEST_F(GatewayTest, AnAnswerIsMadeShorterBeforeItIsRefused) {
            R"({"model":"claude-test","max_tokens":100000,"messages":[{"role":"user","content":"Hello"}]})");
   ASSERT_TRUE(client->wait());
   EXPECT_EQ(client->status, 200) << client->body;
-  EXPECT_EQ(client->header("ez-max-tokens"), "1562");
+  EXPECT_EQ(client->header("ez-max-tokens"), "1989");
   EXPECT_EQ(seen,
-            R"({"model":"claude-test","max_tokens":1562,"messages":[{"role":"user","content":"Hello"}]})");
+            R"({"model":"claude-test","max_tokens":1989,"messages":[{"role":"user","content":"Hello"}]})");
   EXPECT_EQ(settled().microusd, kCost);
 }
 

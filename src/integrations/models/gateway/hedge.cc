@@ -123,12 +123,9 @@ void Call::launch(Attempt attempt, Rendered rendered, bool is_hedge) {
       (void)client->post([waiting = std::move(leg), given] { waiting->go(given); });
     });
   }
-  if (plan_.stream && !watched_) {
-    spoke_us_ = core_.clock.monotonic_us();
-    watch_silence();
-  }
+  begin_watch();
   const std::int64_t after_ms = providers_->config.hedge_after.count();
-  if (is_hedge || after_ms <= 0 || plan_.endpoint == Endpoint::kCountTokens) return;
+  if (is_hedge || is_refresh_ || after_ms <= 0 || plan_.endpoint == Endpoint::kCountTokens) return;
   core_.hedge_credit = std::min(core_.hedge_credit + providers_->config.hedge_max_permille, kMaxCredit);
   if (core_.hedge_timers >= kMaxHedgeTimers) return;
   ++core_.hedge_timers;
@@ -153,6 +150,8 @@ bool Call::may_hedge(std::uint32_t attempt) const {
 void Call::hedge(std::uint32_t attempt) {
   if (!may_hedge(attempt)) return;
   if (core_.hedge_credit < kOneHedge) return core_.metrics.hedged(target().provider->name, "over_share");
+  if (core_.budget_queues.contains(request_.account->pool.get()))
+    return core_.metrics.hedged(target().provider->name, "no_money");
   core_.hedge_credit -= kOneHedge;
   const std::int64_t microusd = plan_.upper_microusd;
   const auto self = shared_from_this();
@@ -162,7 +161,7 @@ void Call::hedge(std::uint32_t attempt) {
     if (paid) return self->core_.ledger.abandon(self->request_.account, microusd);
     self->core_.metrics.hedged(self->target().provider->name, "no_money");
   };
-  core_.ledger.reserve_spare(request_.account, microusd, [self, go_on, microusd](const Status& status) {
+  core_.ledger.reserve(request_.account, microusd, [self, go_on, microusd](const Status& status) {
     if (!self->core_.http->post(std::bind_front(go_on, status.ok())) && status.ok())
       self->core_.ledger.abandon(self->request_.account, microusd);
   });

@@ -6,12 +6,14 @@
 #include "http/message.h"
 #include "models/dialect/dialect.h"
 #include "models/dialect/listing.h"
+#include "models/gateway/cost_bound.h"
 
 namespace ez::models {
 namespace {
 
 constexpr std::int64_t kUnknownOutput = 131'072;  // tokens of a model whose limit nobody knows
 constexpr std::int64_t kUnknownContext = 1'048'576;
+constexpr std::int64_t kLeastOutlined = 4'096;  // a smaller prompt is cheap to reserve, and no cache takes it
 
 bool speaks(const std::vector<Dialect>& dialects, Dialect dialect) {
   return std::find(dialects.begin(), dialects.end(), dialect) != dialects.end();
@@ -87,11 +89,6 @@ std::vector<std::pair<std::string_view, std::string>> limit_edits(const Plan& pl
   return {{"max_tokens", limit}, {"max_completion_tokens", ""}};
 }
 
-void add_bound(PlannedTarget& target, Endpoint endpoint) {
-  if (!target.price || endpoint == Endpoint::kCountTokens) return;
-  target.upper_microusd = cost_upper_microusd(*target.price, target.input_upper, target.output_upper);
-}
-
 }  // namespace
 
 Dialect dialect_of(Endpoint endpoint) {
@@ -131,7 +128,7 @@ bool forwarded_header(std::string_view name) {
 }
 
 Result<Plan> make_plan(const ModelsConfig& config, Endpoint endpoint, const LeaseInfo& lease,
-                       std::string_view body) {
+                       const Conversations& conversations, std::string_view body) {
   Plan plan;
   plan.endpoint = endpoint;
   plan.client = dialect_of(endpoint);
@@ -145,7 +142,10 @@ Result<Plan> make_plan(const ModelsConfig& config, Endpoint endpoint, const Leas
     plan.model = plan.request.model;
     plan.stream = plan.request.stream && endpoint != Endpoint::kCountTokens;
     estimate = estimate_request(plan.request);
+    if (endpoint != Endpoint::kCountTokens && estimate.input_upper >= kLeastOutlined)
+      plan.outline = outline_of(plan.request);
   }
+  const auto earlier = plan.outline ? conversations.recall(lease, plan.model, *plan.outline) : nullptr;
   plan.input_likely = estimate.input_likely;
   EZ_ASSIGN(std::vector<Target> targets, config.resolve(plan.model));
   if (!lease.provider.empty()) {
@@ -163,7 +163,7 @@ Result<Plan> make_plan(const ModelsConfig& config, Endpoint endpoint, const Leas
     // A stand-in that cannot serve the call is left out; the first has to say why.
     if (!planned.ok() && plan.targets.empty() && &target == &targets.back()) return planned.error();
     if (!planned.ok()) continue;
-    add_bound(*planned, endpoint);
+    set_cost_bound(*planned, plan, estimate, lease, earlier.get());
     plan.upper_microusd = std::max(plan.upper_microusd, planned->upper_microusd);
     plan.targets.push_back(std::move(planned).value());
   }
@@ -175,26 +175,6 @@ Result<Plan> make_plan(const ModelsConfig& config, Endpoint endpoint, const Leas
     plan.local_count = plan.targets.empty();
   }
   return plan;
-}
-
-bool lower_output(Plan& plan) {
-  if (plan.endpoint == Endpoint::kEmbeddings || plan.endpoint == Endpoint::kCountTokens) return false;
-  std::int64_t now = 0;
-  for (const PlannedTarget& target : plan.targets) now = std::max(now, target.output_upper);
-  now /= std::max<std::int64_t>(plan.request.answers, 1);
-  std::int64_t least = kLeastOutput;
-  // An answer has to have room for the thinking that was asked for, and something beside it.
-  if (plan.request.thinking && plan.request.thinking->enabled) least += plan.request.thinking->budget_tokens;
-  if (now <= least) return false;
-  plan.lowered = std::max(now / 4, least);
-  plan.request.max_tokens = *plan.lowered;
-  plan.upper_microusd = 0;
-  for (PlannedTarget& target : plan.targets) {
-    target.output_upper = output_upper(plan.request, *plan.lowered);
-    add_bound(target, plan.endpoint);
-    plan.upper_microusd = std::max(plan.upper_microusd, target.upper_microusd);
-  }
-  return true;
 }
 
 namespace {
@@ -224,7 +204,8 @@ Result<Rendered> dialect_body(Plan& plan, const PlannedTarget& target, std::stri
 
 Result<Rendered> body_for(Plan& plan, const PlannedTarget& target, std::string_view body) {
   EZ_ASSIGN(Rendered out, dialect_body(plan, target, body));
-  const auto edits = cloud_edits(target.provider->cloud, cloud_call(plan, target));
+  auto edits = cloud_edits(target.provider->cloud, cloud_call(plan, target));
+  if (target.pins_tier) edits.emplace_back("service_tier", R"("default")");
   if (edits.empty()) return out;
   EZ_ASSIGN(out.body, edit_object(out.body, edits));
   return out;
@@ -275,27 +256,6 @@ http::HeaderList headers_for(const Plan& plan, const PlannedTarget& target, cons
   }
   headers.insert(headers.end(), target.provider->headers.begin(), target.provider->headers.end());
   return headers;
-}
-
-std::int64_t cost_of(const PlannedTarget& target, const Usage& usage) {
-  if (!target.price) return 0;
-  return std::min(cost_microusd(*target.price, usage), target.upper_microusd);
-}
-
-UsageSum most_of(const PlannedTarget& target, const std::optional<Usage>& input) {
-  UsageSum sum;
-  sum.calls = 1;
-  sum.failed = 1;
-  Usage usage = input.value_or(Usage{});
-  if (!input) usage.input_tokens = target.input_upper;
-  usage.output_tokens = std::max(usage.output_tokens, target.output_upper);
-  sum.input_tokens = static_cast<std::uint64_t>(usage.input_tokens);
-  sum.cache_read_tokens = static_cast<std::uint64_t>(usage.cache_read_tokens);
-  sum.cache_write_tokens = static_cast<std::uint64_t>(usage.cache_write_tokens);
-  sum.output_tokens = static_cast<std::uint64_t>(usage.output_tokens);
-  sum.microusd = input ? cost_of(target, usage) : target.upper_microusd;
-  sum.unconfirmed_microusd = sum.microusd - (input ? cost_of(target, *input) : 0);
-  return sum;
 }
 
 }  // namespace ez::models

@@ -11,6 +11,7 @@
 #include "models/dialect/chat/chat.h"
 #include "models/dialect/dialect.h"
 #include "models/dialect/estimate.h"
+#include "models/gateway/conversations.h"
 #include "models/gateway/gateway.h"
 
 namespace ez::models {
@@ -24,7 +25,14 @@ struct PlannedTarget {
   std::optional<Price> price;    // none: it is free
   std::int64_t input_upper = 0;  // tokens
   std::int64_t output_upper = 0;
+  Tier asked_tier = Tier::kUnnamed;
+  bool pins_tier = false;  // the gateway asks for the standard tier in place of the account's default
+  Surcharges surcharges;
   std::int64_t upper_microusd = 0;
+  // Of a conversation that this model has answered before:
+  std::int64_t counted_tokens = 0;  // of that call's input
+  std::int64_t cached_tokens = 0;   // the part of them that the provider's cache has
+  std::optional<std::size_t> warm_key;
 };
 
 struct Plan {
@@ -34,6 +42,7 @@ struct Plan {
   std::string model;    // the name that the client used
   bool stream = false;
   std::int64_t input_likely = 0;
+  std::optional<Outline> outline;   // of a prompt that is worth remembering
   std::int64_t upper_microusd = 0;  // of the dearest target
   std::vector<PlannedTarget> targets;
   std::optional<std::int64_t> lowered;  // the limit of output, below what the client asked for
@@ -43,12 +52,7 @@ struct Plan {
 // Errors: JSON_INVALID, REQUEST_INVALID, PAYLOAD_TOO_LARGE, MODEL_NOT_FOUND, MODEL_NOT_ALLOWED,
 // PRICE_UNKNOWN, DIALECT_UNSUPPORTED (embeddings of a provider that has none).
 [[nodiscard]] Result<Plan> make_plan(const ModelsConfig& config, Endpoint endpoint, const LeaseInfo& lease,
-                                     std::string_view body);
-
-// The money does not suffice: a shorter answer may do. Lowers the limit of output to a quarter, at least to
-// kLeastOutput tokens; false: it is so low already.
-inline constexpr std::int64_t kLeastOutput = 1'024;
-[[nodiscard]] bool lower_output(Plan& plan);
+                                     const Conversations& conversations, std::string_view body);
 
 // The bytes for the target, and what they leave out. Errors: DIALECT_UNSUPPORTED, JSON_INVALID.
 // `plan.request.stream` becomes the target's.
@@ -59,11 +63,5 @@ inline constexpr std::int64_t kLeastOutput = 1'024;
 // when the request is complete.
 [[nodiscard]] http::HeaderList headers_for(const Plan& plan, const PlannedTarget& target,
                                            const ProviderKey& key, const http::HeaderList& of_client);
-
-// What a call cost as its provider says, at most what was set aside for it.
-[[nodiscard]] std::int64_t cost_of(const PlannedTarget& target, const Usage& usage);
-// The most that a call cost whose end is not known: what its figures say of the input, all output that it
-// might have made.
-[[nodiscard]] UsageSum most_of(const PlannedTarget& target, const std::optional<Usage>& input);
 
 }  // namespace ez::models

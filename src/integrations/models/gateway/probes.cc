@@ -27,14 +27,6 @@ class FreeProbe final : public http::StreamSink {
   bool answered_ = false;
 };
 
-class NoClient final : public CallClient {
- public:
-  void answer(int, http::HeaderList, std::string) override {}
-  void begin_stream(http::HeaderList) override {}
-  bool send(std::string_view) override { return true; }
-  void end_stream() override {}
-};
-
 }  // namespace
 
 const std::string& Call::address_of(std::size_t target, std::size_t key) const {
@@ -84,7 +76,8 @@ bool Call::send_small_probe(std::size_t target, std::size_t key) {
   const Value message = Value::Map{{"role", "user"}, {"content", "ping"}};
   request.body = to_json(Value::Map{
       {"model", plan_.model}, {"max_tokens", kSmallProbeTokens}, {"messages", Value::List(1, message)}});
-  auto plan = make_plan(providers_->config, request.endpoint, request.account->info, request.body);
+  auto plan = make_plan(providers_->config, request.endpoint, request.account->info, core_.conversations,
+                        request.body);
   if (!plan.ok()) return false;
   const PlannedTarget& silent = plan_.targets[target];
   std::erase_if(plan->targets, [&silent](const PlannedTarget& other) {

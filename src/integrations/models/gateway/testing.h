@@ -220,6 +220,20 @@ class MemoryBank final : public Bank {
     lock.unlock();
     found(std::move(result));
   }
+  void room(Fence fence, std::function<void(Result<Room>)> told) override {
+    std::unique_lock lock(mutex_);
+    Result<Room> result = Error(Code::LeaseStale, "no lease");
+    if (const auto found = leases_.find(fence.value); found != leases_.end())
+      result = Room{found->second.left - found->second.open, found->second.left};
+    ++looks_;
+    lock.unlock();
+    looks_.notify_all();
+    told(std::move(result));
+  }
+  // Blocks until room() has been asked so many more times.
+  void await_looks(int more) {
+    for (int seen = looks_, end = seen + more; seen < end; seen = looks_) looks_.wait(seen);
+  }
   void draw(Fence fence, std::int64_t need, std::int64_t want, bool,
             std::function<void(Result<std::int64_t>)> drawn) override {
     Result<std::int64_t> result = Error(Code::LeaseStale, "no lease");
@@ -267,6 +281,7 @@ class MemoryBank final : public Bank {
   std::map<std::uint64_t, Lease> leases_;
   std::vector<UsageRow> rows_;
   int draws_ = 0;
+  std::atomic<int> looks_{0};
 };
 
 // What a client got; wait() until it is over.

@@ -21,11 +21,19 @@ struct LeaseInfo {
   std::string agent_type;
   std::string name_space;
   std::vector<std::string> models;   // patterns that the task allows; empty: all
-  std::int64_t limit_microusd = -1;  // what it may still cost; -1: no limit
+  std::int64_t limit_microusd = -1;  // what it could cost when it was found; -1: no limit
   bool has_open = false;             // allowances of a gateway that forgot them (before a restart)
   std::string provider = {};         // the only one that it may call; empty: all
   std::string repository = {};       // of its run
   std::string shell = {};            // whose keys pay (Gateway::set_config_of); empty: the server's
+  bool shares_budget = false;        // it draws from one pool with the other such leases of its run
+};
+
+// What a lease could draw.
+struct Room {
+  static constexpr std::int64_t kUnlimited = INT64_MAX / 4;
+  std::int64_t free_microusd = kUnlimited;     // now
+  std::int64_t ceiling_microusd = kUnlimited;  // at most, once the calls under way have ended
 };
 
 // What calls cost, summed up.
@@ -73,6 +81,8 @@ class Bank {
   virtual ~Bank() = default;
   // Errors: LEASE_STALE.
   virtual void find(Fence fence, std::function<void(Result<LeaseInfo>)> found) = 0;
+  // An estimate that takes nothing; only draw() decides. Errors: LEASE_STALE, OVERLOADED.
+  virtual void room(Fence fence, std::function<void(Result<Room>)> told) = 0;
   // At least `need`, as much of `want` as fits. `fresh`: see LeaseInfo::has_open. Durable when it is
   // answered. Errors: BUDGET_EXCEEDED, LEASE_STALE, and those of the log.
   virtual void draw(Fence fence, std::int64_t need, std::int64_t want, bool fresh,

@@ -6,6 +6,8 @@
 namespace ez::models {
 namespace {
 
+constexpr std::int64_t kMaxReservation = Room::kUnlimited / kMaxWaiters;  // so that sums cannot overflow
+
 std::string holder_of(const LeaseInfo& info) {
   return info.task.empty() ? info.agent : "task " + info.task + " of " + to_text(info.run);
 }
@@ -33,6 +35,15 @@ AccountPtr Ledger::find(Fence fence) const {
   return found == accounts_.end() ? nullptr : found->second;
 }
 
+std::shared_ptr<BudgetPool> Ledger::pool_of(const LeaseInfo& info) {
+  if (!info.shares_budget) return std::make_shared<BudgetPool>();
+  if (auto known = pools_[info.run].lock()) return known;
+  std::erase_if(pools_, [](const auto& entry) { return entry.second.expired(); });
+  auto pool = std::make_shared<BudgetPool>();
+  pools_[info.run] = pool;
+  return pool;
+}
+
 void Ledger::open(Fence fence, std::function<void(Result<AccountPtr>)> opened) {
   if (AccountPtr known = find(fence)) return opened(std::move(known));
   bank_.find(fence, [this, opened = std::move(opened)](Result<LeaseInfo> found) {
@@ -44,7 +55,7 @@ void Ledger::open(Fence fence, std::function<void(Result<AccountPtr>)> opened) {
       if (const auto known = accounts_.find(key); known != accounts_.end()) {
         account = known->second;
       } else if (accounts_.size() < kMaxAccounts) {
-        account = std::make_shared<Account>(std::move(found).value());
+        account = std::make_shared<Account>(*found, pool_of(*found));
         accounts_.emplace(key, account);
       }
     }
@@ -67,27 +78,44 @@ AccountPtr Ledger::open_free(const std::string& principal, const std::string& na
   return account;
 }
 
+void Ledger::room(const AccountPtr& account, std::function<void(Result<Room>)> told) {
+  const std::int64_t held_before = account->pool->held_microusd;  // a return may overtake the bank's answer
+  bank_.room(account->info.fence,
+             [account, held_before, told = std::move(told)](const Result<Room>& of_bank) {
+               if (!of_bank.ok()) return told(of_bank);
+               const BudgetPool& pool = *account->pool;
+               const std::int64_t held = std::max(held_before, pool.held_microusd.load());
+               Room room = *of_bank;
+               const std::int64_t returning =
+                   std::min(room.ceiling_microusd - room.free_microusd, held) - pool.unrecorded_microusd;
+               room.ceiling_microusd = room.free_microusd + std::max<std::int64_t>(returning, 0);
+               {
+                 std::lock_guard lock(account->mutex_);
+                 room.free_microusd = std::min(room.free_microusd + account->free_, room.ceiling_microusd);
+               }
+               told(room);
+             });
+}
+
+void Ledger::spare(const AccountPtr& account, std::function<void(std::optional<std::int64_t>)> told) {
+  const std::int64_t next_call = account->next_call_microusd;
+  if (!account->has_budget() || next_call == 0) return told(std::nullopt);
+  room(account, [next_call, told = std::move(told)](const Result<Room>& room) {
+    if (!room.ok()) return told(std::nullopt);
+    told(std::max<std::int64_t>(room->ceiling_microusd - std::max<std::int64_t>(next_call, 0), 0));
+  });
+}
+
 void Ledger::reserve(const AccountPtr& account, std::int64_t microusd,
                      std::function<void(const Status&)> done) {
-  admit(account, {microusd, std::move(done), false});
-}
-
-void Ledger::reserve_spare(const AccountPtr& account, std::int64_t microusd,
-                           std::function<void(const Status&)> done) {
-  admit(account, {microusd, std::move(done), true});
-}
-
-void Ledger::admit(const AccountPtr& account, Account::Waiter waiter) {
-  const std::int64_t microusd = waiter.need;
+  Account::Waiter waiter{microusd, std::move(done)};
   const LeaseInfo& info = account->info;
   std::unique_lock lock(account->mutex_);
   std::optional<Error> refused;
   if (account->closed_) {
     refused = stale(info);
-  } else if (info.limit_microusd >= 0 && microusd > info.limit_microusd) {
-    refused = Error(Code::BudgetExceeded, "the call may cost more than all that " + holder_of(info) + " may");
-  } else if (waiter.spare && !account->waiters_.empty()) {
-    refused = Error(Code::BudgetExceeded, "other calls of this task wait for money");
+  } else if (info.fence.valid() && microusd > kMaxReservation) {
+    refused = Error(Code::BudgetExceeded, "the call may cost more than any budget allows");
   } else if (account->waiters_.size() >= kMaxWaiters) {
     refused = Error(Code::Overloaded, "too many calls of this task wait for money");
   }
@@ -110,7 +138,7 @@ void Ledger::admit(const AccountPtr& account, Account::Waiter waiter) {
   pump(account);
 }
 
-// Serves those that wait, in order: from what is free, then from the lease, then from what calls give back.
+// Serves those that wait, in order: from what is free, then from the lease.
 void Ledger::pump(const AccountPtr& account) {
   Account& a = *account;
   while (true) {
@@ -130,7 +158,7 @@ void Ledger::pump(const AccountPtr& account) {
         a.waiters_.pop_front();
       } else {
         need = first.need - a.free_;
-        for (const Account::Waiter& waiter : a.waiters_) want += std::min(waiter.need, INT64_MAX - want);
+        for (const Account::Waiter& waiter : a.waiters_) want += waiter.need;
         want -= a.free_;
         a.drawing_ = true;
         a.free_at_draw_ = a.free_;
@@ -141,8 +169,12 @@ void Ledger::pump(const AccountPtr& account) {
       granted({});
       continue;
     }
+    a.pool->held_microusd += want;
     return bank_.draw(a.info.fence, need, want, fresh,
-                      [this, account](const Result<std::int64_t>& drawn) { take_draw(account, drawn); });
+                      [this, account, want](const Result<std::int64_t>& drawn) {
+                        account->pool->held_microusd -= want - (drawn.ok() ? *drawn : 0);
+                        take_draw(account, drawn);
+                      });
   }
 }
 
@@ -158,8 +190,6 @@ void Ledger::take_draw(const AccountPtr& account, const Result<std::int64_t>& dr
     a.free_ += *drawn;
   } else if (a.waiters_.empty() || (poor && a.free_ != a.free_at_draw_)) {
     // It is closed, or a call gave something back meanwhile.
-  } else if (poor && a.reserved_ > 0 && !a.waiters_.front().spare) {
-    return;  // calls under way will give something back: settle() goes on
   } else {
     failed = std::move(a.waiters_.front().done);
     a.waiters_.pop_front();
@@ -199,6 +229,7 @@ void Ledger::settle(const AccountPtr& account, std::int64_t reserved_microusd, U
     sum.microusd = std::clamp<std::int64_t>(sum.microusd, 0, reserved_microusd);
     account->reserved_ -= reserved_microusd;
     account->free_ += reserved_microusd - sum.microusd;
+    account->pool->unrecorded_microusd += sum.microusd;
   }
   --account->calls_;
   sum.unconfirmed_microusd = std::min(sum.unconfirmed_microusd, sum.microusd);
@@ -305,6 +336,14 @@ struct Ledger::Statement {
   AccountPtr account;
   std::map<UsageKey, UsageSum> rows;
   std::int64_t returned_microusd = 0;
+
+  void leave_pool() const {
+    if (!account->info.fence.valid()) return;
+    std::int64_t spent = 0;
+    for (const auto& [key, sum] : rows) spent += sum.microusd;
+    account->pool->unrecorded_microusd -= spent;
+    account->pool->held_microusd -= spent + returned_microusd;
+  }
 };
 
 void Ledger::record(const std::vector<AccountPtr>& accounts) {
@@ -323,8 +362,10 @@ void Ledger::record(const std::vector<AccountPtr>& accounts) {
   }
   if (batch.empty()) return;
   bank_.record(std::move(batch), [this, statements](const Status& status) {
-    if (status.ok() || status.error().code() == Code::OutcomeUnknown) return;
-    for (const Statement& statement : *statements) put_back(statement, status.error().code());
+    const bool taken = status.ok() || status.error().code() == Code::OutcomeUnknown;
+    for (const Statement& statement : *statements) {
+      if (taken || !put_back(statement, status.error().code())) statement.leave_pool();
+    }
   });
   for (const Statement& statement : *statements) {
     {
@@ -336,18 +377,20 @@ void Ledger::record(const std::vector<AccountPtr>& accounts) {
 }
 
 // The log did not take it: it is tried again with the next flush, and before the result of its lease.
-void Ledger::put_back(const Statement& statement, Code why) {
+// False: it is given up.
+bool Ledger::put_back(const Statement& statement, Code why) {
   const AccountPtr& account = statement.account;
   std::unique_lock lock(account->mutex_);
   const bool closed = account->closed_;
   if (closed && why != Code::LogDiskFull && why != Code::Overloaded)
-    return;  // what was drawn counts as spent
+    return false;  // what was drawn counts as spent
   for (const auto& [key, sum] : statement.rows) account->rows_[key].add(sum);
   account->free_ += statement.returned_microusd;
   mark(account, lock);
-  if (!closed) return;
+  if (!closed) return true;
   std::lock_guard mine(mutex_);
   unrecorded_.emplace(account->info.fence.value, account);
+  return true;
 }
 
 }  // namespace ez::models

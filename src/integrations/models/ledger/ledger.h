@@ -8,19 +8,20 @@
 // spent. So only what waiting calls need is drawn, and the rest goes back when an account's last call ends,
 // or with the next flush while others are under way.
 //
-// When the money does not suffice while other calls of the lease are under way, a call waits (in order) for
-// what they give back; when nothing is under way it is refused with BUDGET_EXCEEDED.
+// A reservation that does not fit is refused with BUDGET_EXCEEDED; room() says whether waiting can help.
 //
 // Threads. Everything is thread-safe; callbacks come on the caller's thread or on one of the bank's.
 // Bounds: kMaxAccounts, kMaxWaiters per account.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -35,19 +36,30 @@ inline constexpr std::size_t kMaxWaiters = 1'000;
 
 class Ledger;
 
+// Shared by the accounts that draw from the same budget.
+struct BudgetPool {
+  std::atomic<std::int64_t> held_microusd{0};        // asked of the bank, and not yet recorded or returned
+  std::atomic<std::int64_t> unrecorded_microusd{0};  // the part of it that is spent
+};
+
 // The money of one lease, or of one principal without a lease.
 class Account {
  public:
-  explicit Account(LeaseInfo given) : info(std::move(given)), fresh_(info.has_open) {}
+  explicit Account(LeaseInfo given, std::shared_ptr<BudgetPool> shared = std::make_shared<BudgetPool>())
+      : info(std::move(given)), pool(std::move(shared)), fresh_(info.has_open) {}
+  [[nodiscard]] bool has_budget() const { return info.limit_microusd >= 0; }
+
   const LeaseInfo info;
+  const std::shared_ptr<BudgetPool> pool;
   CallOutages outages;
+  // The least that a call like its last one reserves; 0: that one was free; -1: it has made none.
+  std::atomic<std::int64_t> next_call_microusd{-1};
 
  private:
   friend class Ledger;
   struct Waiter {
     std::int64_t need = 0;
     std::function<void(const Status&)> done;
-    bool spare = false;
   };
   std::mutex mutex_;
   // Guarded by mutex_:
@@ -86,9 +98,11 @@ class Ledger {
 
   // `done` once: OK when so much is set aside, BUDGET_EXCEEDED, LEASE_STALE, OVERLOADED, or the log's error.
   void reserve(const AccountPtr& account, std::int64_t microusd, std::function<void(const Status&)> done);
-  // The same, but BUDGET_EXCEEDED where that would wait for other calls to end.
-  void reserve_spare(const AccountPtr& account, std::int64_t microusd,
-                     std::function<void(const Status&)> done);
+  // What reserve() could get. The ceiling exceeds what is free only by what calls of this ledger may still
+  // return, so a wait for it ends. Errors: those of Bank::room().
+  void room(const AccountPtr& account, std::function<void(Result<Room>)> told);
+  // What the account can spend before a call like its last one is refused. Nothing: no budget stops it.
+  void spare(const AccountPtr& account, std::function<void(std::optional<std::int64_t>)> told);
   // Gives a reservation back unused. The call stays under way, with a reservation of nothing.
   void release(const AccountPtr& account, std::int64_t reserved_microusd);
   // The call is over, and there is nothing to record.
@@ -124,14 +138,14 @@ class Ledger {
   bool flush();
 
  private:
-  void admit(const AccountPtr& account, Account::Waiter waiter);
+  [[nodiscard]] std::shared_ptr<BudgetPool> pool_of(const LeaseInfo& info);  // with mutex_
   void pump(const AccountPtr& account);
   void take_draw(const AccountPtr& account, const Result<std::int64_t>& drawn);
   void changed(const AccountPtr& account, std::unique_lock<std::mutex>& lock);
   void mark(const AccountPtr& account, std::unique_lock<std::mutex>& lock);
   struct Statement;
   void record(const std::vector<AccountPtr>& accounts);
-  void put_back(const Statement& statement, Code why);
+  [[nodiscard]] bool put_back(const Statement& statement, Code why);
   [[nodiscard]] AccountPtr find(Fence fence) const;
 
   Bank& bank_;
@@ -139,6 +153,7 @@ class Ledger {
   mutable std::mutex mutex_;
   std::unordered_map<std::uint64_t, AccountPtr> accounts_;  // by fence
   std::map<std::string, AccountPtr> free_accounts_;         // by principal and namespace
+  std::map<RunId, std::weak_ptr<BudgetPool>> pools_;
   std::vector<AccountPtr> dirty_;
   std::unordered_map<std::uint64_t, AccountPtr> unrecorded_;  // closed ones for which the log had no room
   bool flushing_ = false;  // flush() is running, or is going to be called again

@@ -1,6 +1,7 @@
 #include "models/route/key_pool.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "base/ascii.h"
@@ -11,28 +12,16 @@ namespace {
 constexpr std::int64_t kLeastGapMs = 100;
 constexpr std::int64_t kMostGapMs = 2'000;
 
-// When so much fits under the limit again; 0: now.
-std::int64_t fits_at_ms(const RateLimit& limit, std::int64_t amount, std::int64_t now_ms) {
-  if (!limit.remaining || !limit.reset_at_ms || *limit.reset_at_ms <= now_ms) return 0;
+// When `amount` fits beside what was `spent` since the limit was told. It refills evenly, and is full at its
+// reset.
+std::int64_t fits_at_ms(const RateLimit& limit, std::int64_t told_ms, std::int64_t spent,
+                        std::int64_t amount) {
+  if (!limit.remaining || !limit.reset_at_ms || *limit.remaining >= spent + amount) return 0;
   if (limit.limit && *limit.limit < amount) return 0;  // it never fits: the provider has to say so
-  return *limit.remaining >= amount ? 0 : *limit.reset_at_ms;
-}
-
-void spend(RateLimit& limit, std::int64_t amount) {
-  if (limit.remaining) *limit.remaining = std::max<std::int64_t>(0, *limit.remaining - amount);
-}
-
-void learn(RateLimit& known, const RateLimit& told) {
-  if (told.limit) known.limit = told.limit;
-  if (told.remaining) known.remaining = told.remaining;
-  if (told.reset_at_ms) known.reset_at_ms = told.reset_at_ms;
-}
-
-void learn(RateLimits& known, const RateLimits& told) {
-  learn(known.requests, told.requests);
-  learn(known.tokens, told.tokens);
-  learn(known.input_tokens, told.input_tokens);
-  learn(known.output_tokens, told.output_tokens);
+  if (!limit.limit || *limit.limit <= spent + amount) return *limit.reset_at_ms;
+  const double part = static_cast<double>(spent + amount - *limit.remaining) /
+                      static_cast<double>(*limit.limit - *limit.remaining);
+  return told_ms + std::llround(part * static_cast<double>(*limit.reset_at_ms - told_ms));
 }
 
 // The latest of the times that the limits name at which nothing is left until then.
@@ -40,7 +29,8 @@ std::int64_t exhausted_until_ms(const RateLimits& limits, std::int64_t now_ms) {
   std::int64_t until = 0;
   for (const RateLimit* limit :
        {&limits.requests, &limits.tokens, &limits.input_tokens, &limits.output_tokens}) {
-    until = std::max(until, fits_at_ms(*limit, 1, now_ms));
+    if (limit->remaining == 0 && limit->limit != 0 && limit->reset_at_ms > now_ms)
+      until = std::max(until, *limit->reset_at_ms);
   }
   return until;
 }
@@ -61,6 +51,21 @@ bool names(std::string_view message, std::string_view model) {
 
 }  // namespace
 
+void KeyPool::Model::learn(const RateLimits& told, std::int64_t now_ms) {
+  for (const auto kind :
+       {&RateLimits::requests, &RateLimits::tokens, &RateLimits::input_tokens, &RateLimits::output_tokens}) {
+    const RateLimit& fresh = told.*kind;
+    RateLimit& known = limits.*kind;
+    if (fresh.limit) known.limit = fresh.limit;
+    if (fresh.reset_at_ms) known.reset_at_ms = fresh.reset_at_ms;
+    if (!fresh.remaining) continue;
+    known.remaining = fresh.remaining;
+    told_ms = now_ms;
+    calls_since = tokens_since = 0;
+    told_to_retry = false;
+  }
+}
+
 KeyPool::KeyPool(const Provider& provider) : config_(provider), keys_(provider.keys.size()) {}
 
 std::int64_t KeyPool::free_at_ms(const Key& key, const Model* model, std::int64_t now_ms,
@@ -70,10 +75,12 @@ std::int64_t KeyPool::free_at_ms(const Key& key, const Model* model, std::int64_
   if (model == nullptr) return at;
   if (model->rest.until_ms > now_ms) at = std::max(at, model->rest.until_ms);
   if (model->next_ms > now_ms && key.calls > 0) at = std::max(at, model->next_ms);
-  at = std::max(at, fits_at_ms(model->limits.requests, 1, now_ms));
-  at = std::max(at, fits_at_ms(model->limits.tokens, tokens, now_ms));
-  at = std::max(at, fits_at_ms(model->limits.input_tokens, tokens, now_ms));
-  return std::max(at, fits_at_ms(model->limits.output_tokens, 1, now_ms));
+  if (model->told_to_retry) return at;
+  const RateLimits& limits = model->limits;
+  return std::max({at, fits_at_ms(limits.requests, model->told_ms, model->calls_since, 1),
+                   fits_at_ms(limits.tokens, model->told_ms, model->tokens_since, tokens),
+                   fits_at_ms(limits.input_tokens, model->told_ms, model->tokens_since, tokens),
+                   fits_at_ms(limits.output_tokens, model->told_ms, 0, 1)});
 }
 
 KeyPool::Model& KeyPool::model_of(Key& key, std::string_view model, std::int64_t now_ms) {
@@ -119,7 +126,8 @@ void KeyPool::retry_refused_keys(std::int64_t now_ms) {
 }
 
 KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::int64_t tokens,
-                              const std::vector<bool>& skip, const std::string& tenant) {
+                              const std::vector<bool>& skip, const std::string& tenant,
+                              std::optional<std::size_t> warm_key) {
   std::lock_guard lock(mutex_);
   Choice choice;
   if (!provider_.allows(now_ms)) {
@@ -151,7 +159,8 @@ KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::
       continue;
     }
     places += config_.max_calls - key.calls;
-    if (!choice.key || key.calls < keys_[*choice.key].calls) choice.key = i;
+    if (!choice.key || i == warm_key || (choice.key != warm_key && key.calls < keys_[*choice.key].calls))
+      choice.key = i;
   }
   if (choice.key && places <= places_owed(tenant, now_ms)) {
     choice.key.reset();
@@ -166,10 +175,8 @@ KeyPool::Choice KeyPool::take(std::int64_t now_ms, std::string_view model, std::
     provider_.began(now_ms);
     Model& used = model_of(key, model, now_ms);
     used.next_ms = now_ms + used.gap_ms;
-    RateLimits& limits = used.limits;
-    spend(limits.requests, 1);
-    spend(limits.tokens, tokens);
-    spend(limits.input_tokens, tokens);
+    ++used.calls_since;
+    used.tokens_since += tokens;
     return choice;
   }
   if (full > 0) refused_[tenant] = now_ms;
@@ -195,7 +202,7 @@ void KeyPool::succeeded(std::size_t index, std::string_view model, const RateLim
   used.gap_ms = used.gap_ms * 7 / 8;
   key.breaker.succeeded();
   provider_.succeeded();
-  learn(used.limits, limits);
+  used.learn(limits, now_ms);
 }
 
 void KeyPool::failed(std::size_t index, std::string_view model, const ProviderError& error,
@@ -203,7 +210,7 @@ void KeyPool::failed(std::size_t index, std::string_view model, const ProviderEr
   std::lock_guard lock(mutex_);
   Key& key = keys_[index];
   Model& used = model_of(key, model, now_ms);
-  learn(used.limits, error.limits);
+  used.learn(error.limits, now_ms);
   const auto rest = [&](Resting& who, std::int64_t until_ms) {
     if (until_ms <= who.until_ms) return;
     who.until_ms = until_ms;
@@ -213,6 +220,7 @@ void KeyPool::failed(std::size_t index, std::string_view model, const ProviderEr
     case ErrorKind::kRateLimit:
     case ErrorKind::kOverloaded: {
       std::int64_t until = error.retry_after_ms ? now_ms + *error.retry_after_ms : 0;
+      used.told_to_retry = until != 0;
       if (until == 0 && error.kind == ErrorKind::kRateLimit) until = exhausted_until_ms(used.limits, now_ms);
       if (until == 0) {
         used.rest_ms = used.rest_ms == 0 ? kFirstRestMs : std::min(used.rest_ms * 2, kMaxRestMs);

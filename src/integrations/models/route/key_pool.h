@@ -1,10 +1,11 @@
 // KeyPool: the keys of one provider, what is known of their limits, and which one the next call takes.
 //
 // Limits of calls and tokens belong to a key and a model: they are learnt from the headers of answers (what
-// is left, and until when), and a key that was told to wait for a model (429, 529) rests for that model only.
-// A key that is not accepted or has no money left rests for all, unless the provider names the model as the
-// reason. After a 429 the waiting calls go one by one. Among keys that may go, the one with the fewest calls
-// under way does.
+// is left, and when it has refilled), and a key that was told to wait for a model (429, 529) rests for that
+// model only, and no longer than it was told. A key that is not accepted or has no money left rests for all,
+// unless the provider names the model as the reason. After a 429 the waiting calls go one by one. Among keys
+// that may go, the one whose cache has the conversation does, or else the one with the fewest calls under
+// way.
 //
 // The provider has a breaker over all its keys: failures that no other key mends (5xx, no connection, no
 // answer) open it. Each key has one of its own too.
@@ -49,7 +50,8 @@ class KeyPool {
   // For a call of that model with about so many tokens of input. `skip` has a place for each key: those not
   // to take.
   [[nodiscard]] Choice take(std::int64_t now_ms, std::string_view model, std::int64_t tokens,
-                            const std::vector<bool>& skip, const std::string& tenant = {});
+                            const std::vector<bool>& skip, const std::string& tenant = {},
+                            std::optional<std::size_t> warm_key = std::nullopt);
   void release(std::size_t key, const std::string& tenant = {});
 
   void succeeded(std::size_t key, std::string_view model, const RateLimits& limits, std::int64_t now_ms);
@@ -93,6 +95,12 @@ class KeyPool {
     std::int64_t gap_ms = 0;   // between calls, since a 429; each success shortens it
     std::int64_t next_ms = 0;  // the end of the last gap
     RateLimits limits;
+    std::int64_t told_ms = 0;  // when those were learnt
+    std::int64_t calls_since = 0;
+    std::int64_t tokens_since = 0;
+    bool told_to_retry = false;  // since then: the provider's time replaces our forecast
+
+    void learn(const RateLimits& told, std::int64_t now_ms);
   };
   struct Key {
     std::uint32_t calls = 0;

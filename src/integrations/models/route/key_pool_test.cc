@@ -87,10 +87,32 @@ TEST_F(KeyPoolTest, LimitsAreLearntFromAnswers) {
   limits.input_tokens = {1'000, 50, kNow + 3'000};
   pool->succeeded(0, "m", limits, kNow);
   pool->failed(1, "m", error(ErrorKind::kAuthentication), kNow);
-  EXPECT_EQ(take(kNow, 100).wait_ms, 3'000) << "so many tokens are not left";
+  EXPECT_EQ(take(kNow, 525).wait_ms, 1'500) << "half of what is missing has to refill";
   EXPECT_EQ(take(kNow, 5'000).key, 0U) << "what never fits is the provider's to refuse";
-  EXPECT_EQ(take(kNow, 10).wait_ms, 8'000) << "the last request was taken";
-  EXPECT_EQ(take(kNow + 8'000, 10).key, 0U);
+  EXPECT_EQ(take(kNow, 10).wait_ms, 3'000) << "that call took all tokens";
+  EXPECT_EQ(take(kNow + 3'000, 10).key, 0U);
+}
+
+TEST_F(KeyPoolTest, RetryAfterCountsAndNotTheReset) {
+  ProviderError limited = error(ErrorKind::kRateLimit, 1'000);
+  limited.limits.input_tokens = {100'000, 0, kNow + 60'000};
+  for (const std::size_t key : {0U, 1U}) pool->failed(key, "m", limited, kNow);
+  EXPECT_EQ(take(kNow, 90'000).wait_ms, 1'000);
+  EXPECT_TRUE(take(kNow + 1'000, 90'000).key);
+}
+
+TEST_F(KeyPoolTest, AConversationKeepsItsKeyUntilThatIsLimited) {
+  const auto with_cache_at = [&](std::size_t key) {
+    return pool->take(kNow, "m", 10, std::vector<bool>(2, false), {}, key).key;
+  };
+  for (const std::size_t key : {0U, 1U}) {
+    EXPECT_EQ(with_cache_at(key), key);
+    EXPECT_EQ(with_cache_at(key), key) << "although the other one is idle";
+    pool->release(key);
+    pool->release(key);
+  }
+  pool->failed(1, "m", error(ErrorKind::kRateLimit, 30'000), kNow);
+  EXPECT_EQ(with_cache_at(1), 0U);
 }
 
 TEST_F(KeyPoolTest, LimitsAreThoseOfAKeyAndAModel) {
@@ -101,7 +123,7 @@ TEST_F(KeyPoolTest, LimitsAreThoseOfAKeyAndAModel) {
   RateLimits none_left;
   none_left.requests = {50, 0, kNow + 5'000};
   for (const std::size_t key : {0U, 1U}) pool->succeeded(key, "third", none_left, kNow);
-  EXPECT_EQ(take(kNow, 10, "third").wait_ms, 5'000);
+  EXPECT_EQ(take(kNow, 10, "third").wait_ms, 100);
   EXPECT_TRUE(take(kNow, 10, "fourth").key);
   const KeyPool::Figures figures = pool->figures(kNow).at(0);
   EXPECT_FALSE(figures.resting);

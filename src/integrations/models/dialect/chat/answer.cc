@@ -43,6 +43,7 @@ void parse_chat_answer(ReadContext& context, const Value& body, ChatAnswer& out)
   out.created_s = fields.integer("created", 0, std::int64_t{1} << 40).value_or(0);
   static_cast<void>(fields.string("object"));
   const Value* choices = fields.need_list("choices");
+  read_openai_tier(body, out.usage);
   out.has_usage = read_openai_usage(fields.find("usage"), out.usage);
   if (choices == nullptr) return;
   const FieldPath choices_path = root.at("choices"), first = choices_path.at(std::size_t{0});

@@ -30,6 +30,13 @@ std::string_view stop_reason_name(StopReason reason) {
   return kStopReasons.at(static_cast<std::size_t>(reason));
 }
 
+Tier tier_named(std::string_view name) {
+  if (name.empty() || name == "auto") return Tier::kUnnamed;
+  if (name == "flex") return Tier::kFlex;
+  if (name == "fast" || name == "priority") return Tier::kFast;
+  return name == "ultrafast" ? Tier::kUltrafast : Tier::kStandard;
+}
+
 std::int64_t Usage::total_input() const {
   return add_counts(add_counts(input_tokens, cache_read_tokens), cache_write_tokens);
 }

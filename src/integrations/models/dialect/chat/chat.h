@@ -29,6 +29,11 @@ enum class Dialect : std::uint8_t {
 // Of those that a provider may speak.
 [[nodiscard]] std::optional<Dialect> find_dialect(std::string_view name);
 
+// How fast a call is processed, in the order of price.
+enum class Tier : std::uint8_t { kUnnamed, kFlex, kStandard, kFast, kUltrafast };
+// Of OpenAI's `service_tier` or Anthropic's `speed`.
+[[nodiscard]] Tier tier_named(std::string_view name);
+
 // Tokens of one call. Every field counts tokens that no other field counts, save where it says "part of".
 struct Usage {
   std::int64_t input_tokens = 0;           // neither read from a cache nor written to one
@@ -37,6 +42,8 @@ struct Usage {
   std::int64_t cache_write_1h_tokens = 0;  // part of cache_write_tokens: kept for an hour (costs more)
   std::int64_t output_tokens = 0;          // all output, reasoning included
   std::int64_t reasoning_tokens = 0;       // part of output_tokens
+  Tier tier = Tier::kUnnamed;              // that served it
+  bool regional = false;                   // Anthropic kept it in one region (costs more)
 
   [[nodiscard]] std::int64_t total_input() const;  // saturates
   friend bool operator==(const Usage&, const Usage&) = default;

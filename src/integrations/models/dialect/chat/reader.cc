@@ -27,6 +27,7 @@ class ChatReader final : public ReaderBase {
       if (data.string_or("id", "").empty() && choices.empty()) return {};
       start(data.string_or("id", ""), data.string_or("model", ""), data.int_or("created", 0));
     }
+    read_openai_tier(data, summary_.usage);
     // The whole call's figures, in the last chunk or (some servers) in every one: the latest counts.
     if (read_openai_usage(data.find("usage"), summary_.usage)) mark_usage();
     if (const Value* groq = data.find("x_groq"); groq != nullptr && groq->is_map()) {

@@ -19,6 +19,7 @@ void parse_responses_answer(ReadContext& context, const Value& body, ChatAnswer&
   out.id = fields.string("id");
   out.model = fields.string("model");
   out.created_s = count_of(fields.find("created_at")).value_or(0);
+  read_openai_tier(body, out.usage);
   out.has_usage = read_openai_usage(fields.find("usage"), out.usage);
   const Value* output = fields.need_list("output");
   if (output == nullptr) return;

@@ -17,11 +17,12 @@ class ResponsesReader final : public ReaderBase {
  protected:
   Status on_event(std::string_view name, const Value& data) override {
     const std::string_view type = data.string_or("type", name);
+    const Value* response = data.find("response");
     if (type == "error" || type == "response.failed") {
+      if (response != nullptr) read_figures(*response);
       fail(data);
       return {};
     }
-    const Value* response = data.find("response");
     if (type == "response.created" || type == "response.in_progress" || type == "response.queued") {
       if (response != nullptr && response->is_map()) begin(*response);
       return {};
@@ -173,6 +174,12 @@ class ResponsesReader final : public ReaderBase {
     return {};
   }
 
+  void read_figures(const Value& response) {
+    read_openai_tier(response, summary_.usage);
+    if (read_openai_usage(response.find("usage"), summary_.usage))
+      summary_.has_usage = summary_.has_input_usage = true;
+  }
+
   Status on_complete(const Value& response) {
     begin(response);
     // Items whose ends were not told.
@@ -181,9 +188,7 @@ class ResponsesReader final : public ReaderBase {
       item_index_ = -1;
       EZ_TRY(tell_held());
     }
-    if (read_openai_usage(response.find("usage"), summary_.usage)) {
-      summary_.has_usage = summary_.has_input_usage = true;
-    }
+    read_figures(response);
     const std::string_view model = response.string_or("model", "");
     if (!model.empty()) summary_.model = model;
     finish(responses_stop(response, has_calls_), {});

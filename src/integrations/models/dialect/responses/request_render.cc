@@ -247,8 +247,16 @@ Value Renderer::render(std::string_view model) {
     if (!instructions.empty() && !each.text.empty()) instructions += "\n\n";
     instructions += each.text;
   }
-  if (!instructions.empty()) body.set("instructions", instructions);
   Value::List items;
+  if (!instructions.empty() && moves_instructions(request_, traits_)) {
+    Value text = Value::Map{{"type", "input_text"}, {"text", instructions}};
+    // Other conversations can then share it. A client of this dialect sets its own breakpoints.
+    if (!same_) text.set("prompt_cache_breakpoint", Value::Map{{"mode", "explicit"}});
+    items.emplace_back(
+        Value::Map{{"type", "message"}, {"role", "developer"}, {"content", Value::List(1, text)}});
+  } else if (!instructions.empty()) {
+    body.set("instructions", instructions);
+  }
   for (const Message& message : request_.messages) add_items(message, items);
   body.set("input", Value(std::move(items)));
   add_tools(body);
@@ -271,6 +279,13 @@ Value Renderer::render(std::string_view model) {
 }
 
 }  // namespace
+
+bool moves_instructions(const ChatRequest& request, const UpstreamTraits& traits) {
+  if (traits.cached_instructions || request.system.empty()) return false;
+  if (request.dialect != Dialect::kOpenAiResponses) return true;
+  // A stored conversation would keep the message, while instructions hold for one call.
+  return !request.stored_context && !request.extras.bool_or("store", true);
+}
 
 Value render_responses_request(const ChatRequest& request, std::string_view model,
                                const UpstreamTraits& traits, Losses& losses) {
