@@ -26,7 +26,7 @@ class Talk:
         except urllib.error.HTTPError as refusal:
             response = refusal
         with response:
-            self.headers, self.text = response.headers, response.read().decode()
+            self.text = response.read().decode()
         return response.status == 200
 
     def turn(self, stream=False):
@@ -61,10 +61,11 @@ class UsableBudget(unittest.TestCase):
         return [Talk(item, model) for item in self.agent.take(count)]
 
     def spend_all(self, talk):
+        spare = None
         while talk.turn():
-            self.assertEqual(int(talk.headers["ez-budget-spare-microusd"]), talk.usage()["spare_microusd"])
+            spare = talk.usage()["spare_microusd"]
+        self.assertEqual(spare, 0, "the refusal was foreseen")
         self.assertIn("BUDGET_EXCEEDED", talk.text)
-        self.assertEqual(talk.usage()["spare_microusd"], 0)
 
     def assert_cost_is_the_bill(self, *talks):
         self.assertAlmostEqual(sum(talk.usage()["cost_microusd"] for talk in talks) / DOLLAR, self.provider.dollars, places=3)
@@ -73,6 +74,7 @@ class UsableBudget(unittest.TestCase):
         talks = self.talks(3, count=4)
         for talk in talks:
             self.assertTrue(talk.turn(), talk.text)
+        self.assertGreater(talks[0].usage()["spare_microusd"], 2.5 * DOLLAR)
         self.spend_all(talks[0])
         self.assertTrue(2.2 < self.provider.dollars <= 3, self.provider.dollars)
         self.assert_cost_is_the_bill(*talks)

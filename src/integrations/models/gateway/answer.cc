@@ -252,7 +252,6 @@ http::HeaderList Call::answer_headers(std::string_view content_type) {
                        {"ez-provider", target().provider->name},
                        {"ez-model", target().model}};
   if (plan_.lowered) out.emplace_back("ez-max-tokens", std::to_string(*plan_.lowered));
-  add_spare_header(out);
   if (const auto& price = target().price; price && price->assumed)
     out.emplace_back("ez-price-note", printable(assumed_price_text(*price)));
   if (!dropped_.empty()) out.emplace_back("ez-dropped", joined(dropped_));

@@ -98,7 +98,7 @@ void Call::next() {
     const PlannedTarget& to = plan_.targets[i];
     // Anthropic's rate limits leave out what is read from the cache.
     const std::int64_t tokens =
-        to.dialect == Dialect::kAnthropicMessages ? likely_input(plan_, to).input_tokens : plan_.input_likely;
+        to.dialect == Dialect::kAnthropicMessages ? likely_uncached_tokens(plan_, to) : plan_.input_likely;
     const KeyPool::Choice choice =
         pool.take(now_ms(), to.model, tokens, skip, request_.account->info.name_space, to.warm_key);
     if (choice.key) return send(i, *choice.key);
@@ -284,7 +284,6 @@ void Call::fail(ProviderError error) {
     return finish_stream(error_kind_name(error.kind));
   }
   RenderedError rendered = render_error(plan_.client, error);
-  add_spare_header(rendered.headers);
   client_->answer(rendered.status, std::move(rendered.headers), std::move(rendered.body));
 }
 

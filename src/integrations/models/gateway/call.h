@@ -73,7 +73,6 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   void join_queue();
   void leave_queue();
   void release();
-  void add_spare_header(http::HeaderList& headers);
 
   // refresh.cc: the provider's cache of an idle conversation.
   [[nodiscard]] std::string agent_name() const;
@@ -159,10 +158,9 @@ class Call final : public CallHandle, public std::enable_shared_from_this<Call> 
   std::uint64_t over_id_ = 0;
 
   // The HTTP client's thread only:
-  bool in_queue_ = false;                        // for its budget
-  Room room_;                                    // as last seen
-  std::int64_t most_drawable_ = INT64_MAX;       // after the bank has refused what seemed to fit
-  std::optional<std::int64_t> budget_microusd_;  // what the lease could spend before this call
+  bool in_queue_ = false;                   // for its budget
+  Room room_;                               // as last seen
+  std::int64_t most_drawable_ = INT64_MAX;  // after the bank has refused what seemed to fit
   bool is_refresh_ = false;
   bool reserved_ = false;
   bool released_ = false;       // it waits, and the ledger has it with a reservation of nothing

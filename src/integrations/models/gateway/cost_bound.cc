@@ -103,12 +103,8 @@ void lower_output(Plan& plan, std::int64_t tokens) {
   }
 }
 
-Usage likely_input(const Plan& plan, const PlannedTarget& target) {
-  Usage usage;
-  usage.cache_read_tokens = target.cached_tokens;
-  usage.input_tokens =
-      std::clamp(plan.input_likely, target.counted_tokens, target.input_upper) - target.cached_tokens;
-  return usage;
+std::int64_t likely_uncached_tokens(const Plan& plan, const PlannedTarget& target) {
+  return std::clamp(plan.input_likely, target.counted_tokens, target.input_upper) - target.cached_tokens;
 }
 
 std::int64_t next_call_microusd(const Plan& plan, const PlannedTarget& target, const Usage& usage) {

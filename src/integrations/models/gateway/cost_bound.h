@@ -22,8 +22,7 @@ struct Reservation {
 [[nodiscard]] Reservation reservation_within(const Plan& plan, std::int64_t microusd);
 void lower_output(Plan& plan, std::int64_t tokens);
 
-// The input of a call whose figures have not come yet.
-[[nodiscard]] Usage likely_input(const Plan& plan, const PlannedTarget& target);
+[[nodiscard]] std::int64_t likely_uncached_tokens(const Plan& plan, const PlannedTarget& target);
 // The least that the next call reserves if the conversation grows as it did before this one.
 [[nodiscard]] std::int64_t next_call_microusd(const Plan& plan, const PlannedTarget& target,
                                               const Usage& usage);

@@ -39,7 +39,6 @@ void Call::ask_room() {
 }
 
 void Call::fit_into(const Room& room) {
-  if (request_.account->has_budget()) budget_microusd_ = room.ceiling_microusd + settled_.microusd;
   const Reservation wanted = reservation_within(plan_, std::min(room.ceiling_microusd, most_drawable_));
   const bool fits = wanted.microusd <= room.free_microusd;
   // A refresh must not take what the work itself needs.
@@ -120,21 +119,6 @@ void Call::release() {
   if (!std::exchange(reserved_, false)) return;
   released_ = true;
   core_.ledger.release(request_.account, plan_.upper_microusd);
-}
-
-// A stream's headers leave before its output is known, so only its input is taken off.
-void Call::add_spare_header(http::HeaderList& headers) {
-  if (!budget_microusd_) return;
-  std::int64_t needed = std::max<std::int64_t>(request_.account->next_call_microusd, 0);
-  if (reserved_) {
-    const StreamSummary* seen = summary();
-    const Usage input =
-        seen != nullptr && seen->has_input_usage ? seen->usage : likely_input(plan_, target());
-    needed = std::min(claimed_cost(target(), input), plan_.upper_microusd) +
-             next_call_microusd(plan_, target(), input);
-  }
-  const std::int64_t spare = std::max(*budget_microusd_ - settled_.microusd, needed) - needed;
-  headers.emplace_back("ez-budget-spare-microusd", std::to_string(spare));
 }
 
 }  // namespace ez::models

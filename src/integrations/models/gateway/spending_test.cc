@@ -160,14 +160,14 @@ TEST_F(Spending, ACountedPromptReservesACacheMissOfItsTokensAlsoInAFollowUp) {
   EXPECT_EQ(spare(), 0);
 }
 
-TEST_F(Spending, AnswersSayWhatIsSpareUnderABudget) {
+TEST_F(Spending, WhatIsSpareLeavesRoomForTheNextCall) {
   start(1'000'000);
   EXPECT_EQ(spare(), 1'000'000);
   const std::int64_t left = 1'000'000 - 125'000 - (125'000 + 20'000) * 11 / 10;
-  EXPECT_EQ(call(ask(0, marked))->header("ez-budget-spare-microusd"), std::to_string(left));
+  call(ask(0, marked));
   EXPECT_EQ(spare(), left);
   open_lease(-1);
-  EXPECT_EQ(call(ask())->header("ez-budget-spare-microusd"), "");
+  call(ask());
   EXPECT_EQ(spare(), std::nullopt);
 }
 
