@@ -266,6 +266,15 @@ TEST_F(ApplyTest, AnUndoLeavesWhatAHookHasStagedOfThePersonsWork) {
   }
 }
 
+TEST_F(ApplyTest, AnUndoLeavesAStagedLineRightBesideTheWork) {
+  const Offer offer = repository.job("echo '- job' >> NEWS.md");
+  shell("echo '- mine' >> NEWS.md; git add NEWS.md");
+  const std::string before = state();
+  apply(offer);
+  undo();
+  EXPECT_EQ(state(), before);
+}
+
 TEST_F(ApplyTest, ARevertLeavesWhatAHookHasCommittedAndAnEditorHasSaved) {
   const Offer offer = repository.job("sed -i s/^10$/ten/ a");
   shell("echo note > note");

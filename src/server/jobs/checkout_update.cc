@@ -155,7 +155,11 @@ class Update {
  private:
   // What is staged stays staged.
   Status restage() {
-    EZ_ASSIGN(const MergedWork merged, merge_work(git_, {update_.from, staged_, update_.to}));
+    EZ_ASSIGN(MergedWork merged, merge_work(git_, {update_.from, staged_, update_.to}));
+    // Staged lines right beside the work may be in the base of the files' change.
+    if (!merged.conflicts.empty() && update_.files) {
+      EZ_ASSIGN(merged, merge_work(git_, {update_.files->from, staged_, update_.files->to}));
+    }
     if (!merged.conflicts.empty()) return uncommitted_conflict("staged", merged);
     return move_index_with_flags(git_, next_index_, std::exchange(staged_, merged.tree), merged.tree);
   }
