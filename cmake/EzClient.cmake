@@ -70,6 +70,7 @@ ez_client_part(cli *.cc BUT api_artifacts.cc apply.cc local_models.cc run_checks
                forge_watch.cc pull_request_target.cc queue_bench.cc rollback.cc test.cc up.cc upgrade.cc validate.cc)
 ez_client_part(app main_portable.cc)
 target_compile_definitions(ez_app PRIVATE EZ_VERSION="${EZ_VERSION}")
+include(src/foundation/config/embedded.cmake)
 include(src/engine/prompts/embedded.cmake)
 include(src/engine/orchestration/embedded.cmake)
 include(src/server/mcp/embedded.cmake)

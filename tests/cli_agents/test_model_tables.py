@@ -10,10 +10,10 @@ from packages import npm_agents
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "e2e"))
 from cloud_stand_in import CloudCase  # noqa: E402
-from harness import ROOT  # noqa: E402
+from harness import ROOT, ez  # noqa: E402
 
 RATES = {"input": "input", "output": "output", "cache_read": "cache_read", "cache_write": "cache_write_5m", "cache_write_1h": "cache_write_1h"}
-PRICES = {name: row for row in json.loads((ROOT / "src/integrations/models/prices.json").read_text())["models"]
+PRICES = {name: row for row in json.loads((ROOT / "src/foundation/config/model_catalogue.json").read_text())["prices"]["models"]
           for name in (row["model"], *row.get("aliases", []))}
 UNPRICED = re.compile(r"claude-3-|gemini-(3-pro-preview|3-flash$|embedding-|.*computer-use)")  # superseded, or not for coding
 
@@ -36,8 +36,8 @@ def claude_models() -> list[dict]:
 
 class ModelTables(CloudCase):
     def assert_defaults_among(self, agent: str, known: list[str]) -> None:
-        types = (ROOT / "src/engine/orchestration/agent_types/agents.yaml").read_text()
-        defaults = re.findall(rf"^  {agent}(?:-subscription)?:$.*?models: \[([^],]+)", types, re.S | re.M)
+        types = ez("agent", "--list-types", data=self.box.data).stdout
+        defaults = re.findall(rf"^{agent}(?:-subscription)? +cli +([^, ]+)", types, re.M)
         self.assertTrue(defaults)
         self.assertLessEqual(set(defaults), set(known))
 

@@ -57,12 +57,13 @@ class Player:
     variables: dict[str, str]
     seconds: float = 0  # of the last command
 
-    def run(self, *words: str, **variables: str) -> None:
+    def run(self, *words: str, **variables: str) -> str:
         began = time.monotonic()
         done = subprocess.run(words, cwd=self.work.repository, env=self.variables | variables, stdin=subprocess.DEVNULL, capture_output=True,
                               text=True, timeout=TIMEOUT_S)
         self.seconds = time.monotonic() - began
         assert done.returncode == 0, f"status {done.returncode}: {self.provider.invalid}\n{done.stdout[-2000:]}{done.stderr[-2000:]}"
+        return done.stdout
 
     def require_steps_of(self, *roles: str) -> None:
         for role in roles:

@@ -153,7 +153,7 @@ class NewTest(unittest.TestCase):
                         env={"EZ_TEST_KEY": "sk-test-0123456789"})
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         report = json.loads(done.stdout)
-        self.assertEqual((report["file"], report["answers"], report["planner"]), ("plan.yaml", 2, "claude-opus-5-5"))
+        self.assertEqual((report["file"], report["answers"], report["planner"]), ("plan.yaml", 2, "claude-opus-5-6"))
         # Four turns of 3,000 tokens in at $4 and 1,000 out at $20 a million.
         self.assertEqual(report["planning_cost_microusd"], 4 * (3000 * 4 + 1000 * 20))
         self.assertEqual([task["task"] for task in report["estimate"]["tasks"]], ["ground", "page", "look"])

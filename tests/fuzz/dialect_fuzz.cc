@@ -20,12 +20,6 @@
 #include "models/dialect/stream.h"
 #include "models/prices.h"
 
-// The build makes this of prices.json; here an empty table is enough.
-namespace ez::models {
-std::string_view prices_text();
-std::string_view prices_text() { return R"({"dated":"2026-01-01"})"; }
-}  // namespace ez::models
-
 namespace {
 
 using namespace ez;          // NOLINT

@@ -14,6 +14,8 @@ inline constexpr std::string_view kReviewedCommit = "REVIEW_JOB_COMMIT";
 inline constexpr std::string_view kUntrustedCommit = "REVIEW_JOB_UNTRUSTED";
 // Set where the person has declined a reviewer.
 inline constexpr std::string_view kWithoutReviewer = "REVIEW_JOB_CHECKS_ONLY";
+// Set where nobody has named a reviewer: the task's agent is the person's usual one.
+inline constexpr std::string_view kUnnamedReviewer = "REVIEW_JOB_UNNAMED_REVIEWER";
 
 // More inputs, which may be missing: the name under which the clone remembers the review; the keys of
 // findings that were dismissed at a forge; and whether the reviewer is to read all of the change again.

@@ -44,4 +44,10 @@ Error model_error(int status, std::string_view body) {
   return Error(Code::ModelRequestRefused, what);
 }
 
+bool is_model_closed(const Error& error) {
+  return error.code() == Code::ModelKeyRefused &&
+         error.message().starts_with("the model gateway answered 403") &&
+         error.message().find("MODEL_NOT_ALLOWED") == std::string::npos;
+}
+
 }  // namespace ez::protocol

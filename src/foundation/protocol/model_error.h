@@ -12,4 +12,7 @@ namespace ez::protocol {
 // else.
 [[nodiscard]] Error model_error(int status, std::string_view body);
 
+// Whether that error says that the provider accepts the key, but perhaps not for this model.
+[[nodiscard]] bool is_model_closed(const Error& error);
+
 }  // namespace ez::protocol

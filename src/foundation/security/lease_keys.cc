@@ -78,7 +78,7 @@ std::string LeaseKeys::make(RunId run, Fence fence) const {
 
 std::optional<LeaseKeys::Lease> LeaseKeys::read(std::string_view key) const {
   if (!key.starts_with(kPrefix)) return std::nullopt;
-  std::string_view rest = key.substr(kPrefix.size());
+  std::string_view rest = key.substr(0, key.find('~')).substr(kPrefix.size());  // config/cost_role.h
   const std::size_t first = rest.find('_');
   if (first == std::string_view::npos) return std::nullopt;
   const auto run = parse_run_id(rest.substr(0, first));

@@ -7,10 +7,9 @@
 #include "base/fields.h"
 #include "base/json.h"
 #include "base/money_text.h"
+#include "config/model_catalogue.h"
 
 namespace ez::models {
-
-std::string_view prices_text();  // prices.json, made at build time
 
 namespace {
 
@@ -209,7 +208,7 @@ Result<PriceTable> PriceTable::parse(std::string_view json) {
 
 const PriceTable& PriceTable::builtin() {
   static const PriceTable* table = [] {
-    Result<PriceTable> parsed = parse(prices_text());
+    Result<PriceTable> parsed = parse(config::catalogue_table("prices"));
     EZ_CHECK(parsed.ok(), "the price table of the binary cannot be read");
     return new PriceTable(std::move(parsed).value());
   }();

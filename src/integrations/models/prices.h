@@ -1,5 +1,5 @@
 // What models cost. Integer micro-dollars per million tokens; a cost is exact and rounded up to a whole
-// micro-dollar. The table is data (models/prices.json, dated, part of the binary); a user's file of the same
+// micro-dollar. The table is data (config/model_catalogue.json, in the binary); a user's file of the same
 // form goes over it. Format: docs/formats/prices.md. A PriceTable is immutable once built: thread-safe.
 #pragma once
 

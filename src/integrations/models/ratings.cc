@@ -3,16 +3,15 @@
 #include "base/fields.h"
 #include "base/input_file.h"
 #include "base/json.h"
+#include "config/model_catalogue.h"
 #include "config/text.h"
 
 namespace ez::models {
 
-std::string_view ratings_text();  // ratings.json, made at build time
-
 const Ratings& Ratings::builtin() {
   static const Ratings ratings = [] {
     Ratings out;
-    const Status read = out.put_first(ratings_text());
+    const Status read = out.put_first(config::catalogue_table("ratings"));
     EZ_CHECK(read.ok(), "the built-in ratings do not parse");
     return out;
   }();

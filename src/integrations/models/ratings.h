@@ -1,5 +1,5 @@
 // What models solve by public results: where the choice of agents starts. The table is data
-// (models/ratings.json); a user's file of the same form goes over it. Format: docs/formats/selection.md.
+// (the model catalogue); a user's file of the same form goes over it. Format: docs/formats/selection.md.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,7 @@
 #include "app/outage_watch.h"
 
 #include "app/ask_state.h"
+#include "config/agent_name.h"
 #include "core/outage.h"
 #include "core/outage_view.h"
 #include "engine/work_result.h"
@@ -25,7 +26,7 @@ std::optional<core::pb::Command> OutageWatch::report_of(const core::State& state
   const core::Run& run = *state.find_run(ready.run);
   const core::Task& task = run.tasks[ready.task];
   std::vector<std::string> names = type.models;
-  if (const std::string& own = run.definition_of(task).agent.model; !own.empty())
+  if (const std::string own = config::agent_name("", run.definition_of(task).agent.model).model; !own.empty())
     names.insert(names.begin(), own);
   const Outage outage =
       missing_keys(*gateway_.config_of(shells_ != nullptr ? shells_->shell_of(state, run.id) : ""), names);

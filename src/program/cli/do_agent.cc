@@ -13,6 +13,7 @@
 #include "cli/session.h"
 #include "cli/text.h"
 #include "jobs/agents.h"
+#include "orchestration/agent_types/roles.h"
 #include "runners/programs/agent_sign_in.h"
 #include "runners/programs/cli_runner.h"
 #include "runners/programs/personal_account.h"
@@ -30,6 +31,8 @@ constexpr std::string_view kWaysToAnAgent =
     "    Gemini CLI    npm install -g @google/gemini-cli, then export GEMINI_API_KEY\n"
     "    an API key    export ANTHROPIC_API_KEY, OPENAI_API_KEY, GEMINI_API_KEY, DEEPSEEK_API_KEY or "
     "MISTRAL_API_KEY";
+
+constexpr std::string_view kEffortHint = "Write TYPE/MODEL/EFFORT, or TYPE//EFFORT for the usual model.";
 
 constexpr int kMaxLooksForWorkers = 100;
 constexpr std::chrono::milliseconds kPauseForWorkers{100};
@@ -73,24 +76,32 @@ class AgentSearch {
   }
 
   [[nodiscard]] Result<FoundAgent> named(const std::string& asked) const {
-    const std::size_t slash = asked.find('/');
-    const std::string name = asked.substr(0, slash);
-    const std::string model = slash == std::string::npos ? "" : asked.substr(slash + 1);
+    const config::AgentName agent = config::agent_name(asked);
+    const auto& [name, model, effort] = agent;
+    if (const std::string problem = config::effort_problem(agent); !problem.empty())
+      return Error(Code::InvalidArgument, printable(asked) + ": " + problem, std::string(kEffortHint));
+    if (config::is_effort_level(model) && !served_ && !has_key_for(model))
+      return Error(Code::InvalidArgument, printable(asked) + ": " + model + " is an effort, not a model",
+                   std::string(kEffortHint));
     const AgentType* type = types_.find(name);
     if (served_ && served_->contains(name))
-      return FoundAgent{name, model, "", asked + " (of the running server)"};
+      return FoundAgent{name, model, "", asked + " (of the running server)", {}, effort};
     if (type == nullptr) {
       return Error(Code::AgentTypeUnknown, "--agent: no agent type is named " + printable(name),
                    "`ez agent --list-types` shows the types that there are; agents.yaml adds others.");
     }
-    return usable(*type, model, true);
+    if (!effort.empty() && !takes_effort(*type)) {
+      return Error(Code::InvalidArgument, "the agent type " + name + " takes no effort",
+                   "Leave it out, or put {effort} into the type's command in agents.yaml.");
+    }
+    return usable(*type, agent, true);
   }
 
   [[nodiscard]] Result<FoundAgent> first(const AgentFilter& fits = {}) const {
     std::vector<std::string> reasons;
     for (const std::string& name : jobs::preferred_agents(types_)) {
       if (fits && !fits(*types_.find(name))) continue;
-      auto found = usable(*types_.find(name), "", false);
+      auto found = usable(*types_.find(name), {name, "", ""}, false);
       if (found.ok() || found.error().code() != Code::AgentProgramMissing) return found;
       if (std::ranges::count(reasons, found.error().message()) == 0)
         reasons.push_back(found.error().message());
@@ -167,14 +178,15 @@ class AgentSearch {
     return own;
   }
 
-  [[nodiscard]] Result<FoundAgent> usable(const AgentType& type, const std::string& model,
+  [[nodiscard]] Result<FoundAgent> usable(const AgentType& type, const config::AgentName& agent,
                                           bool is_named) const {
+    const std::string& model = agent.model;
     if (closed_.contains(type.name) && !served_->contains(type.name))
       return Error(Code::AgentProgramMissing, closed_.at(type.name),
                    "Use an agent with an API key, or start `ez agent` with a sign-in of your own.");
     if (served_ && !served_->contains(type.name))
       return missing("the running server has no worker for an agent that can be used");
-    FoundAgent found{type.name, model, "", type.name + (model.empty() ? "" : "/" + model)};
+    FoundAgent found{type.name, model, "", agent.text(), {}, agent.effort};
     std::string how = "built in";
     if (type.runner == "cli") {
       found.program = type.cli.command[0];
@@ -197,6 +209,9 @@ class AgentSearch {
     if (!type.cli.sign_in.empty())
       how += lenders_.contains(type.name) ? ", shared by " + lenders_.at(type.name) : ", with your sign-in";
     found.text += " (" + how + ")";
+    if (!served_) found.used_model = used;
+    if (setup && config::is_effort_level(type.effort)) setup->effort = type.effort;
+    if (setup && !agent.effort.empty()) setup->effort = agent.effort;
     if (needs_key && models_) describe_key(*models_, setup, used, found);
     if (!needs_key && setup) describe_sign_in(type, *setup, used, found);
     return found;

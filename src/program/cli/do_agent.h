@@ -19,12 +19,14 @@ struct FoundAgent {
   std::string text;     // "claude-code-subscription (/usr/bin/claude, with your sign-in)"
   // Lines for people, each with its title: account, model, price.
   std::vector<std::pair<std::string, std::string>> details{};
+  std::string effort{};      // empty: the type's
+  std::string used_model{};  // also if it is the type's; empty: only the worker knows it
 };
 
 // Which types may be found without being named.
 using AgentFilter = std::function<bool(const orchestration::AgentType&)>;
 
-// `asked`: "type" or "type/model"; empty: the first that works, the person's own types before the built-in
+// `asked`: config/agent_name.h; empty: the first that works, the person's own types before the built-in
 // ones. `server`: one that runs already, whose workers then decide; may be null. AGENT_TYPE_UNKNOWN,
 // AGENT_PROGRAM_MISSING with all that was looked for, and the errors of agents.yaml and models.yaml.
 // Subscriptions count only if they serve the caller, or issues.

@@ -9,6 +9,7 @@
 #include "cli/run_terms.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
+#include "config/agent_name.h"
 #include "jobs/workflow_text.h"
 
 namespace ez::cli {
@@ -38,7 +39,7 @@ Status find_named_reviewer(const jobs::Request& request, const std::string& data
 }
 
 std::string job_agent_name(const FoundAgent& agent) {
-  return agent.type + (agent.model.empty() ? "" : "/" + agent.model);
+  return config::AgentName{agent.type, agent.model, agent.effort}.text();
 }
 
 Result<std::string> job_source(const Arguments& given, const jobs::Job& job) {

@@ -9,7 +9,7 @@ namespace ez::cli {
 
 inline constexpr OptionSpec kNoReviewOption{"--no-review", "", "have no reviewer probe the work"};
 inline constexpr OptionSpec kReviewerOption{"--reviewer", "TYPE",
-                                            "the agent type that reviews (the author's)"};
+                                            "the agent type, or TYPE/MODEL[/EFFORT], that reviews"};
 
 // --verify, --budget, --pr and those two.
 [[nodiscard]] Result<jobs::Request> read_job_options(const Arguments& given, std::int64_t usual_microusd);

@@ -9,6 +9,7 @@
 #include "cli/agent_types_file.h"
 #include "cli/do_ci_event.h"
 #include "cli/do_consent.h"
+#include "cli/do_roles.h"
 #include "cli/do_setup.h"
 #include "cli/pull_request_target.h"
 #include "cli/repository.h"
@@ -66,7 +67,7 @@ class ChangeReview {
     const std::string check = jobs::check_of(request, target.repository);
     say("check", check.empty() ? "no tests were found before the change; --verify names a command" : check);
     if (request.review) EZ_TRY(choose_reviewer(request, target.review.untrusted));
-    if (request.reviewer.empty()) note_missing_worker();
+    if (request.agent.empty()) note_missing_worker();
     EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, target.repository));
     EZ_ASSIGN(std::string source, job_source(given_, job));
     MadeRun made = made_run_of("ez review", std::move(source));
@@ -84,6 +85,7 @@ class ChangeReview {
     if (cause_.empty() || (request_.verify && consent_named_in(cause_).empty())) return false;
     session_.out << "\n" << indented_lines(cause_, "");
     SetupOrder order{.request = request_, .top = top_, .has_server = !is_local(), .only_accepts = true};
+    order.request.agent.clear();
     if (consent_named_in(cause_).empty() && !given_.has("no-review")) {
       const Result<FoundAgent> agent = find_agent("", data_, server_.get());
       if (agent.ok() && (!is_local() || prepare_sign_in(*agent, data_).ok()))
@@ -173,9 +175,10 @@ class ChangeReview {
       say("reviewer", "none: " + (is_absent ? std::string("no agent was found") : agent.error().message()));
       return {};
     }
-    request.reviewer = job_agent_name(*agent);
-    say("reviewer", agent->text);
-    for (const auto& [title, text] : agent->details) say(title, text);
+    request.agent = job_agent_name(*agent);
+    EZ_ASSIGN(const FoundAgent reviewer, expected_reviewer(request.reviewer, *agent, data_));
+    say("reviewer", reviewer.text);
+    for (const auto& [title, text] : reviewer.details) say(title, text);
     say("budget", "at most " + money_text(request.budget_microusd) + "; --no-review spends nothing");
     return {};
   }

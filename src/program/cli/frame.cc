@@ -429,7 +429,9 @@ std::string remarks_text(const RunPicture& run) {
     for (const auto& [kind, remark] : task.remarks) {
       if (task.has_verdict && verdict::covers_remark(kind)) continue;
       if (orchestration::goals::is_unapproved_change(kind)) continue;  // the goal's ending has it
-      if ((kind == "not_given" || kind == "price_assumed") && !of_repository.insert(remark).second) continue;
+      if ((kind == "not_given" || kind == "price_assumed" || kind == "model_substituted") &&
+          !of_repository.insert(remark).second)
+        continue;
       if (++count <= kShown) out += "  note: " + short_label_of(task) + ": " + printable(remark) + "\n";
     }
   }

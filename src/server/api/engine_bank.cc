@@ -2,6 +2,7 @@
 
 #include <atomic>
 
+#include "config/cost_role.h"
 #include "core/budget.h"
 #include "core/budget_pool.h"
 #include "core/selection.h"
@@ -95,7 +96,7 @@ void EngineBank::record(models::UsageBatch batch, std::function<void(const Statu
     if (!row.fence.valid()) out.set_namespace_(row.name_space);
     out.set_provider(row.key.provider);
     out.set_model(row.key.model);
-    out.set_key(row.key.key);
+    out.set_key(config::with_role(row.key.key, row.key.role));
     out.set_replayed(row.key.replayed);
     out.set_calls(row.sum.calls);
     out.set_failed(row.sum.failed);

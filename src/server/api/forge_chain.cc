@@ -3,6 +3,7 @@
 #include <future>
 #include <set>
 
+#include "config/agent_name.h"
 #include "core/subscription.h"
 #include "forge/rulesets.h"
 #include "http/gate.h"
@@ -244,7 +245,8 @@ class ChainCheck {
     if (!types.ok()) return findings_.bad("worker", types.error());
     const orchestration::AgentType* type = types->find(need.type);
     if (type == nullptr || (type->runner != "llm" && !mentions(type->cli, "{gateway}"))) return;
-    for (const std::string& model : need.model.empty() ? type->models : std::vector{need.model}) {
+    const std::string own = config::agent_name(need.type, need.model).model;
+    for (const std::string& model : own.empty() ? type->models : std::vector{own}) {
       if (services_.gateway->config().resolve(model).ok())
         return findings_.ok("model key", "the server has a provider for " + model);
     }

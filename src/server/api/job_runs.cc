@@ -107,6 +107,7 @@ Status choose_job_agent(const Context& context, JobStart& job) {
     return overloaded("the server has just started, and its workers are still registering");
   if (!chosen.ok() && job.target && wanted.agent.empty() && wanted.reviewer.empty()) return {};  // no probes
   EZ_TRY(chosen);
+  if (job.target && wanted.reviewer.empty()) wanted.reviewer = wanted.agent;  // a review's only agent
   wanted.agent = *chosen;
   if (services.gateway == nullptr) return {};
   return jobs::check_budget(wanted, types, *services.gateway->config().prices);

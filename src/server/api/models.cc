@@ -7,6 +7,7 @@
 #include "api/context.h"
 #include "api/kept_answers.h"
 #include "api/live_agents.h"
+#include "api/model_route.h"
 #include "api/traces.h"
 #include "base/json.h"
 #include "models/dialect/provider_error.h"
@@ -137,6 +138,7 @@ void call_model(Context& context, ModelEndpoint endpoint, Request& request, Resp
   models::CallRequest call;
   call.endpoint = endpoint;
   call.id = request.id;
+  call.role = role_of_caller(request);
   trace_call(context, request, call);
   call.body = std::move(request.body);
   for (std::size_t i = 0; i < request.headers.size(); ++i) {
@@ -205,14 +207,18 @@ void show_usage(Context& context, const Request& request, Responder responder) {
   // A worker names the model before it starts a command-line agent.
   const std::string* named = request.query.find("model");
   const auto model = named == nullptr ? std::nullopt : std::optional(*named);
-  const std::string* given_type = request.query.find("agent_type");
-  const std::string type = given_type == nullptr ? "" : *given_type;
-  with_account(context, request, client, [&gateway, client, model, type](const auto& account) -> Status {
+  const auto given = [&](std::string_view name) {
+    const std::string* text = request.query.find(name);
+    return text == nullptr ? "" : *text;
+  };
+  const std::string type = given("agent_type"), routed = given("route"), effort = given("effort");
+  with_account(context, request, client, [=, &gateway](const auto& account) -> Status {
     const auto config = gateway.config_of(account->info.shell);
     if (model) EZ_TRY(config->resolve(*model));
     if (model && !type.empty()) EZ_TRY(config->check_work(*model, type, account->info.repository));
     Value figures =
         usage_figures(gateway.ledger().total(account), model ? config->assumed_price_note(*model) : "");
+    figures.set("route", routed.empty() ? Value::Map{} : model_route(*config, account->info, routed, effort));
     gateway.ledger().spare(account, [client, figures](std::optional<std::int64_t> microusd) mutable {
       if (microusd) figures.set("spare_microusd", *microusd);
       client->answer(200, {}, to_json(figures));

@@ -1,6 +1,8 @@
 // POST /v1/usage: a worker asks whether an agent may work on a subscription, and reports what it has used.
 #include "api/context.h"
+#include "api/model_route.h"
 #include "base/fields.h"
+#include "config/cost_role.h"
 #include "config/subscriptions.h"
 #include "core/subscription.h"
 #include "models/gateway/gateway.h"
@@ -11,7 +13,7 @@ namespace {
 constexpr std::size_t kMaxReportedTurns = 100;
 constexpr std::int64_t kMaxReportedCount = 1'000'000'000'000;
 
-Status read_reported_turn(const models::PriceTable& prices, const Value& turn,
+Status read_reported_turn(const models::PriceTable& prices, const Value& turn, std::string_view role,
                           core::pb::MeterSubscription& meter) {
   if (!turn.is_map()) return Error(Code::RequestInvalid, "turns: must be a list of objects");
   Fields fields(turn, "turns");
@@ -22,6 +24,7 @@ Status read_reported_turn(const models::PriceTable& prices, const Value& turn,
       fields.flag("extra_usage", false) ? *meter.add_extra() : *meter.add_included();
   row.set_provider(fields.line("provider", 63));
   row.set_model(fields.line("model", 128));
+  row.set_key(config::with_role("", role));
   row.set_calls(static_cast<std::uint64_t>(count("calls")));
   row.set_input_tokens(static_cast<std::uint64_t>(usage.input_tokens));
   row.set_cache_read_tokens(static_cast<std::uint64_t>(usage.cache_read_tokens));
@@ -62,7 +65,7 @@ Status report_usage(Context& context, Request& request, const DeferredPtr& answe
   const auto shared_with = fields.lines("shared_with", config::kMaxSharedWith, config::kMaxSharedWithBytes);
   const auto prices = context.services.gateway->config().prices_now();
   for (const Value& turn : fields.list("turns", kMaxReportedTurns))
-    EZ_TRY(read_reported_turn(*prices, turn, meter));
+    EZ_TRY(read_reported_turn(*prices, turn, role_of_caller(request), meter));
   EZ_TRY(fields.done());
   context.services.engine.read([&context, answer, fence, shared_with, command](const core::State& state) {
     if (const std::string refusal = subscription_refusal(state, fence, shared_with); !refusal.empty()) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "config/agent_name.h"
 #include "orchestration/agent_types/reviewers.h"
 #include "orchestration/file/definition.h"
 #include "planning/goal_estimate.h"
@@ -51,7 +52,7 @@ Result<std::string> choose_agent(const Request& request, const orchestration::Ag
     const std::string name = agent.substr(0, agent.find('/'));
     const orchestration::AgentType* type = types.find(name);
     if (name == "exec" || !served.contains(name)) return false;
-    return type == nullptr || type->runner != "llm" || name != agent ||
+    return type == nullptr || type->runner != "llm" || !config::agent_name(agent).model.empty() ||
            std::ranges::any_of(type->models, has_key);
   };
   // A worker serves a built-in program as soon as it is installed, also without a key for it.

@@ -5,6 +5,7 @@
 #include "config/text.h"
 #include "jobs/workflows.h"
 #include "orchestration/file/agent_network.h"
+#include "orchestration/file/decode_selection.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/job_workflow.h"
 #include "orchestration/review_job.h"
@@ -69,10 +70,9 @@ Status check_reviewer_name(const Request& request) {
   if (!request.review)
     return Error(Code::InvalidArgument, "a reviewer is named, but the review is turned off",
                  "Give one of the two.");
-  if (config::is_name(request.reviewer) && request.reviewer != "exec" && request.reviewer != "auto")
-    return {};
-  return Error(Code::InvalidArgument, "the reviewer must be an agent type, without a model",
-               "`ez agent --list-types` shows the types; agents.yaml adds one with another model.");
+  if (orchestration::is_agent_choice(request.reviewer)) return {};
+  return Error(Code::InvalidArgument, "the reviewer must be an agent type, TYPE/MODEL or TYPE/MODEL/EFFORT",
+               "`ez agent --list-types` shows the types. The efforts are low, medium, high, xhigh and max.");
 }
 
 }  // namespace

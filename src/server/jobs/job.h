@@ -72,14 +72,14 @@ struct Goal {
 
 struct Request {
   std::variant<Changes, Issue, MergeCheck, Goal, Setup, Review, Each> work;
-  std::string agent;                  // "type" or "type/model"; of a goal, the one that plans
+  std::string agent;                  // config/agent_name.h; of a goal, the one that plans
   std::optional<std::string> verify;  // in place of the project's tests; empty: no check
   std::int64_t budget_microusd = 0;   // 0: no limit
   bool pull_request = false;
   std::vector<std::string> network;  // more that its agents reach; with "none", not the registries
   bool asks_for_hosts = false;       // a person is there to allow a refused host
   bool review = true;                // a reviewer probes changes to code
-  std::string reviewer;              // its type; empty: the author's
+  std::string reviewer;              // empty: the worker chooses
 };
 
 struct Job {

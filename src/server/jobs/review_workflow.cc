@@ -25,6 +25,7 @@ Value review_task(Value& workflow, const Request& request, const std::string& ch
     task.set("run", "echo 'ez review needs a newer worker'; exit 1");
   } else {
     task.set("agent", agent_value(reviewer));
+    if (request.reviewer.empty()) set_within(task, "env", orchestration::kUnnamedReviewer, "1");
     task.set("prompt", "Change nothing. Answer that ez review needs a newer worker.");
     set_within(task, "review", "agents", Value::List{reviewer.substr(0, reviewer.find('/'))});
   }

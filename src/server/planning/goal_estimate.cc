@@ -4,6 +4,7 @@
 #include <cmath>
 #include <set>
 
+#include "config/agent_name.h"
 #include "orchestration/dag.h"
 #include "orchestration/goal/access.h"
 
@@ -132,10 +133,10 @@ std::int64_t time_to_go_ms(const goals::Goal& goal, std::vector<std::int64_t> du
 
 std::optional<models::Price> price_of_agent(const std::string& agent, const orchestration::AgentTypes& types,
                                             const models::PriceTable& prices) {
-  const std::size_t slash = agent.find('/');
-  const orchestration::AgentType* type = types.find(agent.substr(0, slash));
+  const config::AgentName name = config::agent_name(agent);
+  const orchestration::AgentType* type = types.find(name.type);
   if (type == nullptr || !type->cli.sign_in.empty() || type->models.empty()) return std::nullopt;
-  auto price = prices.find("", slash == std::string::npos ? type->models.front() : agent.substr(slash + 1));
+  auto price = prices.find("", name.model.empty() ? type->models.front() : name.model);
   return price.ok() ? std::optional(std::move(*price)) : std::nullopt;
 }
 

@@ -3,6 +3,8 @@
 
 #include "base/shortened.h"
 #include "base/value_members.h"
+#include "config/agent_name.h"
+#include "config/model_catalogue.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/course.h"
 #include "orchestration/goal/plan_draft.h"
@@ -91,15 +93,30 @@ class ModelPlanner {
   }
 
  private:
+  // An account may lack the newest model of a tier.
+  Result<Value> ask_model(Value call) {
+    if (!planner_.effort.empty()) call.set("output_config", Value::Map{{"effort", planner_.effort}});
+    while (true) {
+      call.set("model", planner_.model);
+      Result<Value> reply = model_.ask(call);
+      if (reply.ok() ||
+          (reply.error().code() != Code::ModelUnknown && reply.error().code() != Code::ModelKeyRefused))
+        return reply;
+      const std::vector<std::string> others = config::substitutes_of_model(planner_.model);
+      if (others.empty() || !model_.serves(others[0])) return reply;
+      planner_.model = others[0];
+      progress_(reply.error().message() + "; asking " + planner_.model + "\n");
+    }
+  }
+
   Result<Value> ask() {
     Value::List sent = turns_;
     turns_.push_back(turn("user", unsent_));
     unsent_.back().set("cache_control", Value::Map{{"type", "ephemeral"}});
     sent.push_back(turn("user", std::exchange(unsent_, {})));
-    EZ_ASSIGN(Value reply, model_.ask(Value::Map{{"model", request_.model},
-                                                 {"max_tokens", kPlanOutputTokens},
-                                                 {"tools", tools_},
-                                                 {"messages", std::move(sent)}}));
+    EZ_ASSIGN(Value reply,
+              ask_model(Value::Map{
+                  {"max_tokens", kPlanOutputTokens}, {"tools", tools_}, {"messages", std::move(sent)}}));
     if (reply.string_or("stop_reason", "") == "refusal")
       return Error(Code::ModelDeclined, "the model would not plan this: " + words_of(reply));
     // After its last call a model may have nothing to add.
@@ -142,6 +159,7 @@ class ModelPlanner {
 
   PlannerModel& model_;
   const PlanRequest& request_;
+  config::AgentName planner_ = config::agent_name("", request_.model);
   const Progress& progress_;
   goals::PlanDraft draft_;
   Value::List tools_;

@@ -155,7 +155,7 @@ TEST(Estimate, AddsUpTasksAndFollowsTheLongestPath) {
     {"edit":"add_task","id":"whole","run":"x","verify":"x","dependencies":["page","art"]}])");
   ASSERT_TRUE(apply_edits(goal, *edits, {}).ok());
   const auto prices = models::PriceTable::parse(
-      R"({"dated":"2026-01-01","models":[{"provider":"anthropic","model":"claude-opus-5-5","input":1000000,)"
+      R"({"dated":"2026-01-01","models":[{"provider":"anthropic","model":"claude-opus-5-6","input":1000000,)"
       R"("output":10000000,"cache_read":100000,"context_tokens":1000,"max_output_tokens":1000}]})");
   ASSERT_TRUE(prices.ok());
   const Estimate estimate = estimate_plan(goal, plan_request().types, *prices, false);

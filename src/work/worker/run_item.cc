@@ -5,6 +5,7 @@
 #include "checks/judge/final_check.h"
 #include "config/sandbox_choice.h"
 #include "worker/attempt/equal_failures.h"
+#include "worker/attempt/roles.h"
 #include "worker/calls/server_calls.h"
 #include "worker/explore/explore_step.h"
 #include "worker/goal/goal_runner.h"
@@ -93,7 +94,9 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     if (*runner != nullptr && job.item.is<protocol::ReviewTask>())
       return review_commit({job, ports.agents, server, nullptr});
     if (*runner != nullptr && job.item.is<protocol::ApplyTask>()) return checks::check_apply(job);
-    AttemptKnowledge knowledge(job, server != nullptr ? &server->knowledge : nullptr);
+    const auto on_middle = with_middle_author(job, ports.agents);
+    AttemptKnowledge knowledge(on_middle ? job.of(*on_middle) : job,
+                               server != nullptr ? &server->knowledge : nullptr);
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge, item.goal->looks_at};
     if (*runner != nullptr && job.item.is<protocol::SetupTask>())
       return knowledge.reported(run_setup_task(attempt, std::move(*runner)));

@@ -1094,6 +1094,7 @@ GetRunCostsAnswer_Items_Item = TypedDict("GetRunCostsAnswer_Items_Item", {
     "output_tokens": NotRequired["int"],
     "provider": NotRequired["str"],
     "replayed": NotRequired["bool"],
+    "role": NotRequired["str | None"],
     "source": NotRequired["Literal['gateway', 'agent', 'unsettled', 'child', 'subscription', 'extra_usage']"],
     "subscription_microusd": NotRequired["int"],
     "task": NotRequired["str | None"],

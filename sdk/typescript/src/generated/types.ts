@@ -1399,6 +1399,8 @@ export type GetRunCostsAnswer = {
     provider?: string;
     /** Answered from a cassette. */
     replayed?: boolean;
+    /** author, reviewer, planner, tester or resolver; null if it is not known. */
+    role?: string | null;
     /** Who says so: the gateway metered it, the agent claimed it, it was set aside and lost sight of, so it counts as spent, or a run that the task started cost it. */
     source?: "gateway" | "agent" | "unsettled" | "child" | "subscription" | "extra_usage";
     /** The list price of what subscriptions included; no part of the cost. */

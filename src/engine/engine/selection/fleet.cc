@@ -2,6 +2,7 @@
 
 #include <fnmatch.h>
 
+#include "config/agent_name.h"
 #include "core/auction.h"
 #include "core/run_plan.h"
 #include "core/selection.h"
@@ -28,7 +29,7 @@ const core::pb::ModelOffer* unknown_offer() {
 bool task_allows(const orchestration::AgentNeed& need, const std::string& model) {
   return need.models.empty() || model.empty() ||
          std::any_of(need.models.begin(), need.models.end(), [&](const std::string& pattern) {
-           return ::fnmatch(pattern.c_str(), model.c_str(), 0) == 0;
+           return ::fnmatch(pattern.c_str(), config::agent_name("", model).model.c_str(), 0) == 0;
          });
 }
 
@@ -85,14 +86,13 @@ Crew& Fleet::crew(const std::string& type, const std::vector<std::string>& capab
 
 void Fleet::add(std::vector<AgentOption>& out, const std::string& name,
                 const std::vector<std::string>& capabilities, const core::Run* run) {
-  const std::string type = core::type_part(name);
-  const std::string model = core::model_part(name);
+  const auto [type, model, effort] = config::agent_name(name);
   Crew& workers = crew(type, capabilities, run);
   if (workers.places == 0) return;
   const std::size_t before = out.size();
   for (const core::pb::ModelOffer* offer : workers.offers) {
     if (model.empty() || offer->model() == model)
-      out.push_back({type + "/" + offer->model(), offer, &workers});
+      out.push_back({type + "/" + offer->model() + (effort.empty() ? "" : "/" + effort), offer, &workers});
   }
   if (out.size() == before) out.push_back({name, unknown_offer(), &workers});
 }

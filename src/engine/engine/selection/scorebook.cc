@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "config/agent_name.h"
 #include "config/text.h"
 #include "core/outcomes.h"
 #include "core/selection.h"
@@ -51,7 +52,7 @@ core::pb::PullLesson::Shift first_shift(const core::pb::AgentScore& record, sele
 }
 
 std::string agent_family(const std::string& agent) {
-  return core::type_part(agent) + "/" + config::model_family(core::model_part(agent));
+  return core::type_part(agent) + "/" + config::model_family(config::agent_name(agent).model);
 }
 
 }  // namespace

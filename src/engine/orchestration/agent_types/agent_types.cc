@@ -5,26 +5,39 @@
 
 #include "base/ascii.h"
 #include "base/check.h"
+#include "config/model_catalogue.h"
 #include "config/text.h"
 #include "orchestration/agent_types/agent_types_cli.h"
+#include "orchestration/agent_types/roles.h"
 #include "orchestration/file/decoder.h"
 
 namespace ez::orchestration {
 namespace {
 
 // The last two are the server's (healing/config.h).
-constexpr std::array<std::string_view, 6> kFileKeys{"version", "system_prompt", "cli_prompt",
-                                                    "types",   "autoscaling",   "health"};
+constexpr std::array<std::string_view, 7> kFileKeys{"version", "authors",     "system_prompt", "cli_prompt",
+                                                    "types",   "autoscaling", "health"};
 constexpr std::array<std::string_view, 9> kTypeKeys{
     "runner", "models", "speciality", "system_prompt", "capabilities", "limits", "cli", "acp", "effort"};
 constexpr std::array<std::string_view, 7> kEfforts{"unset", "auto", "low", "medium", "high", "xhigh", "max"};
 constexpr std::array<std::string_view, 6> kLimitKeys{"max_turns",         "max_tokens",      "context_tokens",
                                                      "max_output_tokens", "command_timeout", "checks"};
 constexpr std::array<std::string_view, 3> kRunners{"llm", "cli", "acp"};
+constexpr std::array<std::string_view, 2> kAuthorModels{"own", "middle"};
 constexpr std::size_t kMaxCapabilities = 32;
 
 bool is_model(std::string_view text) {
   return !text.empty() && text.size() <= 200 && is_alphanumeric_or(text, "-_./:@+");
+}
+
+void expand_tiers(AgentType& type) {
+  for (const std::string& name : std::exchange(type.models, {})) {
+    const std::vector<std::string> tier = config::models_of_tier(name, program_of(type));
+    if (tier.empty()) type.models.push_back(name);
+    for (const std::string& model : tier) {
+      if (std::ranges::count(type.models, model) == 0) type.models.push_back(model);
+    }
+  }
 }
 
 class Reader {
@@ -43,6 +56,7 @@ class Reader {
     if (!file.get("version")) decoder_.error(tree.root(), "the file has no `version`", "Write `version: 1`.");
     file.read_text("system_prompt", out_.system_prompt, kMaxPromptBytes);
     file.read_text("cli_prompt", out_.cli_prompt, kMaxPromptBytes);
+    if (const auto word = file.read_word("authors", kAuthorModels)) out_.middle_authors = *word == 1;
     if (const auto types = file.get("types")) read_types(*types);
     return end();
   }
@@ -100,6 +114,12 @@ class Reader {
     read_capabilities(fields, type);
     read_limits(fields, type.limits);
     read_program(key, fields, type);
+    expand_tiers(type);
+    if (type.models.size() > kMaxModelsOfType)
+      decoder_.error(
+          key,
+          "its tiers give " + in_quotes(name) + " more than " + std::to_string(kMaxModelsOfType) + " models",
+          "Name fewer.");
     if (is_new && !fields.get("runner") && !fields.get("acp")) {
       decoder_.error(key, "the new type " + in_quotes(name) + " has no `runner`", "Write `runner: llm`.");
       return;
@@ -128,8 +148,9 @@ class Reader {
   // What its runner cannot do without. A part that is there and wrong was reported already.
   void check_whole(const std::string& name, NodeId key, const Fields& fields, const AgentType& type) {
     if (type.runner == "cli") {
-      if (fields.get("effort"))
-        decoder_.error(*fields.key("effort"), "`effort` is for types with `runner: llm`",
+      if (fields.get("effort") && !takes_effort(type))
+        decoder_.error(*fields.key("effort"),
+                       "`effort` is for types with `runner: llm`, or whose `cli` names {effort}",
                        "Set it in the program's own command or settings.");
       if (type.cli.command.empty() && !fields.get("cli") && !says_acp(fields))
         decoder_.error(key, "the type " + in_quotes(name) + " has no `cli`",

@@ -46,7 +46,7 @@ struct CliAgent {
   std::string mcp;                    // how one MCP server stands in its configuration; empty: it takes none
   std::vector<std::string> sign_in;   // of the worker's user: paths below the home, and variables as $NAME
   std::vector<std::string> hosts;     // that it reaches without the task's network; "*.x.y" is all below x.y
-  std::vector<std::string> allow;     // what it may do beyond the sandbox: apps, triggers, web
+  std::vector<std::string> allow;     // what is otherwise off: apps, triggers, web, session-tools
   std::string events = "text";        // how its output is read: kCliEvents
   std::int64_t silence_ms = 900'000;  // printing nothing for so long, it counts as stuck
   std::int64_t linger_ms = 10'000;    // that it may live after its result
@@ -62,13 +62,14 @@ struct AgentType {
   std::vector<std::string> capabilities;  // what a worker of this type says of itself, besides its own
   AgentTypeLimits limits;
   CliAgent cli;
-  std::string effort = {};  // of an llm type; empty: no thinking is asked for
+  std::string effort = {};  // empty: none is asked for
 };
 
 struct AgentTypes {
   std::string system_prompt;     // of all llm types
   std::string cli_prompt;        // what all cli types are told after the task
   std::vector<AgentType> types;  // sorted by name
+  bool middle_authors = false;   // `authors: middle`
   [[nodiscard]] const AgentType* find(std::string_view name) const;
 };
 

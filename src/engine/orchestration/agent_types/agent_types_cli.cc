@@ -12,8 +12,9 @@ constexpr std::array<std::string_view, 15> kCliKeys{"command", "env",    "files"
                                                     "otel",    "resume", "session", "reads",   "allow"};
 constexpr std::size_t kMaxHosts = 50;
 constexpr std::size_t kMaxLeaves = 20;
-constexpr std::array<std::string_view, 10> kPlaceholders{
-    "prompt", "prompt_file", "model", "gateway", "key", "max_turns", "mcp", "proxy", "otel", "image"};
+constexpr std::array<std::string_view, 11> kPlaceholders{"prompt", "prompt_file", "model", "gateway",
+                                                         "key",    "max_turns",   "mcp",   "proxy",
+                                                         "otel",   "image",       "effort"};
 constexpr std::array<std::string_view, 2> kMcpPlaceholders{"name", "url"};
 constexpr std::size_t kMaxPathBytes = 200;
 constexpr std::int64_t kAcpLingerMs = 2'000;  // many of them outlive the end of their input
@@ -126,8 +127,10 @@ class CliReader {
     read_names(fields, "resume", out_.resume, "a word of the command", is_word);
     read_names(fields, "session", out_.session, "a folder below the home", is_path_below);
     read_names(fields, "reads", out_.reads, "a pattern of paths", is_word);
-    read_names(fields, "allow", out_.allow, "one of apps, triggers and web",
-               [](std::string_view text) { return text == "apps" || text == "triggers" || text == "web"; });
+    read_names(fields, "allow", out_.allow, "one of apps, triggers, web and session-tools",
+               [](std::string_view text) {
+                 return text == "apps" || text == "triggers" || text == "web" || text == "session-tools";
+               });
     if (const auto events = fields.read_word("events", kCliEvents)) out_.events = kCliEvents[*events];
     fields.read_duration("silence", out_.silence_ms, 1'000, false);
     fields.read_duration("linger", out_.linger_ms, 100, false);

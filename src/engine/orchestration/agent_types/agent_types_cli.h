@@ -3,6 +3,7 @@
 //   {prompt}       the task as text: in the command only
 //   {prompt_file}  a file with it
 //   {model}        the first of the type's models, or the task's own
+//   {effort}       of the task or the type; without one, its argument or variable is left out
 //   {gateway}      where it reaches the model gateway, "http://127.0.0.1:17878"
 //   {key}          its key there, good for this attempt only: not in the command, which others could see
 //   {max_turns}    the limit of the type or of the task

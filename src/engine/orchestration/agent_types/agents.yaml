@@ -1,5 +1,6 @@
 # The agent types that ez knows without being told: docs/formats/agent-types.md has every key.
 # A file of your own (<data>/agents.yaml, or `ez agent --agents-file`) changes single keys or adds types.
+# "VENDOR:strong" and "VENDOR:middle" are tiers of config/model_catalogue.json.
 version: 1
 
 system_prompt: |
@@ -15,7 +16,7 @@ cli_prompt: |
 types:
   claude:
     runner: llm
-    models: [claude-opus-5-5, claude-sonnet-5-5]
+    models: ["anthropic:strong", "anthropic:middle"]
     speciality: architecture, large changes across many files, reviews, security
     effort: auto
     system_prompt: |
@@ -23,7 +24,7 @@ types:
 
   gpt:
     runner: llm
-    models: [gpt-6.2-sol, gpt-6.1-sol]
+    models: ["openai:middle"]
     speciality: algorithms, APIs, data models, back ends
     effort: auto
     system_prompt: |
@@ -31,7 +32,7 @@ types:
 
   deepseek:
     runner: llm
-    models: [deepseek-flash, deepseek-v4-pro]
+    models: ["deepseek:middle", "deepseek:strong"]
     speciality: tests, bug hunting, performance, mechanical changes at a low price
     limits: {context_tokens: 110000}
     system_prompt: |
@@ -39,7 +40,7 @@ types:
 
   mistral:
     runner: llm
-    models: [mistral-medium-latest, mistral-large-latest]
+    models: ["mistral:middle", "mistral:strong"]
     speciality: user interfaces, documentation, scripts
     limits: {context_tokens: 110000}
     system_prompt: |
@@ -47,20 +48,22 @@ types:
 
   gemini:
     runner: llm
-    models: [gemini-3.8-flash, gemini-4-hydrogen]
+    models: ["gemini:middle"]
     speciality: long contexts, audits of whole repositories, deployment
     limits: {context_tokens: 400000}
     system_prompt: |
       Use the room you have: read widely before you judge, and name the places that your findings rest on.
 
   # Command-line agents: docs/agents/command-line-agents.md. Each has to be installed where the worker runs.
+  # Every call pays for every tool, so Claude Code goes without those for a long-lived, attended session.
   claude-code:
     runner: cli
-    models: [claude-opus-5-5, claude-sonnet-5-5]
+    models: ["anthropic:strong", "anthropic:middle"]
     speciality: Claude Code, Anthropic's command-line agent
     cli:
       command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, bypassPermissions,
                 --strict-mcp-config, --mcp-config, /home/ez/mcp.json, --max-turns, "{max_turns}", --model, "{model}",
+                "--disallowedTools=CronCreate,CronDelete,CronList,ScheduleWakeup,Monitor,PushNotification,EnterWorktree,ExitWorktree,ListAgents,ReportFindings,Workflow",
                 --disallowedTools=WebSearch, --disallowedTools=WebFetch, "{resume}", --, "{prompt}"]
       resume: [--continue]
       session: [.claude/projects]
@@ -70,6 +73,7 @@ types:
         ANTHROPIC_AUTH_TOKEN: "{key}"
         ANTHROPIC_DEFAULT_HAIKU_MODEL: "{model}"   # for its small side calls: no other model is assumed
         CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: "1"
+        CLAUDE_CODE_EFFORT_LEVEL: "{effort}"
         CLAUDE_CODE_ENABLE_TELEMETRY: "{otel}"
         CLAUDE_CODE_ENHANCED_TELEMETRY_BETA: "{otel}"
         CLAUDE_CODE_MAX_RETRIES: "2"               # the gateway has tried what helps
@@ -84,11 +88,11 @@ types:
 
   codex:
     runner: cli
-    models: [gpt-6.1-sol, gpt-6.2-sol]
+    models: ["openai:middle"]
     speciality: Codex, OpenAI's command-line agent
     cli:
       command: [codex, exec, "{resume}", --json, --skip-git-repo-check, --dangerously-bypass-approvals-and-sandbox,
-                "--image={image}", --model, "{model}", --, "{prompt}"]
+                "--image={image}", "--config=model_reasoning_effort={effort}", --model, "{model}", --, "{prompt}"]
       resume: [resume, --last]
       session: [.codex/sessions]
       reads: [/AGENTS.md, /.agents/skills/]
@@ -128,7 +132,7 @@ types:
 
   gemini-cli:
     runner: cli
-    models: [gemini-3.8-flash, gemini-3.1-pro-preview]
+    models: ["gemini:middle", "gemini:strong"]
     speciality: Gemini CLI, Google's command-line agent
     cli:
       command: [gemini, "--prompt={prompt}", --output-format, stream-json, --approval-mode, yolo, --model, "{model}",
@@ -156,7 +160,7 @@ types:
 
   aider:
     runner: cli
-    models: [gpt-6.2-sol, claude-sonnet-5-5]
+    models: ["openai:middle", "anthropic:middle"]
     speciality: aider, pair programming in small exact edits
     cli:
       command: [aider, --message-file, "{prompt_file}", --model, "openai/{model}", --yes-always, --no-auto-commits,
@@ -182,7 +186,7 @@ types:
 
   copilot:
     runner: cli
-    models: [gpt-6.2-sol, claude-sonnet-5-5]
+    models: ["openai:middle", "anthropic:middle"]
     speciality: GitHub Copilot CLI, with models of the gateway
     cli:
       command: [copilot, --prompt, "{prompt}", --allow-all-tools, --allow-all-paths, --no-ask-user, --no-color,
@@ -199,7 +203,7 @@ types:
 
   goose:
     runner: cli
-    models: [gpt-6.2-sol, claude-sonnet-5-5]
+    models: ["openai:middle", "anthropic:middle"]
     speciality: Goose, an agent of many tools
     cli:
       command: [goose, run, --instructions, "{prompt_file}", --no-session, --max-turns, "{max_turns}"]
@@ -221,7 +225,7 @@ types:
 
   kimi:
     acp: [kimi, acp]
-    models: [kimi-k3, claude-sonnet-5-5]
+    models: [kimi-k3, "anthropic:middle"]
     speciality: Kimi Code, Moonshot's command-line agent
     cli:
       env:
@@ -247,7 +251,7 @@ types:
 
   opencode:
     acp: [opencode, acp]
-    models: [claude-sonnet-5-5, gpt-6.2-sol]
+    models: ["anthropic:middle", "openai:middle"]
     speciality: opencode, an open agent for any model
     cli:
       session: [.opencode-session]                 # its usual folder may hold a sign-in
@@ -279,7 +283,7 @@ types:
 
   qwen-code:
     acp: [qwen, --acp, --approval-mode, yolo, --auth-type, openai, --model, "{model}", --max-session-turns, "{max_turns}"]
-    models: [qwen3-coder-plus, claude-sonnet-5-5]
+    models: [qwen3-coder-plus, "anthropic:middle"]
     speciality: Qwen Code, Alibaba's command-line agent
     cli:
       env:
@@ -306,11 +310,12 @@ types:
   # their vendor's hosts and nothing else. docs/agents/command-line-agents.md#subscriptions
   claude-code-subscription:
     runner: cli
-    models: [claude-opus-5-5, claude-sonnet-5-5]
+    models: ["anthropic:strong", "anthropic:middle"]
     speciality: Claude Code on the subscription of whoever started the worker
     cli:
       command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, bypassPermissions,
                 --strict-mcp-config, --mcp-config, /home/ez/mcp.json, --max-turns, "{max_turns}", --model, "{model}",
+                "--disallowedTools=CronCreate,CronDelete,CronList,ScheduleWakeup,Monitor,PushNotification,EnterWorktree,ExitWorktree,ListAgents,ReportFindings,Workflow",
                 --disallowedTools=RemoteTrigger, --disallowedTools=WebSearch, --disallowedTools=WebFetch,
                 "{resume}", --, "{prompt}"]
       resume: [--continue]
@@ -319,6 +324,7 @@ types:
       env:
         HTTPS_PROXY: "{proxy}"
         CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: "1"
+        CLAUDE_CODE_EFFORT_LEVEL: "{effort}"
         DISABLE_AUTOUPDATER: "1"
         ENABLE_TOOL_SEARCH: "false"
         IS_SANDBOX: "1"
@@ -331,11 +337,11 @@ types:
 
   codex-subscription:
     runner: cli
-    models: [gpt-6.1-sol, gpt-6.2-sol]
+    models: ["openai:middle"]
     speciality: Codex on the subscription of whoever started the worker
     cli:
       command: [codex, exec, "{resume}", --json, --skip-git-repo-check, --dangerously-bypass-approvals-and-sandbox,
-                "--image={image}", --model, "{model}", --, "{prompt}"]
+                "--image={image}", "--config=model_reasoning_effort={effort}", --model, "{model}", --, "{prompt}"]
       resume: [resume, --last]
       session: [.codex/sessions]
       reads: [/AGENTS.md, /.agents/skills/]
@@ -362,7 +368,7 @@ types:
 
   gemini-cli-subscription:
     runner: cli
-    models: [gemini-3.8-flash, gemini-3.1-pro-preview]
+    models: ["gemini:middle", "gemini:strong"]
     speciality: Gemini CLI on the Google account of whoever started the worker
     cli:
       command: [gemini, "--prompt={prompt}", --output-format, stream-json, --approval-mode, yolo, --model, "{model}",

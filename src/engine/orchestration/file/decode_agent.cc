@@ -3,6 +3,7 @@
 #include <array>
 #include <string>
 
+#include "config/agent_name.h"
 #include "config/text.h"
 #include "orchestration/file/decode_selection.h"
 #include "orchestration/file/decoder.h"
@@ -90,6 +91,10 @@ void read_agent(Decoder& decoder, const Fields& fields, AgentNeed& out) {
     }
   }
   agent.read_text("model", out.model, 200);
+  if (const auto node = agent.get("model")) {
+    const std::string problem = config::effort_problem(config::agent_name("", out.model));
+    if (!problem.empty()) decoder.error(*node, problem, "Write `model: claude-sonnet-5-6/high`.");
+  }
   agent.read_uint("max_turns", out.max_turns, 1, 10'000);
   agent.read_uint("max_tokens", out.max_tokens, 1'000, 4'000'000'000U);
   if (!agent.get("capabilities")) return;

@@ -5,6 +5,7 @@
 
 #include "config/text.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/file/decode_selection.h"
 #include "orchestration/file/decoder.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/file/schema.h"
@@ -45,7 +46,8 @@ class CheckReader {
   }
 
   std::string agent_type(NodeId node) {
-    if (!tree_.is_scalar(node) || !config::is_name(tree_.text(node)) || says(node, "exec")) {
+    const bool is_agent = config::is_name(tree_.text(node)) || is_agent_choice(tree_.text(node));
+    if (!tree_.is_scalar(node) || !is_agent || says(node, "exec")) {
       decoder_.error(node, "an agent cannot be " + in_quotes(tree_.text(node)),
                      "Write an agent type other than exec, for example `gpt`.");
     }

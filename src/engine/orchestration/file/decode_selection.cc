@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "config/agent_name.h"
 #include "config/text.h"
 #include "orchestration/file/check_rules.h"
 
@@ -11,6 +12,7 @@ bool is_agent_choice(std::string_view text) {
   const std::string_view type = text.substr(0, text.find('/'));
   return config::is_name(type) && type != "exec" && type != "merge" && type != kAutoType &&
          text.size() <= 200 && !text.ends_with('/') &&
+         config::effort_problem(config::agent_name(text)).empty() &&
          std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c <= '~'; });
 }
 

@@ -6,6 +6,7 @@
 #include <mutex>
 
 #include "base/json.h"
+#include "config/model_catalogue.h"
 #include "models/cassette/codec.h"
 #include "models/dialect/dialect.h"
 #include "telemetry/redact.h"
@@ -35,9 +36,14 @@ class MemoryCassette final : public Cassette {
     std::size_t number = 0;
     {
       const std::lock_guard<std::mutex> lock(mutex_);
-      auto found = by_hash_.find(hash);
-      if (found == by_hash_.end()) found = by_hash_.find(turn_key(path, body, PromptWording::kCurrent));
-      if (found == by_hash_.end()) found = by_hash_.find(plan_key(path, body, PromptWording::kCurrent));
+      auto found = answers_to(hash, path, body);
+      // A recording outlives the default model that it was made with.
+      for (const std::string& model : config::substitutes_of_model(body.string_or("model", ""))) {
+        if (found != by_hash_.end()) break;
+        Value earlier = body;
+        earlier.set("model", model);
+        found = answers_to(request_hash(request.method, path, earlier), path, earlier);
+      }
       if (found == by_hash_.end() && rules_.by_task()) {
         return Error(Code::CassetteMiss, "the cassette has no answer for the task \"" + request.task +
                                              "\" at " + std::string(path));
@@ -130,6 +136,15 @@ class MemoryCassette final : public Cassette {
   }
 
  private:
+  using EntryIndex = std::map<std::string, std::vector<std::size_t>>;
+
+  [[nodiscard]] EntryIndex::const_iterator answers_to(const std::string& hash, std::string_view path,
+                                                      const Value& body) const {
+    auto found = by_hash_.find(hash);
+    if (found == by_hash_.end()) found = by_hash_.find(turn_key(path, body, PromptWording::kCurrent));
+    return found != by_hash_.end() ? found : by_hash_.find(plan_key(path, body, PromptWording::kCurrent));
+  }
+
   [[nodiscard]] Result<Value> canonical(const RecordedRequest& request,
                                         const Substitutions& substitutions) const {
     if (rules_.by_task()) return Value(Value::Map{{"task", request.task}});
@@ -188,7 +203,7 @@ class MemoryCassette final : public Cassette {
   const CassetteLimits limits_;
   mutable std::mutex mutex_;
   std::vector<CassetteEntry> entries_;
-  std::map<std::string, std::vector<std::size_t>> by_hash_;
+  EntryIndex by_hash_;
   std::map<std::string, std::map<std::string, std::size_t>> scopes_;
   std::size_t bytes_ = 0;
 };

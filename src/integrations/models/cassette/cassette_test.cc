@@ -66,6 +66,18 @@ TEST(Cassette, ByTaskGivesEachTaskItsAnswersInOrderWhateverItAsks) {
   EXPECT_FALSE(Cassette::create(*parse_json(R"({"by": "turn"})")).ok());
 }
 
+TEST(Cassette, OutlivesTheDefaultModelOfItsTime) {
+  const auto of = [](std::string_view model) {
+    RecordedRequest request = ask("hi");
+    request.body.replace(request.body.find("m\","), 1, model);
+    return request;
+  };
+  const auto cassette = make();
+  add(*cassette, of("claude-opus-5-5"), answer({"old"}));
+  EXPECT_EQ(cassette->play("r1", of("claude-opus-5-6"), {})->answer->chunks.front(), "old");
+  EXPECT_FALSE(cassette->play("r2", of("claude-sonnet-5-6"), {}).ok());
+}
+
 TEST(Cassette, ReplaysWithItsChunks) {
   const auto cassette = make();
   const std::vector<std::string> chunks{"event: a\nda", "ta: {\"x\":\"w\xc3", "\xb6rld\"}\n\n", ""};

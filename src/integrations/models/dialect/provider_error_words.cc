@@ -213,6 +213,8 @@ std::optional<ErrorKind> kind_of_words(const ProviderError& error) {
                                                                                : ErrorKind::kQuota;
   }
   if (says_context(error, message)) return ErrorKind::kContextTooLong;
+  // Anthropic's newest models are closed to organizations with zero data retention.
+  if (message.find("must have data retention enabled") != std::string::npos) return ErrorKind::kNotFound;
   for (const std::string_view word : {std::string_view(error.type), std::string_view(error.code)}) {
     if (word == "rate_limit_error" || word == "rate_limit_exceeded" || word == "RESOURCE_EXHAUSTED") {
       return ErrorKind::kRateLimit;

@@ -43,11 +43,16 @@ void RendererBase::add_user_name(Value& body) {
   body.set("user", request_.user);
 }
 
+std::string RendererBase::fitted_effort(const std::string& asked) const {
+  std::string effort = same_ ? asked : nearest_effort(traits_, asked);
+  if (effort != asked) losses_.drop("effort above " + effort);
+  return effort;
+}
+
 std::string RendererBase::reasoning_effort() const {
   if (!request_.thinking) return {};
   const Thinking& thinking = *request_.thinking;
-  if (!same_ && (thinking.effort == "max" || thinking.effort == "xhigh")) return "high";
-  if (!thinking.effort.empty() || !thinking.enabled) return thinking.effort;
+  if (!thinking.effort.empty() || !thinking.enabled) return fitted_effort(thinking.effort);
   // Anthropic counts tokens, OpenAI has words.
   const std::int64_t budget = thinking.budget_tokens;
   return budget > 0 && budget < 4'096 ? "low" : budget >= 16'384 ? "high" : "medium";

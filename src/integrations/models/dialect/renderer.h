@@ -25,6 +25,8 @@ class RendererBase {
   // Whether the tool at that place of the request is hosted. It is then added, dropped or refused.
   bool take_hosted_tool(std::size_t place, Value::List& tools);
   void drop_seed_and_penalties();
+  // The level that the model takes; a lower one is reported.
+  [[nodiscard]] std::string fitted_effort(const std::string& asked) const;
 
   // Of both OpenAI dialects.
   void add_user_name(Value& body);

@@ -34,6 +34,8 @@ constexpr std::array kNames{
     TraitName{"budget_thinking", &UpstreamTraits::budget_thinking},
     TraitName{"adaptive_thinking", &UpstreamTraits::adaptive_thinking},
     TraitName{"disabled_thinking", &UpstreamTraits::disabled_thinking},
+    TraitName{"xhigh_effort", &UpstreamTraits::xhigh_effort},
+    TraitName{"max_effort", &UpstreamTraits::max_effort},
     TraitName{"sampling", &UpstreamTraits::sampling},
     TraitName{"stop_sequences", &UpstreamTraits::stop_sequences},
     TraitName{"forced_tools", &UpstreamTraits::forced_tools},
@@ -62,7 +64,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 4> kMembers{
 constexpr std::array kTable{
     TraitLine{"*", "*",
               "-sampling -forced_tools -reasoning_effort -output_effort -max_completion_tokens -late_system "
-              "members=common",
+              "-xhigh_effort -max_effort members=common",
               ""},
     TraitLine{"openai", "*",
               "-sampling +forced_tools +reasoning_effort +max_completion_tokens -max_tokens -stop_sequences "
@@ -124,6 +126,17 @@ constexpr std::array kTable{
         "*",
         "*claude-opus-5-* *claude-sonnet-5-* *claude-haiku-5-* *claude-*-6* *claude-fable-* *claude-mythos-*",
         "+output_effort", "https://github.com/can1357/oh-my-pi/issues/12939"},
+    TraitLine{"*", "*claude-*-4-6*", "+max_effort",
+              "https://www.npmjs.com/package/@anthropic-ai/claude-code"},
+    TraitLine{"*",
+              "*claude-opus-4-7* *claude-opus-4-8* *claude-opus-5* *claude-sonnet-5* *claude-haiku-5* "
+              "*claude-fable-* *claude-mythos-*",
+              "+xhigh_effort +max_effort", "https://www.npmjs.com/package/@anthropic-ai/claude-code"},
+    TraitLine{"*", "gpt-5.2* gpt-5.3* gpt-5.4* gpt-5.5*", "+xhigh_effort",
+              "https://developers.openai.com/api/docs/models/gpt-5.4"},
+    TraitLine{"*", "gpt-5.6* gpt-6*", "+xhigh_effort +max_effort",
+              "https://developers.openai.com/api/docs/models"},
+    TraitLine{"deepseek", "*", "+max_effort", "https://api-docs.deepseek.com/guides/thinking_mode"},
     TraitLine{"*", "*gemini-3*", "+signed_calls", "https://github.com/Gitlawb/openclaude/issues/67"},
     TraitLine{"*", "gemini-1* gemini-2* gemma-*", "-signed_calls",
               "https://ai.google.dev/gemini-api/docs/thought-signatures"},
@@ -218,6 +231,11 @@ UpstreamTraits traits_of(std::string_view vendor, std::string_view model, Passag
     if (!set_flag(traits, name, value != 0)) (void)set_number(traits, name, value);
   }
   return traits;
+}
+
+std::string nearest_effort(const UpstreamTraits& traits, std::string effort) {
+  if (effort == "max" && !traits.max_effort) effort = "xhigh";
+  return effort == "xhigh" && !traits.xhigh_effort ? "high" : effort;
 }
 
 bool takes_member(const UpstreamTraits& traits, std::string_view member) {

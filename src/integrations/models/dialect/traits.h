@@ -40,6 +40,8 @@ struct UpstreamTraits {
   bool adaptive_thinking = true;  // takes thinking of type "adaptive"
   bool disabled_thinking = true;  // thinking can be turned off
   // All:
+  bool xhigh_effort = true;    // takes that level of effort
+  bool max_effort = true;      // likewise
   bool sampling = true;        // takes temperature, top_p, top_k
   bool stop_sequences = true;  // takes stop sequences
   bool forced_tools = true;    // takes a tool_choice that forces a call
@@ -78,6 +80,9 @@ enum class Passage : std::uint8_t { kTranslated, kPassed };
 // is translated; what passes stays as the client wrote it where nobody knows better.
 [[nodiscard]] UpstreamTraits traits_of(std::string_view vendor, std::string_view model, Passage passage,
                                        const TraitSettings& own = {});
+
+// `effort`, or the next lower level if the model lacks it.
+[[nodiscard]] std::string nearest_effort(const UpstreamTraits& traits, std::string effort);
 
 // Whether a Chat server with these traits takes a top-level member of that name.
 [[nodiscard]] bool takes_member(const UpstreamTraits& traits, std::string_view member);

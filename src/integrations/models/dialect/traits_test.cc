@@ -27,6 +27,27 @@ UpstreamTraits passed(std::string_view vendor, std::string_view model, const Tra
   return traits_of(vendor, model, Passage::kPassed, own);
 }
 
+TEST(Traits, AnEffortIsSentOrItsLoweringIsReported) {
+  const auto check = [](Dialect to, const char* vendor, const char* model, const std::string& asked,
+                        const std::string& sent) {
+    const std::string effort = to == kA ? R"("reasoning_effort":")" + asked + "\""
+                                        : R"("output_config":{"effort":")" + asked + "\"}";
+    const auto request = parse_request(
+        to == kA ? kC : kA,
+        R"({"model":"m","max_tokens":9,"messages":[{"role":"user","content":"hi"}],)" + effort + "}");
+    const auto rendered = render_request(to, *request, model, translated(vendor, model));
+    EXPECT_THAT(rendered->body, HasSubstr("effort\":\"" + sent + "\"")) << model;
+    EXPECT_EQ(std::ranges::count(rendered->dropped, "effort above " + sent), asked == sent ? 0 : 1) << model;
+  };
+  check(kR, "openai", "gpt-6-luna", "max", "max");
+  check(kR, "openai", "gpt-5.5", "max", "xhigh");
+  check(kC, "gemini", "gemini-3.8-flash", "max", "high");
+  check(kC, "deepseek", "deepseek-flash", "max", "max");
+  check(kA, "anthropic", "claude-sonnet-5-6", "xhigh", "xhigh");
+  check(kA, "anthropic", "claude-opus-4-6", "xhigh", "high");
+  check(kA, "anthropic", "claude-opus-4-6", "max", "max");
+}
+
 TEST(Traits, NewModelsOfAVendorGetItsNewestRules) {
   for (const char* model : {"claude-opus-5-5", "claude-fable-5-1", "claude-zeta-9", "Claude-Opus-5.5"}) {
     const UpstreamTraits traits = translated("anthropic", model);

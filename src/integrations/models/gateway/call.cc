@@ -209,7 +209,7 @@ void Call::retry(const ProviderError& error) {
 
 UsageKey Call::usage_key() {
   return {target().provider->name, target().model,
-          providers_->pool(*target().provider).key(attempt_.key).label, false};
+          providers_->pool(*target().provider).key(attempt_.key).label, false, request_.role};
 }
 
 void Call::settle(UsageSum sum) {
@@ -219,7 +219,7 @@ void Call::settle(UsageSum sum) {
   const bool sent = attempts_ > 0;
   const bool provider_ended_it = summary() != nullptr && summary()->failed;
   if (sent && !provider_ended_it) note_reachability(attempt_, sum);
-  UsageKey key = sent ? usage_key() : UsageKey{"", plan_.model, "", false};
+  UsageKey key = sent ? usage_key() : UsageKey{"", plan_.model, "", false, request_.role};
   if (sum.microusd > plan_.upper_microusd) sum.microusd = plan_.upper_microusd;
   core_.metrics.usage(key, sum);
   settled_.add(sum);

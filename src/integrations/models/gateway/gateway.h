@@ -62,6 +62,7 @@ struct CallRequest {
   std::string id;                                       // of the request; unique enough to make ids of
   Substitutions substitutions;                          // of a cassette: what differs from run to run
   std::function<void(const CallSummary&)> on_end = {};  // must not block
+  std::string role = {};                                // config/cost_role.h
 };
 
 // Whether a header of a client goes on to a provider of its dialect.

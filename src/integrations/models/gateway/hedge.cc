@@ -242,7 +242,7 @@ void Call::settle_leg(const Leg& leg, http::CallEnd end) {
   const bool sent = end != http::CallEnd::kNoConnect && end != http::CallEnd::kRefused;
   if (sent && leg.status_ == 0) sum = most_of(to, std::nullopt);
   if (end != http::CallEnd::kCancelled) note_reachability(leg.attempt_, sum);
-  UsageKey key{to.provider->name, to.model, pool.key(leg.attempt_.key).label, false};
+  UsageKey key{to.provider->name, to.model, pool.key(leg.attempt_.key).label, false, request_.role};
   core_.metrics.usage(key, sum);
   if (request_.on_end) {
     request_.on_end({request_.account->info, plan_.model, key.provider, key.model, "hedge_lost",

@@ -70,8 +70,9 @@ void Call::give_replay(const RecordedAnswer& recorded, UsageSum sum) {
     if (!status.ok()) return self->fail(Gateway::error_of(status.error()));
     const std::string provider =
         self->plan_.targets.empty() ? std::string() : self->plan_.targets.front().provider->name;
-    self->core_.ledger.settle(self->request_.account, 0,
-                              {provider, self->plan_.model, std::string(kCassetteKey), true}, sum);
+    self->core_.ledger.settle(
+        self->request_.account, 0,
+        {provider, self->plan_.model, std::string(kCassetteKey), true, self->request_.role}, sum);
     (void)self->core_.http->post([self, answer] {
       http::HeaderList headers = answer->headers;
       if (!http::find_header(headers, "content-type"))

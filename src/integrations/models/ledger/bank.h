@@ -54,6 +54,7 @@ struct UsageKey {
   std::string model;
   std::string key;  // label
   bool replayed = false;
+  std::string role = {};  // config/cost_role.h
   auto operator<=>(const UsageKey&) const = default;
 };
 

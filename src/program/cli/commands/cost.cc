@@ -32,6 +32,7 @@ std::vector<std::string> row_of(const Value& line, bool of_run) {
   std::vector<std::string> row;
   if (of_run) {
     row.push_back(printable(line.string_or("task", "-")));
+    row.push_back(printable(line.string_or("role", "-")));
     row.push_back(printable(line.string_or("agent", "-")));
   } else {
     row.push_back(printable(line.string_or("namespace", "-")));
@@ -42,6 +43,7 @@ std::vector<std::string> row_of(const Value& line, bool of_run) {
   row.push_back(printable(line.string_or("key", "")));
   row.push_back(count(line, "calls"));
   row.push_back(std::to_string(input));
+  row.push_back(count(line, "cache_read_tokens"));
   row.push_back(count(line, "output_tokens"));
   row.push_back(cost_cell(line));
   return row;
@@ -110,9 +112,9 @@ Result<int> run_cost(Session& session, const Arguments& arguments) {
   if (arguments.has("json")) return session.print_json(view);
   std::vector<std::vector<std::string>> rows;
   if (id.empty()) {
-    rows.push_back({"NAMESPACE", "MODEL", "KEY", "CALLS", "INPUT", "OUTPUT", "COST"});
+    rows.push_back({"NAMESPACE", "MODEL", "KEY", "CALLS", "INPUT", "CACHED", "OUTPUT", "COST"});
   } else {
-    rows.push_back({"TASK", "AGENT", "MODEL", "KEY", "CALLS", "INPUT", "OUTPUT", "COST"});
+    rows.push_back({"TASK", "ROLE", "AGENT", "MODEL", "KEY", "CALLS", "INPUT", "CACHED", "OUTPUT", "COST"});
   }
   for (const Value& line : view_items(view, "items")) rows.push_back(row_of(line, !id.empty()));
   if (rows.size() > 1) session.out << table_text(rows);
@@ -128,7 +130,7 @@ Result<int> run_cost(Session& session, const Arguments& arguments) {
 
 Command cost_command() {
   return {"cost",
-          "Show what a run cost, by task, agent, model and key; without a run what all of them did",
+          "Show what a run cost, by task, role, agent, model and key; without a run what all of them did",
           "  ez cost r12\n  ez cost --namespace team-a\n  ez cost r12 --json\n"
           "  ez cost --by person --since 7d\n",
           {{"--forecast", "", "what it will cost and take, and what that rests on"},

@@ -9,6 +9,7 @@
 #include "cli/do_follow_up.h"
 #include "cli/do_job.h"
 #include "cli/do_message.h"
+#include "cli/do_roles.h"
 #include "cli/do_setup.h"
 #include "cli/job_ending.h"
 #include "cli/project_tools.h"
@@ -155,8 +156,9 @@ Result<int> run_changes_of(Session& session, const Arguments& given, const std::
   if (!earlier) say("project", project_line(about.repository, top));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
   if (about.request.pull_request) EZ_TRY(prepare_pull_request(session, top, server.get(), data));
-  EZ_ASSIGN(const FoundAgent agent,
-            find_agent(given.text("agent", earlier ? earlier->agent : ""), data, server.get()));
+  EZ_ASSIGN(const FoundAgent agent, earlier
+                                        ? find_agent(given.text("agent", earlier->agent), data, server.get())
+                                        : find_author(given.text("agent"), data, server.get()));
   say("agent", agent.text);
   for (const auto& [title, text] : agent.details) say(title, text);
   EZ_TRY(find_named_reviewer(about.request, data, server.get()));
@@ -227,7 +229,7 @@ Command do_command() {
        {"--each", "COMMAND", "share the work among many agents; COMMAND lists the items that are left"},
        {"-y,--yes", "", "with --each: go on after the first agent without asking"},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
-       {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       {"--agent", "TYPE", "an agent type, or TYPE/MODEL[/EFFORT], in place of the first that is found"},
        kReviewerOption,
        kNoReviewOption,
        {"--budget", "USD", "the most that it may cost (with --each: 20)"},

@@ -36,7 +36,7 @@ Command env_setup_command() {
   return {"env setup",
           "Have an agent work out how the project here is installed and checked",
           "  ez env setup\n  ez env setup 'Describe how the product starts, too' --budget 1 --apply\n",
-          {{"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+          {{"--agent", "TYPE", "an agent type, or TYPE/MODEL[/EFFORT], in place of the first that is found"},
            {"--budget", "USD", "the most that it may cost (3)"},
            {"--network", "A,B", "hosts that the agent and its setup may reach besides the package registries",
             true},

@@ -126,6 +126,7 @@ Result<std::string> choose_watch_reviewer(Api& api, const Arguments& arguments, 
   if (!agent.ok() && named.empty()) return "none, so there are no probes: " + agent.error().message();
   EZ_TRY(agent);
   request.agent = job_agent_name(*agent);
+  request.reviewer = named;
   return agent->text;
 }
 
@@ -232,7 +233,7 @@ Command forge_watch_command() {
        {"--per-day", "N", "the most such reviews in 24 hours (20)"},
        {"--network", "A,B", "hosts that agents reach (none); `registries` lets them add packages", true},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
-       {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       {"--agent", "TYPE", "an agent type, or TYPE/MODEL[/EFFORT], in place of the first that is found"},
        kReviewerOption,
        kNoReviewOption,
        {"--budget", "USD", "the most that one issue (10) or review (3) may cost"},
@@ -258,7 +259,7 @@ Command tracker_watch_command() {
        {"--reviewer", "LOGIN", "whose reviews at the forge count (all who may write); several times", true},
        {"--network", "A,B", "hosts that agents reach (none); `registries` lets them add packages", true},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
-       {"--agent", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       {"--agent", "TYPE", "an agent type, or TYPE/MODEL[/EFFORT], in place of the first that is found"},
        kNoReviewOption,
        {"--budget", "USD", "the most that one ticket may cost (10)"},
        {"--json", "", "as JSON"}},

@@ -16,6 +16,7 @@
 #include "cli/same_goal.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "config/agent_name.h"
 #include "config/usual_budget.h"
 #include "jobs/agents.h"
 #include "orchestration/goal/goal.h"
@@ -54,7 +55,7 @@ Result<jobs::Request> read_goal_request(const Arguments& given, GoalPlace& place
 // Returns the planner.
 Result<FoundAgent> find_goal_agents(const Arguments& given, const std::string& data, Api* server,
                                     jobs::Request& request) {
-  const std::vector<std::string>& agents = std::get<jobs::Goal>(request.work).agents;
+  std::vector<std::string>& agents = std::get<jobs::Goal>(request.work).agents;
   for (const std::string& agent : agents) {
     if (agent != orchestration::kAutoType) EZ_TRY(find_agent(agent, data, server));
   }
@@ -65,6 +66,9 @@ Result<FoundAgent> find_goal_agents(const Arguments& given, const std::string& d
   if (server == nullptr || server->has_own_shell()) EZ_TRY(prepare_sign_in(planner, data));
   request.agent = job_agent_name(planner);
   EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
+  // Otherwise the authors would inherit the planner's model.
+  if (types.middle_authors && agents.empty())
+    agents = {config::AgentName{planner.type, "", planner.effort}.text()};
   const auto local = load_local_models(data);
   EZ_TRY(jobs::check_budget(request, types, local.ok() ? *local->prices : models::PriceTable::builtin()));
   return planner;
@@ -167,32 +171,33 @@ Result<int> start_goal(Session& session, const Arguments& given) {
 }  // namespace
 
 Command goal_start_command() {
-  return {"goal start",
-          "Describe a product or a change, and have agents work until its requirements hold",
-          "  ez goal 'A todo list as a web service, in Node.js without packages' --budget 10\n"
-          "  ez goal @SPEC.md --deadline 8h --yes\n"
-          "  ez goal @specs/001-search/tasks.md --types claude,gpt --pr\n"
-          "  ez goal                  # goes on with the unfinished goal, or with .ez/requirements.md\n",
-          {{"--budget", "USD", "the most that it may cost (20)"},
-           {"--deadline", "TIME", "the longest that it may take, such as 24h"},
-           {"--agent", "TYPE", "the agent type, or TYPE/MODEL, that plans (the first that is found)"},
-           {"--types", "A,B", "agent types that do the work, or auto (the planner's)", true},
-           kReviewerOption,
-           kNoReviewOption,
-           {"--network", "A,B",
-            "hosts that agents reach besides the package registries; `none`: not even those", true},
-           {"--verify", "COMMAND", "the project's tests, in place of those that are found"},
-           {"-y,--yes", "", "take the defaults of the planner's questions, and its plan"},
-           {"--anew", "", "start it although the same goal is unfinished here"},
-           {"--pr", "", "push the branch and open a pull request"},
-           {"--with-changes", "", "work on what is not committed too"},
-           {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
-            true},
-           {"--plain", "", "one line a change instead of the live view"},
-           {"--json", "", "the run at its end, as JSON; needs --yes"}},
-          {{"TEXT", "what is wanted; @PATH reads a file, or a folder of specifications", false}},
-          true,
-          start_goal};
+  return {
+      "goal start",
+      "Describe a product or a change, and have agents work until its requirements hold",
+      "  ez goal 'A todo list as a web service, in Node.js without packages' --budget 10\n"
+      "  ez goal @SPEC.md --deadline 8h --yes\n"
+      "  ez goal @specs/001-search/tasks.md --types claude,gpt --pr\n"
+      "  ez goal                  # goes on with the unfinished goal, or with .ez/requirements.md\n",
+      {{"--budget", "USD", "the most that it may cost (20)"},
+       {"--deadline", "TIME", "the longest that it may take, such as 24h"},
+       {"--agent", "TYPE", "the agent type, or TYPE/MODEL[/EFFORT], that plans (the first that is found)"},
+       {"--types", "A,B", "agent types that do the work, or auto (the planner's)", true},
+       kReviewerOption,
+       kNoReviewOption,
+       {"--network", "A,B", "hosts that agents reach besides the package registries; `none`: not even those",
+        true},
+       {"--verify", "COMMAND", "the project's tests, in place of those that are found"},
+       {"-y,--yes", "", "take the defaults of the planner's questions, and its plan"},
+       {"--anew", "", "start it although the same goal is unfinished here"},
+       {"--pr", "", "push the branch and open a pull request"},
+       {"--with-changes", "", "work on what is not committed too"},
+       {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
+        true},
+       {"--plain", "", "one line a change instead of the live view"},
+       {"--json", "", "the run at its end, as JSON; needs --yes"}},
+      {{"TEXT", "what is wanted; @PATH reads a file, or a folder of specifications", false}},
+      true,
+      start_goal};
 }
 
 }  // namespace ez::cli

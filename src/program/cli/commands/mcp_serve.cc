@@ -70,7 +70,7 @@ Command mcp_serve_command() {
           "Offer ez to your own agent or editor, as an MCP server on standard input and output",
           "  ez mcp serve\n  ez mcp serve --budget 5 --agent codex\n",
           {{"--budget", "USD", "the most that one run may cost (20); `ez limit` caps all together"},
-           {"--agent", "TYPE", "the default agent type, or TYPE/MODEL (the first that is found)"},
+           {"--agent", "TYPE", "the default agent type, or TYPE/MODEL[/EFFORT] (the first that is found)"},
            {"--repository", "REPO", "the default repository, a path or a URL (the client's)"}},
           {},
           true,

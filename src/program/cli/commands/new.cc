@@ -24,6 +24,7 @@
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/workflow_file.h"
+#include "config/agent_name.h"
 #include "jobs/planned_job.h"
 #include "orchestration/graph.h"
 #include "runners/programs/cli_runner.h"
@@ -227,7 +228,11 @@ Result<std::optional<PlanningAgent>> choose_planning_agent(const Arguments& argu
                                                            const planning::PlannerModel& model,
                                                            planning::PlanRequest& request) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  PlanningAgent agent{arguments.text("agent"), arguments.text("model"),
+  config::AgentName planner = config::agent_name(arguments.text("agent"));
+  planner.model = arguments.text("model", planner.model);
+  if (const std::string problem = config::effort_problem(planner); !problem.empty())
+    return Error(Code::InvalidArgument, "--agent: " + problem);
+  PlanningAgent agent{planner.type, planner.model_field(),
                       settings_file(arguments, "agents-file", data + "/agents.yaml"),
                       settings_file(arguments, "models", data + "/models.yaml")};
   EZ_ASSIGN(const orchestration::AgentTypes types, load_agent_types(agent.agents_file));
@@ -258,7 +263,8 @@ Result<std::optional<PlanningAgent>> choose_planning_agent(const Arguments& argu
     }
   }
   if (!choice.ok()) return choice.error();
-  request.model = arguments.text("model", choice->model);
+  if (planner.model.empty()) planner.model = choice->model;
+  request.model = planner.model_field();
   request.types = choice->types;
   return std::optional<PlanningAgent>();
 }
@@ -278,7 +284,8 @@ Result<Planned> plan_from(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const std::optional<PlanningAgent> agent, choose_planning_agent(arguments, *model, request));
   Planned planned;
   EZ_ASSIGN(planned.repository, open_planned_repository(session, arguments, folder));
-  if (!agent) EZ_TRY(model->check_repository(request.model, planned.repository.place));
+  if (!agent)
+    EZ_TRY(model->check_repository(config::agent_name("", request.model).model, planned.repository.place));
   if (arguments.has("run")) EZ_TRY(make_missing_repository(session, planned.repository));
   request.repository = std::exchange(planned.repository.view, {});
   const auto progress = [&](const std::string& text) {
@@ -324,7 +331,8 @@ Command new_command() {
           "  ez new 'add full-text search' --agent gpt --types gpt,deepseek --run --input repo=.\n",
           {{"--template", "NAME", "guidance for a kind of product: saas"},
            {"--agent", "TYPE",
-            "the agent type that plans (the first that has a key, else one that is signed in)"},
+            "the type, or TYPE/MODEL[/EFFORT], that plans (the first that has a key, else one that is signed "
+            "in)"},
            {"--model", "NAME", "the model that plans, instead of that type's"},
            {"--types", "A,B", "agent types that its tasks may have (all that have a key)", true},
            {"--agents-file", "FILE", "agent types over the built-in ones (<data>/agents.yaml)"},

@@ -181,7 +181,7 @@ Command review_command() {
       {{"-m,--message", "TEXT", "what the change is meant to do, in place of its commit messages"},
        {"--uncommitted", "", "only the uncommitted changes, even if there are none"},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
-       {"--reviewer", "TYPE", "an agent type, or TYPE/MODEL, in place of the first that is found"},
+       {"--reviewer", "TYPE", "an agent type, or TYPE/MODEL[/EFFORT], in place of the first that is found"},
        {"--no-review", "", "only the checks, without an agent"},
        {"--again", "", "have the reviewer read all of the change, and not only what is new"},
        {"--fail-on", "WHAT",

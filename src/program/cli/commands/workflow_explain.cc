@@ -56,7 +56,7 @@ void print_explained_task(std::ostream& out, const orchestration::Task& task, co
   }
   for (const std::string& scenario : rules->scenarios) line("accept", clipped(scenario, 100));
   if (const auto& review = rules->review) {
-    const std::string usual = review->probes ? "the author's type" : anyone;
+    const std::string usual = review->probes ? "the usual reviewer" : anyone;
     line("review", (review->probes ? "with probes, by " : "by ") +
                        (review->agents.empty() ? usual : name_list(review->agents)) +
                        "; rounds: " + std::to_string(review->rounds));

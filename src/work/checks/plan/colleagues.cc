@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "config/agent_name.h"
 #include "protocol/limits.h"
 
 namespace ez::agents::checks {
@@ -23,11 +24,12 @@ protocol::WorkItem side_item(const protocol::WorkItem& item) {
   return side;
 }
 
-void give_to(protocol::WorkItem& item, const std::string& type) {
-  if (type.empty() || type == item.agent_type) return;
-  item.agent_type = type;
-  item.agent_model.clear();
-  item.max_turns = item.max_tokens = 0;
+void give_to(protocol::WorkItem& item, const std::string& agent) {
+  if (agent.empty() || agent == item.agent_type) return;
+  const config::AgentName name = config::agent_name(agent);
+  if (name.type != item.agent_type) item.max_turns = item.max_tokens = 0;
+  item.agent_type = name.type;
+  item.agent_model = name.model_field();
 }
 
 Status status_of(const protocol::TaskResult& result) {
@@ -51,6 +53,11 @@ void hold_for_person(protocol::TaskResult& result, const Error& why, const std::
 
 void add_share(protocol::TaskResult& result, const protocol::TaskResult& part, const std::string& prefix) {
   result.cost_microusd += part.cost_microusd;
+  for (const auto& remark : part.remarks) {
+    if (remark.kind == kSubstitutedRemark && std::ranges::count(result.remarks, remark) == 0 &&
+        result.remarks.size() < protocol::kMaxRemarks / 2)
+      result.remarks.push_back(remark);
+  }
   for (protocol::ArtifactRef artifact : part.artifacts) {
     artifact.name = prefix + artifact.name;
     std::erase_if(result.artifacts,

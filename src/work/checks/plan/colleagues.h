@@ -10,6 +10,9 @@
 
 namespace ez::agents::checks {
 
+// An agent has worked with another model or effort than it was meant to. Also a colleague's is reported.
+inline constexpr const char* kSubstitutedRemark = "model_substituted";
+
 // Has `item` done by an agent of that type; with an empty one by the best that can work here, which `item`
 // names afterwards. `commit`: what one that only reads looks at.
 using AskColleague = std::function<protocol::TaskResult(const std::string& type, protocol::WorkItem& item,
@@ -18,7 +21,7 @@ using AskColleague = std::function<protocol::TaskResult(const std::string& type,
 // The item for somebody who only looks at the repository, and has nothing to do yet.
 [[nodiscard]] protocol::WorkItem side_item(const protocol::WorkItem& item);
 // The limits and the model that the task names are those of its own type.
-void give_to(protocol::WorkItem& item, const std::string& type);
+void give_to(protocol::WorkItem& item, const std::string& agent);
 
 [[nodiscard]] Status status_of(const protocol::TaskResult& result);
 void set_failure(protocol::TaskResult& result, const Error& error);

@@ -326,9 +326,7 @@ Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& pr
   ReviewerCall call{item_without_secrets(place_.job()), changes.base(), changes.work(), try_probe,
                     record->cost_microusd};
   protocol::WorkItem& item = call.item;
-  const std::size_t slash = agent_.find('/');
-  give_to(item, agent_.substr(0, slash));
-  if (slash != std::string::npos) item.agent_model = agent_.substr(slash + 1);
+  give_to(item, agent_);
   item.env.emplace_back("EZ_BASE", changes.base());
   item.conversation.set("reviews", true);
   item.conversation.set("shared_bytes", 0);  // of the author's prompt

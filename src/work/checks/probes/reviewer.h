@@ -25,8 +25,8 @@ struct ReviewerAnswer {
 };
 
 struct Reviewer {
-  std::string own_type;  // the author's, if that can review; otherwise empty
-  std::function<ReviewerAnswer(const ReviewerCall&)> ask;
+  std::string own_type;                              // the author's, if that can review; otherwise empty
+  std::function<ReviewerAnswer(ReviewerCall&)> ask;  // afterwards its item names who has answered
   bool author_resumes = false;  // a further turn of the author is cheap, because it keeps its conversation
 };
 

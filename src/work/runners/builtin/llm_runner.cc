@@ -10,6 +10,7 @@
 
 #include "base/json.h"
 #include "prompts/prompts.h"
+#include "protocol/model_error.h"
 #include "runners/conversation/check_turns.h"
 #include "runners/conversation/conversation.h"
 #include "runners/conversation/equipment.h"
@@ -28,6 +29,7 @@
 #include "runners/llm/replay.h"
 #include "runners/llm/transcript.h"
 #include "runners/mcp/mcp_tools.h"
+#include "runners/programs/agent_model.h"
 #include "runners/work/agent_wait.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/job/tree_secrets.h"
@@ -50,11 +52,7 @@ bool is_final(Code code) {
 
 LoopSettings loop_settings(const protocol::WorkItem& item, const orchestration::AgentType& type) {
   LoopSettings settings;
-  settings.models = type.models;
-  if (!item.agent_model.empty()) {
-    std::erase(settings.models, item.agent_model);
-    settings.models.insert(settings.models.begin(), item.agent_model);
-  }
+  settings.models = models_in_order(item, type);
   if (!item.conversation.bool_or("recorded", false))
     settings.shared_bytes = static_cast<std::size_t>(item.conversation.int_or("shared_bytes", 0));
   settings.max_turns = item.max_turns > 0 ? item.max_turns : type.limits.max_turns;
@@ -136,6 +134,7 @@ class LlmRunner final : public Runner {
     client_ = std::make_unique<ModelClient>(ports_.web, item.model_gateway.url, item.model_gateway.key);
     checks_left_ = type_.limits.checks - std::min(type_.limits.checks, talk_->failed_checks());
 
+    fit_agent_type(ports_.web, place, type_, *response_);
     LoopSettings settings = loop_settings(item, type_);
     if (!item.output_schema.is_null()) {
       auto schema = JsonSchema::compile(item.output_schema);
@@ -324,6 +323,8 @@ class LlmRunner final : public Runner {
       if (::poll(&cancelled, 1, static_cast<int>(pause.count())) > 0) break;
       pause *= 2;
     }
+    if (!reply.ok() && loop_->has_next_model() && protocol::is_model_closed(reply.error()))
+      reply = Error(Code::ModelUnknown, reply.error().message());
     if (!reply.ok() && waits_out(place, reply.error(), began)) return;
     if (!reply.ok()) {
       const Code code = reply.error().code();
@@ -341,6 +342,10 @@ class LlmRunner final : public Runner {
     wait_->over();
     outage_ = {};
     response_->remark_on_price(reply->price_note);
+    remark_on_dropped_effort(loop_->model(), type_.effort, reply->dropped, *response_);
+    if (const std::string first = models_in_order(place.item(), type_)[0]; first != loop_->model())
+      remark_on_substitute(loop_->model() + " has worked in place of " + first + ", which was not available",
+                           *response_);
     transcript_->add("reply", reply_line(*reply));
     loop_->replied(std::move(*reply));
   }
@@ -399,7 +404,7 @@ class LlmRunner final : public Runner {
   }
 
   const RunnerPorts ports_;
-  const orchestration::AgentType& type_;
+  orchestration::AgentType type_;
   RunnerResponse* response_ = nullptr;  // from work() on
   std::optional<AgentWait> wait_;
   Outage outage_;  // of an earlier model, for the same request

@@ -39,6 +39,7 @@ struct ModelReply {
   std::string stop_reason;  // end_turn, tool_use, max_tokens, stop_sequence, pause_turn, refusal, …
   ModelUsage usage;
   std::string price_note;                         // of the gateway, when it assumes a price
+  std::string dropped;                            // what the gateway has not passed on
   std::map<std::string, std::string> bad_inputs;  // tool_use id → why its input is no JSON object
   // All text blocks, joined.
   [[nodiscard]] std::string text() const;

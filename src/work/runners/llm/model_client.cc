@@ -49,6 +49,7 @@ Result<ModelReply> ModelClient::ask(const Value& request, const ReplyAssembler::
   if (answer->status >= 400) return protocol::model_error(answer->status, answer->body);
   EZ_ASSIGN(ModelReply reply, assembler.finish());
   if (const auto note = http::find_header(answer->headers, "ez-price-note")) reply.price_note = *note;
+  reply.dropped = http::find_header(answer->headers, "ez-dropped").value_or("");
   return reply;
 }
 

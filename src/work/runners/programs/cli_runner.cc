@@ -22,6 +22,7 @@
 #include "runners/mcp/mcp_bridge.h"
 #include "runners/programs/acp_client.h"
 #include "runners/programs/agent_leaves.h"
+#include "runners/programs/agent_model.h"
 #include "runners/programs/agent_proxy.h"
 #include "runners/programs/attempt_sign_in.h"
 #include "runners/programs/cli_events.h"
@@ -68,6 +69,8 @@ class CliRunner final : public Runner {
     Status done = begin(request);
     if (!done.ok() && is_hopeless(done.error().code())) response_->final = true;
     if (done.ok()) done = start_and_answer(place, "");
+    if (!done.ok() && starts_ == 1 && !session_->has_progressed() && !response_->outage)
+      return failure_before_first_step(place.item(), done.error());
     return done.ok() ? take_output(place) : done;
   }
 
@@ -145,11 +148,13 @@ class CliRunner final : public Runner {
       schema_ = std::move(*schema);
     }
     EZ_ASSIGN(program_, locate_cli_program(type_, place.job().host.sandbox, place.sandbox_spec()));
+    drop_unset_effort(item, type_);
     EZ_TRY(bring_personal_setup(place, ports_.web, type_));
+    fit_agent_type(ports_.web, place, type_, *response_);
     outages_.emplace(request, *response_, asks_models ? &ports_.web : nullptr, type_.cli,
                      filled("{model}", item, ""));
     while (asks_models && mentions(type_.cli, "{model}")) {
-      Status served = check_model(place);
+      Status served = check_model(ports_, place, type_, *response_);
       if (served.ok()) break;
       if (!outages_->wait_for_key()) return served;
     }
@@ -175,21 +180,6 @@ class CliRunner final : public Runner {
     checks_left_ = type_.limits.checks - std::min(type_.limits.checks, talk_->failed_checks());
     talk_->hide({item.model_gateway.key});
     return {};
-  }
-
-  // An agent that finds no model says so in words of its own, which name no key.
-  [[nodiscard]] Status check_model(const Workplace& place) const {
-    const auto served = ask_for_model(ports_.web, place.item(), filled("{model}", place.item(), ""),
-                                      type_.name, place.cancel());
-    const std::string other = type_.name + "-subscription";
-    if (served.ok()) {
-      response_->remark_on_price(*served);
-      return {};
-    }
-    if (ports_.types.find(other) == nullptr || served.error().code() != Code::ModelNotFound)
-      return served.error();
-    return Error(served.error().code(),
-                 served.error().message() + "; with a subscription, use the agent type " + other);
   }
 
   // The worker writes and mounts below the home folder, which a setup may have filled.
@@ -264,8 +254,9 @@ class CliRunner final : public Runner {
       if (name == "otel") return otel_text_;
       if (name == "max_turns")
         return std::to_string(item.max_turns > 0 ? item.max_turns : std::int64_t{type_.limits.max_turns});
-      if (!item.agent_model.empty()) return item.agent_model;
-      return type_.models.empty() ? "" : type_.models[0];
+      if (name == "effort") return type_.effort;
+      const std::vector<std::string> models = models_in_order(item, type_);
+      return models.empty() ? "" : models[0];
     });
   }
 

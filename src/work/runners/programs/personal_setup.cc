@@ -5,6 +5,7 @@
 #include "base/authorities.h"
 #include "base/environment_text.h"
 #include "base/json.h"
+#include "config/agent_name.h"
 #include "http/proxy.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "runners/programs/personal_account.h"
@@ -50,6 +51,13 @@ void allow_outside_tools(Program program, const protocol::SandboxLimits& sandbox
   edit_files("features.plugins = false", "");
   std::erase(cli.command, "--strict-mcp-config");
   if (program == Program::kClaude) cli.hosts.emplace_back("mcp-proxy.anthropic.com");
+}
+
+// Recordings were made with the tools that the built-in types of Claude Code leave out.
+void allow_session_tools(const protocol::WorkItem& item, orchestration::CliAgent& cli) {
+  if (std::ranges::count(cli.allow, "session-tools") > 0 || item.conversation.bool_or("recorded", false))
+    std::erase_if(cli.command,
+                  [](const std::string& word) { return word.starts_with("--disallowedTools=CronCreate,"); });
 }
 
 class SetupBringer {
@@ -116,9 +124,10 @@ class SetupBringer {
     type_.models = {model};
     const auto word = std::ranges::find(cli_.command, "{model}");
     if (word == cli_.command.end() || *(word - 1) != "--model") return true;
+    const std::string named = config::agent_name(item.agent_type, item.agent_model).model;
     if (setup_.model.empty()) {
-      if (item.agent_model.empty()) cli_.command.erase(word - 1, word + 1);  // the plan decides
-    } else if ((item.agent_model.empty() || item.agent_model == model) && is_plain(setup_.model)) {
+      if (named.empty()) cli_.command.erase(word - 1, word + 1);  // the plan decides
+    } else if ((named.empty() || named == model) && is_plain(setup_.model)) {
       *word = setup_.model;  // an alias may mean more than its model: "opusplan", "sonnet[1m]"
     }
     return true;
@@ -173,6 +182,7 @@ Status bring_personal_setup(Workplace& place, http::Web& web, orchestration::Age
     EZ_TRY(personal::check_repository(*setup, place.item().workspace.repository));
   }
   allow_outside_tools(setup->program, place.item().sandbox, type.cli);
+  allow_session_tools(place.item(), type.cli);
   if (of_stranger || !takes_setup(type, *setup, place.item().model_gateway.url)) return {};
   return SetupBringer(place, std::move(*setup), type).bring(web);
 }

@@ -84,6 +84,18 @@ Result<std::string> ask_for_model(http::Web& web, const protocol::WorkItem& item
   return Error(code, said.substr(0, hint).substr(start.size()));
 }
 
+std::optional<ModelRoute> ask_route(http::Web& web, const protocol::WorkItem& item, const std::string& model,
+                                    const std::string& effort, const Cancellation& cancel) {
+  if (item.model_gateway.url.empty()) return std::nullopt;
+  const auto answer =
+      web.send(usage_request(item, "?route=" + http::percent_encode(model) + "&effort=" + effort, cancel));
+  const Value body = answer.ok() ? parsed_or_null(answer->body) : Value();
+  const Value* route = body.find("route");
+  if (route == nullptr) return std::nullopt;
+  return ModelRoute{std::string(route->string_or("provider", "")),
+                    std::string(route->string_or("effort", ""))};
+}
+
 bool differs(const CliUsage& agent, const GatewayUsage& gateway) {
   return agent.all_input() != gateway.usage.all_input() || agent.output_tokens != gateway.usage.output_tokens;
 }

@@ -37,4 +37,14 @@ struct GatewayUsage {
                                                 const std::string& model, const std::string& agent_type,
                                                 const Cancellation& cancel);
 
+struct ModelRoute {
+  std::string provider;  // empty: none serves the model to this attempt
+  std::string effort;    // that the model takes in place of the given one; empty: none
+};
+
+// Nullopt: the server does not say.
+[[nodiscard]] std::optional<ModelRoute> ask_route(http::Web& web, const protocol::WorkItem& item,
+                                                  const std::string& model, const std::string& effort,
+                                                  const Cancellation& cancel);
+
 }  // namespace ez::agents

@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "checks/reading/check_text.h"
+#include "config/agent_name.h"
+#include "config/cost_role.h"
+#include "worker/attempt/roles.h"
 #include "worker/goal/goal_runner.h"
 
 namespace ez::agents::checks {
@@ -29,8 +32,8 @@ bool is_not_available(const Status& status) {
 
 std::vector<std::string> others_than(const Agents& agents, const protocol::WorkItem& author) {
   const orchestration::AgentType* own = agents.types.find(author.agent_type);
-  const std::string_view family =
-      own != nullptr && author.agent_model.empty() ? family_of(*own) : family_of(author.agent_model);
+  const std::string model = config::agent_name(author.agent_type, author.agent_model).model;
+  const std::string_view family = own != nullptr && model.empty() ? family_of(*own) : family_of(model);
   std::vector<std::pair<int, std::string>> ranked;
   for (const orchestration::AgentType& type : agents.types.types) {
     const bool served = std::count(agents.served.begin(), agents.served.end(), type.name) > 0;
@@ -65,6 +68,7 @@ protocol::TaskResult ask_colleague(const AttemptRequest& attempt, const std::str
   if (type.empty()) types = others_than(attempt.agents, attempt.job.item);
   if (types.empty()) types.push_back(type);
   item.secrets.clear();
+  mark_role(attempt, item.workspace.mode == "write" ? config::kTesterRole : config::kReviewerRole, item);
   const protocol::WorkItem asked = item;
   protocol::TaskResult result;
   for (const std::string& each : types) {

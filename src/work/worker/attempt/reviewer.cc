@@ -8,6 +8,7 @@
 #include "runners/programs/usage_check.h"
 #include "worker/attempt/judges.h"
 #include "worker/attempt/probe_command.h"
+#include "worker/attempt/roles.h"
 
 namespace ez::agents {
 namespace {
@@ -152,7 +153,7 @@ std::int64_t reviewer_share(std::int64_t budget, std::int64_t of_author, bool is
 checks::Reviewer reviewer_of(const AttemptRequest& attempt) {
   const orchestration::AgentType* own = attempt.agents.types.find(attempt.job.item.agent_type);
   return {own != nullptr && orchestration::can_review(*own) ? own->name : "",
-          std::bind_front(ask_reviewer, std::cref(attempt)),
+          ReviewerChoice(attempt, std::bind_front(ask_reviewer, std::cref(attempt))),
           own != nullptr && (own->runner != "cli" || own->cli.acp || !own->cli.resume.empty())};
 }
 

@@ -5,7 +5,9 @@
 
 #include "base/json.h"
 #include "base/shortened.h"
+#include "config/cost_role.h"
 #include "sandbox/files.h"
+#include "worker/attempt/roles.h"
 #include "worker/merge/conflict_brief.h"
 #include "worker/steps/work.h"
 
@@ -103,6 +105,7 @@ protocol::WorkItem Resolver::item_of_try(const Workspace& place, const MergeProb
   if (need_.agent_type != "exec") {
     const std::vector<protocol::ResolverTry> earlier(tries_.begin(), tries_.end() - 1);
     item.prompt = resolver_prompt(attempt_.job.item, place, problem, earlier, check_, printed_);
+    mark_role(attempt_, config::kResolverRole, item);
   }
   item.verify = item.merge.verify;
   item.merge.checks.clear();

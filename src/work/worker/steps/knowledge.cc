@@ -60,7 +60,9 @@ Status AttemptKnowledge::add_tools(ToolBox& box) {
   const auto searching = [this](const char* what) {
     return [this, what](const Value& input) { return search(what, input.string_or("query", "")); };
   };
-  if (!is_blank_) {
+  // Also while there is nothing to find: adding them later would void the provider's cache of the
+  // conversation. Recordings were made without them.
+  if (!is_blank_ || !job_.item.conversation.bool_or("recorded", false)) {
     EZ_TRY(box.add("search_solutions",
                    "Finds earlier tasks of this repository: what solved them, why attempts were refused.",
                    query, searching("solutions")));

@@ -14,9 +14,7 @@ constexpr std::chrono::milliseconds kUnlimitedVoteTime = std::chrono::hours(1);
 
 protocol::WorkItem item_of_voter(protocol::WorkItem item, const std::string& agent,
                                  const std::string& number) {
-  const std::size_t slash = agent.find('/');
-  checks::give_to(item, agent.substr(0, slash));
-  if (slash != std::string::npos) item.agent_model = agent.substr(slash + 1);
+  checks::give_to(item, agent);
   item.workspace.branch += "-voter-" + number;
   item.env.emplace_back("EZ_VOTER", number);
   item.overlap = "off";

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "base/json.h"
+#include "config/agent_name.h"
 #include "models/dialect/reading.h"
 #include "models/dialect/renderer.h"
 
@@ -356,10 +357,9 @@ void Renderer::add_thinking(Value& body) {
   if (same_ || !request_.thinking.has_value()) return;
   const std::string& asked = request_.thinking->effort;
   if (asked.empty() || asked == "none") return;
-  // The others' words for the ends of the scale.
-  const std::string effort = asked == "minimal" ? "low" : asked == "xhigh" || asked == "max" ? "high" : asked;
-  if (traits_.output_effort && (effort == "low" || effort == "medium" || effort == "high")) {
-    body.set("output_config", Value::Map{{"effort", effort}});
+  const std::string effort = asked == "minimal" ? "low" : asked;
+  if (traits_.output_effort && config::is_effort_level(effort)) {
+    body.set("output_config", Value::Map{{"effort", fitted_effort(effort)}});
   } else {
     losses_.drop("the effort of reasoning");
   }
