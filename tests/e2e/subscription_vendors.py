@@ -22,7 +22,7 @@ import harness  # noqa: F401 (it sets the path)
 from goal_models import ScriptedModel
 from private_network import PrivateNetwork
 from strict_provider import Provider
-from upstream import anthropic_events
+from upstream import anthropic_events, responses_events
 
 HOSTS = ["api.anthropic.com", "platform.claude.com", "chatgpt.com", "auth.openai.com",
          "cloudcode-pa.googleapis.com", "oauth2.googleapis.com", "www.googleapis.com"]
@@ -145,7 +145,8 @@ class Vendors:
         if path == "/v1/messages":
             return self.answer_claude(call, body)
         if path.endswith("/responses"):
-            return self.answer_codex(call, body)
+            is_built_in = any(tool.get("name") == "finish" for tool in body.get("tools", []))
+            return self.answer_built_in(call, body) if is_built_in else self.answer_codex(call, body)
         if path.endswith("enerateContent"):
             return self.answer_gemini(call, body["request"], streams="stream" in path)
         if path.endswith("/accounts/check"):
@@ -159,6 +160,10 @@ class Vendors:
         text, calls = self.model.answer(offered, 0, json.dumps(body["messages"]))
         self.model.seen.append((call.path, {}, {}))  # which numbers the calls of tools
         self.model.send_events(call, [(name, {"type": name, **data}) for name, data in anthropic_events(body["model"], text, calls)])
+
+    def answer_built_in(self, call: BaseHTTPRequestHandler, body: dict[str, Any]) -> None:
+        text, calls = self.model.answer({tool["name"]: tool["parameters"] for tool in body["tools"]}, 0, json.dumps(body["input"]))
+        self.model.send_events(call, [(name, {"type": name, **data}) for name, data in responses_events(body["model"], text, calls)])
 
     def answer_codex(self, call: BaseHTTPRequestHandler, body: dict[str, Any]) -> None:
         """Its current models reach every tool through one, which runs JavaScript."""

@@ -34,7 +34,9 @@ class AnyProgram:
         done = self.in_terminal(EZ, *words)
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertNotIn("WebSearch", [tool.get("name") for _, body in self.vendors.requests for tool in body.get("tools", [])])
-        of_reviewer = (*by_hand[:-1], False)  # reviewers get no instruction files
+        self.assertNotIn("not reviewed", done.stdout)
+        middle = self.middle_on_key if by_hand[0] == GATEWAY else self.middle
+        of_reviewer = (by_hand[0], middle, by_hand[2], "high", False)  # reviewers get no instruction files
         self.assertEqual(self.take_requests(), {by_hand, of_reviewer}, done.stdout)
         self.assertRegex(done.stdout, rf"\naccount +.* at {by_hand[0]}\nmodel +{by_hand[1]}\b")
         return done.stdout
@@ -57,16 +59,28 @@ class AnyProgram:
 
 class ClaudeCode(AnyProgram, SubscriptionCase):
     instructions = "CLAUDE.md"
+    middle = middle_on_key = "claude-sonnet-5-5"
 
     def use_gateway(self):
         self.file.with_name("settings.json").write_text(json.dumps({"model": "sonnet", "hooks": {"Stop": []}, "env": {
             "ANTHROPIC_BASE_URL": f"https://{GATEWAY}", "ANTHROPIC_AUTH_TOKEN": self.key, "CLAUDE_CODE_EFFORT_LEVEL": "low"}}))
         return "hooks"
 
+    def test_a_goals_planner_keeps_its_model_beside_middle_authors(self):
+        (self.box.data / "agents.yaml").write_text("{version: 1, authors: middle}")
+        self.file.with_name("settings.json").write_text('{"model": "opus"}')
+        self.model.scripts["plan"] = [calls(checked("A"), task("a", "A"))]
+        done = self.in_terminal(EZ, "goal", "Make the file A", "--yes", "--budget", "50")
+        self.assertEqual(done.returncode, 0, done.stdout)
+        lines = json.loads(self.in_terminal(EZ, "cost", "r1", "--json").stdout)["items"]
+        self.assertEqual({(line["role"], line["model"]) for line in lines},
+                         {("planner", "claude-opus-5-5"), ("author", self.middle), ("reviewer", self.middle)})
+
 
 class Codex(AnyProgram, SubscriptionCase):
     program = "codex"
     instructions = "AGENTS.md"
+    middle, middle_on_key = "gpt-6.1-sol", "gpt-6.2-sol"
 
     def use_gateway(self):
         self.file.with_name("config.toml").write_text(
