@@ -82,6 +82,10 @@ bool Attendant::attend_to(const TaskPicture& task, Lock& lock) {
     if (!request.error().retry()) dialogue_.postpone(task);
     return false;
   }
+  if (request->lacks_budget && choice_.asks_for_budget) {
+    dialogue_.postpone(task);  // one question covers all tasks, once the others have stopped
+    return true;
+  }
   if (!dialogue_.can_ask()) return true;  // the person has begun to type
   dialogue_.ask(task, *request);
   if (!choice_.converses) {

@@ -7,12 +7,14 @@
 #include "base/ascii.h"
 #include "base/sha256.h"
 #include "base/value_members.h"
+#include "cli/budget_question.h"
 #include "cli/do_job.h"
 #include "cli/latest_run.h"
 #include "cli/question_text.h"
 #include "cli/run_picture.h"
 #include "cli/run_terms.h"
 #include "cli/text.h"
+#include "config/usual_budget.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/job_workflow.h"
 #include "sandbox/files.h"
@@ -140,9 +142,13 @@ class FollowUpCall {
       body.set("network", Value::List(hosts.begin(), hosts.end()));
     if (given_.has("apply") || given_.has("squash") || given_.has("signoff")) body.set("checkout", top_);
     EZ_TRY(add_run_terms(given_, body));
+    if (!job_.has_budget && may_ask_for_budget(given_))
+      body.set("cost_budget", static_cast<double>(config::kUsualBudgetMicrousd) / 1e6);
     EZ_ASSIGN(const Value answer, api.post(run_target(job_.run, "/follow-ups"), body));
     has_new_run_ = true;
     std::string run(answer.string_or("run", ""));
+    if (const auto view = api.get(run_target(run, "?tasks=false")); view.ok())
+      say_job_budget(session_, given_, view->int_or("budget_microusd", 0));
     say("run " + run + "  (continues " + job_.run + ")");
     for (const std::string& note : texts_at(answer, "notes"))
       session_.err << "note: " << printable(note) << std::endl;
@@ -186,6 +192,7 @@ Result<EarlierJob> find_earlier_job(const Session& session, const Arguments& giv
         Code::WrongState, job.run + " is no job of `ez do`",
         "`ez goal change` changes a goal, and `ez retry RUN TASK --redo -m TEXT` sends a task back.");
   }
+  job.has_budget = run.int_or("budget_microusd", 0) > 0;
   job.is_live = !is_over(run.string_or("state", ""));
   for (const Value& task : list_at(run, "tasks")) {
     if (job.agent.empty() && is_agents_task(task)) job.agent = task.string_or("agent_type", "");
@@ -226,6 +233,8 @@ Result<int> follow_up_job(Session& session, const Arguments& given, const Earlie
     if (run.ok() && given.has("detach") && given.has("json")) session.print_json(Value::Map{{"run", *run}});
     return run;
   };
+  // A message that the earlier run has not heard starts a new run, which has a budget of its own.
+  made.asks_for_budget = [&](const std::string& run) { return run != job.run && may_ask_for_budget(given); };
   made.sum_up = [&](Api& api, const std::string& run) -> Result<int> {
     EZ_ASSIGN(const bool has_arrived, call.has_arrived(api));
     is_pending = run == job.run && !has_arrived;

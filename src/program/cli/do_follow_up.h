@@ -13,6 +13,7 @@ struct EarlierJob {
   std::string agent;   // "type" or "type/model"
   bool pull_request = false;
   bool is_live = false;
+  bool has_budget = false;
 };
 
 // That of --run, or the latest of the repository here. No server is started. RUN_NOT_FOUND, WRONG_STATE, and

@@ -11,6 +11,7 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "cli/budget_question.h"
 #include "cli/each_text.h"
 #include "cli/goal_ending.h"
 #include "cli/job_ending.h"
@@ -59,8 +60,11 @@ class RunFollower {
     }
     if (asks_) return Followed{false, state_.picture.state, true, true};
     if (!last_words_->ok()) return last_words_->error();
-    session_.out << (*last_words_)->text;
-    return Followed{false, (*last_words_)->state, stands_};
+    Followed end{false, (*last_words_)->state, stands_};
+    if (!out_of_budget_.is_null())
+      end.more_budget = ask_for_budget(session_.out, state_.signals, out_of_budget_);
+    if (!end.more_budget.value_or(false)) session_.out << (*last_words_)->text;
+    return end;
   }
 
  private:
@@ -139,7 +143,7 @@ class RunFollower {
           for (const Value& task : tasks->as_list()) state_.picture.take_task(task);
         }
         if (event.name == "snapshot" && state_.picture.state == "paused" &&
-            state_.picture.error_code == "BUDGET_EXCEEDED") {
+            state_.picture.error_code == "BUDGET_EXCEEDED" && !choice_.asks_for_budget) {
           state_.add_news(notice_line("budget_exceeded", *view));
         }
         for (const TaskPicture& task : state_.picture.tasks) {
@@ -194,7 +198,9 @@ class RunFollower {
     const auto data = parse_json(event.data);
     const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
     if (!data.ok() || !view.ok()) return;
-    if (const std::string line = notice_line(data->string_or("kind", ""), *view); !line.empty())
+    const std::string_view kind = data->string_or("kind", "");
+    const bool is_asked_later = choice_.asks_for_budget && kind == "budget_exceeded";
+    if (const std::string line = notice_line(kind, *view); !line.empty() && !is_asked_later)
       state_.tell(line);
     std::lock_guard lock(state_.mutex);
     details_wanted_ = true;
@@ -290,7 +296,7 @@ class RunFollower {
   bool wants_end(const TaskPicture& task) {
     // These errors say all that there is to say.
     if (task.error_code == "AGENT_BLOCKED" || task.error_code == "AGENT_ASKED" ||
-        task.error_code == "REJECTED")
+        task.error_code == "REJECTED" || (choice_.asks_for_budget && task.error_code == "BUDGET_EXCEEDED"))
       return false;
     return choice_.show != FollowChoice::Show::kNothing && !task.is_group &&
            (task.group.empty() || !state_.picture.is_change_job()) && told_ends_.size() < kMaxLogEnds &&
@@ -339,7 +345,7 @@ class RunFollower {
   }
 
   void look_for_people() {
-    if (!choice_.until_it_stands) return;
+    if (!choice_.until_it_stands && !choice_.asks_for_budget) return;
     const bool has_person = choice_.converses && !is_background_job();
     bool postponed = false;
     {
@@ -359,8 +365,9 @@ class RunFollower {
       }
       if (!asks) return;
     }
-    const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
+    const auto view = state_.api.get(run_target(state_.run, choice_.until_it_stands ? "?tasks=false" : ""));
     if (!view.ok() || !stands_still(state_.api, *view, postponed)) return;
+    if (!choice_.until_it_stands && budget_to_offer(*view) == 0) return;
     std::lock_guard lock(state_.mutex);
     stands_ = true;
     state_.signals.wake();
@@ -397,6 +404,7 @@ class RunFollower {
     EZ_ASSIGN(const Value view, state_.api.get(run_target(state_.run)));
     RunPicture last;
     last.take_run(view);
+    if (choice_.asks_for_budget && budget_to_offer(view) > 0) out_of_budget_ = view;
     if (choice_.show == FollowChoice::Show::kNothing) return LastWords{to_json(view) + "\n", last.state};
     std::string text;
     for (const TaskPicture& task : last.tasks) {  // those that ended before there was an event
@@ -422,7 +430,7 @@ class RunFollower {
       return LastWords{text + remarks_text(last) + replayed_line(last) + goal_ending_text(state_.api, goal),
                        last.state};
     }
-    if (choice_.show == FollowChoice::Show::kLive && last.is_change_job()) {
+    if ((choice_.show == FollowChoice::Show::kLive && last.is_change_job()) || !out_of_budget_.is_null()) {
       EZ_ASSIGN(const std::string ending, do_ending_text(state_.api, view, "", true));
       return LastWords{text + ending, last.state};
     }
@@ -456,6 +464,7 @@ class RunFollower {
   Status failure_;
   // Of the main thread:
   std::optional<Result<LastWords>> last_words_;
+  Value out_of_budget_;  // the run's view, if the person is to be asked for more
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Following a run until it is over: live on a terminal, as lines elsewhere.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "base/result.h"
@@ -17,17 +18,19 @@ struct FollowChoice {
   bool takes_defaults = false;  // nobody does: an agent's question gets its default at once
   // Ends when the run waits for nothing but a person who is not here, or who decides later.
   bool until_it_stands = false;
-  bool until_it_asks = false;  // ends as soon as a task waits for an answer or an approval
-  bool says_end = true;        // false: the caller sums the run up
-  bool outlives = true;        // false: the caller cancels the run after a signal
-  Dangers told_dangers;        // by the forecast at the start
+  bool until_it_asks = false;    // ends as soon as a task waits for an answer or an approval
+  bool says_end = true;          // false: the caller sums the run up
+  bool outlives = true;          // false: the caller cancels the run after a signal
+  bool asks_for_budget = false;  // when a job has spent its budget (budget_question.h)
+  Dangers told_dangers;          // by the forecast at the start
 };
 
 struct Followed {
-  bool interrupted = false;  // a signal came; the run goes on
-  std::string state;         // of the run at the end
-  bool stands = false;       // it is not over; see until_it_stands
-  bool asks = false;         // likewise, by until_it_asks
+  bool interrupted = false;           // a signal came; the run goes on
+  std::string state;                  // of the run at the end
+  bool stands = false;                // it is not over; see until_it_stands
+  bool asks = false;                  // likewise, by until_it_asks
+  std::optional<bool> more_budget{};  // the answer, if the person was asked; the caller grants it
 };
 
 // Live when standard output is a terminal, unless --plain, NO_COLOR or --json say otherwise.

@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/ids.h"
+#include "cli/budget_question.h"
 #include "cli/run_picture.h"
 #include "cli/run_terms.h"
 #include "cli/text.h"
@@ -13,11 +14,8 @@
 namespace ez::cli {
 namespace {
 
-std::int64_t budget_used_by(const Value& run) {
-  return run.int_or("cost_microusd", 0) + run.int_or("subscription_microusd", 0);
-}
-
 constexpr std::size_t kMaxRunsSearchedForSuccessor = 200;
+constexpr std::size_t kMaxRetriedWithBudget = 100'000;
 
 RunId id_of_summary(const Value& run) { return parse_run_id(run.string_or("id", "")).value_or(RunId()); }
 
@@ -46,6 +44,16 @@ Result<Value> raise_to_limits(const Arguments& arguments, const Value& run) {
   return raise;
 }
 
+Status retry_tasks_without_budget(Api& api, const std::string& run) {
+  EZ_ASSIGN(const Value::List paused,
+            list_all(api, run_target(run, "/tasks?state=paused"), kMaxRetriedWithBudget));
+  for (const Value& task : paused) {
+    if (has_budget_error(task))
+      EZ_TRY(api.post(task_target(run, task.string_or("id", ""), "/retry"), Value::Map{}));
+  }
+  return {};
+}
+
 Result<Value> go_on_live(Api& api, const Arguments& arguments, Value run) {
   const std::string id(run.string_or("id", ""));
   EZ_ASSIGN(const Value raise, raise_to_limits(arguments, run));
@@ -53,6 +61,7 @@ Result<Value> go_on_live(Api& api, const Arguments& arguments, Value run) {
     EZ_ASSIGN(run, api.post(run_target(id, "/budget"), raise));
   }
   if (run.string_or("state", "") == "paused") EZ_TRY(api.post(run_target(id, "/resume"), Value::Map{}));
+  if (arguments.has("budget")) EZ_TRY(retry_tasks_without_budget(api, id));
   return Value(Value::Map{{"created", false}, {"run", id}});
 }
 
@@ -63,6 +72,10 @@ std::string means_left_text(const Value& run) {
 }
 
 }  // namespace
+
+std::int64_t budget_used_by(const Value& run) {
+  return run.int_or("cost_microusd", 0) + run.int_or("subscription_microusd", 0);
+}
 
 Result<Value> newest_run_of_goal(Api& api, Value run) {
   const std::string_view state = run.string_or("state", "");

@@ -5,6 +5,9 @@
 
 namespace ez::cli {
 
+// Its cost, with subscriptions at list price.
+[[nodiscard]] std::int64_t budget_used_by(const Value& run);
+
 // Of a goal that has stopped, the newest run that has gone on with it; otherwise `run` itself.
 [[nodiscard]] Result<Value> newest_run_of_goal(Api& api, Value run);
 // The same by id. It says on standard error when that is another run.

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "cli/budget_question.h"
 #include "cli/each_text.h"
 #include "cli/goal_text.h"
 #include "cli/question_text.h"
@@ -75,7 +76,8 @@ PersonRequest decision_request(const std::string& run, const Value& task) {
     return {kApproval, run, id, id + " waits for approval:\n" + lines(task, "message", "  ")};
   const Value& error = member_at(task, "error");
   const std::string why = lines(error, "message", "  ") + lines(task, "conflict", "    ");
-  if (!is_review_code(error.string_or("code", ""))) return {kFailure, run, id, id + " has stopped:\n" + why};
+  if (!is_review_code(error.string_or("code", "")))
+    return {kFailure, run, id, id + " has stopped:\n" + why, {}, {}, has_budget_error(task)};
   const std::string said = lines(member_at(task, "output"), "summary", "    ");
   return {kReview, run, id,
           id + " needs review:\n" + why + (said.empty() ? "" : "  The agent says:\n" + said) +

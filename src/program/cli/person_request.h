@@ -15,7 +15,8 @@ struct PersonRequest {
   std::string task;
   std::string text;  // printable lines, ended
   Value question = {};
-  std::string details = {};  // of a plan whose text is an overview
+  std::string details = {};   // of a plan whose text is an overview
+  bool lacks_budget = false;  // another try would fail in the same way
 };
 
 struct PersonReply {

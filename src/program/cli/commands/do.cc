@@ -4,6 +4,7 @@
 
 #include "base/name_list.h"
 #include "base/value_members.h"
+#include "cli/budget_question.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
 #include "cli/do_follow_up.h"
@@ -109,7 +110,9 @@ Result<int> run_changes_of(Session& session, const Arguments& given, const std::
                            const DoMessage& message) {
   DoJob about;
   // After piped text is read, standard input is the terminal, at which a host can be asked for.
-  EZ_ASSIGN(about.request, read_job_options(given, given.has("each") ? config::kUsualBudgetMicrousd : 0));
+  const bool asks = may_ask_for_budget(given);
+  EZ_ASSIGN(about.request,
+            read_job_options(given, asks || given.has("each") ? config::kUsualBudgetMicrousd : 0));
   about.request.work = message.changes;
   if (given.has("each")) {
     if (message.changes.size() != 1 || given.has("continue") || given.has("run"))
@@ -172,11 +175,13 @@ Result<int> run_changes_of(Session& session, const Arguments& given, const std::
     };
     return follow_up_job(session, given, *earlier, message, top, ending);
   }
+  say_job_budget(session, given, about.request.budget_microusd);
   std::optional<std::string> cause;
   const auto run_changes = [&]() -> Result<int> {
     EZ_ASSIGN(jobs::Job job, jobs::make_job(about.request, about.repository));
     std::optional<agents::TemporaryFolder> temporary;
     EZ_ASSIGN(MadeRun made, made_with_attachments(given, std::move(job), message, temporary));
+    made.asks_for_budget = [asks](const std::string&) { return asks; };
     made.sum_up = [&](Api& api, const std::string& run) {
       Result<int> summed = sum_up(session, given, api, run, about, apply);
       if (summed.ok() && *summed != kExitOk) cause = why_check_cannot_run(api, run);
@@ -227,12 +232,13 @@ Command do_command() {
        {"--run", "RUN", "continue that job"},
        {"--task", "TASK", "with --continue: the task whose agent gets the message"},
        {"--each", "COMMAND", "share the work among many agents; COMMAND lists the items that are left"},
-       {"-y,--yes", "", "with --each: go on after the first agent without asking"},
+       {"-y,--yes", "", "do not ask at $20, nor after the first agent of --each"},
        {"--verify", "COMMAND", "the check, in place of the tests that are found"},
        {"--agent", "TYPE", "an agent type, or TYPE/MODEL[/EFFORT], in place of the first that is found"},
        kReviewerOption,
        kNoReviewOption,
-       {"--budget", "USD", "the most that it may cost (with --each: 20)"},
+       {"--budget", "USD",
+        "the most that it may cost (a terminal asks at 20; otherwise none, or 20 with --each)"},
        {"--network", "A,B", "hosts that agents reach besides the package registries; `none`: not even those",
         true},
        {"--pr", "", "push the branch and open a pull request"},

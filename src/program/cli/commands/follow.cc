@@ -1,8 +1,10 @@
 #include "cli/follow.h"
 
+#include "cli/budget_question.h"
 #include "cli/commands/commands.h"
 #include "cli/latest_run.h"
 #include "cli/run_picture.h"
+#include "orchestration/job_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -18,9 +20,24 @@ Result<std::unique_ptr<Api>> connect_to_follow(Session& session, const Arguments
   return session.connect(arguments);
 }
 
+bool is_live_job(Api& api, const std::string& run) {
+  const auto view = api.get(run_target(run, "?tasks=false"));
+  return view.ok() && view->string_or("workflow", "") == orchestration::kJobWorkflow &&
+         !is_over(view->string_or("state", ""));
+}
+
 Result<int> run_follow(Session& session, const Arguments& arguments) {
-  EZ_ASSIGN(const auto api, connect_to_follow(session, arguments));
-  EZ_ASSIGN(const Followed end, follow_run(session, *api, arguments.text("RUN"), follow_choice(arguments)));
+  EZ_ASSIGN(auto api, connect_to_follow(session, arguments));
+  std::string run = arguments.text("RUN");
+  FollowChoice choice = follow_choice(arguments);
+  choice.asks_for_budget = may_ask_for_budget(arguments) && is_live_job(*api, run);
+  EZ_ASSIGN(Followed end, follow_run(session, *api, run, choice));
+  while (end.more_budget.value_or(false)) {
+    session.when_idle = WhenIdle::kStart;
+    EZ_ASSIGN(api, session.connect(arguments));
+    EZ_ASSIGN(run, grant_budget(session, *api, run));
+    EZ_ASSIGN(end, follow_run(session, *api, run, choice));
+  }
   if (end.interrupted) return kExitInterrupted;
   return end.state == "succeeded" ? kExitOk : kExitNegative;
 }

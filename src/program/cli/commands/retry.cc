@@ -45,7 +45,7 @@ Result<std::string> target(Api& api, const Arguments& arguments, Value& body) {
 bool only_goes_on(const Value& run, const Arguments& arguments, bool had_server) {
   if (is_over(run.string_or("state", ""))) return run.find("goal") != nullptr;
   const Value& counts = member_at(run, "counts");
-  if (counts.int_or("paused", 0) + counts.int_or("conflict", 0) > 0) return false;
+  if (counts.int_or("paused", 0) + counts.int_or("conflict", 0) > 0) return arguments.has("budget");
   return run.find("goal") != nullptr || arguments.has("budget") || arguments.has("deadline") ||
          (!had_server && run.int_or("waiting_for_person", 0) == 0);
 }

@@ -5,6 +5,7 @@
 
 #include "base/json.h"
 #include "cli/agent_types_file.h"
+#include "cli/budget_question.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/run_file.h"
 #include "cli/embedded_server.h"
@@ -48,6 +49,15 @@ Result<Connection> find_or_start(Session& session, const Arguments& arguments,
   }
   EZ_ASSIGN(connection.endpoint, Session::endpoint(arguments));
   return connection;
+}
+
+// While a question is open, the job that started the server may end and stop it.
+Status find_server_again(Session& session, const Arguments& arguments,
+                         const std::vector<std::string>& agent_types, Connection& connection) {
+  EZ_ASSIGN(Connection found, find_or_start(session, arguments, agent_types, true));
+  found.endpoint.name_space = connection.endpoint.name_space;
+  if (found.started.ours || found.endpoint.url != connection.endpoint.url) connection = std::move(found);
+  return {};
 }
 
 bool chooses_agents(const orchestration::Workflow& workflow) {
@@ -228,15 +238,15 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
             find_or_start(session, arguments, types, made != nullptr || arguments.has("json")));
   if (file)
     connection.endpoint.name_space = Session::name_space(arguments, file->parsed.workflow->namespace_name);
-  EZ_ASSIGN(const auto api, session.connect(connection.endpoint, {types, arguments.list("show")}));
+  EZ_ASSIGN(auto api, session.connect(connection.endpoint, {types, arguments.list("show")}));
   if (arguments.has("show") && !connection.started.ours && !api->has_own_shell())
     session.err
         << "--show has no effect: a server runs already, and its tasks see what `ez up --show` named.\n";
   FollowChoice choice = follow_choice(arguments);
-  const auto started = made != nullptr && made->start
-                           ? made->start(*api)
-                           : start_chosen(session, *api, connection.endpoint, file, made != nullptr,
-                                          arguments, choice.told_dangers);
+  auto started = made != nullptr && made->start
+                     ? made->start(*api)
+                     : start_chosen(session, *api, connection.endpoint, file, made != nullptr, arguments,
+                                    choice.told_dangers);
   if (!started.ok()) {
     end_server(session, connection, arguments, false);
     return started.error();
@@ -250,7 +260,17 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
   choice.says_end = made == nullptr;
   choice.outlives = made == nullptr || !made->ends_with_caller;
   choice.converses = choice.converses && choice.outlives;
-  const auto end = follow_and_attend(session, connection.endpoint, *started, choice, made);
+  choice.asks_for_budget = made != nullptr && made->asks_for_budget && made->asks_for_budget(*started);
+  const auto end = [&]() -> Result<Followed> {
+    while (true) {
+      EZ_ASSIGN(Followed round, follow_and_attend(session, connection.endpoint, *started, choice, made));
+      if (!round.more_budget.has_value()) return round;
+      EZ_TRY(find_server_again(session, arguments, types, connection));
+      EZ_ASSIGN(api, session.connect(connection.endpoint, {types, arguments.list("show")}));
+      if (!*round.more_budget) return round;
+      EZ_ASSIGN(*started, grant_budget(session, *api, *started));
+    }
+  }();
   const bool cancelled = !choice.outlives && end.ok() && (end->interrupted || end->stands) &&
                          api->post(run_target(*started, "/cancel"), Value::Map{}).ok();
   const auto status = [&]() -> Result<int> {

@@ -20,6 +20,8 @@ struct MadeRun {
   // Without a terminal, when a task waits for an answer or an approval. False: none was given. Empty:
   // questions get their defaults.
   std::function<Result<bool>(Api& api, const std::string& run)> attend;
+  // Whether a person is asked for more when that run has spent its budget. Empty: never.
+  std::function<bool(const std::string& run)> asks_for_budget;
   bool ends_with_caller = false;  // it is cancelled when it waits, or following is interrupted
 };
 [[nodiscard]] MadeRun made_run_of(const std::string& path, std::string source);
