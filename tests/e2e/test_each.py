@@ -23,7 +23,7 @@ if {REVIEWER!r} in prompt:
 is_first = "You go first" in prompt
 Path("/ez/artifacts/prompt").write_text(prompt)
 if is_first:
-    Path("/ez/out/guide.md").write_text("Say new.")
+    Path("/ez/out/guide.md").write_text("Say new." * (1000 if "at length" in prompt else 1))
 items = json.loads(re.search(r"(?:no others|Your items): (.*)", prompt)[1])
 for path in sorted(Path().glob("mod*.py")) if "with a tool" in prompt else map(Path, items):
     text = path.read_text()
@@ -76,6 +76,10 @@ class EachCase(ApplyCase):
 
 
 class Items(EachCase):
+    def test_a_guide_that_is_cut_is_named(self):
+        self.modules(5)
+        self.assertIn("batches get at most 6144 bytes", self.each(sentence="Rename it, and explain at length"))
+
     def test_what_is_left_is_named_and_the_rest_is_applied_and_a_retry_finishes(self):
         self.modules(12, hopeless=4)
         said = self.each()

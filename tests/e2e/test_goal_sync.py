@@ -90,11 +90,12 @@ class BesideTest(SyncCase):
         self.assertEqual(git(self.repository, "diff", "main", self.branch), "")
 
     def test_an_agent_resolves_a_conflict_with_the_base(self):
-        self.halfway()
+        self.halfway(environment={"from": "repository", "agent_time": "40m"})
         self.agents(sync_1="{ printf 'yes\\nmine\\n'; grep 'people have made on main' $PROMPT; } > A")
         self.met_with(commit(self.repository, {"A": "mine\n"}))
         self.assertEqual(self.merged("A").split()[:2], ["yes", "mine"])
         assert_paragraph(self, "goal/sync", self.merged("A"))
+        self.assertIn("the resolver may take 40m", self.ez("logs", self.run_id, "sync-1"))
 
     def test_what_a_commit_on_the_branch_breaks_is_repaired_and_fails_no_task(self):
         self.halfway(then_c=True)

@@ -148,8 +148,8 @@ class MoreProbesTest(ProbeCase):
         self.assert_merged(self.view)
 
     def test_a_large_change_is_read_in_parts(self):
-        review = self.review(hands_in(), FAULTY + "for name in a b c d; do seq 7000 > $name.csv; done")
-        self.assertEqual((review["state"], review["unread"], self.log.count("review, round")), ("partly", ["d.csv"], 3))
+        review = self.review(hands_in(), FAULTY + "for name in {a..k}; do seq 7000 > $name.csv; done")
+        self.assertEqual((review["state"], review["unread"], self.log.count("review, round")), ("partly", ["k.csv"], 10))
         self.assertEqual(review["summary"], "It rounds.")
 
     def test_passing_work_outlasts_a_reviewer_or_a_fix_that_hangs(self):

@@ -14,6 +14,7 @@
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/job_workflow.h"
+#include "orchestration/request_size.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
 
@@ -21,8 +22,7 @@ namespace ez::engine {
 namespace {
 
 // For an agent without its session, and for reviewers. The oldest leave first.
-constexpr std::size_t kMaxEarlierRequests = 30;
-constexpr std::size_t kMaxEarlierRequestBytes = 2'000;
+constexpr std::size_t kMaxEarlierRequestBytes = 2 * orchestration::kMaxRequestBytes;  // of all
 constexpr std::size_t kMaxFollowUpFiles = 100;
 
 // The findings by probes for which the task's last work was held, in this run or the one that it follows.
@@ -59,11 +59,15 @@ struct EarlierRounds {
   std::vector<core::Artifact> files;
 
   void add_request(const std::string& text) {
-    const Value kept =
-        text.size() > kMaxEarlierRequestBytes ? shortened_in_frames(text, kMaxEarlierRequestBytes) : text;
-    std::erase(requests, kept);
-    if (requests.size() == kMaxEarlierRequests) requests.erase(requests.begin());
-    requests.push_back(kept);
+    std::erase(requests, Value(text));
+    requests.emplace_back(text);
+    std::size_t bytes = 0;
+    const auto dropped = std::find_if(requests.rbegin(), requests.rend(), [&](const Value& request) {
+      return (bytes += request.as_string().size()) > kMaxEarlierRequestBytes;
+    });
+    if (dropped == requests.rend()) return;
+    requests.erase(requests.begin(), dropped.base());
+    requests.emplace(requests.begin(), prompts::text("follow-up/left-out"));
   }
 
   void add_file(const core::Artifact& file) {

@@ -1,6 +1,7 @@
 #include "engine/work_item.h"
 
 #include "base/json.h"
+#include "config/text.h"
 #include "core/auction.h"
 #include "core/command.pb.h"
 #include "core/conversation.h"
@@ -90,6 +91,12 @@ Result<protocol::ResolverNeed> resolver_of(const core::Run& run, const core::Tas
   EZ_TRY(render(out.prompt, run, task, flow, resolver.prompt, Template::Quoting::kPlain, "resolver.prompt"));
   out.tries = resolver.tries;
   out.timeout_ms = resolver.timeout_ms;
+  // The resolver that ez adds to a goal has as much time as the goal's other agents.
+  const auto& environment = run.definition_of(task).environment;
+  const auto& written = run.workflow->registered;
+  if (run.goal && environment && written && !written->definition->tasks.front().resolver)
+    out.timeout_ms =
+        config::parse_duration_ms(environment->string_or("agent_time", "")).value_or(out.timeout_ms);
   return out;
 }
 

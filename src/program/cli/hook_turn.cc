@@ -9,12 +9,12 @@
 #include "base/split.h"
 #include "git/workspace/git.h"
 #include "git/workspace/git_changes.h"
+#include "orchestration/request_size.h"
 #include "security/crypto/private_file.h"
 
 namespace ez::cli {
 namespace {
 
-constexpr std::size_t kMaxTurnRequestBytes = 12'000;
 constexpr std::size_t kMaxUntrackedFiles = 2'000;
 constexpr std::uintmax_t kMaxUntrackedBytes = 32 << 20;
 constexpr std::chrono::hours kLongestTurn{12};
@@ -80,8 +80,8 @@ Status begin_hook_turn(const std::string& top, const std::string& session, const
     EZ_ASSIGN(const std::string base, turn_snapshot(git, head));
     turn = Value::Map{{"head", head}, {"base", base}, {"seconds", system_clock().now_ms() / 1000}};
   }
-  turn.set("request",
-           shortened(std::string(turn.string_or("request", "")) + prompt + "\n\n", kMaxTurnRequestBytes));
+  turn.set("request", shortened(std::string(turn.string_or("request", "")) + prompt + "\n\n",
+                                orchestration::kMaxRequestBytes));
   return security::replace_private_file(file, to_json(turn));
 }
 

@@ -48,7 +48,7 @@ void add_checked_tasks(Value& workflow, Value::List tasks, const std::string& ch
     tasks.insert(tasks.begin(), baseline_task(check, asked));
   }
   workflow.set("defaults", task_defaults(2));
-  if (!check.empty()) set_within(workflow, "defaults", "timeout", separate_check_time(workflow));
+  set_within(workflow, "defaults", "timeout", separate_check_time(workflow));
   workflow.set("tasks", std::move(tasks));
 }
 
@@ -93,6 +93,7 @@ void add_merge_check(Value& workflow, const std::string& check) {
   add_text_input(workflow, "commit");
   workflow.set("base", "${{ inputs.commit }}");
   workflow.set("defaults", task_defaults(1));
+  set_within(workflow, "defaults", "timeout", separate_check_time(workflow));
   const Value task = Value::Map{{"id", "check"},
                                 {"run", orchestration::kApplyMark},
                                 {"verify", Template::escape(check.empty() ? "true" : check)}};

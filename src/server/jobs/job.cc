@@ -8,13 +8,12 @@
 #include "orchestration/file/decode_selection.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/job_workflow.h"
+#include "orchestration/request_size.h"
 #include "orchestration/review_job.h"
 #include "orchestration/setup_job.h"
 
 namespace ez::jobs {
 namespace {
-
-constexpr std::size_t kMaxSentenceBytes = 60'000;  // of all; they are a variable of the baseline
 
 Value job_environment(const Request& request, const Repository& repository) {
   Value environment = Value::Map{{"from", "repository"}};
@@ -125,10 +124,10 @@ std::string check_of(const Request& request, const Repository& repository) {
 Status check_size(const Changes& changes) {
   std::size_t bytes = 0;
   for (const Change& change : changes) bytes += change.sentence.size();
-  if (changes.size() <= kMaxChanges && bytes <= kMaxSentenceBytes) return {};
+  if (changes.size() <= kMaxChanges && bytes <= orchestration::kMaxRequestBytes) return {};
   return Error(Code::InvalidArgument,
                "at most " + std::to_string(kMaxChanges) + " sentences of " +
-                   std::to_string(kMaxSentenceBytes) + " bytes together are allowed",
+                   std::to_string(orchestration::kMaxRequestBytes) + " bytes together are allowed",
                "Put long texts into a file of the repository, and name that file.");
 }
 
@@ -139,7 +138,7 @@ void set_within(Value& workflow, std::string_view key, std::string_view member, 
 }
 
 Value separate_check_time(Value& workflow) {
-  set_within(workflow, "environment", "agent_time", "1h");
+  set_within(workflow, "environment", "agent_time", "2h");
   return Value::Map{{"start_to_close", "12h"}};
 }
 

@@ -49,8 +49,8 @@ TEST(Job, EachKindOfWorkGetsTheTestsAndWhatTheyNeed) {
     const auto parsed = orchestration::parse_workflow(text);
     EXPECT_TRUE(parsed.ok()) << text << parsed.diagnostics[0].to_string();
     EXPECT_THAT(text, testing::HasSubstr(": \"make test\"\n"));
-    Value environment = Value::Map{{"from", "repository"}, {"found_check", "make test"}};
-    if (workflow_name(request) != "do-check") environment.set("agent_time", "1h");
+    const Value environment =
+        Value::Map{{"from", "repository"}, {"found_check", "make test"}, {"agent_time", "2h"}};
     EXPECT_EQ(member_at(workflow, "environment"), environment);
   }
 }

@@ -118,7 +118,7 @@ class TargetFinder {
   }
 
   [[nodiscard]] std::string messages(const std::string& commits) const {
-    return std::string(strip(ask({"log", "--reverse", "--max-count=200", "--format=%B", commits, "--"})));
+    return std::string(strip(ask({"log", "--reverse", "--max-count=5000", "--format=%B", commits, "--"})));
   }
 
   [[nodiscard]] Result<Repository> repository_at(const std::string& commit) const {

@@ -2,14 +2,10 @@
 #include "base/shortened.h"
 #include "expression/expression.h"
 #include "jobs/workflows.h"
+#include "orchestration/request_size.h"
 #include "orchestration/review_job.h"
 
 namespace ez::jobs {
-namespace {
-
-constexpr std::size_t kMaxReviewRequestBytes = 12'000;
-
-}  // namespace
 
 Value review_task(Value& workflow, const Request& request, const std::string& check,
                   const std::string& commit) {
@@ -40,7 +36,8 @@ void add_review_of_commit(Value& workflow, const Request& request, const Review&
   };
   add_input("base", review.base);
   add_input("commit", review.commit);
-  add_input("request", shortened(review.asked, kMaxReviewRequestBytes));
+  // Control characters grow when they are replaced, so that comes before the cut.
+  add_input("request", shortened(shortened(review.asked, SIZE_MAX), orchestration::kMaxRequestBytes));
   add_input(orchestration::kChangeName, review.name);
   if (review.reads_again)
     set_within(workflow, "inputs", orchestration::kReadsAgain,

@@ -17,7 +17,7 @@ namespace {
 namespace goals = orchestration::goals;
 
 constexpr std::int64_t kPlanOutputTokens = 16'000;  // of one turn
-constexpr int kMaxTurnsOfAnswer = 60;
+constexpr int kMaxTurnsOfAnswer = 400;
 constexpr std::size_t kMaxPlannedBytes = 400'000;
 constexpr std::size_t kMaxPlannedSummary = 4'000;
 // What was read stays in every later request, and has to fit the smallest context.

@@ -16,7 +16,7 @@ using languages::ToolRole;
 using orchestration::ProjectPart;
 using orchestration::StepKind;
 
-constexpr std::size_t kMaxPartFolders = 24;
+constexpr std::size_t kMaxSurveyedFolders = 200;
 constexpr std::size_t kMaxLearnedParts = 100;
 constexpr std::size_t kMaxLearnedSteps = 50;   // of one part
 constexpr std::size_t kMaxDeclaredTasks = 60;  // of one runner in one folder
@@ -55,8 +55,11 @@ class PartLearner {
     ci_has_tests_ = has_test("", nullptr);
     std::set<std::string> checked;
     for (const TracedCall& call : checks_.taken) checked.insert(call.folder);
-    const std::set<std::string> folders = project_folders();
-    for (const std::string& folder : folders) find_projects(folder);
+    std::vector<std::string> folders, surplus;
+    for (const std::string& folder : project_folders())
+      (folders.size() <= kMaxPartFolders || is_usual_folder(folder) ? folders : surplus).push_back(folder);
+    for (const std::string& folder : folders)
+      std::ranges::move(projects_in(folder), std::back_inserter(places_));
     for (const std::string& folder : folders) {
       add_detected_tests(folder);
       const bool is_project = folder.empty() || std::ranges::count(places_, folder, &PartPlace::folder) > 0;
@@ -65,6 +68,7 @@ class PartLearner {
           has_ci && (!checks_.uses_containers || folder.empty() || checked.contains(folder));
       if (is_project && (!is_known || !has_test("", nullptr))) add_declared_tasks(folder, is_known);
     }
+    for (const std::string& folder : surplus) name_untested(folder);
     if (checks_.uses_containers) add_builds_of_images();
     if (!has_test("", nullptr)) {
       for (const PartPlace& place : places_) add_compilers(place);
@@ -100,7 +104,7 @@ class PartLearner {
           !languages::is_project_folder(path))
         continue;
       const std::string folder = path.substr(0, path.rfind('/') + 1);
-      if (folders.size() < kMaxPartFolders &&
+      if (folders.size() < kMaxSurveyedFolders &&
           std::ranges::any_of(languages::all_ecosystems(),
                               [&](const Ecosystem& one) { return stands_alone(folder, one); }))
         folders.insert(folder);
@@ -130,7 +134,8 @@ class PartLearner {
                                 : contains(usual_.known_by, place.folder + place.project.known_by);
   }
 
-  void find_projects(const std::string& folder) {
+  [[nodiscard]] std::vector<PartPlace> projects_in(const std::string& folder) const {
+    std::vector<PartPlace> found;
     const FileTree files = tree_.in(folder);
     for (const Ecosystem& ecosystem : languages::all_ecosystems()) {
       const auto project = ecosystem.detect != nullptr && stands_alone(folder, ecosystem)
@@ -140,7 +145,20 @@ class PartLearner {
       const PartPlace place{folder, &ecosystem, *project};
       if (files.has(project->known_by) || project->tests_at_top ||
           (is_usual(place) && !usual_.check().empty()))
-        places_.push_back(place);
+        found.push_back(place);
+    }
+    return found;
+  }
+
+  // For a folder beyond the limit, whose tests would have run otherwise.
+  void name_untested(const std::string& folder) {
+    const bool would_be_usual = !ci_has_tests_ && usual_.test.size() == kMaxPartFolders;
+    for (const PartPlace& place : projects_in(folder)) {
+      if (place.project.check().empty() || has_test(folder, place.ecosystem) || is_covered_from_above(place))
+        continue;
+      if (would_be_usual || is_worth_testing(place))
+        checks_.skip({ToolRole::kTest, place.ecosystem, folder, place.project.check()},
+                     "the repository has too many projects", true);
     }
   }
 
@@ -332,7 +350,7 @@ class PartLearner {
       return one.folder == folder && one.ecosystem == call.ecosystem;
     });
     if (place == places_.end() ? places_.size() >= kMaxLearnedParts : place->steps.size() >= kMaxLearnedSteps)
-      return checks_.skip(call, "the project has too many steps");
+      return checks_.skip(call, "the project has too many steps", call.role == ToolRole::kTest);
     if (place == places_.end()) place = places_.insert(place, {folder, call.ecosystem});
     place->steps.push_back({step_kind_of(call.role), command_from(folder, call)});
   }

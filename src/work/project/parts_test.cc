@@ -58,6 +58,21 @@ TEST(LearnedParts, HavePathsOnlyBesideOtherSources) {
   EXPECT_EQ(parts_learned_from(files).parts->at(0).paths.at(0), "*.js");
 }
 
+TEST(LearnedParts, EachSuiteOfManyProjectsRunsOrCountsAsNotRun) {
+  for (const auto& [manifest, test] : {std::pair("go.mod", "a_test.go"), {"pyproject.toml", "test_a.py"}}) {
+    ProjectFiles files;
+    for (int i = 10; i < 70; ++i) {
+      for (const char* name : {manifest, test}) files["p" + std::to_string(i) + "/" + name] = "\n";
+    }
+    const orchestration::Environment learned = parts_learned_from(files);
+    EXPECT_EQ(std::ranges::count_if(*learned.parts, [](const auto& part) { return !part.steps.empty(); }),
+              24);
+    ASSERT_EQ(learned.not_run.size(), 31U) << listed_steps(files);
+    EXPECT_TRUE(learned.not_run.front().command.starts_with("(cd p34 && "));
+    EXPECT_TRUE(std::ranges::all_of(learned.not_run, &orchestration::SkippedStep::decides));
+  }
+}
+
 TEST(LearnedParts, TablesCompile) {
   for (const languages::Ecosystem& one : languages::all_ecosystems()) {
     std::vector<std::string_view> patterns{one.commands.launchers};

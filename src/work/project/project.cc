@@ -12,7 +12,6 @@ namespace {
 using languages::Ecosystem;
 using languages::Evidence;
 
-constexpr std::size_t kMaxParts = 8;  // projects in folders of one that has no manifest of its own
 constexpr std::size_t kMaxLookedParts = 200;
 
 struct Detected {
@@ -96,7 +95,7 @@ std::set<std::string> part_folders(const FileTree& tree, int depth) {
 Project of_parts(const FileTree& tree, int depth) {
   Project out;
   for (const std::string& name : part_folders(tree, depth)) {
-    if (out.test.size() == kMaxParts) break;
+    if (out.test.size() == kMaxPartFolders) break;
     const FileTree folder = tree.in(name + "/");
     auto [part, ecosystem] = by_best_evidence(folder);
     prefer_make(folder, part);

@@ -8,6 +8,9 @@ namespace ez::project {
 
 using languages::Project;
 
+// The most projects in subfolders whose tests are found without a CI.
+inline constexpr std::size_t kMaxPartFolders = 24;
+
 [[nodiscard]] Project look_at_project(const FileTree& tree);
 [[nodiscard]] Project look_at_project(const std::string& folder);
 // Other ways to run its tests, for when the usual check cannot pass here: without make, linters, uv or

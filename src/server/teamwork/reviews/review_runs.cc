@@ -4,6 +4,7 @@
 #include "base/untrusted.h"
 #include "engine/engine.h"
 #include "orchestration/issue_labels.h"
+#include "orchestration/request_size.h"
 #include "storage/history.h"
 #include "teamwork/markdown.h"
 
@@ -11,7 +12,6 @@ namespace ez::teamwork {
 
 Result<Value> review_event(const Ports& ports, const std::string& name_space, const forge::Project& project,
                            const forge::PullRequest& request, const std::string& key, bool trusted) {
-  constexpr std::size_t kDescriptionBytes = 10'000;
   agents::RunRepository repository{name_space, project.url(), {"", "", "", request.base}};
   EZ_ASSIGN(repository.origin.base, ports.mirrors.prepare(repository));
   EZ_ASSIGN(const auto parts, ports.mirrors.parts(repository, repository.origin.base));
@@ -36,7 +36,8 @@ Result<Value> review_event(const Ports& ports, const std::string& name_space, co
       {"base", base},
       {"commit", head.commit},
       {"request",
-       trusted ? unmark_untrusted(title + "\n\n" + text_start(request.body, kDescriptionBytes)) : ""},
+       trusted ? unmark_untrusted(title + "\n\n" + text_start(request.body, orchestration::kMaxRequestBytes))
+               : ""},
       {"trusted", trusted},
       {"change", "pull/" + std::to_string(request.number)},
       {"review", key}});

@@ -24,9 +24,12 @@ constexpr std::size_t kMaxGuideBytes = 6 * 1024;
 constexpr std::size_t kMaxReportedLeft = 25;
 constexpr std::size_t kMaxReportedLeftBytes = 100;
 
-std::string guide_in(const Workplace& place) {
+std::string guide_in(Workplace& place) {
   const auto file = open_beneath(place.ez_dir() + "/out", "guide.md");
   const auto text = file.ok() ? read_all(file->get(), 1 << 20) : file.error();
+  if (file.ok() && (!text.ok() || strip(*text).size() > kMaxGuideBytes))
+    place.note_not_given("all of the first agent's guide; batches get at most " +
+                         std::to_string(kMaxGuideBytes) + " bytes of it");
   return text.ok() ? shortened(place.job().secrets.masked(strip(*text)), kMaxGuideBytes) : "";
 }
 

@@ -6,6 +6,7 @@
 #include "checks/reading/check_text.h"
 #include "checks/reading/folded_text.h"
 #include "orchestration/goal/briefs.h"
+#include "orchestration/request_size.h"
 #include "prompts/attached.h"
 #include "prompts/prompts.h"
 
@@ -48,7 +49,8 @@ std::string without_words_of_ez(std::string text) {
   for (const std::string& own :
        {prompts::text("issues/resolve"), prompts::text("issues/revise"), prompts::text("issues/origins"),
         prompts::text("team/test-written"), prompts::text("task/repositories"),
-        prompts::text("goal/untrusted"), prompts::text("follow-up/asked-earlier", {{"request", ""}}),
+        prompts::text("goal/untrusted"), prompts::text("follow-up/left-out"),
+        prompts::text("follow-up/asked-earlier", {{"request", ""}}),
         prompts::text("follow-up/message", {{"text", ""}}), goals::shared_brief(goals::Role::kWork, "")}) {
     for (auto at = text.find(own); at != text.npos; at = text.find(own, at)) text.erase(at, own.size());
   }
@@ -65,6 +67,16 @@ std::string request_of(const protocol::WorkItem& item) {
   return review->asked + (review->described.empty()
                               ? ""
                               : "\n\n" + mark_untrusted(review->described, "the author of the change"));
+}
+
+bool is_request_cut(const protocol::WorkItem& item) {
+  const auto* review = std::get_if<protocol::ReviewTask>(&item.task_kind);
+  if (review != nullptr &&
+      std::max(review->asked.size(), review->described.size()) > orchestration::kMaxRequestBytes)
+    return true;
+  const std::string request = request_of(item);
+  return request.size() > orchestration::kMaxRequestHistoryBytes ||
+         contains(request, prompts::text("follow-up/left-out"));
 }
 
 bool only_resolves(const Value& follow_up) {

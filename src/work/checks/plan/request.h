@@ -12,6 +12,8 @@ namespace ez::agents::checks {
 // For a reviewer: the prompt and what people have said since. A review has what its caller asked,
 // or the words of the change's own author. Empty: nothing was asked.
 [[nodiscard]] std::string request_of(const protocol::WorkItem& item);
+// Whether a reviewer gets only a part of it (orchestration/request_size.h).
+[[nodiscard]] bool is_request_cut(const protocol::WorkItem& item);
 
 // The part of that which can excuse a change: without attachments, logs, what the author said, and what ez
 // adds.

@@ -7,12 +7,11 @@
 #include "checks/run/skeleton_check.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/check_sequence.h"
+#include "orchestration/request_size.h"
 #include "prompts/prompts.h"
 
 namespace ez::agents::checks {
 namespace {
-
-constexpr std::size_t kMaxRequestBytes = 16 * 1024;
 
 // What all reviews of a goal share comes first, where providers cache it.
 std::string goal_sections(const Workplace& place) {
@@ -27,11 +26,13 @@ std::string goal_sections(const Workplace& place) {
     if (const std::size_t at = own.find(whole); at != std::string::npos)
       own.replace(at, whole.size(), name + "(not shown; its tests have run)\n");
   }
-  const auto quoted = [&](const char* title, const std::string& text) {
-    return quoted_section(title, shortened(place.job().secrets.masked(text), 2 * kMaxRequestBytes));
+  const auto quoted = [&](const char* title, const std::string& text, std::size_t max_bytes) {
+    return quoted_section(title, shortened(place.job().secrets.masked(text), max_bytes));
   };
-  return quoted("The goal; other tasks build what the request below leaves out", description) +
-         "\n\n## Your task\n\nReview this part of it.\n" + quoted("The request", own);
+  return quoted("The goal; other tasks build what the request below leaves out", description,
+                orchestration::kMaxRequestBytes) +
+         "\n\n## Your task\n\nReview this part of it.\n" +
+         quoted("The request", own, orchestration::kMaxRequestHistoryBytes);
 }
 
 // Without the shell text that a goal puts around its checks.
@@ -52,8 +53,8 @@ const char* title_of_part(const SearchBrief& brief) {
 }  // namespace
 
 std::string request_section(const Workplace& place) {
-  return quoted_section("The request",
-                        shortened(place.job().secrets.masked(request_of(place.item())), kMaxRequestBytes));
+  return quoted_section("The request", shortened(place.job().secrets.masked(request_of(place.item())),
+                                                 orchestration::kMaxRequestHistoryBytes));
 }
 
 std::string search_prompt(const Workplace& place, const SearchBrief& brief) {

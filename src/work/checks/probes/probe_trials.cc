@@ -17,7 +17,7 @@ namespace {
 
 constexpr int kWrongResultStatus = 42;  // no interpreter or test runner ends with it by itself
 constexpr int kStoppedProbeStatus = 124;
-constexpr std::size_t kMaxTriedProbes = 32;
+constexpr std::size_t kMaxTriedProbes = 100;
 constexpr std::size_t kMaxProbeOutput = 16 * 1024;
 constexpr std::chrono::milliseconds kLeastProbeLimit = std::chrono::minutes(1);
 constexpr std::chrono::milliseconds kMostProbeLimit = std::chrono::minutes(5);
@@ -168,9 +168,9 @@ ProbeTrial ProbeTrials::attempt(const std::string& script, const Cancellation& c
   if (const auto known = std::ranges::find(tried_, trial.script, &ProbeTrial::script); known != tried_.end())
     return *known;
   if (const auto left = job_.time_left()) time_left_ = std::min(time_left_, *left / 2);
-  if (script.size() > kMaxProbeBytes || tried_.size() == kMaxTriedProbes || time_left_.count() <= 0 ||
-      cancel.cancelled())
-    return trial;
+  if (script.size() > kMaxProbeBytes || cancel.cancelled()) return trial;
+  is_exhausted_ = tried_.size() == kMaxTriedProbes || time_left_.count() <= 0;
+  if (is_exhausted_) return trial;
   protocol::WorkItem item = item_;
   item.start_to_close_ms = time_left_.count();
   const Job job = job_.of(item, cancel).restarted();
@@ -178,6 +178,7 @@ ProbeTrial ProbeTrials::attempt(const std::string& script, const Cancellation& c
   time_left_ = job.time_left().value_or(time_left_);
   if (cancel.cancelled()) return trial;
   if (outcome.ok()) trial.outcome = *outcome;
+  is_exhausted_ = !outcome.ok() && time_left_.count() <= 0;
   trial.number = std::ssize(tried_) + 1;
   job_.log.note("probe " + std::to_string(trial.number) + ", " + std::string(explanation_of(trial.outcome)) +
                 (outcome.ok() ? "" : " (" + outcome.error().message() + ")"));

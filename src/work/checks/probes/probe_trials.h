@@ -49,6 +49,8 @@ class ProbeTrials {
   [[nodiscard]] const std::vector<ProbeTrial>& tried() const { return tried_; }
   [[nodiscard]] const std::string& work() const { return work_; }
   [[nodiscard]] std::chrono::milliseconds run_limit() const { return run_limit_; }
+  // Whether a probe was refused or stopped by the limit on the number or the time of all.
+  [[nodiscard]] bool is_exhausted() const { return is_exhausted_; }
 
  private:
   // Errors: the job's time or cancellation, and those of the place other than a failed setup.
@@ -67,6 +69,7 @@ class ProbeTrials {
   std::chrono::milliseconds run_limit_;
   std::chrono::milliseconds time_left_;  // for all attempts together
   std::vector<ProbeTrial> tried_;
+  bool is_exhausted_ = false;
 };
 
 }  // namespace ez::agents::checks

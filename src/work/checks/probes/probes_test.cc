@@ -29,6 +29,9 @@ TEST(ReviewRecord, OpenFindingsKeepTheirPlaceInEvidenceThatIsCut) {
   EXPECT_LE(to_json(evidence).size(), 6'000U);
   ASSERT_GE(list_at(evidence, "findings").size(), 8U);
   EXPECT_EQ(list_at(evidence, "findings")[7].string_or("severity", ""), "review");
+  const Value::List& shown = list_at(evidence, "findings");
+  EXPECT_EQ(shown.back().string_or("text", ""),
+            std::to_string(58 - (shown.size() - 1)) + " more in the reviewer's transcript");
 }
 
 }  // namespace

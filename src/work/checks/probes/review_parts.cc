@@ -18,7 +18,7 @@
 namespace ez::agents::checks {
 namespace {
 
-constexpr std::size_t kMaxReviewParts = 3;
+constexpr std::size_t kMaxReviewParts = 10;
 constexpr std::size_t kMaxReviewPartBytes = 48 * 1024;
 constexpr std::size_t kMaxSampleBytes = 32 * 1024;
 

@@ -48,6 +48,10 @@ std::vector<Finding> review_findings(const ReviewRecord& record, std::size_t max
   return all;
 }
 
+Finding note_of_left_out(std::int64_t count) {
+  return as_review_note(flag_at("review_note", std::to_string(count) + " more in the reviewer's transcript"));
+}
+
 }  // namespace
 
 verdict::Probe ReproducedProbe::probe(std::size_t max_text) const {
@@ -82,9 +86,14 @@ verdict::ReviewEvidence ReviewRecord::evidence(std::size_t room) const {
   const auto fits = [&] { return to_json(evidence_value(out)).size() <= room; };
   for (std::size_t max_text = kLongestProbeText; max_text >= kShortestProbeText; max_text /= 2) {
     out.findings = review_findings(*this, max_text);
+    if (surplus_notes > 0) out.findings.push_back(note_of_left_out(surplus_notes));
     if (fits()) return out;
   }
-  while (!fits() && !out.findings.empty()) out.findings.pop_back();
+  if (surplus_notes == 0) out.findings.push_back(note_of_left_out(0));
+  for (std::int64_t left_out = surplus_notes; !fits() && !out.findings.empty();) {
+    out.findings.pop_back();
+    if (!out.findings.empty()) out.findings.back() = note_of_left_out(++left_out);
+  }
   return out;
 }
 

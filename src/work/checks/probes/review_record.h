@@ -40,8 +40,10 @@ struct ReviewRecord {
   std::optional<bool> fix_is_tested;  // the work's tests fail without the fixes; nullopt: not known
   std::vector<Finding> asked;
   std::vector<Finding> notes;
+  std::int64_t surplus_notes = 0;  // that were not kept
 
   // Texts are cut, and then the last findings left out, until its JSON fits into `room` bytes.
+  // A last note counts what is left out.
   [[nodiscard]] verdict::ReviewEvidence evidence(std::size_t room) const;
 };
 

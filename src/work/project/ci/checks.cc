@@ -149,7 +149,8 @@ void ChosenChecks::skip(const TracedCall& call, std::string reason, bool decides
   RE2::Replace(&command, kLong, R"(\1…)");
   if (std::ranges::count(not_run, command, &orchestration::SkippedStep::command) > 0) return;
   if (not_run.size() == kMaxSkippedChecks) not_run.push_back({"more commands of the CI", "too many to list"});
-  if (not_run.size() < kMaxSkippedChecks) not_run.push_back({command, std::move(reason), decides});
+  if (not_run.size() < kMaxSkippedChecks) not_run.push_back({command, std::move(reason)});
+  not_run.back().decides = not_run.back().decides || decides;
 }
 
 void ChosenChecks::add(const TracedCalls& calls) {

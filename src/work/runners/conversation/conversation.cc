@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "base/untrusted.h"
 #include "base/value_members.h"
+#include "orchestration/request_size.h"
 #include "prompts/prompts.h"
 
 namespace ez::agents {
@@ -13,7 +14,7 @@ namespace {
 constexpr std::chrono::milliseconds kListenPause{100};
 constexpr std::chrono::minutes kIdleTakeOver{30};
 constexpr std::chrono::minutes kPersonsCommandTime{10};
-constexpr std::size_t kMaxWordsBytes = 48 * 1024;  // given to an agent at once
+constexpr std::size_t kMaxWordsBytes = orchestration::kMaxRequestHistoryBytes;  // given to an agent at once
 constexpr std::size_t kMaxPersonsOutput = 2 * 1024;
 
 constexpr std::string_view kAskSchema = R"({"type": "object", "required": ["question"], "properties": {

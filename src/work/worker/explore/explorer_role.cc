@@ -20,7 +20,7 @@ namespace goals = orchestration::goals;
 
 constexpr std::string_view kJourneysFile = "journeys.json";
 constexpr std::size_t kMaxJourneysOfCall = 20;
-constexpr int kMaxJourneyCalls = 10;
+constexpr int kMaxJourneyCalls = 400;
 constexpr std::size_t kMaxJourneysAnswer = 40 * 1024;
 
 constexpr std::string_view kJourneysSchema = R"({

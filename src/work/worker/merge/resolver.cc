@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/shortened.h"
 #include "config/cost_role.h"
+#include "config/text.h"
 #include "sandbox/files.h"
 #include "worker/attempt/roles.h"
 #include "worker/merge/conflict_brief.h"
@@ -157,6 +158,7 @@ Result<bool> Resolver::settle(Workspace& place, const MergeProblem& problem) {
                      problem.check_failed ? std::vector<std::string>() : problem.allowed);
   if (!intents.text.empty()) EZ_TRY(write_file(place.root() + "/ez/merge/intents.txt", intents.text));
   protocol::WorkItem item = item_of_try(place, problem);
+  attempt_.job.log.note("the resolver may take " + config::format_duration_ms(item.start_to_close_ms));
   if (!item.prompt.empty() && !intents.recorded) item.prompt += intents.text;
   const Status worked = run_try(place, item, number);
   if (worked.ok()) return true;

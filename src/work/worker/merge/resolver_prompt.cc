@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/shortened.h"
+#include "orchestration/request_size.h"
 #include "prompts/prompts.h"
 #include "runners/llm/prompts.h"
 #include "sandbox/files.h"
@@ -65,7 +66,8 @@ std::string resolver_prompt(const protocol::WorkItem& item, const Workspace& pla
                             const std::string& check, const std::string& printed) {
   std::string out = what_to_do(item, problem);
   const std::string& asked = item.prompt.empty() ? item.run_command : item.prompt;
-  if (!asked.empty()) add_section(out, "What the task was asked for", shortened(asked, kMaxShownOutput));
+  if (!asked.empty())
+    add_section(out, "What the task was asked for", shortened(asked, orchestration::kMaxRequestBytes));
   if (!item.merge.resolver->prompt.empty())
     add_section(out, "For this repository", shortened(item.merge.resolver->prompt, kMaxShownOutput));
   if (!problem.files.empty()) add_section(out, "The sides", sides_text(place, problem));
