@@ -60,6 +60,15 @@ class WithKey(AtTerminal):
         self.ez("retry", "r1", "--budget", "20", "--follow")
         self.assertEqual(sorted(self.steps()), [0, 0, 1, 1, 2, 2])
 
+    def test_it_asks_when_only_the_review_is_left(self):
+        self.costs(3)
+        self.provider.plan[0] = Step("echo 'A = 1' > shop.py")
+        terminal = self.do("--verify", "test -e README.md")
+        terminal.wait_for(QUESTION)
+        terminal.press("y\r")
+        self.assertEqual((terminal.wait(), self.steps()), (0, [0, 1, 2]), terminal.screen)
+        self.assertIn("review by builtin", terminal.screen)
+
     def test_a_named_budget_is_final(self):
         self.costs(5)
         terminal = self.do("--no-review", "--budget", "20")

@@ -167,8 +167,8 @@ class MoreModelsTest(PromptCase):
         self.summary(run)
         return self.server.run(run)["tasks"][0]["evidence"]["review"]["reason"]
 
-    def test_turns_are_bounded(self):
-        self.assertIn("16 turns", self.reason(self.begin(*(shell(f"echo {n}") for n in range(40)))))
+    def test_a_reviewer_in_a_loop_is_stopped(self):
+        self.assertIn("repeats", self.reason(self.begin(*[shell("echo again")] * 40)))
 
     def test_the_budget_ends_only_the_review(self):
         self.assertRegex(self.reason(self.begin(*(shell(f"seq {n} 3000") for n in range(40)), top={"budget": {"cost_usd": 0.02}})), "cost|budget")

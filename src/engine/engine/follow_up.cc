@@ -9,10 +9,12 @@
 #include "core/conversation.h"
 #include "core/each_view.h"
 #include "core/follow_up_seed.h"
+#include "core/trace_ids.h"
 #include "core/variables.h"
 #include "orchestration/each_job.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
+#include "orchestration/job_stops.h"
 #include "orchestration/job_workflow.h"
 #include "orchestration/request_size.h"
 #include "prompts/prompts.h"
@@ -53,12 +55,36 @@ const core::Artifact* session_to_continue(const core::Run& run, const core::Task
   return seed == nullptr ? nullptr : session_among(seed->artifacts);
 }
 
+bool is_go_on(const std::string& text) { return text == prompts::text("follow-up/go-on"); }
+
+// The trace of the job's first run, under which its reviews are kept.
+std::string job_name_of(const core::Run& run, const core::Task& task) {
+  const core::Seed* seed = core::follow_up_seed(run, task);
+  const std::string own = traceparent_text(core::run_context(run));
+  return seed == nullptr ? own : std::string(parsed_or_null(seed->output).string_or("job", own));
+}
+
+// The attempt whose result the server never took, so that only its worker has the session; null: none.
+Value stopped_attempt(const core::Run& run, const core::Task& task) {
+  if (task.attempt == 0) {
+    const core::Seed* seed = core::follow_up_seed(run, task);
+    return seed == nullptr ? Value() : Value(member_at(parsed_or_null(seed->output), "stopped"));
+  }
+  const std::string& code = task.get().error.code;
+  if (task.state != core::TaskState::kCancelled && code != "TASK_TIMEOUT" && code != "LEASE_EXPIRED")
+    return {};
+  return Value::Map{{"run", to_text(run.id)},
+                    {"traceparent", traceparent_text(core::run_context(run))},
+                    {"attempt", std::int64_t{task.attempt}}};
+}
+
 // What was asked for and attached in all rounds so far, besides the task's own prompt.
 struct EarlierRounds {
   Value::List requests;
   std::vector<core::Artifact> files;
 
   void add_request(const std::string& text) {
+    if (is_go_on(text)) return;
     std::erase(requests, Value(text));
     requests.emplace_back(text);
     std::size_t bytes = 0;
@@ -146,6 +172,20 @@ std::vector<std::string> tasks_to_follow_up(const core::Run& run) {
   return keys;
 }
 
+std::vector<std::string> stopped_tasks(const core::Run& run) {
+  if (!is_job(run) || core::is_each_job(run) || run.rollback || !core::is_terminal(run.state)) return {};
+  std::vector<std::string> keys = unfinished_tasks(run);
+  const auto was_interrupted = [&](const std::string& key) {
+    const core::Task& task = run.tasks[run.find(key)];
+    return task.attempt > 0 && (task.state == core::TaskState::kCancelled ||
+                                orchestration::is_interruption(task.get().error.code));
+  };
+  if (!keys.empty()) return std::ranges::all_of(keys, was_interrupted) ? keys : std::vector<std::string>();
+  keys = tasks_with_stopped_review(run);
+  keys.resize(std::min<std::size_t>(keys.size(), 1));  // its review covers the work of all
+  return keys;
+}
+
 EarlierWork earlier_work_of(const core::Run& run, const core::Task& task) {
   const core::Seed* seed = core::follow_up_seed(run, task);
   const Value record = seed == nullptr ? Value() : parsed_or_null(seed->output);
@@ -168,8 +208,11 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
   Value allowed;
   set_agent_network(allowed, run, task);
   add_network_entries(allowed, follow_up.network);
+  // Work that only goes on keeps its prompt, in which the last message stands whole.
+  const core::Seed* last = is_go_on(follow_up.text) ? core::follow_up_seed(run, task) : nullptr;
+  if (last != nullptr) std::erase(rounds.requests, Value(last->comment));
   core::pb::SeedTask& seed = seed_of(command, run.key_of(task));
-  seed.set_comment(follow_up.text);
+  seed.set_comment(last != nullptr ? last->comment : follow_up.text);
   seed.set_output(
       to_json(Value(Value::Map{{"commit", work.commit},
                                {"parent", work.parent},
@@ -178,6 +221,9 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
                                {"taken", work.is_taken},
                                {"conflicts", Value::List(work.conflicts.begin(), work.conflicts.end())},
                                {"original", work.original},
+                               {"goes_on", is_go_on(follow_up.text)},
+                               {"stopped", stopped_attempt(run, task)},
+                               {"job", job_name_of(run, task)},
                                {"findings", has_finding ? task.get().findings : ""},
                                {"open_probes", open_probes_of(run, task)},
                                {"network", list_at(allowed, "network")},
@@ -196,7 +242,7 @@ void set_agent_network(Value& conversation, const core::Run& run, const core::Ta
 void add_messages(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {
   if (!item.prompt.given()) return;
   const auto add = [&](const std::string& text) {
-    if (!text.empty()) item.prompt += "\n\nA person says about this task:\n\n" + text;
+    if (!text.empty() && !is_go_on(text)) item.prompt += "\n\nA person says about this task:\n\n" + text;
   };
   const core::Seed* seed = core::follow_up_seed(run, task);
   if (seed == nullptr) return add(task.get().comment);
@@ -215,6 +261,7 @@ void add_earlier_work(protocol::WorkItem& item, const core::Run& run, const core
   if (item.checks.find("probes") != nullptr) {
     if (Value::List open = open_probes_of(run, task); !open.empty())
       item.conversation.set("open_probes", std::move(open));
+    if (is_by_one_author(item.checks)) item.conversation.set("job", job_name_of(run, task));
   }
   const core::Seed* seed = core::follow_up_seed(run, task);
   if (seed == nullptr || !item.prompt.given() || !task.get().head.empty() || !is_by_one_author(item.checks))

@@ -31,6 +31,9 @@ struct EarlierWork {
 [[nodiscard]] std::vector<std::string> unfinished_tasks(const core::Run& run);
 // Who gets a message that names no task: those, or else the first agent that worked in this run.
 [[nodiscard]] std::vector<std::string> tasks_to_follow_up(const core::Run& run);
+// Of a job that has ended: the tasks that a retry continues, because a limit, an outage or a person has
+// stopped them or their review. Empty: a retry begins anew.
+[[nodiscard]] std::vector<std::string> stopped_tasks(const core::Run& run);
 
 // What the task began with, if it is a follow-up itself.
 [[nodiscard]] EarlierWork earlier_work_of(const core::Run& run, const core::Task& task);

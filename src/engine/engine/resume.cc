@@ -14,6 +14,7 @@
 #include "orchestration/each_job.h"
 #include "orchestration/goal/reopening.h"
 #include "orchestration/goal/sync.h"
+#include "orchestration/job_stops.h"
 
 namespace ez::engine {
 
@@ -150,6 +151,15 @@ std::vector<std::string> failed_items(const core::Run& run) {
 
 }  // namespace
 
+std::vector<std::string> tasks_with_stopped_review(const core::Run& run) {
+  std::vector<std::string> keys;
+  const auto is_stop = [](const auto& remark) { return remark.kind == orchestration::kReviewStoppedRemark; };
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (std::ranges::any_of(run.tasks[i].get().remarks, is_stop)) keys.push_back(run.key_of(run.tasks[i]));
+  }
+  return keys;
+}
+
 core::goals::Goal reopened_goal(const core::Run& run, bool has_new_wish) {
   constexpr std::size_t kMaxEarlierRuns = 20;
   std::vector<core::goals::Index> starved;
@@ -188,6 +198,11 @@ Result<core::pb::StartRun> resume_command(const core::Run& run, const std::strin
   if (run.state == core::RunState::kSucceeded && checkpoint.empty()) {
     if (const std::vector<std::string> left = failed_items(run); !left.empty())
       return restart_command(run, left, true);
+    if (const std::vector<std::string> reviews = tasks_with_stopped_review(run); !reviews.empty()) {
+      EZ_ASSIGN(core::pb::StartRun command, restart_command(run, reviews, true));
+      if (!run.head.empty()) command.set_resume_base(run.head);
+      return command;
+    }
     return Error(Code::WrongState, to_text(run.id) + " succeeded: there is nothing to take up",
                  "Start a new run, or name a checkpoint to restart from.");
   }

@@ -16,6 +16,7 @@ namespace ez::engine {
 // task with `checkpoint: true`) only what was complete when that task was, and the branch as it was then.
 // Errors: WRONG_STATE (the run succeeded or is not over), TASK_NOT_FOUND (no such completed checkpoint).
 [[nodiscard]] Result<core::pb::StartRun> resume_command(const core::Run& run, const std::string& checkpoint);
+[[nodiscard]] std::vector<std::string> tasks_with_stopped_review(const core::Run& run);
 
 // The StartRun command for a run that does the chosen tasks of a finished run again, whatever became of it:
 // with `redo` also everything that follows them, otherwise what follows keeps its results. Its branch starts

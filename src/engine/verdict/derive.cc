@@ -184,9 +184,10 @@ class Deriver {
     if (auto step = red_before_step(task)) out_.steps.push_back(std::move(*step));
   }
 
-  // The outcome is about the checks alone.
+  // A review that nobody could be asked for leaves the outcome to the checks.
   void add_review(const ReviewStep& review) {
     out_.steps.push_back(review.step);
+    if (review.is_cut_short && out_.outcome == Outcome::kChecked) out_.outcome = Outcome::kPartlyChecked;
     if (!review.reservation.empty() && !out_.summary.empty()) out_.summary += "; " + review.reservation;
   }
 

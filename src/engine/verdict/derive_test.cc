@@ -97,12 +97,17 @@ TEST(Verdict, AGoalIsCheckedWhenNothingWasWaived) {
 
 TEST(Verdict, AMissingReviewIsSaidAndChangesNoOutcome) {
   const TaskFacts missing =
-      merged("a", kPassed, R"({"review": {"state": "not_reviewed", "reason": "no money"}})");
+      merged("a", kPassed, R"({"review": {"state": "not_reviewed", "reason": "no reviewer"}})");
   const TaskFacts whole = merged("b", kPassed, R"({"review": {"state": "reviewed"}})");
   EXPECT_EQ(headline_for({missing}), "Checked: `make` passes; not reviewed");
-  EXPECT_EQ(derive({"head", {missing}}).lines().back(), "not tried: review; no money");
+  EXPECT_EQ(derive({"head", {missing}}).lines().back(), "not tried: review; no reviewer");
   EXPECT_EQ(headline_for({whole}), "Checked: `make` passes");
   EXPECT_EQ(headline_for({missing, whole}), "Checked: `make` passes; partly reviewed");
+}
+
+TEST(Verdict, AReviewThatWasCutShortIsNotChecked) {
+  const TaskFacts cut = merged("a", kPassed, R"({"review": {"state": "partly", "cut_short": true}})");
+  EXPECT_EQ(headline_for({cut}), "Partly checked: `make` passes; partly reviewed");
 }
 
 TEST(Verdict, AProbeIsShownOnceAndStaysOutOfAProof) {

@@ -276,6 +276,7 @@ struct ReviewEvidence {
   std::vector<std::string> unread{};
   std::int64_t unread_count = 0;
   std::vector<Finding> findings{};
+  bool cut_short = false;  // a reviewer was asked, and a limit or a failure kept it from judging all
 
   static void fields(auto& io, auto& it) {
     const bool whole = it.probes.has_value();
@@ -289,6 +290,7 @@ struct ReviewEvidence {
     io("unread", it.unread, whole);
     io("unread_count", it.unread_count, whole);
     io("findings", it.findings, whole);
+    io("cut_short", it.cut_short);
   }
 };
 

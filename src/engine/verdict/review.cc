@@ -13,7 +13,7 @@ namespace {
 struct ReviewTally {
   std::vector<std::string> tasks, unread;
   std::set<std::string> reviewers, reasons;
-  bool is_whole = true;
+  bool is_whole = true, is_cut_short = false;
   std::int64_t probes = 0, reproduced = 0, fixed = 0, open = 0;
 
   void add(const std::string& task, const ReviewEvidence& review) {
@@ -32,6 +32,7 @@ struct ReviewTally {
     });
     if (state == "reviewed") return;
     is_whole = false;
+    is_cut_short = is_cut_short || review.cut_short;
     if (!review.reason.empty()) reasons.emplace(review.reason);
     unread.insert(unread.end(), review.unread.begin(), review.unread.end());
   }
@@ -47,7 +48,7 @@ std::optional<ReviewStep> review_step_of(const RunFacts& run) {
       all.add(task.id, *review);
   }
   if (all.tasks.empty()) return std::nullopt;
-  ReviewStep out{{StepKind::kReview, StepResult::kNotTried, "review"}, "not reviewed"};
+  ReviewStep out{{StepKind::kReview, StepResult::kNotTried, "review"}, "not reviewed", all.is_cut_short};
   // "Not reviewed" would be an odd end of a review for which nobody has asked an agent.
   const auto has_only_checks = [](const TaskFacts& task) {
     return task.only_reviews && task.evidence.review && task.evidence.review->agent_type.empty();

@@ -8,6 +8,7 @@ namespace ez::verdict {
 struct ReviewStep {
   Step step;
   std::string reservation;  // for the headline; empty: none
+  bool is_cut_short = false;
 };
 
 // One for all tasks. Nothing where no review was asked for.

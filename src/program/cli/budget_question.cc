@@ -9,6 +9,7 @@
 #include "cli/keyboard.h"
 #include "cli/text.h"
 #include "config/usual_budget.h"
+#include "orchestration/job_stops.h"
 #include "orchestration/job_workflow.h"
 
 namespace ez::cli {
@@ -21,6 +22,15 @@ std::string offer_as_argument(const Value& run) {
   dollars.erase(dollars.find_last_not_of('0') + 1);
   if (dollars.ends_with('.')) dollars.pop_back();
   return dollars;
+}
+
+bool has_review_without_budget(const Value& run) {
+  return std::ranges::any_of(list_at(run, "tasks"), [](const Value& task) {
+    return std::ranges::any_of(list_at(task, "remarks"), [](const Value& remark) {
+      return remark.string_or("kind", "") == orchestration::kReviewStoppedRemark &&
+             remark.string_or("text", "").find(orchestration::kMoreBudgetOption) != std::string_view::npos;
+    });
+  });
 }
 
 // Returns an empty text when nobody can answer any more.
@@ -57,10 +67,12 @@ bool has_budget_error(const Value& view) {
 std::int64_t budget_to_offer(const Value& run) {
   if (budget_used_by(run) == 0) return 0;  // the same amount would not pay for the first call either
   const std::string_view state = run.string_or("state", "");
-  const bool is_finished = state == "succeeded" && member_at(run, "items").int_or("left", 0) == 0;
-  if (run.string_or("workflow", "") != orchestration::kJobWorkflow || state == "cancelled" || is_finished)
-    return 0;
-  if (!has_budget_error(run) && std::ranges::none_of(list_at(run, "tasks"), has_budget_error)) return 0;
+  if (run.string_or("workflow", "") != orchestration::kJobWorkflow || state == "cancelled") return 0;
+  const bool has_stopped =
+      state == "succeeded" && member_at(run, "items").int_or("left", 0) == 0
+          ? has_review_without_budget(run)
+          : has_budget_error(run) || std::ranges::any_of(list_at(run, "tasks"), has_budget_error);
+  if (!has_stopped) return 0;
   return std::min(run.int_or("budget_microusd", 0), config::kUsualBudgetMicrousd);
 }
 

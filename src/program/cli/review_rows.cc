@@ -119,6 +119,8 @@ std::string review_commands_text(const ReviewContent& review) {
   const std::string& run = review.run;
   if (!review.head.empty())
     add("git diff " + review.base.substr(0, 12) + " " + review.head.substr(0, 12), "shows the whole change");
+  if (review.kind == "review" && (review.state == "cancelled" || review.state == "failed"))
+    add("ez retry " + run, "goes on with the review");
   for (const auto& [action, effect] :
        {std::pair("fix", "has an agent fix that finding"), {"dismiss", "leaves it out of later reviews"}}) {
     const auto first = std::ranges::find_if(review.findings, [&](const verdict::Finding& one) {

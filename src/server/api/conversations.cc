@@ -8,6 +8,7 @@
 #include "base/fields.h"
 #include "base/json.h"
 #include "core/conversation.h"
+#include "core/limit_stop.h"
 #include "orchestration/file/agent_network.h"
 #include "security/lease_keys.h"
 #include "security/sealed_input.h"
@@ -190,6 +191,21 @@ Value news_for_worker(Context& context, const core::Task& task, const LiveAgents
                     {"server", context.started_ms}};
 }
 
+// The gateway knows what the next call needs. A subscription's calls need nothing in advance.
+void answer_with_spare(Context& context, const DeferredPtr& answer, Fence fence, const Value& news,
+                       std::optional<std::int64_t> beside_subscriptions) {
+  const auto respond = [answer, news, beside_subscriptions](std::optional<std::int64_t> spare) {
+    Value all = news;
+    if (!spare) spare = beside_subscriptions;
+    if (spare) all.set("spare_microusd", std::max<std::int64_t>(*spare, 0));
+    answer->json(200, all);
+  };
+  models::Ledger& ledger = context.services.gateway->ledger();
+  const models::AccountPtr account = ledger.known(fence);
+  if (!account) return respond(std::nullopt);
+  ledger.spare(account, respond);
+}
+
 Status exchange_with_worker(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const Value body, request.json_object());
   Fields fields(body, "", false);  // a newer worker may say more
@@ -206,14 +222,21 @@ Status exchange_with_worker(Context& context, Request& request, const DeferredPt
   if (context.services.gateway == nullptr) return stale;
   const auto named = context.services.lease_keys->read(key);
   if (!named) return stale;
-  context.services.engine.read([&context, answer, report, stale,
-                                fence = named->fence](const core::State& state) {
-    const auto lease = state.leases.find(fence);
-    if (lease == state.leases.end() || lease->second.cancelled) return answer->problem(stale);
-    const core::Task task = state.find_run(lease->second.run)->tasks[lease->second.task];
-    render(context, answer,
-           [&context, answer, task, report] { answer->json(200, news_for_worker(context, task, report)); });
-  });
+  context.services.engine.read(
+      [&context, answer, report, stale, fence = named->fence](const core::State& state) {
+        const auto lease = state.leases.find(fence);
+        if (lease == state.leases.end() || lease->second.cancelled) return answer->problem(stale);
+        const core::Run& run = *state.find_run(lease->second.run);
+        render(context, answer,
+               [&context, answer, report, task = core::Task(run.tasks[lease->second.task]),
+                deadline_ms = run.deadline_ms, room = core::room_beside_subscriptions(state, run)] {
+                 Value news = news_for_worker(context, task, report);
+                 if (deadline_ms != 0)
+                   news.set("until_deadline_ms",
+                            std::max<std::int64_t>(deadline_ms - context.services.clock.now_ms(), 0));
+                 answer_with_spare(context, answer, task.fence, news, room);
+               });
+      });
   return {};
 }
 

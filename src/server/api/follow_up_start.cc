@@ -181,4 +181,15 @@ Result<FollowUpStart> follow_up_command(const Services& services, const core::Ru
   return start;
 }
 
+Result<core::pb::StartRun> go_on_command(const Services& services, const core::Run& run) {
+  const std::vector<std::string> stopped = engine::stopped_tasks(run);
+  // The repository may be a path that only the workers have.
+  if (stopped.empty() ||
+      (run.state != core::RunState::kSucceeded && !open_for_follow_up(services, run, "").ok()))
+    return engine::resume_command(run, "");
+  EZ_ASSIGN(FollowUpStart start,
+            follow_up_command(services, run, stopped, true, {prompts::text("follow-up/go-on"), {}, {}}));
+  return std::move(start.command);
+}
+
 }  // namespace ez::api

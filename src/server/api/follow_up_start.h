@@ -19,4 +19,7 @@ struct FollowUpStart {
                                                       const engine::FollowUp& follow_up,
                                                       const std::string& checkout = "");
 
+// The retry of a whole run. A job that was stopped goes on with its work and its conversations.
+[[nodiscard]] Result<core::pb::StartRun> go_on_command(const Services& services, const core::Run& run);
+
 }  // namespace ez::api

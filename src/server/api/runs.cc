@@ -280,6 +280,7 @@ Result<core::pb::StartRun> retry_start(const Context& context, const Deferred& c
                                        const RunRetry& retry) {
   EZ_TRY(caller.permit(Permission::kRunStart, run.workflow->namespace_name,
                        security::Object{object_of(run).workflow, caller.principal()}));
+  if (retry.tasks.empty() && retry.checkpoint.empty()) return go_on_command(context.services, run);
   if (retry.tasks.empty()) return engine::resume_command(run, retry.checkpoint);
   if (!core::is_terminal(run.state))
     return Error(Code::WrongState, to_text(run.id) + " is still live", "Retry its tasks one by one.");

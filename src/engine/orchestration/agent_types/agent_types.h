@@ -22,8 +22,8 @@ inline constexpr std::size_t kMaxModelsOfType = 16;
 inline constexpr std::size_t kMaxPromptBytes = 64 * 1024;
 
 struct AgentTypeLimits {
-  std::uint32_t max_turns = 100;              // replies of the model in one attempt
-  std::uint32_t max_tokens = 4'000'000;       // of one attempt, without what the provider had in its cache
+  std::uint32_t max_turns = 0;                // replies of the model in one attempt; 0: no limit
+  std::uint32_t max_tokens = 0;               // likewise, without what the provider had in its cache
   std::uint32_t context_tokens = 160'000;     // of one request and its reply
   std::uint32_t max_output_tokens = 16'000;   // of one reply
   std::int64_t command_timeout_ms = 600'000;  // of one command that the model runs

@@ -18,6 +18,7 @@ types:
     runner: llm
     models: ["anthropic:strong", "anthropic:middle"]
     speciality: architecture, large changes across many files, reviews, security
+    limits: {context_tokens: 400000}
     effort: auto
     system_prompt: |
       Take time to understand the design before you change it, and keep its boundaries.
@@ -26,6 +27,7 @@ types:
     runner: llm
     models: ["openai:middle"]
     speciality: algorithms, APIs, data models, back ends
+    limits: {context_tokens: 355000}   # it compacts below 272,000 tokens, where the price doubles
     effort: auto
     system_prompt: |
       Be exact about interfaces: types, errors and edge cases come before speed.

@@ -271,6 +271,11 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
       EZ_ASSIGN(*started, grant_budget(session, *api, *started));
     }
   }();
+  if (!end.ok() && end.error().code() == Code::ServerUnreachable && connection.started.ours) {
+    if (made != nullptr && choice.converses) discard_typed_input();
+    return Error(Code::ServerUnreachable, end.error().message(),
+                 "The work is kept. `ez retry " + *started + "` starts the server again and goes on.");
+  }
   const bool cancelled = !choice.outlives && end.ok() && (end->interrupted || end->stands) &&
                          api->post(run_target(*started, "/cancel"), Value::Map{}).ok();
   const auto status = [&]() -> Result<int> {

@@ -89,6 +89,7 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
     gave_up = mended.ok() ? !*mended : mended.error().code() == Code::BudgetExceeded;
     if (last_.failure || !gave_up) return mended;
     if (!mended.ok()) place_.log().note(mended.error().to_string());
+    is_out_of_budget_ = !mended.ok();
     return has_changed_since(place_, judged_);
   };
   Result<bool> again = true;
@@ -291,7 +292,15 @@ Status WorkJudge::is_as_judged(const std::string& commit) const {
 void WorkJudge::report(protocol::TaskResult& result) {
   shares_.artifacts.insert(shares_.artifacts.end(), acceptance_.pictures().begin(),
                            acceptance_.pictures().end());
-  if (probes_) probes_->store_probes();
+  // Work that waits for a decision goes on by that.
+  if (const auto stopped = probes_ ? probes_->finish() : std::nullopt; stopped && last_.flags.empty())
+    last_.remarks.push_back(*stopped);
+  if (is_out_of_budget_ && !last_.flags.empty() && place_.item().is<protocol::ChangeTask>()) {
+    last_.remarks.push_back({"fix_stopped",
+                             "the budget ended before the author could fix this; `ez do --continue --run " +
+                                 place_.item().run + " --budget USD \"Fix it\"` goes on",
+                             {}});
+  }
   checks::add_share(result, shares_, "");
   if (result.outcome != protocol::Outcome::kSucceeded) return;
   if (const std::string notes = probes_ ? probes_->untold_notes() : ""; !notes.empty()) {

@@ -71,6 +71,7 @@ class WorkJudge {
   checks::Review review_;
   std::uint32_t rounds_ = 0;
   bool baseline_suffices_ = false;  // as long as nothing is changed
+  bool is_out_of_budget_ = false;   // its author, when it was told of findings
   bool told_flags_ = false;
   protocol::TaskResult shares_;  // of the reviewers and the acceptance agents
   std::optional<checks::ProbeReview> probes_;

@@ -16,57 +16,24 @@
 #include "checks/reading/check_text.h"
 #include "checks/trials/asked_changes.h"
 #include "git/workspace/changes.h"
+#include "orchestration/job_stops.h"
 #include "orchestration/review_job.h"
 #include "prompts/prompts.h"
 #include "sandbox/files.h"
-#include "verdict/review.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents::checks {
 namespace {
 
-constexpr std::size_t kMaxHandedInProbes = 8;  // of one answer; also the findings of a review
-constexpr std::size_t kMaxReviewNotes = 5;
-constexpr std::size_t kMaxClaimLength = 300;
 constexpr std::size_t kMaxDisputeBytes = 1'000;
 constexpr std::size_t kMaxFindingsText = 8 * 1024;
 constexpr std::size_t kMaxTriedOutput = 8 * 1024;
-constexpr std::int64_t kFirstEarlierProbe = 101;  // above the numbers that a reviewer's trials get
 constexpr std::string_view kProbeHeader = "#!/bin/bash\nset -eo pipefail\n";
-
-// Without bounds: an answer that is too long is cut, which costs no further turn.
-constexpr std::string_view kSearchSchema = R"({
-  "type": "object", "required": ["summary"],
-  "properties": {
-    "summary": {"type": "string"},
-    "probes": {"type": "array", "items": {
-      "type": "object", "required": ["file", "line", "claim"],
-      "properties": {"file": {"type": "string"}, "line": {"type": "integer"}, "claim": {"type": "string"},
-                     "number": {"type": "integer"}, "script": {"type": "string"},
-                     "quote": {"type": "string"}}}},
-    "notes": {"type": "array", "items": {
-      "type": "object", "required": ["text"],
-      "properties": {"file": {"type": "string"}, "line": {"type": "integer"},
-                     "text": {"type": "string"}}}}}})";
 constexpr std::string_view kDisputeSchema = R"({
   "type": "object", "properties": {"withdrawn": {"type": "array", "items": {"type": "integer"}}}})";
 // As reviewers without probes answer.
 constexpr std::string_view kApprovalSchema =
     R"({"type": "boolean", "description": "Ignored if you give `flags`. True: all were asked for."})";
-
-// It has a place only in a file that the work has.
-Finding placed_finding(const char* kind, std::string_view text, const Value& said, const Git& git,
-                       const std::string& commit) {
-  Finding finding = flag_at(kind, clipped(printable(text), kMaxClaimLength));
-  std::string file = printable(said.string_or("file", ""));
-  for (const std::string_view root : {"/workspace/", "./"}) {
-    if (file.starts_with(root)) file.erase(0, root.size());
-  }
-  if (!protocol::is_safe_path(file) || !git.text({"cat-file", "-e", commit + ":" + file}).ok())
-    return finding;
-  const auto line = std::clamp<std::int64_t>(said.int_or("line", 0), 0, INT32_MAX);
-  finding.locations = {{file, line, line}};
-  return finding;
-}
 
 std::string runnable_probe(const ReproducedProbe& finding) {
   return std::string(kProbeHeader) + finding.trial.script;
@@ -95,29 +62,6 @@ std::string dispute_in(const Workplace& place, const ReproducedProbe& finding) {
   if (!file.ok()) return "";
   const auto text = read_all(file->get(), kMaxProbeBytes);
   return text.ok() ? shortened(place.job().secrets.masked(strip(*text)), kMaxDisputeBytes) : "";
-}
-
-std::string result_of_checks(const JudgedWork& judged) {
-  if (judged.failure) return printable(judged.failure->message());
-  if (!judged.steps.failure.empty()) return printable(judged.steps.failure);
-  return judged.flags.empty() ? "they pass" : "they pass, but " + printable(judged.flags.front().text);
-}
-
-Finding as_unconfirmed(Finding claim) {
-  claim.kind = "probe_unconfirmed";
-  claim.severity = verdict::Severity::kWarning;
-  return claim;
-}
-
-Result<std::int64_t> changed_line_count(const Git& git, const WorkChanges& changes) {
-  EZ_ASSIGN(const Changes all, read_changes(git, changes.base(), changes.work()));
-  return all.added + all.removed;
-}
-
-ReviewSize review_size_of(const protocol::WorkItem& item) {
-  const auto* review = std::get_if<protocol::ReviewTask>(&item.task_kind);
-  if (review != nullptr && !review->list_command.empty()) return ReviewSize::kSample;
-  return item.goal ? ReviewSize::kLarge : ReviewSize::kUsual;
 }
 
 }  // namespace
@@ -167,11 +111,13 @@ Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
     probed_ = changes.work();
     has_news_ = true;
     trials_.emplace(place_, paths_, changes.base(), probed_, judged.work.process.duration);
+    load_progress(changes);
     for (const Finding& finding : earlier_.findings) {
       if (finding.probe && record->findings.size() < kMaxHandedInProbes) run_earlier(finding, changes.base());
     }
     if (const Status searched = search(changes, judged); !searched.ok())
       record->reason = searched.error().message();
+    save_progress();
     if (!record->answered) place_.log().note("not reviewed: " + record->reason);
   } else {
     run_again(changes, judged.work);
@@ -199,6 +145,7 @@ void ProbeReview::run_earlier(const Finding& finding, const std::string& base) {
   again.claim.key = finding.key;
   ProbeTrial& trial = again.trial;
   trial.script = whole_probe_script(place_.job(), *finding.probe);
+  if (record->has_script(trial.script)) return;
   trial.before = {static_cast<int>(finding.probe->before.status), finding.probe->before.output};
   trial.after = {static_cast<int>(finding.probe->after.status), finding.probe->after.output};
   const bool has_moved = !earlier_.base.empty() && earlier_.base != base;
@@ -223,108 +170,27 @@ void ProbeReview::run_earlier(const Finding& finding, const std::string& base) {
   record->findings.push_back(std::move(again));
 }
 
-std::optional<WorkChanges> ProbeReview::news_since_last_review(const WorkChanges& changes) const {
-  const RememberedReview::Reading& read = earlier_.read;
-  const std::string request = request_of(place_.item());
-  if (read.commit.empty() || earlier_.base != changes.base() || read.reviewer != reviewer_name() ||
-      !contains(request, read.request))
-    return std::nullopt;
-  const Git& git = *place_.workspace().git();
-  Result<WorkChanges> news = WorkChanges::read(git, paths_, read.commit, changes.work());
-  // Other words about the same code may ask for more.
-  if (!news.ok() || (news->files().empty() && request != read.request && !read.request.empty()))
-    return std::nullopt;
-  const Result<std::int64_t> new_lines = changed_line_count(git, *news),
-                             all_lines = changed_line_count(git, changes);
-  if (!new_lines.ok() || !all_lines.ok() || *new_lines >= *all_lines) return std::nullopt;
-  return std::move(*news);
-}
-
-std::string ProbeReview::known_claims() const {
-  std::string lines;
-  const auto add = [&](const Finding& claim) { lines += claim.place().file + ": " + claim.text + "\n"; };
-  for (const ReproducedProbe& finding : record->findings) {
-    if (finding.is_left() && !finding.claim.key.empty()) add(finding.claim);
-  }
-  std::ranges::for_each(record->notes, add);
-  for (const Finding& finding : dismissed_) {
-    if (verdict::quotes_reviewer(finding)) add(finding);
-  }
-  return lines;
-}
-
 bool ProbeReview::is_outdated(const WorkChanges& changes) const {
   if (!record || !record->answered || !record->findings.empty() || has_told_notes_) return false;
   const auto since = WorkChanges::read(*place_.workspace().git(), paths_, probed_, changes.work());
   return since.ok() && changes_behaviour(*place_.workspace().git(), *since);
 }
 
-Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged) {
-  if (agent_.empty()) return Error(Code::AgentTypeUnknown, "no reviewer is available");
-  // What probes show depends on time, which a recording cannot repeat.
-  if (place_.item().conversation.bool_or("recorded", false))
-    return Error(Code::WrongState, "recorded runs have no reviewer");
-  if (calls_++ >= rules_.rounds) return Error(Code::WrongState, "its code was changed too late");
-  const ReviewSize size = review_size_of(place_.item());
-  const Git& git = *place_.workspace().git();
-  const std::optional<WorkChanges> news = news_since_last_review(changes);
-  for (const Finding& finding : earlier_.findings) {
-    if (news && finding.kind == "review_note") record->notes.push_back(finding);
-  }
-  if (news && !changes_behaviour(git, *news) &&
-      (last_flags_.empty() || sha256_hex(last_flags_) == earlier_.read.flags_sha256)) {
-    place_.log().note("the code is as the reviewer last read it");
-    record->answered = true;
-    record->agent_type = agent_;
-    record->summary = earlier_.read.summary;
-    flag_answers_[last_flags_] = earlier_.read.flag_answers;
-    return {};
-  }
-  place_.log().note("the checks are done: " + result_of_checks(judged));
-  EZ_ASSIGN(const ReviewParts all, review_parts(git, paths_, news ? *news : changes, size));
-  const std::string known = known_claims();
-  record->rounds = calls_;
-  record->unread = all.unread;
-  if (!all.unread.empty()) record->reason = "the change is too large to be read whole";
-  if (!all.unread.empty() && size == ReviewSize::kSample) {
-    record->reason = "it read a sample of " + std::to_string(all.wanted - all.unread.size()) + " of " +
-                     std::to_string(all.wanted) + " files";
-  }
-  Status status;
-  for (const ReviewPart& part : all.parts) {
-    const SearchBrief brief{all,
-                            part,
-                            rules_.focus,
-                            trials_->run_limit(),
-                            size == ReviewSize::kSample && !all.unread.empty(),
-                            news.has_value(),
-                            known};
-    const Result<Value> answer = status.ok() ? ask(changes, search_prompt(place_, brief), kSearchSchema,
-                                                   record->answered ? "" : last_flags_)
-                                             : status.error();
-    if (answer.ok()) {
-      take_findings(*answer, changes.work());
-      continue;
-    }
-    status = answer.error();
-    for (const std::string& file : part.files) {
-      if (std::ranges::count(record->unread, file) == 0) record->unread.push_back(file);
-    }
-  }
-  record->tried = std::ssize(trials_->tried());
-  return status;
+void ProbeReview::take_flag_answers(const std::string& flags, const Value& answer) {
+  flag_answers_[flags] = member_at(answer, answer.find("flags") != nullptr ? "flags" : "approved");
 }
 
-Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& prompt, std::string_view schema,
-                               const std::string& flags) {
+Result<ReviewerAnswer> ProbeReview::ask(const WorkChanges& changes, const std::string& prompt,
+                                        std::string_view schema, const std::string& flags,
+                                        const std::string& subject) {
   const auto try_probe = [this](const std::string& script, const Cancellation& cancel) {
     const ProbeTrial trial = trials_->attempt(script, cancel);
+    save_progress();
     const bool differs = trial.outcome == ProbeOutcome::kPasses && trial.before.output != trial.after.output;
     return "Probe " + std::to_string(trial.number) + ", " + std::string(explanation_of(trial.outcome)) +
            (differs ? ", but its two outputs differ\n" : "\n") + trial.outputs(kMaxTriedOutput);
   };
-  ReviewerCall call{item_without_secrets(place_.job()), changes.base(), changes.work(), try_probe,
-                    record->cost_microusd};
+  ReviewerCall call{item_without_secrets(place_.job()), changes.base(), changes.work(), try_probe, subject};
   protocol::WorkItem& item = call.item;
   give_to(item, agent_);
   item.env.emplace_back("EZ_BASE", changes.base());
@@ -340,62 +206,13 @@ Result<Value> ProbeReview::ask(const WorkChanges& changes, const std::string& pr
     item.output_schema.set("properties", std::move(properties));
   }
   place_.log().note("review, round " + std::to_string(calls_) + " of " + std::to_string(rules_.rounds));
-  const ReviewerAnswer answer = reviewer_.ask(call);
+  ReviewerAnswer answer = reviewer_.ask(call);
   add_share(shares_, answer.result, "review/" + std::to_string(++transcripts_) + "/" + item.agent_type + "/");
   record->agent_type = item.agent_type;
   record->cost_microusd += answer.cost_microusd;
   if (const Status ended = status_of(answer.result); !ended.ok())
     return Error(ended.error().code(), "the reviewer gave no answer: " + printable(ended.error().message()));
-  const Value& said = answer.result.output;
-  flag_answers_[flags] = member_at(said, said.find("flags") != nullptr ? "flags" : "approved");
-  if (schema == kSearchSchema && said.find("summary") == nullptr && said.find("probes") == nullptr) {
-    if (flag_answers_[flags].is_null()) return Error(Code::WrongState, "the reviewer's answer is empty");
-    record->reason = "the reviewer judged only the changes to tests";
-  }
-  return said;
-}
-
-void ProbeReview::take_findings(const Value& answer, const std::string& commit) {
-  const Git& git = *place_.workspace().git();
-  const AskedWords request(place_.item(), AskedWords::Scope::kWithMaterial);
-  record->answered = true;
-  const std::string summary = clipped(printable(answer.string_or("summary", "")), 2 * kMaxClaimLength);
-  if (!contains(record->summary, summary)) record->summary += (record->summary.empty() ? "" : " ") + summary;
-  for (const Value& note : list_at(answer, "notes")) {
-    if (record->notes.size() < kMaxReviewNotes)
-      record->notes.push_back(placed_finding("review_note", note.string_or("text", ""), note, git, commit));
-  }
-  std::size_t taken = 0;
-  record->handed_in += std::ssize(list_at(answer, "probes"));
-  for (const Value& probe : list_at(answer, "probes")) {
-    std::string script(probe.string_or("script", ""));
-    const auto known = std::ranges::find(trials_->tried(), probe.int_or("number", 0), &ProbeTrial::number);
-    if (script.empty() && known != trials_->tried().end()) script = known->script;
-    const bool has_room = ++taken <= kMaxHandedInProbes && record->findings.size() < kMaxHandedInProbes;
-    ProbeTrial trial = has_room && !script.empty() ? trials_->attempt(script, place_.cancel()) : ProbeTrial();
-    const bool is_untried = trial.outcome == ProbeOutcome::kUntried,
-               is_unmet = trial.outcome == ProbeOutcome::kUnmet;
-    if (is_untried) record->reason = "some probes were not tried";
-    if (is_untried ? trial.script.empty() || trial.script.size() > kMaxProbeBytes
-                   : !is_unmet && trial.outcome != ProbeOutcome::kRegression)
-      continue;
-    if (std::ranges::any_of(record->findings,
-                            [&](const auto& one) { return one.trial.script == trial.script; }))
-      continue;
-    Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression",
-                                   probe.string_or("claim", ""), probe, git, commit);
-    if (claim.text.empty()) claim.text = "a probe fails";
-    if (is_untried) {
-      if (trial.number == 0) trial.number = kFirstEarlierProbe + std::ssize(record->findings);
-      record->findings.push_back({as_unconfirmed(std::move(claim)), std::move(trial)});
-    } else if (!is_unmet || request.has(probe.string_or("quote", ""))) {
-      place_.log().note("finding: " + claim.text);
-      record->findings.push_back({std::move(claim), trial});
-    } else if (record->notes.size() < kMaxReviewNotes) {
-      claim.kind = "review_note";
-      record->notes.push_back(std::move(claim));
-    }
-  }
+  return answer;
 }
 
 bool ProbeReview::hand_to_author() {
@@ -475,15 +292,29 @@ void ProbeReview::ask_again(const WorkChanges& changes, const std::string& flags
   }
   if ((disputes.empty() && flags.empty()) || calls_ >= rules_.rounds) return;
   record->rounds = std::max<std::int64_t>(record->rounds, ++calls_);
-  const Result<Value> answer =
+  const Result<ReviewerAnswer> answer =
       ask(changes, prompts::text("team/prober-again") + "\n" + request_section(place_) + disputes,
-          kDisputeSchema, flags);
-  if (!answer.ok()) return;
+          kDisputeSchema, flags, "");
+  if (!answer.ok()) return place_.log().note(answer.error().message());
+  take_flag_answers(flags, answer->result.output);
   for (ReproducedProbe& finding : record->findings) {
     if (!finding.dispute.empty() &&
-        std::ranges::count(list_at(*answer, "withdrawn"), Value(finding.trial.number)) > 0)
+        std::ranges::count(list_at(answer->result.output, "withdrawn"), Value(finding.trial.number)) > 0)
       finding.withdrawn = true;
   }
+}
+
+std::optional<Remark> ProbeReview::finish() {
+  store_probes();
+  if (record && record->stopped_by && is_of_job(place_.item())) {
+    const std::string more(record->stopped_by == Code::BudgetExceeded ? orchestration::kMoreBudgetOption
+                                                                      : "");
+    return Remark{std::string(orchestration::kReviewStoppedRemark),
+                  "the review was stopped; `ez retry " + place_.item().run + more + "` goes on with it",
+                  {}};
+  }
+  if (reviewer_.store && !place_.cancel().cancelled()) reviewer_.store->remove();
+  return std::nullopt;
 }
 
 void ProbeReview::store_probes() {

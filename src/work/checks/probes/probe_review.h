@@ -8,6 +8,7 @@
 #include "checks/probes/review_parts.h"
 #include "checks/probes/review_record.h"
 #include "checks/probes/reviewer.h"
+#include "checks/probes/search_progress.h"
 #include "checks/trials/judged_work.h"
 
 namespace ez::agents::checks {
@@ -34,13 +35,17 @@ class ProbeReview {
   [[nodiscard]] std::string untold_notes() const;
   // From now on no agent is asked.
   void end_rounds() { calls_ = hand_overs_ = rules_.rounds; }
-  // Adds scripts and outputs to the shares.
-  void store_probes();
+  // Adds scripts and outputs to the shares. A review that was stopped is kept, and the remark says how it
+  // goes on.
+  [[nodiscard]] std::optional<Remark> finish();
 
   // Of the work that was judged last; nullopt: it needs no review. Whoever takes work back puts this back.
   std::optional<ReviewRecord> record;
 
  private:
+  static constexpr std::size_t kMaxHandedInProbes = 8;     // of one answer; also the findings of a review
+  static constexpr std::int64_t kFirstEarlierProbe = 101;  // above the numbers that a reviewer's trials get
+
   // A finding that an earlier attempt or review has left open stays one while its probe fails.
   void run_earlier(const Finding& finding, const std::string& base);
   // Nullopt: all of the change has to be read.
@@ -50,12 +55,22 @@ class ProbeReview {
   // Whether the code has changed since the search, and not to fix a finding.
   [[nodiscard]] bool is_outdated(const WorkChanges& changes) const;
   [[nodiscard]] Status search(const WorkChanges& changes, const JudgedWork& judged);
+  [[nodiscard]] Status search_part(const WorkChanges& changes, std::size_t part, const std::string& prompt);
   void take_findings(const Value& answer, const std::string& commit);
+  // For a reviewer that lacks the stopped one's conversation.
+  [[nodiscard]] std::string unjudged_probes() const;
+  // Of a reviewer that could not say what its probes show.
+  void take_unclaimed_probes();
+  void load_progress(const WorkChanges& changes);
+  void save_progress();
+  void store_probes();
   void run_again(const WorkChanges& changes, const CheckRun& check);
   [[nodiscard]] Result<bool> tests_notice_fix(const WorkChanges& changes, const CheckRun& check) const;
   void ask_again(const WorkChanges& changes, const std::string& flags);
-  [[nodiscard]] Result<Value> ask(const WorkChanges& changes, const std::string& prompt,
-                                  std::string_view schema, const std::string& flags);
+  [[nodiscard]] Result<ReviewerAnswer> ask(const WorkChanges& changes, const std::string& prompt,
+                                           std::string_view schema, const std::string& flags,
+                                           const std::string& subject);
+  void take_flag_answers(const std::string& flags, const Value& answer);
 
   Workplace& place_;
   const Reviewer reviewer_;
@@ -67,6 +82,7 @@ class ProbeReview {
   std::vector<Finding> dismissed_;
   std::string last_flags_;  // their section of the prompt
   std::optional<ProbeTrials> trials_;
+  SearchProgress progress_;
   std::string probed_;                         // the commit that the findings are about
   bool has_news_ = false;                      // the author has not heard of the probes on that commit
   std::map<std::string, Value> flag_answers_;  // by the flags' section of the prompt

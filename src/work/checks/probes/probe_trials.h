@@ -18,6 +18,7 @@ struct ProbeRun {
   std::chrono::milliseconds duration{0};
 };
 
+// Their numbers are stored (search_progress.h).
 enum class ProbeOutcome { kPasses, kRegression, kUnmet, kBroken, kUnstable, kRunsNoCode, kUntried };
 [[nodiscard]] std::string_view explanation_of(ProbeOutcome outcome);
 
@@ -46,6 +47,8 @@ class ProbeTrials {
   // On a later state of the work. It passes only if it does so twice.
   [[nodiscard]] ProbeRun repeat(const std::string& script, const std::string& commit) const;
 
+  // Those of a search on the same trees that was stopped.
+  void restore(std::vector<ProbeTrial> earlier) { tried_ = std::move(earlier); }
   [[nodiscard]] const std::vector<ProbeTrial>& tried() const { return tried_; }
   [[nodiscard]] const std::string& work() const { return work_; }
   [[nodiscard]] std::chrono::milliseconds run_limit() const { return run_limit_; }

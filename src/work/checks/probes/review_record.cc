@@ -9,6 +9,7 @@
 namespace ez::agents::checks {
 namespace {
 
+constexpr std::size_t kMaxReviewNotes = 5;
 constexpr std::size_t kLongestProbeText = 1'600;
 constexpr std::size_t kShortestProbeText = 100;
 
@@ -54,6 +55,12 @@ Finding note_of_left_out(std::int64_t count) {
 
 }  // namespace
 
+Finding as_unconfirmed(Finding claim) {
+  claim.kind = "probe_unconfirmed";
+  claim.severity = verdict::Severity::kWarning;
+  return claim;
+}
+
 verdict::Probe ReproducedProbe::probe(std::size_t max_text) const {
   const auto cut = [&](const ProbeRun& run) {
     return verdict::ProbeRun{run.status, shortened(run.output, max_text)};
@@ -71,11 +78,22 @@ std::string ReproducedProbe::text(std::size_t max_bytes) const {
          "\n" + trial.outputs(max_bytes / 4) + quoted_section("The author disputes it", dispute);
 }
 
+bool ReviewRecord::has_script(const std::string& script) const {
+  return std::ranges::any_of(findings,
+                             [&](const ReproducedProbe& one) { return one.trial.script == script; });
+}
+
+void ReviewRecord::add_note(Finding note) {
+  if (notes.size() < kMaxReviewNotes) return notes.push_back(std::move(note));
+  ++surplus_notes;
+}
+
 verdict::ReviewEvidence ReviewRecord::evidence(std::size_t room) const {
   verdict::ReviewEvidence out{!answered        ? "not_reviewed"
                               : reason.empty() ? "reviewed"
                                                : "partly",
                               shortened(reason, 400), agent_type, cost_microusd};
+  out.cut_short = is_cut_short;
   if (!answered && findings.empty()) return out;
   out.rounds = rounds;
   out.summary = shortened(summary, 600);

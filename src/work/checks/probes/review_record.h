@@ -26,9 +26,13 @@ struct ReproducedProbe {
   [[nodiscard]] std::string text(std::size_t max_bytes) const;
 };
 
+[[nodiscard]] Finding as_unconfirmed(Finding claim);
+
 struct ReviewRecord {
   bool answered = false;
-  std::string reason;  // why all or some of it was not reviewed
+  std::string reason;              // why all or some of it was not reviewed
+  bool is_cut_short = false;       // by a limit or a failure
+  std::optional<Code> stopped_by;  // of its reviewer, which can go on
   std::string agent_type;
   std::string summary;
   std::vector<std::string> unread;
@@ -42,6 +46,12 @@ struct ReviewRecord {
   std::vector<Finding> notes;
   std::int64_t surplus_notes = 0;  // that were not kept
 
+  void cut_short(std::string why) {
+    reason = std::move(why);
+    is_cut_short = true;
+  }
+  [[nodiscard]] bool has_script(const std::string& script) const;
+  void add_note(Finding note);
   // Texts are cut, and then the last findings left out, until its JSON fits into `room` bytes.
   // A last note counts what is left out.
   [[nodiscard]] verdict::ReviewEvidence evidence(std::size_t room) const;

@@ -55,8 +55,10 @@ LoopSettings loop_settings(const protocol::WorkItem& item, const orchestration::
   settings.models = models_in_order(item, type);
   if (!item.conversation.bool_or("recorded", false))
     settings.shared_bytes = static_cast<std::size_t>(item.conversation.int_or("shared_bytes", 0));
-  settings.max_turns = item.max_turns > 0 ? item.max_turns : type.limits.max_turns;
-  settings.max_tokens = item.max_tokens > 0 ? item.max_tokens : type.limits.max_tokens;
+  if (const std::int64_t turns = item.max_turns > 0 ? item.max_turns : type.limits.max_turns; turns > 0)
+    settings.max_turns = turns;
+  if (const std::int64_t tokens = item.max_tokens > 0 ? item.max_tokens : type.limits.max_tokens; tokens > 0)
+    settings.max_tokens = tokens;
   settings.context_tokens = type.limits.context_tokens;
   settings.max_output_tokens = type.limits.max_output_tokens;
   settings.output_grows = !type.limits.output_is_set;
@@ -218,7 +220,13 @@ class LlmRunner final : public Runner {
   // Whether there is more to do, once the model has been given what was said meanwhile.
   bool goes_on() {
     if (loop_->can_hear() || talk_->has_asked()) {
-      const Result<std::string> news = talk_->listen();
+      Result<std::string> news = talk_->listen();
+      if (news.ok() && loop_->next() == Loop::Next::kAsk) {
+        if (const auto limit = talk_->near_limit()) {
+          talk_->ask_to_hand_in(*limit);
+          news = talk_->listen();
+        }
+      }
       if (!news.ok()) {
         loop_->stop(news.error());
       } else if (!news->empty()) {
@@ -288,7 +296,8 @@ class LlmRunner final : public Runner {
     mcp_->close();  // whoever is alive could still change what is checked and committed
     EZ_TRY(commands_->stop_background());
     EZ_TRY(loop_->status());
-    EZ_TRY(loop_->ending().status());
+    if (loop_->is_in_last_turns()) talk_->note_hurry(Limit::kTurns);
+    EZ_TRY(talk_->blame_limit(loop_->ending().status()));
     log_->note("done after " + std::to_string(loop_->turns()) + " turns: " + loop_->summary());
     if (loop_->output()) {
       response_->output = *loop_->output();

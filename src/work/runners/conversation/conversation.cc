@@ -7,6 +7,7 @@
 #include "base/value_members.h"
 #include "orchestration/request_size.h"
 #include "prompts/prompts.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
 namespace {
@@ -15,6 +16,7 @@ constexpr std::chrono::milliseconds kListenPause{100};
 constexpr std::chrono::minutes kIdleTakeOver{30};
 constexpr std::chrono::minutes kPersonsCommandTime{10};
 constexpr std::size_t kMaxWordsBytes = orchestration::kMaxRequestHistoryBytes;  // given to an agent at once
+constexpr std::size_t kMaxHandedInWords = 1'800;  // fits the error of an attempt
 constexpr std::size_t kMaxPersonsOutput = 2 * 1024;
 
 constexpr std::string_view kAskSchema = R"({"type": "object", "required": ["question"], "properties": {
@@ -101,10 +103,12 @@ void Conversation::apply(std::string_view type, const Value& line) {
     // The new run numbers its attempts and messages from 1 again.
     response_.heard = received_ = 0;
     failed_checks_ = 0;
-    last_words_.reset();
+    if (!line.bool_or("stays_done", false)) last_words_.reset();
     taken_by_.clear();
     const std::lock_guard lock(question_mutex_);
     question_ = {};
+  } else if (type == "limit") {
+    knows_of_limit_ = line.bool_or("near", false);
   } else if (type == "done") {
     last_words_ = line.string_or("text", "");
   } else if (type == "check_failed" && is_of_this_attempt(line)) {
@@ -170,6 +174,10 @@ Result<std::string> Conversation::listen() {
       EZ_TRY(receive(*message));
       last = std::chrono::steady_clock::now();
     } else if (taken_by_.empty()) {
+      if (knows_of_limit_ && !hurried_by_ && !unheard_.empty()) {
+        brief(prompts::text("agent/limit-lifted"));
+        record("limit", Value::Map{{"near", false}});
+      }
       return unheard_;
     } else if (std::chrono::steady_clock::now() - last > kIdleTakeOver) {
       EZ_TRY(receive(Value::Map{{"kind", "back"}, {"by", "ez"}}));
@@ -205,6 +213,39 @@ Status Conversation::run_for_person(const Value& message) {
   place_.log().note(end);
   record("printed", Value::Map{{"text", shortened(printed, kMaxPersonsOutput) + "(" + end + ")"}});
   return {};
+}
+
+// Other work goes on without a person, who would read what was handed in.
+bool Conversation::may_be_hurried() const {
+  const protocol::WorkItem& item = place_.item();
+  return !hurried_by_ && !item.conversation.bool_or("recorded", false) &&
+         (item.conversation.bool_or("reviews", false) ||
+          (item.is<protocol::ChangeTask>() && !is_batch_of_items(item) && inbox_->server().talks));
+}
+
+std::optional<Limit> Conversation::near_limit() {
+  if (!may_be_hurried()) return std::nullopt;
+  const Inbox::Server server = inbox_->server();
+  return limits_.near({server.spare_microusd, place_.job().time_left(), server.until_deadline});
+}
+
+void Conversation::ask_to_hand_in(Limit limit) {
+  note_hurry(limit);
+  place_.log().note(limit_error(limit, "").message() + "; the agent is asked to hand in what it has");
+  brief(hand_in_prompt(limit, place_.item().conversation.bool_or("reviews", false)));
+}
+
+void Conversation::note_hurry(Limit limit) {
+  if (!may_be_hurried()) return;
+  hurried_by_ = limit;
+  record("limit", Value::Map{{"near", true}});
+}
+
+Status Conversation::blame_limit(Status ending) {
+  if (!hurried_by_ || ending.ok() || ending.error().code() != Code::AgentBlocked) return ending;
+  // Another attempt has its own time and turns.
+  response_.final = hurried_by_ == Limit::kBudget || hurried_by_ == Limit::kDeadline;
+  return limit_error(*hurried_by_, shortened(ending.error().message(), kMaxHandedInWords));
 }
 
 bool Conversation::may_ask() const {

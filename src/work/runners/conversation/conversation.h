@@ -8,6 +8,7 @@
 
 #include "orchestration/file/conversation_rules.h"
 #include "runners/conversation/inbox.h"
+#include "runners/conversation/near_limit.h"
 #include "runners/llm/tool_box.h"
 #include "runners/llm/transcript.h"
 #include "runners/work/runner.h"
@@ -44,6 +45,17 @@ class Conversation {
   // TASK_CANCELLED, COMMAND_TIMEOUT.
   [[nodiscard]] Status wait_for_server();
 
+  // Once for each turn of an agent that is not done. Only reviewers and the authors of jobs are hurried,
+  // once.
+  [[nodiscard]] std::optional<Limit> near_limit();
+  // The next listen() has the request.
+  void ask_to_hand_in(Limit limit);
+  // The agent was asked in another way.
+  void note_hurry(Limit limit);
+  [[nodiscard]] std::optional<Limit> hurried_by() const { return hurried_by_; }
+  // Of an agent's ending: one that gives up because it was hurried has met that limit, and is not blocked.
+  [[nodiscard]] Status blame_limit(Status ending);
+
   // Adds ask_person where the agent may ask.
   [[nodiscard]] Status offer_tool(ToolBox& box);
   // What the agent does about an unclear task, with that tool or without.
@@ -69,6 +81,7 @@ class Conversation {
   void add_words(const std::string& words);
   [[nodiscard]] bool is_of_this_attempt(const Value& line) const;
   [[nodiscard]] bool may_ask() const;
+  [[nodiscard]] bool may_be_hurried() const;
   [[nodiscard]] Status receive(const Value& message);
   [[nodiscard]] Status run_for_person(const Value& message);
   [[nodiscard]] Status pause();
@@ -86,6 +99,9 @@ class Conversation {
   std::string taken_by_;
   std::uint32_t failed_checks_ = 0;
   std::optional<std::string> last_words_;
+  LimitWatch limits_;
+  std::optional<Limit> hurried_by_;
+  bool knows_of_limit_ = false;  // also of one in an earlier attempt
   std::vector<std::string> hidden_;
   mutable std::mutex question_mutex_;
   protocol::Question question_;

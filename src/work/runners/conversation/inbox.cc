@@ -75,6 +75,9 @@ Inbox::Server Inbox::exchange() {
   server_.calls = news.int_or("calls", server_.calls);
   server_.under_way = news.int_or("under_way", 0);
   server_.held = news.bool_or("held", false);
+  const std::int64_t spare = news.int_or("spare_microusd", -1), time = news.int_or("until_deadline_ms", -1);
+  server_.spare_microusd = spare < 0 ? std::nullopt : std::optional(spare);
+  server_.until_deadline = time < 0 ? std::nullopt : std::optional(std::chrono::milliseconds(time));
   return server_;
 }
 

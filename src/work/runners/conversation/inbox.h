@@ -31,7 +31,9 @@ class Inbox {
     std::int64_t outages = 0;  // grows whenever it is away or another one
     std::int64_t calls = 0;    // of models
     std::int64_t under_way = 0;
-    bool held = false;  // a further call waits
+    bool held = false;                                          // a further call waits
+    std::optional<std::int64_t> spare_microusd{};               // until a call is refused; nullopt: no budget
+    std::optional<std::chrono::milliseconds> until_deadline{};  // of the run
   };
   // When the gateway holds the agent's calls of models back.
   enum class Hold { kNever, kForMessages, kAlways };

@@ -23,8 +23,9 @@ namespace ez::agents {
 namespace {
 
 constexpr std::int64_t kUnclaimedSessionMs = 24 * 3'600'000;
-constexpr std::int64_t kMaxLivesOfLease = 20;  // work that kills its worker must end
-constexpr std::size_t kTraceIdEnd = 35;        // in a traceparent
+constexpr std::int64_t kMaxLivesOfLease = 20;      // work that kills its worker must end
+constexpr std::chrono::seconds kStoppingTime{30};  // of a cancelled attempt
+constexpr std::size_t kTraceIdEnd = 35;            // in a traceparent
 
 // Runs of one number on different servers differ in their trace.
 std::string session_prefix(std::string_view run, std::string_view traceparent, const std::string& task) {
@@ -65,6 +66,20 @@ UniqueFd lock_session(const std::string& folder) {
   return lock;
 }
 
+UniqueFd wait_for_session(const std::string& folder, const Cancellation& cancel) {
+  const auto end = std::chrono::steady_clock::now() + kStoppingTime;
+  UniqueFd lock = lock_session(folder);
+  while (!lock.valid() && ::access(folder.c_str(), F_OK) == 0 && std::chrono::steady_clock::now() < end &&
+         !cancel.wait_for(std::chrono::milliseconds(50)))
+    lock = lock_session(folder);
+  return lock;
+}
+
+Status write_kept_session(const std::string& folder, const Value& state, const std::string* files) {
+  if (files != nullptr) EZ_TRY(write_session_file(folder, "files.jsonl", *files));
+  return write_session_state(folder, state);
+}
+
 Status salvage_files(const std::string& folder) {
   Value state = read_session_record(folder + "/state.json");
   const std::string root(state.string_or("root", ""));
@@ -97,14 +112,38 @@ std::optional<KeptSession> read_kept_session(const std::string& folder) {
 
 }  // namespace
 
-std::vector<SessionStore::Held> SessionStore::lock_unused(const std::string& prefix) const {
-  std::vector<Held> found;
+Value ReviewFolder::progress() const {
+  const auto text = read_file(folder_ + "/progress.json", kMaxSessionBytes);
+  const auto value = parse_json(text.ok() ? *text : "", JsonLimits{kMaxSessionBytes, 64, 1'000'000});
+  return value.ok() ? *value : Value();
+}
+
+Status ReviewFolder::save_progress(const Value& progress) const {
+  return write_session_file(folder_, "progress.json", to_json(progress));
+}
+
+std::optional<KeptSession> ReviewFolder::session() const { return read_kept_session(folder_); }
+
+Status ReviewFolder::save_session(const Value& state, const std::string* files) const {
+  return write_kept_session(folder_, state, files);
+}
+
+void ReviewFolder::remove() const { (void)remove_tree(folder_); }
+
+std::vector<std::string> SessionStore::folders(const std::string& prefix) const {
+  std::vector<std::string> found;
   std::error_code failed;
   std::filesystem::directory_iterator entry(root_, failed);
   for (; !failed && entry != std::filesystem::directory_iterator(); entry.increment(failed)) {
-    if (!entry->path().filename().string().starts_with(prefix)) continue;
-    if (UniqueFd lock = lock_session(entry->path()); lock.valid())
-      found.push_back({entry->path(), std::move(lock)});
+    if (entry->path().filename().string().starts_with(prefix)) found.push_back(entry->path());
+  }
+  return found;
+}
+
+std::vector<SessionStore::Held> SessionStore::lock_unused(const std::string& prefix) const {
+  std::vector<Held> found;
+  for (const std::string& folder : folders(prefix)) {
+    if (UniqueFd lock = lock_session(folder); lock.valid()) found.push_back({folder, std::move(lock)});
   }
   return found;
 }
@@ -205,9 +244,26 @@ std::optional<KeptSession> SessionStore::find(const protocol::WorkItem& item, bo
 
 Status SessionStore::save(Fence fence, const Value& state, const std::string* files) {
   const std::string folder = folder_of(fence);
-  if (folder.empty()) return {};
-  if (files != nullptr) EZ_TRY(write_session_file(folder, "files.jsonl", *files));
-  return write_session_state(folder, state);
+  return folder.empty() ? Status() : write_kept_session(folder, state, files);
+}
+
+std::optional<KeptSession> SessionStore::find_stopped(const protocol::WorkItem& item, const Value& run,
+                                                      const Cancellation& cancel) const {
+  for (const std::string& folder :
+       folders(session_prefix(run.string_or("run", ""), run.string_or("traceparent", ""), item.task))) {
+    const UniqueFd lock = wait_for_session(folder, cancel);
+    auto kept = lock.valid() ? read_kept_session(folder) : std::nullopt;
+    if (kept && kept->state.int_or("attempt", 0) == run.int_or("attempt", 0)) return kept;
+  }
+  return std::nullopt;
+}
+
+Result<ReviewFolder> SessionStore::open_review(const std::string& key, const Cancellation& cancel) const {
+  const std::string folder = root_ + "/review-" + sha256_hex(key).substr(0, 32);
+  EZ_TRY(make_folders(folder));
+  UniqueFd lock = wait_for_session(folder, cancel);
+  if (!lock.valid()) return Error(Code::IoFailed, "an equal review is under way");
+  return ReviewFolder(folder, std::move(lock));
 }
 
 }  // namespace ez::agents

@@ -10,6 +10,7 @@
 #include <mutex>
 #include <optional>
 
+#include "base/cancellation.h"
 #include "base/unique_fd.h"
 #include "protocol/work_item.h"
 
@@ -20,6 +21,26 @@ class Transcript;
 struct KeptSession {
   Value state;
   std::string files;  // session_files.h
+};
+
+// The folder of a review that has not come to its end, locked while this lives. Threads: one for each of the
+// two parts.
+class ReviewFolder {
+ public:
+  ReviewFolder(std::string folder, UniqueFd lock) : folder_(std::move(folder)), lock_(std::move(lock)) {}
+
+  [[nodiscard]] Value progress() const;
+  [[nodiscard]] Status save_progress(const Value& progress) const;
+
+  [[nodiscard]] std::optional<KeptSession> session() const;
+  // Like SessionStore::save().
+  [[nodiscard]] Status save_session(const Value& state, const std::string* files = nullptr) const;
+
+  void remove() const;
+
+ private:
+  std::string folder_;
+  UniqueFd lock_;
 };
 
 class SessionStore {
@@ -47,11 +68,18 @@ class SessionStore {
   // there.
   [[nodiscard]] Status save(Fence fence, const Value& state, const std::string* files = nullptr);
 
+  // What the item's task left in a run that ended under it, which `run` names. Waits for that attempt's end.
+  [[nodiscard]] std::optional<KeptSession> find_stopped(const protocol::WorkItem& item, const Value& run,
+                                                        const Cancellation& cancel) const;
+  // IO_FAILED, also if an equal review holds it for longer than a cancelled one would; DISK_FULL.
+  [[nodiscard]] Result<ReviewFolder> open_review(const std::string& key, const Cancellation& cancel) const;
+
  private:
   struct Held {
     std::string folder;
     UniqueFd lock;
   };
+  [[nodiscard]] std::vector<std::string> folders(const std::string& prefix) const;
   [[nodiscard]] std::vector<Held> lock_unused(const std::string& prefix) const;
   [[nodiscard]] std::string folder_of(Fence fence);
 

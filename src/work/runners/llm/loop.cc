@@ -154,7 +154,7 @@ Value Loop::request() const {
     Value::List content = messages.back().find("content")->as_list();
     content.push_back(text_block(prompts::text("agent/summarize")));
     messages.back().set("content", std::move(content));
-    request.set("tool_choice", Value::Map{{"type", "none"}});
+    if (forbids_tools_) request.set("tool_choice", Value::Map{{"type", "none"}});
   }
   request.set("messages", marked_for_cache(std::move(messages), settings_.shared_bytes));
   return request;
@@ -164,10 +164,17 @@ void Loop::replied(ModelReply reply) {
   EZ_CHECK(next_ == Next::kAsk, "a reply that was not asked for");
   ++turns_;
   const std::int64_t limit = output_limit();
-  if (reply.stop_reason == "max_tokens") wanted_output_ = std::min(2 * wanted_output_, kMostOutputTokens);
+  if (reply.stop_reason == "max_tokens" && reply.lowered_limit == 0)
+    wanted_output_ = std::min(2 * wanted_output_, kMostOutputTokens);
   usage_ += reply.usage;
   lost_context_ = false;
   if ((model() + reply.model).find("claude") != std::string::npos) has_heard_claude_ = true;
+  // A further call would get an even lower limit. With more money the same request is made again.
+  if (reply.stop_reason == "max_tokens" && reply.lowered_limit > 0) {
+    return finish(Error(Code::BudgetExceeded, "the rest of the budget allowed an answer of only " +
+                                                  std::to_string(reply.lowered_limit) +
+                                                  " tokens, which was too short"));
+  }
   if (summarising_) return take_summary(reply);
   if (reply.usage.context() > reply.usage.output) {  // some servers count only what they write
     known_tokens_ = reply.usage.context();
@@ -198,7 +205,10 @@ void Loop::replied(ModelReply reply) {
     return repair("The reply was cut off at " + std::to_string(limit) + " tokens. Go on in smaller steps.",
                   Error(Code::ModelReplyInvalid, "the model's replies are cut off at max_output_tokens"));
   }
-  if (reply.stop_reason == "pause_turn") return before_asking();
+  if (reply.stop_reason == "pause_turn") {
+    known_turns_.add("");
+    return before_asking();
+  }
   ending_ = read_agent_ending(reply.text());
   if (settings_.output_schema && ending_.outcome != AgentOutcome::kBlocked) {
     return repair("The task asks for an output. Call finish with a summary and the output.",
@@ -304,12 +314,15 @@ void Loop::note_progress(const std::vector<ToolAnswer>& answers) {
   if (answers.empty()) return;
   bool fresh = false;
   bool all_failed = true;
+  std::string turn;
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    const std::string key = calls_[i].name + "\n" + to_json(calls_[i].input) + "\n" + calls_[i].bad_input +
-                            "\n" + answers[i].text + to_json(answers[i].pictures);
+    const std::string call = calls_[i].name + "\n" + to_json(calls_[i].input) + "\n" + calls_[i].bad_input;
+    const std::string key = call + "\n" + answers[i].text + to_json(answers[i].pictures);
+    turn += call;
     fresh = seen_.insert(sha256_hex(key)).second || fresh;
     all_failed = all_failed && answers[i].is_error;
   }
+  known_turns_.add(turn);
   stale_turns_ = fresh ? 0 : stale_turns_ + 1;
   failing_turns_ = all_failed ? failing_turns_ + 1 : 0;
 }
@@ -334,8 +347,13 @@ void Loop::repair(const std::string& text, const Error& otherwise) {
   before_asking();
 }
 
+bool Loop::is_in_last_turns() const {
+  return settings_.max_turns > 2 * kLastTurns && settings_.max_turns - turns_ < kLastTurns;
+}
+
 void Loop::before_asking() {
   next_ = Next::kAsk;
+  if (known_turns_.is_loop()) return finish(Error(Code::AgentStuck, "the model " + known_turns_.loop_text()));
   if (turns_ >= settings_.max_turns) {
     return finish(Error(Code::AgentTurnLimit,
                         "not done after " + std::to_string(settings_.max_turns) + " turns of the model"));
@@ -354,9 +372,20 @@ void Loop::before_asking() {
     drop_old_pictures(unseen);
     if (estimated_tokens() < room() * 6 / 10) return;
   }
-  drop_old_results(kKeptMessages);
-  if (estimated_tokens() < room() * 6 / 10) return;
-  if (messages_.size() > 2) summarising_ = true;
+  // A summary that is needed anyway is written from the whole conversation, which is in the cache.
+  forbids_tools_ = estimated_tokens() >= room() || estimated_tokens() - old_result_tokens() < room() * 6 / 10;
+  if (forbids_tools_) drop_old_results(kKeptMessages);
+  if (estimated_tokens() >= room() * 6 / 10 && messages_.size() > 2) summarising_ = true;
+}
+
+std::int64_t Loop::old_result_tokens() const {
+  std::size_t bytes = 0;
+  for (std::size_t i = 0; i + kKeptMessages < messages_.size(); ++i) {
+    for (const Value& block : messages_[i].find("content")->as_list()) {
+      if (const std::size_t size = result_bytes(block); size > kSmallResult) bytes += size;
+    }
+  }
+  return static_cast<std::int64_t>(bytes) / kBytesPerToken;
 }
 
 // Half of them go at a time: each change of an old message costs the provider's cache of the conversation.
@@ -449,6 +478,7 @@ void Loop::drop_old_results(std::size_t keep) {
 }
 
 void Loop::take_summary(const ModelReply& reply) {
+  if (reply.stop_reason == "tool_use" && !std::exchange(forbids_tools_, true)) return;
   summarising_ = false;
   const std::string text = reply.text();
   known_messages_ = 0;
@@ -503,8 +533,8 @@ void Loop::refused(const Error& error) {
   if ((code == Code::ModelRequestRefused || code == Code::ModelContextFull) && drop_refused_pictures(error))
     return;
   if (code != Code::ModelContextFull || messages_.size() < 2) return finish(error);
-  if (!lost_context_ && !summarising_) {
-    lost_context_ = true;
+  if (!lost_context_ && !(summarising_ && forbids_tools_)) {
+    lost_context_ = forbids_tools_ = true;
     drop_old_results(2);
     summarising_ = messages_.size() > 2;
     if (summarising_) return;
@@ -540,6 +570,7 @@ void Loop::show(Value::List blocks) {
 
 void Loop::renew() {
   turns_ = repairs_ = stale_turns_ = failing_turns_ = 0;
+  known_turns_ = {};
   usage_ = {};
   model_ = 0;
   if (!std::exchange(status_, Status()).ok()) before_asking();

@@ -20,6 +20,7 @@
 #include "base/json_schema.h"
 #include "base/result.h"
 #include "runners/llm/ending.h"
+#include "runners/llm/known_calls.h"
 #include "runners/llm/message.h"
 #include "runners/llm/tool_box.h"
 
@@ -35,8 +36,8 @@ inline constexpr std::size_t kKeptMessages = 8;  // at the end, whose tool resul
 
 struct LoopSettings {
   std::vector<std::string> models;          // the first is asked; the next when it is not to be had
-  std::int64_t max_turns = 100;             // replies of the model, those for summaries included
-  std::int64_t max_tokens = 4'000'000;      // ModelUsage::counted() of all turns
+  std::int64_t max_turns = INT64_MAX;       // replies of the model, those for summaries included
+  std::int64_t max_tokens = INT64_MAX;      // ModelUsage::counted() of all turns
   std::int64_t context_tokens = 160'000;    // of one request and its reply
   std::int64_t max_output_tokens = 16'000;  // of one reply
   bool output_grows = false;                // then that is the least: see Loop::output_limit()
@@ -76,6 +77,8 @@ class Loop {
   // forgotten.
   void renew();
   [[nodiscard]] int stale_turns() const { return stale_turns_; }
+  // The model was told that its turns are running out.
+  [[nodiscard]] bool is_in_last_turns() const;
 
   [[nodiscard]] const Status& status() const { return status_; }
   [[nodiscard]] const std::string& summary() const { return ending_.summary; }
@@ -102,6 +105,7 @@ class Loop {
   bool drop_signed_thinking();  // false: there was none
   void drop_old_pictures(std::size_t keep);
   [[nodiscard]] bool drop_refused_pictures(const Error& error);
+  [[nodiscard]] std::int64_t old_result_tokens() const;
   void drop_old_results(std::size_t keep);
   void take_summary(const ModelReply& reply);
   void finish(Status status);
@@ -119,7 +123,8 @@ class Loop {
   std::vector<ToolCall> asked_;  // all of the turn, in order
   bool has_heard_claude_ = false;
   bool summarising_ = false;
-  bool lost_context_ = false;  // the model refused the size once, and nothing has worked since
+  bool forbids_tools_ = false;  // for the summary, which loses the provider's cache of the messages
+  bool lost_context_ = false;   // the model refused the size once, and nothing has worked since
   Status status_;
   AgentEnding ending_;
   std::optional<Value> output_;
@@ -133,6 +138,7 @@ class Loop {
   int stale_turns_ = 0;
   int failing_turns_ = 0;
   std::set<std::string> seen_;  // hashes of calls with their results
+  KnownCalls known_turns_;
   std::vector<std::string> notes_;
 };
 

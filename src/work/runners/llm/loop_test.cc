@@ -272,8 +272,7 @@ TEST_F(LoopTest, OldResultsGoFirstThenASummaryReplacesAll) {
     const Value request = it.request();
     check_conversation(request);
     EXPECT_LT(static_cast<std::int64_t>(to_json(request).size()) / 3, 10'000);
-    if (request.find("tool_choice") != nullptr) {
-      EXPECT_THAT(to_json(request), HasSubstr("Write that summary now"));
+    if (to_json(request).find("Write that summary now") != std::string::npos) {
       it.replied(words("SUMMARY: files a and b are done"));
       summarised = true;
       continue;
@@ -291,6 +290,41 @@ TEST_F(LoopTest, OldResultsGoFirstThenASummaryReplacesAll) {
   EXPECT_THAT(to_json(request), HasSubstr("the task"));
   EXPECT_THAT(to_json(request), HasSubstr("SUMMARY: files a and b are done"));
   EXPECT_EQ(request.find("tool_choice"), nullptr);
+}
+
+TEST_F(LoopTest, ASummaryReadsTheCacheUnlessTheModelCallsATool) {
+  Loop it = loop();
+  turn(it, "a", "a", std::string(22'000, 'x'));
+  EXPECT_THAT(to_json(it.request()), HasSubstr("Write that summary now"));
+  EXPECT_EQ(it.request().find("tool_choice"), nullptr);
+  it.replied(reply({read_call("b", "b")}));
+  check_conversation(it.request());
+  EXPECT_NE(it.request().find("tool_choice"), nullptr);
+}
+
+TEST_F(LoopTest, NoCountEndsNewWorkButACycleWithChangingResultsEnds) {
+  LoopSettings usual;
+  usual.models = {"big"};
+  Loop it = loop(usual);
+  const auto read = [&](int file, int result) {
+    it.replied(reply({read_call("id", std::to_string(file))}, "tool_use", 20'000));
+    it.answered({good(std::to_string(result))});
+  };
+  for (int i = 0; i < 400 && it.status().ok(); ++i) read(i, 0);
+  for (int i = 1; i < 400 && it.status().ok(); ++i) read(i % 3, i);
+  EXPECT_EQ(it.turns(), 400 + KnownCalls::kMaxInARow);
+  EXPECT_EQ(it.status().error().code(), Code::AgentStuck);
+}
+
+TEST_F(LoopTest, AnAnswerThatTheBudgetCutsIsAskedForAgainWithMoreMoney) {
+  Loop it = loop();
+  const Value asked = it.request();
+  ModelReply cut = words("I will", "max_tokens");
+  cut.lowered_limit = 100;
+  it.replied(cut);
+  EXPECT_EQ(it.status().error().code(), Code::BudgetExceeded);
+  it.renew();
+  EXPECT_EQ(it.request(), asked);
 }
 
 TEST_F(LoopTest, ClaudeGetsNoThinkingBackBehindAChangedHistory) {

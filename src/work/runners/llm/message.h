@@ -41,6 +41,7 @@ struct ModelReply {
   std::string price_note;                         // of the gateway, when it assumes a price
   std::string dropped;                            // what the gateway has not passed on
   std::map<std::string, std::string> bad_inputs;  // tool_use id → why its input is no JSON object
+  std::int64_t lowered_limit = 0;                 // of its output, by the gateway for the budget; 0: as asked
   // All text blocks, joined.
   [[nodiscard]] std::string text() const;
 };

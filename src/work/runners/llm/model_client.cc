@@ -1,6 +1,7 @@
 #include "runners/llm/model_client.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "base/json.h"
 #include "base/sse.h"
@@ -50,6 +51,8 @@ Result<ModelReply> ModelClient::ask(const Value& request, const ReplyAssembler::
   EZ_ASSIGN(ModelReply reply, assembler.finish());
   if (const auto note = http::find_header(answer->headers, "ez-price-note")) reply.price_note = *note;
   reply.dropped = http::find_header(answer->headers, "ez-dropped").value_or("");
+  if (const auto limit = http::find_header(answer->headers, "ez-max-tokens"))
+    reply.lowered_limit = std::strtoll(std::string(*limit).c_str(), nullptr, 10);
   return reply;
 }
 

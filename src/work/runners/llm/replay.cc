@@ -9,6 +9,7 @@ ModelReply reply_of_line(const Value& line) {
   ModelReply reply;
   reply.model = line.string_or("model", "");
   reply.stop_reason = line.string_or("stop_reason", "");
+  reply.lowered_limit = line.int_or("lowered_limit", 0);
   if (const Value* content = line.find("content"); content != nullptr && content->is_list())
     reply.content = content->as_list();
   std::erase_if(reply.content, [](const Value& block) { return !block.is_map(); });
@@ -88,6 +89,7 @@ Value reply_line(const ModelReply& reply) {
                         {"usage", to_value(reply.usage)}});
   if (!reply.bad_inputs.empty())
     line.set("bad_inputs", Value::Map(reply.bad_inputs.begin(), reply.bad_inputs.end()));
+  if (reply.lowered_limit > 0) line.set("lowered_limit", reply.lowered_limit);
   return line;
 }
 

@@ -68,6 +68,7 @@ void CliEvents::count_result(std::string_view text) {
   // Calls that ran side by side count as one, the last.
   if (++report_.results < report_.calls) return;
   std::string turn = call_hash_ + sha256_hex(text);
+  report_.known_calls.add(call_hash_);
   report_.repeats = turn == turn_hash_ ? report_.repeats + 1 : 0;
   turn_hash_ = std::move(turn);
 }

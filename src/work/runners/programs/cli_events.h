@@ -23,6 +23,7 @@
 #include "base/outage.h"
 #include "base/value.h"
 #include "runners/llm/attempt_log.h"
+#include "runners/llm/known_calls.h"
 #include "runners/llm/transcript.h"
 
 namespace ez::agents {
@@ -56,6 +57,7 @@ struct CliReport {
   std::int64_t results = 0;  // of those calls
   std::int64_t repeats = 0;  // calls in a row that were as the one before, with the same result
   std::string last_call;
+  KnownCalls known_calls{};
 };
 
 class CliEvents {

@@ -49,6 +49,7 @@ constexpr std::uint64_t kCliMiB = 1024 * 1024;
 constexpr std::size_t kMaxPromptArgument = 120 * 1024;  // the kernel's own bound of one word is 128 KiB
 constexpr std::size_t kMaxErrorTail = 2'000;            // of what it printed as errors
 constexpr std::int64_t kOutputFactor = 16;              // events are much longer than what is shown of them
+constexpr std::int64_t kTurnsWithoutLimit = 10'000;     // programs want a number
 constexpr std::string_view kPromptFile = "/ez/prompt.md";
 constexpr std::string_view kPromptInFile =
     "Your task is in the file /ez/prompt.md. Read all of it, and do it.";
@@ -123,6 +124,7 @@ class CliRunner final : public Runner {
 
  private:
   [[nodiscard]] std::string feedback_words(const Error& failure, const std::string& text) const {
+    if (failure.code() == Code::AgentTurnLimit) return text;
     std::string words = session_->resumes() ? "" : prompts::text("agent/restarted") + " ";
     words += feedback_prompt(failure, text, has_handed_in_ != nullptr);
     if (left_.empty() || failure.code() != Code::VerifyFailed) return words;
@@ -252,8 +254,10 @@ class CliRunner final : public Runner {
       if (name == "mcp") return mcp_text_;
       if (name == "proxy") return has_proxy_ ? "http://127.0.0.1:" + std::to_string(kProxyDoorPort) : "";
       if (name == "otel") return otel_text_;
-      if (name == "max_turns")
-        return std::to_string(item.max_turns > 0 ? item.max_turns : std::int64_t{type_.limits.max_turns});
+      if (name == "max_turns") {
+        const std::int64_t set = item.max_turns > 0 ? item.max_turns : type_.limits.max_turns;
+        return std::to_string(set > 0 ? set : kTurnsWithoutLimit);
+      }
       if (name == "effort") return type_.effort;
       const std::vector<std::string> models = models_in_order(item, type_);
       return models.empty() ? "" : models[0];
@@ -409,7 +413,8 @@ class CliRunner final : public Runner {
         lingered = true;
         return Error(Code::AgentSilent, "it did not end after its result");
       }
-      if (quiet <= milliseconds(type_.cli.silence_ms))
+      // A long answer is no silence, and the gateway ends one that stalls.
+      if (quiet <= milliseconds(type_.cli.silence_ms) || talk_->inbox().server().under_way > 0)
         return session_->watch(events->report(), std::chrono::duration_cast<milliseconds>(quiet));
       return Error(Code::AgentSilent,
                    (acp ? "the agent sent no ACP message for " : "the agent printed nothing for ") +

@@ -108,7 +108,9 @@ Status CliSession::run(std::string more, const Life& life) {
     if (done || asks || (life_.stop == Stop::kAtTurn && server.calls > life_.server.calls)) confirm();
     keep_acp_files();
     if (life_.progressed && resumes()) more.clear();
-    if (!done && !talk_.has_asked() && !starts_again(status.error(), server)) return status;
+    if (!done && !talk_.has_asked() && !starts_again(status.error(), server))
+      return talk_.blame_limit(status);
+    if (!done && life_.near_limit) talk_.ask_to_hand_in(*life_.near_limit);
   }
 }
 
@@ -176,13 +178,24 @@ CliUsage CliSession::usage_of_life(CliUsage counted) {
 // Without the gateway only its events say so, and its next call of a model may be under way already.
 bool CliSession::is_at_turn(const CliReport& report, const Inbox::Server& server) {
   const bool answered = std::exchange(life_.results, report.results) < report.results;
-  if (report.ended || (!talk_.has_asked() && (!can_resume_ || talk_.inbox().empty()))) return false;
+  const bool has_news = life_.near_limit || !talk_.inbox().empty();
+  if (report.ended || (!talk_.has_asked() && (!can_resume_ || !has_news))) return false;
   if (uses_gateway_ && server.talks) return server.held && server.under_way == 0;
   return answered && report.results >= report.calls;
 }
 
+// The request is no message of the inbox, which would start an agent again that has finished meanwhile.
+void CliSession::watch_limits(const CliReport& report) {
+  if (life_.near_limit || !resumes() || report.results == life_.results) return;
+  if (const Inbox::Server known = talk_.inbox().server(); known.spare_microusd && !known.away)
+    talk_.inbox().exchange();
+  life_.near_limit = talk_.near_limit();
+  if (life_.near_limit) talk_.inbox().set_hold(Inbox::Hold::kAlways);
+}
+
 Status CliSession::watch(const CliReport& report, milliseconds quiet) {
   note_progress(report);
+  watch_limits(report);
   const Inbox::Server server = talk_.inbox().server();
   if (is_at_turn(report, server) && (!server.held || quiet >= kSessionFlush)) {
     life_.stop = Stop::kAtTurn;
@@ -206,6 +219,8 @@ Status CliSession::watch(const CliReport& report, milliseconds quiet) {
 }
 
 Status CliSession::watch_repeats(const CliReport& report) {
+  if (report.known_calls.is_loop())
+    return Error(Code::AgentStuck, "the agent " + report.known_calls.loop_text());
   if (report.repeats < kNamedRepeats) {
     talk_.inbox().set_silence("");
     return {};

@@ -1,6 +1,7 @@
-// The lives of a command-line agent within one session. It is stopped between two turns when it has asked or
-// has a message, and where it stands when it is stuck; then, and after an outage of the server, it is started
-// again with the words of its type for going on (`cli.resume`), or with the id of its ACP session.
+// The lives of a command-line agent within one session. It is stopped between two turns when it has asked,
+// has a message or is near a limit, and where it stands when it is stuck; then, and after an outage of the
+// server, it is started again with the words of its type for going on (`cli.resume`), or with the id of its
+// ACP session.
 //
 // Threads: the attempt's.
 #pragma once
@@ -49,6 +50,7 @@ class CliSession {
     std::optional<std::string> acp_id{};  // from its prompt on
     bool questioned = false;              // about its silence
     std::int64_t results = 0;
+    std::optional<Limit> near_limit{};
     Inbox::Server server;  // at its start
     std::int64_t calls = 0;
     std::chrono::steady_clock::time_point last_call = std::chrono::steady_clock::now();
@@ -60,6 +62,7 @@ class CliSession {
   void keep_acp_files();
   void confirm();
   [[nodiscard]] bool is_at_turn(const CliReport& report, const Inbox::Server& server);
+  void watch_limits(const CliReport& report);
   [[nodiscard]] Status watch_repeats(const CliReport& report);
   [[nodiscard]] Status watch_silence(const CliReport& report, std::chrono::milliseconds idle,
                                      bool sees_calls);

@@ -132,6 +132,7 @@ void UsageTurns::record(const Value& event) {
 }
 
 // Newer versions tell a call at once (token_usage_record), and all tell it after its tools (token_count).
+// After a compaction, the totals of the two differ.
 void UsageTurns::codex_record(const Value& payload) {
   model_ = std::string(payload.string_or("model", model_));
   if (const Value* limits = map_of(&payload, "rate_limits")) extra_usage_ = spends_credits(*limits);
@@ -139,7 +140,8 @@ void UsageTurns::codex_record(const Value& payload) {
   const Value* last = info != nullptr ? map_of(info, "last_token_usage") : map_of(&payload, "usage");
   const Value* total =
       info != nullptr ? map_of(info, "total_token_usage") : map_of(&payload, "thread_token_usage");
-  if (last == nullptr || total == nullptr) return;
+  if (last == nullptr || total == nullptr || (info != nullptr && has_usage_records_)) return;
+  has_usage_records_ = info == nullptr;
   const std::int64_t read = count_of(last, "cached_input_tokens");
   const std::int64_t written = count_of(last, "cache_write_input_tokens");
   add_call(

@@ -43,6 +43,7 @@ class UsageTurns {
   Value::List turns_;
   bool resumed_ = false;
   bool extra_usage_ = false;
+  bool has_usage_records_ = false;
   bool knows_billing_ = false;  // Claude Code says that after its first answer
 };
 

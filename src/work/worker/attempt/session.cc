@@ -60,7 +60,7 @@ std::string_view session_end_of(const protocol::TaskResult& result, std::string_
              "MODEL_KEY_REFUSED"}))
     return "interrupted";
   return among({"VERIFY_FAILED", "OUTPUT_INVALID", "COMMAND_TIMEOUT", "AGENT_TURN_LIMIT", "AGENT_ASKED",
-                "AGENT_FAILED", "AGENT_BLOCKED", "PLAN_INVALID"})
+                "AGENT_FAILED", "AGENT_BLOCKED", "PLAN_INVALID", "AGENT_TOKEN_LIMIT", "MODEL_REPLY_INVALID"})
              ? "failed"
              : "spoiled";
 }
@@ -90,17 +90,23 @@ class SessionRunner final : public Runner {
     const std::string words = kept && goes_on(kept->state) ? restore(*kept)
                               : kept                       ? changes_of(kept->state)
                                      : changes_of(accepted == nullptr ? Value() : *accepted);
-    const Value& follow_up = follow_up_of(item_);
+    Value follow_up = follow_up_of(item_);
+    const bool follows_up = !follow_up.is_null() && !(kept && goes_on(kept->state));
+    const std::optional<KeptSession> earlier = follows_up ? find_earlier_run(follow_up) : std::nullopt;
     std::string of_earlier_work;
     if (!follow_up.is_null() && !has_restored_changes_) {
       EZ_ASSIGN(of_earlier_work, lay_earlier_work(place().workspace(), follow_up));
     }
-    const bool follows_up = !follow_up.is_null() && !(kept && goes_on(kept->state));
-    if (follows_up) restore_earlier_run(follow_up);
+    // Only its checks or its review were stopped, and any word would cost a call.
+    const bool stays_done = earlier && !kept && earlier->state.bool_or("done", false) &&
+                            earlier->state.string_or("agent", "") == agent() &&
+                            earlier->state.string_or("prompt", "") == sha256_hex(item_.prompt) &&
+                            asks_nothing_new(follow_up);
+    if (earlier) restore_earlier_run(*earlier, stays_done);
     request_->conversation = &talk_.emplace(request, response, Inbox::Role::kOwner);
     if (kept && !follows_up && talk_->has_session()) brief_session(kept->state);
-    if (!of_earlier_work.empty()) talk_->brief(of_earlier_work);
-    if (follows_up) brief_follow_up(follow_up);
+    if (!of_earlier_work.empty() && !stays_done) talk_->brief(of_earlier_work);
+    if (follows_up && !stays_done) brief_follow_up(follow_up);
     if (!words.empty()) talk_->brief(words);
     // It reads its prompt anew, and would do again what is done.
     if (has_untold_changes_ && !talk_->has_session()) talk_->brief(std::string(kChangesAreThere));
@@ -113,6 +119,7 @@ class SessionRunner final : public Runner {
     // Its next summary is a reply to what was found in that work.
     if (kept && goes_on(kept->state) && kept->state.string_or("prompt", "") == sha256_hex(item_.prompt))
       state_.set("summary", member_at(kept->state, "summary"));
+    if (earlier && only_goes_on(follow_up)) state_.set("summary", member_at(earlier->state, "summary"));
     if (store_ != nullptr)
       keep(
           [&] { return store_->make_durable(item_.fence, place().workspace().root(), talk_->transcript()); });
@@ -156,6 +163,13 @@ class SessionRunner final : public Runner {
     if (!orchestration::hosts_in_question(result.question.text).empty()) {
       result.question.default_answer = orchestration::kRefuseHosts;
       result.question.choices = {std::string(orchestration::kAllowHosts), result.question.default_answer};
+    }
+    if (const auto limit = talk_->hurried_by();
+        limit && state_.bool_or("done", false) && result.remarks.size() < protocol::kMaxRemarks) {
+      result.remarks.push_back(
+          {"agent_hurried",
+           "the agent finished after it was told that " + limit_error(*limit, "").message(),
+           {}});
     }
     state_.set("commit", result.commit);
     if (awaits_check(result)) state_.set("disputed", true);
@@ -275,18 +289,37 @@ class SessionRunner final : public Runner {
     return landed.ok() && *landed;
   }
 
-  // Without that session the agent begins anew, with all requests in its prompt.
-  void restore_earlier_run(const Value& follow_up) {
+  // Without that session the agent begins anew, with all requests in its prompt. The server has no result of
+  // an attempt that was cancelled, and may have looked for its work before that was committed.
+  std::optional<KeptSession> find_earlier_run(Value& follow_up) {
+    if (!resumes() || is_recorded()) return std::nullopt;
+    if (const Value& run = member_at(follow_up, "stopped"); run.is_map() && store_ != nullptr) {
+      if (auto stopped = store_->find_stopped(item_, run, job_.cancel)) {
+        take_late_work(place().workspace(), stopped->state, follow_up);
+        return stopped;
+      }
+      job_.log.note("this worker does not have the conversation of the stopped attempt");
+    }
     const std::string sha256(follow_up.string_or("session", ""));
-    if (sha256.empty() || !resumes() || is_recorded()) return;
-    const auto earlier = download(sha256);
-    if (!earlier.ok()) return job_.log.note("the last session cannot be had: " + earlier.error().to_string());
+    if (sha256.empty()) return std::nullopt;
+    auto earlier = download(sha256);
+    if (!earlier.ok()) {
+      job_.log.note("the last session cannot be had: " + earlier.error().to_string());
+      return std::nullopt;
+    }
+    // It is that of an attempt before the stopped one.
+    if (member_at(follow_up, "stopped").is_map()) earlier->state.set("done", false);
+    return std::move(*earlier);
+  }
+
+  void restore_earlier_run(const KeptSession& earlier, bool stays_done) {
     const std::string& folder = place().ez_dir();
     const auto missing =
-        unpack_session_files(earlier->files, folder, earlier->state.string_or("agent", "") == agent());
+        unpack_session_files(earlier.files, folder, earlier.state.string_or("agent", "") == agent());
     if (!missing.ok()) job_.log.note("the session is damaged: " + missing.error().to_string());
-    ::unlink((folder + "/out/output.json").c_str());
-    Transcript(folder + "/" + std::string(kTranscriptName)).add("follow_up", Value::Map{{"run", item_.run}});
+    if (!stays_done) ::unlink((folder + "/out/output.json").c_str());
+    Transcript(folder + "/" + std::string(kTranscriptName))
+        .add("follow_up", Value::Map{{"run", item_.run}, {"stays_done", stays_done}});
   }
 
   void brief_follow_up(const Value& follow_up) {

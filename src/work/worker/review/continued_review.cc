@@ -40,7 +40,11 @@ bool ContinuedReview::is_dismissed(const checks::Finding& finding) const {
 }
 
 bool ContinuedReview::take(checks::Finding& finding, std::optional<verdict::Probe> probe) {
-  if (finding.key.empty()) finding.key = checks::key_of_finding(git_, now_.commit, finding);
+  if (finding.key.empty()) {
+    checks::Finding known = finding;
+    if (probe && finding.locations.empty()) known.text += probe->script;  // it may have no claim of its own
+    finding.key = checks::key_of_finding(git_, now_.commit, known);
+  }
   while (std::ranges::count(now_.findings, finding.key, &checks::Finding::key) > 0)  // two faults of one line
     finding.key = sha256_hex(finding.key).substr(0, finding.key.size());
   now_.findings.emplace_back(finding).probe = std::move(probe);

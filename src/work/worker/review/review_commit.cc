@@ -151,7 +151,7 @@ class CommitReview {
                                  *rules_.review, paths_, shares);
       continued.prepare(probes);
       const Status judged = probes.judge(changes, checked_);
-      probes.store_probes();
+      if (const auto stopped = probes.finish()) checked_.remarks.push_back(*stopped);
       checks::add_share(result_, shares, "");
       EZ_TRY(judged);
       read = probes.reading();

@@ -12,6 +12,21 @@ const Value& follow_up_of(const protocol::WorkItem& item) {
   return member_at(item.conversation, "follow_up");
 }
 
+bool only_goes_on(const Value& follow_up) { return follow_up.bool_or("goes_on", false); }
+
+bool asks_nothing_new(const Value& follow_up) {
+  return only_goes_on(follow_up) && follow_up.string_or("findings", "").empty() &&
+         list_at(follow_up, "conflicts").empty() && follow_up.string_or("conflicting", "").empty();
+}
+
+void take_late_work(const Workspace& workspace, const Value& work, Value& follow_up) {
+  const std::string commit(work.string_or("commit", "")), parent(follow_up.string_or("parent", ""));
+  if (!is_object_id(commit) || work.string_or("base", "") != workspace.start()) return;
+  const Result<bool> has_all =
+      workspace.git()->is_ancestor(parent.empty() ? workspace.start() : parent, commit);
+  if (has_all.ok() && *has_all) follow_up.set("commit", commit);
+}
+
 Result<std::string> lay_earlier_work(const Workspace& workspace, const Value& follow_up) {
   const auto conflicts = restore_what_applies(workspace, follow_up);
   if (!conflicts.ok()) return conflicts.error().in("the earlier work cannot be restored");

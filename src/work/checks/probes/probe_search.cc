@@ -1,0 +1,297 @@
+// The search of a ProbeReview: what the reviewer is asked, what is taken of its answers, and what is kept for
+// a stop.
+#include <algorithm>
+
+#include "base/display_text.h"
+#include "base/json.h"
+#include "base/sha256.h"
+#include "base/value_members.h"
+#include "checks/plan/request.h"
+#include "checks/probes/probe_prompts.h"
+#include "checks/probes/probe_review.h"
+#include "checks/reading/check_text.h"
+#include "git/workspace/changes.h"
+#include "verdict/review.h"
+#include "workplace/job/task_kinds.h"
+
+namespace ez::agents::checks {
+namespace {
+
+constexpr std::size_t kMaxClaimLength = 300;
+constexpr std::string_view kUnclaimed = "a probe fails; the reviewer was stopped before it said why";
+
+// Without bounds: an answer that is too long is cut, which costs no further turn.
+constexpr std::string_view kSearchSchema = R"({
+  "type": "object", "required": ["summary"],
+  "properties": {
+    "summary": {"type": "string"},
+    "probes": {"type": "array", "items": {
+      "type": "object", "required": ["file", "line", "claim"],
+      "properties": {"file": {"type": "string"}, "line": {"type": "integer"}, "claim": {"type": "string"},
+                     "number": {"type": "integer"}, "script": {"type": "string"},
+                     "quote": {"type": "string"}}}},
+    "notes": {"type": "array", "items": {
+      "type": "object", "required": ["text"],
+      "properties": {"file": {"type": "string"}, "line": {"type": "integer"},
+                     "text": {"type": "string"}}}}}})";
+
+// It has a place only in a file that the work has.
+Finding placed_finding(const char* kind, std::string_view text, const Value& said, const Git& git,
+                       const std::string& commit) {
+  Finding finding = flag_at(kind, clipped(printable(text), kMaxClaimLength));
+  std::string file = printable(said.string_or("file", ""));
+  for (const std::string_view root : {"/workspace/", "./"}) {
+    if (file.starts_with(root)) file.erase(0, root.size());
+  }
+  if (!protocol::is_safe_path(file) || !git.text({"cat-file", "-e", commit + ":" + file}).ok())
+    return finding;
+  const auto line = std::clamp<std::int64_t>(said.int_or("line", 0), 0, INT32_MAX);
+  finding.locations = {{file, line, line}};
+  return finding;
+}
+
+std::string result_of_checks(const JudgedWork& judged) {
+  if (judged.failure) return printable(judged.failure->message());
+  if (!judged.steps.failure.empty()) return printable(judged.steps.failure);
+  return judged.flags.empty() ? "they pass" : "they pass, but " + printable(judged.flags.front().text);
+}
+
+Result<std::int64_t> changed_line_count(const Git& git, const WorkChanges& changes) {
+  EZ_ASSIGN(const Changes all, read_changes(git, changes.base(), changes.work()));
+  return all.added + all.removed;
+}
+
+bool is_unjudged(const ProbeTrial& trial, const SearchProgress& progress) {
+  return trial.number > progress.answered_probes &&
+         (trial.outcome == ProbeOutcome::kRegression || trial.outcome == ProbeOutcome::kUnmet);
+}
+
+ReviewSize review_size_of(const protocol::WorkItem& item) {
+  const auto* review = std::get_if<protocol::ReviewTask>(&item.task_kind);
+  if (review != nullptr && !review->list_command.empty()) return ReviewSize::kSample;
+  return item.goal ? ReviewSize::kLarge : ReviewSize::kUsual;
+}
+
+}  // namespace
+
+// A person's change is known by its code. An author's is known by its job, since it may be stopped in a fix.
+void ProbeReview::load_progress(const WorkChanges& changes) {
+  const protocol::WorkItem& item = place_.item();
+  const auto trees =
+      place_.workspace().git()->text({"rev-parse", changes.base() + "^{tree}", changes.work() + "^{tree}"});
+  const std::string subject = sha256_hex(
+      to_json(Value(Value::List{trees.ok() ? *trees : changes.work(), reviewer_name(), request_of(item),
+                                last_flags_, earlier_.read.commit, is_of_stranger(item)})));
+  const std::string key(item.is<protocol::ReviewTask>() ? std::string_view(subject)
+                                                        : item.conversation.string_or("job", ""));
+  if (progress_.subject.empty() && reviewer_.store && !key.empty() && !agent_.empty()) {
+    progress_ = read_progress(reviewer_.store->open(key));
+    if (progress_.subject != subject)
+      std::ranges::copy(progress_.findings, std::back_inserter(earlier_.findings));
+  }
+  if (progress_.subject != subject) progress_ = {subject};
+  trials_->restore(progress_.probes);
+}
+
+void ProbeReview::save_progress() {
+  if (!reviewer_.store) return;
+  progress_.probes = trials_->tried();
+  progress_.findings.clear();
+  for (const ReproducedProbe& found : record->findings) {
+    if (found.is_open()) progress_.findings.emplace_back(found.claim).probe = found.probe(kMaxProbeBytes);
+  }
+  reviewer_.store->save(progress_value(progress_));
+}
+
+std::optional<WorkChanges> ProbeReview::news_since_last_review(const WorkChanges& changes) const {
+  const RememberedReview::Reading& read = earlier_.read;
+  const std::string request = request_of(place_.item());
+  if (read.commit.empty() || earlier_.base != changes.base() || read.reviewer != reviewer_name() ||
+      !contains(request, read.request))
+    return std::nullopt;
+  const Git& git = *place_.workspace().git();
+  Result<WorkChanges> news = WorkChanges::read(git, paths_, read.commit, changes.work());
+  // Other words about the same code may ask for more.
+  if (!news.ok() || (news->files().empty() && request != read.request && !read.request.empty()))
+    return std::nullopt;
+  const Result<std::int64_t> new_lines = changed_line_count(git, *news),
+                             all_lines = changed_line_count(git, changes);
+  if (!new_lines.ok() || !all_lines.ok() || *new_lines >= *all_lines) return std::nullopt;
+  return std::move(*news);
+}
+
+std::string ProbeReview::known_claims() const {
+  std::string lines;
+  const auto add = [&](const Finding& claim) { lines += claim.place().file + ": " + claim.text + "\n"; };
+  for (const ReproducedProbe& finding : record->findings) {
+    if (finding.is_left() && !finding.claim.key.empty() && finding.claim.text != kUnclaimed)
+      add(finding.claim);
+  }
+  std::ranges::for_each(record->notes, add);
+  for (const Finding& finding : dismissed_) {
+    if (verdict::quotes_reviewer(finding)) add(finding);
+  }
+  return lines;
+}
+
+Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged) {
+  if (agent_.empty()) return Error(Code::AgentTypeUnknown, "no reviewer is available");
+  // What probes show depends on time, which a recording cannot repeat.
+  if (place_.item().conversation.bool_or("recorded", false))
+    return Error(Code::WrongState, "recorded runs have no reviewer");
+  if (calls_++ >= rules_.rounds) return Error(Code::WrongState, "its code was changed too late");
+  const ReviewSize size = review_size_of(place_.item());
+  const Git& git = *place_.workspace().git();
+  const std::optional<WorkChanges> news = news_since_last_review(changes);
+  for (const Finding& finding : earlier_.findings) {
+    if (news && finding.kind == "review_note") record->notes.push_back(finding);
+  }
+  if (news && !changes_behaviour(git, *news) &&
+      (last_flags_.empty() || sha256_hex(last_flags_) == earlier_.read.flags_sha256)) {
+    place_.log().note("the code is as the reviewer last read it");
+    record->answered = true;
+    record->agent_type = agent_;
+    record->summary = earlier_.read.summary;
+    flag_answers_[last_flags_] = earlier_.read.flag_answers;
+    return {};
+  }
+  place_.log().note("the checks are done: " + result_of_checks(judged));
+  EZ_ASSIGN(const ReviewParts all, review_parts(git, paths_, news ? *news : changes, size));
+  const std::string known = known_claims();
+  record->rounds = calls_;
+  record->unread = all.unread;
+  if (!all.unread.empty() && size == ReviewSize::kSample) {
+    record->reason = "it read a sample of " + std::to_string(all.wanted - all.unread.size()) + " of " +
+                     std::to_string(all.wanted) + " files";
+  } else if (!all.unread.empty()) {
+    record->cut_short("the change is too large to be read whole");
+  }
+  Status status;
+  for (std::size_t i = 0; i < all.parts.size(); ++i) {
+    const ReviewPart& part = all.parts[i];
+    const SearchBrief brief{all,
+                            part,
+                            rules_.focus,
+                            trials_->run_limit(),
+                            size == ReviewSize::kSample && !all.unread.empty(),
+                            news.has_value(),
+                            known};
+    if (status.ok()) {
+      status = search_part(changes, i, search_prompt(place_, brief) + unjudged_probes());
+      continue;
+    }
+    for (const std::string& file : part.files) {
+      if (std::ranges::count(record->unread, file) == 0) record->unread.push_back(file);
+    }
+  }
+  record->tried = std::ssize(trials_->tried());
+  if (is_request_cut(place_.item())) record->cut_short("the request is too long to be read whole");
+  if (trials_->is_exhausted()) record->cut_short("some probes were not tried");
+  if (status.ok()) return {};
+  record->is_cut_short = true;
+  record->stopped_by = status.error().code();
+  return status;
+}
+
+Status ProbeReview::search_part(const WorkChanges& changes, std::size_t part, const std::string& prompt) {
+  const std::string flags = part == 0 ? last_flags_ : "";
+  const bool is_finished = part < progress_.answers.size();
+  const Result<ReviewerAnswer> answer = is_finished ? Result<ReviewerAnswer>(ReviewerAnswer())
+                                                    : ask(changes, prompt, kSearchSchema, flags,
+                                                          progress_.subject + "/" + std::to_string(part));
+  if (!answer.ok()) {
+    take_unclaimed_probes();
+    return answer.error();
+  }
+  const Value said = is_finished ? progress_.answers[part] : answer->result.output;
+  if (record->agent_type.empty()) record->agent_type = agent_.substr(0, agent_.find('/'));
+  take_flag_answers(flags, said);
+  if (said.find("summary") == nullptr && said.find("probes") == nullptr) {
+    take_unclaimed_probes();
+    if (flag_answers_[flags].is_null()) return Error(Code::WrongState, "the reviewer's answer is empty");
+    record->reason = "the reviewer judged only the changes to tests";
+  } else {
+    // It has now judged the probes that it had tried before a stop.
+    std::erase_if(record->findings, [this](const ReproducedProbe& one) {
+      return one.claim.text == kUnclaimed &&
+             std::ranges::count(trials_->tried(), one.trial.script, &ProbeTrial::script) > 0;
+    });
+  }
+  take_findings(said, changes.work());
+  if (answer->hurried_by) {
+    if (list_at(said, "probes").empty()) take_unclaimed_probes();
+    return Error(answer->hurried_by->code(),
+                 "the reviewer had to stop early: " + answer->hurried_by->message());
+  }
+  if (is_finished) return {};
+  progress_.answers.push_back(said);
+  progress_.answered_probes = std::ssize(trials_->tried());
+  save_progress();
+  return {};
+}
+
+std::string ProbeReview::unjudged_probes() const {
+  std::string text;
+  for (const ProbeTrial& trial : trials_->tried()) {
+    if (is_unjudged(trial, progress_))
+      text += quoted_section("An earlier reviewer's probe " + std::to_string(trial.number) +
+                                 " fails; hand it in if that is a fault",
+                             trial.script) +
+              "\n" + trial.outputs(kMaxClaimLength);
+  }
+  return text;
+}
+
+void ProbeReview::take_unclaimed_probes() {
+  for (const ProbeTrial& trial : trials_->tried()) {
+    const bool is_regression = trial.outcome == ProbeOutcome::kRegression;
+    if (!is_unjudged(trial, progress_) || record->findings.size() >= kMaxHandedInProbes ||
+        record->has_script(trial.script))
+      continue;
+    // One that fails on both trees needs the words of the request.
+    const Finding claim = flag_at("probe_regression", std::string(kUnclaimed));
+    record->findings.push_back({is_regression ? claim : as_unconfirmed(claim), trial});
+    ++record->handed_in;
+  }
+}
+
+void ProbeReview::take_findings(const Value& answer, const std::string& commit) {
+  const Git& git = *place_.workspace().git();
+  const AskedWords request(place_.item(), AskedWords::Scope::kWithMaterial);
+  record->answered = true;
+  const std::string summary = clipped(printable(answer.string_or("summary", "")), 2 * kMaxClaimLength);
+  if (!contains(record->summary, summary)) record->summary += (record->summary.empty() ? "" : " ") + summary;
+  for (const Value& note : list_at(answer, "notes"))
+    record->add_note(placed_finding("review_note", note.string_or("text", ""), note, git, commit));
+  std::size_t taken = 0;
+  record->handed_in += std::ssize(list_at(answer, "probes"));
+  for (const Value& probe : list_at(answer, "probes")) {
+    std::string script(probe.string_or("script", ""));
+    const auto known = std::ranges::find(trials_->tried(), probe.int_or("number", 0), &ProbeTrial::number);
+    if (script.empty() && known != trials_->tried().end()) script = known->script;
+    const bool has_room = ++taken <= kMaxHandedInProbes && record->findings.size() < kMaxHandedInProbes;
+    ProbeTrial trial = has_room && !script.empty() ? trials_->attempt(script, place_.cancel()) : ProbeTrial();
+    const bool is_untried = trial.outcome == ProbeOutcome::kUntried,
+               is_unmet = trial.outcome == ProbeOutcome::kUnmet;
+    if (is_untried) record->cut_short("some probes were not tried");
+    if (is_untried ? trial.script.empty() || trial.script.size() > kMaxProbeBytes
+                   : !is_unmet && trial.outcome != ProbeOutcome::kRegression)
+      continue;
+    if (record->has_script(trial.script)) continue;
+    Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression",
+                                   probe.string_or("claim", ""), probe, git, commit);
+    if (claim.text.empty()) claim.text = "a probe fails";
+    if (is_untried) {
+      if (trial.number == 0) trial.number = kFirstEarlierProbe + std::ssize(record->findings);
+      record->findings.push_back({as_unconfirmed(std::move(claim)), std::move(trial)});
+    } else if (!is_unmet || request.has(probe.string_or("quote", ""))) {
+      place_.log().note("finding: " + claim.text);
+      record->findings.push_back({std::move(claim), trial});
+    } else {
+      claim.kind = "review_note";
+      record->add_note(std::move(claim));
+    }
+  }
+}
+
+}  // namespace ez::agents::checks
