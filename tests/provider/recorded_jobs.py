@@ -8,7 +8,7 @@ from pathlib import Path
 from strict_provider import Call, Finish, Move, Run, Say, in_order
 from strict_provider.wire import BYTES_PER_TOKEN
 
-# Agents shorten longer results. What does not fit into a turn is printed by the next ones.
+# Agents shorten longer results. What does not fit into a turn is printed by the next ones, or near the end by earlier ones.
 MAX_RESULT_BYTES, MAX_COMMANDS = 28_000, 6
 FRAME_BYTES = 300  # of a tool call and its result
 MAX_REVIEW_STEPS = 14
@@ -27,9 +27,10 @@ class Job:
         for step, (growth, output) in enumerate(zip(self.growth, self.output)):
             written = "text " * ((min(growth, output) * BYTES_PER_TOKEN - FRAME_BYTES) // 5)
             owed += growth * BYTES_PER_TOKEN - len(written)
+            early = max(0, sum(later * BYTES_PER_TOKEN - MAX_COMMANDS * MAX_RESULT_BYTES for later in self.growth[step + 1:]))
             commands: list[str] = []
-            while not commands or (owed > FRAME_BYTES and len(commands) < MAX_COMMANDS):
-                size = max(0, min(owed - FRAME_BYTES, MAX_RESULT_BYTES))
+            while not commands or (owed + early > FRAME_BYTES and len(commands) < MAX_COMMANDS):
+                size = max(0, min(owed + early - FRAME_BYTES, MAX_RESULT_BYTES))
                 commands.append(f"seq -f 'This is line %g of file {len(commands)}, which the agent reads in step {step}.' 999 | head -c {size}")
                 owed -= size + FRAME_BYTES
             commands[0] += f"; : '{written}'; printf '[ran %s]' {step}"  # Codex drops the last results when it compacts
