@@ -96,7 +96,7 @@ grep -q refresh_token ~/.gemini/oauth_creds.json && touch a && echo '{"type": "r
         self.assertIn("nobody is signed in to gemini", self.ez("do", "Add a", status=3, PATH=path))
         (home / ".gemini").mkdir()
         (home / ".gemini/oauth_creds.json").write_text('{"refresh_token": "of-this-test"}')
-        self.assertRegex(self.ez("do", "Add a", PATH=path), "(?s)gemini-cli-subscription .*with your sign-in.*Checked: .*1 file changed")
+        self.assertRegex(self.ez("do", "Add a", PATH=path), "(?s)gemini-cli-subscription .*with your sign-in.*Partly checked: .*not reviewed; 1 file changed")
 
     def test_no_agent_starts_when_the_check_cannot(self):
         self.commit({"needs.py": "import not_installed\n"})

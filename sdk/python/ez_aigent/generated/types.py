@@ -842,7 +842,9 @@ FetchMessagesAnswer = TypedDict("FetchMessagesAnswer", {
     "held": "bool",
     "said": "list[Said]",
     "server": "int",
+    "spare_microusd": NotRequired["int"],
     "under_way": "int",
+    "until_deadline_ms": NotRequired["int"],
 })
 FetchMessagesBody = TypedDict("FetchMessagesBody", {
     "guest": NotRequired["bool"],

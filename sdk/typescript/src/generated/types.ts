@@ -1057,7 +1057,11 @@ export type FetchMessagesAnswer = {
   said: Array<Said>;
   /** Changes when the server starts again. */
   server: number;
+  /** What the lease can spend before a call is refused. Absent without a budget. */
+  spare_microusd?: number;
   under_way: number;
+  /** Absent if the run has no deadline. */
+  until_deadline_ms?: number;
 };
 
 export type FetchMessagesBody = {
