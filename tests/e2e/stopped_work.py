@@ -40,7 +40,7 @@ class StoppedWork:
         self.variables = {"HOME": str(self.box.root), "EZ_DATA": str(self.box.data), "EZ_PERSONAL_SETUP": "off", **variables}
         self.steps = collections.Counter()
         self.calls, self.rounds, self.said = 0, 0, ""
-        self.has_reproduced = self.is_reviewed = self.is_stopped = False
+        self.has_reproduced = self.is_written = self.is_reviewed = self.is_stopped = False
         self.budget = round(CALL_DOLLARS * (at + self.dice.uniform(0.3, 1)), 2) if stop == "budget" else AMPLE_DOLLARS
 
     def ez(self, *words: str) -> str:
@@ -81,6 +81,8 @@ class StoppedWork:
         else:
             steps = {"notes": "echo Notes > notes.txt", "change": BREAK, **({"fix": FIX} if "expected 1, got 2" in call.text else {})}
         left = [name for name in steps if f"did-{name}" not in call.text]
+        if call.role != "reviewer":
+            self.is_written = not left
         if left and not is_hurried:
             self.steps[left[0]] += 1
             return Run(f"{steps[left[0]]} && printf 'did-%s\\n' {left[0]}", thinking=thinking)
@@ -108,7 +110,7 @@ class StoppedWork:
         verdict, test = run["verdict"], self.test
         findings = {one["kind"]: one["text"] for one in verdict["findings"]}
         if verdict["outcome"] == "checked":
-            test.assertTrue(self.kind == "job" and self.is_reviewed, "unfinished work is called checked")
+            test.assertTrue(self.is_written and self.is_reviewed, "unfinished work is called checked")
             test.assertIn("2:-00", git(self.repository, "show", f"{run['head']}:shop.sh"))
             test.assertEqual(git(self.repository, "show", f"{run['head']}:notes.txt"), "Notes\n")
             return True

@@ -132,7 +132,7 @@ class SentPromptsTest(PromptCase):
             self.provider.requests.clear()
             self.summary(self.start([shell(f"echo yes > file{len(prompt)}"), FINISH], prompt=prompt, knowledge="on"))
             self.assertEqual("earlier work" in self.all_told(), prompt.startswith("Test"), prompt)
-            self.assertEqual("search_solutions" in json.dumps(self.provider.requests[0]["tools"]), not prompt.startswith("Add rounding"))
+            self.assertIn("search_solutions", json.dumps(self.provider.requests[0]["tools"]))
         self.assert_told(None)
 
     def test_no_outcome(self):

@@ -4,6 +4,7 @@
 
 #include "base/display_text.h"
 #include "base/headline.h"
+#include "base/json.h"
 #include "base/untrusted.h"
 #include "base/value_members.h"
 #include "core/follow_up_seed.h"
@@ -63,7 +64,9 @@ std::string title_from_inputs(const Run& run) {
 std::string title_from_sentence(const Run& run) {
   if (run.definition().name != orchestration::kJobWorkflow) return "";
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
-    if (const Seed* seed = follow_up_seed(run, run.tasks[i])) return title_line(seed->comment);
+    const Seed* seed = follow_up_seed(run, run.tasks[i]);
+    if (seed != nullptr && !parsed_or_null(seed->output).bool_or("goes_on", false))
+      return title_line(seed->comment);
   }
   for (const orchestration::Task& task : run.definition().tasks) {
     if (task.prompt && !task.prompt->pieces().empty()) return title_line(task.prompt->pieces().front());

@@ -57,6 +57,25 @@ const core::Artifact* session_to_continue(const core::Run& run, const core::Task
 
 bool is_go_on(const std::string& text) { return text == prompts::text("follow-up/go-on"); }
 
+bool was_interrupted(const core::Task& task) {
+  return task.attempt > 0 && task.state != core::TaskState::kSucceeded &&
+         (task.state == core::TaskState::kCancelled || orchestration::is_interruption(task.get().error.code));
+}
+
+bool has_cut_review(const std::string& evidence) {
+  return member_at(parsed_or_null(evidence), "review").bool_or("cut_short", false);
+}
+
+// The review of a follow-up reads the work of the job's other tasks too.
+void drop_cut_reviews(core::pb::StartRun& command) {
+  for (core::pb::SeedTask& seed : *command.mutable_seeds()) {
+    if (!has_cut_review(seed.evidence())) continue;
+    Value::Map members = parsed_or_null(seed.evidence()).as_map();
+    std::erase_if(members, [](const auto& member) { return member.first == "review"; });
+    seed.set_evidence(members.empty() ? "" : to_json(Value(std::move(members))));
+  }
+}
+
 // The trace of the job's first run, under which its reviews are kept.
 std::string job_name_of(const core::Run& run, const core::Task& task) {
   const core::Seed* seed = core::follow_up_seed(run, task);
@@ -126,6 +145,19 @@ EarlierRounds earlier_rounds(const core::Run& run, const core::Task& task) {
   return rounds;
 }
 
+// Adds what people have typed during the work to the requests. Returns what the agent may not have heard.
+std::string carry_messages(const core::Task& task, EarlierRounds& rounds) {
+  std::string unheard;
+  for (const Value& said : core::said_view(task, 0)) {
+    const std::string kind(said.string_or("kind", "")), text(said.string_or("text", ""));
+    if ((kind != "tell" && kind != "answer") || said.string_or("by", "") == "ez") continue;
+    if (kind == "tell") rounds.add_request(text);
+    if (said.int_or("number", 0) > core::conversation_of(task).heard())
+      unheard += "\n\n" + prompts::text("follow-up/message", {{"text", text}});
+  }
+  return unheard;
+}
+
 void add_network_entries(Value& conversation, const std::vector<std::string>& more) {
   Value::List entries = list_at(conversation, "network");
   for (const std::string& entry : more) {
@@ -173,15 +205,20 @@ std::vector<std::string> tasks_to_follow_up(const core::Run& run) {
 }
 
 std::vector<std::string> stopped_tasks(const core::Run& run) {
-  if (!is_job(run) || core::is_each_job(run) || run.rollback || !core::is_terminal(run.state)) return {};
-  std::vector<std::string> keys = unfinished_tasks(run);
-  const auto was_interrupted = [&](const std::string& key) {
-    const core::Task& task = run.tasks[run.find(key)];
-    return task.attempt > 0 && (task.state == core::TaskState::kCancelled ||
-                                orchestration::is_interruption(task.get().error.code));
-  };
-  if (!keys.empty()) return std::ranges::all_of(keys, was_interrupted) ? keys : std::vector<std::string>();
+  if (!is_job(run) || run.rollback || !core::is_terminal(run.state)) return {};
+  const bool has_items = core::is_each_job(run);
+  std::vector<std::string> keys = has_items ? tasks_to_follow_up(run) : unfinished_tasks(run);
+  if (!keys.empty()) {
+    std::erase_if(keys, [&](const std::string& key) {
+      return run.find(key) == UINT32_MAX || !was_interrupted(run.tasks[run.find(key)]);
+    });
+    return keys;
+  }
   keys = tasks_with_stopped_review(run);
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (run.tasks[i].seeded && has_cut_review(run.tasks[i].get().evidence))
+      keys.push_back(run.key_of(run.tasks[i]));
+  }
   keys.resize(std::min<std::size_t>(keys.size(), 1));  // its review covers the work of all
   return keys;
 }
@@ -211,6 +248,8 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
   // Work that only goes on keeps its prompt, in which the last message stands whole.
   const core::Seed* last = is_go_on(follow_up.text) ? core::follow_up_seed(run, task) : nullptr;
   if (last != nullptr) std::erase(rounds.requests, Value(last->comment));
+  const std::string unheard = is_go_on(follow_up.text) ? carry_messages(task, rounds) : "";
+  if (is_job(run) && !work.is_taken) drop_cut_reviews(command);
   core::pb::SeedTask& seed = seed_of(command, run.key_of(task));
   seed.set_comment(last != nullptr ? last->comment : follow_up.text);
   seed.set_output(
@@ -224,7 +263,7 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
                                {"goes_on", is_go_on(follow_up.text)},
                                {"stopped", stopped_attempt(run, task)},
                                {"job", job_name_of(run, task)},
-                               {"findings", has_finding ? task.get().findings : ""},
+                               {"findings", (has_finding ? task.get().findings : "") + unheard},
                                {"open_probes", open_probes_of(run, task)},
                                {"network", list_at(allowed, "network")},
                                {"requests", std::move(rounds.requests)}})));

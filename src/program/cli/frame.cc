@@ -15,6 +15,7 @@
 #include "cli/verdict_text.h"
 #include "config/repository_source.h"
 #include "orchestration/goal/unapproved.h"
+#include "orchestration/job_stops.h"
 #include "orchestration/review_job.h"
 #include "verdict/findings.h"
 
@@ -460,6 +461,21 @@ std::string taking_over_text(const RunPicture& run) {
                                                      : "");
 }
 
+std::string going_on_text(const RunPicture& run) {
+  const bool is_review = run.workflow == orchestration::kReviewWorkflow;
+  if (!run.is_change_job() && !is_review) return "";
+  std::string code = run.state == "cancelled" ? "TASK_CANCELLED" : run.error_code;
+  for (const TaskPicture& task : run.tasks) {
+    if (has_agent(task) && (task.state == "failed" || task.state == "paused") && code != "BUDGET_EXCEEDED" &&
+        orchestration::is_interruption(task.error_code))
+      code = task.error_code;
+  }
+  if (run.state == "succeeded" || !orchestration::is_interruption(code)) return "";
+  return "  ez retry " + run.id +
+         std::string(code == "BUDGET_EXCEEDED" ? orchestration::kMoreBudgetOption : "") +
+         (run.items.is_map() ? "   takes what is left\n" : "   goes on where it stopped; the work is kept\n");
+}
+
 std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
   const Counts counts = counts_of(run);
   const std::string took = duration_text(run.finished_ms - run.created_ms);
@@ -474,7 +490,9 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
   if (run.cost_microusd != 0 || !run.cost_note.empty())
     out += ", cost " + money_text(run.cost_microusd) + run.cost_note;
   out += "\n" + replayed_line(run);
-  if (!run.error.empty()) out += "  " + printable(run.error) + "\n";
+  const std::string going_on = going_on_text(run);
+  if (!run.error.empty() && (going_on.empty() || counts.failed == 0))
+    out += "  " + printable(run.error) + "\n";
   constexpr std::size_t kShown = 10;
   std::size_t failed = 0;
   for (const TaskPicture& task : run.tasks) {
@@ -505,7 +523,9 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
   if (artifacts > kShown) out += "  and " + std::to_string(artifacts - kShown) + " more artifacts\n";
   if (artifacts > 0) out += "  ez artifacts " + run.id + " --get NAME --out FILE\n";
   out += "  ez show " + run.id + "   ez logs " + run.id + " TASK\n";
-  return out;
+  if (run.workflow == orchestration::kReviewWorkflow && run.state == "succeeded")
+    out += "  ez review " + run.id + "   shows the findings and the changes\n";
+  return out + going_on;
 }
 
 }  // namespace ez::cli

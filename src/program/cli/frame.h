@@ -52,6 +52,8 @@ struct FrameLimits {
 
 // The commands that read and take over its merged work (lines, ended).
 [[nodiscard]] std::string taking_over_text(const RunPicture& run);
+// The command that continues a job or a review which was stopped; otherwise empty.
+[[nodiscard]] std::string going_on_text(const RunPicture& run);
 
 // What happened, at the end: outcome, counts, failed tasks, artifacts, where to look.
 [[nodiscard]] std::string summary_text(const RunPicture& run, const FrameLimits& limits);

@@ -25,7 +25,6 @@ namespace ez::cli {
 namespace {
 
 constexpr std::size_t kMaxEndingLines = 60;  // of one summary, or of one list of lines to review
-constexpr const char* kGoesOn = "   goes on where it stopped; the edits are kept\n";
 
 Result<std::string> diff_size_text(Api& api, const std::string& run) {
   EZ_ASSIGN(const Value changes, api.get(run_target(run, "/changes")));
@@ -88,11 +87,9 @@ void add_stop(Api& api, const std::string& run, const Value& task, const FrameLi
   } else if (code == "AGENT_BLOCKED") {
     if (state == "paused")
       endings.commands += "  ez retry" + both + " -m TEXT   tries again with what you add\n";
-  } else if (orchestration::is_interruption(code)) {
+  } else if (orchestration::is_interruption(code) && task.string_or("agent_type", "exec") != "exec") {
     endings.stopped += error;
-    endings.commands += "  ez logs" + both + "\n  ez retry " + run +
-                        std::string(code == "BUDGET_EXCEEDED" ? orchestration::kMoreBudgetOption : "") +
-                        kGoesOn;
+    endings.commands += "  ez logs" + both + "\n";
   } else if (code != "REJECTED") {
     endings.stopped += error;
     endings.commands += "  ez logs" + both + "   ez retry " + run + "\n";
@@ -183,11 +180,7 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   if (is_live_terminal()) out = word_wrapped(out, terminal_size().columns);
   run.is_applied = says_merge && jobs::is_applied(run.repository, run.head);
   if (says_merge) endings.commands += taking_over_text(run);
-  if (agents > 0 && (run.state == "cancelled" || run.error_code == "TASK_TIMEOUT") &&
-      endings.commands.find("ez retry") == std::string::npos)
-    endings.commands += "  ez retry " + run.id + kGoesOn;
-  if (run.state == "paused" && run.error_code == "BUDGET_EXCEEDED")
-    endings.commands += "  ez retry " + run.id + std::string(orchestration::kMoreBudgetOption) + kGoesOn;
+  if (agents > 0) endings.commands += going_on_text(run);
   if (agents > 0 && is_over(run.state)) {
     const Result<Value> latest = latest_run(api);
     const bool is_latest = latest.ok() && latest->string_or("id", "") == run.id;

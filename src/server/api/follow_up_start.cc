@@ -133,6 +133,16 @@ void start_on(const jobs::Continuation& continuation, const core::Run& run, Foll
   }
 }
 
+// A follow-up starts after what the person has taken, so its reviewer would not see that.
+Status refuse_review_of_taken_work(const Services& services, const core::Run& run) {
+  EZ_ASSIGN(const agents::Git git, open_for_follow_up(services, run, ""));
+  EZ_ASSIGN(const jobs::Continuation continuation, continuation_of(services, git, run, false));
+  if (!continuation.is_taken) return {};
+  return Error(Code::WrongState, "the work of " + to_text(run.id) + " is applied, so its review cannot go on",
+               "`ez review " + continuation.work.base.substr(0, 12) + ".." +
+                   continuation.work.tip.substr(0, 12) + "` reviews it anew.");
+}
+
 }  // namespace
 
 Result<FollowUpStart> follow_up_command(const Services& services, const core::Run& run,
@@ -187,6 +197,8 @@ Result<core::pb::StartRun> go_on_command(const Services& services, const core::R
   if (stopped.empty() ||
       (run.state != core::RunState::kSucceeded && !open_for_follow_up(services, run, "").ok()))
     return engine::resume_command(run, "");
+  if (run.tasks[run.find(stopped.front())].state == core::TaskState::kSucceeded)
+    EZ_TRY(refuse_review_of_taken_work(services, run));
   EZ_ASSIGN(FollowUpStart start,
             follow_up_command(services, run, stopped, true, {prompts::text("follow-up/go-on"), {}, {}}));
   return std::move(start.command);

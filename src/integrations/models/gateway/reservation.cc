@@ -13,8 +13,7 @@ constexpr std::chrono::milliseconds kBudgetPoll{20};
 constexpr std::int64_t kLogRoomPollMs = 500;
 // Whose limit it was is the run's to say: the task's own cannot be raised while it runs.
 constexpr std::string_view kBudgetHint =
-    "`ez budget RUN` shows the limits: the run's can be raised there, a task's own in its workflow "
-    "(budget.cost_usd)";
+    "`ez retry RUN --budget USD` gives a run more; a task's own limit is budget.cost_usd in its workflow";
 
 }  // namespace
 

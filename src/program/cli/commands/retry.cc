@@ -50,6 +50,12 @@ bool only_goes_on(const Value& run, const Arguments& arguments, bool had_server)
          (!had_server && run.int_or("waiting_for_person", 0) == 0);
 }
 
+bool is_job_or_review(const Value& run) {
+  RunPicture picture;
+  picture.take_run(run);
+  return picture.is_job();
+}
+
 Result<int> follow_retried(Session& session, Arguments arguments, std::string_view run) {
   arguments.add("RUN", std::string(run));
   session.out.flush();
@@ -79,18 +85,20 @@ Result<int> run_retry(Session& session, const Arguments& arguments) {
   EZ_TRY(add_run_terms(arguments, body));
   const bool had_server = Session::endpoint(arguments).ok();
   EZ_ASSIGN(const auto api, session.connect(arguments, {}, arguments.list("show")));
+  bool follows = arguments.has("follow");
   if (!arguments.has("TASK") && !arguments.has("from")) {
     EZ_ASSIGN(const std::string newest, newest_run_of_goal(session, *api, arguments.text("RUN")));
     const auto run = api->get(run_target(newest, "?tasks=false"));
     if (run.ok() && only_goes_on(*run, arguments, had_server))
       return go_on_and_follow(session, *api, arguments, *run);
+    follows = follows || (run.ok() && is_job_or_review(*run) && is_live_terminal() && !arguments.has("json"));
   }
   if (arguments.has("comment")) body.set("comment", Value(arguments.text("comment")));
   if (arguments.has("agent")) body.set("agent", Value(arguments.text("agent")));
   if (arguments.has("from")) body.set("checkpoint", Value(arguments.text("from")));
   EZ_ASSIGN(const std::string where, target(*api, arguments, body));
   EZ_ASSIGN(const Value view, api->post(where, body));
-  if (!arguments.has("follow")) return session.print_answer(arguments, view, retried_text(arguments, view));
+  if (!follows) return session.print_answer(arguments, view, retried_text(arguments, view));
   if (!arguments.has("json")) session.out << retried_text(arguments, view);
   return follow_retried(session, arguments, view.string_or("run", arguments.text("RUN")));
 }
@@ -104,7 +112,7 @@ Command retry_command() {
       "  ez retry r12 build         one paused task of a live run\n"
       "  ez retry r12               all its paused tasks; of a finished run: a new run that keeps what was "
       "done\n"
-      "  ez retry r12 --budget 10   a stopped goal goes on with its plan and its agents' work\n"
+      "  ez retry r12 --budget 10   a stopped job, review or goal goes on with its agents' work\n"
       "  ez retry r12 build --redo  build and all that follows it once more, whatever became of them\n"
       "  ez retry r12 build --keep  build alone; what follows keeps its results\n"
       "  ez retry r12 --from inventory\n",
@@ -114,7 +122,7 @@ Command retry_command() {
        {"--from", "CHECKPOINT", "start a new run from that checkpoint task"},
        {"--budget", "USD", "the most that it may cost from now on (a finished run: as much as before)"},
        {"--deadline", "TIME", "the longest that it may take from now on (likewise)"},
-       {"-f,--follow", "", "watch it until it is over (a goal in a terminal: always)"},
+       {"-f,--follow", "", "watch it until it is over (a job or goal in a terminal: always)"},
        {"--plain", "", "one line a change instead of the live view"},
        {"--show", "A,B", "more folders or programs that tasks see, when a server is started for the run",
         true},

@@ -35,6 +35,12 @@ std::string flags_text(const checks::JudgedWork& judged) {
 
 bool is_of_probe(const checks::Finding& flag) { return flag.kind.starts_with("probe_"); }
 
+// The author of a job has a time of its own, beside that of the checks.
+bool can_be_judged_after(const Error& stop, const Job& job) {
+  return stop.code() == Code::BudgetExceeded ||
+         (stop.code() == Code::CommandTimeout && is_of_job(job.item) && job.time_left() > kLeastTimeForTests);
+}
+
 Result<bool> has_changed_since(const Workplace& place, const std::string& commit) {
   const Workspace& workspace = place.workspace();
   EZ_TRY(keep_secrets_out(workspace, place.job().secrets));
@@ -86,10 +92,10 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
   const Mend ask_author = [&](const Error& why, const std::string& text) -> Result<bool> {
     if (gave_up) return false;
     Result<bool> mended = mend(why, text);
-    gave_up = mended.ok() ? !*mended : mended.error().code() == Code::BudgetExceeded;
+    gave_up = mended.ok() ? !*mended : can_be_judged_after(mended.error(), place_.job());
     if (last_.failure || !gave_up) return mended;
     if (!mended.ok()) place_.log().note(mended.error().to_string());
-    is_out_of_budget_ = !mended.ok();
+    if (!mended.ok() && is_of_job(place_.item())) fix_stopped_by_ = mended.error().code();
     return has_changed_since(place_, judged_);
   };
   Result<bool> again = true;
@@ -292,10 +298,15 @@ Status WorkJudge::is_as_judged(const std::string& commit) const {
 void WorkJudge::report(protocol::TaskResult& result) {
   shares_.artifacts.insert(shares_.artifacts.end(), acceptance_.pictures().begin(),
                            acceptance_.pictures().end());
+  // Half of a fix may already pass the probe.
+  if (fix_stopped_by_ && last_.flags.empty() && probes_ && probes_->record) {
+    probes_->record->cut_short("the author was stopped before it had finished its fix");
+    probes_->record->stopped_by = fix_stopped_by_;
+  }
   // Work that waits for a decision goes on by that.
   if (const auto stopped = probes_ ? probes_->finish() : std::nullopt; stopped && last_.flags.empty())
     last_.remarks.push_back(*stopped);
-  if (is_out_of_budget_ && !last_.flags.empty() && place_.item().is<protocol::ChangeTask>()) {
+  if (fix_stopped_by_ == Code::BudgetExceeded && !last_.flags.empty()) {
     last_.remarks.push_back({"fix_stopped",
                              "the budget ended before the author could fix this; `ez do --continue --run " +
                                  place_.item().run + " --budget USD \"Fix it\"` goes on",

@@ -70,8 +70,8 @@ class WorkJudge {
   checks::Gaps gaps_;
   checks::Review review_;
   std::uint32_t rounds_ = 0;
-  bool baseline_suffices_ = false;  // as long as nothing is changed
-  bool is_out_of_budget_ = false;   // its author, when it was told of findings
+  bool baseline_suffices_ = false;      // as long as nothing is changed
+  std::optional<Code> fix_stopped_by_;  // the limit that the author met when it was told of findings
   bool told_flags_ = false;
   protocol::TaskResult shares_;  // of the reviewers and the acceptance agents
   std::optional<checks::ProbeReview> probes_;

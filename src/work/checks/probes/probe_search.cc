@@ -212,10 +212,11 @@ Status ProbeReview::search_part(const WorkChanges& changes, std::size_t part, co
     record->reason = "the reviewer judged only the changes to tests";
   } else {
     // It has now judged the probes that it had tried before a stop.
-    std::erase_if(record->findings, [this](const ReproducedProbe& one) {
+    const std::size_t judged = std::erase_if(record->findings, [this](const ReproducedProbe& one) {
       return one.claim.text == kUnclaimed &&
              std::ranges::count(trials_->tried(), one.trial.script, &ProbeTrial::script) > 0;
     });
+    record->handed_in -= static_cast<std::int64_t>(judged);
   }
   take_findings(said, changes.work());
   if (answer->hurried_by) {
@@ -277,7 +278,10 @@ void ProbeReview::take_findings(const Value& answer, const std::string& commit) 
     if (is_untried ? trial.script.empty() || trial.script.size() > kMaxProbeBytes
                    : !is_unmet && trial.outcome != ProbeOutcome::kRegression)
       continue;
-    if (record->has_script(trial.script)) continue;
+    if (record->has_script(trial.script)) {
+      --record->handed_in;  // it was counted before
+      continue;
+    }
     Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression",
                                    probe.string_or("claim", ""), probe, git, commit);
     if (claim.text.empty()) claim.text = "a probe fails";

@@ -8,8 +8,8 @@
 namespace ez::agents {
 namespace {
 
-// One that may be under way, one to write a result, and the answer.
-constexpr std::int64_t kTurnsToHandIn = 3;
+// The money that is spare leaves room for one more call besides: the answer.
+constexpr std::int64_t kTurnsToHandIn = 2;
 constexpr std::size_t kWatchedTurns = 5;
 constexpr std::chrono::milliseconds kTimeToHandIn = std::chrono::minutes(5);
 

@@ -14,8 +14,8 @@ std::int64_t near_at(std::initializer_list<std::int64_t> amounts) {
   return -1;
 }
 
-TEST(LimitWatch, MoneyIsShortBelowThreeUsualTurns) {
-  EXPECT_EQ(near_at({600, 500, 400, 300, 200, 100}), 200);
+TEST(LimitWatch, MoneyIsShortBelowTwoUsualTurns) {
+  EXPECT_EQ(near_at({600, 500, 400, 300, 200, 100, 0}), 100);
   EXPECT_EQ(near_at({5}), -1);
 }
 

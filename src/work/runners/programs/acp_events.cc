@@ -87,6 +87,7 @@ void AcpEvents::take_call(const Value& call) {
     --report_.calls;  // show_call() counts it
     log_.end_line();
     show_call(open.title, input);
+    if (input == nullptr) report_.known_calls = {};  // a title does not tell two edits apart
   }
   if (!is_over) return;
   open_calls_.erase(id);

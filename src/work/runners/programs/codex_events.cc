@@ -49,6 +49,7 @@ class CodexEvents final : public JsonCliEvents {
     } else if (type == "file_change" && completed) {
       show_call("change", item.find("changes"));
       count_result(item.string_or("id", ""));  // it names only the files: no two are known to be the same
+      report_.known_calls = {};
     } else if (type == "mcp_tool_call" && !completed) {
       show_call(item.string_or("tool", "?"), item.find("arguments"));
     } else if (type == "mcp_tool_call") {

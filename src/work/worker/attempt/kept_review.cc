@@ -81,4 +81,8 @@ void KeptReview::end_session(const Workplace& place, const std::string& subject,
   note_failure(folder_->save_session(review_session_state(place, subject), &files));
 }
 
+void KeptReview::drop_session() {
+  if (folder_) note_failure(folder_->save_session(Value::Map{}));
+}
+
 }  // namespace ez::agents

@@ -20,6 +20,8 @@ class KeptReview final : public checks::ReviewStore {
   // Around a reviewer's work. The first puts the last conversation about that subject into the place.
   void begin_session(const Workplace& place, const std::string& subject);
   void end_session(const Workplace& place, const std::string& subject, const Conversation& talk);
+  // The next reviewer has only the probes.
+  void drop_session();
 
  private:
   void note_failure(const Status& kept) const;

@@ -27,7 +27,8 @@ class ReviewerRunner final : public Runner {
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     kept_.begin_session(request.place, call_.subject);
     request_.emplace(request).conversation = &talk_.emplace(request, response, Inbox::Role::kGuest);
-    if (talk_->has_session()) talk_->brief(prompts::text("team/prober-go-on"));
+    has_gone_on = talk_->has_session();
+    if (has_gone_on) talk_->brief(prompts::text("team/prober-go-on"));
     ProbeCommand command;
     EZ_TRY(command.offer(request.place, call_.try_probe));
     if (const Status done = agent_.work(*request_, response); !done.ok()) {
@@ -46,6 +47,7 @@ class ReviewerRunner final : public Runner {
   }
 
   Value answer;
+  bool has_gone_on = false;  // with an earlier conversation
   std::optional<Error> hurried_by;
 
  private:
@@ -65,6 +67,14 @@ class ReviewerRunner final : public Runner {
   std::optional<Conversation> talk_;
   std::optional<RunnerRequest> request_;  // with that conversation
 };
+
+bool may_blame_conversation(const protocol::TaskResult& result) {
+  constexpr Code kCodes[] = {Code::ModelRequestRefused, Code::ModelContextFull, Code::ModelDeclined,
+                             Code::ModelReplyInvalid,   Code::AgentFailed,      Code::AgentStuck,
+                             Code::AgentBlocked,        Code::OutputInvalid,    Code::CommandFailed};
+  const Status ended = checks::status_of(result);
+  return !ended.ok() && std::ranges::count(kCodes, ended.error().code()) > 0;
+}
 
 // By the gateway's figures. Nullopt also where other authors use the lease at the same time.
 std::optional<std::int64_t> cost_of_lease(const AttemptRequest& attempt) {
@@ -96,6 +106,7 @@ checks::ReviewerAnswer ask_reviewer(const AttemptRequest& attempt, const std::sh
   const std::optional<std::int64_t> before = cost_of_lease(attempt);
   checks::ReviewerAnswer answer{run_attempt(own, runner)};
   const std::int64_t metered = before ? cost_of_lease(attempt).value_or(0) - *before : 0;
+  if (runner.has_gone_on && may_blame_conversation(answer.result)) kept->drop_session();
   answer.result.output = runner.answer;
   answer.cost_microusd = metered > 0 ? metered : answer.result.cost_microusd;
   answer.hurried_by = runner.hurried_by;

@@ -76,6 +76,9 @@ class CommitReview {
                 checks::find_escapes(place_.job(), git_, changes, list_command));
       checked_.flags.insert(checked_.flags.begin(), escapes.begin(), escapes.end());
     }
+    if (stopped_ && !list_command.empty() && !checked_.flags.empty())
+      stopped_->text += ", once you have decided";
+    if (stopped_) checked_.remarks.push_back(*stopped_);
     checked_.evidence.commit = commit;
     checked_.evidence.author.clear();
     checks::report_judged_work(checked_, review ? &*review : nullptr, result_);
@@ -151,7 +154,7 @@ class CommitReview {
                                  *rules_.review, paths_, shares);
       continued.prepare(probes);
       const Status judged = probes.judge(changes, checked_);
-      if (const auto stopped = probes.finish()) checked_.remarks.push_back(*stopped);
+      stopped_ = probes.finish();
       checks::add_share(result_, shares, "");
       EZ_TRY(judged);
       read = probes.reading();
@@ -170,6 +173,7 @@ class CommitReview {
   const orchestration::CheckRules rules_ = orchestration::check_rules_of(place_.item().checks);
   const checks::ProtectedPaths paths_ = checks::protected_paths_of(place_.item());
   checks::JudgedWork checked_;
+  std::optional<Remark> stopped_;  // of the review
 };
 
 // Every check has a tree of its own, so the place from which they start needs none.
