@@ -1,6 +1,7 @@
 // The conversation with a model that plans; see planner.h.
 #include <algorithm>
 
+#include "base/json.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
 #include "config/agent_name.h"
@@ -18,6 +19,7 @@ namespace goals = orchestration::goals;
 
 constexpr std::int64_t kPlanOutputTokens = 16'000;  // of one turn
 constexpr int kMaxTurnsOfAnswer = 400;
+constexpr int kMaxTurnsWithoutNewCall = 60;
 constexpr std::size_t kMaxPlannedBytes = 400'000;
 constexpr std::size_t kMaxPlannedSummary = 4'000;
 // What was read stays in every later request, and has to fit the smallest context.
@@ -69,10 +71,15 @@ class ModelPlanner {
       unsent_.push_back(text_block(prompts::text(
           "feedback/refused", {{"reason", mistakes}, {"advice", prompts::text("goal/fix-gaps")}})));
     }
-    for (int turns = 0; turns < kMaxTurnsOfAnswer; ++turns) {
+    std::set<std::string> known_calls;
+    for (int turns = 0, last_new = 0; turns < kMaxTurnsOfAnswer; ++turns) {
+      if (turns - last_new == kMaxTurnsWithoutNewCall)
+        return Error(Code::PlanInvalid, "it only repeated earlier calls");
       EZ_ASSIGN(const Value reply, ask());
       for (const Value& block : list_at(reply, "content")) {
-        if (block.string_or("type", "") == "tool_use") unsent_.push_back(result_of(block));
+        if (block.string_or("type", "") != "tool_use") continue;
+        unsent_.push_back(result_of(block));
+        if (known_calls.insert(to_json(member_at(block, "input"))).second) last_new = turns;
       }
       for (const Value& block : list_at(reply, "content")) {
         if (block.string_or("name", "") != kRecordedPlanTool || !request_.has_recording ||

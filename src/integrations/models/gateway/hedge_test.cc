@@ -187,7 +187,11 @@ TEST_F(HedgeTest, TheFirstAnswersAfterAllAndTheSecondIsBrokenOffAndCounted) {
 // A recording has the answer that the client got, once; what was broken off is no part of it.
 TEST_F(HedgeTest, TheAnswerThatLedIsRecordedAndReplayed) {
   cassette = (std::filesystem::temp_directory_path() / ("ez-hedge-" + std::to_string(::getpid()))).string();
-  TestUpstream upstream(second_answers);
+  std::latch both_arrived(2);
+  TestUpstream upstream([&](UpstreamCall& request) {
+    both_arrived.arrive_and_wait();
+    second_answers(request);
+  });
   start(upstream, 2, 1'000, CassetteMode::kRecord);
   const auto client = call(lease());
   ASSERT_TRUE(client->wait());
