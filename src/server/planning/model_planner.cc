@@ -1,5 +1,6 @@
 // The conversation with a model that plans; see planner.h.
 #include <algorithm>
+#include <set>
 
 #include "base/json.h"
 #include "base/shortened.h"

@@ -48,7 +48,7 @@ Admission admit(const Offer& offer, Recipient recipient, const KnownSecrets& sec
   const LendingRule rule = lending_rule(offer.kind);
   if (recipient < rule.least) return {Admitted::kNotForRecipient};
   if (offer.consent == false) return {Admitted::kDenied};
-  if (rule.needs_consent && !offer.consent) return {Admitted::kUnasked};
+  if (rule.needs_consent && !offer.consent.has_value()) return {Admitted::kUnasked};
   if (secrets.has_variable(offer.variable) && !offer.text.empty())
     return {Admitted::kWithoutSecrets, std::string(kNotLent)};
   std::string text = secrets.replaced_in(offer.text, kNotLent);
