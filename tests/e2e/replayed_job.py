@@ -90,9 +90,9 @@ class Player:
 
 
 @contextmanager
-def player(job: Job, agent: str, commit: tuple[Path, str] | None = None) -> Iterator[Player]:
+def player(job: Job, agent: str, commit: tuple[Path, str] | None = None, programs: Path | None = None) -> Iterator[Player]:
     """`agent` is a type of ez, and `commit` a clone with a commit of it. With a subscription type, the process enters a private network for good."""
-    path = f"{npm_agents()}/bin:{npm_agents()}/node_modules/.bin:" if agent in PROGRAMS else ""
+    path = "{0}/bin:{0}/node_modules/.bin:".format(programs or npm_agents()) if agent in PROGRAMS else ""
     if is_signed_in := agent in TYPES.values():
         enter_network()
     with ExitStack() as cleanup:
