@@ -4,7 +4,6 @@
 
 #include "base/clock.h"
 #include "base/split.h"
-#include "git/workspace/three_way.h"
 
 namespace ez::jobs {
 namespace {
@@ -93,10 +92,11 @@ Status record_apply(const agents::Git& git, const ApplyRecord& record, const std
     EZ_ASSIGN(parents.emplace_back(), git.commit_of(head));
   }
   std::erase(parents, "");
-  EZ_ASSIGN(const std::string id,
-            agents::write_commit(
-                git, tree, parents,
-                "Applied by ez at " + format_time(system_clock().now_ms()) + "\n\n" + record_line(record)));
+  agents::GitCall call;
+  call.arguments = {"commit-tree", tree, "-F", "-"};
+  for (const std::string& parent : parents) call.arguments.insert(call.arguments.end(), {"-p", parent});
+  call.input = "Applied by ez at " + format_time(system_clock().now_ms()) + "\n\n" + record_line(record);
+  EZ_ASSIGN(const std::string id, git.text(call));
   std::vector<std::string> heads = record.includes;
   heads.push_back(record.head);
   std::string commands;
