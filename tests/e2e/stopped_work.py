@@ -38,6 +38,7 @@ class StoppedWork:
         self.hands_in = self.dice.random() < 0.5  # otherwise it works on until it is refused
         self.box, self.provider = Sandbox(), Provider(self.answer, self.summarise)
         self.variables = {"HOME": str(self.box.root), "EZ_DATA": str(self.box.data), "EZ_PERSONAL_SETUP": "off", **variables}
+        self.is_signed_in = agent.endswith("-subscription")
         self.steps = collections.Counter()
         self.calls, self.rounds, self.said = 0, 0, ""
         self.has_reproduced = self.is_written = self.is_reviewed = self.is_stopped = False
@@ -57,6 +58,10 @@ class StoppedWork:
         self.has_reproduced |= "expected 1, got 2" in call.text
         if self.stop == "deadline" and self.rounds == 0:  # only a retry takes a deadline
             return self.interrupt("cancel")
+        # On a sign-in, the next call may begin before ez has counted the last. ez has to break it off, and its input is billed.
+        if self.is_signed_in and self.rounds == 0 and self.provider.dollars > self.budget:
+            wait_until(lambda: self.rounds > 0, "the stop at the budget", PATIENCE_S)
+            return Fault.RESET_IN_ANSWER
         if self.calls == self.at and not self.is_stopped and self.stop != "budget":
             self.is_stopped = True
             return FAULTS.get(self.stop) or self.interrupt(self.stop)
@@ -135,10 +140,11 @@ class StoppedWork:
         for _ in range(3 if self.stop == "deadline" else 2):
             printed = self.ez(*command)
             self.said += f"\n$ ez {shlex.join(command)}\n{printed}"
-            if self.rounds == 0:
-                last_turn = max((one.dollars for one in self.provider.bill), default=0) if self.agent.endswith("-subscription") else 0
-                self.test.assertLessEqual(self.provider.dollars, self.budget + last_turn)
             self.rounds += 1
+            if self.rounds == 1:
+                wait_until(lambda: self.provider.in_flight == 0, "the bill of the last call")
+                one_turn = max((one.dollars for one in self.provider.bill), default=0) if self.is_signed_in else 0
+                self.test.assertLessEqual(self.provider.dollars, self.budget + one_turn)
             if self.is_finished(run := self.newest()):
                 break
             command = self.command_in(printed, run)

@@ -62,6 +62,11 @@ bool was_interrupted(const core::Task& task) {
          (task.state == core::TaskState::kCancelled || orchestration::is_interruption(task.get().error.code));
 }
 
+std::string findings_to_tell(const core::TaskDetail& task) {
+  const auto is_stop = [](const auto& remark) { return remark.kind == orchestration::kFixStoppedRemark; };
+  return std::ranges::any_of(task.remarks, is_stop) ? task.conflict : task.findings;
+}
+
 bool has_cut_review(const std::string& evidence) {
   return member_at(parsed_or_null(evidence), "review").bool_or("cut_short", false);
 }
@@ -263,7 +268,7 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
                                {"goes_on", is_go_on(follow_up.text)},
                                {"stopped", stopped_attempt(run, task)},
                                {"job", job_name_of(run, task)},
-                               {"findings", (has_finding ? task.get().findings : "") + unheard},
+                               {"findings", (has_finding ? findings_to_tell(task.get()) : "") + unheard},
                                {"open_probes", open_probes_of(run, task)},
                                {"network", list_at(allowed, "network")},
                                {"requests", std::move(rounds.requests)}})));

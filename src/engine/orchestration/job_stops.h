@@ -8,6 +8,8 @@ namespace ez::orchestration {
 
 // The remark on work whose reviewer was stopped, and can go on.
 inline constexpr std::string_view kReviewStoppedRemark = "review_stopped";
+// On work that waits with findings which its author had no budget to hear or fix.
+inline constexpr std::string_view kFixStoppedRemark = "fix_stopped";
 // In the command that goes on, if the budget was the cause.
 inline constexpr std::string_view kMoreBudgetOption = " --budget USD";
 

@@ -17,6 +17,7 @@
 #include "git/workspace/changes.h"
 #include "git/workspace/git_diff.h"
 #include "orchestration/goal/goal.h"
+#include "orchestration/job_stops.h"
 #include "prompts/prompts.h"
 #include "workplace/job/task_kinds.h"
 #include "workplace/job/tree_secrets.h"
@@ -307,7 +308,7 @@ void WorkJudge::report(protocol::TaskResult& result) {
   if (const auto stopped = probes_ ? probes_->finish() : std::nullopt; stopped && last_.flags.empty())
     last_.remarks.push_back(*stopped);
   if (fix_stopped_by_ == Code::BudgetExceeded && !last_.flags.empty()) {
-    last_.remarks.push_back({"fix_stopped",
+    last_.remarks.push_back({std::string(orchestration::kFixStoppedRemark),
                              "the budget ended before the author could fix this; `ez do --continue --run " +
                                  place_.item().run + " --budget USD \"Fix it\"` goes on",
                              {}});

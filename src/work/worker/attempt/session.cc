@@ -324,6 +324,7 @@ class SessionRunner final : public Runner {
 
   void brief_follow_up(const Value& follow_up) {
     if (const std::string found(follow_up.string_or("findings", "")); !found.empty()) talk_->brief(found);
+    if (only_goes_on(follow_up) && !talk_->has_session()) talk_->brief(prompts::text("follow-up/go-on"));
     if (!talk_->has_session()) return;
     talk_->brief(prompts::text("follow-up/message", {{"text", follow_up.string_or("text", "")}}));
     if (!item_.findings.empty()) talk_->brief(item_.findings);
