@@ -100,7 +100,7 @@ std::int64_t price_of_first_item(const Run& run) {
 
 }  // namespace
 
-bool is_each_job(const Run& run) { return !each::command_of(run.definition().name, run.inputs).empty(); }
+bool is_each_job(const Run& run) { return !each::command_of(run.definition().job, run.inputs).empty(); }
 
 bool has_succeeded(const Run& run, std::string_view task) {
   const Task* found = task_named(run, task);

@@ -7,7 +7,6 @@
 #include "core/ready.h"
 #include "core/take_over.h"
 #include "orchestration/candidate_size.h"
-#include "orchestration/job_workflow.h"
 
 namespace ez::core {
 namespace {
@@ -209,8 +208,9 @@ void note_merge_step(Context& context, Run& run, Task& task, TaskState to) {
   if (to == TaskState::kSucceeded) {
     task.ready_ms = place_of(task).queued_ms();
     // Its agent's session was kept in case the change went back to it.
+    // Replicas of earlier releases, which must decide alike, know a job by its name alone.
     const bool may_be_continued =
-        context.semantics >= kSpendingSemantics && run.definition().name == orchestration::kJobWorkflow;
+        context.semantics >= kSpendingSemantics && read_job_record({}, run.definition().name).is_change();
     if (run.definition_of(task).prompt && !may_be_continued)
       std::erase_if(task.edit().artifacts, [](const Artifact& one) { return one.name == kKeptSession; });
   }

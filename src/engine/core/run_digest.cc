@@ -134,6 +134,8 @@ Value run_digest(const Run& run) {
   if (Value issue = issue_link(run); !issue.is_null()) digest.emplace_back("issue", std::move(issue));
   if (Value::List requests = pull_requests_of(run); !requests.empty())
     digest.emplace_back("pull_requests", std::move(requests));
+  if (Value job = job_record_value(run.definition().job); !job.is_null())
+    digest.emplace_back("job_record", std::move(job));
   if (run.goal) digest.emplace_back("goal", goal_counts(run));
   if (waits_for_review(run)) digest.emplace_back("waiting_for_review", true);
   if (has_work_to_review(run)) digest.emplace_back("needs_review", true);
@@ -154,6 +156,8 @@ void show_digest(const Value& digest, Value& view) {
        {"subscription_microusd", "extra_usage_microusd", "unconfirmed_microusd"}) {
     if (const Value* amount = digest.find(key)) view.set(key, *amount);
   }
+  const JobRecord job = read_job_record(member_at(digest, "job_record"), view.string_or("workflow", ""));
+  if (job.kind != JobKind::kNone) view.set("job", job_record_value(job));
   if (const Value* goal = digest.find("goal")) view.set("goal", *goal);
   if (digest.bool_or("needs_review", false)) view.set("needs_review", true);
   view.set("pull_requests", list_at(digest, "pull_requests"));

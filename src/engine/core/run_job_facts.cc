@@ -1,14 +1,13 @@
 #include "core/run_job_facts.h"
 
 #include "base/display_text.h"
+#include "base/job_record.h"
 #include "core/conversation.h"
 #include "core/held_work.h"
 #include "core/run_digest.h"
 #include "core/verdict_view.h"
 #include "orchestration/applied_check.h"
-#include "orchestration/job_workflow.h"
 #include "orchestration/own_workflows.h"
-#include "orchestration/review_job.h"
 
 namespace ez::core {
 namespace {
@@ -21,14 +20,15 @@ std::string label_text(const Run& run, std::string_view name) {
 }
 
 std::string_view kind_in_job(const Run& run) {
-  const std::string& name = run.definition().name;
+  const JobRecord& job = run.definition().job;
   if (run.repository.empty()) return "";
   if (run.goal) return "goal";
-  if (name == orchestration::kMergeCheckWorkflow) return "check";
-  if (name == orchestration::kReviewWorkflow) return "review";
-  const bool follows_job = label_text(run, orchestration::kDerivedFromLabel) == orchestration::kJobWorkflow &&
-                           !label_text(run, orchestration::kFollowsLabel).empty();
-  return name == orchestration::kJobWorkflow || follows_job ? "change" : "";
+  if (job.is_apply()) return "check";
+  if (job.is_review()) return "review";
+  const bool follows_job =
+      read_job_record({}, label_text(run, orchestration::kDerivedFromLabel)).is_change() &&
+      !label_text(run, orchestration::kFollowsLabel).empty();
+  return job.is_change() || follows_job ? "change" : "";
 }
 
 std::string_view what_waits(const Run& run) {

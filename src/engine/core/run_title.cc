@@ -11,8 +11,6 @@
 #include "core/goal_view.h"
 #include "core/variables.h"
 #include "orchestration/issue_labels.h"
-#include "orchestration/job_workflow.h"
-#include "orchestration/review_job.h"
 
 namespace ez::core {
 namespace {
@@ -62,7 +60,7 @@ std::string title_from_inputs(const Run& run) {
 
 // `ez do` writes its sentences into the workflow.
 std::string title_from_sentence(const Run& run) {
-  if (run.definition().name != orchestration::kJobWorkflow) return "";
+  if (!run.definition().job.is_own_change()) return "";
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const Seed* seed = follow_up_seed(run, run.tasks[i]);
     if (seed != nullptr && !parsed_or_null(seed->output).bool_or("goes_on", false))
@@ -75,7 +73,7 @@ std::string title_from_sentence(const Run& run) {
 }
 
 std::string title_from_review(const Run& run) {
-  if (run.definition().name != orchestration::kReviewWorkflow) return "";
+  if (!run.definition().job.is_review()) return "";
   return title_line("Changes since " + std::string(run.inputs.string_or("base", "").substr(0, 7)));
 }
 

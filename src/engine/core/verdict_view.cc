@@ -120,7 +120,7 @@ Value derived_value(verdict::RunFacts facts) {
 
 // A person has given up some sentences of a job. Its run fails only after the final check of the others.
 bool keeps_other_sentences(const Run& run) {
-  return run.definition().name == orchestration::kJobWorkflow && !is_each_job(run) && !run.head.empty() &&
+  return run.definition().job.is_change() && !is_each_job(run) && !run.head.empty() &&
          run.state == RunState::kFailed &&
          (run.error.code == "REJECTED" || run.error.code == "TASK_CANCELLED");
 }

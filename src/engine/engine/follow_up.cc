@@ -15,7 +15,6 @@
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/job_stops.h"
-#include "orchestration/job_workflow.h"
 #include "orchestration/request_size.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
@@ -176,7 +175,7 @@ void add_network_entries(Value& conversation, const std::vector<std::string>& mo
 }  // namespace
 
 bool is_job(const core::Run& run) {
-  return run.definition().name == orchestration::kJobWorkflow && !run.goal && !run.repository.empty();
+  return run.definition().job.is_change() && !run.goal && !run.repository.empty();
 }
 
 bool can_follow_up(const core::Run& run, const core::Task& task) {

@@ -246,6 +246,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   item.kind = lease.merge ? protocol::WorkKind::kMerge : protocol::WorkKind::kExecute;
   item.namespace_name = run.workflow->namespace_name;
   item.workflow = run.definition().name;
+  item.job = run.definition().job;
   item.workflow_version = run.workflow->version;
   item.heartbeat_ms = lease.heartbeat_ms;
   item.start_to_close_ms = core::lease_limit_ms(run, task, lease.merge);

@@ -10,8 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/value.h"
-#include "orchestration/job_workflow.h"
+#include "base/job_record.h"
 
 namespace ez::orchestration::each {
 
@@ -34,8 +33,8 @@ inline constexpr std::string_view kBase = "EACH_BASE";
 [[nodiscard]] inline std::string batch_task(int round) { return "batch-" + std::to_string(round); }
 
 // Empty for any other run.
-[[nodiscard]] inline std::string_view command_of(std::string_view workflow, const Value& inputs) {
-  return workflow == kJobWorkflow ? inputs.string_or(kInput, "") : "";
+[[nodiscard]] inline std::string_view command_of(const JobRecord& job, const Value& inputs) {
+  return job.is_change() ? inputs.string_or(kInput, "") : "";
 }
 
 }  // namespace ez::orchestration::each

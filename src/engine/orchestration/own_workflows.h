@@ -1,7 +1,6 @@
 // Workflows that only the server registers and starts, and what ties their runs to another one. Pure.
 #pragma once
 
-#include "orchestration/preview.h"
 #include "orchestration/publishing.h"
 
 namespace ez::orchestration {
@@ -13,7 +12,7 @@ inline constexpr std::string_view kFollowsLabel = "ez/follows";           // the
 inline constexpr const char* kStartedByServer = "is started by the server alone";
 
 [[nodiscard]] inline bool is_own_workflow(std::string_view name) {
-  return name == kPreviewWorkflow || is_derived_workflow(name);
+  return read_job_record({}, name).is_preview() || is_derived_workflow(name);
 }
 
 }  // namespace ez::orchestration

@@ -8,7 +8,6 @@
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
 
 namespace ez::orchestration {
@@ -210,7 +209,7 @@ class PublishingTasks {
     task.budget_microusd = author.budget_microusd;
     task.mcp = author.mcp;
     copy_agent_rules(author, task);
-    if (workflow_.name == kJobWorkflow) keep_only_named_hosts(task.conversation);
+    if (workflow_.job.is_own_change()) keep_only_named_hosts(task.conversation);
     task.on_failure = OnFailure::kContinue;
     if (task.verify && !author.checks.is_null()) {
       CheckRules rules = protection_of(author);

@@ -8,7 +8,7 @@
 namespace ez::orchestration {
 
 // Besides `repo`, its inputs are `base` and `commit`, as full ids, and `request`.
-inline constexpr std::string_view kReviewWorkflow = "ez-review";
+
 // Variables of its task. Both have the commit; the second is set only for a stranger's.
 inline constexpr std::string_view kReviewedCommit = "REVIEW_JOB_COMMIT";
 inline constexpr std::string_view kUntrustedCommit = "REVIEW_JOB_UNTRUSTED";

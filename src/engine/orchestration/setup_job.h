@@ -5,7 +5,6 @@
 
 namespace ez::orchestration {
 
-inline constexpr std::string_view kSetupWorkflow = "ez-env-setup";
 // Its output is {file, shown, gaps, summary}: the accepted text (empty: none is needed), what the trial has
 // shown, what stays unchecked, and the agent's words.
 inline constexpr std::string_view kSetupTask = "setup";

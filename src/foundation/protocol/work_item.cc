@@ -200,6 +200,10 @@ void describe(Io& io, Item& item) {
   io.text("namespace", item.namespace_name, Unset::kWritten);
   io.text("workflow", item.workflow, Unset::kWritten);
   io.number("workflow_version", item.workflow_version, 0, kAny);
+  Value job = job_record_value(item.job);
+  io.value("job", job);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(item)>>)
+    item.job = read_job_record(job, item.workflow);
   io.object("lease", true, [&](auto& lease) {
     lease.number("heartbeat_ms", item.heartbeat_ms, 1, kAny);
     lease.number("start_to_close_ms", item.start_to_close_ms, 0, kAny);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/job_record.h"
 #include "base/result.h"
 #include "base/value.h"
 #include "protocol/fields.h"
@@ -112,6 +113,7 @@ struct WorkItem {
   std::string namespace_name = "default";  // JSON "namespace"
   std::string workflow;
   std::int64_t workflow_version = 0;
+  JobRecord job;
   std::int64_t heartbeat_ms = 30'000;           // lease.heartbeat_ms
   std::int64_t start_to_close_ms = 0;           // lease.start_to_close_ms; 0: no limit
   std::optional<std::int64_t> budget_microusd;  // that the attempt may cost; none: no limit

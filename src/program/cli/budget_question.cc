@@ -4,13 +4,13 @@
 
 #include "base/ascii.h"
 #include "base/cost_text.h"
+#include "base/job_record.h"
 #include "base/value_members.h"
 #include "cli/going_on.h"
 #include "cli/keyboard.h"
 #include "cli/text.h"
 #include "config/usual_budget.h"
 #include "orchestration/job_stops.h"
-#include "orchestration/job_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -67,7 +67,7 @@ bool has_budget_error(const Value& view) {
 std::int64_t budget_to_offer(const Value& run) {
   if (budget_used_by(run) == 0) return 0;  // the same amount would not pay for the first call either
   const std::string_view state = run.string_or("state", "");
-  if (run.string_or("workflow", "") != orchestration::kJobWorkflow || state == "cancelled") return 0;
+  if (!job_of_run(run).is_change() || state == "cancelled") return 0;
   const bool has_stopped =
       state == "succeeded" && member_at(run, "items").int_or("left", 0) == 0
           ? has_review_without_budget(run)

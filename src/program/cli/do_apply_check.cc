@@ -2,13 +2,13 @@
 
 #include <sstream>
 
+#include "base/job_record.h"
 #include "base/name_list.h"
 #include "base/shell_word.h"
 #include "base/split.h"
 #include "base/value_members.h"
 #include "cli/do_job.h"
 #include "orchestration/applied_check.h"
-#include "orchestration/job_workflow.h"
 #include "orchestration/labels.h"
 
 namespace ez::cli {
@@ -54,7 +54,7 @@ Result<ChecksOfRun> checks_of_run(Api& api, const Value& run) {
       if (requirement.string_or("state", "") == "holds") add(requirement.string_or("check", ""));
     }
     for (const Value& suite : list_at(member_at(run, "goal"), "tests")) add(suite.string_or("command", ""));
-  } else if (name != orchestration::kJobWorkflow) {
+  } else if (!job_of_run(run).is_change()) {
     for (const orchestration::Task& task : parsed.workflow->tasks) {
       if (task.workspace == orchestration::WorkspaceMode::kWrite) EZ_TRY(add_rendered(task.verify));
     }
@@ -62,7 +62,7 @@ Result<ChecksOfRun> checks_of_run(Api& api, const Value& run) {
   EZ_TRY(add_rendered(parsed.workflow->gate));
   const auto environment =
       parsed.workflow->tasks.empty() ? nullptr : parsed.workflow->tasks.front().environment;
-  const bool are_found = name == orchestration::kJobWorkflow && environment &&
+  const bool are_found = job_of_run(run).is_change() && environment &&
                          environment->find("parts") == nullptr &&
                          environment->string_or("found_check", "") == join_texts(checks, "\n");
   return ChecksOfRun{std::move(checks), are_found};

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "base/ascii.h"
+#include "base/job_record.h"
 #include "base/sha256.h"
 #include "base/value_members.h"
 #include "cli/budget_question.h"
@@ -16,13 +17,12 @@
 #include "cli/text.h"
 #include "config/usual_budget.h"
 #include "orchestration/file/check_rules.h"
-#include "orchestration/job_workflow.h"
 #include "sandbox/files.h"
 
 namespace ez::cli {
 namespace {
 
-bool is_job_run(const Value& run) { return run.string_or("workflow", "") == orchestration::kJobWorkflow; }
+bool is_job_run(const Value& run) { return job_of_run(run).is_change(); }
 bool is_agents_task(const Value& task) { return task.string_or("agent_type", "exec") != "exec"; }
 
 bool job_stands(const Value& run) {

@@ -16,7 +16,6 @@
 #include "config/repository_source.h"
 #include "orchestration/goal/unapproved.h"
 #include "orchestration/job_stops.h"
-#include "orchestration/review_job.h"
 #include "verdict/findings.h"
 
 namespace ez::cli {
@@ -393,7 +392,7 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   const std::string attempt = task.attempt > 1 ? " (attempt " + std::to_string(task.attempt) + ")" : "";
   const std::string why = task.error.empty() ? "" : ": " + printable(task.error);
   // A review succeeds whatever it finds.
-  if (state == "succeeded" && run.workflow == orchestration::kReviewWorkflow) return "";
+  if (state == "succeeded" && run.job.is_review()) return "";
   if (state == "running") return subject_of(task) + " running" + attempt;
   if (state == "succeeded" || state == "cancelled") {
     const std::string time = elapsed(task, task.finished_ms);
@@ -462,7 +461,7 @@ std::string taking_over_text(const RunPicture& run) {
 }
 
 std::string going_on_text(const RunPicture& run) {
-  const bool is_review = run.workflow == orchestration::kReviewWorkflow;
+  const bool is_review = run.job.is_review();
   if (!run.is_change_job() && !is_review) return "";
   std::string code = run.state == "cancelled" ? "TASK_CANCELLED" : run.error_code;
   for (const TaskPicture& task : run.tasks) {
@@ -523,7 +522,7 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
   if (artifacts > kShown) out += "  and " + std::to_string(artifacts - kShown) + " more artifacts\n";
   if (artifacts > 0) out += "  ez artifacts " + run.id + " --get NAME --out FILE\n";
   out += "  ez show " + run.id + "   ez logs " + run.id + " TASK\n";
-  if (run.workflow == orchestration::kReviewWorkflow && run.state == "succeeded")
+  if (run.job.is_review() && run.state == "succeeded")
     out += "  ez review " + run.id + "   shows the findings and the changes\n";
   return out + going_on;
 }

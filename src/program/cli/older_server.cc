@@ -3,8 +3,6 @@
 #include "base/value_members.h"
 #include "config/source_tree.h"
 #include "orchestration/file/yaml_text.h"
-#include "orchestration/review_job.h"
-#include "orchestration/setup_job.h"
 
 namespace ez::cli {
 namespace {
@@ -55,9 +53,7 @@ Result<WorkflowFile> for_older_server(WorkflowFile job, const Error& refusal, st
   const auto tree = config::SourceTree::parse(job.source, error);
   if (tree == nullptr || job.parsed.workflow == nullptr) return refusal;
   // An older worker would not try what the set-up agent proposes, nor review a commit.
-  if (job.parsed.workflow->name == orchestration::kSetupWorkflow ||
-      job.parsed.workflow->name == orchestration::kReviewWorkflow)
-    return explained(refusal);
+  if (job.parsed.workflow->job.is_setup() || job.parsed.workflow->job.is_review()) return explained(refusal);
   Value workflow = tree->to_value(tree->root());
   if (workflow.find("environment") != nullptr &&
       (refuses("agent_time") || refuses("found_check") || refuses("from"))) {

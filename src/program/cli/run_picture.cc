@@ -113,6 +113,7 @@ void RunPicture::take_figures(const Value& view) {
 void RunPicture::take_run(const Value& view) {
   id = view.string_or("id", id);
   workflow = view.string_or("workflow", workflow);
+  if (view.find("workflow") != nullptr) job = job_of_run(view);
   title = view.string_or("title", "");
   state = view.string_or("state", state);
   created_ms = parse_time(view.string_or("created_at", ""));

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/job_record.h"
 #include "base/value.h"
 #include "cli/api_port.h"
 #include "verdict/verdict.h"
@@ -85,6 +86,7 @@ struct TaskPicture {
 struct RunPicture {
   std::string id;
   std::string workflow;
+  JobRecord job;
   std::string state = "running";
   std::int64_t created_ms = 0;
   std::int64_t finished_ms = 0;
@@ -113,10 +115,10 @@ struct RunPicture {
   Value items;     // of `ez do --each`, once they are listed
 
   // Of `ez do`.
-  [[nodiscard]] bool is_change_job() const { return workflow == "do"; }
+  [[nodiscard]] bool is_change_job() const { return job.is_change(); }
   // Its workflow was made by ez.
   [[nodiscard]] bool is_job() const {
-    return is_change_job() || workflow == "do-check" || workflow == "ez-review" || is_goal;
+    return is_change_job() || job.is_apply() || job.is_review() || is_goal;
   }
   [[nodiscard]] TaskPicture* find(std::string_view task);
   [[nodiscard]] const TaskPicture* find(std::string_view task) const;

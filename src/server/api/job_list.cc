@@ -11,9 +11,7 @@
 #include "core/run_job_facts.h"
 #include "engine/found_run.h"
 #include "jobs/places.h"
-#include "orchestration/job_workflow.h"
 #include "orchestration/own_workflows.h"
-#include "orchestration/review_job.h"
 #include "security/confinement.h"
 
 namespace ez::api {
@@ -54,11 +52,12 @@ class JobList {
     for (const Cow<core::Run>& run : live) add_run(*run);
     for (const Cow<core::Run>& run : services_.engine.projector().recent(engine::Projector::kMaxQueued))
       add_run(*run);
-    for (const std::string_view workflow : {orchestration::kJobWorkflow, orchestration::kMergeCheckWorkflow,
-                                            orchestration::kReviewWorkflow, std::string_view("goal")})
+    for (const std::string_view workflow :
+         {workflow_of_job(JobKind::kChange), workflow_of_job(JobKind::kApply),
+          workflow_of_job(JobKind::kReview), std::string_view("goal")})
       EZ_TRY(add_history(std::string(workflow), {}));
-    EZ_TRY(add_history(
-        "", {{std::string(orchestration::kDerivedFromLabel), std::string(orchestration::kJobWorkflow)}}));
+    EZ_TRY(add_history("", {{std::string(orchestration::kDerivedFromLabel),
+                             std::string(workflow_of_job(JobKind::kChange))}}));
     return derive();
   }
 

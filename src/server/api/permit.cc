@@ -15,7 +15,7 @@ security::Object object_of(const core::Run& run) {
     const std::string* origin = orchestration::find_label(run.get_labels(), orchestration::kDerivedFromLabel);
     if (origin != nullptr) return {*origin, run.principal};
   }
-  if (run.definition().name != orchestration::kPreviewWorkflow) return {run.definition().name, run.principal};
+  if (!run.definition().job.is_preview()) return {run.definition().name, run.principal};
   // Its log is for those who may read the run that it shows.
   return {run.inputs.string_or("workflow", ""), run.inputs.string_or("started_by", "")};
 }

@@ -6,7 +6,6 @@
 #include "git/workspace/git_changes.h"
 #include "git/workspace/git_start.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/job_workflow.h"
 #include "security/confinement.h"
 
 namespace ez::api {
@@ -83,7 +82,7 @@ Result<StartPoint> check_start(const std::shared_ptr<const core::WorkflowVersion
   auto start = agents::check_start_point(question);
   if (!start.ok()) return start.error().in("repository");
   point.commit = std::move(*start);
-  if (!draft.definition().goal.is_null() || draft.definition().name == orchestration::kJobWorkflow) {
+  if (!draft.definition().goal.is_null() || draft.definition().job.is_change()) {
     EZ_ASSIGN(const agents::Git git, agents::Git::open(repository));
     EZ_ASSIGN(point.base, agents::base_name(git, question.base));
   }

@@ -11,7 +11,6 @@
 #include "base/json.h"
 #include "base/read_integer.h"
 #include "core/run_digest.h"
-#include "orchestration/preview.h"
 
 namespace ez::api {
 namespace {
@@ -109,8 +108,7 @@ class RunFeed final : public Follower {
 
   [[nodiscard]] bool visible(const core::Run& run) const {
     const std::string& home = run.workflow->namespace_name;
-    return run.definition().name != orchestration::kPreviewWorkflow &&
-           (name_space_ == "*" || name_space_ == home) &&
+    return !run.definition().job.is_preview() && (name_space_ == "*" || name_space_ == home) &&
            caller_->may(security::Permission::kRunRead, home, object_of(run));
   }
 

@@ -5,7 +5,6 @@
 #include <chrono>
 #include "base/ascii.h"
 #include "core/run_digest.h"
-#include "orchestration/preview.h"
 
 namespace ez::api {
 namespace {
@@ -129,7 +128,7 @@ bool RunFilter::is_empty() const {
 }
 
 bool RunFilter::hides(std::string_view of_workflow) const {
-  return workflow.empty() && of_workflow == orchestration::kPreviewWorkflow;
+  return workflow.empty() && read_job_record({}, of_workflow).is_preview();
 }
 
 bool RunFilter::matches(const core::Run& run) const {

@@ -61,8 +61,7 @@ Status read_start_labels(Fields& fields, core::pb::StartRun& start) {
 // For the follow-ups of a job, where there is room for it.
 void note_branch(const orchestration::Workflow& workflow, const std::string& branch,
                  core::pb::StartRun& start) {
-  if (workflow.name != orchestration::kJobWorkflow || workflow.base ||
-      !orchestration::is_label_value(branch) ||
+  if (!workflow.job.is_change() || workflow.base || !orchestration::is_label_value(branch) ||
       workflow.labels.size() + static_cast<std::size_t>(start.labels_size()) >= orchestration::kMaxLabels)
     return;
   core::pb::Label* label = start.add_labels();

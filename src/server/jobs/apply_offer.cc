@@ -1,11 +1,10 @@
 // Whether a run has work that may be applied, and which.
 #include <algorithm>
 
+#include "base/job_record.h"
 #include "base/value_members.h"
 #include "git/workspace/goal_branch.h"
 #include "jobs/apply.h"
-#include "orchestration/job_workflow.h"
-#include "orchestration/review_job.h"
 
 namespace ez::jobs {
 namespace {
@@ -16,13 +15,13 @@ bool has_setup_failures(const Value& task) {
 
 Status refuse_unfinished(const Value& run) {
   const std::string id(run.string_or("id", "")), state(run.string_or("state", ""));
-  if (run.string_or("workflow", "") == orchestration::kReviewWorkflow)
+  if (job_of_run(run).is_review())
     return Error(Code::WrongState, id + " is a review, and has nothing to apply",
                  "`ez jobs` lists what is ready.");
   const std::string hint = "`ez review " + id + "` shows its work and what you can do.";
   if (member_at(run, "verdict").string_or("outcome", "") == "needs_review")
     return Error(Code::WrongState, id + " needs review", hint);
-  const bool is_part = run.string_or("workflow", "") == orchestration::kJobWorkflow && state == "failed" &&
+  const bool is_part = job_of_run(run).is_change() && state == "failed" &&
                        member_at(run, "verdict").string_or("outcome", "") == "partly_checked";
   if (state != "succeeded" && !is_part)
     return Error(Code::WrongState, id + " has not succeeded: its state is " + state, hint);

@@ -1,16 +1,14 @@
 #include "jobs/job.h"
 
 #include "base/ascii.h"
+#include "base/job_record.h"
 #include "base/value_members.h"
 #include "config/text.h"
 #include "jobs/workflows.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/decode_selection.h"
 #include "orchestration/goal/goal.h"
-#include "orchestration/job_workflow.h"
 #include "orchestration/request_size.h"
-#include "orchestration/review_job.h"
-#include "orchestration/setup_job.h"
 
 namespace ez::jobs {
 namespace {
@@ -28,6 +26,7 @@ Value job_environment(const Request& request, const Repository& repository) {
 
 Value common_workflow(const Request& request, const Repository& repository) {
   Value workflow = Value::Map{{"name", workflow_name(request)}, {"repository", "${{ inputs.repo }}"}};
+  if (Value job = job_record_value(record_of(request)); !job.is_null()) workflow.set("job", std::move(job));
   set_within(workflow, "inputs", "repo", Value::Map{{"type", "git"}});
   workflow.set("environment", job_environment(request, repository));
   if (request.budget_microusd > 0)
@@ -39,14 +38,10 @@ Value common_workflow(const Request& request, const Repository& repository) {
   return workflow;
 }
 
-bool is_change(const Request& request) {
-  return std::holds_alternative<Changes>(request.work) || std::holds_alternative<Each>(request.work);
-}
-
 // Anybody may have written an issue, or the inputs of a planned workflow.
 bool has_only_own_text(const Request& request) {
   const auto* goal = std::get_if<Goal>(&request.work);
-  return goal != nullptr ? goal->inputs.empty() : is_change(request);
+  return goal != nullptr ? goal->inputs.empty() : record_of(request).is_own_change();
 }
 
 Status add_agent_network(Value& workflow, const Request& request) {
@@ -112,9 +107,15 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
 std::string workflow_name(const Request& request) {
   if (const auto* issue = std::get_if<Issue>(&request.work)) return issue->workflow;
   if (const auto* goal = std::get_if<Goal>(&request.work)) return goal->workflow;
-  if (std::holds_alternative<Review>(request.work)) return std::string(orchestration::kReviewWorkflow);
-  if (std::holds_alternative<Setup>(request.work)) return std::string(orchestration::kSetupWorkflow);
-  return std::string(is_change(request) ? orchestration::kJobWorkflow : orchestration::kMergeCheckWorkflow);
+  return std::string(workflow_of_job(record_of(request).kind));
+}
+
+JobRecord record_of(const Request& request) {
+  if (std::holds_alternative<Goal>(request.work)) return {};
+  if (std::holds_alternative<Issue>(request.work)) return {JobKind::kChange, true};
+  if (std::holds_alternative<Review>(request.work)) return {JobKind::kReview};
+  if (std::holds_alternative<Setup>(request.work)) return {JobKind::kSetup};
+  return {std::holds_alternative<MergeCheck>(request.work) ? JobKind::kApply : JobKind::kChange};
 }
 
 std::string check_of(const Request& request, const Repository& repository) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <variant>
 
+#include "base/job_record.h"
 #include "jobs/repository.h"
 #include "planning/specs/specs.h"
 
@@ -90,6 +91,7 @@ struct Job {
 // Errors: INVALID_ARGUMENT, PAYLOAD_TOO_LARGE, REQUEST_INVALID, and those of planning::read_specs().
 [[nodiscard]] Result<Job> make_job(const Request& request, const Repository& repository);
 
+[[nodiscard]] JobRecord record_of(const Request& request);
 [[nodiscard]] std::string workflow_name(const Request& request);
 // The command that guards every merge; empty: there is none.
 [[nodiscard]] std::string check_of(const Request& request, const Repository& repository);

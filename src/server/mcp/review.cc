@@ -6,6 +6,7 @@
 #include "base/cost_text.h"
 #include "base/display_text.h"
 #include "base/ids.h"
+#include "base/job_record.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
 #include "mcp/tools.h"
@@ -66,7 +67,7 @@ Result<std::string> review_of_run(const Exchange& exchange, const std::string& i
 }  // namespace
 
 bool is_finished_review(const Value& run) {
-  return run.string_or("workflow", "") == "ez-review" && run.string_or("state", "") == "succeeded";
+  return job_of_run(run).is_review() && run.string_or("state", "") == "succeeded";
 }
 
 bool has_faults(const verdict::Verdict& verdict) {

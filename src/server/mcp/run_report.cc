@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/cost_text.h"
 #include "base/display_text.h"
+#include "base/job_record.h"
 #include "base/money_text.h"
 #include "base/name_list.h"
 #include "base/shortened.h"
@@ -28,7 +29,7 @@ bool in_state(const Value& view, std::string_view state) { return view.string_or
 bool is_held(const Value& task) { return std::ranges::count(kHeldStates, task.string_or("state", "")) != 0; }
 
 // The workflow of `ez do` begins with a task of its own, which the caller did not ask for.
-bool is_do_run(const Value& run) { return run.string_or("workflow", "") == "do"; }
+bool is_do_run(const Value& run) { return job_of_run(run).is_change(); }
 bool is_baseline(const Value& run, const Value& task) {
   return is_do_run(run) && task.string_or("id", "") == "baseline";
 }

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "base/display_text.h"
+#include "base/job_record.h"
 #include "base/split.h"
 #include "base/value_members.h"
 #include "mcp/run_report.h"
@@ -87,7 +88,7 @@ Result<int> tell_tasks(Backend& backend, const std::string& run, const Value::Li
 
 // Whether no agent of a job would hear a message without a new run.
 bool needs_follow_up(const Value& run) {
-  if (run.string_or("workflow", "") != "do") return false;
+  if (!job_of_run(run).is_change()) return false;
   return has_ended(run) || std::ranges::all_of(list_at(run, "tasks"), [](const Value& task) {
            const std::string_view state = task.string_or("state", "");
            return has_ended(task) || state == "paused" || state == "conflict" || state == "waiting";

@@ -5,7 +5,6 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/thread_name.h"
-#include "orchestration/preview.h"
 #include "queue/wait_for.h"
 #include "telemetry/log.h"
 
@@ -150,7 +149,7 @@ void EventPublisher::changed(const core::State& state, std::span<const core::Run
       if (run == nullptr && one->id == event.run) run = &*one;
     }
     if (run == nullptr) continue;  // removed by the record that changed it
-    if (run->definition().name == orchestration::kPreviewWorkflow) continue;
+    if (run->definition().job.is_preview()) continue;
     items.push_back({first_id + i, message_of(event_of(*run, event, first_id + i),
                                               run->workflow->namespace_name, to_text(run->id))});
   }

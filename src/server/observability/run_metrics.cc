@@ -3,7 +3,6 @@
 #include <algorithm>
 #include "core/merge_line.h"
 #include "core/selection.h"
-#include "orchestration/preview.h"
 
 namespace ez::observability {
 namespace {
@@ -176,7 +175,7 @@ void RunMetrics::survey(const core::State& state, std::int64_t now_ms, std::int6
   std::int64_t ready_since_ms = now_ms;
   for (const auto& [ticket, since_ms] : fronts_) ready_since_ms = std::min(ready_since_ms, since_ms);
   state.each_run([&](const Cow<core::Run>& run) {
-    if (run->definition().name == orchestration::kPreviewWorkflow) return true;  // it stands still for hours
+    if (run->definition().job.is_preview()) return true;  // it stands still for hours
     const bool running = run->state == core::RunState::kRunning;
     bool has_work = false;
     std::int64_t moved_ms = run->created_ms;

@@ -6,7 +6,6 @@
 #include "base/thread_name.h"
 #include "core/stored_workflow.h"
 #include "engine/engine.h"
-#include "orchestration/preview.h"
 #include "previews/previews.h"
 
 namespace ez::previews {
@@ -35,7 +34,7 @@ Result<std::uint32_t> preview_workflow_version(engine::Engine& engine, const Sou
   registered.set_namespace_(source.name_space);
   registered.set_canonical(source.canonical);
   registered.set_source(std::string(workflow_text()));
-  const std::string name(orchestration::kPreviewWorkflow);
+  const std::string name(workflow_of_job(JobKind::kPreview));
   const auto ask = [&](auto done) {
     engine.read([&, done](const core::State& state) {
       done(core::equal_version(core::versions_of(state, source.name_space, name), registered));
@@ -150,7 +149,7 @@ Status Previews::launch(const Source& source, const std::string& principal, std:
   core::pb::Command command;
   core::pb::StartRun& start = *command.mutable_start_run();
   start.set_namespace_(source.name_space);
-  start.set_workflow(std::string(orchestration::kPreviewWorkflow));
+  start.set_workflow(std::string(workflow_of_job(JobKind::kPreview)));
   start.set_version(version);
   start.set_inputs(to_json(source.inputs()));
   start.set_principal(principal);

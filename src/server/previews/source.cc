@@ -5,7 +5,6 @@
 #include "base/sha256.h"
 #include "http/preview_host.h"
 #include "orchestration/file/parse.h"
-#include "orchestration/preview.h"
 
 namespace ez::previews {
 namespace {
@@ -39,7 +38,7 @@ std::shared_ptr<const Value> without_secrets(const std::shared_ptr<const Value>&
 std::string canonical_for(const core::Run& run, const orchestration::Task* model, const Settings& settings) {
   static const std::shared_ptr<const orchestration::Workflow> plain =
       orchestration::parse_workflow(workflow_text()).workflow;
-  EZ_CHECK(plain && plain->name == orchestration::kPreviewWorkflow, "the workflow of previews is not valid");
+  EZ_CHECK(plain && plain->job.is_preview(), "the workflow of previews is not valid");
   orchestration::Workflow workflow = *plain;
   workflow.namespace_name = run.workflow->namespace_name;
   orchestration::Task& task = workflow.tasks.front();
@@ -90,7 +89,7 @@ Value Source::inputs() const {
 Result<Source> source_of(const core::Run& run, const std::string& task, const Settings& settings,
                          const FindUnmerged& unmerged) {
   const std::string id = to_text(run.id);
-  if (run.repository.empty() || run.definition().name == orchestration::kPreviewWorkflow)
+  if (run.repository.empty() || run.definition().job.is_preview())
     return Error(Code::WrongState, id + " has no repository to preview", "Name a run that works on one.");
   Source source{"",
                 run.id,

@@ -2593,6 +2593,10 @@ Run_Items = TypedDict("Run_Items", {
     "left": "int",
     "total": "int",
 })
+Run_Job = TypedDict("Run_Job", {
+    "from_outside": NotRequired["bool"],
+    "kind": NotRequired["str"],
+})
 Run_Migrations_Item = TypedDict("Run_Migrations_Item", {
     "at": NotRequired["str"],
     "by": NotRequired["str"],
@@ -2642,6 +2646,7 @@ Run = TypedDict("Run", {
     "id": "str",
     "issue": NotRequired["Run_Issue_1 | None"],
     "items": NotRequired["Run_Items"],
+    "job": NotRequired["Run_Job"],
     "labels": NotRequired["Labels"],
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[Run_Migrations_Item]"],
@@ -2707,6 +2712,10 @@ RunFull_Items = TypedDict("RunFull_Items", {
     "left": "int",
     "total": "int",
 })
+RunFull_Job = TypedDict("RunFull_Job", {
+    "from_outside": NotRequired["bool"],
+    "kind": NotRequired["str"],
+})
 RunFull_Migrations_Item = TypedDict("RunFull_Migrations_Item", {
     "at": NotRequired["str"],
     "by": NotRequired["str"],
@@ -2763,6 +2772,7 @@ RunFull = TypedDict("RunFull", {
     "id": "str",
     "issue": NotRequired["RunFull_Issue_1 | None"],
     "items": NotRequired["RunFull_Items"],
+    "job": NotRequired["RunFull_Job"],
     "labels": NotRequired["Labels"],
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[RunFull_Migrations_Item]"],
@@ -3592,6 +3602,10 @@ WorkItem_Agent = TypedDict("WorkItem_Agent", {
     "model": NotRequired["str"],
     "type": NotRequired["str"],
 })
+WorkItem_Job = TypedDict("WorkItem_Job", {
+    "from_outside": NotRequired["bool"],
+    "kind": NotRequired["str"],
+})
 WorkItem_Lease = TypedDict("WorkItem_Lease", {
     "heartbeat_ms": NotRequired["int"],
     "start_to_close_ms": NotRequired["int"],
@@ -3613,6 +3627,7 @@ WorkItem = TypedDict("WorkItem", {
     "inputs": NotRequired["dict[str, Any]"],
     "instructions": NotRequired["dict[str, Any]"],
     "item": NotRequired["Any"],
+    "job": NotRequired["WorkItem_Job"],
     "kind": "Literal['execute', 'merge']",
     "knowledge": NotRequired["Literal['ask', 'report']"],
     "lease": "WorkItem_Lease",

@@ -3386,6 +3386,13 @@ export type Run = {
     left: number;
     total: number;
   };
+  /** What was asked for. Absent for a goal or a written workflow. */
+  job?: {
+    /** Anybody may have written the request. */
+    from_outside?: boolean;
+    /** change, review, apply, setup or preview. */
+    kind?: string;
+  };
   labels?: Labels;
   /** Only where one run is asked for; null when none of its changes waits to land. */
   merge_queue?: MergeQueue | null;
@@ -4575,6 +4582,13 @@ export type WorkItem = {
   instructions?: Record<string, unknown>;
   /** Of a for_each instance. */
   item?: unknown;
+  /** What was asked for. Absent for a goal or a written workflow. */
+  job?: {
+    /** Anybody may have written the request. */
+    from_outside?: boolean;
+    /** change, review, apply, setup or preview. */
+    kind?: string;
+  };
   kind: "execute" | "merge";
   /** See docs/formats/knowledge.md. */
   knowledge?: "ask" | "report";

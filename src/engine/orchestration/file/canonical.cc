@@ -270,6 +270,10 @@ void describe_head(Io& io, T& workflow) {
   });
   io.object_if_set("concurrency", workflow.concurrency,
                    [](auto& inner, auto& value) { describe_concurrency(inner, value); });
+  // Left out where the name says the same, so that registered versions keep their bytes.
+  Value job = workflow.job == read_job_record({}, workflow.name) ? Value() : job_record_value(workflow.job);
+  io.value_if_set("job", job);
+  if constexpr (Io::kReads) workflow.job = read_job_record(job, workflow.name);
   io.value_if_set("publish", workflow.publish);
   io.value_if_set("goal", workflow.goal);
   io.named_if_set("outputs", workflow.outputs);

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/job_record.h"
 #include "base/value.h"
 #include "expression/expression.h"
 
@@ -238,6 +239,7 @@ struct ShippedFile {
 struct Workflow {
   std::string name;
   std::string description;
+  JobRecord job;
   std::string namespace_name = "default";
   std::vector<Input> inputs;
   std::vector<std::pair<std::string, Template>> labels;  // of each run; sorted by name

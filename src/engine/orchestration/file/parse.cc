@@ -38,6 +38,7 @@ class WorkflowReader {
     }
     fields_.read_text("description", workflow_.description, kMaxDescription);
     fields_.read_name("namespace", workflow_.namespace_name);
+    read_job();
     read_inputs();
     read_labels();
     read_repository();
@@ -65,6 +66,26 @@ class WorkflowReader {
   }
 
  private:
+  void read_job() {
+    static constexpr std::string_view kJobKinds[] = {"change", "review", "apply", "setup"};
+    const JobRecord by_name = workflow_.job = read_job_record({}, workflow_.name);
+    const auto node = fields_.get("job");
+    if (!node) return;
+    const auto refuse = [&](const std::string& problem) {
+      decoder_.error(*node, problem, "Write `job: {kind: change}`, or leave it out.");
+    };
+    if (decoder_.tree.kind(*node) != SourceTree::Kind::kMap) return refuse("`job` must be a map");
+    const Fields fields(decoder_, *node, "`job`", schema_keys("workflow.job"));
+    if (!fields.get("kind")) return refuse("`job` has no `kind`");
+    const auto word = fields.read_word("kind", kJobKinds);
+    if (!word) return;
+    workflow_.job = read_job_record(Value::Map{{"kind", kJobKinds[*word]}}, "");
+    fields.read_bool("from_outside", workflow_.job.is_from_outside);
+    if (by_name.kind != JobKind::kNone && by_name.kind != workflow_.job.kind)
+      decoder_.error(*node, "the name " + in_quotes(workflow_.name) + " is for another kind of job",
+                     "Use another name.");
+  }
+
   void read_inputs() {
     const auto node = fields_.get("inputs");
     if (!node) return;

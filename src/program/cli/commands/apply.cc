@@ -1,6 +1,7 @@
 // ez apply: what `ez do --apply` does, for a run that has been started before.
 #include <algorithm>
 
+#include "base/job_record.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
 #include "cli/latest_run.h"
@@ -8,16 +9,14 @@
 #include "cli/review_decision.h"
 #include "cli/text.h"
 #include "jobs/checkout_update.h"
-#include "orchestration/job_workflow.h"
-#include "orchestration/review_job.h"
 
 namespace ez::cli {
 namespace {
 
 // Reviews and checks of merges are runs too.
 bool may_have_work(const Value& run) {
-  const std::string_view workflow = run.string_or("workflow", "");
-  return workflow != orchestration::kMergeCheckWorkflow && workflow != orchestration::kReviewWorkflow;
+  const JobRecord job = job_of_run(run);
+  return !job.is_apply() && !job.is_review();
 }
 
 Status await_work(Session& session, const Arguments& arguments) {

@@ -1,10 +1,10 @@
 #include "cli/follow.h"
 
+#include "base/job_record.h"
 #include "cli/budget_question.h"
 #include "cli/commands/commands.h"
 #include "cli/latest_run.h"
 #include "cli/run_picture.h"
-#include "orchestration/job_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -22,8 +22,7 @@ Result<std::unique_ptr<Api>> connect_to_follow(Session& session, const Arguments
 
 bool is_live_job(Api& api, const std::string& run) {
   const auto view = api.get(run_target(run, "?tasks=false"));
-  return view.ok() && view->string_or("workflow", "") == orchestration::kJobWorkflow &&
-         !is_over(view->string_or("state", ""));
+  return view.ok() && job_of_run(*view).is_change() && !is_over(view->string_or("state", ""));
 }
 
 Result<int> run_follow(Session& session, const Arguments& arguments) {

@@ -23,8 +23,6 @@
 #include "cli/text.h"
 #include "cli/view_items.h"
 #include "cli/workflow_file.h"
-#include "orchestration/job_workflow.h"
-#include "orchestration/review_job.h"
 
 namespace ez::cli {
 namespace {
@@ -69,8 +67,7 @@ Result<Value> gather_inputs(Session& session, const orchestration::Workflow& wor
                             const std::string& path, const Arguments& arguments) {
   EZ_ASSIGN(Value inputs, read_inputs(workflow, arguments.all("input"), session.err));
   choose_repositories(workflow, inputs, session.err);
-  if (!arguments.has("json") && workflow.name != orchestration::kReviewWorkflow &&
-      workflow.name != orchestration::kMergeCheckWorkflow)
+  if (!arguments.has("json") && !workflow.job.is_review() && !workflow.job.is_apply())
     say_what_is_uncommitted(workflow, inputs, path, arguments.has("with-changes"), session.err);
   EZ_TRY(orchestration::bind_inputs(workflow, inputs));
   return inputs;
@@ -96,9 +93,7 @@ Result<std::string> start_run(Session& session, Api& api, const Startable& what,
   if (!arguments.has("json")) {
     session.out << "run " << run << "  (" << registered.string_or("name", "");
     // Each job is a version of its own.
-    if (const auto name = registered.string_or("name", ""); name != orchestration::kJobWorkflow &&
-                                                            name != orchestration::kReviewWorkflow &&
-                                                            name != orchestration::kMergeCheckWorkflow)
+    if (what.workflow->job.kind == JobKind::kNone)
       session.out << " version " << registered.int_or("version", 0);
     session.out << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
     if (arguments.has("optimizer") || chooses_agents(*what.workflow))

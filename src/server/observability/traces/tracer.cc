@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include "core/trace_ids.h"
-#include "orchestration/preview.h"
 #include "telemetry/log.h"
 #include "telemetry/text.h"
 
@@ -131,8 +130,7 @@ void Tracer::take(Changes& changes, bool replay) {
     const bool imported =
         timeline.events.size() <= 1 &&
         orchestration::find_label(run->get_labels(), orchestration::kOriginLabel) != nullptr;
-    if (!replay && !imported && run->definition().name != orchestration::kPreviewWorkflow)
-      finish(*run, timeline, batch);
+    if (!replay && !imported && !run->definition().job.is_preview()) finish(*run, timeline, batch);
     forget_sent(run->id, batch);
   }
   for (const core::RunEvent& event : changes.events) {

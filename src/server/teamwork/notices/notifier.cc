@@ -5,7 +5,6 @@
 #include "core/outage.h"
 #include "engine/engine.h"
 #include "orchestration/issue_labels.h"
-#include "orchestration/preview.h"
 #include "orchestration/publishing.h"
 #include "teamwork/notices/ticket_progress.h"
 #include "teamwork/setup/trackers.h"
@@ -59,7 +58,7 @@ bool Notifier::concerns(const ChannelSettings& channel, const core::Run& run) co
 }
 
 void Notifier::look_at(const core::Run& run) {
-  if (run.definition().name == orchestration::kPreviewWorkflow) return;
+  if (run.definition().job.is_preview()) return;
   for (Line& line : lines_) {
     if (!concerns(*line.settings, run) || line.jobs.wake(to_text(run.id))) continue;
     if (line.jobs.size() >= kMaxUntoldRuns) {

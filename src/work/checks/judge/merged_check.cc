@@ -92,7 +92,7 @@ MergedCheck check_merged(const Job& job, const MergedRequest& request) {
   if (!request.may_stay && !agreed.old_failures.empty())
     terms.excuses.may_stay = [&job](const TestResult& test) { return is_agreed_failure(job, test); };
   // No attempt of such a job has run the suite. Its list, not a red test, says what was to be done.
-  const bool has_items = !orchestration::each::command_of(job.item.workflow, job.item.inputs).empty();
+  const bool has_items = !orchestration::each::command_of(job.item.job, job.item.inputs).empty();
   if (has_items) terms.excuses.may_stay = [](const TestResult&) { return true; };
   terms.foreseen = foreseen_failures(job, request.script);
   const auto run = [&](const TestRequest& asked) -> Result<CheckRun> {

@@ -14,7 +14,6 @@
 #include "languages/ecosystem.h"
 #include "languages/syntax/syntax.h"
 #include "languages/text.h"
-#include "orchestration/job_workflow.h"
 #include "project/commit_tree.h"
 #include "project/description.h"
 #include "workplace/environment/described.h"
@@ -106,8 +105,7 @@ Status add_lock_checks(const Git& git, StepPlan& plan) {
 
 // The --verify of a job replaces the project's checks, but its commits still have to pass the hooks.
 bool has_only_hooks(const protocol::WorkItem& item) {
-  return item.environment.string_or("parts", "") == "none" &&
-         (item.workflow == orchestration::kJobWorkflow || item.goal);
+  return item.environment.string_or("parts", "") == "none" && (item.job.is_change() || item.goal);
 }
 
 Result<StepPlan> plan_hooks(protocol::WorkItem item, const Git& git) {

@@ -6,7 +6,6 @@
 #include "checks/run/verdict_cache.h"
 #include "config/text.h"
 #include "orchestration/baseline.h"
-#include "orchestration/job_workflow.h"
 #include "workplace/run_job.h"
 
 namespace ez::agents::checks {
@@ -36,9 +35,8 @@ void wait_for_either(const Cancellation& one, const Cancellation& other) {
 // It outlives its lease, so it can use nothing that a lease gives.
 bool can_outlive_lease(const Job& job) {
   const protocol::WorkItem& item = job.item;
-  return job.host.baselines != nullptr && item.workflow == orchestration::kJobWorkflow && item.attempt == 1 &&
-         !job.secrets.any() && item.secrets_key.empty() && item.files.empty() &&
-         !item.conversation.bool_or("recorded", false);
+  return job.host.baselines != nullptr && item.job.is_change() && item.attempt == 1 && !job.secrets.any() &&
+         item.secrets_key.empty() && item.files.empty() && !item.conversation.bool_or("recorded", false);
 }
 
 }  // namespace

@@ -256,7 +256,7 @@ class LlmRunner final : public Runner {
 
   // Where a job of `ez do` has changed nothing, only the outcome tells an answer from giving up.
   Status demand_outcome(Workplace& place) {
-    if (place.item().workflow != "do" || place.item().workspace.mode != "write" ||
+    if (!place.item().job.is_change() || place.item().workspace.mode != "write" ||
         place.item().conversation.bool_or("recorded", false))
       return {};
     for (bool told = false; loop_->ending().lacks_outcome; told = true) {

@@ -103,7 +103,7 @@ const protocol::Dependency* baseline_of_job(const protocol::WorkItem& item) {
 // The inputs of a goal or a job are in its prompt, and the repository is /workspace to the agent.
 Value inputs_worth_telling(const protocol::WorkItem& item) {
   if (item.goal) return {};
-  const bool is_job = item.workflow == "do" || baseline_of_job(item) != nullptr;
+  const bool is_job = item.job.is_change() || baseline_of_job(item) != nullptr;
   // Recordings of earlier releases are recognised by their inputs.
   if (!item.inputs.is_map() || (item.conversation.bool_or("recorded", false) && !is_job)) return item.inputs;
   Value::Map inputs = item.inputs.as_map();

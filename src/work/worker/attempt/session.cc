@@ -13,7 +13,6 @@
 #include "orchestration/file/check_rules.h"
 #include "orchestration/goal/disputes.h"
 #include "orchestration/goal/waves.h"
-#include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
 #include "runners/conversation/conversation.h"
@@ -182,8 +181,7 @@ class SessionRunner final : public Runner {
     } else if (result.outcome == protocol::Outcome::kFailed ||
                result.outcome == protocol::Outcome::kCancelled) {
       keep([&] { return upload(result); });
-    } else if (item_.workflow == orchestration::kJobWorkflow &&
-               result.artifacts.size() < protocol::kMaxArtifacts) {
+    } else if (item_.job.is_change() && result.artifacts.size() < protocol::kMaxArtifacts) {
       state_.set("end", "spoiled");  // only a person's message continues it
       keep([&] { return upload(result); });
     }
@@ -334,9 +332,8 @@ class SessionRunner final : public Runner {
     const std::string_view end = state.string_or("end", "");
     if (is_this_attempt(state) || end == "interrupted") return true;
     // A person has sent a job's work back with a comment.
-    if (item_.workflow == orchestration::kJobWorkflow &&
-        state.string_or("prompt", "") != sha256_hex(item_.prompt) && resumes() && !is_recorded() &&
-        !has_landed(state))
+    if (item_.job.is_change() && state.string_or("prompt", "") != sha256_hex(item_.prompt) && resumes() &&
+        !is_recorded() && !has_landed(state))
       return true;
     // A task that a person has started anew has no earlier work.
     const bool came_back = end == "accepted" && !is_recorded() &&

@@ -5,7 +5,6 @@
 #include <mutex>
 
 #include "base/json.h"
-#include "orchestration/job_workflow.h"
 #include "project/commit_tree.h"
 #include "project/own_description.h"
 #include "project/runnable.h"
@@ -115,8 +114,8 @@ bool is_described_anew(const protocol::WorkItem& item, const Git& git, const std
     return described.ok() && project::test_script(*described).empty();
   };
   // The item may have said `parts: none`.
-  return item.workflow != orchestration::kJobWorkflow && !item.is<protocol::ReviewTask>() &&
-         lacks_tests(item.environment) && lacks_tests(Value::Map{{"from", "repository"}});
+  return !item.job.is_change() && !item.is<protocol::ReviewTask>() && lacks_tests(item.environment) &&
+         lacks_tests(Value::Map{{"from", "repository"}});
 }
 
 void gain_parts(std::vector<orchestration::ProjectPart>& parts,

@@ -5,8 +5,6 @@
 #include "orchestration/applied_check.h"
 #include "orchestration/baseline.h"
 #include "orchestration/each_job.h"
-#include "orchestration/job_workflow.h"
-#include "orchestration/preview.h"
 #include "orchestration/review_job.h"
 #include "orchestration/setup_job.h"
 
@@ -19,14 +17,14 @@ protocol::TaskKind decode_task_kind(const protocol::WorkItem& item) {
   };
   const std::string_view run = item.run_command;
   namespace each = orchestration::each;
-  const std::string list_command(each::command_of(item.workflow, item.inputs));
+  const std::string list_command(each::command_of(item.job, item.inputs));
   if (const std::string round = variable(each::kRound); !list_command.empty() && !round.empty()) {
     const auto number = [](const std::string& text) { return std::strtoll(text.c_str(), nullptr, 10); };
     return protocol::ListTask{list_command,
                               static_cast<int>(std::clamp<long long>(number(round), 0, each::kRounds + 1)),
                               number(variable(each::kCountBefore))};
   }
-  if (item.workflow == orchestration::kPreviewWorkflow) return protocol::PreviewTask{};
+  if (item.job.is_preview()) return protocol::PreviewTask{};
   if (const std::string commit = variable(orchestration::kReviewedCommit); !commit.empty()) {
     return protocol::ReviewTask{commit,
                                 variable("ASKED"),
@@ -39,10 +37,9 @@ protocol::TaskKind decode_task_kind(const protocol::WorkItem& item) {
   if (run.starts_with(orchestration::kBaselineMark))
     return protocol::BaselineTask{variable("CHECK"), variable("ASKED"), run != orchestration::kBaselineMark};
   if (run == orchestration::kApplyMark) return protocol::ApplyTask{};
-  if (item.workflow == orchestration::kSetupWorkflow && item.task == orchestration::kSetupTask &&
-      item.workspace.mode == "read")
+  if (item.job.is_setup() && item.task == orchestration::kSetupTask && item.workspace.mode == "read")
     return protocol::SetupTask{};
-  if (item.workflow == orchestration::kJobWorkflow) return protocol::ChangeTask{list_command};
+  if (item.job.is_change()) return protocol::ChangeTask{list_command};
   return protocol::WorkflowTask{};
 }
 
