@@ -1,9 +1,10 @@
-// GET /v1/jobs: live and recent runs as jobs (jobs/status.h).
+#include "api/job_list.h"
+
 #include <algorithm>
 #include <map>
 
 #include "api/changes.h"
-#include "api/context.h"
+#include "base/future.h"
 #include "base/json.h"
 #include "base/value_members.h"
 #include "config/repository_source.h"
@@ -27,7 +28,7 @@ struct JobQuery {
   std::string repository;  // empty: all
   RunId run;               // not valid: all
   bool only_open = false;
-  std::size_t limit = 0;
+  std::size_t limit = kMaxEndedJobRuns;
 };
 
 class JobList {
@@ -155,6 +156,15 @@ class JobList {
   std::size_t decoded_ = 0;
 };
 
+Result<Value::List> read_jobs(Context& context, const Deferred& caller, const JobQuery& query) {
+  using Runs = std::vector<Cow<core::Run>>;
+  const auto ask = [&](auto done) {
+    scan_live(context, RunId(), kMaxLiveJobRuns, core::belongs_to_job, done);
+  };
+  EZ_ASSIGN(const Runs live, future_of<Runs>(ask).get());
+  return JobList(context.services, caller, query).read(live);
+}
+
 Status list_jobs(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace", "repository", "run", "status", "limit"}));
   JobQuery query;
@@ -169,18 +179,24 @@ Status list_jobs(Context& context, Request& request, const DeferredPtr& answer) 
     query.run = parse_run_id(*run).value_or(RunId());
     if (!query.run.valid()) return Error(Code::RequestInvalid, "run: is no id of a run");
   }
-  scan_live(context, RunId(), kMaxLiveJobRuns, core::belongs_to_job,
-            [&context, answer, query](const std::vector<Cow<core::Run>>& live) {
-              transfer(context, answer, [&context, answer, query, live] {
-                const Result<Value::List> items = JobList(context.services, *answer, query).read(live);
-                if (!items.ok()) return answer->problem(items.error());
-                answer->json(200, Value(Value::Map{{"items", *items}}));
-              });
-            });
+  transfer(context, answer, [&context, answer, query] {
+    const Result<Value::List> items = read_jobs(context, *answer, query);
+    if (!items.ok()) return answer->problem(items.error());
+    answer->json(200, Value(Value::Map{{"items", *items}}));
+  });
   return {};
 }
 
 }  // namespace
+
+Result<Value> job_with_run(Context& context, const Deferred& caller, RunId run) {
+  EZ_ASSIGN(const Value::List found, read_jobs(context, caller, {"", run}));
+  return found.empty() ? Value() : found[0];
+}
+
+Result<Value::List> jobs_of_repository(Context& context, const Deferred& caller, const std::string& top) {
+  return read_jobs(context, caller, {top, RunId()});
+}
 
 void add_job_list_routes(Router& router, Context& context) {
   add_route(
