@@ -51,7 +51,7 @@ class CallerModel(Provider):
             return "I wait.", [(tools["wait"], {"run": run[1]})]
         if "I read the result." not in text:
             return "I read the result.", [(tools["result"], {"run": run[1]})]
-        return "The work is on " + re.findall(r"git merge (ez/[\w/-]+)", text)[-1], []
+        return "The work is on " + re.findall(r"work of the branch (ez/[\w/-]+)", text)[-1], []
 
 
 class WorkerModel(Provider):

@@ -79,16 +79,9 @@ class DescriptionTest(DoCase):
 
 @unittest.skipUnless(os.environ.get("EZ_FIRST_WITH_DO"), "EZ_FIRST_WITH_DO=$(scripts/build-previous 0bdc5d35) runs it")
 class OlderServerTest(DoCase):
-    def test_a_job_runs_its_tests_there(self):
-        server = Server(self.box.data, agents=1)
-        server.binary = os.environ["EZ_FIRST_WITH_DO"]
-        self.addCleanup(server.start().stop)
-        self.assertIn("the server is older", self.ez("do", "Add by: echo a > a.md", "--agent", "mine"))
-        self.assertEqual(git(self.repository, "show", "ez/r1:a.md"), "a\n")
-
     def test_one_that_is_too_old_for_jobs_is_named_as_the_cause(self):
         server = Server(self.box.data, agents=1)
-        server.binary = os.environ["EZ_PREVIOUS"]
+        server.binary = os.environ["EZ_FIRST_WITH_DO"]
         self.addCleanup(server.start().stop)
         self.assertIn("the server is too old", self.ez("do", "Add by: echo a > a.md", "--agent", "mine", status=2))
         self.assertEqual(server.call("GET", "/v1/runs")["items"], [])

@@ -54,6 +54,10 @@ FORBIDDEN = [
 # /home/ez is the home folder inside the sandbox, the same everywhere.
 MACHINE_PATH = re.compile(r"(?<![\w.$}~/-])/(work|home|root|Users)/(?!ez\b)[\w.-]+")
 
+JOB_RECORD = "src/foundation/base/job_record.cc"
+JOB_NAME = r'(?:"(?:do|do-check|ez-review|ez-env-setup|ez-preview)"|workflow_of_job\([^()]*\))'
+JOB_NAME_USE = re.compile(rf"(?:[=!]=|_with\(|Workflow\w* =)\s*{JOB_NAME}|{JOB_NAME}\s*[=!]=")
+
 ERRORS = "docs/reference/errors.md"
 RELEASED_LINKS = "tests/tidy/released_links.txt"
 MANUAL_PATH = re.compile(r"(?<![\w/])docs/[a-z]+/[\w-]+\.md(?:#[\w-]+)?")
@@ -125,6 +129,14 @@ def rule_words(tree: Tree) -> Iterator[Finding]:
                 found = pattern.search(line)
                 if found:
                     yield Finding(path, number, "word", f"`{found.group(0).strip()}`: {why}")
+
+
+def rule_job_names(tree: Tree) -> Iterator[Finding]:
+    for path, text in tree.files.items():
+        if path.startswith("src/") and path.endswith(CODE) and path != JOB_RECORD and not is_test(path):
+            for found in JOB_NAME_USE.finditer(text):
+                yield Finding(path, text.count("\n", 0, found.start()) + 1, "job-name",
+                              "a job's workflow can have any name: ask its JobRecord (ADR 303)")
 
 
 def rule_machine_paths(tree: Tree) -> Iterator[Finding]:
@@ -355,7 +367,7 @@ def parents(folder: str) -> Iterator[str]:
 
 
 RULES = [rule_sizes, rule_words, rule_machine_paths, rule_errors, rule_diagram, rule_folders, rule_includes,
-         rule_headers, rule_links, rule_manual_paths, rule_reach]
+         rule_headers, rule_links, rule_manual_paths, rule_reach, rule_job_names]
 
 
 def check(root: str) -> list[Finding]:

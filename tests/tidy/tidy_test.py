@@ -61,6 +61,11 @@ class TidyTest(unittest.TestCase):
         self.breaks("src/engine/log/a_test.cc", "EXPECT_TRUE( true );\n", "word")
         self.breaks("src/engine/log/a_test.cc", "ASSERT_FALSE(false);\n", "word")
 
+    def test_job_names(self):
+        for text in ('name ==\n    "do"', '"ez-review" != name', "name == workflow_of_job(kind)", 'kApplyWorkflow = "do-check"'):
+            self.breaks("src/engine/log/a.cc", text, "job-name")
+        self.assertEqual(self.findings({tidy.JOB_RECORD: 'name == "do"', "src/engine/log/a.cc": 'get("do"); word == "done"'}), [])
+
     def test_machine_paths(self):
         for path in ("/work/some/x", "/home/someone/src", "cd /root/thing"):
             self.breaks("docs/a.md", f"see {path} there\n", "machine-path")

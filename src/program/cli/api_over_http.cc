@@ -97,7 +97,8 @@ class HttpApi final : public Api {
  private:
   Result<Value> call(http::ClientRequest request) {
     const std::string path = request.target.substr(0, request.target.find('?'));
-    const bool starts = request.method == http::Method::kPost && (path == "/v1/runs" || path == "/v1/jobs");
+    const bool starts = request.method == http::Method::kPost &&
+                        (path == "/v1/runs" || path == "/v1/jobs" || path == "/v1/goals");
     // The environment is this process's own business; no tool of an agent leads there.
     if (!mcp_client_.empty() && path != "/v1/shells")
       request.headers.emplace_back("X-Ez-Mcp-Client", mcp_client_);

@@ -8,6 +8,8 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "cli/do_job.h"
+#include "cli/run_filter.h"
+#include "jobs/workflow_text.h"
 #include "orchestration/applied_check.h"
 #include "orchestration/labels.h"
 
@@ -81,12 +83,21 @@ Status check_merge_commit(Session& session, const Arguments& given, const std::s
   request.verify = as_one_check(checks);
   request.network = given.list("network");
   Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json"});
-  arguments.add("input", "commit=" + commit);
-  arguments.add("label", applies_label(runs));
-  arguments.add("verify", *request.verify);
   EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, jobs::look_at_repository(top)));
-  EZ_ASSIGN(std::string source, job_source(arguments, job));
-  MadeRun made = made_run_of("ez do", std::move(source));
+  EZ_ASSIGN(const Value labels, read_labels({applies_label(runs)}));
+  MadeRun made;
+  made.start = [&](Api& api) -> Result<std::string> {
+    EZ_ASSIGN(const std::string name_space, api.name_space());
+    EZ_ASSIGN(const Value known,
+              api.post("/v1/workflows",
+                       Value::Map{{"source", jobs::workflow_text(job.workflow)}, {"namespace", name_space}}));
+    EZ_ASSIGN(const Value started,
+              api.post("/v1/runs", Value::Map{{"workflow", known.string_or("name", "")},
+                                              {"version", known.int_or("version", 0)},
+                                              {"labels", labels},
+                                              {"inputs", Value::Map{{"repo", top}, {"commit", commit}}}}));
+    return std::string(started.string_or("run", ""));
+  };
   made.ends_with_caller = true;
   made.sum_up = [&](Api& api, const std::string& run) -> Result<int> {
     EZ_ASSIGN(const Value view, api.get(run_target(run)));
@@ -95,7 +106,8 @@ Status check_merge_commit(Session& session, const Arguments& given, const std::s
                  "the check does not pass with your new commits; `ez logs " + run + " check` says why");
   };
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
-  EZ_ASSIGN(const int status, run_job(inner, arguments, made, top, server && !server->has_own_shell()));
+  made.needs = needs_of_job(request, !server || server->has_own_shell());
+  EZ_ASSIGN(const int status, run_made(inner, arguments, made));
   return status == kExitOk ? Status() : Error(Code::CallCancelled, "the check was interrupted");
 }
 

@@ -6,18 +6,16 @@
 
 #include "base/ascii.h"
 #include "base/job_record.h"
-#include "base/sha256.h"
 #include "base/value_members.h"
 #include "cli/budget_question.h"
-#include "cli/do_job.h"
 #include "cli/latest_run.h"
+#include "cli/project_tools.h"
 #include "cli/question_text.h"
 #include "cli/run_picture.h"
 #include "cli/run_terms.h"
 #include "cli/text.h"
 #include "config/usual_budget.h"
 #include "orchestration/file/check_rules.h"
-#include "sandbox/files.h"
 
 namespace ez::cli {
 namespace {
@@ -121,21 +119,8 @@ class FollowUpCall {
     return said.error();
   }
 
-  Result<Value::List> upload_attachments(Api& api) const {
-    Value::List files;
-    if (message_.attachments.empty()) return files;
-    const agents::TemporaryFolder folder("attached");
-    EZ_TRY(write_attachments(message_, folder.path()));
-    for (const jobs::Attachment& each : message_.attachments) {
-      const std::string sha256 = sha256_hex(each.bytes);
-      EZ_TRY(api.put_file("/v1/artifacts/" + sha256, folder.path() + "/" + each.name));
-      files.emplace_back(Value::Map{{"name", each.name}, {"sha256", sha256}});
-    }
-    return files;
-  }
-
   Result<std::string> start_new_run(Api& api) {
-    EZ_ASSIGN(Value::List files, upload_attachments(api));
+    EZ_ASSIGN(Value::List files, upload_attachments(api, message_));
     Value body = Value::Map{{"text", text()}, {"files", std::move(files)}, {"task", given_.text("task")}};
     if (given_.text("agent", job_.agent) != job_.agent) body.set("agent", given_.text("agent"));
     if (const auto hosts = given_.list("network"); !hosts.empty())
@@ -197,10 +182,10 @@ Result<EarlierJob> find_earlier_job(const Session& session, const Arguments& giv
   for (const Value& task : list_at(run, "tasks")) {
     if (job.agent.empty() && is_agents_task(task)) job.agent = task.string_or("agent_type", "");
   }
-  EZ_ASSIGN(const Value workflow,
-            api->get("/v1/workflows/do?version=" + std::to_string(run.int_or("version", 0))));
-  job.source = workflow.string_or("source", "");
-  const orchestration::ParsedWorkflow parsed = orchestration::parse_workflow(job.source);
+  EZ_ASSIGN(const Value workflow, api->get("/v1/workflows/" + encode(run.string_or("workflow", "")) +
+                                           "?version=" + std::to_string(run.int_or("version", 0))));
+  const orchestration::ParsedWorkflow parsed =
+      orchestration::parse_workflow(workflow.string_or("source", ""));
   if (!parsed.ok()) return Error(Code::WorkflowInvalid, "the workflow of " + job.run + " cannot be read");
   if (const auto& gate = parsed.workflow->gate) {
     EZ_ASSIGN(job.check, gate->render([](std::string_view) { return nullptr; }, Template::Quoting::kShell));
@@ -223,11 +208,11 @@ Result<int> follow_up_job(Session& session, const Arguments& given, const Earlie
     return Error(Code::InvalidArgument, "a follow-up is one message",
                  "Put all of it into one pair of quotes.");
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
-  Arguments arguments = given;
-  arguments.add("verify", job.check);
   FollowUpCall call(session, given, job, message, top);
   bool is_pending = false;
-  MadeRun made = made_run_of("ez do", job.source);
+  MadeRun made;
+  made.needs = {{given.text("agent", job.agent)},
+                files_of_check(!server || server->has_own_shell() ? job.check : "")};
   made.start = [&](Api& api) {
     Result<std::string> run = call.start(api);
     if (run.ok() && given.has("detach") && given.has("json")) session.print_json(Value::Map{{"run", *run}});
@@ -243,7 +228,7 @@ Result<int> follow_up_job(Session& session, const Arguments& given, const Earlie
   while (true) {
     std::ostringstream json;  // only that of the last run is printed
     Session round(session.ports, given.has("json") ? json : session.out, session.err);
-    Result<int> status = run_job(round, arguments, made, top, server && !server->has_own_shell());
+    Result<int> status = run_made(round, given, made);
     if (std::exchange(is_pending, false)) continue;
     session.out << json.str();
     return status;

@@ -8,9 +8,8 @@ namespace ez::cli {
 
 struct EarlierJob {
   std::string run;
-  std::string source;  // of its workflow
-  std::string check;   // empty: it has none
-  std::string agent;   // "type" or "type/model"
+  std::string check;  // empty: it has none
+  std::string agent;  // "type" or "type/model"
   bool pull_request = false;
   bool is_live = false;
   bool has_budget = false;

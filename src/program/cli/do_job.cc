@@ -4,27 +4,34 @@
 
 #include <cmath>
 
+#include "base/ascii.h"
 #include "base/output_file.h"
+#include "cli/keyboard.h"
 #include "cli/project_tools.h"
+#include "cli/run_repository.h"
 #include "cli/run_terms.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "config/agent_name.h"
-#include "jobs/workflow_text.h"
 
 namespace ez::cli {
 
-Result<jobs::Request> read_job_options(const Arguments& given, std::int64_t usual_microusd) {
+bool may_ask_person(const Arguments& given) {
+  return ::isatty(STDIN_FILENO) == 1 && is_live_terminal() && !given.has("json") && !given.has("yes");
+}
+
+Result<jobs::Request> read_job_options(const Arguments& given) {
   jobs::Request request;
-  EZ_ASSIGN(const double usd, dollars_option(given, "budget", static_cast<double>(usual_microusd) / 1e6));
+  EZ_ASSIGN(const double usd, dollars_option(given, "budget", 0));
   request.budget_microusd = std::llround(usd * 1e6);
   if (given.has("verify")) request.verify = given.text("verify");
   request.pull_request = given.has("pr");
   request.review = !given.has("no-review");
   request.reviewer = given.text("reviewer");
   request.network = given.list("network");
-  request.asks_for_hosts =
-      ::isatty(STDIN_FILENO) == 1 && is_live_terminal() && !given.has("json") && !given.has("yes");
+  request.asker = may_ask_person(given) ? jobs::Asker::kDetached : jobs::Asker::kUnattended;
+  if (has_keyboard() && !given.has("detach") && !given.has("json") && !given.has("yes"))
+    request.asker = jobs::Asker::kPerson;
   return request;
 }
 
@@ -42,25 +49,65 @@ std::string job_agent_name(const FoundAgent& agent) {
   return config::AgentName{agent.type, agent.model, agent.effort}.text();
 }
 
-Result<std::string> job_source(const Arguments& given, const jobs::Job& job) {
-  std::string source = jobs::workflow_text(job.workflow);
-  if (!given.has("save")) return source;
-  EZ_ASSIGN(const auto file, OutputFile::create(given.text("save")));
-  EZ_TRY(file->write(source));
-  EZ_TRY(file->finish());
-  return source;
+Value job_body(const jobs::Request& request, const std::string& repository, const jobs::Repository& found) {
+  Value body =
+      Value::Map{{"repository", repository},
+                 {"asker", jobs::kAskerWords[static_cast<std::size_t>(request.asker)]},
+                 {"found", Value::Map{{"agent", request.agent}, {"check", jobs::check_of({}, found)}}},
+                 {"reviewer", request.reviewer},
+                 {"network", Value::List(request.network.begin(), request.network.end())},
+                 {"pull_request", request.pull_request}};
+  if (!request.review) body.set("review", false);
+  if (request.budget_microusd > 0)
+    body.set("cost_budget", static_cast<double>(request.budget_microusd) / 1e6);
+  if (request.verify) {
+    body.set(std::holds_alternative<jobs::Goal>(request.work) ? "suite" : "verify", *request.verify);
+    body.set("unchecked", strip(*request.verify).empty());
+  }
+  return body;
 }
 
-Result<int> run_job(Session& session, const Arguments& given, const MadeRun& made, const std::string& top,
-                    bool has_server) {
-  Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json",
-                                    "show", "with-changes", "input", "label"});
-  if (!given.has("detach")) arguments.add("follow", "");
-  arguments.add("input", "repo=" + top);
-  if (!has_server) {
-    for (const std::string& path : files_of_check(given.text("verify"))) arguments.add("show", path);
+Result<Value> send_job(Api& api, Value body) {
+  const bool is_goal = body.find("description") != nullptr;
+  if (!is_goal) body.set("anew", true);
+  Result<Value> answer = api.post(is_goal ? "/v1/goals" : "/v1/jobs", body);
+  if (answer.ok()) return answer;
+  // How released servers refuse a route, a field and a kind of work that they do not know.
+  const Error& refusal = answer.error();
+  if (refusal.code() != Code::EndpointNotFound && !refusal.message().ends_with("no such field here") &&
+      !refusal.message().ends_with("give either these or a goal"))
+    return answer;
+  return Error(
+      Code::RequestInvalid, "the server is too old for this job, and nothing was started",
+      "Upgrade it to the version of this ez. For a server on this machine, run `ez down` and try again.");
+}
+
+Result<Value> draft_job(Api& api, const Arguments& given, Value body) {
+  body.set("dry_run", true);
+  EZ_ASSIGN(Value draft, send_job(api, std::move(body)));
+  if (!given.has("save")) return draft;
+  EZ_ASSIGN(const auto file, OutputFile::create(given.text("save")));
+  EZ_TRY(file->write(draft.string_or("source", "")));
+  EZ_TRY(file->finish());
+  return draft;
+}
+
+std::string announce_job(Session& session, const Arguments& given, const Value& body, const Value& answer) {
+  std::string run(answer.string_or("run", ""));
+  if (given.has("json")) {
+    if (given.has("detach")) session.print_json(Value::Map{{"created", true}, {"run", run}});
+    return run;
   }
-  return run_made(session, arguments, made);
+  if (body.find("change") == nullptr) {
+    say_uncommitted_in(std::string(body.string_or("repository", "")), given.text("save"),
+                       body.bool_or("with_changes", false), session.err);
+  }
+  session.out << "run " << run << " started" << std::endl;
+  return run;
+}
+
+WorkerNeeds needs_of_job(const jobs::Request& request, bool is_local) {
+  return {{request.agent}, files_of_check(is_local ? request.verify.value_or("") : "")};
 }
 
 }  // namespace ez::cli

@@ -11,8 +11,11 @@ inline constexpr OptionSpec kNoReviewOption{"--no-review", "", "have no reviewer
 inline constexpr OptionSpec kReviewerOption{"--reviewer", "TYPE",
                                             "the agent type, or TYPE/MODEL[/EFFORT], that reviews"};
 
-// --verify, --budget, --pr and those two.
-[[nodiscard]] Result<jobs::Request> read_job_options(const Arguments& given, std::int64_t usual_microusd);
+// Whether this command may put a question of its own.
+[[nodiscard]] bool may_ask_person(const Arguments& given);
+
+// --verify, --budget, --pr, --network and those two. Without --budget it is 0, and the server decides.
+[[nodiscard]] Result<jobs::Request> read_job_options(const Arguments& given);
 
 // Before anything is spent: whether the reviewer that is named, if any, can work. As find_agent().
 [[nodiscard]] Status find_named_reviewer(const jobs::Request& request, const std::string& data, Api* server,
@@ -21,11 +24,18 @@ inline constexpr OptionSpec kReviewerOption{"--reviewer", "TYPE",
 // "type" or "type/model".
 [[nodiscard]] std::string job_agent_name(const FoundAgent& agent);
 
-// Its workflow as a file, which is also written to --save.
-[[nodiscard]] Result<std::string> job_source(const Arguments& given, const jobs::Job& job);
+// The body of POST /v1/jobs, or of POST /v1/goals for a goal, but for the members that describe the work.
+[[nodiscard]] Value job_body(const jobs::Request& request, const std::string& repository,
+                             const jobs::Repository& found);
+// Starts it, also beside an equal one.
+[[nodiscard]] Result<Value> send_job(Api& api, Value body);
+// Starts nothing. The answer's `source` is also written to --save.
+[[nodiscard]] Result<Value> draft_job(Api& api, const Arguments& given, Value body);
+// Prints the start and what is not committed, and returns the run.
+[[nodiscard]] std::string announce_job(Session& session, const Arguments& given, const Value& body,
+                                       const Value& answer);
 
-// Runs it in the repository at `top`, and follows it. `has_server`: one runs already.
-[[nodiscard]] Result<int> run_job(Session& session, const Arguments& given, const MadeRun& made,
-                                  const std::string& top, bool has_server);
+// `is_local`: its tasks run with this command's environment.
+[[nodiscard]] WorkerNeeds needs_of_job(const jobs::Request& request, bool is_local);
 
 }  // namespace ez::cli

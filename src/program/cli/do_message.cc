@@ -13,6 +13,7 @@
 #include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/picture.h"
+#include "base/sha256.h"
 #include "base/shortened.h"
 #include "cli/do_input.h"
 #include "cli/do_mentions.h"
@@ -213,6 +214,19 @@ Status write_attachments(const DoMessage& message, const std::string& folder) {
   for (const jobs::Attachment& each : message.attachments)
     EZ_TRY(agents::write_file(folder + "/" + each.name, each.bytes));
   return {};
+}
+
+Result<Value::List> upload_attachments(Api& api, const DoMessage& message) {
+  Value::List files;
+  if (message.attachments.empty()) return files;
+  const agents::TemporaryFolder folder("attached");
+  EZ_TRY(write_attachments(message, folder.path()));
+  for (const jobs::Attachment& each : message.attachments) {
+    const std::string sha256 = sha256_hex(each.bytes);
+    EZ_TRY(api.put_file("/v1/artifacts/" + sha256, folder.path() + "/" + each.name));
+    files.emplace_back(Value::Map{{"name", each.name}, {"sha256", sha256}});
+  }
+  return files;
 }
 
 }  // namespace ez::cli

@@ -3,6 +3,7 @@
 
 #include <ostream>
 
+#include "cli/api_port.h"
 #include "cli/arguments.h"
 #include "jobs/attachment.h"
 #include "jobs/job.h"
@@ -21,5 +22,7 @@ struct DoMessage {
 
 // Each under its name. IO_FAILED, DISK_FULL.
 [[nodiscard]] Status write_attachments(const DoMessage& message, const std::string& folder);
+// Stores them on the server, and returns [{name, sha256}].
+[[nodiscard]] Result<Value::List> upload_attachments(Api& api, const DoMessage& message);
 
 }  // namespace ez::cli

@@ -5,7 +5,9 @@
 #include <sstream>
 #include <utility>
 
+#include "base/shortened.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "cli/agent_types_file.h"
 #include "cli/do_ci_event.h"
 #include "cli/do_consent.h"
@@ -23,6 +25,7 @@ namespace {
 
 constexpr std::size_t kLeastCommitDigits = 7;
 constexpr std::size_t kMaxListedReviewWorkers = 20'000;
+constexpr std::size_t kMaxSentDescription = 400'000;  // the server cuts it further, and says so
 
 // `ez review --json > review.json` must not review that file.
 std::vector<std::string> files_of_report(const Arguments& given) {
@@ -51,40 +54,34 @@ class ChangeReview {
 
   Result<int> run(const SumUpReview& sum_up) {
     if (top_.empty() || !has_commit(top_)) return no_commit_here(top_);
-    EZ_ASSIGN(jobs::Request request, read_job_options(given_, jobs::kReviewBudgetMicrousd));
+    EZ_ASSIGN(jobs::Request request, read_job_options(given_));
     EZ_ASSIGN(data_, Session::data_dir(given_));
     EZ_ASSIGN(server_, session_.connect_if_running(given_));
     EZ_ASSIGN(jobs::ReviewTarget target, find_target());
     say("change", target.text);
     if (target.is_empty) return kExitOk;
     EZ_TRY(target.repository.described);
-    if (given_.has("message")) {
-      target.review.asked = given_.text("message");
-      target.review.is_asked_by_caller = true;
-    }
-    target.review.reads_again = given_.has("again");
-    request.work = target.review;
     const std::string check = jobs::check_of(request, target.repository);
     say("check", check.empty() ? "no tests were found before the change; --verify names a command" : check);
     if (request.review) EZ_TRY(choose_reviewer(request, target.review.untrusted));
     if (request.agent.empty()) note_missing_worker();
-    EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, target.repository));
-    EZ_ASSIGN(std::string source, job_source(given_, job));
-    MadeRun made = made_run_of("ez review", std::move(source));
+    MadeRun made;
+    made.needs = needs_of_job(request, is_local());
+    made.start = [&](Api& api) { return start(api, target); };
     made.sum_up = [&](Api& api, const std::string& run) {
-      if (request.asks_for_hosts && !target.review.untrusted) cause_ = why_check_is_broken(api, run);
+      if (may_ask_person(given_) && !target.review.untrusted) cause_ = why_check_is_broken(api, run);
       return sum_up(api, run);
     };
     request_ = request;
     made.ends_with_caller = true;
-    return run_job(session_, given_, made, top_, !is_local());
+    return run_made(session_, given_, made);
   }
 
   // After run(). True: the review is worth another try.
   Result<bool> offer() {
     if (cause_.empty() || (request_.verify && consent_named_in(cause_).empty())) return false;
     session_.out << "\n" << indented_lines(cause_, "");
-    SetupOrder order{.request = request_, .top = top_, .has_server = !is_local(), .only_accepts = true};
+    SetupOrder order{.request = request_, .top = top_, .only_accepts = true};
     order.request.agent.clear();
     if (consent_named_in(cause_).empty() && !given_.has("no-review")) {
       const Result<FoundAgent> agent = find_agent("", data_, server_.get());
@@ -100,6 +97,26 @@ class ChangeReview {
 
   void say(std::string_view title, const std::string& text) {
     session_.out << padded(title, 9) << printable(text) << std::endl;
+  }
+
+  Result<std::string> start(Api& api, const jobs::ReviewTarget& target) {
+    const jobs::Review& review = target.review;
+    Value body = job_body(request_, top_, target.repository);
+    Value found = member_at(body, "found");
+    const std::string description = given_.has("message") ? "" : shortened(review.asked, SIZE_MAX);
+    found.set("change", Value::Map{{"base", review.base},
+                                   {"commit", review.commit},
+                                   {"name", review.name},
+                                   {"untrusted", review.untrusted},
+                                   {"description", shortened(description, kMaxSentDescription)}});
+    body.set("found", std::move(found));
+    body.set("change", Value::Map{{"request", shortened(given_.text("message"), SIZE_MAX)}});
+    body.set("again", given_.has("again"));
+    EZ_ASSIGN(const Value answer, send_job(api, body));
+    if (!request_.agent.empty())
+      say("budget",
+          "at most " + money_text(answer.int_or("budget_microusd", 0)) + "; --no-review spends nothing");
+    return announce_job(session_, given_, body, answer);
   }
 
   // Also with --json, which shows no progress. It is no error: a worker may be started on demand.
@@ -179,7 +196,6 @@ class ChangeReview {
     EZ_ASSIGN(const FoundAgent reviewer, expected_reviewer(request.reviewer, *agent, data_));
     say("reviewer", reviewer.text);
     for (const auto& [title, text] : reviewer.details) say(title, text);
-    say("budget", "at most " + money_text(request.budget_microusd) + "; --no-review spends nothing");
     return {};
   }
 

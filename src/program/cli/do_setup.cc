@@ -9,6 +9,7 @@
 #include "cli/run_picture.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
+#include "jobs/defaults.h"
 #include "jobs/own_git.h"
 #include "orchestration/baseline.h"
 #include "orchestration/file/environment.h"
@@ -81,9 +82,9 @@ Status accept_description(const std::string& top, const std::string& file) {
 }
 
 // Whether it counts from now on. Whatever else the person has staged stays staged.
-Result<bool> deliver_description(std::ostream& out, const SetupOrder& order, const std::string& file) {
+Result<bool> deliver_description(std::ostream& out, const SetupOrder& order, const std::string& file,
+                                 bool asks) {
   const std::string path(orchestration::kEnvironmentFile);
-  const bool asks = !order.commits && order.request.asks_for_hosts;
   if (order.only_accepts) {
     if (!prompt_yes(out, "Use this description in this clone?")) return false;
     EZ_TRY(accept_description(order.top, file));
@@ -115,18 +116,22 @@ Result<bool> deliver_description(std::ostream& out, const SetupOrder& order, con
 
 Result<SetupEnd> set_project_up(Session& session, const Arguments& given, const SetupOrder& order) {
   EZ_TRY(check_description_is_free(order.top));
-  const Arguments arguments =
-      given.only({"server", "token-file", "ca-file", "data", "namespace", "plain", "json", "show"});
   std::ostream& out = given.has("json") ? session.err : session.out;
-  EZ_ASSIGN(const jobs::Job job, jobs::make_job(order.request, {}));
-  EZ_ASSIGN(std::string source, job_source(arguments, job));
-  MadeRun made = made_run_of("ez env setup", std::move(source));
+  Value body = job_body(order.request, order.top, {});
+  body.set("setup", Value::Map{{"hint", std::get<jobs::Setup>(order.request.work).wish}});
+  MadeRun made;
+  made.needs.agent_types = {order.request.agent};
+  made.start = [&](Api& api) -> Result<std::string> {
+    EZ_ASSIGN(const Value answer, send_job(api, body));
+    out << "budget   at most " << money_text(answer.int_or("budget_microusd", 0)) << std::endl;
+    return announce_job(session, given, body, answer);
+  };
   std::string file;
   made.sum_up = [&](Api& api, const std::string& run) { return sum_up_setup(out, api, run, file); };
   SetupEnd end;
-  EZ_ASSIGN(end.status, run_job(session, arguments, made, order.top, order.has_server));
+  EZ_ASSIGN(end.status, run_made(session, given, made));
   if (file.empty()) return end;
-  EZ_ASSIGN(end.is_accepted, deliver_description(out, order, file));
+  EZ_ASSIGN(end.is_accepted, deliver_description(out, order, file, may_ask_person(given)));
   if (const auto described = orchestration::parse_environment_file(file);
       described.ok() && described->product)
     out << "  ez preview RUN   starts the product with the changes of a later run" << std::endl;
@@ -151,23 +156,24 @@ Result<SetupEnd> offer_cure(Session& session, const Arguments& given, SetupOrder
                             const std::string& cause) {
   jobs::Request& request = order.request;
   if (const std::string what = consent_named_in(cause); !what.empty()) {
-    if (!request.asks_for_hosts) return SetupEnd{};
+    if (!may_ask_person(given)) return SetupEnd{};
     EZ_ASSIGN(const std::string data, Session::data_dir(given));
     EZ_ASSIGN(const bool is_allowed, offer_consent(session.out, data, order.top, what));
     return SetupEnd{kExitOk, is_allowed};
   }
   if (request.agent.empty()) return SetupEnd{};
-  if (!request.asks_for_hosts) {
+  request.work = jobs::Setup{};
+  const std::int64_t usual = jobs::defaults_of(request).budget_microusd;
+  if (!may_ask_person(given)) {
     if (!given.has("json")) {
       session.out << "  ez env setup --apply   has an agent set the project up, for at most "
-                  << money_text(jobs::kSetupBudgetMicrousd) << std::endl;
+                  << money_text(usual) << std::endl;
     }
     return SetupEnd{};
   }
-  request.work = jobs::Setup{};
+  request.reviewer.clear();
   request.pull_request = false;
-  if (request.budget_microusd == 0 || request.budget_microusd > jobs::kSetupBudgetMicrousd)
-    request.budget_microusd = jobs::kSetupBudgetMicrousd;
+  if (request.budget_microusd == 0 || request.budget_microusd > usual) request.budget_microusd = usual;
   session.out << "\nAn agent can set the project up (`ez env setup`). "
               << (order.only_accepts ? "The review" : "Your change") << " goes on afterwards.\n";
   const std::string question =

@@ -6,9 +6,8 @@
 namespace ez::cli {
 
 struct SetupOrder {
-  jobs::Request request;  // with a jobs::Setup, its agent and its budget
+  jobs::Request request;  // with a jobs::Setup and its agent
   std::string top;
-  bool has_server = false;    // as for run_job()
   bool commits = false;       // without a question
   bool only_accepts = false;  // the working tree and the branch stay as they are
 };

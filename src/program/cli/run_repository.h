@@ -15,5 +15,7 @@ void choose_repositories(const orchestration::Workflow& workflow, Value& inputs,
 // not count.
 void say_what_is_uncommitted(const orchestration::Workflow& workflow, const Value& inputs,
                              const std::string& file, bool is_taken, std::ostream& say);
+// The same for one repository.
+void say_uncommitted_in(const std::string& top, const std::string& file, bool is_taken, std::ostream& say);
 
 }  // namespace ez::cli

@@ -28,19 +28,10 @@ bool is_worth_going_on(const Value& run, const std::string& top) {
          (!has_merged || has_branch(top, std::string(run.string_or("branch", ""))));
 }
 
-Result<MadeRun> workflow_of_run(Api& api, const Value& run) {
-  EZ_ASSIGN(const Value registered, api.get("/v1/workflows/" + encode(run.string_or("workflow", "")) +
-                                            "?version=" + std::to_string(run.int_or("version", 0))));
-  MadeRun made = made_run_of("ez goal", std::string(registered.string_or("source", "")));
-  EZ_TRY(check_workflow(made.file));
-  return made;
-}
-
 }  // namespace
 
 Result<std::optional<SameGoal>> find_same_goal(Session& session, const Arguments& given,
-                                               const std::string& top,
-                                               const orchestration::Workflow* wanted) {
+                                               const std::string& top, const std::string& prompt) {
   std::optional<SameGoal> none;
   std::error_code failed;
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
@@ -59,11 +50,12 @@ Result<std::optional<SameGoal>> find_same_goal(Session& session, const Arguments
   const auto is_same = [&](const Value& run) {
     if (run.find("goal") == nullptr || (!principal.empty() && run.string_or("started_by", "") != principal))
       return false;
-    auto made = workflow_of_run(*api, run);
-    if (!made.ok()) return false;
-    same.made = std::move(*made);
-    return wanted == nullptr ||
-           same.made.file.parsed.workflow->tasks[0].prompt->source() == wanted->tasks[0].prompt->source();
+    const auto registered = api->get("/v1/workflows/" + encode(run.string_or("workflow", "")) +
+                                     "?version=" + std::to_string(run.int_or("version", 0)));
+    if (!registered.ok()) return false;
+    const auto parsed = orchestration::parse_workflow(registered->string_or("source", ""));
+    same.workflow = parsed.workflow;
+    return parsed.ok() && (prompt.empty() || same.workflow->tasks[0].prompt->source() == prompt);
   };
   const auto found = latest_run(*api, is_same);
   if (!found.ok() && found.error().retry()) return found.error();
@@ -73,8 +65,9 @@ Result<std::optional<SameGoal>> find_same_goal(Session& session, const Arguments
   return std::optional(std::move(same));
 }
 
-bool has_same_setup(const SameGoal& goal, const orchestration::Workflow& wanted) {
-  return goal_setup_text(wanted) == goal_setup_text(*goal.made.file.parsed.workflow);
+bool has_same_setup(const SameGoal& goal, std::string_view source) {
+  const auto wanted = orchestration::parse_workflow(source);
+  return wanted.ok() && goal_setup_text(*wanted.workflow) == goal_setup_text(*goal.workflow);
 }
 
 }  // namespace ez::cli

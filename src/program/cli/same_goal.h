@@ -10,15 +10,15 @@ namespace ez::cli {
 struct SameGoal {
   std::string run;
   bool is_live = false;
-  MadeRun made;  // its workflow
+  std::shared_ptr<const orchestration::Workflow> workflow;
 };
 
-// The caller's newest goal in the repository `top` with the description of `wanted`, or with any if that is
-// null. Nothing when it is met or rejected, has nothing to keep, or its branch is gone.
+// The caller's newest goal in the repository `top` with that `prompt`, or with any if it is
+// empty. Nothing when it is met or rejected, has nothing to keep, or its branch is gone.
 [[nodiscard]] Result<std::optional<SameGoal>> find_same_goal(Session& session, const Arguments& given,
                                                              const std::string& top,
-                                                             const orchestration::Workflow* wanted);
+                                                             const std::string& prompt);
 // Budget, deadline and --yes may differ.
-[[nodiscard]] bool has_same_setup(const SameGoal& goal, const orchestration::Workflow& wanted);
+[[nodiscard]] bool has_same_setup(const SameGoal& goal, std::string_view source);
 
 }  // namespace ez::cli

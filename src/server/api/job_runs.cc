@@ -5,7 +5,9 @@
 #include "api/mcp_calls.h"
 #include "api/run_starts.h"
 #include "api/shells.h"
+#include "api/workflows.h"
 #include "base/sha256.h"
+#include "config/agent_name.h"
 #include "config/repository_source.h"
 #include "config/text.h"
 #include "core/stored_workflow.h"
@@ -14,9 +16,11 @@
 #include "jobs/agents.h"
 #include "jobs/finding_fix.h"
 #include "jobs/review_target.h"
+#include "jobs/watched_review.h"
 #include "jobs/workflow_text.h"
 #include "models/gateway/gateway.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/job_workflow.h"
 #include "security/confinement.h"
 
 namespace ez::api {
@@ -81,6 +85,7 @@ Status limit_calling_agent(Context& context, const core::State& state, const Def
 }
 
 Result<jobs::Repository> look_at_job_repository(const Services& services, const JobOrder& order) {
+  if (order.found) return *order.found;  // the start of the run confines the repository
   const std::string& repository = order.repository;
   EZ_TRY(config::parse_repository_sources(repository));
   EZ_TRY(security::confine_repository(repository, services.repository_roots));
@@ -89,12 +94,25 @@ Result<jobs::Repository> look_at_job_repository(const Services& services, const 
   return jobs::look_at_repository(repository, order.with_changes);
 }
 
+Result<orchestration::AgentTypes> job_agent_types(const Services& services) {
+  return services.plan_types ? services.plan_types() : orchestration::builtin_agent_types();
+}
+
+// Workers apply `authors: middle` to tasks that name no model, and a goal's would inherit the planner's.
+Status separate_goal_authors(const Services& services, jobs::Request& wanted) {
+  auto* goal = std::get_if<jobs::Goal>(&wanted.work);
+  if (goal == nullptr || !goal->agents.empty()) return {};
+  EZ_ASSIGN(const orchestration::AgentTypes types, job_agent_types(services));
+  const config::AgentName planner = config::agent_name(wanted.agent);
+  if (types.middle_authors) goal->agents = {config::AgentName{planner.type, "", planner.effort}.text()};
+  return {};
+}
+
 Status choose_job_agent(const Context& context, JobStart& job) {
   const Services& services = context.services;
   jobs::Request& wanted = job.order.wanted;
   if (job.target && !wanted.review) return {};
-  EZ_ASSIGN(const orchestration::AgentTypes types,
-            services.plan_types ? services.plan_types() : orchestration::builtin_agent_types());
+  EZ_ASSIGN(const orchestration::AgentTypes types, job_agent_types(services));
   const auto chosen = jobs::choose_agent(wanted, types, job.served, [&](const std::string& model) {
     return services.gateway != nullptr && services.gateway->config_of(job.shell)->resolve(model).ok();
   });
@@ -124,7 +142,10 @@ void start_job_version(Context& context, const DeferredPtr& answer, const JobSta
     job->view.set("created", reply->created);
     answer->json(reply->created ? 201 : 200, job->view);
   };
-  if (const Status begun = begin_start(context, job->request, job->start, answer, started); !begun.ok())
+  orchestration::Labels labels;
+  if (job->order.of_run.valid()) labels.emplace_back(orchestration::kFixesLabel, to_text(job->order.of_run));
+  if (const Status begun = begin_start(context, job->request, job->start, answer, started, labels);
+      !begun.ok())
     answer->problem(begun.error());
 }
 
@@ -136,6 +157,9 @@ void register_job(Context& context, const DeferredPtr& answer, const JobStartPtr
   registered.set_namespace_(workflow.namespace_name);
   registered.set_canonical(orchestration::to_canonical(workflow));
   registered.set_source(source);
+  if (const Status shipped = add_shipped_files(context.services.blobs, job->order.files, registered);
+      !shipped.ok())
+    return answer->problem(shipped.error());
   // A request that is repeated has to start the same version, also when others have come in between.
   if (const std::uint32_t same = core::equal_version(job->versions, registered); same != 0)
     return start_job_version(context, answer, job, same);
@@ -163,19 +187,25 @@ Status begin_job(Context& context, const DeferredPtr& answer, const JobStartPtr&
   const jobs::Request& wanted = job->order.wanted;
   EZ_ASSIGN(const jobs::Repository repository,
             job->target ? job->target->repository : look_at_job_repository(context.services, job->order));
-  EZ_TRY(choose_job_agent(context, *job));
-  EZ_ASSIGN(const jobs::Job made, jobs::make_job(wanted, repository));
+  if (!job->order.found) EZ_TRY(choose_job_agent(context, *job));
+  EZ_TRY(separate_goal_authors(context.services, job->order.wanted));
+  const bool watches_pulls = !job->order.watch.empty() && jobs::record_of(wanted).is_review();
+  EZ_ASSIGN(jobs::Job made, watches_pulls ? jobs::watched_review_job(wanted, repository, job->name)
+                                          : jobs::make_job(wanted, repository));
+  if (!job->order.files.empty()) made.workflow.set("files", job->order.files_folder);
   const std::string source = jobs::workflow_text(made.workflow);
   const orchestration::ParsedWorkflow parsed = orchestration::parse_workflow(source);
   if (!parsed.ok()) return Error(Code::RequestInvalid, parsed.diagnostics.front().message);
   job->view = Value::Map{{"created", false}, {"notes", Value::List(made.notes.begin(), made.notes.end())}};
   if (job->target) job->view.set("notes", Value::List{"reviews " + job->target->text});
-  if (job->order.tells_terms) {
+  if (job->order.tells_terms || job->order.dry_run) {
     job->view.set("agent", wanted.agent);
     job->view.set("verify", jobs::check_of(wanted, repository));
     job->view.set("budget_microusd", wanted.budget_microusd);
   }
   if (job->order.dry_run) {
+    job->view.set("source", source);
+    if (!job->order.tells_terms) job->view.set("run", "");  // POST /v1/goals promises that member
     answer->json(200, job->view);
   } else {
     register_job(context, answer, job, *parsed.workflow, source);
@@ -224,10 +254,22 @@ Status admit_review(Context& context, const DeferredPtr& answer, const JobStartP
   review.reads_again = order.again;
   EZ_ASSIGN(const agents::Git git, agents::Git::open(order.repository));
   EZ_ASSIGN(const std::string tree, git.text({"rev-parse", review.commit + "^{tree}"}));
-  order.key = "job-" + sha256_hex(order.key + review.base + tree + review.asked) + "-";
+  if (!order.key.empty())
+    order.key = "job-" + sha256_hex(order.key + review.base + tree + review.asked) + "-";
   job->target = std::move(target);
   admit_job(context, answer, job);
   return {};
+}
+
+void admit_fix_of_review(Context& context, const DeferredPtr& answer, const JobStartPtr& job) {
+  const auto found = [&context, answer, job](const Cow<core::Run>& run) {
+    const orchestration::Workflow& workflow = run->definition();
+    if (workflow.job.is_review() && workflow.namespace_name == job->request.name_space())
+      return admit_job(context, answer, job);
+    answer->problem(
+        Error(Code::RequestInvalid, "of_run: " + to_text(run->id) + " is no review of this namespace"));
+  };
+  with_run(context, answer, job->order.of_run, security::Permission::kRunRead, found);
 }
 
 }  // namespace
@@ -236,18 +278,22 @@ Status start_job(Context& context, const Request& request, const DeferredPtr& an
   EZ_TRY(request.query.only({"namespace"}));
   if (!config::is_name(request.name_space())) return Error(Code::RequestInvalid, "namespace: must be a name");
   const auto job = std::make_shared<JobStart>();
-  job->name = jobs::workflow_name(order.wanted);
+  job->name = order.watch.empty() ? jobs::workflow_name(order.wanted) : order.watch;
   EZ_TRY(answer->permit(security::Permission::kWorkflowWrite, request.name_space(),
                         security::Object{job->name}));
-  EZ_TRY(answer->permit(security::Permission::kRunStart, request.name_space(),
-                        security::Object{job->name, answer->principal()}));
+  if (order.watch.empty()) {
+    EZ_TRY(answer->permit(security::Permission::kRunStart, request.name_space(),
+                          security::Object{job->name, answer->principal()}));
+  }
   job->request.query = request.query;
   job->request.headers = request.headers;
   job->start = Value::Map{{"workflow", job->name},
                           {"inputs", Value::Map{{"repo", order.repository}}},
                           {"with_changes", order.with_changes}};
   job->order = std::move(order);
-  if (std::holds_alternative<jobs::Review>(job->order.wanted.work)) {
+  if (job->order.of_run.valid()) {
+    admit_fix_of_review(context, answer, job);
+  } else if (std::holds_alternative<jobs::Review>(job->order.wanted.work) && !job->order.found) {
     transfer(context, answer, [&context, answer, job] {
       if (const Status found = admit_review(context, answer, job); !found.ok())
         answer->problem(found.error());

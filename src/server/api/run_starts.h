@@ -5,6 +5,7 @@
 #include <string>
 
 #include "api/context.h"
+#include "orchestration/labels.h"
 
 namespace ez::api {
 
@@ -12,9 +13,10 @@ namespace ez::api {
 using StartOutcome = std::function<void(const Result<core::Reply>&)>;
 
 // Starts the run that `body` describes. `answer` is only asked for permissions. With an error, `outcome` is
-// not called.
+// not called. `own_labels`: those that only the server may give.
 [[nodiscard]] Status begin_start(Context& context, const Request& request, const Value& body,
-                                 const DeferredPtr& answer, const StartOutcome& outcome);
+                                 const DeferredPtr& answer, const StartOutcome& outcome,
+                                 const orchestration::Labels& own_labels = {});
 
 // {"created":true,"run":"r12"}
 [[nodiscard]] std::string started_json(const core::Reply& reply);

@@ -41,9 +41,8 @@ void read_idempotency_key(const Request& request, Fields& fields, core::pb::Star
   if (!key.empty()) start.set_idempotency_key(std::move(key));
 }
 
-Status read_start_labels(Fields& fields, core::pb::StartRun& start) {
+Status read_start_labels(Fields& fields, orchestration::Labels labels, core::pb::StartRun& start) {
   const Value given = fields.map("labels");
-  orchestration::Labels labels;
   for (const auto& [name, value] : given.as_map()) {
     if (!value.is_string()) return Error(Code::RequestInvalid, "labels: the values are texts");
     if (name.starts_with(orchestration::kReservedLabels))
@@ -116,7 +115,7 @@ StartOutcome answer_start(const DeferredPtr& answer) {
 }  // namespace
 
 Status begin_start(Context& context, const Request& request, const Value& body, const DeferredPtr& answer,
-                   const StartOutcome& outcome) {
+                   const StartOutcome& outcome, const orchestration::Labels& own_labels) {
   Fields fields(body);
   core::pb::StartRun start;
   start.set_workflow(fields.need_line("workflow", 63));
@@ -131,7 +130,7 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
     if (!parsed) fields.fail("priority", "must be critical, high, normal, low or deferred");
     if (parsed) start.set_priority(static_cast<std::uint32_t>(*parsed) + 1);
   }
-  EZ_TRY(read_start_labels(fields, start));
+  EZ_TRY(read_start_labels(fields, own_labels, start));
   read_run_terms(fields, start);
   const Value inputs = fields.map("inputs");
   start.set_inputs(

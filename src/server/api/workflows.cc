@@ -1,7 +1,8 @@
 // Registered workflows: register, validate, list, show.
+#include "api/workflows.h"
+
 #include <algorithm>
 
-#include "api/context.h"
 #include "base/fields.h"
 #include "base/json.h"
 #include "config/text.h"
@@ -129,8 +130,7 @@ Status register_workflow(Context& context, Request& request, const DeferredPtr& 
       registered.set_namespace_(name_space);
       registered.set_canonical(orchestration::to_canonical(*parsed.workflow));
       registered.set_source(source);
-      EZ_TRY(read_files(files, registered));
-      EZ_TRY(check_files_stored(context.services.blobs, registered));
+      EZ_TRY(add_shipped_files(context.services.blobs, files, registered));
       propose(context, answer, std::move(command), [answer, parsed](const core::Reply& reply) {
         const std::string& name = parsed.workflow->name;
         answer->responder().header("Location", "/v1/workflows/" + name);
@@ -300,6 +300,12 @@ Status resolve_workflow(Context& context, Request& request, const DeferredPtr& a
 }
 
 }  // namespace
+
+Status add_shipped_files(const storage::BlobStore& blobs, const Value::List& files,
+                         core::pb::RegisterWorkflow& command) {
+  EZ_TRY(read_files(files, command));
+  return check_files_stored(blobs, command);
+}
 
 void add_workflow_routes(Router& router, Context& context) {
   // A source of kMaxSourceBytes as a JSON string. With its canonical form it must fit a command.

@@ -1,6 +1,7 @@
 // The workflow of `ez do --each` (orchestration/each_job.h).
 #include "base/ascii.h"
 #include "expression/expression.h"
+#include "jobs/defaults.h"
 #include "jobs/workflows.h"
 #include "orchestration/baseline.h"
 #include "orchestration/each_job.h"
@@ -52,7 +53,7 @@ class EachWorkflow {
       all.push_back(listing_task(list, {before}, round));
       if (round > each::kRounds) break;
       before = list;
-      if (round == 1 && asked_.asks) {
+      if (round == 1 && defaults_of(request_).asks_after_first) {
         all.push_back(approval_task(each::kGoOn, list, output_of(list, "count") + " > 0",
                                     "Items left: " + inserted(output_of(list, "count")) +
                                         ". Give them to other agents, to be changed like the first ones?"));

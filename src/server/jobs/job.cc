@@ -4,6 +4,7 @@
 #include "base/job_record.h"
 #include "base/value_members.h"
 #include "config/text.h"
+#include "jobs/defaults.h"
 #include "jobs/workflows.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/decode_selection.h"
@@ -38,25 +39,16 @@ Value common_workflow(const Request& request, const Repository& repository) {
   return workflow;
 }
 
-// Anybody may have written an issue, or the inputs of a planned workflow.
-bool has_only_own_text(const Request& request) {
-  const auto* goal = std::get_if<Goal>(&request.work);
-  return goal != nullptr ? goal->inputs.empty() : record_of(request).is_own_change();
-}
-
-Status add_agent_network(Value& workflow, const Request& request) {
+void add_agent_network(Value& workflow, const Request& request) {
+  const Defaults defaults = defaults_of(request);
   std::vector<std::string> entries = request.network;
-  if (std::erase(entries, "none") == 0 && has_only_own_text(request))
+  // The set-up gives the registries to its whole sandbox.
+  if (std::erase(entries, "none") == 0 && defaults.registries && !record_of(request).is_setup())
     entries.emplace_back(orchestration::kRegistries);
-  for (const std::string& entry : entries) {
-    if (const std::string problem = orchestration::agent_network_problem(entry); !problem.empty())
-      return Error(Code::InvalidArgument, "--network " + entry + ": " + problem);
-  }
-  if (entries.empty()) return {};
+  if (entries.empty()) return;
   set_within(workflow, "defaults", "agent_network", Value::List(entries.begin(), entries.end()));
-  if (request.asks_for_hosts && has_only_own_text(request))
+  if (defaults.asks_for_hosts)
     set_within(workflow, "defaults", "conversation", Value::Map{{"ask_for_hosts", true}});
-  return {};
 }
 
 Status check_reviewer_name(const Request& request) {
@@ -71,9 +63,17 @@ Status check_reviewer_name(const Request& request) {
 
 }  // namespace
 
+Status check_options(const Request& request) {
+  for (const std::string& entry : request.network) {
+    const std::string problem = entry == "none" ? "" : orchestration::agent_network_problem(entry);
+    if (!problem.empty()) return Error(Code::InvalidArgument, "--network " + entry + ": " + problem);
+  }
+  return check_reviewer_name(request);
+}
+
 Result<Job> make_job(const Request& request, const Repository& repository) {
   EZ_TRY(repository.described);
-  EZ_TRY(check_reviewer_name(request));
+  EZ_TRY(check_options(request));
   Job job{common_workflow(request, repository), {}};
   const std::string check = check_of(request, repository);
   if (const auto* asked = std::get_if<Goal>(&request.work)) {
@@ -99,7 +99,7 @@ Result<Job> make_job(const Request& request, const Repository& repository) {
   } else {
     add_merge_check(job.workflow, check);
   }
-  EZ_TRY(add_agent_network(job.workflow, request));
+  add_agent_network(job.workflow, request);
   if (!repository.note.empty()) job.notes.push_back(repository.note);
   return job;
 }

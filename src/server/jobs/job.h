@@ -13,8 +13,14 @@ namespace ez::jobs {
 
 inline constexpr std::size_t kMaxChanges = 20;
 inline constexpr std::size_t kMaxGoalDescription = 256 * 1024;
-inline constexpr std::int64_t kSetupBudgetMicrousd = 3'000'000;
-inline constexpr std::int64_t kReviewBudgetMicrousd = 3'000'000;
+
+enum class Asker : std::uint8_t {
+  kProgram,     // a caller of the API, or an agent through MCP
+  kPerson,      // follows the job, and answers at once
+  kDetached,    // a person who answers later
+  kUnattended,  // a command that may ask nobody
+};
+inline constexpr std::string_view kAskerWords[] = {"program", "person", "detached", "unattended"};
 
 struct Change {
   std::string sentence;
@@ -31,7 +37,6 @@ using Changes = std::vector<Change>;
 struct Each {
   std::string sentence;
   std::string command;
-  bool asks = false;  // a person approves the first agent's work and the price of the rest
 };
 
 // As Changes, for the issue in the inputs `title` and `body`. It always opens a pull request.
@@ -78,9 +83,9 @@ struct Request {
   std::int64_t budget_microusd = 0;   // 0: no limit
   bool pull_request = false;
   std::vector<std::string> network;  // more that its agents reach; with "none", not the registries
-  bool asks_for_hosts = false;       // a person is there to allow a refused host
-  bool review = true;                // a reviewer probes changes to code
-  std::string reviewer;              // empty: the worker chooses
+  Asker asker = Asker::kProgram;
+  bool review = true;    // a reviewer probes changes to code
+  std::string reviewer;  // empty: the worker chooses
 };
 
 struct Job {
@@ -90,6 +95,11 @@ struct Job {
 
 // Errors: INVALID_ARGUMENT, PAYLOAD_TOO_LARGE, REQUEST_INVALID, and those of planning::read_specs().
 [[nodiscard]] Result<Job> make_job(const Request& request, const Repository& repository);
+
+// What make_job() would refuse in the reviewer and the network. INVALID_ARGUMENT.
+[[nodiscard]] Status check_options(const Request& request);
+// The template of a goal's prompt, which is equal for equal goals. Errors: those of make_job().
+[[nodiscard]] Result<std::string> prompt_of(const Goal& goal);
 
 [[nodiscard]] JobRecord record_of(const Request& request);
 [[nodiscard]] std::string workflow_name(const Request& request);

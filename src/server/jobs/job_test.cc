@@ -10,6 +10,7 @@
 #include "base/value_members.h"
 #include "config/source_tree.h"
 #include "jobs/attachment.h"
+#include "jobs/defaults.h"
 #include "jobs/workflow_text.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/parse.h"
@@ -71,12 +72,50 @@ TEST(Job, AnIssueGetsRegistriesOnlyWhenTheyAreNamed) {
   EXPECT_EQ(make_job(requests[0], tested_repository()).error().code(), Code::InvalidArgument);
 }
 
+// For a program, a person, one who has detached, and nobody.
+template <typename T>
+std::vector<T> default_by_asker(decltype(Request::work) work, T Defaults::*member) {
+  Request request;
+  request.work = std::move(work);
+  std::vector<T> all;
+  for (const Asker asker : {Asker::kProgram, Asker::kPerson, Asker::kDetached, Asker::kUnattended}) {
+    request.asker = asker;
+    all.push_back(defaults_of(request).*member);
+  }
+  return all;
+}
+
+TEST(JobDefaults, OnlyAChangeOfACommandThatCannotAskHasNoBudget) {
+  const auto budget = &Defaults::budget_microusd;
+  EXPECT_THAT(default_by_asker(Changes(), budget), testing::ElementsAre(20'000'000, 20'000'000, 0, 0));
+  EXPECT_THAT(default_by_asker(Each(), budget), testing::Each(20'000'000));
+  EXPECT_THAT(default_by_asker(Goal(), budget), testing::Each(20'000'000));
+  EXPECT_THAT(default_by_asker(Issue(), budget), testing::Each(10'000'000));
+  EXPECT_THAT(default_by_asker(Review(), budget), testing::Each(3'000'000));
+  EXPECT_THAT(default_by_asker(jobs::Setup(), budget), testing::Each(3'000'000));
+}
+
+TEST(JobDefaults, UntrustedTextGetsNoNetworkAndOnlyPeopleAreAsked) {
+  Goal planned;
+  planned.inputs = {"topic"};
+  for (const auto member : {&Defaults::registries, &Defaults::asks_for_hosts}) {
+    EXPECT_THAT(default_by_asker(Issue(), member), testing::Each(false));
+    EXPECT_THAT(default_by_asker(Review(), member), testing::Each(false));
+    EXPECT_THAT(default_by_asker(planned, member), testing::Each(false));
+  }
+  EXPECT_THAT(default_by_asker(Changes(), &Defaults::registries), testing::Each(true));
+  EXPECT_THAT(default_by_asker(Changes(), &Defaults::asks_for_hosts),
+              testing::ElementsAre(false, true, true, false));
+  EXPECT_THAT(default_by_asker(Each(), &Defaults::asks_after_first),
+              testing::ElementsAre(false, true, false, false));
+}
+
 TEST(Job, ReviewersSteerAnAgentThatHasOnlyTheNamedHosts) {
   Request request;
   request.work = Changes{{"Fix it.", "", {}, ""}};
   request.agent = "claude";
   request.network = {"example.org"};
-  request.asks_for_hosts = true;
+  request.asker = Asker::kPerson;
   const auto parsed =
       orchestration::parse_workflow(workflow_text(make_job(request, tested_repository())->workflow));
   ASSERT_TRUE(parsed.ok());

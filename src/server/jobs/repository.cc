@@ -50,6 +50,14 @@ Repository look_at_tree(const project::FileTree& tree) {
   return repository;
 }
 
+Repository repository_tested_by(const std::string& check) {
+  Repository repository;
+  project::Project& project = repository.project.emplace();
+  project.verify = check;
+  if (!check.empty()) project.test = {check};
+  return repository;
+}
+
 Repository look_at_repository(const std::string& folder, bool with_changes) {
   const auto git = agents::Git::open(folder);
   if (!git.ok()) return look_at_tree(project::folder_tree(folder));

@@ -24,6 +24,8 @@ struct Repository {
 // Of a folder on this machine, which need not be a repository yet: its last commit, or its working tree.
 [[nodiscard]] Repository look_at_repository(const std::string& folder, bool with_changes = false);
 [[nodiscard]] Repository look_at_tree(const project::FileTree& tree);
+// One whose tests a client has found. `check`: empty if it has none.
+[[nodiscard]] Repository repository_tested_by(const std::string& check);
 // A sentence, if the .ez/environment.yaml of that working tree says something else than the text `used`.
 [[nodiscard]] std::string unused_description(const std::string& top, const std::string& used);
 // The same, where the person may have accepted a description.

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "expression/expression.h"
+#include "jobs/defaults.h"
 #include "jobs/workflows.h"
 #include "languages/ecosystem.h"
 #include "orchestration/file/agent_network.h"
@@ -14,7 +15,7 @@ void add_setup(Value& workflow, const Request& request, const Setup& setup) {
   // All registries, since the rules may have missed a language.
   std::set<std::string> hosts(request.network.begin(), request.network.end());
   const bool names_registries = hosts.erase(std::string(orchestration::kRegistries)) > 0;
-  if (hosts.erase("none") == 0 || names_registries) {
+  if ((hosts.erase("none") == 0 && defaults_of(request).registries) || names_registries) {
     for (const std::string_view registry : languages::list_of_all(&languages::Ecosystem::registry))
       hosts.emplace(registry);
   }

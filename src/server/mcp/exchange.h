@@ -25,7 +25,8 @@ struct Exchange {
   std::string revision;                                         // of the protocol, if the transport names one
   std::string console_url;                                      // for links; may be empty
   std::string agent;                                            // for a start that names none; may be empty
-  std::int64_t budget_microusd = config::kUsualBudgetMicrousd;  // of a run: the default and the maximum
+  std::int64_t budget_microusd = config::kUsualBudgetMicrousd;  // the most that an agent may give a run
+  bool is_budget_named = false;  // by the user; otherwise the server's defaults hold
   // Sends a JSON-RPC notification. May be empty.
   std::function<void(const Value&)> notify;
   // Sleeps. False as soon as nobody waits for the response any more.

@@ -64,6 +64,17 @@ Result<std::string> review_of_run(const Exchange& exchange, const std::string& i
   return report.text();
 }
 
+// The user's limit lowers a review's usual budget, and never raises it.
+Status limit_review_budget(const Exchange& exchange, Value& body) {
+  if (!exchange.is_budget_named) return {};
+  Value trial = body;
+  trial.set("dry_run", true);
+  EZ_ASSIGN(const Value usual, post_job(exchange, trial));
+  if (usual.int_or("budget_microusd", INT64_MAX) > exchange.budget_microusd)
+    body.set("cost_budget", static_cast<double>(exchange.budget_microusd) / 1e6);
+  return {};
+}
+
 }  // namespace
 
 bool is_finished_review(const Value& run) {
@@ -112,12 +123,12 @@ Result<std::string> review_tool(const ToolCall& call) {
       {"review", arguments.flag("probes", true)},
       {"verify", arguments.text("verify", kMaxArgumentBytes)},
       {"agent", agent.empty() ? exchange.agent : agent},
-      {"cost_budget", static_cast<double>(exchange.budget_microusd) / 1e6},
       {"again", arguments.flag("again", false)}};
   EZ_TRY(arguments.done());
   if (parse_run_id(target)) return review_of_run(exchange, target);
   EZ_ASSIGN(const Checkout checkout, find_checkout(exchange, repository));
   body.set("repository", checkout.repository);
+  EZ_TRY(limit_review_budget(exchange, body));
   EZ_ASSIGN(const Value answer, post_job(exchange, body));
   const std::string run(answer.string_or("run", ""));
   if (run.empty())

@@ -179,11 +179,13 @@ std::string next_after_end(const Value& run, Detail detail) {
   if (!has_work)
     return detail == Detail::kStatus ? "No file was changed. Call result for the summaries."
                                      : "Tell the user that no file was changed.";
-  const std::string fetch = run.string_or("repository", "").starts_with('/') ? "" : "ez fetch " + id + " && ";
+  const std::string command = run.string_or("repository", "").starts_with('/')
+                                  ? "ez apply " + id
+                                  : "ez fetch " + id + " && git merge " + branch;
   return std::string(detail == Detail::kStatus ? "Call result for the diff and the evidence. "
                                                : "Review the diff. ") +
-         (is_do_run(run) ? "To have it changed, call reply. " : "") + "To take the work: `" + fetch +
-         "git merge " + branch + "`";
+         (is_do_run(run) ? "To have it changed, call reply. " : "") + "To take the work of the branch " +
+         branch + ": `" + command + "`";
 }
 
 std::string next_step(const Exchange& exchange, const Value& run, Detail detail, bool asks) {

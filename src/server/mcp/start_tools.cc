@@ -35,15 +35,16 @@ Result<Job> read_job(const ToolCall& call) {
   Value::List tasks = read_job_tasks(arguments);
   const std::string agent = arguments.line("agent", kMaxNameBytes);
   const double limit = static_cast<double>(exchange.budget_microusd) / 1e6;
-  const double budget = arguments.real("budget_usd").value_or(limit);
+  const std::optional<double> named = arguments.real("budget_usd");
+  const double budget = named.value_or(limit);
   if (budget <= 0) arguments.fail("budget_usd", "must be above zero");
   const std::string repository = arguments.line("repository", kMaxPathBytes);
   Value body = Value::Map{{"goal", goal},
                           {"verify", arguments.text("verify", kMaxArgumentBytes)},
                           {"agent", agent.empty() ? exchange.agent : agent},
-                          {"cost_budget", budget},
                           {"with_changes", arguments.flag("with_changes", false)},
                           {"again", arguments.flag("again", false)}};
+  if (named || exchange.is_budget_named) body.set("cost_budget", budget);
   if (!arguments.flag("review", true)) body.set("review", false);  // an older server has no such field
   if (const std::string each = arguments.text("each", kMaxArgumentBytes); !each.empty())
     body.set("each", each);
@@ -73,9 +74,8 @@ std::string terms_text(const Job& job, const Value& answer) {
   }
   if (!job.uncommitted.empty()) {
     out += std::to_string(job.uncommitted.size()) + " uncommitted file(s) are " +
-           (job.body.bool_or("with_changes", false)
-                ? "included, as a commit on the run's branch. Commit them before you merge it.\n"
-                : "left out; with_changes includes them.\n");
+           (job.body.bool_or("with_changes", false) ? "included, as a commit on the run's branch.\n"
+                                                    : "left out; with_changes includes them.\n");
   }
   for (std::size_t i = 0; i < std::min(job.uncommitted.size(), kMaxNamedFiles); ++i)
     data += "uncommitted: " + printable(job.uncommitted[i]) + "\n";

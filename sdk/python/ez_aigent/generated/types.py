@@ -944,6 +944,18 @@ ForgetKnowledgeBody = TypedDict("ForgetKnowledgeBody", {
     "id": NotRequired["str"],
     "repository": NotRequired["str"],
 })
+FoundByClient_Change = TypedDict("FoundByClient_Change", {
+    "base": "str",
+    "commit": "str",
+    "description": NotRequired["str"],
+    "name": NotRequired["str"],
+    "untrusted": NotRequired["bool"],
+})
+FoundByClient = TypedDict("FoundByClient", {
+    "agent": NotRequired["str"],
+    "change": NotRequired["FoundByClient_Change"],
+    "check": NotRequired["str"],
+})
 GatewayKey = TypedDict("GatewayKey", {
     "budget_microusd": "int",
     "created_by": "str",
@@ -3118,27 +3130,44 @@ StartBatchBody = TypedDict("StartBatchBody", {
     "where": NotRequired["StartBatchBody_Where"],
 })
 StartGoalAnswer = TypedDict("StartGoalAnswer", {
+    "agent": NotRequired["str"],
+    "budget_microusd": NotRequired["int"],
     "created": "bool",
     "notes": "list[str]",
     "run": "str",
+    "source": NotRequired["str"],
+    "verify": NotRequired["str"],
 })
 StartGoalBody = TypedDict("StartGoalBody", {
     "agent": NotRequired["str"],
     "agents": NotRequired["list[str]"],
+    "asker": NotRequired["Literal['program', 'person', 'detached', 'unattended']"],
     "cost_budget": NotRequired["float"],
     "deadline": NotRequired["str"],
     "description": NotRequired["str"],
+    "dry_run": NotRequired["bool"],
     "files": NotRequired["dict[str, str]"],
+    "found": NotRequired["FoundByClient"],
+    "network": NotRequired["list[str]"],
     "pull_request": NotRequired["bool"],
     "repository": "str",
     "review": NotRequired["bool"],
     "reviewer": NotRequired["str"],
     "suite": NotRequired["str"],
+    "unchecked": NotRequired["bool"],
+    "with_changes": NotRequired["bool"],
     "yes": NotRequired["bool"],
 })
 StartJobBody_Change = TypedDict("StartJobBody_Change", {
     "request": NotRequired["str"],
     "target": NotRequired["str"],
+})
+StartJobBody_Files_Item = TypedDict("StartJobBody_Files_Item", {
+    "name": "str",
+    "sha256": "str",
+})
+StartJobBody_Setup = TypedDict("StartJobBody_Setup", {
+    "hint": NotRequired["str"],
 })
 StartJobBody_Tasks_Item = TypedDict("StartJobBody_Tasks_Item", {
     "after": NotRequired["list[str]"],
@@ -3146,20 +3175,36 @@ StartJobBody_Tasks_Item = TypedDict("StartJobBody_Tasks_Item", {
     "prompt": "str",
     "verify": NotRequired["str"],
 })
+StartJobBody_Watch = TypedDict("StartJobBody_Watch", {
+    "allow": NotRequired["list[str]"],
+    "pull_requests": NotRequired["bool"],
+    "workflow": "str",
+})
 StartJobBody = TypedDict("StartJobBody", {
     "again": NotRequired["bool"],
     "agent": NotRequired["str"],
+    "anew": NotRequired["bool"],
+    "asker": NotRequired["Literal['program', 'person', 'detached', 'unattended']"],
     "change": NotRequired["StartJobBody_Change"],
     "cost_budget": NotRequired["float"],
     "dry_run": NotRequired["bool"],
     "each": NotRequired["str"],
+    "files": NotRequired["list[StartJobBody_Files_Item]"],
+    "files_folder": NotRequired["str"],
     "fixes": NotRequired["str"],
+    "found": NotRequired["FoundByClient"],
     "goal": NotRequired["str"],
+    "network": NotRequired["list[str]"],
+    "of_run": NotRequired["str"],
+    "pull_request": NotRequired["bool"],
     "repository": "str",
     "review": NotRequired["bool"],
     "reviewer": NotRequired["str"],
+    "setup": NotRequired["StartJobBody_Setup"],
     "tasks": NotRequired["list[StartJobBody_Tasks_Item]"],
+    "unchecked": NotRequired["bool"],
     "verify": NotRequired["str"],
+    "watch": NotRequired["StartJobBody_Watch"],
     "with_changes": NotRequired["bool"],
 })
 StartRunBody = TypedDict("StartRunBody", {
@@ -3195,6 +3240,7 @@ StartedJob = TypedDict("StartedJob", {
     "created": "bool",
     "notes": NotRequired["list[str]"],
     "run": NotRequired["str"],
+    "source": NotRequired["str"],
     "verify": NotRequired["str"],
 })
 Status = TypedDict("Status", {

@@ -1199,6 +1199,26 @@ export type ForgetKnowledgeBody = {
   repository?: string;
 };
 
+export type FoundByClient = {
+  /** In place of the request's agent. Only a review may have none. */
+  agent?: string;
+  /** Required for a review, in place of its target. */
+  change?: {
+    /** A full commit id. */
+    base: string;
+    /** Likewise. */
+    commit: string;
+    /** What its author says of it. */
+    description?: string;
+    /** The same in each review of this change. */
+    name?: string;
+    /** It comes from a fork. */
+    untrusted?: boolean;
+  };
+  /** The project's tests; empty: it has none. */
+  check?: string;
+};
+
 export type GatewayKey = {
   budget_microusd: number;
   created_by: string;
@@ -3916,10 +3936,16 @@ export type StartBatchBody = {
 };
 
 export type StartGoalAnswer = {
+  agent?: string;
+  budget_microusd?: number;
   created: boolean;
   /** What was not understood in the files, with path and line. */
   notes: Array<string>;
+  /** Empty in a dry run. */
   run: string;
+  /** Of a dry run, like the next three: the workflow. */
+  source?: string;
+  verify?: string;
 };
 
 export type StartGoalBody = {
@@ -3927,14 +3953,21 @@ export type StartGoalBody = {
   agent?: string;
   /** Those that do the work; absent: the planner's. */
   agents?: Array<string>;
+  /** Chooses the defaults. A person follows the job, a detached one answers later, and an unattended command asks nobody. */
+  asker?: "program" | "person" | "detached" | "unattended";
   /** Dollars. */
   cost_budget?: number;
   /** Such as 24h. */
   deadline?: string;
   /** What is wanted; at most 256 KiB. May be left out with files. */
   description?: string;
+  /** Starts nothing, and returns the workflow. */
+  dry_run?: boolean;
   /** Specifications by their path in the repository, .ez/requirements.md too. */
   files?: Record<string, string>;
+  found?: FoundByClient;
+  /** More hosts for the agents; with `none`, not the package registries. */
+  network?: Array<string>;
   pull_request?: boolean;
   /** A path on the server, or an address. It needs a commit. */
   repository: string;
@@ -3944,6 +3977,10 @@ export type StartGoalBody = {
   reviewer?: string;
   /** The project's tests. */
   suite?: string;
+  /** Runs no check, even if the project has tests. */
+  unchecked?: boolean;
+  /** Includes uncommitted changes. */
+  with_changes?: boolean;
   /** The planner's defaults and its plan need no person. */
   yes?: boolean;
 };
@@ -3953,6 +3990,10 @@ export type StartJobBody = {
   again?: boolean;
   /** A type, or type/model; absent: the first that a worker can run. */
   agent?: string;
+  /** Starts a new run even while an equal one is live. */
+  anew?: boolean;
+  /** Chooses the defaults. A person follows the job, a detached one answers later, and an unattended command asks nobody. */
+  asker?: "program" | "person" | "detached" | "unattended";
   /** In place of tasks: reviews a change of a repository on the server, as `ez review` does. If no file differs, the answer has no run. */
   change?: {
     /** What the change is meant to do; absent: its commit messages. */
@@ -3960,22 +4001,40 @@ export type StartJobBody = {
     /** A branch, a commit or a range; absent: the current branch with its uncommitted changes. */
     target?: string;
   };
-  /** Dollars. */
+  /** Dollars. Absent: 3 for a review or a set-up, 10 for an issue, no limit for the tasks of a detached or unattended asker, and otherwise 20. */
   cost_budget?: number;
-  /** Only validates. */
+  /** Starts nothing, and returns the workflow. */
   dry_run?: boolean;
   /** With one task: a command that lists the items that are left, as in `ez do --each`. */
   each?: string;
+  /** Stored artifacts, which the agents find in /ez/files. */
+  files?: Array<{
+    name: string;
+    sha256: string;
+  }>;
+  /** Where the workflow, once saved, looks for those files. */
+  files_folder?: string;
   /** In place of tasks: the key of a finding of the latest review of a change that is checked out in the repository. */
   fixes?: string;
+  found?: FoundByClient;
   /** In place of tasks. */
   goal?: string;
+  /** More hosts for the agents; with `none`, not the package registries. */
+  network?: Array<string>;
+  /** With fixes: the review that has the finding. The new run gets it as the label ez/fixes. */
+  of_run?: string;
+  /** Pushes the branch and opens a pull request. */
+  pull_request?: boolean;
   /** A path on the server, or an address. */
   repository: string;
   /** A reviewer probes changes to code. */
   review?: boolean;
   /** Its agent type; absent: the author's. */
   reviewer?: string;
+  /** In place of tasks: an agent proposes .ez/environment.yaml, as in `ez env setup`. */
+  setup?: {
+    hint?: string;
+  };
   /** At most 20, with 60,000 bytes of prompts together. */
   tasks?: Array<{
     /** The ids of its dependencies. */
@@ -3985,8 +4044,19 @@ export type StartJobBody = {
     /** An additional check. */
     verify?: string;
   }>;
+  /** Runs no check, even if the project has tests. */
+  unchecked?: boolean;
   /** The check; absent: the tests found in the working tree. Required without one. */
   verify?: string;
+  /** In place of tasks, with dry_run and found: the workflow for a trigger on issues or tickets. */
+  watch?: {
+    /** Whose reviews of an issue's pull request count. */
+    allow?: Array<string>;
+    /** It reviews pull requests instead. */
+    pull_requests?: boolean;
+    /** Its name. */
+    workflow: string;
+  };
   /** Includes uncommitted changes. */
   with_changes?: boolean;
 };
@@ -4037,6 +4107,8 @@ export type StartedJob = {
   notes?: Array<string>;
   /** Absent in a dry run. */
   run?: string;
+  /** Of a dry run: the workflow. */
+  source?: string;
   /** Empty when no tests were found. */
   verify?: string;
 };

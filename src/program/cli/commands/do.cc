@@ -17,10 +17,8 @@
 #include "cli/repository.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
-#include "config/usual_budget.h"
 #include "jobs/checkout.h"
 #include "jobs/finding_fix.h"
-#include "sandbox/files.h"
 
 namespace ez::cli {
 namespace {
@@ -42,6 +40,7 @@ struct DoJob {
   jobs::Request request;
   jobs::Repository repository;
   std::string check;
+  bool with_changes = false;
 };
 
 Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const std::string& run,
@@ -70,32 +69,39 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
   return kExitOk;
 }
 
-// Its attachments are the `files` of its workflow, beside the file of --save or in a temporary folder.
-Result<MadeRun> made_with_attachments(const Arguments& given, jobs::Job job, const DoMessage& message,
-                                      std::optional<agents::TemporaryFolder>& temporary) {
-  std::filesystem::path folder;
-  if (!message.attachments.empty()) {
-    if (!given.has("save") && temporary.emplace("attached").path().empty())
-      return Error(Code::IoFailed, "there is no temporary folder");
+// `fixes` and `of-run` are given by `ez review`: the key of a finding, and the run that has it.
+Result<std::string> start_changes(Session& session, const Arguments& given, Api& api, const std::string& top,
+                                  const DoJob& about, const DoMessage& message) {
+  Value body = job_body(about.request, top, about.repository);
+  Value::List tasks;
+  for (const jobs::Change& change : message.changes)
+    tasks.emplace_back(Value::Map{{"prompt", change.sentence}});
+  body.set("tasks", std::move(tasks));
+  body.set("each", given.text("each"));
+  body.set("fixes", given.text("fixes"));
+  body.set("of_run", given.text("of-run"));
+  body.set("with_changes", about.with_changes);
+  EZ_ASSIGN(Value::List files, upload_attachments(api, message));
+  body.set("files", std::move(files));
+  if (given.has("save")) {
     std::error_code failed;
-    folder = std::filesystem::absolute(
-        temporary ? temporary->path() + "/attached" : given.text("save") + ".files", failed);
-    EZ_TRY(write_attachments(message, folder));
-    job.workflow.set("files", folder.filename().string());
+    const auto folder = std::filesystem::absolute(given.text("save") + ".files", failed);
+    if (!message.attachments.empty()) EZ_TRY(write_attachments(message, folder));
+    body.set("files_folder", folder.filename().string());
+    EZ_TRY(draft_job(api, given, body));
   }
-  EZ_ASSIGN(std::string source, job_source(given, job));
-  MadeRun made = made_run_of(given.text("save", "ez do"), std::move(source));
-  made.file.folder = folder.parent_path();
-  return made;
+  EZ_ASSIGN(const Value answer, send_job(api, body));
+  say_job_budget(session, given, answer.int_or("budget_microusd", 0));
+  return announce_job(session, given, body, answer);
 }
 
 // The last commit has none of what the person is in the middle of.
-Status heed_stopped_operation(Session& session, const Arguments& given, const std::string& top) {
+Status heed_stopped_operation(Session& session, const std::string& top, bool with_changes) {
   const auto git = agents::Git::open(top);  // the start of the run tells what is wrong with it
   const std::string operation(git.ok() ? jobs::stopped_operation(*git) : "");
   if (operation.empty()) return {};
   EZ_ASSIGN(const std::vector<std::string> unmerged, jobs::conflicting_files(*git));
-  if (unmerged.empty() || given.has("with-changes")) {
+  if (unmerged.empty() || with_changes) {
     session.err << "note: a " << operation << " is under way; `git " << operation
                 << " --continue` is left to you.\n";
     return {};
@@ -106,20 +112,26 @@ Status heed_stopped_operation(Session& session, const Arguments& given, const st
           operation + " first.");
 }
 
-Result<int> run_changes_of(Session& session, const Arguments& given, const std::string& top,
-                           const DoMessage& message) {
+Result<int> run_do(Session& session, const Arguments& given) {
+  EZ_ASSIGN(const std::string top, repository_here());
   DoJob about;
+  DoMessage message;
+  if (given.has("fixes")) {
+    EZ_ASSIGN(const jobs::FindingFix fix, jobs::fix_of_finding(top, given.text("fixes")));
+    about.with_changes = fix.with_changes;
+  } else {
+    EZ_ASSIGN(message, read_do_message(given, top, session.err));
+    about.with_changes = given.has("with-changes");
+  }
   // After piped text is read, standard input is the terminal, at which a host can be asked for.
   const bool asks = may_ask_for_budget(given);
-  EZ_ASSIGN(about.request,
-            read_job_options(given, asks || given.has("each") ? config::kUsualBudgetMicrousd : 0));
-  about.request.work = message.changes;
+  EZ_ASSIGN(about.request, read_job_options(given));
   if (given.has("each")) {
     if (message.changes.size() != 1 || given.has("continue") || given.has("run"))
       return Error(Code::InvalidArgument, "--each goes with one sentence, and not with --continue",
                    "`ez retry RUN` takes the items that an earlier job has left.");
-    about.request.work = jobs::Each{message.changes[0].sentence, given.text("each"),
-                                    about.request.asks_for_hosts && !given.has("detach")};
+    if (given.text("each").empty())
+      return Error(Code::InvalidArgument, "--each needs the command that lists the items");
   }
   std::optional<EarlierJob> earlier;
   if (given.has("continue") || given.has("run")) {
@@ -133,15 +145,15 @@ Result<int> run_changes_of(Session& session, const Arguments& given, const std::
   if (given.has("apply") || given.has("squash") || given.has("signoff")) apply = applying_of(given, top);
   if (apply && (about.request.pull_request || given.has("detach")))
     return Error(Code::InvalidArgument, "--apply goes together with neither --pr nor --detach");
-  if (!earlier) EZ_TRY(heed_stopped_operation(session, given, top));
-  if (apply && !given.has("with-changes")) EZ_TRY(prepare_applying(*apply));
+  if (!earlier) EZ_TRY(heed_stopped_operation(session, top, about.with_changes));
+  if (apply && !about.with_changes) EZ_TRY(prepare_applying(*apply));
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
   const auto say = [&](std::string_view title, const std::string& text) {
     if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
   };
 
   const auto find_check = [&]() -> Status {
-    if (!earlier || apply) about.repository = jobs::look_at_repository(top, given.has("with-changes"));
+    if (!earlier || apply) about.repository = jobs::look_at_repository(top, about.with_changes);
     EZ_TRY(about.repository.described);
     if (!about.repository.note.empty()) session.err << "note: " << about.repository.note << "\n";
     about.check = jobs::check_of(about.request, about.repository);
@@ -149,6 +161,7 @@ Result<int> run_changes_of(Session& session, const Arguments& given, const std::
       return Error(Code::InvalidArgument, "--apply needs a check, and no tests were found",
                    "Name one with --verify; `--verify true` applies the work unchecked.");
     }
+    if (earlier) return {};
     say("check", !about.check.empty() ? about.check
                  : about.repository.has_only_steps
                      ? "the steps that `ez env show` lists; no tests were found"
@@ -162,8 +175,10 @@ Result<int> run_changes_of(Session& session, const Arguments& given, const std::
   EZ_ASSIGN(const FoundAgent agent, earlier
                                         ? find_agent(given.text("agent", earlier->agent), data, server.get())
                                         : find_author(given.text("agent"), data, server.get()));
-  say("agent", agent.text);
-  for (const auto& [title, text] : agent.details) say(title, text);
+  if (!earlier || given.has("agent")) {
+    say("agent", agent.text);
+    for (const auto& [title, text] : agent.details) say(title, text);
+  }
   EZ_TRY(find_named_reviewer(about.request, data, server.get()));
   const bool is_local = !server || server->has_own_shell();
   if (is_local) EZ_TRY(prepare_sign_in(agent, data));
@@ -175,44 +190,28 @@ Result<int> run_changes_of(Session& session, const Arguments& given, const std::
     };
     return follow_up_job(session, given, *earlier, message, top, ending);
   }
-  say_job_budget(session, given, about.request.budget_microusd);
+  EZ_TRY(jobs::check_options(about.request));  // before a server is started
   std::optional<std::string> cause;
-  const auto run_changes = [&]() -> Result<int> {
-    EZ_ASSIGN(jobs::Job job, jobs::make_job(about.request, about.repository));
-    std::optional<agents::TemporaryFolder> temporary;
-    EZ_ASSIGN(MadeRun made, made_with_attachments(given, std::move(job), message, temporary));
-    made.asks_for_budget = [asks](const std::string&) { return asks; };
-    made.sum_up = [&](Api& api, const std::string& run) {
-      Result<int> summed = sum_up(session, given, api, run, about, apply);
-      if (summed.ok() && *summed != kExitOk) cause = why_check_cannot_run(api, run);
-      return summed;
-    };
-    return run_job(session, given, made, top, !is_local);
+  MadeRun made;
+  made.needs = needs_of_job(about.request, is_local);
+  made.start = [&](Api& api) { return start_changes(session, given, api, top, about, message); };
+  made.asks_for_budget = [asks](const std::string&) { return asks; };
+  made.sum_up = [&](Api& api, const std::string& run) {
+    Result<int> summed = sum_up(session, given, api, run, about, apply);
+    if (summed.ok() && *summed != kExitOk) cause = why_check_cannot_run(api, run);
+    return summed;
   };
   for (int cures = 0;; ++cures) {
     cause.reset();
-    EZ_ASSIGN(const int status, run_changes());
+    EZ_ASSIGN(const int status, run_made(session, given, made));
     // The set-up is about the project's own checks.
     if (!cause || about.request.verify || cures == kMaxCures) return status;
-    EZ_ASSIGN(const SetupEnd setup, offer_cure(session, given, {about.request, top, !is_local}, *cause));
+    EZ_ASSIGN(const SetupEnd setup, offer_cure(session, given, {about.request, top}, *cause));
     if (!setup.is_accepted) return setup.status == kExitOk ? status : setup.status;
     session.out << "\n";
     if (apply) EZ_TRY(prepare_applying(*apply));
     EZ_TRY(find_check());
   }
-}
-
-// `fixes` is given by `ez review`, and is the key of a finding.
-Result<int> run_do(Session& session, const Arguments& given) {
-  EZ_ASSIGN(const std::string top, repository_here());
-  if (!given.has("fixes")) {
-    EZ_ASSIGN(const DoMessage message, read_do_message(given, top, session.err));
-    return run_changes_of(session, given, top, message);
-  }
-  EZ_ASSIGN(const jobs::FindingFix fix, jobs::fix_of_finding(top, given.text("fixes")));
-  Arguments arguments = given;
-  if (fix.with_changes) arguments.add("with-changes", "");
-  return run_changes_of(session, arguments, top, {{fix.change}, {}});
 }
 
 }  // namespace

@@ -12,18 +12,16 @@ Result<int> run_env_setup(Session& session, const Arguments& given) {
   order.top = repository_of(".");
   if (order.top.empty() || !has_commit(order.top)) return no_commit_here(order.top);
   order.commits = given.has("apply");
-  EZ_ASSIGN(order.request, read_job_options(given, jobs::kSetupBudgetMicrousd));
+  EZ_ASSIGN(order.request, read_job_options(given));
   order.request.work = jobs::Setup{given.text("HINT")};
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
   EZ_ASSIGN(const FoundAgent agent, find_agent(given.text("agent"), data, server.get()));
   order.request.agent = job_agent_name(agent);
-  order.has_server = server && !server->has_own_shell();
-  if (!order.has_server) EZ_TRY(prepare_sign_in(agent, data));
+  if (!server || server->has_own_shell()) EZ_TRY(prepare_sign_in(agent, data));
 
   auto lines = agent.details;
   lines.emplace(lines.begin(), "agent", agent.text);
-  lines.emplace_back("budget", "at most " + money_text(order.request.budget_microusd));
   for (const auto& [title, text] : lines)
     (given.has("json") ? session.err : session.out) << padded(title, 9) << printable(text) << std::endl;
   EZ_ASSIGN(const SetupEnd end, set_project_up(session, given, order));

@@ -6,7 +6,6 @@
 #include "base/sha256.h"
 #include "cli/commands/forge.h"
 #include "cli/do_job.h"
-#include "cli/older_server.h"
 #include "cli/repository.h"
 #include "cli/text.h"
 #include "config/repository_source.h"
@@ -18,8 +17,6 @@
 
 namespace ez::cli {
 namespace {
-
-constexpr std::int64_t kIssueBudgetMicrousd = 10'000'000;
 
 // In the clone here, or else in one that is made with the person's own credentials.
 Result<jobs::Repository> look_at_watched(const std::string& top, const std::string& address) {
@@ -67,17 +64,10 @@ Status refuse_second_repository(Api& api, const std::string& name, const std::st
 }
 
 // Gives the trigger.
-Result<Value> register_watch(Api& api, const Arguments& arguments, const std::string& name,
-                             const jobs::Job& job, const Value& source, std::ostream& notes) {
+Result<Value> register_watch(Api& api, const std::string& name, const Value& draft, const Value& source) {
   EZ_ASSIGN(const std::string name_space, api.name_space());
-  EZ_ASSIGN(const std::string text, job_source(arguments, job));
-  WorkflowFile file = made_run_of(name, text).file;
-  while (true) {
-    const auto registered =
-        api.post("/v1/workflows", Value::Map{{"source", file.source}, {"namespace", name_space}});
-    if (registered.ok()) break;
-    EZ_ASSIGN(file, for_older_server(file, registered.error(), notes));
-  }
+  EZ_TRY(api.post("/v1/workflows",
+                  Value::Map{{"source", draft.string_or("source", "")}, {"namespace", name_space}}));
   const Value inputs = source.string_or("on", "") == "pull_request"
                            ? jobs::watched_review_inputs()
                            : Value(Value::Map{{"repo", "${{ event.repository }}"},
@@ -134,7 +124,7 @@ Result<int> watch_pull_requests(Session& session, const Arguments& arguments, co
                                 const std::string& given) {
   if (arguments.has("label") || arguments.has("network"))
     return Error(Code::InvalidArgument, "--label and --network are for issues, not for --pull-requests");
-  EZ_ASSIGN(jobs::Request request, read_job_options(arguments, jobs::kReviewBudgetMicrousd));
+  EZ_ASSIGN(jobs::Request request, read_job_options(arguments));
   EZ_ASSIGN(const std::int64_t per_day,
             arguments.number("per-day", forge::kUsualReviewsPerDay, 1, forge::kMaxReviewsPerDay));
   const std::vector<std::string> allow = arguments.list("allow");
@@ -145,17 +135,19 @@ Result<int> watch_pull_requests(Session& session, const Arguments& arguments, co
   EZ_ASSIGN(const jobs::Repository repository, repository_with_check(request, top, address));
   EZ_ASSIGN(const std::string reviewer, choose_watch_reviewer(*api, arguments, request));
   const std::string name = watch_name(address, "pull,requests");  // no label has a comma
-  EZ_ASSIGN(const jobs::Job job, jobs::watched_review_job(request, repository, name));
+  Value body = job_body(request, address, repository);
+  body.set("watch", Value::Map{{"workflow", name}, {"pull_requests", true}});
+  EZ_ASSIGN(const Value draft, draft_job(*api, arguments, body));
   const Value source(Value::Map{{"on", "pull_request"},
                                 {"repository", address},
                                 {"per_day", per_day},
                                 {"allow", Value::List(allow.begin(), allow.end())}});
-  EZ_TRY(register_watch(*api, arguments, name, job, source, session.err));
+  EZ_TRY(register_watch(*api, name, draft, source));
   report.set("name", name);
   print_findings(session, arguments, report);
   if (arguments.has("json")) return kExitOk;
   session.out << "\ncheck    " << printable(jobs::check_of(request, repository)) << "\nreviewer "
-              << printable(reviewer) << "\nbudget   " << money_text(request.budget_microusd)
+              << printable(reviewer) << "\nbudget   " << money_text(draft.int_or("budget_microusd", 0))
               << " for each of at most " << per_day << " reviews a day\n\nez reviews the pull requests of "
               << printable(address) << "; a stranger's when you comment `/ez review`.\n`ez trigger remove "
               << name << "` stops that.\n";
@@ -173,7 +165,7 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(Value source, read_watch_cause(arguments));
   const std::string cause = watch_cause(source);
   const bool of_tickets = arguments.has("PROJECT");
-  EZ_ASSIGN(jobs::Request request, read_job_options(arguments, kIssueBudgetMicrousd));
+  EZ_ASSIGN(jobs::Request request, read_job_options(arguments));
   const std::vector<std::string> reviewers = arguments.list(of_tickets ? "reviewer" : "allow");
   if (of_tickets) request.reviewer.clear();  // there, --reviewer names people
   EZ_ASSIGN(const auto api, session.connect(arguments));
@@ -199,19 +191,21 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   EZ_TRY(find_named_reviewer(request, data, api.get(), /*for_issues=*/true));
   const std::string watched(source.string_or("tracker", address));
   const std::string name = watch_name(watched, cause);
-  request.work = jobs::Issue{name, reviewers};
-  EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, repository));
-  for (const std::string& note : job.notes) session.err << "note: " << printable(note) << "\n";
+  if (!repository.note.empty()) session.err << "note: " << repository.note << "\n";
   if (of_tickets) EZ_TRY(refuse_second_repository(*api, name, address));
+  Value body = job_body(request, address, repository);
+  body.set("watch",
+           Value::Map{{"workflow", name}, {"allow", Value::List(reviewers.begin(), reviewers.end())}});
+  EZ_ASSIGN(const Value draft, draft_job(*api, arguments, body));
   source.set("repository", address);
   if (!of_tickets)
     EZ_TRY(api->post("/v1/forges/labels", Value::Map{{"repository", address}, {"name", cause}}));
-  EZ_ASSIGN(const Value trigger, register_watch(*api, arguments, name, job, source, session.err));
+  EZ_ASSIGN(const Value trigger, register_watch(*api, name, draft, source));
   report.set("name", name);
   print_findings(session, arguments, report);
   if (arguments.has("json")) return kExitOk;
   session.out << "\ncheck    " << printable(jobs::check_of(request, repository)) << "\nagent    "
-              << printable(agent.text) << "\nbudget   " << money_text(request.budget_microusd)
+              << printable(agent.text) << "\nbudget   " << money_text(draft.int_or("budget_microusd", 0))
               << (of_tickets ? " for each ticket\n" : " for each issue\n") << ticket_states_text(trigger)
               << (of_tickets ? "\nGive a ticket of " : "\nGive an issue of ") << printable(watched) << " the "
               << (arguments.has("assignee") ? "assignee" : source.string_or("on", "")) << " "

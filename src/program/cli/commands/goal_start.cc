@@ -1,7 +1,9 @@
 // ez goal: from a description or a specification to a branch on which its requirements hold.
 #include <algorithm>
+#include <iterator>
 
 #include "base/ascii.h"
+#include "base/value_members.h"
 #include "cli/agent_types_file.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
@@ -16,8 +18,6 @@
 #include "cli/same_goal.h"
 #include "cli/text.h"
 #include "cli/view_items.h"
-#include "config/agent_name.h"
-#include "config/usual_budget.h"
 #include "jobs/agents.h"
 #include "orchestration/goal/goal.h"
 
@@ -25,7 +25,7 @@ namespace ez::cli {
 namespace {
 
 Result<jobs::Request> read_goal_request(const Arguments& given, GoalPlace& place) {
-  EZ_ASSIGN(jobs::Request request, read_job_options(given, config::kUsualBudgetMicrousd));
+  EZ_ASSIGN(jobs::Request request, read_job_options(given));
   jobs::Goal& goal = request.work.emplace<jobs::Goal>();
   const std::string text = given.text("TEXT");
   const bool of_file = text.starts_with('@') && !text.starts_with("@@");
@@ -55,7 +55,7 @@ Result<jobs::Request> read_goal_request(const Arguments& given, GoalPlace& place
 // Returns the planner.
 Result<FoundAgent> find_goal_agents(const Arguments& given, const std::string& data, Api* server,
                                     jobs::Request& request) {
-  std::vector<std::string>& agents = std::get<jobs::Goal>(request.work).agents;
+  const std::vector<std::string>& agents = std::get<jobs::Goal>(request.work).agents;
   for (const std::string& agent : agents) {
     if (agent != orchestration::kAutoType) EZ_TRY(find_agent(agent, data, server));
   }
@@ -65,10 +65,8 @@ Result<FoundAgent> find_goal_agents(const Arguments& given, const std::string& d
             find_agent(given.text("agent", first_plans ? agents[0] : ""), data, server));
   if (server == nullptr || server->has_own_shell()) EZ_TRY(prepare_sign_in(planner, data));
   request.agent = job_agent_name(planner);
+  if (request.budget_microusd == 0) return planner;
   EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
-  // Otherwise the authors would inherit the planner's model.
-  if (types.middle_authors && agents.empty())
-    agents = {config::AgentName{planner.type, "", planner.effort}.text()};
   const auto local = load_local_models(data);
   EZ_TRY(jobs::check_budget(request, types, local.ok() ? *local->prices : models::PriceTable::builtin()));
   return planner;
@@ -87,14 +85,6 @@ Result<int> sum_up_goal(Session& session, const Arguments& given, Api& api, cons
   return view.find("run")->string_or("state", "") == "succeeded" ? kExitOk : kExitNegative;
 }
 
-Result<int> follow_goal(Session& session, const Arguments& given, MadeRun made, const std::string& top) {
-  EZ_ASSIGN(const auto server, session.connect_if_running(given));
-  made.sum_up = [&](Api& api, const std::string& run) { return sum_up_goal(session, given, api, run); };
-  if (!given.has("yes"))
-    made.attend = [&](Api& api, const std::string& run) { return attend_to_goal(session, api, run); };
-  return run_job(session, given, made, top, server && !server->has_own_shell());
-}
-
 // The same command gives a live goal no second budget.
 Result<std::string> continue_same_goal(Session& session, const Arguments& given, Api& api,
                                        const std::string& id) {
@@ -105,67 +95,103 @@ Result<std::string> continue_same_goal(Session& session, const Arguments& given,
   return std::string(answer.string_or("run", ""));
 }
 
-// The goal that goes on in place of a new one. `wanted`: null when there is nothing to start.
-Result<std::optional<MadeRun>> unfinished_goal(Session& session, const Arguments& given,
-                                               const GoalPlace& place,
-                                               const orchestration::Workflow* wanted) {
-  std::optional<MadeRun> made;
-  if (place.is_new || given.has("anew")) return made;
-  EZ_ASSIGN(auto same, find_same_goal(session, given, place.top, given.has("TEXT") ? wanted : nullptr));
-  if (!same) return made;
-  const std::string id = same->run;
-  if (!same->is_live && wanted != nullptr && !has_same_setup(*same, *wanted)) {
-    session.err << "note: " << id
+struct WantedGoal {
+  GoalPlace place;
+  jobs::Request request;
+  jobs::Repository repository;
+  FoundAgent planner;
+  std::optional<SameGoal> same;  // which may go on in its place
+};
+
+Status find_unfinished_goal(Session& session, const Arguments& given, const std::string& prompt,
+                            WantedGoal& wanted) {
+  if (wanted.place.is_new || given.has("anew")) return {};
+  EZ_ASSIGN(wanted.same, find_same_goal(session, given, wanted.place.top, given.has("TEXT") ? prompt : ""));
+  return {};
+}
+
+Status prepare_new_goal(Session& session, const Arguments& given, Api* server, WantedGoal& wanted) {
+  EZ_ASSIGN(const std::string data, Session::data_dir(given));
+  jobs::Goal& goal = std::get<jobs::Goal>(wanted.request.work);
+  wanted.repository = jobs::look_at_repository(wanted.place.top, given.has("with-changes"));
+  EZ_TRY(wanted.repository.described);
+  if (!given.has("with-changes") && !wanted.repository.requirements.empty())  // else the working tree decides
+    goal.files.try_emplace(std::string(orchestration::goals::kRequirementsPath),
+                           wanted.repository.requirements);
+  EZ_TRY(jobs::check_options(wanted.request));
+  EZ_ASSIGN(const std::string prompt, jobs::prompt_of(goal));
+  if (wanted.request.pull_request) EZ_TRY(prepare_pull_request(session, wanted.place.top, server, data));
+  EZ_ASSIGN(wanted.planner, find_goal_agents(given, data, server, wanted.request));
+  return find_unfinished_goal(session, given, prompt, wanted);
+}
+
+Result<std::string> start_wanted_goal(Session& session, const Arguments& given, Api& api,
+                                      const WantedGoal& wanted) {
+  const auto& [place, request, repository, planner, same] = wanted;
+  const jobs::Goal& goal = std::get<jobs::Goal>(request.work);
+  Value body = job_body(request, place.top, repository);
+  body.set("description", goal.description);
+  body.set("files", Value::Map(goal.files.begin(), goal.files.end()));
+  body.set("agents", Value::List(goal.agents.begin(), goal.agents.end()));
+  body.set("deadline", goal.deadline);
+  body.set("yes", goal.yes);
+  body.set("with_changes", given.has("with-changes"));
+  EZ_ASSIGN(const Value draft, draft_job(api, given, body));
+  if (same && (same->is_live || has_same_setup(*same, draft.string_or("source", "")))) {
+    if (given.has("TEXT")) {
+      session.err << same->run << " is the same goal, and "
+                  << (same->is_live ? "keeps its options" : "is unfinished")
+                  << "; --anew would start another.\n";
+    }
+    return continue_same_goal(session, given, api, same->run);
+  }
+  if (same) {
+    session.err << "note: " << same->run
                 << " has stopped unfinished. Its options or files were others, so this is a "
-                << "new goal; `ez retry " << id << "` would keep its work.\n";
-    return made;
+                << "new goal; `ez retry " << same->run << "` would keep its work.\n";
   }
-  if (given.has("TEXT")) {
-    session.err << id << " is the same goal, and " << (same->is_live ? "keeps its options" : "is unfinished")
-                << "; --anew would start another.\n";
-  }
-  made = std::move(same->made);
-  made->start = [&session, &given, id](Api& api) { return continue_same_goal(session, given, api, id); };
-  return made;
+  if (place.is_new) EZ_TRY(make_first_commit(place.top));
+
+  const auto say = [&](std::string_view title, std::string_view text) {
+    if (!given.has("json") && !text.empty()) session.out << padded(title, 9) << printable(text) << std::endl;
+  };
+  say("folder", place.top + (place.is_new ? " (a new git repository)" : ""));
+  say("tests", draft.string_or("verify", ""));
+  say("planner", planner.text);
+  for (const auto& [title, text] : planner.details) say(title, text);
+  say("budget",
+      money_text(draft.int_or("budget_microusd", 0)) + (goal.deadline.empty() ? "" : ", " + goal.deadline));
+  for (const std::string& note : texts_at(draft, "notes")) session.err << "note: " << printable(note) << "\n";
+  if (!repository.note.empty()) session.err << "note: " << repository.note << "\n";
+  EZ_ASSIGN(const Value answer, send_job(api, body));
+  return announce_job(session, given, body, answer);
 }
 
 Result<int> start_goal(Session& session, const Arguments& given) {
   if (given.has("json") && !given.has("yes"))
     return Error(Code::InvalidArgument, "--json cannot ask for your yes to the plan", "Say --yes as well.");
-  GoalPlace place;
-  EZ_ASSIGN(jobs::Request request, read_goal_request(given, place));
-  if (!given.has("TEXT") && place.files.empty()) {
-    EZ_ASSIGN(auto latest, unfinished_goal(session, given, place, nullptr));
-    if (latest) return follow_goal(session, given, std::move(*latest), place.top);
-  }
-  EZ_ASSIGN(const std::string data, Session::data_dir(given));
+  WantedGoal wanted;
+  EZ_ASSIGN(wanted.request, read_goal_request(given, wanted.place));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
-  const jobs::Goal& goal = std::get<jobs::Goal>(request.work);
-  jobs::Repository repository = jobs::look_at_repository(place.top, given.has("with-changes"));
-  if (given.has("with-changes")) repository.requirements.clear();  // the working tree decides
-  EZ_TRY(jobs::make_job(request, repository));                     // what is wrong with the text comes first
-  if (request.pull_request) EZ_TRY(prepare_pull_request(session, place.top, server.get(), data));
-  EZ_ASSIGN(const FoundAgent planner, find_goal_agents(given, data, server.get(), request));
-  EZ_ASSIGN(const jobs::Job job, jobs::make_job(request, repository));
-  EZ_ASSIGN(std::string source, job_source(given, job));
-  MadeRun made = made_run_of("ez goal", std::move(source));
-  if (made.file.parsed.ok()) {
-    EZ_ASSIGN(auto same, unfinished_goal(session, given, place, &*made.file.parsed.workflow));
-    if (same) return follow_goal(session, given, std::move(*same), place.top);
+  if (!given.has("TEXT") && wanted.place.files.empty())
+    EZ_TRY(find_unfinished_goal(session, given, "", wanted));
+  MadeRun made;
+  if (wanted.same) {
+    made.start = [&, run = wanted.same->run](Api& api) {
+      return continue_same_goal(session, given, api, run);
+    };
+  } else {
+    EZ_TRY(prepare_new_goal(session, given, server.get(), wanted));
+    made.start = [&](Api& api) { return start_wanted_goal(session, given, api, wanted); };
   }
-  if (place.is_new) EZ_TRY(make_first_commit(place.top));
-
-  const auto say = [&](std::string_view title, const std::string& text) {
-    if (!given.has("json")) session.out << padded(title, 9) << printable(text) << std::endl;
-  };
-  say("folder", place.top + (place.is_new ? " (a new git repository)" : ""));
-  if (const std::string check = jobs::check_of(request, repository); !check.empty()) say("tests", check);
-  say("planner", planner.text);
-  for (const auto& [title, text] : planner.details) say(title, text);
-  say("budget", money_text(request.budget_microusd) + (goal.deadline.empty() ? "" : ", " + goal.deadline));
-  for (const std::string& note : job.notes) session.err << "note: " << printable(note) << "\n";
-
-  return follow_goal(session, given, std::move(made), place.top);
+  made.needs = needs_of_job(wanted.request, !server || server->has_own_shell());
+  const auto more_agents = std::back_inserter(made.needs.agent_types);
+  std::ranges::copy(given.list("types"), more_agents);
+  if (wanted.same) std::ranges::copy(agents_of_workflow(*wanted.same->workflow), more_agents);
+  made.sum_up = [&](Api& api, const std::string& run) { return sum_up_goal(session, given, api, run); };
+  if (!given.has("yes"))
+    made.attend = [&](Api& api, const std::string& run) { return attend_to_goal(session, api, run); };
+  return run_made(session, given, made);
 }
 
 }  // namespace

@@ -11,7 +11,6 @@
 #include "cli/repository.h"
 #include "cli/run_terms.h"
 #include "cli/text.h"
-#include "jobs/job.h"
 #include "mcp/review.h"
 #include "mcp/tools.h"
 
@@ -29,8 +28,6 @@ Value hook_notice(const std::string& text) {
 
 Result<Value> review_hook_turn(mcp::Backend& backend, const Arguments& given, const std::string& top,
                                const TurnChange& change) {
-  EZ_ASSIGN(const double budget,
-            dollars_option(given, "budget", static_cast<double>(jobs::kReviewBudgetMicrousd) / 1e6));
   mcp::Exchange exchange;
   exchange.backend = &backend;
   exchange.pause = [](std::chrono::milliseconds time) {
@@ -38,12 +35,11 @@ Result<Value> review_hook_turn(mcp::Backend& backend, const Arguments& given, co
     return true;
   };
   const bool probes = given.text("agent") != "none";
-  const Value body =
-      Value::Map{{"repository", top},
-                 {"change", Value::Map{{"target", change.commit}, {"request", change.request}}},
-                 {"agent", probes ? given.text("agent") : ""},
-                 {"review", probes},
-                 {"cost_budget", budget}};
+  Value body = Value::Map{{"repository", top},
+                          {"change", Value::Map{{"target", change.commit}, {"request", change.request}}},
+                          {"agent", probes ? given.text("agent") : ""},
+                          {"review", probes}};
+  EZ_TRY(add_run_terms(given, body));
   EZ_ASSIGN(const Value started, mcp::post_job(exchange, body));
   const std::string id(started.string_or("run", ""));
   EZ_TRY(mcp::wait_for_run(exchange, id, kHookWait));

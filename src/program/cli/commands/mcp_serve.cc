@@ -51,6 +51,7 @@ Result<int> serve_mcp(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const double budget,
             dollars_option(arguments, "budget", static_cast<double>(exchange.budget_microusd) / 1e6));
   exchange.budget_microusd = std::llround(budget * 1e6);
+  exchange.is_budget_named = arguments.has("budget");
   exchange.backend = &backend;
   exchange.tasks = &tasks;
   exchange.version = session.ports.version;

@@ -12,7 +12,6 @@
 #include "cli/follow.h"
 #include "cli/keyboard.h"
 #include "cli/logins.h"
-#include "cli/older_server.h"
 #include "cli/run_filter.h"
 #include "cli/run_repository.h"
 #include "cli/run_terms.h"
@@ -33,14 +32,14 @@ struct Connection {
 };
 
 // The named server, the one that runs on the data directory, or a new one.
-Result<Connection> find_or_start(Session& session, const Arguments& arguments,
-                                 const std::vector<std::string>& agent_types, bool quiet) {
+Result<Connection> find_or_start(Session& session, const Arguments& arguments, const WorkerNeeds& needs,
+                                 bool quiet) {
   auto found = Session::endpoint(arguments);
   if (found.ok()) return Connection{std::move(found).value(), {}};
   if (found.error().code() != Code::ServerUnreachable) return found.error();
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   Connection connection;
-  EZ_ASSIGN(connection.started, start_server(data, agent_types, arguments.list("show")));
+  EZ_ASSIGN(connection.started, start_server(data, needs.agent_types, needs.shown));
   session.err << connection.started.notice;
   if (connection.started.ours && !quiet) {
     session.err << "Started a server at " << connection.started.url << " (data " << data << ").\n";
@@ -50,9 +49,9 @@ Result<Connection> find_or_start(Session& session, const Arguments& arguments,
 }
 
 // While a question is open, the job that started the server may end and stop it.
-Status find_server_again(Session& session, const Arguments& arguments,
-                         const std::vector<std::string>& agent_types, Connection& connection) {
-  EZ_ASSIGN(Connection found, find_or_start(session, arguments, agent_types, true));
+Status find_server_again(Session& session, const Arguments& arguments, const WorkerNeeds& needs,
+                         Connection& connection) {
+  EZ_ASSIGN(Connection found, find_or_start(session, arguments, needs, true));
   found.endpoint.name_space = connection.endpoint.name_space;
   if (found.started.ours || found.endpoint.url != connection.endpoint.url) connection = std::move(found);
   return {};
@@ -67,7 +66,7 @@ Result<Value> gather_inputs(Session& session, const orchestration::Workflow& wor
                             const std::string& path, const Arguments& arguments) {
   EZ_ASSIGN(Value inputs, read_inputs(workflow, arguments.all("input"), session.err));
   choose_repositories(workflow, inputs, session.err);
-  if (!arguments.has("json") && !workflow.job.is_review() && !workflow.job.is_apply())
+  if (!arguments.has("json"))
     say_what_is_uncommitted(workflow, inputs, path, arguments.has("with-changes"), session.err);
   EZ_TRY(orchestration::bind_inputs(workflow, inputs));
   return inputs;
@@ -91,11 +90,9 @@ Result<std::string> start_run(Session& session, Api& api, const Startable& what,
   std::string run(answer.string_or("run", ""));
   if (run.empty()) return Error(Code::Internal, "the server started a run without an id: " + to_json(answer));
   if (!arguments.has("json")) {
-    session.out << "run " << run << "  (" << registered.string_or("name", "");
-    // Each job is a version of its own.
-    if (what.workflow->job.kind == JobKind::kNone)
-      session.out << " version " << registered.int_or("version", 0);
-    session.out << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
+    session.out << "run " << run << "  (" << registered.string_or("name", "") << " version "
+                << registered.int_or("version", 0)
+                << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
     if (arguments.has("optimizer") || chooses_agents(*what.workflow))
       told = say_forecast(api, run, session.out);
     session.out.flush();
@@ -129,20 +126,18 @@ Result<std::string> start_from(Session& session, Api& api, const Arguments& argu
 
 // The types that the worker of a server of our own has to serve: those that it knows. Others wait for agents
 // from elsewhere.
-Result<std::vector<std::string>> agent_types_of(const Arguments& arguments,
-                                                const std::optional<WorkflowFile>& file) {
-  std::vector<std::string> out{std::string(config::kTypesThatWork)};
-  if (!file) return out;
+Result<WorkerNeeds> needs_of_own_worker(const Arguments& arguments, const WorkerNeeds& wanted) {
+  WorkerNeeds needs{{std::string(config::kTypesThatWork)}, arguments.list("show")};
+  needs.shown.insert(needs.shown.end(), wanted.shown.begin(), wanted.shown.end());
+  if (wanted.agent_types.empty()) return needs;
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
-  const auto add = [&](const std::string& type) {
-    if (type != "exec" && types.find(type) != nullptr && std::ranges::count(out, type) == 0)
-      out.push_back(type);
-  };
-  for (const orchestration::Task& task : file->parsed.workflow->tasks) add(task.agent.type);
-  for (const Value& agent : view_items(file->parsed.workflow->goal, "agents"))
-    add(agent.as_string().substr(0, agent.as_string().find('/')));
-  return out;
+  for (const std::string& agent : wanted.agent_types) {
+    const std::string type = agent.substr(0, agent.find('/'));
+    if (type != "exec" && types.find(type) != nullptr && std::ranges::count(needs.agent_types, type) == 0)
+      needs.agent_types.push_back(type);
+  }
+  return needs;
 }
 
 Status check_from(const Arguments& arguments) {
@@ -189,26 +184,13 @@ Result<Followed> follow_and_attend(Session& session, const config::Endpoint& end
   }
 }
 
-Result<Value> register_chosen(Session& session, Api& api, const config::Endpoint& endpoint, WorkflowFile file,
-                              bool is_job) {
-  while (true) {
-    auto registered = may_be_account(endpoint) ? find_or_register(api, file, session.err)
-                                               : register_workflow(api, file, "");
-    if (registered.ok()) return registered;
-    // `ez new` writes its job, a goal with a reviewer, to a file.
-    const orchestration::Workflow& workflow = *file.parsed.workflow;
-    if (!is_job && (workflow.goal.is_null() || workflow.tasks[0].checks.find("probes") == nullptr))
-      return registered;
-    EZ_ASSIGN(file, for_older_server(file, registered.error(), session.err));
-  }
-}
-
 Result<std::string> start_chosen(Session& session, Api& api, const config::Endpoint& endpoint,
-                                 const std::optional<WorkflowFile>& file, bool is_job,
-                                 const Arguments& arguments, Dangers& told) {
+                                 const std::optional<WorkflowFile>& file, const Arguments& arguments,
+                                 Dangers& told) {
   if (file) {
     EZ_ASSIGN(Value inputs, gather_inputs(session, *file->parsed.workflow, file->path, arguments));
-    EZ_ASSIGN(const Value registered, register_chosen(session, api, endpoint, *file, is_job));
+    EZ_ASSIGN(const Value registered, may_be_account(endpoint) ? find_or_register(api, *file, session.err)
+                                                               : register_workflow(api, *file, ""));
     return start_run(session, api, {registered, file->parsed.workflow}, std::move(inputs), arguments, told);
   }
   if (arguments.has("from")) return start_from(session, api, arguments);
@@ -225,33 +207,35 @@ bool starts_by_name(const Arguments& arguments) {
   return Session::endpoint(arguments).ok() || (data.ok() && std::filesystem::exists(*data + "/log", failed));
 }
 
-// Without `file`, the run of --from or of a registered workflow.
+// Without `file`, the run of `made`, of --from or of a registered workflow.
 Result<int> start_and_follow(Session& session, const Arguments& arguments,
                              const std::optional<WorkflowFile>& file, const MadeRun* made) {
-  EZ_ASSIGN(const std::vector<std::string> types, agent_types_of(arguments, file));
+  WorkerNeeds wanted = made != nullptr ? made->needs : WorkerNeeds();
+  if (file) wanted.agent_types = agents_of_workflow(*file->parsed.workflow);
+  EZ_ASSIGN(const WorkerNeeds needs, needs_of_own_worker(arguments, wanted));
   EZ_ASSIGN(Connection connection,
-            find_or_start(session, arguments, types, made != nullptr || arguments.has("json")));
+            find_or_start(session, arguments, needs, made != nullptr || arguments.has("json")));
   if (file)
     connection.endpoint.name_space = Session::name_space(arguments, file->parsed.workflow->namespace_name);
-  EZ_ASSIGN(auto api, session.connect(connection.endpoint, {types, arguments.list("show")}));
+  EZ_ASSIGN(auto api, session.connect(connection.endpoint, needs));
   if (arguments.has("show") && !connection.started.ours && !api->has_own_shell())
     session.err
         << "--show has no effect: a server runs already, and its tasks see what `ez up --show` named.\n";
   FollowChoice choice = follow_choice(arguments);
-  auto started = made != nullptr && made->start
+  auto started = made != nullptr
                      ? made->start(*api)
-                     : start_chosen(session, *api, connection.endpoint, file, made != nullptr, arguments,
-                                    choice.told_dangers);
+                     : start_chosen(session, *api, connection.endpoint, file, arguments, choice.told_dangers);
   if (!started.ok()) {
     end_server(session, connection, arguments, false);
     return started.error();
   }
-  if (!arguments.has("follow") && !arguments.has("approve")) {
+  if (made != nullptr ? arguments.has("detach") : !arguments.has("follow") && !arguments.has("approve")) {
     if (!arguments.has("json")) session.out << "`ez follow " << *started << "` follows it.\n";
     end_server(session, connection, arguments, true);
     return kExitOk;
   }
   choice.until_it_stands = made != nullptr || !somebody_is_there();
+  choice.approve = choice.approve && made == nullptr;
   choice.says_end = made == nullptr;
   choice.outlives = made == nullptr || !made->ends_with_caller;
   choice.converses = choice.converses && choice.outlives;
@@ -260,8 +244,8 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
     while (true) {
       EZ_ASSIGN(Followed round, follow_and_attend(session, connection.endpoint, *started, choice, made));
       if (!round.more_budget.has_value()) return round;
-      EZ_TRY(find_server_again(session, arguments, types, connection));
-      EZ_ASSIGN(api, session.connect(connection.endpoint, {types, arguments.list("show")}));
+      EZ_TRY(find_server_again(session, arguments, needs, connection));
+      EZ_ASSIGN(api, session.connect(connection.endpoint, needs));
       if (!*round.more_budget) return round;
       EZ_ASSIGN(*started, grant_budget(session, *api, *started));
     }
@@ -280,7 +264,7 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
     return made->sum_up(*api, *started);
   }();
   // The next server would not show these folders to a run that goes on later.
-  const bool needs_shown = end.ok() && end->stands && arguments.has("show");
+  const bool needs_shown = end.ok() && end->stands && !needs.shown.empty();
   end_server(session, connection, arguments, !cancelled && (!end.ok() || end->interrupted || needs_shown),
              !cancelled && end.ok() && end->stands ? *started : "");
   if (made != nullptr && choice.converses) discard_typed_input();
@@ -301,18 +285,15 @@ Result<int> run_file(Session& session, const Arguments& arguments) {
   return start_and_follow(session, arguments, file, nullptr);
 }
 
-MadeRun made_run_of(const std::string& path, std::string source) {
-  MadeRun made;
-  made.file.path = path;
-  made.file.source = std::move(source);
-  made.file.parsed = orchestration::parse_workflow(made.file.source);
-  return made;
+std::vector<std::string> agents_of_workflow(const orchestration::Workflow& workflow) {
+  std::vector<std::string> agents;
+  for (const orchestration::Task& task : workflow.tasks) agents.push_back(task.agent.type);
+  for (const Value& agent : view_items(workflow.goal, "agents")) agents.push_back(agent.as_string());
+  return agents;
 }
 
 Result<int> run_made(Session& session, const Arguments& arguments, const MadeRun& made) {
-  if (!made.file.parsed.ok()) print_mistakes(made.file, session.err);
-  EZ_TRY(check_workflow(made.file));
-  return start_and_follow(session, arguments, made.file, &made);
+  return start_and_follow(session, arguments, std::nullopt, &made);
 }
 
 Command run_command() {

@@ -10,10 +10,10 @@ namespace ez::cli {
 
 [[nodiscard]] Result<int> run_file(Session& session, const Arguments& arguments);
 
-// A workflow that is in no file. It is followed until it is over, or waits for nothing but a person.
+// The run of a job. It is followed until it is over, or waits for nothing but a person.
 struct MadeRun {
-  WorkflowFile file;
-  // Gives the run to follow, in place of a new run of the file. May be empty.
+  WorkerNeeds needs;  // beside the agent types that work here, and --show
+  // Gives the run to follow.
   std::function<Result<std::string>(Api& api)> start;
   // In place of the usual summary, while the server is still there. Gives the exit status.
   std::function<Result<int>(Api& api, const std::string& run)> sum_up;
@@ -24,7 +24,8 @@ struct MadeRun {
   std::function<bool(const std::string& run)> asks_for_budget;
   bool ends_with_caller = false;  // it is cancelled when it waits, or following is interrupted
 };
-[[nodiscard]] MadeRun made_run_of(const std::string& path, std::string source);
+[[nodiscard]] std::vector<std::string> agents_of_workflow(const orchestration::Workflow& workflow);
+// Reads the options of the server, --show, --detach, --plain and --json.
 [[nodiscard]] Result<int> run_made(Session& session, const Arguments& arguments, const MadeRun& made);
 
 }  // namespace ez::cli
