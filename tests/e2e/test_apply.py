@@ -39,7 +39,7 @@ class Applying(ApplyCase):
         self.commit({"mine": ""})
         (self.repository / "shop.py").write_text("# draft\nTOTAL = 1\n")
         before = self.state()
-        self.assertRegex(self.ez("apply"), "(?s)checked together with it.*It is committed on your branch")
+        self.assertRegex(self.ez("apply"), "(?s)checked together with it.*Applied to main; 1 test passes together.\n  [0-9a-f]{7} Do the work of r1\n")
         self.assertEqual(self.git("log", "-1", "--format=%an: %s", "--name-only"), "Ada: Do the work of r1\n\nshop.py\n")
         self.assertEqual(((self.repository / "shop.py").read_text(), self.git("ls-files", "dropped")), ("# draft\nTOTAL = 1\nTAX = 1\n", ""))
         self.assertRegex(self.ez("ps", "--all"), r"^RUN.*\nr1 +do +applied .*\n$")
@@ -50,7 +50,7 @@ class Applying(ApplyCase):
     def test_a_conflict_goes_to_the_agent_within_what_is_left_of_the_budget(self):
         self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py", "--budget", "2")
         self.commit({"shop.py": "TOTAL = 1 + 0\n"})
-        self.assertRegex(self.ez("apply"), "(?s)its agent gets it back.*resolved a conflict with your code in shop.py.*committed")
+        self.assertRegex(self.ez("apply"), "(?s)its agent gets it back.*Applied to main.*resolved a conflict with your code in shop.py")
         self.assertEqual(self.git("show", "HEAD:shop.py"), "TOTAL = 1 + 0\nTOTAL = 1 * 1\n")
         self.assertEqual(self.git("log", "-1", "--format=%B"), "Do the work of r1\n\n")
         assert_paragraph(self, "follow-up/resolved", self.git("log", "--format=%s", json.loads(self.ez("show", "r2", "--json"))["head"]))
@@ -62,7 +62,7 @@ class Applying(ApplyCase):
         self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py")
         self.commit({"shop.py": "TOTAL = 1 + 0\n", "also": "", "test_red.py": (self.repository / "test_shop.py").read_text().replace("1", "7")})
         before = self.state()
-        self.assertRegex(self.ez("apply", status=2), "(?s)tests that failed before.*it has also changed also")
+        self.assertRegex(self.ez("apply", status=2), "(?s)it has also changed also.*`ez apply r1` accepts it")
         self.assertEqual((self.state(), self.statuses()), (before, {"r2": "ready"}))
 
     def start_careless_conflict(self):
@@ -72,7 +72,7 @@ class Applying(ApplyCase):
     def test_a_resolution_that_drops_lines_of_the_person_waits_until_they_accept_it(self):
         self.start_careless_conflict()
         before = self.state()
-        self.assertRegex(self.ez("apply", status=2), "(?s)shop.py:2: LOGIN = True.*`ez apply r2 --drop-lines`")
+        self.assertRegex(self.ez("apply", status=2), "(?s)shop.py:2: LOGIN = True.*`ez apply r1 --drop-lines`")
         self.assertIn("LOGIN", self.ez("apply", "--all", status=1))
         self.assertIn("needs the name", self.ez("apply", "--all", "--drop-lines", status=2))
         self.assertIn("shop.py:2: LOGIN", self.ez("do", "--run", "r2", "More by: touch a", "--apply", status=2))
@@ -111,11 +111,20 @@ class Applying(ApplyCase):
         wait_until(lambda: set(self.statuses().values()) == {"ready"}, "the jobs")
         self.commit({"shop.py": "import os\nTOTAL = 1 + os.path.exists('a')\n"})
         said = self.ez("apply", "--all", status=1)
-        self.assertRegex(said, "(?s)r1, r2, r3 are checked together.*r1: Not applied: the check does not pass.*r3: It is committed")
+        self.assertRegex(said, "(?s)r1, r2, r3 are checked together.*Applied to main.*of r3 .kept the lines.*r1: Not applied: the check does not pass.*test_it")
         self.assertNotIn("git merge", said)
         self.assertEqual(self.git("log", "-2", "--format=%s"), "Do the work of r3\nDo the work of r2\n")
         self.assertEqual(self.statuses(), {"r1": "needs_you", "r2": "applied", "r3": "applied"})
         self.assertRegex(connect(self, self.box.data, self.repository).call("status"), "(?s)r1 needs you: Add it.*r3 applied")
+
+    def test_any_run_of_a_job_names_its_newest_work(self):
+        self.ez("do", "One by: echo 50 > rate")
+        self.ez("do", "--run", "r1", "Two by: echo 5 > rate", "--detach")
+        self.assertIn("newest work of r1, from r2", self.ez("apply", "r1"))
+        self.assertIn("The commit of r1 is removed", self.ez("apply", "--undo", "r1"))
+        self.ez("do", "--run", "r2", "Three by: echo TOTAL = 2 > shop.py", status=1)
+        self.assertIn("follow-up r3 failed, so this is the work before it", self.ez("apply", "r3"))
+        self.assertEqual(self.git("show", "HEAD:rate", "HEAD:shop.py"), "5\nTOTAL = 1\n")
 
     def test_a_retry_shows_and_applies_the_work_that_it_has_kept(self):
         self.ez("do", "One by: touch a", "Two by: [ $EZ_RUN = r2 ] || echo EZ-OUTCOME: blocked; touch b", status=1)
@@ -148,7 +157,7 @@ class Applying(ApplyCase):
         wait_until(lambda: not (self.repository / ".git/ez-apply").exists(), "the apply to be taken back")
         self.assertEqual((self.state(), self.statuses()), (before, {"r1": "ready"}))
         hook.unlink()
-        self.assertIn("It is committed", self.ez("apply"))
+        self.assertIn("Applied to main", self.ez("apply"))
 
     def test_a_full_disk_leaves_all_or_nothing(self):
         self.ez("do", "One by: echo TAX = 1 >> shop.py; seq 20000 > large")
@@ -184,7 +193,7 @@ class Screen(ApplyCase):
         step("\x12More by: touch b\r", "r2  Checked")
         step("\r", "[a]pply")
         step("q", "New job:")
-        step("\x01", "It is committed", "applied")
+        step("\x01", "Applied to main", "applied")
         self.assertEqual(self.git("show", "--format=", "--name-only").split(), ["a", "b"])
         step("Two by: touch c\r", "Ready")
         step("\x1b[H", "r3  Checked")

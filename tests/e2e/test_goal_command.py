@@ -48,7 +48,7 @@ class GoalCommandTest(GoalCase):
         git(self.repository, "add", "mine")
         git(self.repository, "commit", "-qm", "Meanwhile")
         applied = ez("apply", data=self.box.data, cwd=self.repository)
-        self.assertRegex(applied.stdout + applied.stderr, "(?s)checked together.*merged into your branch")
+        self.assertRegex(applied.stdout + applied.stderr, "(?s)checked together.*Applied to ")
         recorded = self.repository / ".ez/requirements.md"
         with recorded.open("a") as file:
             file.write("\n## C\n\nThe file C says yes.\n\n```sh\ngrep -qx yes C\n```\n")

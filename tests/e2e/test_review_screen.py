@@ -52,7 +52,7 @@ class ReviewScreenTest(DoCase):
         terminal = self.review()
         self.assertRegex(terminal.screen, r"since your last look.*\n +source, 1 file\n +\[ \] shop.py +\+1 -0\n\n")
         self.step(terminal, "l", "[x] test_shop.py")
-        self.assertIn("committed on your branch", self.finish(terminal, "a"))
+        self.assertIn("Applied to main", self.finish(terminal, "a"))
         self.assertEqual(terminal.process.returncode, 0)
         self.assertEqual((self.repository / "shop.py").read_text(), "TOTAL = 22\nWHY = 1\n")
 
@@ -81,7 +81,7 @@ class ReviewScreenTest(DoCase):
         self.commit({"test_tax.py": "import shop\nassert not hasattr(shop, 'TAX')\n"})
         self.assertIn("does not pass with your new commits", self.ez("apply", status=1))
         self.commit({"test_tax.py": ""})
-        self.assertRegex(self.ez("apply", "--squash"), "(?s)checked together.*committed on your branch")
+        self.assertRegex(self.ez("apply", "--squash"), "(?s)checked together.*Applied to main")
         self.assertTrue(json.loads(self.ez("apply", "r1", "--json"))["already_applied"])
         self.assertNotRegex(self.ez("show", "r1"), "ez apply|git merge")
         self.assertFalse((self.box.data / "server.json").exists())

@@ -80,16 +80,14 @@ class ReviewView(unittest.TestCase):
         for branch in ("main", "older"):
             self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch=branch)
         self.git("switch", "-q", "main")
-        self.commit("newer")
-        self.assertRaisesRegex(Problem, "has new commits", self.post, "apply", branch="main")
-        self.git("reset", "-q", "--hard", base)
+        self.assertRaisesRegex(Problem, "no other step has checked", self.post, "apply", branch="main")
         (mine := self.repository / "a.py").write_text("mine")
-        self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch="main")
+        self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch="main", unchecked=True)
         self.assertEqual((mine.read_text(), self.git("rev-parse", "HEAD")), ("mine", base))
         (self.repository / ".gitignore").write_text("a.py\n")
-        self.assertRaisesRegex(Problem, "ignored files.*a.py", self.post, "apply", branch="main")
+        self.assertRaisesRegex(Problem, "ignored files.*a.py", self.post, "apply", branch="main", unchecked=True)
         mine.unlink()
-        self.assertEqual(self.post("apply", branch="main"), self.post("apply", branch="main"))
+        self.assertEqual(self.post("apply", branch="main", unchecked=True)["commit"], self.post("apply", branch="main")["commit"])
         self.assertEqual((mine.read_text(), self.review()["applied"], self.review()["actions"]), ("1\n", True, ["send_back"]))
 
     def test_discarding_deletes_no_work_of_a_person(self):

@@ -161,7 +161,7 @@ Status Gate::admit_inner(Request& request, const Admission& outer, std::string_v
                          const security::Authority* authority) const {
   if (!request.route->permission) return Error(Code::PermissionDenied, "this route is not for MCP clients");
   EZ_ASSIGN(const auto now, authenticate_again(outer, *authenticator_, authority));
-  request.principal = security::with_client(now, client);
+  request.principal = client.empty() ? now : security::with_client(now, client);
   return authorize(request, *request.route);
 }
 

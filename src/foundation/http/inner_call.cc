@@ -5,6 +5,7 @@
 #include "http/exchange.h"
 #include "http/problem.h"
 #include "http/shard.h"
+#include "security/calling_agent.h"
 
 namespace ez::http {
 
@@ -64,7 +65,10 @@ class InnerCall::State final : public LoopTask, public ExchangeOwner {
     Request request;
     EZ_TRY(make_request(request));
     if (shared_.options.before_gate) EZ_TRY(shared_.options.before_gate(request));
-    EZ_TRY(shared_.gate.admit_inner(request, asked_.outer, asked_.client, shared_.options.authority.get()));
+    // A client without a name is still a client.
+    if (asked_.client == "") asked_.client = security::client_label("");
+    EZ_TRY(shared_.gate.admit_inner(request, asked_.outer, asked_.client.value_or(""),
+                                    shared_.options.authority.get()));
     exchange_ = std::make_shared<Exchange>(loop, this, request.id);
     try {
       request.route->handler(request, Responder(exchange_));

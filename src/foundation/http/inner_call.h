@@ -1,9 +1,10 @@
-// InnerCall: a request that the server makes to its own routes for the MCP client of an open request. It
+// InnerCall: a request that the server makes to its own routes for a caller or their MCP client. It
 // needs no connection, but passes the gate and reaches its handler on an I/O thread like any other.
 #pragma once
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "http/server.h"
@@ -12,7 +13,7 @@ namespace ez::http {
 
 struct InnerRequest {
   Admission outer;
-  std::string client;
+  std::optional<std::string> client;  // none: for the caller themselves
   Method method = Method::kGet;
   std::string target;  // without `namespace`, it is about that of the outer request
   std::string body;    // JSON

@@ -247,6 +247,7 @@ class Running final : public serving::Role {
     EZ_ASSIGN(server_,
               http::Server::start(std::move(settings), std::move(router), http::Gate(authenticator_, gate)));
     api_->observe(server_.get());
+    api_->resume_applies();
     url_ = url_of(listen.address, server_->port(), options.tls);
     data_ = options.data;
     retain_days_ = options.retain_days;
@@ -272,6 +273,7 @@ class Running final : public serving::Role {
   void stop() {
     if (healer_) healer_->stop();
     if (backups_) backups_->stop();
+    if (api_) api_->stop_applies();
     if (shells_) shells_->stop();
     if (agent_) agent_->stop(kAgentPatience);
     if (!url_.empty() && !leadership_) cli::remove_server_file(data_, ::getpid());

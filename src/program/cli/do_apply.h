@@ -15,14 +15,19 @@ struct AppliedRuns {
   Value::List items;  // for --json, one for each run
 };
 
-// Applies those finished runs. Where the result is a new tree, a run of their checks tries it first. A
-// conflict goes to the job's agent, unless `given` has `resolves`. What keeps a single run out is an error.
+// With `unattended` in `given`, the next three touch neither the terminal nor signal handlers.
+
+// Applies the newest work of the jobs of those runs (jobs/apply_driver.h). What keeps a single run out is an
+// error.
 [[nodiscard]] Result<AppliedRuns> apply_runs(Session& session, const Arguments& given,
                                              const jobs::Applying& applying,
                                              const std::vector<std::string>& runs);
 // The same for the changes that are ready in that repository, the oldest first.
 [[nodiscard]] Result<AppliedRuns> apply_ready_jobs(Session& session, const Arguments& given,
                                                    const jobs::Applying& applying);
+// Takes back the apply of the job of `RUN`, or the last one.
+[[nodiscard]] Result<AppliedRuns> undo_applied(Session& session, const Arguments& given,
+                                               const jobs::Applying& applying);
 
 // Before anything is spent on --pr. `server` is null when one will be started on `data`.
 // FORGE_UNKNOWN, or FORGE_REFUSED for a ruleset, with the way out.

@@ -1,6 +1,8 @@
 #include "api/api.h"
 
 #include "api/actions.h"
+#include "api/applies.h"
+#include "api/applies_runner.h"
 #include "api/backups.h"
 #include "api/context.h"
 #include "api/follow_ups.h"
@@ -31,7 +33,14 @@ void Api::start() {
   if (context_->revocations) context_->revocations->start();
 }
 
+void Api::resume_applies() { context_->applies->resume(); }
+
+void Api::stop_applies() {
+  if (context_->applies) context_->applies->stop();
+}
+
 void Api::stop() {
+  stop_applies();
   if (context_->mcp_calls) context_->mcp_calls->stop();
   observe(nullptr);
   if (context_->revocations) context_->revocations->stop();
@@ -115,6 +124,7 @@ void Api::add_routes(Router& router) {
   add_forge_setup_routes(router, context);
   add_answer_link_routes(router, context);
   add_trigger_routes(router, context);
+  add_apply_routes(router, context);
   add_review_routes(router, context);
   add_action_routes(router, context);
   add_waiting_routes(router, context);

@@ -149,6 +149,10 @@ class Api {
   void add_routes(Router& router);
   // Begins to end what came from removed accounts and revoked keys (revocations.h). The engine has started.
   void start();
+  // Goes on with the applies that an earlier server has left. After observe().
+  void resume_applies();
+  // Before the workers stop, so that no apply takes its broken-off check for a failure. Idempotent.
+  void stop_applies();
   // Before the server, the gateway and the triggers stop. Idempotent.
   void stop();
   // Counts requests and their latencies by route; after add_routes(). Valid as long as the Api.

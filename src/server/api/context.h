@@ -38,6 +38,7 @@ class OpenLogs {
   std::set<storage::AttemptId> logs_;
 };
 
+class ApplyRunner;
 class Batches;
 class OverlapBoard;
 class KeptAnswers;
@@ -84,6 +85,7 @@ struct Context {
   std::unique_ptr<Background> provider_calls;
   std::unique_ptr<Background> oauth_calls;
   std::shared_ptr<McpCalls> mcp_calls;  // null without Api::add_mcp_routes()
+  std::shared_ptr<ApplyRunner> applies;
 };
 
 // The right to answer, shared by the callbacks on the way to the answer. When all of them are dropped,

@@ -13,6 +13,9 @@ class McpBackend final : public mcp::Backend {
  public:
   // After `stop`, calls end with CALL_CANCELLED. What a POST has begun goes on.
   McpBackend(Context& context, const Request& request, std::string client, std::stop_token stop);
+  // For work that the server does for a person, who is not limited as a client is.
+  McpBackend(Context& context, http::Admission person, std::stop_token stop)
+      : context_(context), admission_(std::move(person)), stop_(std::move(stop)) {}
 
   [[nodiscard]] Result<Value> get(const std::string& target) override;
   [[nodiscard]] Result<Value> post(const std::string& target, const Value& body) override;
@@ -22,7 +25,7 @@ class McpBackend final : public mcp::Backend {
 
   Context& context_;
   http::Admission admission_;
-  const std::string client_;
+  const std::optional<std::string> client_;
   const std::stop_token stop_;
 };
 

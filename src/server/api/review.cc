@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "api/actions.h"
+#include "api/applies.h"
 #include "api/review_view.h"
 #include "base/fields.h"
-#include "base/own_program.h"
 #include "base/value_members.h"
 #include "checks/probes/review_memory.h"
 #include "config/repository_source.h"
@@ -15,9 +15,8 @@
 #include "core/view.h"
 #include "git/workspace/git_run_branch.h"
 #include "git/workspace/goal_branch.h"
-#include "http/gate.h"
 #include "identity/records.h"
-#include "jobs/apply.h"
+#include "jobs/applied.h"
 #include "security/confinement.h"
 #include "teamwork/publishing/target.h"
 #include "teamwork/teamwork.h"
@@ -29,27 +28,8 @@ namespace {
 using security::Permission;
 
 constexpr std::chrono::seconds kDiscardLockWait{10};
-constexpr std::size_t kMaxOntoBytes = 1'024;
 constexpr std::size_t kMaxFindingKeyBytes = 64;
 constexpr std::size_t kReviewMarkdownBytes = 60'000;
-
-// The branch to which the server may apply the run for this caller; empty: none. The checkout has to be
-// plainly the caller's: they hold the token file of a single server, call from its machine and started the
-// run.
-std::string callers_branch(const Services& services, const Deferred& caller, const core::Run& run,
-                           const agents::Git& git) {
-  const bool is_theirs = caller.principal() == identity::kTokenFilePrincipal &&
-                         run.principal == caller.principal() && caller.caller().client.empty() &&
-                         http::is_loopback_name(caller.question(Permission::kSelf, "").address) &&
-                         services.member == nullptr && !config::is_mirrored(run.repository) &&
-                         !git.top().empty();
-  if (!is_theirs) return "";
-  agents::GitCall call;
-  call.arguments = {"symbolic-ref", "--quiet", "--short", "HEAD"};
-  call.git_dir = git.own_dir();
-  const Result<std::string> branch = git.text(call);
-  return branch.ok() ? *branch : "";
-}
 
 // A branch that the workflow names may have other work, and a mirror's goes with its run.
 bool has_disposable_branch(const core::Run& run) {
@@ -152,36 +132,6 @@ Result<Value> review_for_caller(const Services& services, const Actions& actions
   return view;
 }
 
-Result<Value> apply_for_caller(const Services& services, const Deferred& caller, const core::Run& run,
-                               const agents::Git& git, const std::string& onto) {
-  const std::string id = to_text(run.id), by_hand = "Run `ez apply " + id + "` in your checkout.";
-  const std::string branch = callers_branch(services, caller, run, git);
-  if (branch.empty())
-    return Error(Code::PermissionDenied,
-                 "the server applies work only to a branch that its owner has checked out", by_hand);
-  if (branch != onto) return Error(Code::WrongState, "the checkout is on " + branch + " now", by_hand);
-  EZ_TRY(security::confine_repository(run.repository, services.repository_roots));
-  jobs::Applying applying;
-  applying.repository = git.top();
-  applying.allows_unchecked = true;
-  applying.ref = "refs/heads/" + branch;
-  if (const Result<std::string> program = own_program(); program.ok()) applying.program = *program;
-  const auto apply = [&]() -> Status {
-    EZ_ASSIGN(const Value review, review_view(services, git, run, {}));
-    EZ_ASSIGN(const jobs::Offer offer, jobs::offer_of(applying, core::run_view(run), review));
-    const Error moved(Code::WrongState,
-                      branch + " has new commits, with which the work has to be checked first");
-    EZ_ASSIGN(
-        const std::vector<jobs::Applied> applied,
-        jobs::apply_offers(applying, {offer}, [&](const auto&, const auto&) -> Status { return moved; }));
-    return applied[0].conflicts.empty() ? applied[0].refusal : moved;
-  };
-  if (const Status applied = apply(); !applied.ok())
-    return Error(Code::WrongState, applied.error().message(), by_hand);
-  EZ_ASSIGN(const std::string commit, jobs::head_after_apply(git, run.head));
-  return Value(Value::Map{{"run", id}, {"branch", branch}, {"commit", commit}});
-}
-
 Result<Value> discard_run_branch(const Services& services, const core::Run& run, const agents::Git& git) {
   const std::string id = to_text(run.id);
   if (!core::is_terminal(run.state))
@@ -240,17 +190,6 @@ Status show_review(Context& context, const std::shared_ptr<const Actions>& actio
       });
 }
 
-Status apply_reviewed_run(Context& context, Request& request, const DeferredPtr& answer) {
-  EZ_ASSIGN(const Value body, request.json_object());
-  Fields fields(body);
-  const std::string onto = fields.need_line("branch", kMaxOntoBytes);
-  EZ_TRY(fields.done());
-  return answer_from_repository(context, request, answer, Permission::kRunControl,
-                                [&context, answer, onto](const core::Run& run, const agents::Git& git) {
-                                  return apply_for_caller(context.services, *answer, run, git, onto);
-                                });
-}
-
 Status discard_reviewed_run(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const Value body, request.json_object());
   EZ_TRY(Fields(body).done());
@@ -276,9 +215,6 @@ void add_review_routes(Router& router, Context& context) {
   add_route(router, context,
             {Method::kPost, "/v1/runs/{run}/dismissals", Permission::kRunControl,
              "Dismiss a finding of a review", dismiss_reviewed_finding});
-  add_route(router, context,
-            {Method::kPost, "/v1/runs/{run}/apply", Permission::kRunControl,
-             "Apply the work of a run to your checkout", apply_reviewed_run});
   add_route(router, context,
             {Method::kPost, "/v1/runs/{run}/discard", Permission::kRunControl,
              "Delete the branch of a finished run", discard_reviewed_run});

@@ -62,7 +62,10 @@ std::string record_line(const ApplyRecord& record) {
                                  record.source,
                                  record.planned,
                                  record.written,
-                                 join_texts(record.includes, ",")};
+                                 join_texts(record.includes, ","),
+                                 record.job,
+                                 record.draft_of,
+                                 record.replaces};
   std::ranges::replace(words, "", kNothingRecorded);
   return join_texts(words, " ");
 }
@@ -70,15 +73,15 @@ std::string record_line(const ApplyRecord& record) {
 std::optional<ApplyRecord> parse_record_line(std::string_view line) {
   ApplyRecord record;
   std::string includes;
-  for (std::string* field :
-       {&record.run, &record.head, &record.tip, &record.before, &record.commit, &record.checkout,
-        &record.branch, &record.source, &record.planned, &record.written, &includes}) {
+  for (std::string* field : {&record.run, &record.head, &record.tip, &record.before, &record.commit,
+                             &record.checkout, &record.branch, &record.source, &record.planned,
+                             &record.written, &includes, &record.job, &record.draft_of, &record.replaces}) {
     if (const std::string_view word = take_until(line, ' '); word != kNothingRecorded) *field = word;
   }
   record.includes = split_ended(includes, ',');
   if (record.source.empty()) record.source = record.branch;
   std::vector<std::string> ids = record.includes;
-  ids.insert(ids.end(), {record.commit, record.planned, record.written});
+  ids.insert(ids.end(), {record.commit, record.planned, record.written, record.replaces});
   std::erase(ids, "");
   ids.insert(ids.end(), {record.head, record.tip, record.before});
   if (!std::ranges::all_of(ids, agents::is_object_id)) return std::nullopt;
@@ -102,6 +105,8 @@ Status record_apply(const agents::Git& git, const ApplyRecord& record, const std
   std::string commands;
   for (const std::string& head : heads)
     commands.append("update ").append(kAppliedRefs).append(head).append(" " + id + "\n");
+  if (!record.replaces.empty())
+    commands.append("delete ").append(kAppliedRefs).append(record.replaces + "\n");
   return update_apply_refs(git, std::move(commands));
 }
 

@@ -27,10 +27,14 @@ struct ApplyRecord {
   std::string planned = "";                // to the person's branch
   std::string written = "";                // to their files, which may have had uncommitted edits
   std::vector<std::string> includes = {};  // heads of earlier runs that were applied with it
+  std::string job = "";                    // as in Offer
+  std::string draft_of = "";               // the `origin` of its offer, if that was a draft
+  std::string replaces = "";               // the head of a draft, whose record ends with this one
   // Of a stored record:
   std::string id = "";        // a commit with the tree that came of it
   std::string found_by = "";  // its `head`, or that of an earlier run whose work it includes
 
+  [[nodiscard]] const std::string& name() const { return job.empty() ? run : job; }
   [[nodiscard]] bool is_own() const { return found_by == head; }
 };
 

@@ -2,7 +2,6 @@
 // commit of theirs for each job (ADR 274).
 #pragma once
 
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -23,6 +22,20 @@ struct Applying {
   bool allows_dropped_lines = false;
   std::string ref = "";  // of their branch when the run began, or "HEAD"; empty: whichever they are on now
   std::string program = "";  // as in CheckoutUpdate
+
+  [[nodiscard]] bool takes_drafts() const { return !commits && allows_unchecked; }
+
+  static void fields(auto& io, auto& it) {
+    io("repository", it.repository);
+    io("squash", it.squash);
+    io("signoff", it.signoff);
+    io("commits", it.commits, true);
+    io("allows_unchecked", it.allows_unchecked);
+    io("allows_failed_setups", it.allows_failed_setups);
+    io("allows_dropped_lines", it.allows_dropped_lines);
+    io("ref", it.ref);
+    io("program", it.program);
+  }
 };
 
 // Before anything is spent: notes the branch, and looks whether a commit could be made.
@@ -33,9 +46,26 @@ struct Offer {
   std::string run;
   std::string branch;
   Work work;
-  bool is_job = true;  // the others keep their own commits where they can
+  bool is_job = true;       // the others keep their own commits where they can
+  std::string job = "";     // its name for people; empty: `run`
+  std::string origin = "";  // the first run of this work
+  bool is_draft = false;
+
+  [[nodiscard]] const std::string& name() const { return job.empty() ? run : job; }
+
+  static void fields(auto& io, auto& it) {
+    io("run", it.run);
+    io("branch", it.branch);
+    io("work", it.work);
+    io("is_job", it.is_job, true);
+    io("job", it.job);
+    io("origin", it.origin);
+    io("is_draft", it.is_draft);
+  }
 };
 
+// WRONG_STATE unless the run of that view has finished work.
+[[nodiscard]] Status refuse_unfinished(const Value& run);
 // `run`: its view, with tasks; `review`: that of its review. WRONG_STATE unless it has succeeded;
 // VERIFY_FAILED when nothing has checked it; REPOSITORY_INVALID when its branch is gone or was rewritten.
 [[nodiscard]] Result<Offer> offer_of(const Applying& applying, const Value& run, const Value& review);
@@ -48,20 +78,30 @@ struct Applied {
   std::vector<std::string> notes = {};    // for the person
   Status refusal = {};                    // what the check, git or a hook said; its hint is the way on
   std::vector<DroppedLine> dropped = {};  // if it is refused for those
+  std::string subject = "";               // of its commit message
+
+  static void fields(auto& io, auto& it) {
+    io("fate", it.fate, true);
+    io("commit", it.commit);
+    io("conflicts", it.conflicts);
+    io("notes", it.notes);
+    io("refusal", it.refusal);
+    io("dropped", it.dropped);
+    io("subject", it.subject);
+  }
 };
-
-// `commit` is on no branch, and merges the work of those runs, one after the other. VERIFY_FAILED.
-using CommitCheck = std::function<Status(const std::string& commit, const std::vector<std::string>& runs)>;
-
-// One answer for each offer. They are checked together, and in halves if that fails. A tree that a run has
-// checked itself is not checked again. CALL_CANCELLED from `check` ends all of it.
-[[nodiscard]] Result<std::vector<Applied>> apply_offers(const Applying& applying,
-                                                        const std::vector<Offer>& offers,
-                                                        const CommitCheck& check);
 
 // Takes an apply back, so that its job is ready again. Its commit is removed if it is the last one and no
 // remote has it, and reverted otherwise. Only what ez wrote leaves the files (ADR 286). Gives what it did,
 // for people. REPOSITORY_INVALID for a conflict.
 [[nodiscard]] Result<std::string> undo_apply(const Applying& applying, const ApplyRecord& record);
+
+struct UndoneApply {
+  std::string run, job;
+  std::string text;
+};
+// The latest apply of one of those runs; without any, of all. WRONG_STATE if there is none.
+[[nodiscard]] Result<UndoneApply> undo_latest_apply(const Applying& applying,
+                                                    const std::vector<std::string>& runs);
 
 }  // namespace ez::jobs

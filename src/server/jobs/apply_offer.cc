@@ -13,22 +13,6 @@ bool has_setup_failures(const Value& task) {
   return !list_at(member_at(member_at(task, "evidence"), "tests"), "setup_failures").empty();
 }
 
-Status refuse_unfinished(const Value& run) {
-  const std::string id(run.string_or("id", "")), state(run.string_or("state", ""));
-  if (job_of_run(run).is_review())
-    return Error(Code::WrongState, id + " is a review, and has nothing to apply",
-                 "`ez jobs` lists what is ready.");
-  const std::string hint = "`ez review " + id + "` shows its work and what you can do.";
-  if (member_at(run, "verdict").string_or("outcome", "") == "needs_review")
-    return Error(Code::WrongState, id + " needs review", hint);
-  const bool is_part = job_of_run(run).is_change() && state == "failed" &&
-                       member_at(run, "verdict").string_or("outcome", "") == "partly_checked";
-  if (state != "succeeded" && !is_part)
-    return Error(Code::WrongState, id + " has not succeeded: its state is " + state, hint);
-  if (run.string_or("head", "").empty()) return Error(Code::WrongState, id + " changed nothing");
-  return {};
-}
-
 Status refuse_unchecked(const Applying& applying, const Value& run) {
   const std::string anyway =
       "`ez apply --unchecked " + std::string(run.string_or("id", "")) + "` applies it anyway.";
@@ -61,6 +45,22 @@ Result<std::string> tip_of_offer(const agents::Git& git, const Offer& offer, con
 }
 
 }  // namespace
+
+Status refuse_unfinished(const Value& run) {
+  const std::string id(run.string_or("id", "")), state(run.string_or("state", ""));
+  if (job_of_run(run).is_review())
+    return Error(Code::WrongState, id + " is a review, and has nothing to apply",
+                 "`ez jobs` lists what is ready.");
+  const std::string hint = "`ez review " + id + "` shows its work and what you can do.";
+  if (member_at(run, "verdict").string_or("outcome", "") == "needs_review")
+    return Error(Code::WrongState, id + " needs review", hint);
+  const bool is_part = job_of_run(run).is_change() && state == "failed" &&
+                       member_at(run, "verdict").string_or("outcome", "") == "partly_checked";
+  if (state != "succeeded" && !is_part)
+    return Error(Code::WrongState, id + " has not succeeded: its state is " + state, hint);
+  if (run.string_or("head", "").empty()) return Error(Code::WrongState, id + " changed nothing");
+  return {};
+}
 
 Result<Offer> offer_of(const Applying& applying, const Value& run, const Value& review) {
   EZ_TRY(refuse_unfinished(run));

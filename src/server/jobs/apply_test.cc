@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "git/workspace/git_changes.h"
+#include "jobs/apply_draft.h"
 #include "jobs/apply_test_support.h"
 #include "jobs/continuation.h"
 #include "jobs/places.h"
@@ -101,6 +102,19 @@ class ApplyTest : public testing::Test {
     for (std::size_t i = 0; i < offers.size(); ++i) expect_all_or_nothing(stride, [&] { undo(); });
     EXPECT_EQ(files(), before);
   }
+  // Tries the draft, and gives the job's final work.
+  Offer tried_job(const std::string& draft_script, const std::string& script) {
+    const Work early = repository.job(draft_script).work;
+    Offer offer = repository.job(script);
+    Offer draft{offer.run, "", given(draft_work(repository.git(), offer.run, early.base, early.tip))};
+    draft.origin = offer.origin = offer.run;
+    draft.is_draft = true;
+    applying.commits = false;
+    EXPECT_EQ(apply(draft).fate, Fate::kUncommitted);
+    applying.commits = true;
+    EXPECT_FALSE(is_applied(repository.top, offer.work.head));
+    return offer;
+  }
   Offer varied_job() { return repository.job("sed -i s/^10$/ten/ a; echo new > b; rm d/x"); }
 
   PersonsRepository repository{
@@ -130,6 +144,41 @@ TEST_F(ApplyTest, UncommittedAndStagedEditsOfTheSameFileStayAsTheyAre) {
   };
   EXPECT_EQ(added("HEAD^ HEAD") + added("--cached") + added(""), "+ten+staged+unstaged");
   EXPECT_EQ(shell("git status --short --ignored"), "MM a\n?? note\n!! my.env");
+}
+
+TEST_F(ApplyTest, TheWorkReplacesItsDraftWhateverHasBecomeOfThat) {
+  shell("git tag start");
+  for (const char* since : {"true", "git add -A", "git add -A; git commit -qm tried", "git stash -qu"}) {
+    for (const bool commits : {true, false}) {
+      SCOPED_TRACE(since);
+      const Offer offer =
+          tried_job("sed -i s/^10$/tan/ a; echo 1 > b; echo 1 > c", "sed -i s/^10$/ten/ a; echo 2 > b");
+      shell(std::string(since) + "; echo mine >> a");
+      applying.commits = commits;
+      EXPECT_EQ(apply(offer).fate, commits ? Fate::kCommitted : Fate::kUncommitted);
+      EXPECT_EQ(shell("grep '[a-z]' a; cat b; test ! -e c || echo c"), "ten\nmine\n2");
+      undo();
+      EXPECT_EQ(shell("git diff HEAD -- a | grep '^[+-][a-z0-9]'"), "+mine");
+      EXPECT_TRUE(given(list_applies(repository.git())).empty());
+      shell("git reset -q --hard start; git clean -qf");
+    }
+  }
+}
+
+TEST_F(ApplyTest, AnEditOfADraftsLineThatTheWorkChangesTooIsKept) {
+  const Offer offer = tried_job("sed -i s/^10$/tan/ a", "sed -i s/^10$/ten/ a");
+  shell("sed -i s/tan/mine/ a");
+  expect_refusal(offer, "uncommitted changes conflict");
+}
+
+TEST_F(ApplyTest, ProgressThatNamesMissingOffersIsRefused) {
+  ApplyProgress progress = order_apply(applying, {"r1"});
+  EXPECT_TRUE(read_progress(progress_value(progress)).ok());
+  progress.landing.groups.push_back({1});
+  EXPECT_FALSE(read_progress(progress_value(progress)).ok());
+  progress.landing.groups.clear();
+  progress.next = ApplyProgress::Next::kLand;
+  EXPECT_FALSE(read_progress(progress_value(progress)).ok());
 }
 
 TEST_F(ApplyTest, WhatIsInTheWayIsNamedAndKept) {

@@ -10,8 +10,9 @@
 #include <map>
 #include <set>
 
+#include "base/json.h"
 #include "base/split.h"
-#include "jobs/apply.h"
+#include "jobs/apply_progress.h"
 #include "jobs/checkout_update.h"
 #include "sandbox/test_support.h"
 
@@ -21,6 +22,41 @@ template <typename T>
 T given(Result<T> result) {
   if (!result.ok()) throw std::runtime_error(result.error().to_string());
   return std::move(*result);
+}
+
+// Both halves of an apply, with `check` in place of its run. The progress passes between them as JSON.
+inline Result<std::vector<Applied>> apply_offers(
+    const Applying& applying, const std::vector<Offer>& offers,
+    const std::function<Status(const std::string& commit, const std::vector<std::string>& runs)>& check) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
+  EZ_TRY(recover_checkout(git));
+  ApplyProgress progress = order_apply(applying, {});
+  Landing& landing = progress.landing;
+  const auto hand_over = [&] {
+    progress = given(read_progress(parsed_or_null(to_json(progress_value(progress)))));
+  };
+  std::vector<std::size_t> all;
+  for (const Offer& offer : offers) {
+    all.push_back(all.size());
+    add_job_to_apply(progress, offer.run);
+  }
+  landing.offers = offers;
+  EZ_TRY(queue_offers(git, landing, all));
+  while (true) {
+    hand_over();
+    plan_next_group(git, landing);
+    hand_over();
+    if (!landing.plan) return landing.answers;
+    std::vector<std::string> runs;
+    for (const PlanStep& step : landing.plan->steps) runs.push_back(offers[step.offer].run);
+    Status passed = landing.plan->is_checked ? Status() : admit_plan(git, landing);
+    if (passed.ok() && !landing.plan->is_checked) passed = check(landing.plan->steps.back().merge, runs);
+    if (passed.ok()) {
+      land_plan(git, landing);
+    } else {
+      fail_group(landing, passed.error());
+    }
+  }
 }
 
 // Runs `work` in a child, and kills that before the given step of its update of the checkout. A step starts a

@@ -44,7 +44,7 @@ class ApplyUndo {
     EZ_ASSIGN(written_, reversal_of(record_.written));
     if (record_.commit.empty()) {
       update_.files = written_;
-      said_.push_back("Your files are without " + record_.run + " again.");
+      said_.push_back("Your files are without " + record_.name() + " again.");
     } else {
       EZ_TRY(plan_commit());
     }
@@ -74,7 +74,7 @@ class ApplyUndo {
     if (record_.commit.empty()) return TreeChange{record_.id, record_.before};
     const Result<std::string> common = git_.text({"merge-base", record_.before, record_.tip});
     if (!common.ok() || *common == record_.tip)
-      return Error(Code::RepositoryInvalid, "ez cannot tell which lines it wrote for " + record_.run,
+      return Error(Code::RepositoryInvalid, "ez cannot tell which lines it wrote for " + record_.name(),
                    "`git revert " + record_.commit.substr(0, 12) + "` reverts the whole commit.");
     EZ_ASSIGN(const MergedWork merged, merge_work(git_, {*common, record_.before, record_.tip}));
     EZ_ASSIGN(std::string tree, merged.conflicts.empty()
@@ -110,7 +110,7 @@ class ApplyUndo {
     EZ_ASSIGN(undone, merge_work(git_, {record_.id, update_.at.commit, rest}));
     if (undone.conflicts.empty()) return undone.tree;
     return Error(Code::RepositoryInvalid,
-                 "later commits have changed the lines of " + record_.run + " in " +
+                 "later commits have changed the lines of " + record_.name() + " in " +
                      name_list(undone.conflicting_paths()),
                  "`git revert " + record_.commit.substr(0, 12) + "` lets you resolve that.");
   }
@@ -125,14 +125,15 @@ class ApplyUndo {
     EZ_ASSIGN(const std::string present, agents::tree_of(git_, head));
     if (update_.to == present) {
       if (update_.at.ref != record_.checkout)
-        return Error(Code::WrongState, record_.run + " was applied to " + record_.checkout, "Undo it there.");
-      said_.push_back("Your branch was without " + record_.run + " already.");
+        return Error(Code::WrongState, record_.name() + " was applied to " + record_.checkout,
+                     "Undo it there.");
+      said_.push_back("Your branch was without " + record_.name() + " already.");
       return {};
     }
     EZ_ASSIGN(const std::string subject, git_.text({"log", "-1", "--format=%s", record_.commit, "--"}));
     update_.commits = {{update_.to, "Revert \"" + subject + "\"", "", removes ? record_.before : ""}};
-    said_.push_back(removes ? "The commit of " + record_.run + " is removed from your branch."
-                            : "A new commit reverts " + record_.run + ".");
+    said_.push_back(removes ? "The commit of " + record_.name() + " is removed from your branch."
+                            : "A new commit reverts " + record_.name() + ".");
     EZ_ASSIGN(const std::string files, head_with(written_));
     update_.files = TreeChange{head, files};
     // Uncommitted lines right beside the work conflict with that, unless they are in the base of the merge.
@@ -178,9 +179,36 @@ Result<std::string> undo_apply(const Applying& applying, const ApplyRecord& reco
   EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
   EZ_TRY(recover_checkout(git));
   if (record.commit == record.before)
-    return Error(Code::WrongState, "you have merged " + record.run + " yourself",
+    return Error(Code::WrongState, "you have merged " + record.name() + " yourself",
                  "`git revert` undoes that.");
   return ApplyUndo(git, record).run(applying.program);
+}
+
+Result<UndoneApply> undo_latest_apply(const Applying& applying, const std::vector<std::string>& runs) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
+  EZ_ASSIGN(const std::string recovered, recover_checkout(git));
+  // Which apply is the last one may just have changed.
+  if (!recovered.empty() && runs.empty())
+    return Error(Code::WrongState, "an apply or undo was under way",
+                 recovered + " Check `ez jobs`, and try again.");
+  EZ_ASSIGN(const std::vector<ApplyRecord> records, list_applies(git));
+  EZ_ASSIGN(const Checkout here, checkout_of(git));
+  const auto record = std::ranges::find_if(records, [&](const ApplyRecord& one) {
+    return runs.empty() || std::ranges::count(runs, one.run) > 0 || std::ranges::count(runs, one.job) > 0;
+  });
+  if (record == records.end())
+    return Error(Code::WrongState,
+                 "ez has not applied " + (runs.empty() ? "anything" : runs[0]) + " in this repository");
+  std::vector<std::string> later;
+  for (auto one = records.begin(); one != record; ++one) {
+    if (record->draft_of.empty() && std::ranges::count(later, one->name()) == 0 &&
+        was_applied_at(git, here, *one))
+      later.insert(later.begin(), one->name());
+  }
+  EZ_ASSIGN(std::string done, undo_apply(applying, *record));
+  if (!later.empty())
+    done += " What was applied later may need it, and is unchecked without it: " + name_list(later) + ".";
+  return UndoneApply{record->run, record->name(), join_texts({recovered, done}, " ")};
 }
 
 }  // namespace ez::jobs

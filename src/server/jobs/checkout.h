@@ -11,6 +11,11 @@ struct Checkout {
 
   [[nodiscard]] bool is_detached() const { return ref == "HEAD"; }
   bool operator==(const Checkout&) const = default;
+
+  static void fields(auto& io, auto& it) {
+    io("commit", it.commit);
+    io("ref", it.ref);
+  }
 };
 
 // `git` was opened by that working tree.

@@ -167,13 +167,15 @@ class Update {
   Result<std::vector<RecordChange>> records_with_written(const FilePlan& plan) const {
     std::vector<RecordChange> changes = update_.records;
     if (changes.empty() || changes[0].undoes) return changes;
-    EZ_ASSIGN(std::string files,
-              agents::write_scratch_commit(git_, plan.on_disk, {}, "Files before an apply"));
+    std::string own = plan.on_disk;
+    for (const TreeChange& draft : update_.drafts) {
+      EZ_ASSIGN(own, merge_preferring_ours(git_, {draft.to, own, draft.from}));
+    }
+    EZ_ASSIGN(std::string files, agents::write_scratch_commit(git_, own, {}, "Files before an apply"));
     for (RecordChange& change : changes) {
       std::string tree = plan.tree;
       if (&change != &changes.back()) {
-        EZ_ASSIGN(const MergedWork merged,
-                  merge_work(git_, {update_.from, plan.on_disk, change.record.planned}));
+        EZ_ASSIGN(const MergedWork merged, merge_work(git_, {update_.from, own, change.record.planned}));
         if (!merged.conflicts.empty()) return uncommitted_conflict("uncommitted", merged);
         tree = merged.tree;
       }

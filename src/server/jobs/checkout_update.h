@@ -12,6 +12,13 @@ struct PlannedCommit {
   std::string message;
   std::string merges = "";    // its second parent
   std::string existing = "";  // the branch moves to this commit, and none is made
+
+  static void fields(auto& io, auto& it) {
+    io("tree", it.tree);
+    io("message", it.message);
+    io("merges", it.merges);
+    io("existing", it.existing);
+  }
 };
 
 // Commits or trees.
@@ -29,6 +36,7 @@ struct CheckoutUpdate {
   std::string program = "";
   std::optional<TreeChange> files = std::nullopt;  // where they change otherwise than the branch
   std::vector<RecordChange> records = {};          // one for each commit, or one without commits
+  std::vector<TreeChange> drafts = {};  // in the files already; they are recorded as written by this update
 };
 
 // GIT_FAILED, also when uncommitted changes conflict with it or a hook refuses. REPOSITORY_INVALID: files are

@@ -9,6 +9,12 @@ struct DroppedLine {
   std::string path;
   std::size_t number = 0;  // in the person's version; 0: the file is not compared by lines
   std::string text = "";
+
+  static void fields(auto& io, auto& it) {
+    io("path", it.path);
+    io("number", it.number);
+    io("text", it.text);
+  }
 };
 
 // Those that `result` lacks of what they have added since the job began, in `present` or on the branch of an

@@ -24,18 +24,6 @@ std::unordered_set<std::string_view> distinct_lines(std::string_view text) {
   return lines;
 }
 
-// By their length, so that a `return 0` on both sides says little.
-bool has_most_added_lines(std::string_view base, std::string_view tip, std::string_view place) {
-  const auto before = distinct_lines(base), present = distinct_lines(place);
-  std::size_t added = 0, found = 0;
-  for (const std::string_view line : distinct_lines(tip)) {
-    if (before.contains(line)) continue;
-    added += line.size();
-    found += present.contains(line) ? line.size() : 0;
-  }
-  return 2 * found > added;
-}
-
 // Whether a file of `place` has most of what the work has added to it.
 Result<bool> has_file_of_work(const agents::Git& git, const std::string& place, const Work& work) {
   EZ_ASSIGN(const std::vector<agents::Change> of_work, agents::diff_trees(git, work.base, work.tip));
@@ -101,6 +89,18 @@ bool was_applied_at(const agents::Git& git, const Checkout& place, const ApplyRe
   const Result<bool> has_commit =
       record.commit.empty() ? false : git.is_ancestor(record.commit, place.commit);
   return has_commit.ok() && *has_commit;  // it may have been collected
+}
+
+// By their length, so that a `return 0` on both sides says little.
+bool has_most_added_lines(std::string_view base, std::string_view tip, std::string_view place) {
+  const auto before = distinct_lines(base), present = distinct_lines(place);
+  std::size_t added = 0, found = 0;
+  for (const std::string_view line : distinct_lines(tip)) {
+    if (before.contains(line)) continue;
+    added += line.size();
+    found += present.contains(line) ? line.size() : 0;
+  }
+  return 2 * found > added;
 }
 
 Result<bool> has_taken(const agents::Git& git, const Checkout& place, const Work& work) {

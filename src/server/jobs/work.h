@@ -13,6 +13,12 @@ namespace ez::jobs {
 struct EarlierRound {
   std::string base, head;
   std::string tip = "";  // the person's later commit on that run's branch, if any
+
+  static void fields(auto& io, auto& it) {
+    io("base", it.base);
+    io("head", it.head);
+    io("tip", it.tip);
+  }
 };
 
 struct Work {
@@ -21,6 +27,14 @@ struct Work {
   std::string head;                        // the run's last commit, by which an apply is recorded
   std::vector<EarlierRound> earlier = {};  // the job's runs whose work it includes, the latest first
   std::string conflict_base = "";          // where the job began, if its agent has resolved a conflict since
+
+  static void fields(auto& io, auto& it) {
+    io("base", it.base);
+    io("tip", it.tip);
+    io("head", it.head);
+    io("earlier", it.earlier);
+    io("conflict_base", it.conflict_base);
+  }
 };
 
 struct MergedWork {
@@ -43,6 +57,8 @@ struct MergedWork {
 [[nodiscard]] bool was_applied_at(const agents::Git& git, const Checkout& place, const ApplyRecord& record);
 // Whether it has all or a part of the work, whoever put it there.
 [[nodiscard]] Result<bool> has_taken(const agents::Git& git, const Checkout& place, const Work& work);
+// Whether the text `place` has most of the lines that `tip` adds to `base`.
+[[nodiscard]] bool has_most_added_lines(std::string_view base, std::string_view tip, std::string_view place);
 // The files in which it lacks something of the work.
 [[nodiscard]] Result<std::vector<std::string>> files_lacking(const agents::Git& git, const Checkout& place,
                                                              const Work& work);

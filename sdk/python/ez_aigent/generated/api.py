@@ -91,6 +91,14 @@ class Api:
         """Answer by the link of a notice."""
         return cast("bytes", self._transport.call("POST", "/v1/answer", body, query={"token": token}, raw=True, repeatable=repeatable))
 
+    def apply_ready_jobs(self, body: T.ApplyReadyJobsBody, *, namespace: str | None = None, repeatable: bool = False) -> T.AppliedJobs:
+        """Apply all ready jobs of your checkout."""
+        return cast("T.AppliedJobs", self._transport.call("POST", "/v1/applies", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def prepare_apply_step(self, body: T.PrepareApplyStepBody, *, namespace: str | None = None, repeatable: bool = False) -> T.PrepareApplyStepAnswer:
+        """Prepare the next step of an apply."""
+        return cast("T.PrepareApplyStepAnswer", self._transport.call("POST", "/v1/applies/steps", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def list_approvals(self, *, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListApprovalsAnswer:
         """List what waits for a person."""
         return cast("T.ListApprovalsAnswer", self._transport.call("GET", "/v1/approvals", query={"limit": limit, "cursor": cursor, "namespace": namespace}, repeatable=repeatable))
@@ -539,9 +547,9 @@ class Api:
         """List what you may do with a run."""
         return cast("T.Actions", self._transport.call("GET", f"/v1/runs/{segment(run)}/actions", query={"namespace": namespace}, repeatable=repeatable))
 
-    def apply_run(self, run: str, body: T.ApplyRunBody, *, namespace: str | None = None, repeatable: bool = False) -> T.DecidedWork:
+    def apply_run(self, run: str, body: T.ApplyRunBody, *, namespace: str | None = None, repeatable: bool = False) -> T.AppliedJob:
         """Apply the work of a run to your checkout."""
-        return cast("T.DecidedWork", self._transport.call("POST", f"/v1/runs/{segment(run)}/apply", body, query={"namespace": namespace}, repeatable=repeatable))
+        return cast("T.AppliedJob", self._transport.call("POST", f"/v1/runs/{segment(run)}/apply", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def list_artifacts(self, run: str, *, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListArtifactsAnswer:
         """List the artifacts of a run."""
@@ -742,6 +750,10 @@ class Api:
     def get_run_trace(self, run: str, *, namespace: str | None = None, repeatable: bool = False) -> T.GetRunTraceAnswer:
         """The trace of a run, with its critical path."""
         return cast("T.GetRunTraceAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/trace", query={"namespace": namespace}, repeatable=repeatable))
+
+    def undo_apply(self, run: str, body: T.UndoApplyBody | None = None, *, namespace: str | None = None, repeatable: bool = False) -> T.UndoApplyAnswer:
+        """Take the apply of a job back."""
+        return cast("T.UndoApplyAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/undo", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def list_schedules(self, *, limit: int | None = None, cursor: str | None = None, namespace: str | None = None, repeatable: bool = False) -> T.ListSchedulesAnswer:
         """List schedules."""

@@ -406,8 +406,39 @@ AppendLogAnswer = TypedDict("AppendLogAnswer", {
     "size": "int",
     "truncated": "bool",
 })
+AppliedJob = TypedDict("AppliedJob", {
+    "apply": "ApplyState",
+    "branch": NotRequired["str"],
+    "commit": NotRequired["str"],
+    "job": "str",
+    "run": "str",
+})
+AppliedJobs = TypedDict("AppliedJobs", {
+    "items": "list[AppliedJob]",
+    "notes": "list[str]",
+})
+ApplyReadyJobsBody = TypedDict("ApplyReadyJobsBody", {
+    "branch": "str",
+    "commit": NotRequired["bool"],
+    "repository": "str",
+    "unchecked": NotRequired["bool"],
+})
 ApplyRunBody = TypedDict("ApplyRunBody", {
     "branch": "str",
+    "commit": NotRequired["bool"],
+    "drop_lines": NotRequired["bool"],
+    "unchecked": NotRequired["bool"],
+})
+ApplyState = TypedDict("ApplyState", {
+    "at": "str",
+    "branch": "str",
+    "check": "str | None",
+    "commit": "str | None",
+    "dropped": "list[str]",
+    "notes": "list[str]",
+    "phase": "Literal['checking', 'resolving', 'applied', 'refused', 'needs_consent']",
+    "tests": "int | None",
+    "text": "str",
 })
 Approval_Error_1 = TypedDict("Approval_Error_1", {
     "code": NotRequired["str"],
@@ -2006,6 +2037,12 @@ PoolReport = TypedDict("PoolReport", {
     "type": "str",
     "workers": NotRequired["int"],
 })
+PrepareApplyStepAnswer = TypedDict("PrepareApplyStepAnswer", {
+    "format": "int",
+})
+PrepareApplyStepBody = TypedDict("PrepareApplyStepBody", {
+    "format": "int",
+})
 Preview_Error_1 = TypedDict("Preview_Error_1", {
     "code": NotRequired["str"],
     "message": NotRequired["str"],
@@ -3491,6 +3528,12 @@ Trigger = TypedDict("Trigger", {
 TriggerScheduleBody = TypedDict("TriggerScheduleBody", {
     "idempotency_key": NotRequired["str"],
 })
+UndoApplyAnswer = TypedDict("UndoApplyAnswer", {
+    "job": "str",
+    "run": "str",
+    "text": "str",
+})
+UndoApplyBody: TypeAlias = "dict[str, Any]"
 UseStarterEdit_Files_Item = TypedDict("UseStarterEdit_Files_Item", {
     "path": "str",
     "text": "str",

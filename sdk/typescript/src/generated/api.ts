@@ -105,6 +105,16 @@ export class Api {
     return this.transport.call("POST", `/v1/answer`, { body, query, raw: true, ...options });
   }
 
+  /** Apply all ready jobs of your checkout. */
+  applyReadyJobs(body: T.ApplyReadyJobsBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.AppliedJobs> {
+    return this.transport.call("POST", `/v1/applies`, { body, query, ...options });
+  }
+
+  /** Prepare the next step of an apply. */
+  prepareApplyStep(body: T.PrepareApplyStepBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.PrepareApplyStepAnswer> {
+    return this.transport.call("POST", `/v1/applies/steps`, { body, query, ...options });
+  }
+
   /** List what waits for a person. */
   listApprovals(query: { limit?: number; cursor?: string; namespace?: string; } = {}, options?: CallOptions): Promise<T.ListApprovalsAnswer> {
     return this.transport.call("GET", `/v1/approvals`, { query, ...options });
@@ -666,7 +676,7 @@ export class Api {
   }
 
   /** Apply the work of a run to your checkout. */
-  applyRun(run: string, body: T.ApplyRunBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.DecidedWork> {
+  applyRun(run: string, body: T.ApplyRunBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.AppliedJob> {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/apply`, { body, query, ...options });
   }
 
@@ -918,6 +928,11 @@ export class Api {
   /** The trace of a run, with its critical path. */
   getRunTrace(run: string, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetRunTraceAnswer> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/trace`, { query, ...options });
+  }
+
+  /** Take the apply of a job back. */
+  undoApply(run: string, body: T.UndoApplyBody | undefined = undefined, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.UndoApplyAnswer> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/undo`, { body, query, ...options });
   }
 
   /** List schedules. */

@@ -488,9 +488,60 @@ export type AppendLogAnswer = {
   truncated: boolean;
 };
 
+export type AppliedJob = {
+  apply: ApplyState;
+  /** Only for a single job. */
+  branch?: string;
+  /** With 200 for a single job: your new commit, or else the run's last one. */
+  commit?: string;
+  job: string;
+  /** Whose work is taken. */
+  run: string;
+};
+
+export type AppliedJobs = {
+  items: Array<AppliedJob>;
+  /** About jobs that are left out. */
+  notes: Array<string>;
+};
+
+export type ApplyReadyJobsBody = {
+  /** `apply_to` of the review. */
+  branch: string;
+  /** False: only the files change. */
+  commit?: boolean;
+  /** The path of the working tree. */
+  repository: string;
+  /** Also work that nothing has checked; without `commit`, also a draft. */
+  unchecked?: boolean;
+};
+
 export type ApplyRunBody = {
   /** `apply_to` of the review. */
   branch: string;
+  /** False: only the files change. */
+  commit?: boolean;
+  /** Accepts that a resolved conflict drops lines of yours. */
+  drop_lines?: boolean;
+  /** Also work that nothing has checked; without `commit`, also a draft. */
+  unchecked?: boolean;
+};
+
+export type ApplyState = {
+  at: string;
+  branch: string;
+  /** The run that checks it with the branch. */
+  check: string | null;
+  commit: string | null;
+  /** Your lines that `drop_lines` would give up. */
+  dropped: Array<string>;
+  /** Sentences; of a refusal, the way on. */
+  notes: Array<string>;
+  phase: "checking" | "resolving" | "applied" | "refused" | "needs_consent";
+  /** How many passed there. */
+  tests: number | null;
+  /** One sentence. */
+  text: string;
 };
 
 export type Approval = {
@@ -895,7 +946,7 @@ export type DecideTerminalBody = {
 };
 
 export type DecidedWork = {
-  /** That has got the work, or was deleted. */
+  /** That was deleted. */
   branch: string;
   /** The last one of the run. */
   commit: string;
@@ -2547,6 +2598,14 @@ export type PoolReport = {
   target_wait_ms?: number;
   type: string;
   workers?: number;
+};
+
+export type PrepareApplyStepAnswer = {
+  format: number;
+};
+
+export type PrepareApplyStepBody = {
+  format: number;
 };
 
 export type Preview = {
@@ -4436,6 +4495,14 @@ export type TriggerScheduleBody = {
   /** The same key starts the same run. */
   idempotency_key?: string;
 };
+
+export type UndoApplyAnswer = {
+  job: string;
+  run: string;
+  text: string;
+};
+
+export type UndoApplyBody = Record<string, unknown>;
 
 export type UseStarterEdit = {
   edit: "use_starter";

@@ -1,12 +1,9 @@
 // ez apply: what `ez do --apply` does, for a run that has been started before.
-#include <algorithm>
-
 #include "base/job_record.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
 #include "cli/latest_run.h"
 #include "cli/repository.h"
-#include "cli/review_decision.h"
 #include "cli/text.h"
 #include "jobs/checkout_update.h"
 
@@ -17,35 +14,6 @@ namespace {
 bool may_have_work(const Value& run) {
   const JobRecord job = job_of_run(run);
   return !job.is_apply() && !job.is_review();
-}
-
-Status await_work(Session& session, const Arguments& arguments) {
-  EZ_ASSIGN(auto api, session.connect(arguments));
-  EZ_ASSIGN(const Value run, api->get(run_target(arguments.text("RUN"), "?tasks=false")));
-  api.reset();
-  if (run.string_or("state", "") != "running" || run.int_or("waiting_for_person", 0) > 0 ||
-      run.bool_or("waiting_for_review", false))
-    return {};
-  return await_run(session, arguments, arguments.text("RUN"));
-}
-
-Result<int> undo_applied_run(Session& session, const Arguments& given, const jobs::Applying& applying) {
-  EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
-  EZ_ASSIGN(const std::string recovered, jobs::recover_checkout(git));
-  // Which apply is the last one may just have changed.
-  if (!recovered.empty() && !given.has("RUN"))
-    return Error(Code::WrongState, "an apply or undo was under way",
-                 recovered + " Check `ez jobs`, and try again.");
-  if (!recovered.empty()) session.err << printable(recovered) << "\n";
-  EZ_ASSIGN(const std::vector<jobs::ApplyRecord> records, jobs::list_applies(git));
-  const auto record = std::ranges::find_if(
-      records, [&](const jobs::ApplyRecord& one) { return one.run == given.text("RUN", one.run); });
-  if (record == records.end())
-    return Error(Code::WrongState,
-                 "ez has not applied " + given.text("RUN", "anything") + " in this repository");
-  EZ_ASSIGN(const std::string done, jobs::undo_apply(applying, *record));
-  return session.print_answer(given, Value::Map{{"run", record->run}, {"undone", true}},
-                              printable(done + " `ez apply " + record->run + "` applies it again.") + "\n");
 }
 
 Result<int> abort_apply(Session& session, const Arguments& given, const std::string& top) {
@@ -75,14 +43,16 @@ Result<int> run_apply(Session& session, const Arguments& given) {
                  "Go to the repository of the run.");
   if (given.has("abort")) return abort_apply(session, given, top);
   const jobs::Applying applying = applying_of(given, top);
-  if (given.has("undo")) return undo_applied_run(session, given, applying);
+  if (given.has("undo")) {
+    EZ_ASSIGN(const AppliedRuns undone, undo_applied(session, given, applying));
+    return session.print_answer(given, undone.items.front(), undone.text);
+  }
   if (given.has("all")) {
     EZ_ASSIGN(const AppliedRuns applied, apply_ready_jobs(session, given, applying));
     session.print_answer(given, Value::Map{{"items", applied.items}}, applied.text);
     return applied.status;
   }
   EZ_ASSIGN(const Arguments arguments, with_latest_run(session, given, "RUN", may_have_work));
-  EZ_TRY(await_work(session, arguments));
   EZ_ASSIGN(const AppliedRuns applied, apply_runs(session, arguments, applying, {arguments.text("RUN")}));
   return session.print_answer(arguments, applied.items.front(), applied.text);
 }
@@ -93,11 +63,11 @@ Command apply_command() {
   return {"apply",
           "Bring the work of a run into your branch; if that has moved, check both together first",
           "  ez apply\n  ez apply r12 --no-commit\n  ez apply --all\n  ez apply --undo\n",
-          {{"--all", "", "every job of this working tree that is ready, checked together"},
+          {{"--all", "", "every job of this branch that is ready, checked together"},
            {"--no-commit", "", "change only your files"},
            {"--squash", "", "as one commit of yours, also for a goal or a workflow"},
            {"--signoff", "", "as --squash, with your Signed-off-by"},
-           {"--unchecked", "", "also when nothing has checked the work"},
+           {"--unchecked", "", "also when nothing has checked the work; with --no-commit, also a draft"},
            {"--drop-lines", "", "also when the conflict that RUN resolved drops lines of yours"},
            {"--undo", "", "take back the last apply, or that of RUN"},
            {"--abort", "", "restore your files after an apply that was cut short"},

@@ -47,13 +47,7 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
                    const DoJob& about, const std::optional<jobs::Applying>& apply) {
   EZ_ASSIGN(const Value view, api.get(run_target(run)));
   const bool succeeded = view.string_or("state", "") == "succeeded";
-  // Nobody has asked for more than the conflict, so the person sees that first.
-  const bool goes_beyond =
-      arguments.has("resolves") &&
-      std::ranges::any_of(list_at(member_at(view, "verdict"), "findings"), [](const Value& finding) {
-        return finding.string_or("kind", "") == "beyond_conflict";
-      });
-  const bool applies = apply && succeeded && !goes_beyond && !view.string_or("head", "").empty();
+  const bool applies = apply && succeeded && !view.string_or("head", "").empty();
   if (!arguments.has("json")) {
     EZ_ASSIGN(const std::string text,
               do_ending_text(api, view, about.check, !applies && !about.request.pull_request));
@@ -63,7 +57,7 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
                   << "` applies it.\n";
     session.out.flush();
   }
-  if (!applies) return succeeded && !goes_beyond ? kExitOk : kExitNegative;
+  if (!applies) return succeeded ? kExitOk : kExitNegative;
   EZ_ASSIGN(const AppliedRuns applied, apply_runs(session, arguments, *apply, {run}));
   if (!arguments.has("json")) session.out << applied.text;
   return kExitOk;

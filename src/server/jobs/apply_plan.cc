@@ -1,12 +1,11 @@
-#include "jobs/apply.h"
+#include "jobs/apply_plan.h"
 
 #include <algorithm>
-#include <span>
 
 #include "base/name_list.h"
 #include "base/split.h"
 #include "git/workspace/git_changes.h"
-#include "jobs/checkout_update.h"
+#include "jobs/apply_draft.h"
 #include "jobs/hook_files.h"
 #include "jobs/own_git.h"
 #include "orchestration/applied_check.h"
@@ -40,78 +39,63 @@ std::string by_hand(const Work& work) {
          " | git apply --3way`";
 }
 
-struct Step {
-  std::size_t offer;
-  PlannedCommit commit;
-  std::string merge;  // of the work onto the steps before it
-};
+Result<bool> ends_uncommitted(const agents::Git& git, const Applying& applying, const Offer& offer) {
+  if (applying.squash || !applying.commits) return !applying.squash;
+  EZ_ASSIGN(const auto record, find_apply(git, offer.work.head));
+  return record ? Result<bool>(record->commit.empty()) : agents::is_snapshot(git, offer.work.base);
+}
 
-// What some offers make of the checkout as it is now.
-struct Plan {
-  CheckoutUpdate update;
-  std::vector<Step> steps;
-  std::string merge;  // of them all, for the check
-  bool is_checked = false;
-};
+void end_first_group(Landing& landing) {
+  landing.groups.erase(landing.groups.begin());
+  landing.plan.reset();
+  landing.outdated_plans = 0;
+}
 
 class Applier {
  public:
-  Applier(const agents::Git& git, const Applying& applying, const std::vector<Offer>& offers,
-          const CommitCheck& check)
-      : git_(git), applying_(applying), offers_(offers), check_(check), answers_(offers.size()) {}
+  Applier(const agents::Git& git, Landing& landing)
+      : git_(git), applying_(landing.applying), offers_(landing.offers), answers_(landing.answers) {}
 
-  Result<std::vector<Applied>> run() {
-    std::vector<std::size_t> together, alone;
-    for (std::size_t i = 0; i < offers_.size(); ++i) {
-      EZ_ASSIGN(const bool is_uncommitted, ends_uncommitted(offers_[i]));
-      uncommitted_.push_back(is_uncommitted);
-      (offers_[i].is_job && !is_uncommitted ? together : alone).push_back(i);
-    }
-    if (!together.empty()) EZ_TRY(land(together));
-    for (const std::size_t& one : alone) EZ_TRY(land({&one, 1}));
-    return std::move(answers_);
+  Result<ApplyPlan> make_plan(const std::vector<std::size_t>& group) {
+    ApplyPlan plan;
+    EZ_ASSIGN(const bool is_uncommitted, ends_uncommitted(git_, applying_, offers_[group[0]]));
+    plan.commits = !is_uncommitted;
+    EZ_ASSIGN(plan.at, checkout_of(git_));
+    if (plan.at.commit.empty()) return Error(Code::RepositoryInvalid, "your branch has no commit yet");
+    if (!applying_.ref.empty() && applying_.ref != plan.at.ref) return switched();
+    if (plan.commits) EZ_TRY(refuse_stopped_operation(git_));
+    EZ_ASSIGN(plan.from, plan.commits ? plan.at.commit : with_uncommitted(plan.at.commit));
+    for (const std::size_t index : group) EZ_TRY(add_step(plan, index));
+    if (plan.steps.empty()) return plan;
+    const Offer& last = offers_[plan.steps.back().offer];
+    EZ_ASSIGN(const std::string checked, agents::tree_of(git_, last.work.head));
+    plan.is_checked = last.is_draft || plan.steps.back().commit.tree == checked;
+    return plan;
+  }
+
+  Status admit(const ApplyPlan& plan) const {
+    EZ_ASSIGN(CheckoutUpdate update, update_of(plan));
+    EZ_TRY(heed_hooks(plan, update));
+    return check_update(git_, update);
+  }
+
+  // False: the branch has moved.
+  Result<bool> land(const ApplyPlan& plan) {
+    EZ_ASSIGN(const Checkout now, checkout_of(git_));
+    if (now.ref != plan.at.ref) return switched();
+    if (plan.commits && now != plan.at) return false;
+    if (plan.commits) EZ_TRY(refuse_stopped_operation(git_));
+    EZ_ASSIGN(CheckoutUpdate update, update_of(plan));
+    EZ_ASSIGN(const std::vector<std::string> hooks, heed_hooks(plan, update));
+    if (!hooks.empty())
+      answers_[plan.steps[0].offer].notes.push_back("Your commit hooks did not run, since it changes " +
+                                                    name_list(hooks) +
+                                                    ". Read that before your next commit.");
+    EZ_TRY(carry_out(plan, update));
+    return true;
   }
 
  private:
-  using Group = std::span<const std::size_t>;
-
-  Result<bool> ends_uncommitted(const Offer& offer) const {
-    if (applying_.squash || !applying_.commits) return !applying_.squash;
-    EZ_ASSIGN(const auto record, find_apply(git_, offer.work.head));
-    return record ? Result<bool>(record->commit.empty()) : agents::is_snapshot(git_, offer.work.base);
-  }
-
-  Status land(Group group) {
-    const Status landed = land_together(group);
-    if (landed.ok() || landed.error().code() == Code::CallCancelled) return landed;
-    if (group.size() == 1) {
-      answers_[group[0]] = {.fate = Applied::Fate::kRefused, .refusal = landed};
-      return {};
-    }
-    EZ_TRY(land(group.first(group.size() / 2)));
-    return land(group.subspan(group.size() / 2));
-  }
-
-  Status land_together(Group group) {
-    const bool commits = !uncommitted_[group[0]];
-    for (int round = 0; round < kMaxMergeChecks; ++round) {
-      EZ_ASSIGN(Plan plan, make_plan(group, commits));
-      if (plan.steps.empty()) return {};
-      EZ_TRY(heed_hooks(plan));
-      if (!plan.is_checked) {
-        EZ_TRY(check_update(git_, plan.update));
-        std::vector<std::string> runs;
-        for (const Step& step : plan.steps) runs.push_back(offers_[step.offer].run);
-        EZ_TRY(check_(plan.merge, runs));
-        EZ_ASSIGN(const Checkout now, checkout_of(git_));
-        if (now.ref != plan.update.at.ref) return switched();
-        if (commits && now != plan.update.at) continue;
-      }
-      return carry_out(plan);
-    }
-    return Error(Code::RepositoryInvalid, "your branch has moved during each check");
-  }
-
   [[nodiscard]] static Error switched() {
     return Error(Code::RepositoryInvalid, "you have switched branches meanwhile",
                  "`ez apply` applies it to the branch that you are on.");
@@ -123,26 +107,14 @@ class Applier {
     return tree == committed ? head : agents::write_scratch_commit(git_, tree, {head}, "Uncommitted changes");
   }
 
-  Result<Plan> make_plan(Group group, bool commits) {
-    Plan plan;
-    CheckoutUpdate& update = plan.update;
-    EZ_ASSIGN(update.at, checkout_of(git_));
-    if (update.at.commit.empty()) return Error(Code::RepositoryInvalid, "your branch has no commit yet");
-    if (!applying_.ref.empty() && applying_.ref != update.at.ref) return switched();
-    if (commits) EZ_TRY(refuse_stopped_operation(git_));
-    EZ_ASSIGN(update.from, commits ? update.at.commit : with_uncommitted(update.at.commit));
-    plan.merge = update.from;
-    for (const std::size_t index : group) EZ_TRY(add_step(plan, index));
-    if (plan.steps.empty()) return plan;
-    update.to = plan.steps.back().commit.tree;
-    update.signoff = applying_.signoff;
+  Result<CheckoutUpdate> update_of(const ApplyPlan& plan) const {
+    CheckoutUpdate update{plan.at, plan.from, plan.steps.back().commit.tree, {}, applying_.signoff};
     update.program = applying_.program;
-    for (const Step& step : plan.steps) {
-      if (commits) update.commits.push_back(step.commit);
+    for (const PlanStep& step : plan.steps) {
+      if (plan.commits) update.commits.push_back(step.commit);
+      if (!step.replaces.empty()) EZ_TRY(replace_draft(git_, step.replaces, update));
     }
-    EZ_ASSIGN(const std::string checked, agents::tree_of(git_, offers_[plan.steps.back().offer].work.head));
-    plan.is_checked = update.to == checked;
-    return plan;
+    return update;
   }
 
   // They have got it before, and what they have made of it since is their matter.
@@ -153,20 +125,21 @@ class Applier {
                                                                          : Result<bool>(false);
   }
 
-  [[nodiscard]] Error drops_lines(const std::string& run, const std::string& lines) const {
+  [[nodiscard]] Error drops_lines(const Offer& offer, const std::string& lines) const {
     const char* how = applying_.signoff   ? " --signoff"
                       : applying_.squash  ? " --squash"
                       : applying_.commits ? ""
                                           : " --no-commit";
     return Error(Code::RepositoryInvalid, "the resolved conflict changes or drops lines of yours: " + lines,
-                 "`ez apply " + run + how + " --drop-lines` accepts that; `ez do --run " + run +
-                     " TEXT` sends it back to the agent.");
+                 "`ez apply " + offer.name() + how + " --drop-lines` accepts that; `ez do --run " +
+                     offer.run + " TEXT` sends it back to the agent.");
   }
 
   // Where the run's branch is, if it has nothing beyond the work or an earlier apply of it. Notes other
   // commits.
   Result<std::optional<std::string>> spent_branch(std::size_t index) {
     const Offer& offer = offers_[index];
+    if (offer.is_draft) return std::optional<std::string>();
     EZ_ASSIGN(const std::string tip, git_.commit_of("refs/heads/" + offer.branch));
     if (tip.empty()) return std::optional<std::string>();
     EZ_ASSIGN(const std::string applied, head_after_apply(git_, offer.work.head));
@@ -179,12 +152,13 @@ class Applier {
     return std::optional<std::string>();
   }
 
-  Status add_step(Plan& plan, std::size_t index) {
+  Status add_step(ApplyPlan& plan, std::size_t index) {
     const Offer& offer = offers_[index];
     const Work& work = offer.work;
     Applied& answer = answers_[index] = {};
-    const Checkout& at = plan.update.at;
-    const Checkout place{plan.update.from, at.ref};
+    const Checkout& at = plan.at;
+    const Checkout place{plan.from, at.ref};
+    const std::string onto = plan.steps.empty() ? plan.from : plan.steps.back().merge;
     EZ_ASSIGN(const bool is_there, has_got(place, work));
     if (is_there) {
       EZ_ASSIGN(const std::vector<std::string> changed, files_lacking(git_, place, work));
@@ -193,50 +167,55 @@ class Applier {
       EZ_TRY(spent_branch(index));
       return {};
     }
-    EZ_ASSIGN(const std::string base, base_of_rest(git_, place, work));
-    EZ_ASSIGN(const MergedWork merged, merge_work(git_, {base, plan.merge, work.tip}));
+    EZ_ASSIGN(std::string base, base_of_rest(git_, place, work));
+    EZ_ASSIGN(const std::string draft, find_draft(git_, offer));
+    if (!draft.empty()) {
+      EZ_ASSIGN(base, with_held_draft(git_, base, draft, at.commit, plan.from));
+    }
+    EZ_ASSIGN(const MergedWork merged, merge_work(git_, {base, onto, work.tip}));
     if (!merged.conflicts.empty()) {
       answer = {.fate = Applied::Fate::kConflicts, .conflicts = merged.conflicting_paths()};
       return {};
     }
-    EZ_ASSIGN(PlannedCommit commit, commit_for(index, at, merged.tree));
-    EZ_ASSIGN(const std::string present, agents::tree_of(git_, plan.merge));
-    if (merged.tree == present && commit.existing.empty()) {
+    EZ_ASSIGN(PlannedCommit commit, commit_for(index, plan, merged.tree));
+    EZ_ASSIGN(const std::string present, agents::tree_of(git_, onto));
+    if (merged.tree == present && commit.existing.empty() && (plan.commits || draft.empty())) {
       EZ_ASSIGN(const auto recorded, find_apply(git_, work.head));
       // An undo needs the record of the apply that wrote the work.
       if (!plan.steps.empty() || (recorded && !recorded->branch.empty())) return {};
-      return record_apply(
-          git_, {offer.run, work.head, work.tip, at.commit, uncommitted_[index] ? "" : at.commit, at.ref},
-          at.commit + "^{tree}");
+      ApplyRecord record{offer.run, work.head, work.tip, at.commit, plan.commits ? at.commit : "", at.ref};
+      record.job = offer.job;
+      record.replaces = draft;
+      return offer.is_draft ? Status() : record_apply(git_, record, at.commit + "^{tree}");
     }
-    EZ_ASSIGN(std::vector<DroppedLine> dropped, dropped_lines(git_, work, plan.merge, merged.tree));
+    EZ_ASSIGN(std::vector<DroppedLine> dropped, dropped_lines(git_, work, onto, merged.tree));
     if (!dropped.empty()) {
       const std::string lines =
           shown_line(dropped[0]) +
           (dropped.size() > 1 ? " (and " + std::to_string(dropped.size() - 1) + " more)" : "");
       if (!applying_.allows_dropped_lines) {
         answer = {.fate = Applied::Fate::kRefused,
-                  .refusal = drops_lines(offer.run, lines),
+                  .refusal = drops_lines(offer, lines),
                   .dropped = std::move(dropped)};
         return {};
       }
       answer.notes.push_back("It has changed or dropped lines of yours: " + lines);
     }
     if (!merged.settled.empty())
-      answer.notes.push_back("Both sides add lines at one place in " + name_list(merged.settled) +
-                             "; all are kept.");
+      answer.notes.push_back("Kept the lines of both sides in " + name_list(merged.settled) + ".");
     if (work.tip != work.head) answer.notes.push_back("It includes your commits on " + offer.branch + ".");
-    EZ_ASSIGN(plan.merge, agents::write_scratch_commit(git_, merged.tree, {plan.merge, work.tip},
-                                                       std::string(orchestration::kMergeToCheck)));
-    plan.steps.push_back({index, std::move(commit), plan.merge});
+    EZ_ASSIGN(std::string merge, agents::write_scratch_commit(git_, merged.tree, {onto, work.tip},
+                                                              std::string(orchestration::kMergeToCheck)));
+    answer.subject = commit.message.substr(0, commit.message.find('\n'));
+    plan.steps.push_back({index, std::move(commit), std::move(merge), draft});
     return {};
   }
 
-  Result<PlannedCommit> commit_for(std::size_t index, const Checkout& at, const std::string& tree) const {
+  Result<PlannedCommit> commit_for(std::size_t index, const ApplyPlan& plan, const std::string& tree) const {
     const Offer& offer = offers_[index];
     const Work& work = offer.work;
-    if (uncommitted_[index]) return PlannedCommit{tree, ""};
-    if (!offer.is_job && !applying_.squash) {
+    const Checkout& at = plan.at;
+    if (plan.commits && !offer.is_job && !applying_.squash) {
       EZ_ASSIGN(const bool has_base, git_.is_ancestor(work.base, at.commit));
       EZ_ASSIGN(const bool had_work, git_.is_ancestor(work.tip, at.commit));
       EZ_ASSIGN(const bool is_behind, git_.is_ancestor(at.commit, work.tip));
@@ -248,21 +227,16 @@ class Applier {
     return PlannedCommit{tree, std::move(message)};
   }
 
-  Status heed_hooks(Plan& plan) {
-    CheckoutUpdate& update = plan.update;
+  // Gives the files for which the commit hooks are turned off.
+  Result<std::vector<std::string>> heed_hooks(const ApplyPlan& plan, CheckoutUpdate& update) const {
     const bool commits = !update.commits.empty() && update.commits[0].existing.empty();
     EZ_ASSIGN(const std::vector<std::string> files, hook_files_of(git_.top(), update, commits));
-    if (files.empty()) return {};
+    if (files.empty()) return files;
     if (commits && !applying_.squash && plan.steps.size() == 1) {
       EZ_ASSIGN(const std::vector<std::string> of_others, hook_files_of(git_.top(), update, false));
       update.runs_hooks = !of_others.empty();
     }
-    if (!update.runs_hooks) {
-      answers_[plan.steps[0].offer].notes.push_back("Your commit hooks did not run, since it changes " +
-                                                    name_list(files) +
-                                                    ". Read that before your next commit.");
-      return {};
-    }
+    if (!update.runs_hooks) return files;
     return Error(
         Code::RepositoryInvalid,
         "the work changes what your git hooks or filters may run outside the sandbox. Read it first: " +
@@ -270,20 +244,19 @@ class Applier {
         by_hand(offers_[plan.steps[0].offer].work) + " then takes it over.");
   }
 
-  Status carry_out(Plan& plan) {
-    CheckoutUpdate& update = plan.update;
-    for (const Step& step : plan.steps) {
+  Status carry_out(const ApplyPlan& plan, CheckoutUpdate& update) {
+    for (const PlanStep& step : plan.steps) {
       EZ_ASSIGN(update.records.emplace_back(), record_of(step, update));
     }
     const Result<UpdatedCheckout> updated = update_checkout(git_, update);
     if (!updated.ok()) {
       const Error& error = updated.error();
       if (!error.message().starts_with("git commit")) return error;
-      return Error(
-          error.code(), error.message(),
-          join_texts({std::string(error.hint()), "`ez apply --no-commit " + offers_[plan.steps[0].offer].run +
-                                                     "` changes only your files."},
-                     " "));
+      return Error(error.code(), error.message(),
+                   join_texts({std::string(error.hint()), "`ez apply --no-commit " +
+                                                              offers_[plan.steps[0].offer].name() +
+                                                              "` changes only your files."},
+                              " "));
     }
     for (std::size_t i = 0; i < plan.steps.size(); ++i) {
       Applied& answer = answers_[plan.steps[i].offer];
@@ -305,13 +278,16 @@ class Applier {
   }
 
   // The run's branch moves to the person's commit, so that git knows it as merged.
-  Result<RecordChange> record_of(const Step& step, const CheckoutUpdate& update) {
+  Result<RecordChange> record_of(const PlanStep& step, const CheckoutUpdate& update) {
     const Offer& offer = offers_[step.offer];
     const Work& work = offer.work;
     const bool moves = offer.is_job && !update.commits.empty() && !applying_.squash;
     ApplyRecord record{
         offer.run,    work.head, work.tip, update.from, "", update.at.ref, moves ? offer.branch : "",
         offer.branch, step.merge};
+    record.job = offer.job;
+    record.draft_of = offer.is_draft ? offer.origin : "";
+    record.replaces = step.replaces;
     for (const EarlierRound& round : work.earlier) {
       EZ_ASSIGN(const auto known, find_apply(git_, round.head));
       if ((!known || known->head == work.head) && round.head != work.head &&
@@ -325,9 +301,7 @@ class Applier {
   const agents::Git& git_;
   const Applying& applying_;
   const std::vector<Offer>& offers_;
-  const CommitCheck& check_;
-  std::vector<Applied> answers_;
-  std::vector<bool> uncommitted_;
+  std::vector<Applied>& answers_;
 };
 
 }  // namespace
@@ -344,11 +318,56 @@ Status prepare_applying(Applying& applying) {
   return {};
 }
 
-Result<std::vector<Applied>> apply_offers(const Applying& applying, const std::vector<Offer>& offers,
-                                          const CommitCheck& check) {
-  EZ_ASSIGN(const agents::Git git, agents::Git::open(applying.repository));
-  EZ_TRY(recover_checkout(git));
-  return Applier(git, applying, offers, check).run();
+Status queue_offers(const agents::Git& git, Landing& landing, const std::vector<std::size_t>& offers) {
+  std::vector<std::size_t> together, alone;
+  for (const std::size_t index : offers) {
+    EZ_ASSIGN(const bool is_uncommitted, ends_uncommitted(git, landing.applying, landing.offers[index]));
+    (landing.offers[index].is_job && !is_uncommitted ? together : alone).push_back(index);
+  }
+  if (!together.empty()) landing.groups.push_back(std::move(together));
+  for (const std::size_t index : alone) landing.groups.push_back({index});
+  return {};
+}
+
+void plan_next_group(const agents::Git& git, Landing& landing) {
+  while (!landing.plan && !landing.groups.empty()) {
+    Result<ApplyPlan> plan = Applier(git, landing).make_plan(landing.groups.front());
+    if (!plan.ok()) {
+      fail_group(landing, plan.error());
+    } else if (plan->steps.empty()) {
+      end_first_group(landing);
+    } else {
+      landing.plan = std::move(*plan);
+    }
+  }
+}
+
+void fail_group(Landing& landing, const Error& error) {
+  const std::vector<std::size_t> group = landing.groups.front();
+  end_first_group(landing);
+  if (group.size() == 1) {
+    landing.answers[group[0]] = {.fate = Applied::Fate::kRefused, .refusal = error};
+    return;
+  }
+  const auto middle = group.begin() + std::ssize(group) / 2;
+  landing.groups.emplace(landing.groups.begin(), middle, group.end());
+  landing.groups.emplace(landing.groups.begin(), group.begin(), middle);
+}
+
+Status admit_plan(const agents::Git& git, Landing& landing) {
+  return Applier(git, landing).admit(*landing.plan);
+}
+
+void land_plan(const agents::Git& git, Landing& landing) {
+  const Result<bool> landed = Applier(git, landing).land(*landing.plan);
+  if (!landed.ok()) return fail_group(landing, landed.error());
+  if (*landed) {
+    for (const PlanStep& step : landing.plan->steps) landing.landed.push_back(step.offer);
+    return end_first_group(landing);
+  }
+  landing.plan.reset();
+  if (++landing.outdated_plans >= kMaxMergeChecks)
+    fail_group(landing, Error(Code::RepositoryInvalid, "your branch has moved during each check"));
 }
 
 }  // namespace ez::jobs

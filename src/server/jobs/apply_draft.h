@@ -1,0 +1,21 @@
+// Work that a person tries in their files while its checks go on (ADR 308). Errors: GIT_FAILED, IO_FAILED.
+#pragma once
+
+#include "jobs/apply.h"
+#include "jobs/checkout_update.h"
+
+namespace ez::jobs {
+
+// Its head is a commit of its own on `base`, so its record makes no run count as applied.
+[[nodiscard]] Result<Work> draft_work(const agents::Git& git, const std::string& run, const std::string& base,
+                                      const std::string& snapshot);
+// The head of the draft that the offer replaces in this working tree; empty: none.
+[[nodiscard]] Result<std::string> find_draft(const agents::Git& git, const Offer& offer);
+// `base` with the part of the draft that the commit `head` has, or the snapshot `files` on top of it.
+[[nodiscard]] Result<std::string> with_held_draft(const agents::Git& git, const std::string& base,
+                                                  const std::string& draft, const std::string& head,
+                                                  const std::string& files);
+// Makes the update start from what the person's files have of the draft.
+[[nodiscard]] Status replace_draft(const agents::Git& git, const std::string& draft, CheckoutUpdate& update);
+
+}  // namespace ez::jobs

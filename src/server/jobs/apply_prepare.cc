@@ -1,0 +1,150 @@
+#include "jobs/apply_prepare.h"
+
+#include "base/value_members.h"
+#include "git/workspace/git_changes.h"
+#include "jobs/apply_checks.h"
+#include "jobs/apply_report.h"
+#include "prompts/prompts.h"
+
+namespace ez::jobs {
+namespace {
+
+class ApplyPreparation {
+ public:
+  using Next = ApplyProgress::Next;
+  using Stage = JobToApply::Stage;
+
+  ApplyPreparation(const ApiRead& get, const FetchWork& fetch, const agents::Git& git,
+                   ApplyProgress& progress)
+      : get_(get), fetch_(fetch), git_(git), progress_(progress), landing_(progress.landing) {}
+
+  Result<Next> decide() {
+    if (progress_.takes_all && progress_.jobs.empty()) EZ_TRY(choose_ready_jobs(get_, progress_));
+    if (progress_.next == Next::kAwaitAgent) progress_.jobs[progress_.job].stage = Stage::kUnread;
+    if (progress_.next == Next::kAwaitCheck) EZ_TRY(read_check());
+    EZ_TRY(read_offers());
+    if (!landing_.groups.empty() && !progress_.has_turn) return Next::kTakeTurn;
+    EZ_TRY(drop_discarded());
+    while (!landing_.groups.empty()) {
+      if (!landing_.plan) plan_next_group(git_, landing_);
+      if (!landing_.plan) break;
+      if (landing_.plan->is_checked) return Next::kLand;
+      const Status described = describe_merge_check(get_, git_, progress_);
+      if (described.ok()) return Next::kStartCheck;
+      fail_group(landing_, described.error());
+    }
+    return turn_to_agents();
+  }
+
+ private:
+  Status read_offers() {
+    Status fetched;
+    const FetchWork cannot_fetch = [&](const std::string& run) {
+      return fetched = Error(Code::RepositoryInvalid, "the work of " + run + " has to be fetched first");
+    };
+    std::vector<std::size_t> offered;
+    for (std::size_t i = 0; i < progress_.jobs.size(); ++i) {
+      if (progress_.jobs[i].stage != Stage::kUnread) continue;
+      const Status chosen = choose_work(get_, fetch_ ? fetch_ : cannot_fetch, git_, progress_, i);
+      EZ_TRY(fetched);
+      if (!chosen.ok()) refuse_job(progress_, i, chosen.error());
+      if (progress_.jobs[i].stage == Stage::kQueued) offered.push_back(i);
+    }
+    return queue_offers(git_, landing_, offered);
+  }
+
+  Status read_check() {
+    EZ_ASSIGN(const Value run, get_("/v1/runs/" + progress_.run));
+    const Result<std::int64_t> tests = outcome_of_merge_check(run);
+    if (tests.ok()) {
+      landing_.plan->is_checked = true;
+      for (const PlanStep& step : landing_.plan->steps) progress_.jobs[step.offer].tests = *tests;
+    } else if (tests.error().code() == Code::CallCancelled) {
+      return tests.error();
+    } else {
+      fail_group(landing_, tests.error());
+    }
+    return {};
+  }
+
+  Status drop_discarded() {
+    for (std::size_t i = 0; i < progress_.jobs.size(); ++i) {
+      if (!progress_.jobs[i].had_branch || !is_in_a_group(landing_, i)) continue;
+      const Offer& offer = landing_.offers[i];
+      EZ_ASSIGN(const std::string tip, git_.commit_of("refs/heads/" + offer.branch));
+      if (!tip.empty()) continue;
+      refuse_job(progress_, i, Error(Code::WrongState, offer.name() + " was discarded meanwhile"));
+      for (auto& group : landing_.groups) std::erase(group, i);
+      landing_.plan.reset();
+    }
+    std::erase(landing_.groups, std::vector<std::size_t>());
+    return {};
+  }
+
+  // One conflict at a time, so that each agent sees what has landed before.
+  Next turn_to_agents() {
+    note_settled_jobs(progress_);
+    for (std::size_t i = 0; i < progress_.jobs.size(); ++i) {
+      const JobToApply& job = progress_.jobs[i];
+      progress_.job = i;
+      progress_.run = job.awaited;
+      if (job.stage == Stage::kAwaited) return Next::kAwaitAgent;
+      if (job.stage != Stage::kQueued) continue;
+      const Status described = describe_resolver(i);
+      if (described.ok()) return Next::kStartResolver;
+      refuse_job(progress_, i, described.error());
+    }
+    return Next::kDone;
+  }
+
+  Status describe_resolver(std::size_t index) {
+    const Offer& offer = landing_.offers[index];
+    JobToApply& job = progress_.jobs[index];
+    const std::vector<std::string>& files = landing_.answers[index].conflicts;
+    if (!offer.is_job)
+      return conflict_error(files, "`git merge " + offer.branch + "` lets you resolve that.");
+    if (offer.is_draft)
+      return conflict_error(
+          files, "`ez apply " + offer.name() + "` waits for its checks, and has its agent resolve that.");
+    if (!job.resolved.empty()) return conflict_error(files, "`ez apply " + offer.name() + "` tries again.");
+    EZ_ASSIGN(const bool began_uncommitted, agents::is_snapshot(git_, offer.work.base));
+    if (began_uncommitted && landing_.applying.squash)
+      return conflict_error(
+          files,
+          "It builds on changes that you had not committed. Commit them first, or leave --squash out.");
+    EZ_ASSIGN(const Value run, get_("/v1/runs/" + offer.run));
+    progress_.start = Value::Map{{"text", prompts::text("follow-up/only-resolve")}, {"checkout", git_.top()}};
+    if (const std::int64_t budget = run.int_or("budget_microusd", 0); budget > 0) {
+      const std::int64_t left = budget - run.int_or("cost_microusd", 0);
+      if (left <= 0)
+        return conflict_error(files, "Its budget is used up. `ez do --run " + offer.run +
+                                         " --budget USD --apply 'Resolve the conflicts'` goes on.");
+      progress_.start.set("cost_budget", static_cast<double>(left) / 1e6);
+    }
+    for (const Value& task : list_at(run, "tasks")) {
+      if (const std::string_view type = task.string_or("agent_type", "exec"); type != "exec" && !type.empty())
+        progress_.agent = type;
+    }
+    EZ_ASSIGN(const ChecksOfRun checks, checks_of_run(get_, run));
+    progress_.verify = checks.commands.empty() ? "" : checks.commands.back();
+    job.resolved = files;
+    landing_.applying.allows_dropped_lines = false;  // they have not seen what it will drop
+    return {};
+  }
+
+  const ApiRead& get_;
+  const FetchWork& fetch_;
+  const agents::Git& git_;
+  ApplyProgress& progress_;
+  Landing& landing_;
+};
+
+}  // namespace
+
+Status prepare_apply(const ApiRead& get, const FetchWork& fetch, ApplyProgress& progress) {
+  EZ_ASSIGN(const agents::Git git, agents::Git::open(progress.landing.applying.repository));
+  EZ_ASSIGN(progress.next, ApplyPreparation(get, fetch, git, progress).decide());
+  return {};
+}
+
+}  // namespace ez::jobs
