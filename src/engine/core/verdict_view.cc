@@ -224,7 +224,8 @@ verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
     facts.item = clipped(printable(item.is_string() ? item.as_string() : to_json(item)), kMaxShownItemWidth);
   }
   facts.error_code = task.get().error.code;
-  facts.only_reviews = orchestration::is_review_task(run_.definition_of(task));
+  facts.only_reviews = orchestration::is_review_task(run_.definition_of(task)) ||
+                       (run_.definition().job.is_apply() && facts.evidence.check);
   if (facts.only_reviews && is_each_job(run_) && task.state == TaskState::kSucceeded) {
     facts.progress = verdict::Progress::kMerged;
     for (verdict::CheckFacts& check : facts.checks)
@@ -235,6 +236,9 @@ verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
   if (!facts.only_reviews && run_.definition_of(task).checks.find("probes") != nullptr &&
       !facts.evidence.checks_as_of.empty() && !facts.evidence.review && !facts.evidence.needs_no_review)
     facts.evidence.review = {"not_reviewed", "its worker asked no reviewer"};
+  // A task that has failed keeps no evidence.
+  if (run_.definition().job.is_apply() && facts.progress == verdict::Progress::kCheckFailed)
+    facts.remarks.push_back({.kind = "check_failed", .text = task.get().error.message});
   for (const Remark& remark : task.get().remarks) {
     verdict::Finding& finding = facts.remarks.emplace_back();
     finding.kind = remark.kind;

@@ -11,6 +11,7 @@
 #include "core/merge_line.h"
 #include "core/take_over.h"
 #include "core/trace_ids.h"
+#include "engine/tests_added_in.h"
 #include "orchestration/each_job.h"
 #include "orchestration/goal/reopening.h"
 #include "orchestration/goal/sync.h"
@@ -20,8 +21,8 @@ namespace ez::engine {
 
 namespace {
 
-// The failures that a task was allowed to leave, its steps and review, and the tests that its merge lost;
-// empty: none.
+// The failures that a task was allowed to leave, its steps and review, and the tests that it added or its
+// merge lost; empty: none.
 std::string lasting_evidence(const core::Task& task) {
   const Value evidence = parsed_or_null(task.get().evidence);
   Value tests = member_at(evidence, "tests");
@@ -35,6 +36,7 @@ std::string lasting_evidence(const core::Task& task) {
     lasting.set("tests", std::move(tests));
   if (const Value* steps = evidence.find("steps")) lasting.set("steps", *steps);
   if (const Value* review = evidence.find("review")) lasting.set("review", *review);
+  if (Value work = tests_added_in(evidence); !work.is_null()) lasting.set(kTestsAddedIn, std::move(work));
   return lasting.is_null() ? "" : to_json(lasting);
 }
 

@@ -16,10 +16,12 @@
 #include "engine/follow_up.h"
 #include "engine/goal_gate.h"
 #include "engine/goal_items.h"
+#include "engine/tests_added_in.h"
 #include "engine/untrusted_flow.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/file/scenarios.h"
+#include "orchestration/publishing.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
 
@@ -201,6 +203,25 @@ void show_gate(WorkItem& item, const core::Run& run, std::uint32_t task, Untrust
     item.conversation.set("gate", *gate);
 }
 
+// A revision may take out tests that the pull request's own authors added (ADR 306). Tests that were written
+// to judge an author, as all those of a goal, stay protected.
+void add_request_work(WorkItem& item, const core::Run& run) {
+  constexpr std::size_t kMaxRequestWork = 64;
+  if (run.goal || item.checks.is_null() || !orchestration::is_publishing_task(run.definition(), item.task))
+    return;
+  Value::List all;
+  for (std::uint32_t i = 0; i < run.tasks.size() && all.size() < kMaxRequestWork; ++i) {
+    const core::Task& task = run.tasks[i];
+    const orchestration::Task& definition = run.definition_of(task);
+    if (task.state != core::TaskState::kSucceeded || !definition.prompt ||
+        orchestration::check_rules_of(definition.checks).write)
+      continue;
+    if (Value work = tests_added_in(parsed_or_null(task.get().evidence)); !work.is_null())
+      all.push_back(std::move(work));
+  }
+  item.checks.set("request_work", std::move(all));
+}
+
 // The task's check as a command that changes nothing.
 void make_baseline(WorkItem& item) {
   item.run_command = std::exchange(item.verify, {});
@@ -324,6 +345,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
     if (definition.prompt && !checks_own_item) show_gate(item, run, lease.task, flow);
   }
   if (lease.merge) return add_gate(item, run, flow);
+  add_request_work(item, run);
   add_earlier_work(item, run, task);
   return {};
 }

@@ -34,6 +34,8 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"beyond_conflict", Severity::kWarning},
                                        {"same_number", Severity::kWarning},
                                        {"check_broken", Severity::kWarning},
+                                       {"check_failed", Severity::kWarning},
+                                       {"own_tests_changed", Severity::kNote},
                                        {"no_tests", Severity::kWarning},
                                        {"service_absent", Severity::kWarning},
                                        {"packages_unmatched", Severity::kWarning},

@@ -19,6 +19,7 @@
 #include "git/workspace/goal_branch.h"
 #include "git/workspace/linked_content.h"
 #include "git/workspace/spool.h"
+#include "orchestration/applied_check.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/review_job.h"
 #include "security/confinement.h"
@@ -92,6 +93,7 @@ Result<RepositoryLease> find_repository_lease(const core::State& state, Fence fe
     }
   } else if (orchestration::is_review_task(run->definition_of(task))) {
     out.work.queued_commits.emplace_back(run->inputs.string_or("commit", ""));
+    out.work.queued_commits.emplace_back(run->inputs.string_or(orchestration::kAcceptedWorks, ""));
   } else {
     const engine::EarlierWork earlier = engine::earlier_work_of(*run, task);
     out.work.queued_commits = {earlier.commit, earlier.conflicting};

@@ -91,6 +91,8 @@ void add_issue(Value& workflow, const Request& request, const Issue& issue, cons
 
 void add_merge_check(Value& workflow, const std::string& check) {
   add_text_input(workflow, "commit");
+  for (const std::string_view name : {std::string_view("base"), orchestration::kAcceptedWorks})
+    set_within(workflow, "inputs", name, Value::Map{{"type", "string"}, {"default", ""}});
   workflow.set("base", "${{ inputs.commit }}");
   workflow.set("defaults", task_defaults(1));
   set_within(workflow, "defaults", "timeout", separate_check_time(workflow));

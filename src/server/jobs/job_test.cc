@@ -11,6 +11,7 @@
 #include "config/source_tree.h"
 #include "jobs/attachment.h"
 #include "jobs/defaults.h"
+#include "jobs/watched_review.h"
 #include "jobs/workflow_text.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/parse.h"
@@ -53,6 +54,23 @@ TEST(Job, EachKindOfWorkGetsTheTestsAndWhatTheyNeed) {
     const Value environment =
         Value::Map{{"from", "repository"}, {"found_check", "make test"}, {"agent_time", "2h"}};
     EXPECT_EQ(member_at(workflow, "environment"), environment);
+  }
+}
+
+TEST(Job, AWatchThatAnEarlierReleaseRegisteredIsKnownByItsTasks) {
+  const Request issue = requests_of_each_kind("")[1];
+  const std::pair<Value, JobRecord> watches[] = {
+      {make_job(issue, tested_repository())->workflow, {JobKind::kChange, true}},
+      {watched_review_job(issue, tested_repository(), "pulls")->workflow, {JobKind::kReview}}};
+  for (const auto& [workflow, record] : watches) {
+    Value::Map released = workflow.as_map();
+    std::erase_if(released, [](const auto& member) { return member.first == "job"; });
+    const auto parsed = orchestration::parse_workflow(workflow_text(Value(released)));
+    ASSERT_TRUE(parsed.ok());
+    EXPECT_EQ(parsed.workflow->job, record);
+    const std::string stored = orchestration::to_canonical(*parsed.workflow);
+    EXPECT_THAT(stored, testing::Not(testing::HasSubstr("\"job\":")));
+    EXPECT_EQ((*orchestration::from_canonical(stored))->job, record);
   }
 }
 

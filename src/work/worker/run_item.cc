@@ -1,7 +1,6 @@
 #include "worker/run_item.h"
 
 #include "base/json.h"
-#include "checks/judge/apply_check.h"
 #include "checks/judge/final_check.h"
 #include "config/sandbox_choice.h"
 #include "worker/attempt/equal_failures.h"
@@ -91,9 +90,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     }
     if (auto refused = refuse_without_check(job)) return std::move(*refused);
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
-    if (*runner != nullptr && job.item.is<protocol::ReviewTask>())
+    if (*runner != nullptr && (job.item.is<protocol::ReviewTask>() || job.item.is<protocol::ApplyTask>()))
       return review_commit({job, ports.agents, server, nullptr});
-    if (*runner != nullptr && job.item.is<protocol::ApplyTask>()) return checks::check_apply(job);
     const auto on_middle = with_middle_author(job, ports.agents);
     AttemptKnowledge knowledge(on_middle ? job.of(*on_middle) : job,
                                server != nullptr ? &server->knowledge : nullptr);

@@ -8,6 +8,7 @@
 #include "orchestration/compensation.h"
 #include "orchestration/dag.h"
 #include "orchestration/file/canonical_io.h"
+#include "orchestration/file/implied_job.h"
 #include "orchestration/file/parse.h"
 #include "orchestration/file/schema.h"
 #include "orchestration/resolver.h"
@@ -270,8 +271,8 @@ void describe_head(Io& io, T& workflow) {
   });
   io.object_if_set("concurrency", workflow.concurrency,
                    [](auto& inner, auto& value) { describe_concurrency(inner, value); });
-  // Left out where the name says the same, so that registered versions keep their bytes.
-  Value job = workflow.job == read_job_record({}, workflow.name) ? Value() : job_record_value(workflow.job);
+  // Left out where the rest says the same, so that registered versions keep their bytes.
+  Value job = workflow.job == implied_job(workflow) ? Value() : job_record_value(workflow.job);
   io.value_if_set("job", job);
   if constexpr (Io::kReads) workflow.job = read_job_record(job, workflow.name);
   io.value_if_set("publish", workflow.publish);
@@ -406,6 +407,7 @@ Result<std::shared_ptr<const Workflow>> from_canonical(std::string_view canonica
   if (!config::is_name(workflow->name) || !config::is_name(workflow->namespace_name)) io.fail("name");
   if (problem.empty()) problem = link(*workflow);
   if (!problem.empty()) return wrong(problem);
+  if (workflow->job.kind == JobKind::kNone) workflow->job = implied_job(*workflow);
   return std::shared_ptr<const Workflow>(std::move(workflow));
 }
 

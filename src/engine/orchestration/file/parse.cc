@@ -7,6 +7,7 @@
 #include "config/number_text.h"
 #include "config/text.h"
 #include "orchestration/file/decoder.h"
+#include "orchestration/file/implied_job.h"
 #include "orchestration/file/lookalikes.h"
 #include "orchestration/file/other_tools.h"
 #include "orchestration/file/schema.h"
@@ -62,6 +63,7 @@ class WorkflowReader {
       workflow_.gate = *Template::parse("");
     read_publish(decoder_, fields_, workflow_);
     workflow_.inputs = std::move(decoder_.inputs);
+    if (workflow_.job.kind == JobKind::kNone) workflow_.job = implied_job(workflow_);
     return std::move(workflow_);
   }
 

@@ -99,7 +99,7 @@ bool is_sealed_input(const core::Run& run, const orchestration::Input& input) {
 
 Result<RunId> start_check_run(const Ports& ports, const core::Run& run,
                               std::vector<orchestration::Task> tasks, const std::string& commit,
-                              const std::string& title, const std::string& key) {
+                              const Value& texts, const std::string& title, const std::string& key) {
   orchestration::Workflow workflow;
   workflow.name = orchestration::kCheckWorkflow;
   workflow.description = "Checks a commit of a pull request";
@@ -109,9 +109,14 @@ Result<RunId> start_check_run(const Ports& ports, const core::Run& run,
   workflow.files = run.definition().files;
   workflow.priority = run.priority;
   workflow.tasks = std::move(tasks);
-  Value inputs(Value::Map{});
+  Value inputs = texts;
+  for (const auto& text : texts.as_map()) {
+    orchestration::Input& input = workflow.inputs.emplace_back();
+    input.name = text.first;
+    input.type = orchestration::InputType::kString;
+  }
   for (const orchestration::Input& input : run.definition().inputs) {
-    if (is_sealed_input(run, input)) continue;
+    if (is_sealed_input(run, input) || texts.find(input.name) != nullptr) continue;
     workflow.inputs.push_back(input);
     inputs.set(input.name, member_at(run.inputs, input.name));
   }
@@ -144,7 +149,7 @@ Result<RunId> start_follow_up(const Ports& ports, const core::Run& run, Value ru
   rules.set("for_ms", orchestration::kUsualFollowingMs);
   workflow.publish = std::move(rules);
   orchestration::add_publishing_tasks(workflow, {});
-  workflow.name = orchestration::kFollowWorkflow;  // only now: the added tasks depend on whether it is a job
+  workflow.name = orchestration::kFollowWorkflow;
   if (!workflow.find_task(orchestration::review_task(1))) return RunId();
   EZ_ASSIGN(const std::uint32_t version, derived_version(ports, run, workflow));
   core::pb::StartRun start = continuation_of(run, principal);

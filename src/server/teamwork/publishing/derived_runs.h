@@ -7,9 +7,11 @@
 namespace ez::teamwork {
 
 // A run of `tasks` on a commit of the repository of `run`. The same `key` gives the same run for a day.
+// `texts`: a map of more inputs.
 [[nodiscard]] Result<RunId> start_check_run(const Ports& ports, const core::Run& run,
                                             std::vector<orchestration::Task> tasks, const std::string& commit,
-                                            const std::string& title, const std::string& key);
+                                            const Value& texts, const std::string& title,
+                                            const std::string& key);
 
 // A run that follows the pull requests in `record` for a finished run that has no `publish`, with what is
 // left of its budget. Invalid: there can be none.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/json.h"
+#include "base/sha256.h"
 #include "base/untrusted.h"
 #include "core/variables.h"
 #include "engine/check_items.h"
@@ -10,8 +12,10 @@
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/publishing.h"
+#include "orchestration/review_job.h"
 #include "security/sealed_input.h"
 #include "teamwork/publishing/derived_runs.h"
+#include "teamwork/publishing/judged_heads.h"
 #include "teamwork/publishing/requirements.h"
 
 namespace ez::teamwork {
@@ -105,7 +109,10 @@ Result<std::set<std::string>> statuses_on(const Proposal& proposal, const std::s
   return names;
 }
 
-bool has_check_verdict(const core::Task& task) {
+bool has_check_verdict(const core::Run& run, const core::Task& task) {
+  // Only a worker that cannot judge runs the command of such a task.
+  if (orchestration::is_review_task(run.definition_of(task)) && task.get().error.code == "COMMAND_FAILED")
+    return false;
   constexpr std::string_view kOfScript[] = {"COMMAND_FAILED", "COMMAND_TIMEOUT", "PRODUCT_FAILED",
                                             "OUTPUT_LIMIT",   "MEMORY_LIMIT",    "PROCESS_LIMIT",
                                             "DISK_LIMIT",     "CPU_LIMIT"};
@@ -116,10 +123,42 @@ bool has_check_verdict(const core::Task& task) {
 // A checkout, a setup or a sandbox failed, which says nothing about the commit.
 bool was_hindered(const core::Run& run) {
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
-    if (core::is_terminal(run.state) && run.tasks[i].attempt > 0 && !has_check_verdict(run.tasks[i]))
+    if (core::is_terminal(run.state) && run.tasks[i].attempt > 0 && !has_check_verdict(run, run.tasks[i]))
       return true;
   }
   return false;
+}
+
+// Without its name and address. The first task that is red decides.
+forge::CommitStatus status_of_tasks(const core::Run& run, const std::vector<std::uint32_t>& tasks,
+                                    bool is_trusted) {
+  forge::CommitStatus status;
+  for (const std::uint32_t i : tasks) {
+    const auto judged = head_verdict(run, i);
+    status.failed =
+        judged ? stops_merge(*judged, is_trusted) : run.tasks[i].state == core::TaskState::kFailed;
+    status.description = judged          ? status_line(*judged)
+                         : status.failed ? "failed on this commit"
+                                         : "passed on this commit";
+    if (status.failed) break;
+  }
+  return status;
+}
+
+// The run that has checked a commit for `run`, if the status links to one.
+std::optional<Cow<core::Run>> run_of_status(const Ports& ports, const core::Run& run,
+                                            const forge::CommitStatus& status) {
+  const std::string start = ports.url + "/runs/r";
+  if (!status.url.starts_with(start)) return std::nullopt;
+  RunId id;
+  std::from_chars(status.url.data() + start.size(), status.url.data() + status.url.size(), id.value);
+  const auto found = ports.find_run(id);
+  if (!found.ok()) return std::nullopt;
+  const core::Run& checked = **found;
+  if (checked.definition().name != orchestration::kCheckWorkflow || checked.repository != run.repository ||
+      checked.workflow->namespace_name != run.workflow->namespace_name)
+    return std::nullopt;
+  return *found;
 }
 
 }  // namespace
@@ -151,6 +190,8 @@ Status HeadChecks::start_on(const Publication& publication, const Proposal& prop
   Checking checking;
   checking.repository = proposal.target->status_project().url();
   checking.request = proposal.status_request();
+  checking.is_trusted = !proposal.target->fork || commit == proposal.queue_commit;
+  const bool judges = run.definition().job.is_change() && !run.goal;
   std::vector<orchestration::Task> tasks;
   std::map<std::string, std::uint32_t> distinct;
   for (const WantedCheck& check : wanted) {
@@ -162,6 +203,7 @@ Status HeadChecks::start_on(const Publication& publication, const Proposal& prop
       known.insert(check.status);
       continue;
     }
+    if (judges) *task = judging_task(std::move(*task), run.definition_of(*check.task), proposal);
     const auto [place, is_new] =
         distinct.try_emplace(orchestration::to_canonical(*task), static_cast<std::uint32_t>(tasks.size()));
     checking.tasks[check.status].push_back(place->second);
@@ -174,12 +216,18 @@ Status HeadChecks::start_on(const Publication& publication, const Proposal& prop
   if (tasks.size() == 1) tasks.front().on_failure = orchestration::OnFailure::kFail;
   if (!checking.tasks.empty()) {
     EZ_ASSIGN(const std::string staged, publication.stage(*proposal.target, commit));
+    Value inputs(Value::Map{});
+    if (judges) {
+      EZ_ASSIGN(inputs, judging_inputs(publication, proposal, commit, staged));
+    }
+    const std::string start(inputs.string_or("base", staged)),
+        key = judges ? sha256_hex(to_json(inputs)) : staged;
     const std::string title =
         "Check " + commit.substr(0, 12) + " of pull request " + std::to_string(proposal.request.number);
     // A branch may come back to a commit whose check was cancelled.
     for (bool again = true; again;) {
       EZ_ASSIGN(checking.run,
-                start_check_run(ports_, run, tasks, staged, title, staged + "/" + to_text(checking.run)));
+                start_check_run(ports_, run, tasks, start, inputs, title, key + "/" + to_text(checking.run)));
       const auto started = ports_.find_run(checking.run);
       if (!started.ok() && started.error().code() != Code::RunNotFound) return started.error();
       again = !started.ok() || (*started)->state == core::RunState::kCancelled ||
@@ -199,19 +247,17 @@ Result<bool> HeadChecks::report() {
     EZ_ASSIGN(const auto project, ports_.forges.project(run->workflow->namespace_name, checking.repository));
     for (auto at = checking.tasks.begin(); at != checking.tasks.end(); at = checking.tasks.erase(at)) {
       if (!std::ranges::all_of(at->second,
-                               [&](std::uint32_t i) { return has_check_verdict(run->tasks[i]); })) {
+                               [&](std::uint32_t i) { return has_check_verdict(*run, run->tasks[i]); })) {
         checking.problem = to_text(run->id) + " ended before it had checked " + commit;
         checking.repeats = run->state == core::RunState::kCancelled ||
                            (was_hindered(*run) && checking.hindered < kMaxHinderedRuns);
         continue;
       }
-      const bool failed = std::ranges::any_of(
-          at->second, [&](std::uint32_t i) { return run->tasks[i].state == core::TaskState::kFailed; });
-      EZ_TRY(project->set_request_status(
-          checking.request, commit,
-          {at->first, failed, failed ? "failed on this commit" : "passed on this commit",
-           ports_.link_to(*run), ""}));
-      has_red = has_red || failed;
+      forge::CommitStatus status = status_of_tasks(*run, at->second, checking.is_trusted);
+      status.name = at->first;
+      status.url = ports_.link_to(*run);
+      EZ_TRY(project->set_request_status(checking.request, commit, status));
+      has_red = has_red || status.failed;
     }
   }
   return has_red;
@@ -240,21 +286,27 @@ std::string HeadChecks::problem() const {
   return found == commits_.end() ? "" : found->second.problem;
 }
 
+bool awaits_decision(const Ports& ports, const core::Run& run, const forge::CommitStatus& status) {
+  const std::optional<Cow<core::Run>> found = run_of_status(ports, run, status);
+  if (!found) return false;
+  for (std::uint32_t i = 0; i < (*found)->tasks.size(); ++i) {
+    const auto judged = head_verdict(**found, i);
+    if (!judged || stops_merge(*judged, /*is_trusted=*/true)) return false;
+  }
+  return true;
+}
+
 std::string head_check_output(const Ports& ports, const core::Run& run, const forge::CommitStatus& status) {
-  const std::string start = ports.url + "/runs/r";
-  if (!status.url.starts_with(start)) return "";
-  RunId id;
-  std::from_chars(status.url.data() + start.size(), status.url.data() + status.url.size(), id.value);
-  const auto found = ports.find_run(id);
-  if (!found.ok()) return "";
+  const std::optional<Cow<core::Run>> found = run_of_status(ports, run, status);
+  if (!found) return "";
   const core::Run& checked = **found;
-  if (checked.definition().name != orchestration::kCheckWorkflow || checked.repository != run.repository ||
-      checked.workflow->namespace_name != run.workflow->namespace_name)
-    return "";
   std::string out;
   for (std::uint32_t i = 0; i < checked.tasks.size(); ++i) {
-    if (checked.tasks[i].state == core::TaskState::kFailed)
+    if (const auto judged = head_verdict(checked, i)) {
+      for (const std::string& line : judged->lines()) out += line + "\n";
+    } else if (checked.tasks[i].state == core::TaskState::kFailed) {
       out += check_output(ports, checked, {i, i, ""}) + "\n";
+    }
   }
   return out;
 }

@@ -1,5 +1,6 @@
 // HeadChecks: runs a run's checks on commits that lack their statuses, such as a person's push or the commit
-// of a merge queue, and reports the verdicts.
+// of a merge queue, and reports the verdicts. Those of a job are judged (judged_heads.h); for a written
+// workflow or a goal, the exit codes decide.
 //
 // Each commit gets a run of its own, which asks no model and takes no try. The statuses at the forge are
 // all that is remembered. One thread at a time; blocks.
@@ -30,8 +31,9 @@ class HeadChecks {
     std::map<std::string, std::vector<std::uint32_t>> tasks;  // by status that is still to be set
     std::int64_t request = 0;                                 // in that repository
     std::string problem;
-    int hindered = 0;      // runs that got no verdict
-    bool repeats = false;  // at the next look
+    bool is_trusted = false;  // as for stops_merge()
+    int hindered = 0;         // runs that got no verdict
+    bool repeats = false;     // at the next look
   };
 
   [[nodiscard]] Status start_on(const Publication& publication, const Proposal& proposal,
@@ -42,6 +44,9 @@ class HeadChecks {
   std::map<std::string, Checking> commits_;
 };
 
+// Whether the status is from such a run, which found no fault but something that a person has to decide.
+[[nodiscard]] bool awaits_decision(const Ports& ports, const core::Run& run,
+                                   const forge::CommitStatus& status);
 // What the failed checks printed, if the status is from such a run for `run`; else empty.
 [[nodiscard]] std::string head_check_output(const Ports& ports, const core::Run& run,
                                             const forge::CommitStatus& status);

@@ -210,8 +210,9 @@ Status Review::gather_checks(const Proposal& proposal, Value& output) {
   std::vector<std::string> ignored = texts_at(run_.definition().publish, "ignore_checks");
   ignored.emplace_back(kReviewStatus);               // its findings are for a person to decide
   if (run_.goal) ignored.emplace_back(kGoalStatus);  // the goal has stopped, and no round changes that
-  std::erase_if(red,
-                [&](const auto& each) { return !each.failed || forge::matches_any(ignored, each.name); });
+  std::erase_if(red, [&](const auto& each) {
+    return !each.failed || forge::matches_any(ignored, each.name) || awaits_decision(ports_, run_, each);
+  });
   if (red.empty()) return {};
   std::ranges::stable_sort(red, {}, &forge::CommitStatus::name);
   red.resize(std::min(red.size(), kMaxRedChecks));

@@ -75,12 +75,14 @@ Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, cons
                                                job.item.artifacts, job.artifacts));
     return {};
   };
-  CheckRun run = check_tree(job.of(item), {workspace_of(item, commit)}, command, [&](Workplace& place) {
-    CheckRun ran;
-    const Status looked = look(place, ran);
-    ran.ran = looked;
-    return ran;
-  });
+  const bool certain = item.is<protocol::ApplyTask>();  // no check follows it
+  CheckRun run =
+      check_tree(job.of(item), {workspace_of(item, commit), certain}, command, [&](Workplace& place) {
+        CheckRun ran;
+        const Status looked = look(place, ran);
+        ran.ran = looked;
+        return ran;
+      });
   if (!job.item.checks.is_null() && !job.item.checks.bool_or("gated", false)) {
     const std::string& head = item.workspace.run_head;
     tolerate_hidden_failures(job.of(item), command.script, head.empty() ? item.workspace.base : head, run);

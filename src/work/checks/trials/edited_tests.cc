@@ -19,6 +19,7 @@ bool is_reported_in(const TestResult& test, const std::string& path) {
 
 EditedTests::EditedTests(const Workplace& place, const WorkChanges& changes)
     : verify_(place.item().verify),
+      is_of_job_(place.item().job.is_change()),
       git_(*place.workspace().git()),
       paths_(protected_paths_of(place.item())),
       changes_(changes),
@@ -27,6 +28,7 @@ EditedTests::EditedTests(const Workplace& place, const WorkChanges& changes)
     by_title_[edit.title].push_back(&edit);
     if (edit.kind == TestEdit::Kind::kCase) by_name_.emplace(bare_test_name(edit.name), &edit);
   }
+  if (!edits_.empty()) find_own_edits(list_at(place.item().checks, "request_work"));
   const std::string merged(member_at(place.item().conversation, "follow_up").string_or("parent", ""));
   if (!is_object_id(merged)) return;
   // Where that work cannot be read, nothing counts as accepted.
@@ -37,6 +39,45 @@ EditedTests::EditedTests(const Workplace& place, const WorkChanges& changes)
   accepted_.emplace(std::move(*read));
   for (const TestEdit& edit : accepted_->test_edits()) accepted_bodies_[edit.title].push_back(edit.body);
   for (const WorkFile& file : accepted_->files()) accepted_files_[file.path] = file.new_mode + file.new_blob;
+}
+
+// Where that work cannot be read, its tests stay protected.
+void EditedTests::find_own_edits(const Value::List& request_work) {
+  std::set<std::string> added;
+  std::set<std::pair<std::string, std::string>> versions;  // path and blob of files that nobody else wrote to
+  for (const Value& work : request_work) {
+    const std::string base(work.string_or("base", "")), commit(work.string_or("commit", ""));
+    if (!is_object_id(base) || !is_object_id(commit)) continue;
+    const Result<WorkChanges> read = WorkChanges::read(git_, paths_, base, commit);
+    if (!read.ok()) continue;
+    added.insert(read->tests().added.begin(), read->tests().added.end());
+    // A new file may have taken earlier tests in.
+    const bool only_adds =
+        read->tests().moved_into.empty() && std::ranges::none_of(read->files(), [&](const WorkFile& file) {
+          return file.guarded && !file.is_new() && !versions.contains({file.path, file.old_blob});
+        });
+    for (const WorkFile& file : read->files()) {
+      if (only_adds && file.role == FileRole::kTest && file.guarded)
+        versions.emplace(file.path, file.new_blob);
+    }
+  }
+  const auto is_own = [&](const TestEdit* edit) {
+    const auto file = std::ranges::find(changes_.files(), edit->old_file, &WorkFile::path);
+    const bool in_own_file =
+        file != changes_.files().end() && versions.contains({file->path, file->old_blob});
+    // A script that `verify` names is the check itself.
+    if (edit->kind == TestEdit::Kind::kScript && contains(verify_, file_name(edit->old_file))) return false;
+    return (in_own_file || (added.contains(edit->title) && !edit->has_namesake)) &&
+           (is_of_job_ || edit->body.empty());
+  };
+  for (const auto& [title, edits] : by_title_) {
+    if (!request_work.empty() && std::ranges::all_of(edits, is_own)) own_.insert(title);
+  }
+}
+
+bool EditedTests::note_if_own(const std::string& title) {
+  if (own_.contains(title)) noted_own_.insert(title);
+  return own_.contains(title);
 }
 
 EditedTests::Edits EditedTests::titled(const std::string& title) const {

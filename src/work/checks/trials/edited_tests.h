@@ -37,6 +37,13 @@ class EditedTests {
   [[nodiscard]] bool note_if_accepted(const std::string& title);
   [[nodiscard]] std::vector<std::string> noted() const { return {noted_.begin(), noted_.end()}; }
 
+  // Of a revision of a pull request: whether the request's own agents added that test, so that its base loses
+  // nothing by the edit. A written workflow may only delete such a test. noted_own() has these.
+  [[nodiscard]] bool note_if_own(const std::string& title);
+  [[nodiscard]] std::vector<std::string> noted_own() const { return {noted_own_.begin(), noted_own_.end()}; }
+  // Whether there are such tests, and their earlier forms need not pass.
+  [[nodiscard]] bool may_rewrite_own() const { return is_of_job_ && !own_.empty(); }
+
   // The edits that can account for the failure of `earlier`, a run of the work with the earlier tests. Empty:
   // a test fails that the work has left alone.
   [[nodiscard]] Edits causes_of(const CheckRun& earlier, const CheckRun& work) const;
@@ -44,10 +51,12 @@ class EditedTests {
   [[nodiscard]] std::set<std::string> open_to_review(const CheckRun& before, const CheckRun& work) const;
 
  private:
+  void find_own_edits(const Value::List& request_work);
   [[nodiscard]] Edits titled(const std::string& title) const;
   [[nodiscard]] bool is_accepted(const std::string& title) const;
 
   const std::string verify_;
+  const bool is_of_job_;
   const Git& git_;
   const ProtectedPaths paths_;
   const WorkChanges& changes_;
@@ -58,6 +67,8 @@ class EditedTests {
   std::map<std::string, std::vector<std::string>> accepted_bodies_;  // by title
   std::map<std::string, std::string> accepted_files_;                // mode and blob, by path
   std::set<std::string> noted_;
+  std::set<std::string> own_;  // titles of edits
+  std::set<std::string> noted_own_;
 };
 
 }  // namespace ez::agents::checks

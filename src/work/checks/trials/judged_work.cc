@@ -53,11 +53,12 @@ bool explains_loss(const TestEdit& edit, const TestResult& lost, const CheckRun&
 class WorkTrials {
  public:
   WorkTrials(const Workplace& place, const orchestration::CheckRules& rules, const std::string& base,
-             const WorkChanges& changes)
+             const WorkChanges& changes, const IsFixedTest& is_fixed)
       : place_(place),
         rules_(rules),
         base_(base),
         changes_(changes),
+        is_fixed_(is_fixed),
         tests_(changes.tests()),
         edited_(place, changes),
         is_reviewed_(rules.review && rules.review->probes),
@@ -70,10 +71,11 @@ class WorkTrials {
          {&WorkTrials::name_lost_tests, &WorkTrials::check_protected, &WorkTrials::check_moved,
           &WorkTrials::check_red, &WorkTrials::find_vanished, &WorkTrials::read_work,
           &WorkTrials::demand_tests, &WorkTrials::raise_flags, &WorkTrials::measure_coverage}) {
+      if (is_apply()) break;  // each job has had these trials
       // A reviewed commit is not fixed and judged again, so its tests are read in any case. With the base's
       // settings, no other tree says anything of work that needs its own.
       const bool reads = step == &WorkTrials::name_lost_tests || step == &WorkTrials::read_work;
-      if (reads ? !out_.failure || is_review() : !out_.failure && !needs_own_settings_)
+      if (reads ? !out_.failure || is_review() : !out_.failure && !out_.needs_own_settings)
         EZ_TRY((this->*step)());
     }
     report_tests();
@@ -88,10 +90,16 @@ class WorkTrials {
 
  private:
   [[nodiscard]] bool is_review() const { return place_.item().is<protocol::ReviewTask>(); }
+  [[nodiscard]] bool is_apply() const { return place_.item().is<protocol::ApplyTask>(); }
   [[nodiscard]] bool is_held() const { return !out_.flags.empty() && !is_reviewed_; }
 
   std::vector<std::string> unaccepted(std::vector<std::string> titles) {
     std::erase_if(titles, [this](const std::string& title) { return edited_.note_if_accepted(title); });
+    return titles;
+  }
+
+  std::vector<std::string> without_own(std::vector<std::string> titles) {
+    std::erase_if(titles, [this](const std::string& title) { return edited_.note_if_own(title); });
     return titles;
   }
 
@@ -102,12 +110,13 @@ class WorkTrials {
 
   Result<Judgement> judge_tip(const CheckOptions& options) {
     const protocol::WorkItem& item = place_.item();
-    Terms terms{is_review() ? Occasion::kReview : Occasion::kWork};
-    terms.excuses =
-        trees_.excuses([this](const TestResult& test) { return may_go_on_failing(trees_, test); });
+    Terms terms{is_review() ? Occasion::kReview : is_apply() ? Occasion::kMerge : Occasion::kWork};
+    terms.excuses = trees_.excuses([this](const TestResult& test) {
+      return (is_apply() || may_go_on_failing(trees_, test)) && !(is_fixed_ && is_fixed_(test));
+    });
     terms.excuses.blames = is_review();
     terms.foreseen = options.excused;
-    terms.follows_added_tests = is_of_job(item);
+    terms.follows_added_tests = is_of_job(item) && !is_apply();
     const RunTests run = trees_.runs_on("work", changes_.work(), options);
     return judge_commits(
         place_.job(), base_, changes_.work(), terms, item.verify, [&](const TestRequest& request) {
@@ -177,10 +186,10 @@ class WorkTrials {
     out_.more_suites = std::move(judgement.more_suites);
     report_added_tests(judgement);
     if (out_.work.process.stopped) return *out_.work.process.stopped;
-    needs_own_settings_ = judgement.needs_own_settings;
-    if (needs_own_settings_) {
+    out_.needs_own_settings = judgement.needs_own_settings;
+    if (out_.needs_own_settings) {
       flag_own_settings();
-    } else {
+    } else if (!is_apply()) {
       changed_failures_ = confirm_old_failures(trees_, options, judgement.first, out_.work);
     }
     for (const Value& own : list_at(place_.item().goal->test_files, "own"))
@@ -194,7 +203,7 @@ class WorkTrials {
   // Tests may go with their code where the task asks for a removal, and none of them was failing.
   Status name_lost_tests() {
     TestChanges lost;
-    lost.deleted = unaccepted(tests_.deleted);
+    lost.deleted = without_own(unaccepted(tests_.deleted));
     lost.skipped = unaccepted(tests_.skipped);
     const Status kept = keeps_tests(lost);
     if (kept.ok()) return {};
@@ -253,6 +262,9 @@ class WorkTrials {
     for (const TestResult& test : tests) {
       const TestEdit* edit = edited_.edit_of(test, source);
       if (edit != nullptr && edited_.note_if_accepted(edit->title)) continue;
+      if (edit != nullptr && kind == "tests_vanished" && explains_loss(*edit, test, out_.work) &&
+          edited_.note_if_own(edit->title))
+        continue;
       ids.push_back(test.id());
       Finding part = flag_at(kind, lead + test.id());
       part.tests = {test.id()};
@@ -330,6 +342,11 @@ class WorkTrials {
       out_.remarks.push_back({"change_accepted",
                               "changes to tests that were accepted in an earlier round: " + name_list(titles),
                               files_of_titles(titles)});
+    if (const std::vector<std::string> titles = edited_.noted_own(); !titles.empty())
+      out_.remarks.push_back(
+          {"own_tests_changed",
+           "it removed or changed tests that the pull request had added: " + name_list(titles),
+           files_of_titles(titles)});
     if (work.tests) out_.evidence.tests = test_evidence(work, out_.red_tests, lost_, changed_failures_);
   }
 
@@ -351,7 +368,7 @@ class WorkTrials {
   // What no run of a check shows.
   Status read_work() {
     if (!rules_.protect) return {};
-    std::vector<std::string> weakened = unaccepted(tests_.weakened);
+    std::vector<std::string> weakened = without_own(unaccepted(tests_.weakened));
     std::erase_if(weakened,
                   [this](const std::string& title) { return out_.earlier_forms.harmless.contains(title); });
     if (!weakened.empty()) {
@@ -453,6 +470,7 @@ class WorkTrials {
   const orchestration::CheckRules& rules_;
   const std::string& base_;
   const WorkChanges& changes_;
+  const IsFixedTest& is_fixed_;
   const TestChanges& tests_;
   EditedTests edited_;
   const bool is_reviewed_;  // a reviewer may settle flags about tests, so they end no trial early
@@ -461,7 +479,6 @@ class WorkTrials {
   TestList changed_failures_;
   LostTests lost_;
   std::set<std::string> retired_files_;
-  bool needs_own_settings_ = false;
   bool needs_changes_ = false;  // to protected files, to pass
   JudgedWork out_;
   TreeRuns trees_;
@@ -470,8 +487,9 @@ class WorkTrials {
 }  // namespace
 
 Result<JudgedWork> judge_work(const Workplace& place, const orchestration::CheckRules& rules,
-                              const std::string& base, const WorkChanges& changes) {
-  return WorkTrials(place, rules, base, changes).judge_work();
+                              const std::string& base, const WorkChanges& changes,
+                              const IsFixedTest& is_fixed) {
+  return WorkTrials(place, rules, base, changes, is_fixed).judge_work();
 }
 
 Status keeps_tests(const TestChanges& tests) {

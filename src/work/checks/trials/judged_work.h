@@ -38,6 +38,7 @@ struct JudgedWork {
   StepReport steps;
   CheckRun work;
   std::vector<CheckRun> more_suites;       // as in Judgement
+  bool needs_own_settings = false;         // likewise
   std::chrono::milliseconds work_time{0};  // of that run, with its workspace
   std::optional<CheckRun> without_work;  // on `new_tests`, or on `before` where the work changed only sources
   TestList red_tests;                    // fail without the work, and pass with it
@@ -54,10 +55,14 @@ struct JudgedWork {
   std::vector<Finding> excused_by_words;  // (request_words.h); flags, once a reviewer answers
 };
 
+// Whether accepted work has fixed a test, which may then not count as an old failure.
+using IsFixedTest = std::function<bool(const TestResult&)>;
+
 // `base`: what `changes` begin with. Errors: those of run_clean_check(), and a limit that the work's check
 // broke.
 [[nodiscard]] Result<JudgedWork> judge_work(const Workplace& place, const orchestration::CheckRules& rules,
-                                            const std::string& base, const WorkChanges& changes);
+                                            const std::string& base, const WorkChanges& changes,
+                                            const IsFixedTest& is_fixed = {});
 
 // CHECK_REFUSED with the names of the tests that are deleted or skipped.
 [[nodiscard]] Status keeps_tests(const TestChanges& tests);

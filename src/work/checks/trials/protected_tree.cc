@@ -209,9 +209,10 @@ class ProtectedTree {
   // Whether the failure of the protected tree is due only to what an earlier round has had accepted.
   Result<bool> explain_protected(const std::string& commit, const CheckRun& ran,
                                  const WorkChanges::Filter& withheld) {
-    if (!is_reviewed_ && !edited_.accepted()) return false;
+    if (!is_reviewed_ && !edited_.accepted() && !edited_.may_rewrite_own()) return false;
     EZ_ASSIGN(const EditedTests::Edits edits, edits_needed_by(commit, ran));
     for (const TestEdit* edit : edits) {
+      if (edited_.may_rewrite_own() && edited_.note_if_own(edit->title)) continue;
       if (!edited_.note_if_accepted(edit->title)) out_.needed_edits.insert(edit->title);
     }
     if (!edits.empty() || !edited_.accepted()) return !edits.empty() && out_.needed_edits.empty();

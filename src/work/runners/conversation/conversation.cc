@@ -220,7 +220,8 @@ bool Conversation::may_be_hurried() const {
   const protocol::WorkItem& item = place_.item();
   return !hurried_by_ && !item.conversation.bool_or("recorded", false) &&
          (item.conversation.bool_or("reviews", false) ||
-          (item.is<protocol::ChangeTask>() && !is_batch_of_items(item) && inbox_->server().talks));
+          (item.is<protocol::ChangeTask>() && !item.job.is_from_outside && !is_batch_of_items(item) &&
+           inbox_->server().talks));
 }
 
 std::optional<Limit> Conversation::near_limit() {

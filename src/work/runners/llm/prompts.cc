@@ -178,9 +178,9 @@ std::string checks_section_text(const protocol::WorkItem& item, const Equipment&
 
 // The first round of a job with one sentence.
 bool may_propose_each(const protocol::WorkItem& item) {
-  return item.is<protocol::ChangeTask>() && list_command_of(item).empty() && item.task == "change" &&
-         item.workspace.mode == "write" && item.conversation.find("follow_up") == nullptr &&
-         !item.conversation.bool_or("recorded", false);
+  return item.is<protocol::ChangeTask>() && !item.job.is_from_outside && list_command_of(item).empty() &&
+         item.task == "change" && item.workspace.mode == "write" &&
+         item.conversation.find("follow_up") == nullptr && !item.conversation.bool_or("recorded", false);
 }
 
 }  // namespace

@@ -15,9 +15,11 @@
 #include "checks/trials/tree_runs.h"
 #include "project/own_description.h"
 #include "worker/attempt/reviewer.h"
+#include "worker/review/accepted_work.h"
 #include "worker/review/continued_review.h"
 #include "worker/review/failures.h"
 #include "worker/steps/dependency_remarks.h"
+#include "workplace/environment/described_item.h"
 #include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
@@ -45,14 +47,41 @@ std::string question_about(std::vector<checks::Finding> flags) {
 
 class CommitReview {
  public:
-  CommitReview(const AttemptRequest& request, const Value& inputs, Workplace& place,
-               protocol::TaskResult& result)
-      : request_(request), inputs_(inputs), place_(place), result_(result) {}
+  CommitReview(const AttemptRequest& request, const Value& inputs, const JudgedSubject& subject,
+               Workplace& place, protocol::TaskResult& result)
+      : request_(request), inputs_(inputs), subject_(subject), place_(place), result_(result) {}
 
-  Status run(const std::string& commit) {
-    EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, commit));
+  Status run() {
+    EZ_ASSIGN(const checks::WorkChanges changes,
+              checks::WorkChanges::read(git_, paths_, base_, subject_.tip));
+    const auto is_fixed = [this](const checks::TestResult& test) { return accepted_.has_fixed(test); };
+    EZ_ASSIGN(checked_, checks::judge_work(place_, rules_, base_, changes, is_fixed));
+    return place_.item().is<protocol::ApplyTask>() ? decide_apply() : finish_review(changes);
+  }
 
-    EZ_ASSIGN(checked_, checks::judge_work(place_, rules_, base_, changes));
+ private:
+  void report(const checks::ReviewRecord* review) {
+    checked_.evidence.commit = subject_.tip;
+    checked_.evidence.author.clear();
+    checks::report_judged_work(checked_, review, result_);
+    result_.remarks.resize(std::min(result_.remarks.size(), protocol::kMaxRemarks));
+    result_.base = base_;
+    result_.output = Value::Map{{"base", base_}, {"commit", subject_.tip}};
+  }
+
+  Status decide_apply() {
+    accepted_.demand_kept_tests(checked_);
+    checked_.flags.clear();  // each job has had its own decided
+    checked_.evidence.check = checks::check_record(checked_.work, checked_.more_suites);
+    checked_.evidence.check->commit = subject_.tip;
+    report(nullptr);
+    result_.exit_code = checked_.work.failed_with.value_or(0);
+    if (!checked_.failure) return {};
+    result_.findings = shortened(checked_.details, protocol::kMaxFindings / 2);
+    return *checked_.failure;
+  }
+
+  Status finish_review(const checks::WorkChanges& changes) {
     EZ_ASSIGN(std::vector<checks::Finding> failures, take_check(changes));
     if (!checked_.steps.failure.empty())
       std::ranges::move(findings_of_steps(git_, changes, checked_.steps), std::back_inserter(failures));
@@ -79,20 +108,15 @@ class CommitReview {
     if (stopped_ && !list_command.empty() && !checked_.flags.empty())
       stopped_->text += ", once you have decided";
     if (stopped_) checked_.remarks.push_back(*stopped_);
-    checked_.evidence.commit = commit;
-    checked_.evidence.author.clear();
-    checks::report_judged_work(checked_, review ? &*review : nullptr, result_);
-    std::ranges::move(remarks_on_dependencies(git_, base_, commit), std::back_inserter(result_.remarks));
-    result_.remarks.resize(std::min(result_.remarks.size(), protocol::kMaxRemarks));
-    result_.base = base_;
-    result_.output = Value::Map{{"base", base_}, {"commit", commit}};
+    std::ranges::move(remarks_on_dependencies(git_, base_, subject_.tip),
+                      std::back_inserter(checked_.remarks));
+    report(review ? &*review : nullptr);
     if (list_command.empty()) return {};
     result_.output.set("open", std::ssize(checked_.flags));
     result_.output.set("question", question_about(checked_.flags));
     return {};
   }
 
- private:
   // The cure is in the last line, where `ez review` looks for it.
   [[nodiscard]] std::string cause_and_cure(const checks::WorkChanges& changes) const {
     const SetupReport& setup = *place_.job().host.setup;
@@ -123,6 +147,7 @@ class CommitReview {
       if (work.refused) before.demand_tests();
       ran.failed_before = checks::regression_since(before, work).text.empty() && !before.passed();
     }
+    if (ran.failed_before && work.failed_with && accepted_.has_fixed_check()) ran.failed_before = false;
     std::vector<checks::Finding> failures;
     if (checked_.failure && !ran.failed_before) failures = findings_of_check(place_, changes, checked_);
     // Tests that all fail for lack of their packages are no old failures.
@@ -148,6 +173,7 @@ class CommitReview {
                                                     checks::RememberedReview::Reading& read) {
     const bool has_reviewer = rules_.review && !rules_.review->agents.empty();
     std::optional<checks::ReviewRecord> record;
+    if (!subject_.works.empty()) return record;  // a push gets the checks alone
     if (has_reviewer || (rules_.review && continued.has_probes())) {
       protocol::TaskResult shares;
       checks::ProbeReview probes(place_, has_reviewer ? reviewer_of(request_) : checks::Reviewer(),
@@ -166,31 +192,49 @@ class CommitReview {
 
   const AttemptRequest& request_;
   const Value& inputs_;  // of the run
+  const JudgedSubject& subject_;
   Workplace& place_;
   protocol::TaskResult& result_;
   const Git& git_ = *place_.workspace().git();
   const std::string base_ = place_.workspace().start();
   const orchestration::CheckRules rules_ = orchestration::check_rules_of(place_.item().checks);
   const checks::ProtectedPaths paths_ = checks::protected_paths_of(place_.item());
+  AcceptedWork accepted_{place_, subject_};
   checks::JudgedWork checked_;
   std::optional<Remark> stopped_;  // of the review
 };
 
+protocol::WorkItem item_without_author(protocol::WorkItem item, const JudgedSubject& subject) {
+  const bool applies = item.is<protocol::ApplyTask>();
+  item.workspace.base = subject.base;
+  if (applies) item = described_item(item).item;  // the person's branch says what the checks are
+  item.prompt.clear();
+  item.run_command.clear();
+  item.knowledge.clear();
+  item.inputs = Value::Map{};
+  item.dependencies.clear();
+  // A review is as strict as `ez do`. An apply also takes the work of written workflows.
+  item.checks.set("gated", !applies);
+  // A push continues the job's work, whose changes to tests are not asked about again.
+  if (!applies && !subject.works.empty())
+    item.conversation.set("follow_up", Value::Map{{"parent", subject.works.front()}});
+  return item;
+}
+
 // Every check has a tree of its own, so the place from which they start needs none.
-Status review_without_checkout(const AttemptRequest& request, const Value& inputs,
-                               protocol::TaskResult& result) {
+Status review_without_checkout(const AttemptRequest& given, protocol::TaskResult& result) {
+  EZ_ASSIGN(const Git git, Git::open(given.job.item.workspace.repository));
+  EZ_ASSIGN(const JudgedSubject subject, read_judged_subject(given.job.item, git));
+  const protocol::WorkItem item = item_without_author(given.job.item, subject);
+  const AttemptRequest request = given.of(given.job.of(item));
   const Job& job = request.job;
-  WorkspaceRequest tree = view_of(job.item, "");
+  WorkspaceRequest tree = view_of(item, "");
   tree.mode = WorkspaceMode::kNone;
-  EZ_ASSIGN(tree.git, Git::open(tree.repository));
-  EZ_ASSIGN(tree.commit, tree.git->start_of(job.item.workspace.base));
-  const std::string& named = std::get<protocol::ReviewTask>(job.item.task_kind).commit;
-  EZ_ASSIGN(const std::string commit, tree.git->commit_of(named));
-  if (commit.empty() || tree.commit.empty())
-    return Error(Code::RepositoryInvalid, "the repository lacks the commit " + named + " or its base");
+  tree.git = git;
+  tree.commit = subject.base;
   EZ_ASSIGN(Workspace workspace, job.host.workspaces.create(tree));
   Workplace place(job, workspace, {});
-  Status status = CommitReview(request, inputs, place, result).run(commit);
+  Status status = CommitReview(request, given.job.item.inputs, subject, place, result).run();
   remove_workspace(job, std::move(workspace));
   return status;
 }
@@ -198,19 +242,9 @@ Status review_without_checkout(const AttemptRequest& request, const Value& input
 }  // namespace
 
 protocol::TaskResult review_commit(const AttemptRequest& request) {
-  protocol::WorkItem item = request.job.item;
-  item.prompt.clear();
-  item.run_command.clear();
-  item.knowledge.clear();
-  item.inputs = Value::Map{};
-  item.dependencies.clear();
-  if (const std::string& base = std::get<protocol::ReviewTask>(item.task_kind).base; !base.empty())
-    item.workspace.base = base;
-  item.checks.set("gated", true);  // as strict as `ez do`
-  const AttemptRequest without_author = request.of(request.job.of(item));
-  protocol::TaskResult result = unfinished_result(without_author.job);
-  const Status status = review_without_checkout(without_author, request.job.item.inputs, result);
-  conclude(without_author.job, status, result);
+  protocol::TaskResult result = unfinished_result(request.job);
+  const Status status = review_without_checkout(request, result);
+  conclude(request.job, status, result);
   return result;
 }
 
