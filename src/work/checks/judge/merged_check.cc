@@ -7,6 +7,7 @@
 #include "checks/run/hidden_failures.h"
 #include "checks/run/sandbox_runs.h"
 #include "orchestration/each_job.h"
+#include "orchestration/publishing.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -93,7 +94,10 @@ MergedCheck check_merged(const Job& job, const MergedRequest& request) {
     terms.excuses.may_stay = [&job](const TestResult& test) { return is_agreed_failure(job, test); };
   // No attempt of such a job has run the suite. Its list, not a red test, says what was to be done.
   const bool has_items = !orchestration::each::command_of(job.item.job, job.item.inputs).empty();
-  if (has_items) terms.excuses.may_stay = [](const TestResult&) { return true; };
+  // Nor has an attempt seen what others have pushed to a job's pull request.
+  const bool takes_push = job.item.job.is_change() && job.item.prompt.empty() &&
+                          job.item.task.starts_with(orchestration::kPublishingPrefix);
+  if (has_items || takes_push) terms.excuses.may_stay = [](const TestResult&) { return true; };
   terms.foreseen = foreseen_failures(job, request.script);
   const auto run = [&](const TestRequest& asked) -> Result<CheckRun> {
     // A run with a suite that is left out has failed as a whole.
