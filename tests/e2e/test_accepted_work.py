@@ -23,7 +23,7 @@ class Pushes(ShopCase):
 
     def test_a_test_that_the_job_has_fixed_is_no_old_failure(self):
         self.assertFalse(self.is_green(self.push(self.propose(FIXES_TAX), writes_function("tax", 0) + "; touch more")))
-        self.assertIn("test_tax fails", self.verdict("r3")["findings"][0]["text"])
+        self.assertIn("test_tax: AssertionError: 0 != 7", self.verdict("r3")["findings"][0]["text"])
 
     def test_nor_is_a_check_that_lists_no_tests(self):
         self.assertFalse(self.is_green(self.push(self.propose("touch a b", "--verify", "test -e a"), "rm a")))
