@@ -7,11 +7,11 @@ from pathlib import Path
 from packages import npm_agents
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "e2e"))
-from at_terminal import AtTerminal  # noqa: E402
+from steered_job import SteeredJob  # noqa: E402
 from talking import Step  # noqa: E402
 
 
-class ClaudeCode(AtTerminal):
+class ClaudeCode(SteeredJob):
     agent = "claude-code"
 
     def shown(self) -> list[Path]:
@@ -25,6 +25,12 @@ class ClaudeCode(AtTerminal):
 
     def test_follow_up_with_screenshots(self) -> None:
         self.play_follow_up()
+
+    def test_job_message_during_the_review(self) -> None:
+        self.play_message_during_review()
+
+    def test_job_message_that_gets_a_reply(self) -> None:
+        self.play_question_with_last_answer()
 
     def test_imports_and_servers_of_the_repository(self) -> None:
         servers = '{"mcpServers": {"schema": {"command": "python3", "args": ["mirror.py", "once-by-server"]}}}'

@@ -38,7 +38,7 @@ class AtTerminal(Talking):
         terminal.press("2\r")
         terminal.wait_until(lambda: 1 in self.steps(), "the agent to go on")
         terminal.press("\x1b[200~keep the\rGröße\x1b[201~\r")
-        terminal.wait_for("> To change: keep the Größe")
+        terminal.wait_for("> keep the Größe")
         gate.set()
         self.assertEqual(terminal.wait(), 0, terminal.screen)
         self.assertRegex(self.provider.bill[-1].request, r"answers: PostgreSQL.*says: keep the\\nGr")

@@ -12,18 +12,15 @@ class DialogueTest(AtTerminal):
 
     def test_the_screen_of_a_whole_job(self):
         screen = self.play_dialogue()
-        self.assertEqual(screen[screen.index("change asks:"):], """\
-change asks:
+        self.assertEqual(screen[screen.index("The author asks:"):], """\
+The author asks:
   Which database?
     1) SQLite (default)
     2) PostgreSQL
 > Answered: PostgreSQL
-> To change: keep the Größe
+> keep the Größe
   I go on.
 ● Run echo 1 > db.txt; printf 'step-%s-ran' 1
-◇ Check: test -e README.md
-◇ Check the tree before the change
-◇ Check the merged tree: test -e README.md
   Took #
 
   The work is done.
@@ -52,7 +49,7 @@ change asks:
     def test_a_question_is_left_for_later_and_answered_in_plain_lines(self):
         self.prepare([ASKS])
         terminal = self.do()
-        terminal.wait_for("Ctrl-D decides later")
+        terminal.wait_for("^D decide later")
         terminal.press("\x04")
         self.assertEqual(terminal.wait(), 1)
         self.assertIn("ez answer r1 change TEXT", terminal.screen)
@@ -66,7 +63,7 @@ change asks:
         asks = self.gate()
         self.prepare([Step("true"), Step(question=QUESTION, until="answers: ", gate=asks)])
         terminal = self.do("--plain")
-        terminal.wait_for("change: Run true")
+        terminal.wait_for("  Run true")
         terminal.press("unfinished")
         terminal.wait_for("unfinished")
         asks.set()
@@ -80,7 +77,7 @@ change asks:
         self.prepare([Step(question=QUESTION, until="answers: ", gate=asks), Step(gate=ends)])
         shell = self.open(["bash", "--norc", "--noediting", "-i"], PS1="ready$ ", EZ=EZ, HISTFILE="/dev/null")
         shell.press("$EZ do 'Store the orders' --agent builtin\r")
-        shell.wait_for("Type to steer")
+        shell.wait_for("Message to the author")
         shell.press("\x1a")
         shell.wait_for("Stopped")
         self.assertTrue(shell.is_restored())
@@ -102,7 +99,7 @@ change asks:
         shell.press("1\r")
         shell.wait_until(lambda: 1 in self.steps(), "the agent to go on")
         shell.press("touch leaked")
-        shell.wait_for("> touch leaked")
+        shell.wait_for(": touch leaked")
         ends.set()
         self.assertIn("Not sent: touch leaked", shell.wait_for("ez do --continue"))
         shell.press("\rexit\r")

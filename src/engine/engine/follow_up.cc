@@ -10,6 +10,7 @@
 #include "core/each_view.h"
 #include "core/follow_up_seed.h"
 #include "core/trace_ids.h"
+#include "core/unread_messages.h"
 #include "core/variables.h"
 #include "orchestration/each_job.h"
 #include "orchestration/file/agent_network.h"
@@ -94,7 +95,9 @@ Value stopped_attempt(const core::Run& run, const core::Task& task) {
     return seed == nullptr ? Value() : Value(member_at(parsed_or_null(seed->output), "stopped"));
   }
   const std::string& code = task.get().error.code;
-  if (task.state != core::TaskState::kCancelled && code != "TASK_TIMEOUT" && code != "LEASE_EXPIRED")
+  // One that still runs is cancelled as soon as its follow-up exists.
+  if (task.state != core::TaskState::kCancelled && task.state != core::TaskState::kRunning &&
+      code != "TASK_TIMEOUT" && code != "LEASE_EXPIRED")
     return {};
   return Value::Map{{"run", to_text(run.id)},
                     {"traceparent", traceparent_text(core::run_context(run))},
@@ -150,11 +153,11 @@ EarlierRounds earlier_rounds(const core::Run& run, const core::Task& task) {
 }
 
 // Adds what people have typed during the work to the requests. Returns what the agent may not have heard.
-std::string carry_messages(const core::Task& task, EarlierRounds& rounds) {
+std::string carry_messages(const core::Task& task, const std::string& newest, EarlierRounds& rounds) {
   std::string unheard;
   for (const Value& said : core::said_view(task, 0)) {
     const std::string kind(said.string_or("kind", "")), text(said.string_or("text", ""));
-    if ((kind != "tell" && kind != "answer") || said.string_or("by", "") == "ez") continue;
+    if ((kind != "tell" && kind != "answer") || said.string_or("by", "") == "ez" || text == newest) continue;
     if (kind == "tell") rounds.add_request(text);
     if (said.int_or("number", 0) > core::conversation_of(task).heard())
       unheard += "\n\n" + prompts::text("follow-up/message", {{"text", text}});
@@ -189,7 +192,8 @@ std::vector<std::string> unfinished_tasks(const core::Run& run) {
   std::vector<std::string> keys;
   for (std::uint32_t i = 0; i < run.tasks.size() && !core::is_each_job(run); ++i) {
     const core::Task& task = run.tasks[i];
-    const bool began = task.attempt > 0 || core::follow_up_seed(run, task) != nullptr;
+    const bool began =
+        task.attempt > 0 || core::follow_up_seed(run, task) != nullptr || core::unread_messages(task) > 0;
     if (began && task.state != core::TaskState::kSucceeded && can_follow_up(run, task))
       keys.push_back(run.key_of(task));
   }
@@ -214,10 +218,17 @@ std::vector<std::string> stopped_tasks(const core::Run& run) {
   std::vector<std::string> keys = has_items ? tasks_to_follow_up(run) : unfinished_tasks(run);
   if (!keys.empty()) {
     std::erase_if(keys, [&](const std::string& key) {
-      return run.find(key) == UINT32_MAX || !was_interrupted(run.tasks[run.find(key)]);
+      if (run.find(key) == UINT32_MAX) return true;
+      const core::Task& task = run.tasks[run.find(key)];
+      return !was_interrupted(task) && core::unread_messages(task) == 0;
     });
     return keys;
   }
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (run.tasks[i].attempt > 0 && core::unread_messages(run.tasks[i]) > 0)
+      keys.push_back(run.key_of(run.tasks[i]));
+  }
+  if (!keys.empty()) return keys;
   keys = tasks_with_stopped_review(run);
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     if (run.tasks[i].seeded && has_cut_review(run.tasks[i].get().evidence))
@@ -252,7 +263,13 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
   // Work that only goes on keeps its prompt, in which the last message stands whole.
   const core::Seed* last = is_go_on(follow_up.text) ? core::follow_up_seed(run, task) : nullptr;
   if (last != nullptr) std::erase(rounds.requests, Value(last->comment));
-  const std::string unheard = is_go_on(follow_up.text) ? carry_messages(task, rounds) : "";
+  std::string unheard = carry_messages(task, follow_up.text, rounds);
+  // The run before ended before its agent began, so the session lacks that message too.
+  if (const core::Seed* skipped = task.attempt == 0 ? core::follow_up_seed(run, task) : nullptr) {
+    if (!is_go_on(skipped->comment))
+      unheard.insert(0, "\n\n" + prompts::text("follow-up/message", {{"text", skipped->comment}}));
+    unheard.insert(0, parsed_or_null(skipped->output).string_or("findings", ""));
+  }
   if (is_job(run) && !work.is_taken) drop_cut_reviews(command);
   core::pb::SeedTask& seed = seed_of(command, run.key_of(task));
   seed.set_comment(last != nullptr ? last->comment : follow_up.text);

@@ -45,7 +45,7 @@ StopSignals::StopSignals() {
   std::signal(SIGPIPE, SIG_IGN);
   mask_stops(SIG_BLOCK);
   stop_process.store(::getpid());
-  stop_wake.store(&wake_);
+  outer_ = stop_wake.exchange(&wake_);
   struct sigaction action {};
   action.sa_handler = catch_stop;
   action.sa_flags = SA_RESTART;
@@ -55,8 +55,8 @@ StopSignals::StopSignals() {
 
 StopSignals::~StopSignals() {
   for (std::size_t i = 0; i < kStopSignals.size(); ++i) ::sigaction(kStopSignals[i], &former_[i], nullptr);
-  stop_wake.store(nullptr);
-  mask_stops(SIG_UNBLOCK);
+  stop_wake.store(outer_);
+  if (outer_ == nullptr) mask_stops(SIG_UNBLOCK);
 }
 
 // The signals are let in only here, so they interrupt no other call and no other thread.

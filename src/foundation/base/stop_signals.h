@@ -1,5 +1,5 @@
-// SIGTERM and SIGINT as something to wait for, together with other events. One at a time, made in main's
-// thread before any other thread starts, so that all threads inherit the mask.
+// SIGTERM and SIGINT as something to wait for, together with other events. Made in main's thread before any
+// other thread starts, so that all threads inherit the mask. Of nested ones, the innermost gets the signals.
 #pragma once
 
 #include <array>
@@ -26,6 +26,7 @@ class StopSignals {
 
  private:
   const Wake wake_;
+  const Wake* outer_ = nullptr;
   std::array<struct sigaction, 3> former_{};
 };
 

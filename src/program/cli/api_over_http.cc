@@ -21,7 +21,7 @@ bool starts_work(std::string_view target) {
   const std::string_view path = target.substr(0, target.find('?'));
   if (path.starts_with("/v1/runs/"))
     return path.ends_with("/retry") || path.ends_with("/resume") || path.ends_with("/goal/changes") ||
-           path.ends_with("/pull-requests") || path.ends_with("/follow-ups");
+           path.ends_with("/pull-requests") || path.ends_with("/follow-ups") || path.ends_with("/reply");
   return path == "/v1/runs" || path == "/v1/jobs" || path == "/v1/goals";
 }
 

@@ -31,9 +31,9 @@ void Attendant::send(PersonReply reply) {
   wake();
 }
 
-void Attendant::drain() {
+void Attendant::drain(std::chrono::seconds most) {
   Lock lock(state_.mutex);
-  wake_.wait_for(lock, kAttendantPause, [&] { return replies_.empty(); });
+  wake_.wait_for(lock, most, [&] { return replies_.empty(); });
 }
 
 void Attendant::work() {
@@ -74,9 +74,9 @@ void Attendant::post_reply(Lock& lock) {
 }
 
 bool Attendant::attend_to(const TaskPicture& task, Lock& lock) {
-  const bool of_goal = state_.picture.is_goal;
+  const bool of_goal = state_.picture.is_goal, is_alone = state_.picture.sole_author() != nullptr;
   lock.unlock();
-  const auto request = load_request(state_.api, state_.run, task.id, of_goal);
+  const auto request = load_request(state_.api, state_.run, task.id, of_goal, is_alone);
   lock.lock();
   if (!request.ok()) {
     if (!request.error().retry()) dialogue_.postpone(task);

@@ -24,7 +24,7 @@ class Attendant {
   // With the lock.
   void send(PersonReply reply);
   // Gives replies that are under way a moment to be confirmed. Without the lock.
-  void drain();
+  void drain(std::chrono::seconds most);
 
  private:
   using Lock = std::unique_lock<std::mutex>;

@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "cli/session.h"
 #include "cli/text.h"
 
@@ -75,7 +76,7 @@ Dialogue::Effects Dialogue::type(std::string_view bytes) {
   Effects effects;
   std::string typed(bytes);
   for (std::size_t at = 0; (at = typed.find("\r\n", at)) != std::string::npos;) typed.erase(at, 1);
-  const std::vector<KeyPress> keys = keys_.take(typed);
+  const std::vector<KeyPress> keys = typed.empty() && !is_pasting_ ? keys_.flush() : keys_.take(typed);
   for (const KeyPress& key : keys) {
     if (key.key == Key::kPasteStart || key.key == Key::kPasteEnd) is_pasting_ = key.key == Key::kPasteStart;
     // Where a terminal does not mark a paste, more text arrives together with its line breaks.
@@ -93,7 +94,12 @@ void Dialogue::press(const KeyPress& key, bool is_text, Effects& effects) {
   } else if (key.key == Key::kTab) {
     if (!draft_address_.is_reply) choose_next();
   } else if (key == KeyPress{Key::kControl, 'z'}) {
-    effects.suspends = true;
+    effects.wish = Wish::kSuspend;
+  } else if (run_.takes_replies() && key.key == Key::kEscape && !has_draft()) {
+    effects.wish = Wish::kLeave;
+  } else if (run_.takes_replies() && key.key == Key::kControl &&
+             (key.character == 'o' || key.character == 't')) {
+    effects.wish = key.character == 'o' ? Wish::kDiff : Wish::kTry;
   } else if (key == KeyPress{Key::kControl, 'd'} && !has_draft() && draft_address_.is_reply) {
     postpone(*run_.find(request_->task));
   } else {
@@ -103,7 +109,7 @@ void Dialogue::press(const KeyPress& key, bool is_text, Effects& effects) {
 
 void Dialogue::send(Effects& effects) {
   const std::string text(strip(editor_.take()));
-  if (is_over(run_.state)) {
+  if (is_over(run_.state) && !run_.takes_replies()) {
     if (!text.empty()) effects.notes.push_back("Not sent, the run is over: " + printable(text));
   } else if (text == "/cancel") {
     effects.replies.push_back({run_target(run_.id, "/cancel"), Value::Map{}, "Cancelling the run."});
@@ -128,6 +134,12 @@ void Dialogue::tell(std::vector<std::string> tasks, std::string text, Effects& e
     tasks = {std::string(first.substr(1))};
     text = std::string(strip(rest));
   }
+  if (run_.takes_replies()) {
+    const std::string task = tasks.size() == 1 && run_.sole_author() == nullptr ? tasks[0] : "";
+    return effects.replies.push_back({run_target(run_.id, "/reply"),
+                                      Value::Map{{"text", text}, {"task", task}, {"answers", false}},
+                                      (task.empty() ? "" : "To " + task + ": ") + printable(text)});
+  }
   if (tasks.empty()) effects.notes.push_back("Not sent, no agent is at work: " + printable(text));
   for (const std::string& id : tasks) {
     const TaskPicture& task = *run_.find(id);
@@ -145,8 +157,10 @@ std::vector<std::string> Dialogue::draw(const FrameLimits& limits) const {
   const std::string name = !has_several           ? ""
                            : to.tasks.size() == 1 ? short_label_of(*run_.find(to.tasks[0]))
                                                   : "all";
-  std::vector<std::string> lines =
-      editor_.rows(clipped(name, limits.width / 3) + "> ", limits.width, limits.color);
+  const bool is_for_author = run_.takes_replies() && !to.is_reply;
+  const std::string prompt = is_for_author ? "Message to " + (has_several ? name : "the author") : name;
+  std::vector<std::string> lines = editor_.rows(
+      clipped(prompt, limits.width / 3) + (is_for_author ? ": " : "> "), limits.width, limits.color);
   if (to.is_reply)
     lines.insert(lines.begin(), colored(clipped(request_hint(*request_), limits.width), "33;1", limits));
   lines.emplace(lines.begin());
@@ -154,8 +168,14 @@ std::vector<std::string> Dialogue::draw(const FrameLimits& limits) const {
                            : to.tasks.empty() ? ""
                            : has_several      ? "Type to steer; Tab picks the agent; "
                                               : "Type to steer the agent; ";
+  const bool has_diff = member_at(run_.progress, "draft").is_map();
+  std::string keys = to.is_reply ? "^D decide later  " : has_several ? "Tab other agent  " : "";
+  if (has_diff) keys += can_apply_ && !to.is_reply ? "^O diff  ^T try in my files  " : "^O diff  ";
+  keys += "Esc back  /cancel stop";
   lines.push_back(
-      colored(clipped("  " + help + "/cancel stops the run; Ctrl-C detaches", limits.width), "2", limits));
+      colored(clipped(run_.takes_replies() ? keys : "  " + help + "/cancel stops the run; Ctrl-C detaches",
+                      limits.width),
+              "2", limits));
   return lines;
 }
 

@@ -17,14 +17,15 @@ namespace ez::cli {
 
 class Dialogue {
  public:
+  enum class Wish { kNone, kSuspend, kDiff, kTry, kLeave };
   struct Effects {
     std::vector<std::string> notes;
     std::vector<PersonReply> replies;
-    bool suspends = false;
+    Wish wish = Wish::kNone;
   };
 
   // The picture outlives it.
-  explicit Dialogue(const RunPicture& run) : run_(run) {}
+  explicit Dialogue(const RunPicture& run, bool can_apply = true) : run_(run), can_apply_(can_apply) {}
 
   // No request is open and nothing is half typed.
   [[nodiscard]] bool can_ask() const { return editor_.empty() && !is_asking(); }
@@ -40,7 +41,7 @@ class Dialogue {
   void postpone(const TaskPicture& task) { postponed_[task.id] = task.moves; }
   [[nodiscard]] bool is_postponed(const TaskPicture& task) const;
 
-  // The bytes of one read of the terminal.
+  // The bytes of one read of the terminal. None: there was a pause, so an Escape stands alone.
   [[nodiscard]] Effects type(std::string_view bytes);
   [[nodiscard]] bool has_draft() const { return !editor_.empty(); }
   std::string take_draft() { return editor_.take(); }
@@ -63,6 +64,7 @@ class Dialogue {
   void tell(std::vector<std::string> tasks, std::string text, Effects& effects) const;
 
   const RunPicture& run_;
+  const bool can_apply_;
   KeyReader keys_;
   LineEditor editor_;
   bool is_pasting_ = false;

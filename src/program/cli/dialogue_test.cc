@@ -112,6 +112,30 @@ r7  do  running  1m05s  $0.12
   }
 }
 
+TEST_F(DialogueTest, AJobAtWork) {
+  run_.job_name = "r1 Escape pipes";
+  run_.earlier_microusd = 30'000;
+  run_.progress = *parse_json(R"({"agent": "Codex", "draft": {"files": 3}, "steps": [
+      {"name": "Written", "state": "done", "text": "3 files, +11 -0"},
+      {"name": "Tests", "state": "running", "text": "last time 21s", "since": "1970-01-01T00:00:53.000Z"},
+      {"name": "Reviewer", "state": "waiting", "text": ""}]})");
+  EXPECT_EQ(screen(64), R"(
+r1 Escape pipes                                     Codex  $0.15
+✔ Written   3 files, +11 -0
+● Tests     12s; last time 21s
+○ Reviewer
+
+Message to the author:
+^O diff  ^T try in my files  Esc back  /cancel stop
+)");
+  EXPECT_EQ(dialogue_.type("\x0f").wish, Dialogue::Wish::kDiff);
+  EXPECT_EQ(dialogue_.type("\x14").wish, Dialogue::Wish::kTry);
+  EXPECT_EQ(dialogue_.type("\x1b").wish, Dialogue::Wish::kNone);
+  EXPECT_EQ(dialogue_.type("").wish, Dialogue::Wish::kLeave);
+  run_.state = "succeeded";
+  EXPECT_THAT(type("more\r"), testing::StartsWith("/reply "));
+}
+
 TEST_F(DialogueTest, TwoAgentsAt120Columns) {
   move("change2", "running");
   log("change",

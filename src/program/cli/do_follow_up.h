@@ -11,8 +11,6 @@ struct EarlierJob {
   std::string check;  // empty: it has none
   std::string agent;  // "type" or "type/model"
   bool pull_request = false;
-  bool is_live = false;
-  bool has_budget = false;
 };
 
 // That of --run, or the latest of the repository here. No server is started. RUN_NOT_FOUND, WRONG_STATE, and
@@ -21,8 +19,7 @@ struct EarlierJob {
 
 using FollowUpEnding = std::function<Result<int>(Api& api, const std::string& run)>;
 
-// An agent that is at work, or has asked, gets the message at once. Otherwise, and when it ends before it has
-// heard, a new run continues the job. Follows the run either way, unless `given` has `detach`.
+// Follows the run in which the job goes on, unless `given` has `detach`.
 [[nodiscard]] Result<int> follow_up_job(Session& session, const Arguments& given, const EarlierJob& job,
                                         const DoMessage& message, const std::string& top,
                                         const FollowUpEnding& ending);

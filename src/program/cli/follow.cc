@@ -10,8 +10,11 @@
 #include <thread>
 
 #include "base/ascii.h"
+#include "base/cost_text.h"
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/budget_question.h"
+#include "cli/commands/commands.h"
 #include "cli/each_text.h"
 #include "cli/goal_ending.h"
 #include "cli/job_ending.h"
@@ -36,6 +39,7 @@ constexpr std::int64_t kDetailsEveryMs = 700;
 constexpr std::size_t kTasksPerDetail = 500;  // larger runs are asked for less often, in proportion
 constexpr std::size_t kMaxLogEnds = 3;        // that are shown; the others are a command away
 constexpr milliseconds kLook{1'000};
+constexpr std::chrono::seconds kLastReplyTime{20};  // it may start the job's next run
 
 bool is_relay(const RunPicture& run, const TaskPicture& task) {
   return run.is_goal && task.id.starts_with("check-") &&
@@ -48,8 +52,8 @@ class RunFollower {
       : session_(session),
         choice_(choice),
         state_(api, std::move(run)),
-        dialogue_(state_.picture),
-        display_(state_, dialogue_, choice_, session.out) {}
+        dialogue_(state_.picture, apply_command().run != nullptr),
+        display_(state_, dialogue_, choice_, session) {}
 
   Result<Followed> follow() {
     const int signal = watch();
@@ -59,6 +63,7 @@ class RunFollower {
       return Followed{true, state_.picture.state};
     }
     if (asks_) return Followed{false, state_.picture.state, true, true};
+    if (!next_run_.empty()) return Followed{false, state_.picture.state, false, false, {}, next_run_};
     if (!last_words_->ok()) return last_words_->error();
     Followed end{false, (*last_words_)->state, stands_};
     if (!out_of_budget_.is_null())
@@ -87,9 +92,11 @@ class RunFollower {
     if (signal == 0 && !asks_) {
       steps.drain();
       display_.let_typing_end(attendant);
-      last_words_ = stands() || failure_.ok() ? describe_end() : failure_.error();
+      attendant.drain(kLastReplyTime);
+      next_run_ = find_next_run();
+      if (next_run_.empty()) last_words_ = stands() || failure_.ok() ? describe_end() : failure_.error();
     }
-    attendant.drain();
+    attendant.drain(std::chrono::seconds(1));
     state_.api.cancel();
     {
       std::lock_guard lock(state_.mutex);
@@ -115,7 +122,37 @@ class RunFollower {
     return stands_;
   }
 
+  // Null where the server cannot tell.
+  Value load_job() {
+    const auto jobs = state_.api.get("/v1/jobs?run=" + state_.run);
+    return jobs.ok() && !list_at(*jobs, "items").empty() ? list_at(*jobs, "items")[0] : Value();
+  }
+
+  std::string find_next_run() {
+    if (!is_live_job_) return "";
+    const std::vector<std::string> runs = texts_at(load_job(), "runs");
+    if (runs.empty() || runs.back() == state_.run) return "";
+    const auto last = state_.api.get(run_target(runs.back(), "?tasks=false"));
+    return last.ok() && job_of_run(*last).is_change() && !last->string_or("resumed_from", "").empty()
+               ? runs.back()
+               : "";
+  }
+
   // --- the thread of events
+
+  // Before the first drawing.
+  void meet_job() {
+    const Value job = load_job();
+    const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
+    if (!view.ok()) return;
+    std::lock_guard lock(state_.mutex);
+    state_.picture.take_figures(*view);
+    state_.picture.job_name =
+        printable(job.string_or("id", state_.run)) + " " + printable(job.string_or("title", ""));
+    state_.picture.earlier_microusd =
+        std::max<std::int64_t>(0, job.int_or("cost_microusd", 0) - confirmed_cost(*view));
+    is_live_job_ = true;
+  }
 
   void read_events() {
     const Status status =
@@ -134,6 +171,8 @@ class RunFollower {
     if (event.name == "snapshot" || event.name == "tasks") {
       const auto view = parse_json(event.data);
       if (!view.ok()) return;
+      if (event.name == "snapshot" && job_of_run(*view).is_change() && !is_over(view->string_or("state", "")))
+        meet_job();
       std::vector<std::string> waiting;
       {
         std::lock_guard lock(state_.mutex);
@@ -239,7 +278,7 @@ class RunFollower {
       const bool is_told = state == "backoff" && changed.error_code == "SIGN_IN_MISSING" &&
                            std::exchange(told_sign_in_, changed.error) == changed.error;
       const std::string line = is_told ? label_of(changed) + " waits for the sign-in"
-                               : is_explained_elsewhere(changed) ? stop_line(changed)
+                               : is_explained_elsewhere(changed) ? stop_line(state_.picture, changed)
                                                                  : change_line(state_.picture, changed);
       if (!line.empty() && (needs_reason || !is_relay(state_.picture, changed))) state_.add_news(line);
     }
@@ -320,10 +359,14 @@ class RunFollower {
   // nobody can do; a run that nobody can help
 
   void look_closer() {
-    const bool live = choice_.show == FollowChoice::Show::kLive || choice_.converses;
     RunNews news(state_, choice_.told_dangers);
     std::unique_lock lock(state_.mutex);
     while (!stopping_) {
+      // The steps of a job change without an event.
+      const bool has_steps = is_live_job_ && state_.picture.sole_author() != nullptr &&
+                             choice_.show != FollowChoice::Show::kNothing;
+      const bool live = choice_.show == FollowChoice::Show::kLive || choice_.converses || has_steps;
+      details_wanted_ = details_wanted_ || has_steps;
       detail_wake_.wait_for(lock, kLook, [&] { return stopping_ || (live && details_wanted_); });
       if (stopping_) return;
       // Costs grow and changes move up in the queue without an event.
@@ -375,6 +418,11 @@ class RunFollower {
 
   // The view and the events race: a task is taken over only when both agree on its state and attempt.
   void take_details(const Value& view) {
+    const Value before = member_at(state_.picture.progress, "phase"), &now = member_at(view, "job_progress");
+    const std::string_view phase = now.string_or("phase", "");
+    if (lines() && state_.picture.sole_author() != nullptr && before != Value(phase) &&
+        (phase == "testing" || phase == "reviewing" || phase == "fixing"))
+      state_.add_news(printable(now.string_or("doing", "")));
     state_.picture.take_figures(view);
     state_.picture.error = error_text(view);
     const Value* tasks = view.find("tasks");
@@ -430,7 +478,7 @@ class RunFollower {
       return LastWords{text + remarks_text(last) + replayed_line(last) + goal_ending_text(state_.api, goal),
                        last.state};
     }
-    if ((choice_.show == FollowChoice::Show::kLive && last.is_change_job()) || !out_of_budget_.is_null()) {
+    if (last.is_change_job() || !out_of_budget_.is_null()) {
       EZ_ASSIGN(const std::string ending, do_ending_text(state_.api, view, "", true));
       return LastWords{text + ending, last.state};
     }
@@ -452,7 +500,8 @@ class RunFollower {
   Dialogue dialogue_;
   RunDisplay display_;
   std::atomic<bool> asks_{false};
-  bool told_first_work_ = false;  // of the thread of events
+  std::atomic<bool> is_live_job_{false};  // or was, when it was first seen
+  bool told_first_work_ = false;          // of the thread of events
   std::condition_variable detail_wake_;
   // Guarded by the state's lock while the threads live:
   std::string told_sign_in_;
@@ -464,6 +513,7 @@ class RunFollower {
   Status failure_;
   // Of the main thread:
   std::optional<Result<LastWords>> last_words_;
+  std::string next_run_;
   Value out_of_budget_;  // the run's view, if the person is to be asked for more
 };
 
@@ -471,6 +521,7 @@ class RunFollower {
 
 FollowChoice follow_choice(const Arguments& arguments) {
   FollowChoice choice;
+  choice.server = arguments.only({"server", "token-file", "ca-file", "data", "namespace"});
   choice.approve = arguments.has("approve");
   const char* no_color = std::getenv("NO_COLOR");
   const bool plain = arguments.has("plain") || (no_color != nullptr && *no_color != '\0');
@@ -484,7 +535,12 @@ FollowChoice follow_choice(const Arguments& arguments) {
 }
 
 Result<Followed> follow_run(Session& session, Api& api, const std::string& run, const FollowChoice& choice) {
-  return RunFollower(session, api, run, choice).follow();
+  EZ_ASSIGN(const Followed first, RunFollower(session, api, run, choice).follow());
+  if (first.next_run.empty()) return first;
+  EZ_ASSIGN(const auto again, session.connect(choice.server));
+  EZ_ASSIGN(Followed end, follow_run(session, *again, first.next_run, choice));
+  if (end.next_run.empty()) end.next_run = first.next_run;
+  return end;
 }
 
 }  // namespace ez::cli

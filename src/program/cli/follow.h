@@ -23,6 +23,7 @@ struct FollowChoice {
   bool outlives = true;          // false: the caller cancels the run after a signal
   bool asks_for_budget = false;  // when a job has spent its budget (budget_question.h)
   Dangers told_dangers;          // by the forecast at the start
+  Arguments server;              // the options that name it
 };
 
 struct Followed {
@@ -31,6 +32,7 @@ struct Followed {
   bool stands = false;                // it is not over; see until_it_stands
   bool asks = false;                  // likewise, by until_it_asks
   std::optional<bool> more_budget{};  // the answer, if the person was asked; the caller grants it
+  std::string next_run{};  // in which a message has continued the job meanwhile; it was followed too
 };
 
 // Live when standard output is a terminal, unless --plain, NO_COLOR or --json say otherwise.

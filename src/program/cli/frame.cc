@@ -9,11 +9,13 @@
 #include "base/clock.h"
 #include "base/split.h"
 #include "base/utf8.h"
+#include "base/value_members.h"
 #include "cli/each_text.h"
 #include "cli/goal_figures.h"
 #include "cli/text.h"
 #include "cli/verdict_text.h"
 #include "config/repository_source.h"
+#include "orchestration/baseline.h"
 #include "orchestration/goal/unapproved.h"
 #include "orchestration/job_stops.h"
 #include "verdict/findings.h"
@@ -140,7 +142,7 @@ class Drawing {
 
   std::vector<std::string> draw() {
     std::vector<std::string> out;
-    out.push_back(head());
+    out.push_back(run_.takes_replies() ? job_head() : head());
     if (!run_.is_job()) out.push_back(task_bar());
     if (run_.requirements != 0) add_goal_figures(out);
     if (run_.items.is_map()) out.push_back(item_bar());
@@ -151,7 +153,10 @@ class Drawing {
         out.push_back(below("ez budget " + run_.id + " --add USD   or   ez cancel " + run_.id, "1"));
     }
     if (run_.is_goal) add_goal_tasks();
+    const TaskPicture* author = run_.takes_replies() ? run_.sole_author() : nullptr;
+    if (author != nullptr) add_job_steps(*author);
     for (const TaskPicture& task : run_.tasks) {
+      if (author != nullptr && (&task == author || task.id == orchestration::kBaselineTask)) continue;
       if (run_.is_goal || !task.group.empty() || task.is_unused) continue;
       if (run_.items.is_map() && task.state == "waiting") continue;
       if (!run_.is_job() || !is_done(task.state)) add(task, 0);
@@ -186,6 +191,39 @@ class Drawing {
     if (run_.budget_microusd != 0) text += " of " + money_text(run_.budget_microusd);
     if (run_.is_goal) text += "  " + printable(run_.title);
     return colored(clipped(text, limits_.width), "1", limits_);
+  }
+
+  std::string job_head() const {
+    const std::string right = "  " + printable(run_.progress.string_or("agent", "")) + "  " +
+                              money_text(run_.earlier_microusd + run_.cost_microusd) + run_.cost_note;
+    const std::size_t room =
+        std::max(limits_.width / 3, limits_.width - std::min(limits_.width, columns_of(right)));
+    const std::string name = clipped(run_.job_name, room);
+    return colored(
+        clipped(name + std::string(room - std::min(room, columns_of(name)), ' ') + right, limits_.width), "1",
+        limits_);
+  }
+
+  void add_job_steps(const TaskPicture& author) {
+    for (const Value& step : list_at(run_.progress, "steps")) {
+      const std::string_view state = step.string_or("state", "");
+      const std::int64_t since_ms = parse_time(step.string_or("since", "")), ms = now_ms_ - since_ms;
+      const std::string time = since_ms == 0 || ms < 1'000 ? ""
+                               : ms < 60'000               ? std::to_string(ms / 1'000) + "s"
+                                                           : duration_text(ms);
+      const std::string detail = printable(step.string_or("text", ""));
+      const std::string text = padded(printable(step.string_or("name", "")), 10) +
+                               (detail.empty() ? time : join_texts({time, detail}, "; "));
+      lines_.push_back(
+          {fitted(symbol(state == "done" ? "succeeded" : state, limits_), text, ""), kRankAlive});
+      if (state == "running" && !author.activity.latest.empty())
+        lines_.push_back({below(author.activity.latest, "2"), kRankOutput});
+    }
+    if (run_.progress.int_or("unread_messages", 0) > 0)
+      lines_.push_back({fitted(" ", "The author reads your message after this step.", "33"), kRankAlive});
+    if (author.state == "backoff" && author.waits_for.empty())
+      lines_.push_back({below(printable(author.error), "33"), kRankTrouble});
+    if (waits_for_person(author.state) && !limits_.asks_here) add_request(author);
   }
 
   void add_goal_figures(std::vector<std::string>& out) const {
@@ -289,7 +327,10 @@ class Drawing {
                              task.state == "failed" ? "31" : ""),
                       rank_of(task)});
     if (is_at_work(task) && task.waits_for.empty()) add_activity(task.activity);
-    if (!waits_for_person(task.state) || is_asked_here) return;
+    if (waits_for_person(task.state) && !is_asked_here) add_request(task);
+  }
+
+  void add_request(const TaskPicture& task) {
     if (!task.message.empty()) lines_.push_back({below(printable(task.message), ""), kRankPerson});
     lines_.push_back({below(command_for(run_, task), "1"), kRankPerson});
   }
@@ -376,9 +417,11 @@ std::string step_text(const RunPicture& run, const TaskPicture& task, const LogS
          clipped(name + step.text, std::max<std::size_t>(limits.width, 2) - 2);
 }
 
-std::string stop_line(const TaskPicture& task) {
+std::string stop_line(const RunPicture& run, const TaskPicture& task) {
+  const std::string agent = &task == run.sole_author() ? "The author" : subject_of(task);
+  if (task.error_code == "AGENT_BLOCKED" && run.is_change_job()) return agent + " cannot go on";
   if (task.state == "approval") return subject_of(task) + " waits for approval";
-  if (task.state == "question") return subject_of(task) + " asks";
+  if (task.state == "question") return agent + " asks";
   if (needs_review(task)) return subject_of(task) + " needs review";
   return subject_of(task) + " " + task.state;
 }
@@ -399,6 +442,8 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
     return subject_of(task) + " " + state + (time.empty() ? "" : " after " + time);
   }
   if (state == "skipped") return subject_of(task) + " skipped";
+  if (state == "failed" && task.error_code == "AGENT_BLOCKED" && run.is_change_job())
+    return stop_line(run, task);
   if (state == "failed") return subject_of(task) + " failed" + why;
   if (state == "backoff" && task.error_code == "AGENT_LIMIT_REACHED")
     return subject_of(task) + " waits until " + format_time(task.next_ms) + why;
@@ -407,7 +452,7 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   if (state == "backoff")
     return subject_of(task) + " attempt " + std::to_string(task.attempt) + " failed, retries" + why;
   if (waits_for_person(state)) {
-    std::string text = stop_line(task);
+    std::string text = stop_line(run, task);
     if (!task.message.empty()) text += ": " + printable(task.message);
     return text + "\n  " + command_for(run, task);
   }
@@ -432,7 +477,9 @@ std::string remarks_text(const RunPicture& run) {
       if ((kind == "not_given" || kind == "price_assumed" || kind == "model_substituted") &&
           !of_repository.insert(remark).second)
         continue;
-      if (++count <= kShown) out += "  note: " + short_label_of(task) + ": " + printable(remark) + "\n";
+      const bool is_of_job = run.is_change_job() && task.id == orchestration::kBaselineTask;
+      if (++count <= kShown)
+        out += "  note: " + (is_of_job ? "" : short_label_of(task) + ": ") + printable(remark) + "\n";
     }
   }
   if (count > kShown)

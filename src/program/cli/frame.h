@@ -35,7 +35,7 @@ struct FrameLimits {
 [[nodiscard]] std::string change_line(const RunPicture& run, const TaskPicture& task);
 
 // The same without reason and command, for a task that has failed or waits for a person.
-[[nodiscard]] std::string stop_line(const TaskPicture& task);
+[[nodiscard]] std::string stop_line(const RunPicture& run, const TaskPicture& task);
 
 // A step as it stays above the live view.
 [[nodiscard]] std::string step_text(const RunPicture& run, const TaskPicture& task, const LogStep& step,

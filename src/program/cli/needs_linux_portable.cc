@@ -6,6 +6,7 @@
 #include "cli/do_review.h"
 #include "cli/embedded_server.h"
 #include "cli/run_checks.h"
+#include "cli/run_display.h"
 
 namespace ez::cli {
 namespace {
@@ -79,6 +80,10 @@ Result<int> compare_on_history(Session&, const Arguments&) { return needs_linux(
 
 Result<int> review_change(Session&, const Arguments&, const SumUpReview&) {
   return needs_linux("reviewing a change that is no run");
+}
+
+Result<std::string> try_in_own_files(Session&, Arguments, const std::string&) {
+  return needs_linux("applying work");
 }
 
 std::string_view sbom_text() { return {}; }

@@ -84,8 +84,10 @@ PersonRequest decision_request(const std::string& run, const Value& task) {
               "  ez review " + run + "   shows all of the work\n"};
 }
 
-Result<PersonRequest> load_request(Api& api, const std::string& run, const std::string& task, bool of_goal) {
-  EZ_ASSIGN(const Value view, api.get(task_target(run, task)));
+Result<PersonRequest> load_request(Api& api, const std::string& run, const std::string& task, bool of_goal,
+                                   bool of_sole_author) {
+  EZ_ASSIGN(Value view, api.get(task_target(run, task)));
+  if (of_sole_author) view.set("label", "The author");
   const std::string_view state = view.string_or("state", "");
   const Error settled(Code::WrongState, "task " + task + " no longer waits");
   if (!waits_for_person(state)) return settled;

@@ -36,7 +36,7 @@ struct PersonReply {
 [[nodiscard]] PersonRequest decision_request(const std::string& run, const Value& task);
 // WRONG_STATE when the task no longer waits.
 [[nodiscard]] Result<PersonRequest> load_request(Api& api, const std::string& run, const std::string& task,
-                                                 bool of_goal);
+                                                 bool of_goal, bool of_sole_author = false);
 
 // Strikes these requirements, between commas or blanks, out of the plan that waits.
 [[nodiscard]] PersonReply strike_reply(const std::string& run, std::string ids);

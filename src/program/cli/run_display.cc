@@ -5,11 +5,15 @@
 
 #include <algorithm>
 
+#include "base/value_members.h"
+#include "cli/review_screen.h"
+
 namespace ez::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kFrameTime{50};  // changes come in bursts, and are drawn together
 constexpr std::chrono::milliseconds kIdleTick{250};  // times go on, and the terminal may change
+constexpr std::chrono::milliseconds kEscapePause{100};
 constexpr std::chrono::seconds kTypingPause{3};
 // Of one task, as lines: the first steps, then one now and then, and no more than the maximum.
 constexpr std::size_t kFirstPlainSteps = 50;
@@ -19,11 +23,11 @@ constexpr std::size_t kPlainStepWidth = 160;
 
 }  // namespace
 
-RunDisplay::RunDisplay(FollowState& state, Dialogue& dialogue, const FollowChoice& choice, std::ostream& out)
+RunDisplay::RunDisplay(FollowState& state, Dialogue& dialogue, const FollowChoice& choice, Session& session)
     : state_(state),
       dialogue_(dialogue),
       choice_(choice),
-      out_(out),
+      session_(session),
       prints_lines_(choice.show == FollowChoice::Show::kLines) {
   limits_.color = wants_color();
   limits_.unicode = writes_utf8();
@@ -33,6 +37,8 @@ void RunDisplay::add_step(const TaskPicture& task, const LogStep& step) {
   // A flood of steps leaves room for questions and failures.
   if ((!has_agent(task) && !state_.picture.is_job()) || state_.notes.size() > FollowState::kMaxNotes / 2)
     return;
+  const bool is_alone = state_.picture.takes_replies() && state_.picture.sole_author() != nullptr;
+  if (is_alone && step.kind == LogStep::Kind::kCheck) return;  // the job's progress tells of that
   if (!prints_lines_) return state_.add_note(step_text(state_.picture, task, step, limits_));
   if (step.kind != LogStep::Kind::kCall && step.kind != LogStep::Kind::kCheck) return;
   PrintedSteps& printed = printed_[task.id];
@@ -41,10 +47,11 @@ void RunDisplay::add_step(const TaskPicture& task, const LogStep& step) {
                       now_ms - printed.last_ms >= kPlainStepEveryMs;
   if (!is_due || printed.count == kMaxPlainSteps) return;
   printed = {printed.count + 1, now_ms};
-  state_.add_news(short_label_of(task) + ": " + clipped(step.text, kPlainStepWidth));
+  const std::string name = is_alone ? "" : short_label_of(task) + ": ";
+  state_.add_news(name + clipped(step.text, kPlainStepWidth));
   if (printed.count == kFirstPlainSteps)
-    state_.add_news(short_label_of(task) + ": fewer steps are shown from here; `ez logs " + state_.run + " " +
-                    task.id + "` has all");
+    state_.add_news(name + "fewer steps are shown from here; `ez logs " + state_.run + " " + task.id +
+                    "` has all");
 }
 
 int RunDisplay::wait_for(std::chrono::milliseconds time) {
@@ -52,6 +59,7 @@ int RunDisplay::wait_for(std::chrono::milliseconds time) {
 }
 
 int RunDisplay::wait() {
+  if (is_left_) return SIGINT;
   const auto rest = std::chrono::duration_cast<std::chrono::milliseconds>(shown_at_ + kFrameTime -
                                                                           std::chrono::steady_clock::now());
   pollfd key{keyboard_ ? keyboard_->descriptor() : -1, POLLIN, 0};
@@ -70,18 +78,38 @@ void RunDisplay::read_keys(Attendant& attendant) {
     keyboard_.emplace(choice_.show == FollowChoice::Show::kLive);
   }
   const std::string bytes = keyboard_->read();
-  if (bytes.empty()) return;
-  typed_at_ = std::chrono::steady_clock::now();
+  if (bytes.empty() && std::chrono::steady_clock::now() < typed_at_ + kEscapePause) return;
+  if (!bytes.empty()) typed_at_ = std::chrono::steady_clock::now();
   Dialogue::Effects effects = dialogue_.type(bytes);
   for (std::string& note : effects.notes) state_.add_note(std::move(note));
   for (PersonReply& reply : effects.replies) attendant.send(std::move(reply));
+  using enum Dialogue::Wish;
+  is_left_ = is_left_ || effects.wish == kLeave;
+  if (effects.wish == kNone || is_left_) return;
+  if (effects.wish != kSuspend && member_at(state_.picture.progress, "draft").is_null())
+    return state_.add_note("The diff is there when the author stops.");
   lock.unlock();
-  if (!effects.suspends) return;
   if (screen_) screen_->draw({});
   screen_.reset();
-  out_ << "Run " << state_.run << " goes on; `fg` shows it again." << std::endl;
+  if (effects.wish != kSuspend) return show_work(effects.wish);
+  session_.out << "Run " << state_.run << " goes on; `fg` shows it again." << std::endl;
   keyboard_->suspend();
   (void)keyboard_->read();  // takes the terminal before the input line is back
+}
+
+void RunDisplay::show_work(Dialogue::Wish wish) {
+  keyboard_.reset();
+  Session acting(session_.ports, session_.out, session_.err);
+  const auto done = [&]() -> Result<std::string> {
+    if (wish == Dialogue::Wish::kTry) return try_in_own_files(acting, choice_.server, state_.run);
+    EZ_TRY(show_review(acting, choice_.server, state_.run));
+    return std::string();
+  }();
+  session_.out << (done.ok()
+                       ? *done
+                       : indented_lines(done.error().message() + "\n" + std::string(done.error().hint()), ""))
+               << std::flush;
+  (void)keyboard_.emplace(choice_.show == FollowChoice::Show::kLive).read();
 }
 
 std::vector<std::string> RunDisplay::live_lines() const {
@@ -89,7 +117,7 @@ std::vector<std::string> RunDisplay::live_lines() const {
   const std::int64_t now_ms = system_clock().now_ms();
   if (run.id.empty()) return {};
   if (is_closing_ && run.is_job()) {  // its ending says the rest
-    if (run.finished_ms == 0) return {};
+    if (run.finished_ms == 0 || run.state == "cancelled") return {};
     return {colored("  Took " + duration_text(run.finished_ms - run.created_ms), "2", limits_)};
   }
   std::vector<std::string> input;
@@ -126,7 +154,7 @@ void RunDisplay::show() {
     }
   }
   if (screen_) screen_->draw(lines, notes);
-  if (prints_lines_) out_ << notes << std::flush;
+  if (prints_lines_) session_.out << notes << std::flush;
   shown_at_ = std::chrono::steady_clock::now();
 }
 

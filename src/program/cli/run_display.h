@@ -5,7 +5,6 @@
 #include <atomic>
 #include <map>
 #include <optional>
-#include <ostream>
 
 #include "cli/attendant.h"
 #include "cli/keyboard.h"
@@ -13,9 +12,12 @@
 
 namespace ez::cli {
 
+// What `ez apply RUN --no-commit --unchecked` does and says. The portable client refuses.
+[[nodiscard]] Result<std::string> try_in_own_files(Session& session, Arguments given, const std::string& run);
+
 class RunDisplay {
  public:
-  RunDisplay(FollowState& state, Dialogue& dialogue, const FollowChoice& choice, std::ostream& out);
+  RunDisplay(FollowState& state, Dialogue& dialogue, const FollowChoice& choice, Session& session);
 
   [[nodiscard]] bool prints_lines() const { return prints_lines_; }
   // With the lock.
@@ -36,18 +38,20 @@ class RunDisplay {
     std::int64_t last_ms = 0;
   };
 
+  void show_work(Dialogue::Wish wish);
   [[nodiscard]] int wait_for(std::chrono::milliseconds time);
   [[nodiscard]] std::vector<std::string> live_lines() const;
 
   FollowState& state_;
   Dialogue& dialogue_;
   const FollowChoice& choice_;
-  std::ostream& out_;
+  Session& session_;
   std::atomic<bool> prints_lines_;
   std::optional<Screen> screen_;
   std::optional<Keyboard> keyboard_;
   std::chrono::steady_clock::time_point shown_at_, typed_at_;
   bool is_closing_ = false;
+  bool is_left_ = false;  // by Escape
   // Guarded by the state's lock:
   FrameLimits limits_;
   std::map<std::string, PrintedSteps> printed_;

@@ -1,5 +1,7 @@
 #include "cli/run_picture.h"
 
+#include <algorithm>
+
 #include "base/cost_text.h"
 #include "base/json.h"
 #include "base/value_members.h"
@@ -97,7 +99,14 @@ const TaskPicture* RunPicture::find(std::string_view task) const {
   return found == places_.end() ? nullptr : &tasks[found->second];
 }
 
+const TaskPicture* RunPicture::sole_author() const {
+  const auto writes = [](const TaskPicture& task) { return has_agent(task) && !task.is_unused; };
+  if (!is_change_job() || std::ranges::count_if(tasks, writes) != 1) return nullptr;
+  return &*std::ranges::find_if(tasks, writes);
+}
+
 void RunPicture::take_figures(const Value& view) {
+  if (const Value& now = member_at(view, "job_progress"); now.is_map()) progress = now;
   if (view.find("cost_microusd") != nullptr) cost_microusd = confirmed_cost(view);
   cost_note = subscription_note(view);
   budget_microusd = view.int_or("budget_microusd", 0);

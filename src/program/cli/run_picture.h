@@ -111,11 +111,18 @@ struct RunPicture {
   std::string title;
   Value::List waiting_for;  // the open outages
   std::vector<std::string> past_waits;
-  Value estimate;  // of a goal; set by whoever has read it
-  Value items;     // of `ez do --each`, once they are listed
+  Value estimate;        // of a goal; set by whoever has read it
+  Value items;           // of `ez do --each`, once they are listed
+  Value progress;        // of a job; an older server gives none
+  std::string job_name;  // its lasting id and title; like the next, set by whoever has read the job
+  std::int64_t earlier_microusd = 0;  // the cost of its runs before this one
 
   // Of `ez do`.
   [[nodiscard]] bool is_change_job() const { return job.is_change(); }
+  // A live job that is being followed.
+  [[nodiscard]] bool takes_replies() const { return !job_name.empty() && progress.is_map(); }
+  // Null unless it is a job with one agent, which needs no name.
+  [[nodiscard]] const TaskPicture* sole_author() const;
   // Its workflow was made by ez.
   [[nodiscard]] bool is_job() const {
     return is_change_job() || job.is_apply() || job.is_review() || is_goal;

@@ -3,10 +3,12 @@
 #include "api/actions.h"
 #include "api/applies.h"
 #include "api/applies_runner.h"
+#include "api/author_reports.h"
 #include "api/backups.h"
 #include "api/context.h"
 #include "api/follow_ups.h"
 #include "api/forge_setup.h"
+#include "api/job_replies.h"
 #include "api/knowledge.h"
 #include "api/mcp_calls.h"
 #include "api/mcp_trust.h"
@@ -104,6 +106,8 @@ void Api::add_routes(Router& router) {
   add_job_routes(router, context);
   add_job_list_routes(router, context);
   add_follow_up_routes(router, context);
+  add_job_reply_routes(router, context);
+  add_author_report_routes(router, context);
   add_schedule_routes(router, context);
   add_pause_routes(router, context);
   add_why_routes(router, context);

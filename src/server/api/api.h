@@ -86,6 +86,7 @@ using http::Router;
 using http::Server;
 using http::Stream;
 
+class AuthorReports;
 class Backups;
 struct RepositoryServices;
 struct SecretServices;
@@ -125,12 +126,13 @@ struct Services {
   security::Keyring* data_keys = nullptr;          // null: nothing is encrypted at rest
   queue::EmbeddedBus* queue = nullptr;             // null: the endpoints of queues say so; else the manager's
   queue::Manager* queue_manager = nullptr;
-  messaging::Triggers* triggers = nullptr;      // likewise
-  teamwork::Teamwork* teamwork = nullptr;       // likewise
-  Shells* shells = nullptr;                     // likewise
-  previews::Previews* previews = nullptr;       // likewise
-  storage::ReviewComments* comments = nullptr;  // likewise
-  Backups* backups = nullptr;                   // likewise
+  messaging::Triggers* triggers = nullptr;           // likewise
+  teamwork::Teamwork* teamwork = nullptr;            // likewise
+  Shells* shells = nullptr;                          // likewise
+  previews::Previews* previews = nullptr;            // likewise
+  storage::ReviewComments* comments = nullptr;       // likewise
+  Backups* backups = nullptr;                        // likewise
+  std::shared_ptr<AuthorReports> authors = nullptr;  // set by add_routes()
 };
 
 struct Context;

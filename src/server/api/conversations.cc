@@ -1,6 +1,7 @@
 // Talking to agents: their questions, answers, messages, and the call with which workers fetch these.
 #include "api/conversations.h"
 #include "api/actions.h"
+#include "api/author_reports.h"
 #include "api/context.h"
 #include "api/kept_answers.h"
 #include "api/live_agents.h"
@@ -110,25 +111,13 @@ Status propose_said(Context& context, const DeferredPtr& answer, const core::Run
                     core::pb::TellTask said) {
   EZ_ASSIGN(const std::uint32_t index, task_index(run, said.task()));
   if (core::is_terminal(run.state)) return Error(Code::WrongState, over_text(run.id, run.state));
-  EZ_TRY(permit_calling_agent(*answer, run, said.kind()));
-  if (said.kind() == Said::ANSWER && !answer->caller().client.empty())
-    EZ_TRY(permit_answer_of_client(run.tasks[index], said));
   const Fence fence = run.tasks[index].fence;
-  const auto live = context.live_agents->find(fence);
-  if (said.kind() == Said::TAKE || said.kind() == Said::COMMAND) {
-    EZ_TRY(permit_demand(*answer, run, demand_to_take_over(run)));
-    if (!live)
-      return Error(Code::WrongState, "task " + said.task() + " has no agent at work that can be stopped");
-  }
-  if (live) said.set_heard(static_cast<std::uint32_t>(live->heard));
+  if (const auto author = context.services.authors->find(run, index);
+      author && !author->report.listens && run.tasks[index].state == core::TaskState::kRunning)
+    return Error(Code::WrongState, "task " + said.task() + " has no agent at work any more",
+                 "`ez do --run " + to_text(run.id) + " TEXT` reaches the author of a job at any time.");
   const Value view(Value::Map{{"run", to_text(run.id)}, {"task", said.task()}});
-  security::AuditEvent event = answer->audit_event();
-  event.action = "task." + std::string(core::to_text(said.kind()));
-  event.resource = "task/" + to_text(run.id) + "/" + said.task();
-  event.name_space = run.workflow->namespace_name;
-  EZ_TRY(context.services.authorizer->audit().record(event));
-  core::pb::Command command;
-  *command.mutable_tell_task() = std::move(said);
+  EZ_ASSIGN(core::pb::Command command, permitted_said(context, *answer, run, std::move(said)));
   propose(context, answer, std::move(command), [&context, answer, fence, view](const core::Reply& reply) {
     context.live_agents->told(fence, reply.said);
     Value numbered = view;
@@ -256,6 +245,30 @@ Status permit_calling_agent(const Deferred& answer, const core::Run& run, Said::
   if (may.ok()) return {};
   return Error(may.error().code(), to_text(run.id) + " uses secrets, and " + may.error().message(),
                std::string(may.error().hint()));
+}
+
+Result<core::pb::Command> permitted_said(Context& context, const Deferred& caller, const core::Run& run,
+                                         core::pb::TellTask said) {
+  const std::uint32_t index = run.find(said.task());
+  EZ_TRY(permit_calling_agent(caller, run, said.kind()));
+  if (said.kind() == Said::ANSWER && !caller.caller().client.empty())
+    EZ_TRY(permit_answer_of_client(run.tasks[index], said));
+  const Fence fence = run.tasks[index].fence;
+  const auto live = context.live_agents->find(fence);
+  if (said.kind() == Said::TAKE || said.kind() == Said::COMMAND) {
+    EZ_TRY(permit_demand(caller, run, demand_to_take_over(run)));
+    if (!live)
+      return Error(Code::WrongState, "task " + said.task() + " has no agent at work that can be stopped");
+  }
+  if (live) said.set_heard(static_cast<std::uint32_t>(live->heard));
+  security::AuditEvent event = caller.audit_event();
+  event.action = "task." + std::string(core::to_text(said.kind()));
+  event.resource = "task/" + to_text(run.id) + "/" + said.task();
+  event.name_space = run.workflow->namespace_name;
+  EZ_TRY(context.services.authorizer->audit().record(event));
+  core::pb::Command command;
+  *command.mutable_tell_task() = std::move(said);
+  return command;
 }
 
 void add_conversation_routes(Router& router, Context& context) {

@@ -9,4 +9,8 @@ namespace ez::api {
 [[nodiscard]] Status permit_calling_agent(const Deferred& answer, const core::Run& run,
                                           core::pb::Said::Kind kind);
 
+// The command by which the caller says that, once it is permitted and audited. `run` has that task.
+[[nodiscard]] Result<core::pb::Command> permitted_said(Context& context, const Deferred& caller,
+                                                       const core::Run& run, core::pb::TellTask said);
+
 }  // namespace ez::api

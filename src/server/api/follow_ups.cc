@@ -6,10 +6,12 @@
 #include "api/selection.h"
 #include "base/ascii.h"
 #include "base/fields.h"
+#include "base/future.h"
 #include "base/json.h"
 #include "base/sha256.h"
 #include "config/network_list.h"
 #include "core/conversation.h"
+#include "models/gateway/gateway.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/publishing.h"
 #include "protocol/session.h"
@@ -24,49 +26,8 @@ constexpr std::size_t kMaxAttachedFiles = 20;
 constexpr std::size_t kMaxAttachedName = 200;
 constexpr std::size_t kMaxFollowUpHostBytes = 300;
 constexpr std::size_t kMaxCheckoutBytes = 4'096;
-constexpr std::uint64_t kMaxFollowUpBody = 1 << 20;
 
-struct FollowUpOrder {
-  engine::FollowUp follow_up;
-  std::string task;  // empty: engine::tasks_to_follow_up()
-  std::string checkout;
-  core::pb::RunTerms terms;
-  std::string digest;  // of the request
-};
-
-Result<FollowUpOrder> read_follow_up(const Value& body) {
-  Fields fields(body);
-  FollowUpOrder order;
-  order.follow_up.text = strip(fields.text("text", kMaxFollowUpBytes));
-  if (order.follow_up.text.empty()) fields.fail("text", "is empty");
-  order.task = fields.line("task", 128);
-  order.checkout = fields.line("checkout", kMaxCheckoutBytes);
-  for (const Value& file : fields.list("files", kMaxAttachedFiles)) {
-    if (!file.is_map()) return Error(Code::RequestInvalid, "files: must be a list of objects");
-    Fields of_file(file, "files");
-    const core::Artifact read{of_file.need_line("name", kMaxAttachedName), of_file.sha256("sha256"), 0};
-    if (!protocol::is_safe_path(read.name) || read.name.find('/') != std::string::npos ||
-        read.name == protocol::kSessionArtifact)
-      of_file.fail("name", "must be the name of a file, without a folder");
-    if (read.sha256.empty()) of_file.fail("sha256", "is required");
-    EZ_TRY(of_file.done());
-    order.follow_up.files.push_back(read);
-  }
-  order.follow_up.network = fields.lines("network", config::kMaxNetworkEntries, kMaxFollowUpHostBytes);
-  for (const std::string& entry : order.follow_up.network) {
-    const std::string problem =
-        entry == "none" ? "a follow-up can only add hosts" : orchestration::agent_network_problem(entry);
-    if (!problem.empty()) fields.fail("network", entry + ": " + problem);
-  }
-  core::pb::StartRun with_terms;
-  read_run_terms(fields, with_terms);
-  EZ_TRY(fields.done());
-  order.terms = with_terms.terms();
-  order.digest = sha256_hex(to_json(body));
-  return order;
-}
-
-Status check_job_stands(const core::Run& run, const Deferred& caller) {
+Status check_job_stands(const core::Run& run, const Deferred& caller, bool interrupts) {
   const std::string id = to_text(run.id);
   if (!engine::is_job(run)) {
     return Error(Code::WrongState, id + " is no job of `ez do`",
@@ -79,12 +40,16 @@ Status check_job_stands(const core::Run& run, const Deferred& caller) {
     return Error(Code::WrongState, id + " is paused", "Only the user can resume it or raise its budget.");
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const core::Task& task = run.tasks[i];
-    if (run.key_of(task) == orchestration::kOpenTask && task.state == core::TaskState::kSucceeded)
+    if (run.key_of(task) == orchestration::kOpenTask &&
+        (task.state == core::TaskState::kSucceeded ||
+         (interrupts && task.attempt > 0 && !core::waits_for_person(task.state))))
       return Error(Code::WrongState, id + " follows its pull request",
                    "Cancel the run first, or go on in the pull request.");
     const bool stands = core::is_terminal(task.state) || core::waits_for_person(task.state) ||
                         task.state == core::TaskState::kWaiting || task.state == core::TaskState::kQuestion;
-    if (task.fence.valid() || (!stands && !is_paused)) {
+    // A follow-up would not continue the work of a batch.
+    const bool may_stop = interrupts && task.instance == core::kNoInstance;
+    if (!may_stop && (task.fence.valid() || (!stands && !is_paused))) {
       return Error(Code::WrongState, id + " is still working",
                    "Wait until it ends; `ez tell " + id + " TASK TEXT` reaches an agent at work.");
     }
@@ -126,7 +91,7 @@ Result<FollowUpStart> permitted_follow_up(const Services& services, const Deferr
   EZ_TRY(caller.permit(Permission::kRunStart, name_space, object));
   EZ_TRY(permit_calling_agent(caller, run, core::pb::Said::TELL));
   EZ_TRY(permit_answers_and_hosts(caller, run, order.follow_up));
-  EZ_TRY(check_job_stands(run, caller));
+  EZ_TRY(check_job_stands(run, caller, order.interrupts));
   if (!order.follow_up.files.empty()) EZ_TRY(caller.permit(Permission::kArtifactRead, name_space));
   for (core::Artifact& file : order.follow_up.files) {
     EZ_ASSIGN(const storage::BlobInfo stored, services.blobs.stat(file.sha256));
@@ -151,64 +116,109 @@ Result<FollowUpStart> permitted_follow_up(const Services& services, const Deferr
   return made;
 }
 
-// The earlier run ends only once the new one exists.
-void replace_by_follow_up(Context& context, const DeferredPtr& answer, const FollowUpStart& made,
-                          bool is_live) {
-  const core::pb::StartRun& start = made.command;
-  core::pb::Command command;
-  *command.mutable_start_run() = start;
-  propose(context, answer, std::move(command),
-          [&context, answer, is_live, earlier = start.resumed_from(), base = start.start_commit(),
-           notes = Value::List(made.notes.begin(), made.notes.end())](const core::Reply& reply) {
-            if (reply.created) answer->bind_to_shell(reply.run);
-            const auto respond = [answer, base, notes, run = to_text(reply.run), created = reply.created] {
-              answer->responder().header("Location", "/v1/runs/" + run);
-              answer->json(
-                  created ? 201 : 200,
-                  Value(Value::Map{{"run", run}, {"created", created}, {"base", base}, {"notes", notes}}));
-            };
-            if (!is_live) return respond();
-            core::pb::Command cancel;
-            core::pb::ControlRun& control = *cancel.mutable_control_run();
-            control.set_run(earlier);
-            control.set_action(core::pb::ControlRun::CANCEL);
-            control.set_principal(answer->principal());
-            control.set_comment(to_text(reply.run) + " continues it");
-            // It may have ended meanwhile.
-            context.services.engine.propose(std::move(cancel),
-                                            [respond](const Result<core::Reply>&) { respond(); });
-          });
+Status admit_follow_up_of_client(Context& context, const DeferredPtr& caller,
+                                 const core::pb::StartRun& start) {
+  if (start.client().empty() || !context.mcp_calls) return {};
+  const auto ask = [&](auto done) {
+    context.services.engine.read([&context, &start, caller, done](const core::State& state) {
+      const Status room = context.mcp_calls->starts().admit(
+          state, {start.principal(), start.namespace_() + "/" + start.idempotency_key(), caller});
+      done(room.ok() ? Result<bool>(true) : room.error());
+    });
+  };
+  EZ_TRY(future_of<bool>(ask).get());
+  return {};
 }
 
-void begin_follow_up(Context& context, const DeferredPtr& answer, const core::Run& run,
-                     const FollowUpOrder& order) {
-  const auto start = permitted_follow_up(context.services, *answer, run, order);
-  if (!start.ok()) return answer->problem(start.error());
-  context.services.engine.read(
-      [&context, answer, start, is_live = !core::is_terminal(run.state)](const core::State& state) {
-        const core::pb::StartRun& command = start->command;
-        if (!command.client().empty() && context.mcp_calls) {
-          const Status room = context.mcp_calls->starts().admit(
-              state, {command.principal(), command.namespace_() + "/" + command.idempotency_key(), answer});
-          if (!room.ok()) return answer->problem(room.error());
-        }
-        replace_by_follow_up(context, answer, *start, is_live);
-      });
+void cancel_for_follow_up(Context& context, const Deferred& caller, RunId earlier, RunId later) {
+  if (context.services.gateway != nullptr) context.services.gateway->ledger().give_back(earlier);
+  core::pb::Command cancel;
+  core::pb::ControlRun& control = *cancel.mutable_control_run();
+  control.set_run(earlier.value);
+  control.set_action(core::pb::ControlRun::CANCEL);
+  control.set_principal(caller.principal());
+  control.set_comment(to_text(later) + " continues it");
+  (void)propose_and_wait(context, std::move(cancel));  // it may have ended meanwhile
 }
 
 Status create_follow_up(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const RunId run, run_of(request));
   EZ_ASSIGN(const Value body, request.json_object());
-  EZ_ASSIGN(const FollowUpOrder order, read_follow_up(body));
+  Fields fields(body);
+  EZ_ASSIGN(FollowUpOrder order, read_follow_up(fields));
+  order.digest = sha256_hex(to_json(body));
   with_run(context, answer, run, Permission::kRunControl,
            [&context, answer, order](const Cow<core::Run>& found) {
-             transfer(context, answer,
-                      [&context, answer, order, found] { begin_follow_up(context, answer, *found, order); });
+             transfer(context, answer, [&context, answer, order, found] {
+               const Result<Value> started = start_follow_up(context, answer, *found, order);
+               answer->result(started.ok() && started->bool_or("created", false) ? 201 : 200, started);
+             });
            });
   return {};
 }
 
 }  // namespace
+
+Result<FollowUpOrder> read_follow_up(Fields& fields) {
+  FollowUpOrder order;
+  order.follow_up.text = strip(fields.text("text", kMaxFollowUpBytes));
+  if (order.follow_up.text.empty()) fields.fail("text", "is empty");
+  order.task = fields.line("task", 128);
+  order.checkout = fields.line("checkout", kMaxCheckoutBytes);
+  for (const Value& file : fields.list("files", kMaxAttachedFiles)) {
+    if (!file.is_map()) return Error(Code::RequestInvalid, "files: must be a list of objects");
+    Fields of_file(file, "files");
+    const core::Artifact read{of_file.need_line("name", kMaxAttachedName), of_file.sha256("sha256"), 0};
+    if (!protocol::is_safe_path(read.name) || read.name.find('/') != std::string::npos ||
+        read.name == protocol::kSessionArtifact)
+      of_file.fail("name", "must be the name of a file, without a folder");
+    if (read.sha256.empty()) of_file.fail("sha256", "is required");
+    EZ_TRY(of_file.done());
+    order.follow_up.files.push_back(read);
+  }
+  order.follow_up.network = fields.lines("network", config::kMaxNetworkEntries, kMaxFollowUpHostBytes);
+  for (const std::string& entry : order.follow_up.network) {
+    const std::string problem =
+        entry == "none" ? "a follow-up can only add hosts" : orchestration::agent_network_problem(entry);
+    if (!problem.empty()) fields.fail("network", entry + ": " + problem);
+  }
+  core::pb::StartRun with_terms;
+  read_run_terms(fields, with_terms);
+  EZ_TRY(fields.done());
+  order.terms = with_terms.terms();
+  return order;
+}
+
+Result<core::Reply> propose_and_wait(Context& context, core::pb::Command command) {
+  const auto ask = [&](auto done) { context.services.engine.propose(std::move(command), std::move(done)); };
+  EZ_ASSIGN(const core::Reply reply, future_of<core::Reply>(ask).get());
+  if (reply.error) return *reply.error;
+  return reply;
+}
+
+// The earlier run ends only once the new one exists.
+Result<Value> start_follow_up(Context& context, const DeferredPtr& caller, const core::Run& run,
+                              const FollowUpOrder& order) {
+  EZ_ASSIGN(const FollowUpStart made, permitted_follow_up(context.services, *caller, run, order));
+  EZ_TRY(admit_follow_up_of_client(context, caller, made.command));
+  core::pb::Command command;
+  *command.mutable_start_run() = made.command;
+  const auto ask = [&](auto done) {
+    context.services.engine.propose(std::move(command), [caller, done](const Result<core::Reply>& reply) {
+      // On the engine's loop, so that no other worker gets its tasks first.
+      if (reply.ok() && !reply->error) caller->bind_to_shell(reply->run);
+      done(reply);
+    });
+  };
+  EZ_ASSIGN(const core::Reply reply, future_of<core::Reply>(ask).get());
+  if (reply.error) return *reply.error;
+  if (!core::is_terminal(run.state)) cancel_for_follow_up(context, *caller, run.id, reply.run);
+  caller->responder().header("Location", "/v1/runs/" + to_text(reply.run));
+  return Value(Value::Map{{"run", to_text(reply.run)},
+                          {"created", reply.created},
+                          {"base", made.command.start_commit()},
+                          {"notes", Value::List(made.notes.begin(), made.notes.end())}});
+}
 
 void add_follow_up_routes(Router& router, Context& context) {
   add_route(router, context,

@@ -321,6 +321,19 @@ Status receive_pack(Context& context, Request& request, const DeferredPtr& answe
   return with_repository_lease(context, request, answer, &RepositoryServices::packs, step);
 }
 
+Status receive_objects(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  EZ_ASSIGN(const auto body, open_request_body(request));
+  const auto step = [&context, answer, body](const RepositoryLease& lease) -> Status {
+    EZ_ASSIGN(const auto served, open_leased(context, lease));
+    EZ_TRY(record_transfer(context, answer, lease, "repository.push"));
+    EZ_TRY(served.receive_objects(body->get()));
+    answer->json(200, Value(Value::Map{}));
+    return {};
+  };
+  return with_repository_lease(context, request, answer, &RepositoryServices::packs, step);
+}
+
 Result<std::string> large_file_of(const Request& request) {
   EZ_TRY(request.query.only({"namespace"}));
   if (is_sha256_hex(request.parameter("sha256"))) return request.parameter("sha256");
@@ -517,6 +530,8 @@ void add_repository_routes(Router& router, Context& context) {
        "Fetch by git's protocol", upload_pack, kMaxFetchRequestBytes},
       {Method::kPost, "/v1/work/repository/git-receive-pack", Permission::kAgentWork,
        "Push by git's protocol", receive_pack, kMaxPushedBytes, BodyMode::kFile},
+      {Method::kPost, "/v1/work/repository/objects", Permission::kAgentWork, "Store the commit of a draft",
+       receive_objects, kMaxPushedBytes, BodyMode::kFile},
       {Method::kGet, "/v1/work/repository/lfs/{sha256}", Permission::kAgentWork, "Get a large file",
        get_large_file},
       {Method::kPut, "/v1/work/repository/lfs/{sha256}", Permission::kAgentWork, "Store a large file",

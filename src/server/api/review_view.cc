@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "api/job_progress.h"
 #include "base/json.h"
 #include "base/shortened.h"
 #include "base/split.h"
@@ -68,6 +69,18 @@ Status add_unmerged_diff(const agents::Git& git, ReviewedDiff diff, std::vector<
   return {};
 }
 
+Status add_drafts(const Services& services, const agents::Git& git, const core::Run& run,
+                  ReviewedWork& work) {
+  for (const std::uint32_t index : authors_of_job(run)) {
+    const protocol::Draft draft = draft_of(services, run, index);
+    if (draft.head.empty() || work.diffs.size() >= kMaxUnmergedShown) continue;
+    EZ_ASSIGN(const std::string head, git.commit_of(draft.head));
+    if (!head.empty())
+      EZ_TRY(add_unmerged_diff(git, {{draft.base, head}, run.key_of(run.tasks[index])}, work.diffs));
+  }
+  return {};
+}
+
 bool judges_commit(const core::Run& run) {
   return run.tasks.size() == 1 && orchestration::is_review_task(run.definition_of(run.tasks[0]));
 }
@@ -103,6 +116,7 @@ Result<ReviewedWork> reviewed_work(const Services& services, const agents::Git& 
     work.authors.push_back(task);
     if (core::needs_review(*task)) work.waiting.emplace_back(run.key_of(*task));
   }
+  EZ_TRY(add_drafts(services, git, run, work));
   if (core::awaits_decision(run)) work.waiting.emplace_back(orchestration::each::kDecide);
   std::ranges::stable_sort(merged, std::greater(), &core::Task::finished_ms);
   work.authors.insert(work.authors.end(), merged.begin(), merged.end());
@@ -289,6 +303,7 @@ Result<Value> review_view(const Services& services, const agents::Git& git, cons
                         {"since", or_null(since)},
                         {"waiting", work.waiting},
                         {"findings", std::move(findings)}});
+  view.set("draft", !range.to.empty() && is_still_draft(run));
   set_review_authors(run, work, view);
   EZ_TRY(set_review_files(git, work, {since, query.path}, view));
   return view;

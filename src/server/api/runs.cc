@@ -1,6 +1,7 @@
 // Runs: start, list, show, control.
 #include "api/context.h"
 #include "api/follow_up_start.h"
+#include "api/job_progress.h"
 #include "api/merge_queue.h"
 #include "api/outages.h"
 #include "api/pauses.h"
@@ -215,6 +216,7 @@ Status show_run(Context& context, Request& request, const DeferredPtr& answer) {
                                   Value view = with_tasks ? core::run_view(*seen) : core::run_summary(*seen);
                                   if (!with_tasks) view.set("inputs", seen->inputs);
                                   add_held_by(view, board, *seen);
+                                  view.set("job_progress", progress_of(context.services, *seen));
                                   view.set("merge_queue", std::move(queue));
                                   answer->json(200, view);
                                 });

@@ -34,7 +34,7 @@ Result<int> run_follow(Session& session, const Arguments& arguments) {
   while (end.more_budget.value_or(false)) {
     session.when_idle = WhenIdle::kStart;
     EZ_ASSIGN(api, session.connect(arguments));
-    EZ_ASSIGN(run, grant_budget(session, *api, run));
+    EZ_ASSIGN(run, grant_budget(session, *api, end.next_run.empty() ? run : end.next_run));
     EZ_ASSIGN(end, follow_run(session, *api, run, choice));
   }
   if (end.interrupted) return kExitInterrupted;

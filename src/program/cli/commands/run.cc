@@ -243,6 +243,7 @@ Result<int> start_and_follow(Session& session, const Arguments& arguments,
   const auto end = [&]() -> Result<Followed> {
     while (true) {
       EZ_ASSIGN(Followed round, follow_and_attend(session, connection.endpoint, *started, choice, made));
+      if (!round.next_run.empty()) *started = round.next_run;
       if (!round.more_budget.has_value()) return round;
       EZ_TRY(find_server_again(session, arguments, needs, connection));
       EZ_ASSIGN(api, session.connect(connection.endpoint, needs));

@@ -6,6 +6,7 @@
 #include "checks/compare/project_steps.h"
 #include "checks/judge/report.h"
 #include "checks/plan/colleagues.h"
+#include "checks/plan/request.h"
 #include "checks/reading/check_text.h"
 #include "checks/run/baseline.h"
 #include "checks/run/verdict_cache.h"
@@ -53,9 +54,10 @@ Result<bool> has_changed_since(const Workplace& place, const std::string& commit
 
 }  // namespace
 
-WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer)
+WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer, Hear hear)
     : place_(place),
       ask_(std::move(ask)),
+      hear_(std::move(hear)),
       git_(*place.workspace().git()),
       rules_(orchestration::check_rules_of(place.item().checks)),
       paths_(checks::protected_paths_of(place.item())),
@@ -100,8 +102,12 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
     return has_changed_since(place_, judged_);
   };
   Result<bool> again = true;
-  while (again.ok() && *again) again = judge_once(ask_author);
-  place_.reserve_time(-reserve_);
+  take_new_request();
+  while (again.ok() && *again) {
+    again = judge_once(ask_author);
+    take_new_request();
+  }
+  place_.reserve_time(-std::exchange(reserve_, {}));
   if (probes_) probes_->end_rounds();
   if (before_fix_ && (!again.ok() || last_.failure) && !place_.cancel().cancelled()) {
     EZ_TRY(go_back_to(*before_fix_, again.ok() ? *last_.failure : again.error()));
@@ -111,10 +117,23 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
   if (!last_.failure && changes_ && !rules_.strong && checks::has_check(place_.item())) {
     gaps_ = checks::find_gaps(place_, rules_, *changes_, gaps_, last_);
     if (!gave_up && last_.flags.empty()) EZ_TRY(close_gaps(mend));
+    if (has_new_request()) return judge(mend, exit_code, false);
   }
   if (!last_.failure) return acceptance_.put_scripts();
   if (last_.work.process.exit_code > 0) exit_code = last_.work.process.exit_code;
   return *last_.failure;
+}
+
+bool WorkJudge::has_new_request() const { return checks::request_of(place_.item()) != request_; }
+
+void WorkJudge::take_new_request() {
+  if (!has_new_request()) return;
+  request_ = checks::request_of(place_.item());
+  before_fix_.reset();
+  place_.reserve_time(-std::exchange(reserve_, {}));
+  told_flags_ = false;
+  rounds_ = 0;
+  if (probes_) probes_->renew_rounds();
 }
 
 Result<bool> WorkJudge::judge_once(const Mend& mend) {
@@ -142,6 +161,8 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
     return mend(*last_.failure, (restored.empty() ? "" : "Note that " + undone + ".\n\n") + last_.details);
   }
   if (rules_.review && !work.id.empty()) {
+    // Before a reviewer is paid for work that is about to change.
+    if (Result<bool> heard = hear_ ? hear_() : false; !heard.ok() || *heard) return heard;
     if (!probes_) return ask_reviewers(changes, mend);
     EZ_TRY(probes_->judge(changes, last_));
     const std::string notes = probes_->notes_for_author();
@@ -257,7 +278,7 @@ Status WorkJudge::close_gaps(const Mend& mend) {
   place_.reserve_time(reserve);
   const Status asked = ask_for_tests(mend);
   place_.reserve_time(-reserve);
-  if (asked.ok()) return {};
+  if (asked.ok() || has_new_request()) return asked;
   EZ_TRY(go_back_to(passed, asked.error()));
   return place_.cancel().cancelled() ? asked : Status();
 }
@@ -266,8 +287,9 @@ Status WorkJudge::ask_for_tests(const Mend& mend) {
   const std::string passed = judged_;
   EZ_TRY(mend(Error(Code::ReviewNeeded, gaps_.summary), gaps_.details));
   EZ_ASSIGN(const bool changed, has_changed_since(place_, passed));
-  if (!changed) return {};
+  if (!changed || has_new_request()) return {};
   EZ_TRY(judge_once([](const Error&, const std::string&) -> Result<bool> { return false; }));
+  if (has_new_request()) return {};
   if (last_.failure) return *last_.failure;
   if (!changes_ || !last_.flags.empty()) return Error(Code::CheckRefused, flags_text(last_));
   EZ_ASSIGN(const checks::WorkChanges since, checks::WorkChanges::read(git_, paths_, passed, judged_));

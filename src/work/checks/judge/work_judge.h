@@ -19,15 +19,18 @@ class WorkJudge {
  public:
   // Gives the failure to the author, as Runner::fix() does. True: there is new work to judge.
   using Mend = std::function<Result<bool>(const Error& failure, const std::string& text)>;
+  // Gives the author the messages that wait. True: there were some.
+  using Hear = std::function<Result<bool>()>;
 
   // The place outlives this; report() does not need its workspace.
-  WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer);
+  WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer, Hear hear = {});
 
   // Before the work: a test that was written for it comes into the workspace.
   [[nodiscard]] Status begin();
   // In the prepared place, so that nobody is paid for work that cannot be judged. ACCEPTANCE_UNTRIED.
   [[nodiscard]] Status check_tools();
-  // After the work. Fine also when a person has to decide. `exit_code` gets that of a check that failed.
+  // After the work, and again after a message. Fine also when a person has to decide. `exit_code` gets that
+  // of a check that failed.
   [[nodiscard]] Status judge(const Mend& mend, std::optional<std::int64_t>& exit_code, bool answered);
   // After the commit, however it ended.
   void report(protocol::TaskResult& result);
@@ -40,6 +43,9 @@ class WorkJudge {
     std::optional<checks::ReviewRecord> review;
   };
 
+  [[nodiscard]] bool has_new_request() const;
+  // Work that a message has asked for is never taken back, and gets a review of its own.
+  void take_new_request();
   // True: there is new work to judge.
   [[nodiscard]] Result<bool> judge_once(const Mend& mend);
   // Sets last_. Work that is as it was at the last judgement is not checked again.
@@ -57,6 +63,8 @@ class WorkJudge {
 
   Workplace& place_;
   const checks::AskColleague ask_;
+  const Hear hear_;
+  std::string request_;  // by which the work is judged
   const Git git_;
   const orchestration::CheckRules rules_;
   const checks::ProtectedPaths paths_;

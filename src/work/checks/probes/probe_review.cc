@@ -106,8 +106,7 @@ Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
   const bool outdated = is_outdated(changes);
   if (outdated) record->reason = "its code was changed after the review";
   if (!record || (outdated && calls_ < rules_.rounds)) {
-    const std::int64_t spent = record ? record->cost_microusd : 0;
-    record.emplace().cost_microusd = spent;
+    begin_record(changes, judged.work);
     probed_ = changes.work();
     has_news_ = true;
     trials_.emplace(place_, paths_, changes.base(), probed_, judged.work.process.duration);
@@ -137,6 +136,24 @@ Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
   }
   if (!details.empty()) judged.details.insert(0, std::string(strip(details)) + "\n\n");
   return {};
+}
+
+void ProbeReview::renew_rounds() {
+  calls_ = hand_overs_ = 0;
+  has_new_request_ = true;
+  flag_answers_.clear();
+}
+
+void ProbeReview::begin_record(const WorkChanges& changes, const CheckRun& check) {
+  if (record && !record->findings.empty()) run_again(changes, check);
+  ReviewRecord last = record.value_or(ReviewRecord());
+  record.emplace().cost_microusd = last.cost_microusd;
+  record->fix_is_tested = last.fix_is_tested;
+  for (ReproducedProbe& finding : last.findings) {
+    finding.trial.number = kFirstEarlierProbe + record->handed_in++;
+    record->findings.push_back(std::move(finding));
+  }
+  has_new_request_ = false;
 }
 
 void ProbeReview::run_earlier(const Finding& finding, const std::string& base) {
@@ -171,7 +188,8 @@ void ProbeReview::run_earlier(const Finding& finding, const std::string& base) {
 }
 
 bool ProbeReview::is_outdated(const WorkChanges& changes) const {
-  if (!record || !record->answered || !record->findings.empty() || has_told_notes_) return false;
+  if (!record) return false;
+  if (!has_new_request_ && (!record->answered || !record->findings.empty() || has_told_notes_)) return false;
   const auto since = WorkChanges::read(*place_.workspace().git(), paths_, probed_, changes.work());
   return since.ok() && changes_behaviour(*place_.workspace().git(), *since);
 }
@@ -226,7 +244,8 @@ bool ProbeReview::hand_to_author() {
     if (!write_file(folder + "/" + finding.name() + ".sh", runnable_probe(finding) + "\n").ok()) return false;
     ::unlink((place_.ez_dir() + "/out/" + dispute_name(finding)).c_str());  // of an earlier attempt
   }
-  if (++hand_overs_ == 1) place_.show({folder, "/ez/review", false});
+  ++hand_overs_;
+  if (!std::exchange(shows_probes_, true)) place_.show({folder, "/ez/review", false});
   record->rounds = std::max<std::int64_t>(record->rounds, hand_overs_);
   return true;
 }

@@ -35,6 +35,8 @@ class ProbeReview {
   [[nodiscard]] std::string untold_notes() const;
   // From now on no agent is asked.
   void end_rounds() { calls_ = hand_overs_ = rules_.rounds; }
+  // The request has grown: code that changes from now on is searched again.
+  void renew_rounds();
   // Adds scripts and outputs to the shares. A review that was stopped is kept, and the remark says how it
   // goes on.
   [[nodiscard]] std::optional<Remark> finish();
@@ -48,6 +50,8 @@ class ProbeReview {
 
   // A finding that an earlier attempt or review has left open stays one while its probe fails.
   void run_earlier(const Finding& finding, const std::string& base);
+  // Keeps the cost and the findings of the last search.
+  void begin_record(const WorkChanges& changes, const CheckRun& check);
   // Nullopt: all of the change has to be read.
   [[nodiscard]] std::optional<WorkChanges> news_since_last_review(const WorkChanges& changes) const;
   [[nodiscard]] std::string known_claims() const;
@@ -89,6 +93,8 @@ class ProbeReview {
   std::uint32_t calls_ = 0;                    // the parts of the search count as one
   std::uint32_t hand_overs_ = 0;
   bool has_told_notes_ = false;
+  bool has_new_request_ = false;  // since the last search
+  bool shows_probes_ = false;     // to the author
   int transcripts_ = 0;
 };
 

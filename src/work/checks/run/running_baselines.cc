@@ -183,7 +183,7 @@ BesideBaseline::~BesideBaseline() {
 }
 
 Status BesideBaseline::wait() {
-  job_.log.note("checking the untouched tree: the rest of that run");
+  job_.log.note("waiting for the check of the untouched tree");
   baseline_->print_into(job_.log);
   wait_for_either(baseline_->ended(), stop_);
   EZ_TRY(failure());

@@ -40,6 +40,7 @@ class BesideBaseline {
   BesideBaseline& operator=(const BesideBaseline&) = delete;
 
   [[nodiscard]] Job job() const { return job_.of(item_, stop_); }
+  [[nodiscard]] protocol::WorkItem& item() { return item_; }
   // Until it has ended. The item of job() then has its output.
   [[nodiscard]] Status wait();
   // Why it is broken, once that is known.

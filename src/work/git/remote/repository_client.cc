@@ -129,6 +129,14 @@ Status RepositoryClient::push(const UniqueFd& request) const {
   return read_push_report(answer.body);
 }
 
+Status RepositoryClient::put_objects(const UniqueFd& pack) const {
+  auto call = request_for(http::Method::kPost, "/objects");
+  call.content_type = "application/octet-stream";
+  call.body_file = spool_path(pack);
+  EZ_TRY(client_.send(call));
+  return {};
+}
+
 Status RepositoryClient::get_large(const std::string& sha256, const UniqueFd& file) const {
   return download(request_for(http::Method::kGet, "/lfs/" + sha256), false, file);
 }

@@ -35,6 +35,8 @@ class RepositoryClient {
 
   [[nodiscard]] Status fetch(std::string request, bool of_modules, const UniqueFd& pack) const;
   [[nodiscard]] Status push(const UniqueFd& request) const;
+  // Moves no branch, and is not repeated either.
+  [[nodiscard]] Status put_objects(const UniqueFd& pack) const;
   // BLOB_NOT_FOUND.
   [[nodiscard]] Status get_large(const std::string& sha256, const UniqueFd& file) const;
   [[nodiscard]] Status put_large(const std::string& sha256, const std::string& path) const;

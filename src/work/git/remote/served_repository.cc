@@ -201,6 +201,11 @@ Result<bool> ServedRepository::land_merge(const std::string& branch, const std::
   return moved;
 }
 
+Status ServedRepository::receive_objects(int pack_fd) const {
+  if (!work_.writes) return Error(Code::PermissionDenied, "this lease may not write");
+  return unpack_push(git_, pack_fd, 0);
+}
+
 // The landing is recorded before receive-pack runs, so the objects are taken ahead of it.
 Status ServedRepository::replicate_merge(int request_fd, std::size_t pack_at, const std::string& head) const {
   if (!mirrors_.are_replicated()) return {};

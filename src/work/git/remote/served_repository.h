@@ -53,6 +53,8 @@ class ServedRepository {
   // more. REQUEST_INVALID, PERMISSION_DENIED, BRANCH_CHECKED_OUT.
   [[nodiscard]] Result<std::string> receive_pack(int request_fd, const std::function<Status()>& still_leased,
                                                  const RecordMerge& record) const;
+  // Takes the objects of a pack, and moves no branch. PERMISSION_DENIED.
+  [[nodiscard]] Status receive_objects(int pack_fd) const;
   // As land() of landing.h, for merge commits that the repository has. REQUEST_INVALID, PERMISSION_DENIED.
   [[nodiscard]] Result<bool> land_merge(const std::string& branch, const std::string& before,
                                         const std::string& head, const RecordMerge& record) const;

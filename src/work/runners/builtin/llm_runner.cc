@@ -108,6 +108,12 @@ class LlmRunner final : public Runner {
     return false;  // the check's own failure stays the reason
   }
 
+  Status hear(const RunnerRequest& request, RunnerResponse&) override {
+    Status done = drive_to_end(request.place);
+    if (!done.ok() && is_final(done.error().code())) response_->final = true;
+    return done;
+  }
+
   void finish(const RunnerRequest&, RunnerResponse&) override {
     wait_.reset();
     if (mcp_) mcp_->close();
@@ -291,6 +297,7 @@ class LlmRunner final : public Runner {
         log_->note(note);
         transcript_->add("note", Value::Map{{"text", note}});
       }
+      if (loop_->next() == Loop::Next::kDone && talk_->stops_at_last_answer()) break;
     }
     talk_->inbox().set_silence("");
     mcp_->close();  // whoever is alive could still change what is checked and committed
@@ -382,7 +389,9 @@ class LlmRunner final : public Runner {
         talk_->without_secrets("has waited over " + std::to_string(patience_ms / 1'000) + " s for " +
                                call.name + " " + to_json(call.input)),
         milliseconds(patience_ms));
+    talk_->note_call(call.name + " " + logged_input(call.input));
     ToolAnswer answer = tools_.run(call);
+    talk_->note_call("");
     talk_->inbox().set_silence("");
     return answer;
   }

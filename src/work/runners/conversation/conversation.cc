@@ -52,6 +52,8 @@ Conversation::Conversation(const RunnerRequest& request, RunnerResponse& respons
     : place_(request.place),
       response_(response),
       rules_(orchestration::conversation_rules_of(place_.item().conversation)),
+      on_call_(request.on_call),
+      on_message_(request.on_message),
       path_(transcript_of(place_)),
       transcript_(path_) {
   read_transcript(path_, [this](std::string_view type, const Value& line) { apply(type, line); });
@@ -102,6 +104,7 @@ void Conversation::apply(std::string_view type, const Value& line) {
   } else if (type == "follow_up") {
     // The new run numbers its attempts and messages from 1 again.
     response_.heard = received_ = 0;
+    response_.messages.clear();
     failed_checks_ = 0;
     if (!line.bool_or("stays_done", false)) last_words_.reset();
     taken_by_.clear();
@@ -127,6 +130,7 @@ void Conversation::apply(std::string_view type, const Value& line) {
 
 void Conversation::apply_said(const Value& said) {
   received_ = std::max(received_, said.int_or("number", 0));
+  if (said.int_or("number", 0) != 0) response_.messages.push_back(said);
   const std::string_view kind = said.string_or("kind", "");
   if (kind == "back") taken_by_.clear();
   if (kind == "take" && is_of_this_attempt(said)) taken_by_ = said.string_or("by", "");
@@ -143,6 +147,10 @@ void Conversation::add_words(const std::string& words) {
 void Conversation::tell(const std::string& text) { inbox_->put(words_of_ez(text)); }
 
 void Conversation::brief(const std::string& text) { record("said", words_of_ez(text)); }
+
+void Conversation::note_call(std::string call) const {
+  if (on_call_) on_call_(without_secrets(std::move(call)));
+}
 
 std::string Conversation::everything() const { return everything_; }
 
@@ -165,6 +173,7 @@ Status Conversation::wait_for_server() {
 }
 
 Result<std::string> Conversation::listen() {
+  has_listened_ = true;
   if (has_asked()) return Error(Code::AgentAsked, question().text);
   EZ_TRY(wait_for_server());
   auto last = std::chrono::steady_clock::now();
@@ -178,6 +187,7 @@ Result<std::string> Conversation::listen() {
         brief(prompts::text("agent/limit-lifted"));
         record("limit", Value::Map{{"near", false}});
       }
+      if (on_message_) on_message_(received_);
       return unheard_;
     } else if (std::chrono::steady_clock::now() - last > kIdleTakeOver) {
       EZ_TRY(receive(Value::Map{{"kind", "back"}, {"by", "ez"}}));
@@ -189,8 +199,9 @@ Result<std::string> Conversation::listen() {
 
 // Written down first: a command runs at most once.
 Status Conversation::receive(const Value& message) {
-  record("said", message);
   const std::string_view kind = message.string_or("kind", "");
+  if (before_message_ && kind == "tell" && message.string_or("by", "") != "ez") EZ_TRY(before_message_());
+  record("said", message);
   if ((kind == "take" || kind == "command") && !is_of_this_attempt(message)) return {};
   if (kind != "question") place_.log().note(shortened(said_text(message), kMaxPersonsOutput));
   if (kind == "take" && place_.workspace().ground() == nullptr)

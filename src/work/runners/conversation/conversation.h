@@ -37,6 +37,16 @@ class Conversation {
   // Between two turns: what the agent has not had yet. Waits while the server is away and while a person has
   // the workspace. TASK_CANCELLED, COMMAND_TIMEOUT, and AGENT_ASKED once it has asked.
   [[nodiscard]] Result<std::string> listen();
+  // From now on, `before_message` is called before the agent gets a person's message, and one that comes
+  // with the agent's last answer waits for Runner::hear().
+  void separate_replies(std::function<Status()> before_message) {
+    before_message_ = std::move(before_message);
+  }
+  [[nodiscard]] bool stops_at_last_answer() const { return before_message_ && !has_asked(); }
+  // False for an agent of another system, which has only its prompt.
+  [[nodiscard]] bool has_listened() const { return has_listened_; }
+  // For RunnerRequest::on_call.
+  void note_call(std::string call) const;
   // The agent has had that. `in_session`: and will know it when it is started again.
   void confirm(bool in_session);
   // All that listen() ever gave, for an agent that begins anew.
@@ -89,12 +99,16 @@ class Conversation {
   Workplace& place_;
   RunnerResponse& response_;
   const orchestration::ConversationRules rules_;
+  const std::function<void(std::string_view)> on_call_;
+  const std::function<void(std::int64_t)> on_message_;
+  std::function<Status()> before_message_;
   const std::string path_;
   Transcript transcript_;
   std::string unheard_;
   std::string everything_;
   std::int64_t received_ = 0;
   bool has_session_ = false;
+  bool has_listened_ = false;
   bool has_tool_ = false;
   std::string taken_by_;
   std::uint32_t failed_checks_ = 0;

@@ -16,7 +16,8 @@ constexpr std::size_t kMaxSilenceBytes = 300;
 Inbox::Inbox(ConversationPort* port, std::string key, std::int64_t heard, Role role)
     : port_(key.empty() ? nullptr : port),
       key_(std::move(key)),
-      guest_(role == Role::kGuest),
+      guest_(role != Role::kOwner),
+      takes_messages_(role != Role::kReviewer),
       fetched_(heard),
       heard_(heard) {
   if (port_ != nullptr) thread_ = std::thread([this] { poll(); });
@@ -89,6 +90,7 @@ Inbox::Server Inbox::server() const {
 void Inbox::put(Value message) {
   const std::lock_guard lock(mutex_);
   const std::int64_t number = message.int_or("number", 0);
+  if (number != 0 && !takes_messages_) return;
   if (!message.is_map() || (number == 0 ? messages_.size() >= kMaxInboxMessages : number <= fetched_)) return;
   fetched_ = std::max(fetched_, number);
   messages_.push_back(std::move(message));

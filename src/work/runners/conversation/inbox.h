@@ -38,8 +38,8 @@ class Inbox {
   // When the gateway holds the agent's calls of models back.
   enum class Hold { kNever, kForMessages, kAlways };
   // Guests share their lease with other agents, whose calls the gateway cannot tell apart. They get what
-  // people tell, and whether the server is away.
-  enum class Role { kOwner, kGuest };
+  // people tell, and whether the server is away. The reviewer of a job is a guest that gets no messages.
+  enum class Role { kOwner, kGuest, kReviewer };
 
   // `port` may be null; `key`: of the lease; `heard`: messages up to that number are known.
   Inbox(ConversationPort* port, std::string key, std::int64_t heard, Role role);
@@ -67,6 +67,7 @@ class Inbox {
   ConversationPort* const port_;
   const std::string key_;
   const bool guest_;
+  const bool takes_messages_;
   Cancellation closed_;
   std::mutex exchange_mutex_;  // so that reports arrive in order
   mutable std::mutex mutex_;

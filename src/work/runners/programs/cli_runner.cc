@@ -104,6 +104,11 @@ class CliRunner final : public Runner {
     return false;  // the check's own failure stays the reason
   }
 
+  Status hear(const RunnerRequest& request, RunnerResponse&) override {
+    EZ_TRY(start_and_answer(request.place, session_->resumes() ? "" : prompts::text("agent/restarted")));
+    return take_output(request.place);
+  }
+
   void finish(const RunnerRequest& request, RunnerResponse&) override {
     Workplace& place = request.place;
     outages_.reset();

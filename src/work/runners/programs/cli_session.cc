@@ -105,8 +105,11 @@ Status CliSession::run(std::string more, const Life& life) {
     const Inbox::Server server = talk_.inbox().set_hold(Inbox::Hold::kNever);
     done = status.ok();
     const bool asks = talk_.has_asked() || (!done && status.error().code() == Code::AgentAsked);
-    if (done || asks || (life_.stop == Stop::kAtTurn && server.calls > life_.server.calls)) confirm();
+    const bool is_blocked = !done && status.error().code() == Code::AgentBlocked;
+    if (done || asks || is_blocked || (life_.stop == Stop::kAtTurn && server.calls > life_.server.calls))
+      confirm();
     keep_acp_files();
+    if (done && talk_.stops_at_last_answer()) return {};
     if (life_.progressed && resumes()) more.clear();
     if (!done && !talk_.has_asked() && !starts_again(status.error(), server))
       return talk_.blame_limit(status);
@@ -150,6 +153,8 @@ void CliSession::confirm() {
 }
 
 void CliSession::note_progress(const CliReport& report) {
+  if (std::exchange(life_.noted_calls, report.calls) != report.calls) talk_.note_call(report.last_call);
+  if (report.results >= report.calls) talk_.note_call("");
   if (report.calls > 0 || ((report.ended || (cli_.acp && !report.text.empty())) && !report.failed)) confirm();
 }
 

@@ -50,6 +50,7 @@ class CliSession {
     std::optional<std::string> acp_id{};  // from its prompt on
     bool questioned = false;              // about its silence
     std::int64_t results = 0;
+    std::int64_t noted_calls = 0;  // of tools
     std::optional<Limit> near_limit{};
     Inbox::Server server;  // at its start
     std::int64_t calls = 0;

@@ -51,6 +51,8 @@ void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& 
     std::erase_if(members, [](const auto& member) { return member.first == "outcome"; });
   response.output.emplace(std::move(members));
   response.output->set("summary", shortened(summary, kMaxSummaryBytes));
+  if (const Value* kept = earlier.find("reply"); kept != nullptr && now.find("reply") == nullptr)
+    response.output->set("reply", *kept);
 }
 
 std::string briefing_section(const Job& job) {

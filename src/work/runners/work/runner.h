@@ -28,6 +28,10 @@ struct RunnerRequest {
   // Set where the caller judges files in /ez/out in place of a check: whether there are any. A question in
   // the agent's last words is then no reason to stop, and fix() gets the caller's reason and advice.
   std::function<bool()> has_handed_in = {};
+  // Gets the name and input of each tool call, without secrets, and an empty text when the call has ended.
+  std::function<void(std::string_view call)> on_call = {};
+  // Gets the number of the last message that the agent has been given.
+  std::function<void(std::int64_t number)> on_message = {};
 };
 
 struct RunnerResponse {
@@ -38,6 +42,7 @@ struct RunnerResponse {
   std::optional<std::int64_t> exit_code;
   std::int64_t cost_microusd = 0;  // as the agent claims; counted when the gateway metered nothing
   std::int64_t heard = 0;          // the number of the last message of people that has reached the agent
+  Value::List messages;            // all of those, as the server words them
   bool final = false;              // no retry fixes what went wrong
   // The agent's account has reached a limit until then: the attempt counts as none.
   std::int64_t put_off_until_ms = 0;
@@ -56,6 +61,12 @@ class Runner {
   [[nodiscard]] virtual Result<bool> fix(const RunnerRequest&, RunnerResponse&, const Error& /*failure*/,
                                          const std::string& /*text*/) {
     return false;
+  }
+  // Whether a message has come since the agent's last answer. It asks the server, and waits for it.
+  [[nodiscard]] virtual Result<bool> has_message() { return false; }
+  // A further turn of an agent that has ended, for what its conversation holds. Errors as those of work().
+  [[nodiscard]] virtual Status hear(const RunnerRequest&, RunnerResponse&) {
+    return Error(Code::WrongState, "this agent takes no messages");
   }
   // However it ended, even before work(), while the workspace is still there.
   virtual void finish(const RunnerRequest&, RunnerResponse&) {}

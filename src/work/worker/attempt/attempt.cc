@@ -9,7 +9,9 @@
 #include "orchestration/file/shell_place.h"
 #include "orchestration/goal/waves.h"
 #include "prompts/prompts.h"
+#include "worker/attempt/author_progress.h"
 #include "worker/attempt/colleagues.h"
+#include "worker/attempt/draft.h"
 #include "worker/attempt/judges.h"
 #include "worker/attempt/reviewer.h"
 #include "worker/steps/artifacts.h"
@@ -31,23 +33,41 @@
 namespace ez::agents {
 namespace {
 
+using protocol::AuthorStage;
+
+// The agent has ended by itself, so a message may still change the outcome.
+bool can_go_on_after(const Status& status) {
+  if (status.ok()) return true;
+  const Code code = status.error().code();
+  return code == Code::AgentBlocked || code == Code::VerifyFailed || code == Code::CheckRefused;
+}
+
 // Hands each step's response to the steps after it, and to the result.
 class Attempt {
  public:
-  Attempt(const AttemptRequest& request, Runner& runner, checks::BesideBaseline* baseline = nullptr)
-      : request_(request), job_(request.job), runner_(runner), baseline_(baseline) {}
+  // `conversation`: that of the job's item, if this attempt may change it.
+  Attempt(const AttemptRequest& request, Runner& runner, Value* conversation = nullptr,
+          checks::BesideBaseline* baseline = nullptr)
+      : request_(request),
+        job_(request.job),
+        runner_(runner),
+        conversation_(conversation),
+        baseline_(baseline) {
+    if (request.server != nullptr && is_author_of_job(job_.item)) progress_.emplace(job_, *request.calls());
+  }
 
   protocol::TaskResult run() {
     using Step = Status (Attempt::*)();
     // The first of these that fails decides the outcome.
-    constexpr Step kSteps[] = {&Attempt::workspace, &Attempt::prepare, &Attempt::work,
-                               &Attempt::output,    &Attempt::check,   &Attempt::artifacts};
+    constexpr Step kSteps[] = {&Attempt::workspace, &Attempt::prepare, &Attempt::work_and_check,
+                               &Attempt::artifacts};
     Status status;
     for (const Step step : kSteps) {
       status = blame_full_disk(job_, (this->*step)());
       if (!status.ok()) break;
       wait_for_disk(job_);
     }
+    if (progress_ && !status.ok()) progress_->stop_listening();
     if (!status.ok() && status.error().code() == Code::AgentBlocked) keep_artifacts_of_blocked();
     const Status broken = baseline_ == nullptr || status.ok() ? Status() : baseline_->failure();
     conclude(job_, broken.ok() ? status : broken, result_);
@@ -87,11 +107,31 @@ class Attempt {
     options.defers_services = baseline != nullptr && !baseline->has_script;
     const Status connected = AgentNetwork::provide(job_, *workspace_, options);
     place_.emplace(job_, *workspace_, std::move(options));
-    work_.emplace(runner_, request_.work_in(*place_));
+    RunnerRequest work = request_.work_in(*place_);
+    if (progress_) {
+      work.on_call = std::bind_front(&AuthorProgress::note_call, &*progress_);
+      work.on_message = std::bind_front(&AuthorProgress::note_message, &*progress_);
+    }
+    work_.emplace(runner_, std::move(work));
     check_.emplace(CheckRequest{*place_, std::bind_front(&Attempt::ask_judge, this),
-                                std::bind_front(&Attempt::fix, this), reviewer_of(request_)});
+                                std::bind_front(&Attempt::fix, this), reviewer(),
+                                std::bind_front(&Attempt::hear, this)});
     EZ_TRY(connected);
     return check_->begin();
+  }
+
+  checks::Reviewer reviewer() {
+    checks::Reviewer made = reviewer_of(request_);
+    if (!progress_) return made;
+    made.ask = [this, ask = made.ask](checks::ReviewerCall& call) {
+      enter(AuthorStage::kReviewing);
+      call.try_probe = [this, run = call.try_probe](const std::string& script, const Cancellation& cancel) {
+        progress_->note_probe();
+        return run(script, cancel);
+      };
+      return ask(call);
+    };
+    return made;
   }
 
   protocol::TaskResult ask_judge(const std::string& type, protocol::WorkItem& item,
@@ -114,9 +154,68 @@ class Attempt {
     return tools;
   }
 
+  Status work_and_check() {
+    Status status = work();
+    if (status.ok()) status = output();
+    if (status.ok()) status = check();
+    while (progress_ && can_go_on_after(status)) {
+      progress_->stop_listening();
+      EZ_ASSIGN(const bool has_message, runner_.has_message());
+      if (!has_message) break;
+      status = reopen(status);
+    }
+    return status;
+  }
+
+  // Work that has passed is checked again only if the message changes it.
+  Status reopen(const Status& verdict) {
+    EZ_ASSIGN(const Commit before, snapshot_of_work(*place_));
+    work_->response.final = false;
+    work_->response.exit_code.reset();
+    EZ_TRY(hear());
+    EZ_ASSIGN(const Commit after, snapshot_of_work(*place_));
+    return verdict.ok() && after.tree == before.tree ? Status() : check();
+  }
+
+  // Whether the author had a message, and so a further turn.
+  Result<bool> hear() {
+    EZ_ASSIGN(const bool has_message, runner_.has_message());
+    if (!has_message) return false;
+    EZ_TRY(take_turn(AuthorStage::kWriting, [this] { return work_->hear(); }));
+    EZ_TRY(output());
+    return true;
+  }
+
+  void enter(AuthorStage stage) {
+    if (progress_) progress_->enter(stage);
+  }
+
+  Status take_turn(AuthorStage stage, const std::function<Status()>& turn) {
+    enter(stage);
+    Status done = clock_.run(*place_, turn);
+    if (!progress_) return done;
+    // The checks and the reviewer read the request there.
+    if (!work_->response.messages.empty()) conversation_->set("said", work_->response.messages);
+    EZ_TRY(done);
+    EZ_TRY(show_draft());
+    enter(AuthorStage::kTesting);
+    return {};
+  }
+
+  Status show_draft() {
+    if (is_batch_of_items(job_.item) || !refuse_conflict_markers(*workspace_, follow_up_of(job_.item)).ok())
+      return {};
+    EZ_ASSIGN(const Commit work, snapshot_of_work(*place_));
+    Result<protocol::Draft> draft = protocol::Draft();
+    if (!work.id.empty() && work.in_modules.empty()) draft = share_draft(*place_, work.id, *request_.calls());
+    if (!draft.ok()) job_.log.note("the diff is shown only after the checks: " + draft.error().message());
+    progress_->set_draft(draft.ok() ? *draft : protocol::Draft());
+    return {};
+  }
+
   Status work() {
     const OverlapWatch watch(*place_, request_.calls());
-    return clock_.run(*place_, [this] { return work_->run(); });
+    return take_turn(AuthorStage::kWriting, [this] { return work_->run(); });
   }
 
   Result<bool> work_on(const Error& failure, const std::string& text) {
@@ -125,11 +224,26 @@ class Attempt {
       EZ_ASSIGN(again, work_->fix(failure, text));
       return {};
     };
-    EZ_TRY(clock_.run(*place_, mend));
+    const bool is_of_review =
+        progress_ && progress_->stage() == AuthorStage::kReviewing && !is_about_gaps(failure);
+    const std::size_t known = work_->response.messages.size();
+    EZ_TRY(take_turn(failure.code() == Code::VerifyFailed ? AuthorStage::kFixingTests
+                     : is_of_review                       ? AuthorStage::kFixingFindings
+                                                          : AuthorStage::kFixingFlags,
+                     mend));
+    if (!again && has_heard_more_than(known))
+      return Error(Code::AgentFailed, "the agent stopped before it had dealt with a message");
     return again;
   }
 
-  Status output() { return take_output({*place_, work_->response.output}, output_); }
+  [[nodiscard]] bool has_heard_more_than(std::size_t messages) const {
+    return progress_ && work_->response.messages.size() > messages;
+  }
+
+  Status output() {
+    wait_for_disk(job_);
+    return take_output({*place_, work_->response.output}, output_);
+  }
 
   Status check() {
     if (job_.item.goal->drafts) {
@@ -137,6 +251,10 @@ class Attempt {
           {std::string(orchestration::goals::kDraftRemark), "it waits for its tests", {}});
       return Error(Code::CheckRefused, "the work is checked as soon as its tests are written");
     }
+    for (bool has_heard = true; has_heard;) {
+      EZ_ASSIGN(has_heard, hear());
+    }
+    wait_for_disk(job_);
     const bool answered = output_.output.string_or("outcome", "") == "answered";
     if (baseline_ != nullptr && !answered) EZ_TRY(baseline_->wait());
     EZ_TRY(resolve_conflicts());
@@ -161,11 +279,16 @@ class Attempt {
     return again;
   }
 
-  // The output, and the summary in it, stay those of the work itself.
+  // The output, and the summary in it, stay those of the work itself, unless a message has come.
   Result<bool> add_tests(const Error& gaps, const std::string& text) {
     RunnerResponse& response = work_->response;
     const auto ending = std::tuple(response.output, response.exit_code, response.final);
+    const std::size_t known = response.messages.size();
     Result<bool> added = work_on(gaps, text);
+    if (has_heard_more_than(known)) {
+      if (added.ok()) EZ_TRY(output());
+      return added;
+    }
     std::tie(response.output, response.exit_code, response.final) = ending;
     return added;
   }
@@ -257,7 +380,9 @@ class Attempt {
   const AttemptRequest& request_;
   const Job& job_;
   Runner& runner_;
+  Value* const conversation_;
   checks::BesideBaseline* const baseline_;  // null: none is running
+  std::optional<AuthorProgress> progress_;  // only for the author of a job
   checks::AgentClock clock_{job_.item};
   protocol::TaskResult result_ = unfinished_result(job_);
   std::optional<Workspace> workspace_;  // these four come together
@@ -278,12 +403,19 @@ RunnerRequest AttemptRequest::work_in(Workplace& place) const {
   return request;
 }
 
+bool is_author_of_job(const protocol::WorkItem& item) {
+  return item.job.is_change() && !item.prompt.empty() && item.workspace.mode == "write";
+}
+
 protocol::TaskResult run_attempt(const AttemptRequest& request, Runner& runner) {
-  if (request.job.host.baselines == nullptr || request.job.item.verify.empty() ||
-      !checks::is_baseline_running(request.job.item))
-    return Attempt(request, runner).run();
-  checks::BesideBaseline baseline(request.job);
-  return Attempt(request.of(baseline.job()), runner, &baseline).run();
+  const Job& job = request.job;
+  if (job.host.baselines != nullptr && !job.item.verify.empty() && checks::is_baseline_running(job.item)) {
+    checks::BesideBaseline baseline(job);
+    return Attempt(request.of(baseline.job()), runner, &baseline.item().conversation, &baseline).run();
+  }
+  if (!is_author_of_job(job.item)) return Attempt(request, runner).run();
+  protocol::WorkItem item = job.item;
+  return Attempt(request.of(job.of(item)), runner, &item.conversation).run();
 }
 
 }  // namespace ez::agents

@@ -51,6 +51,9 @@ struct AttemptRequest {
   [[nodiscard]] RunnerRequest work_in(Workplace& place) const;
 };
 
+// Such an attempt reports its progress, and does not end while a message waits.
+[[nodiscard]] bool is_author_of_job(const protocol::WorkItem& item);
+
 // Always gives a result of the job's item; what went wrong is in its error.
 [[nodiscard]] protocol::TaskResult run_attempt(const AttemptRequest& request, Runner& runner);
 

@@ -26,7 +26,8 @@ class ReviewerRunner final : public Runner {
 
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     kept_.begin_session(request.place, call_.subject);
-    request_.emplace(request).conversation = &talk_.emplace(request, response, Inbox::Role::kGuest);
+    const auto role = request.place.item().job.is_change() ? Inbox::Role::kReviewer : Inbox::Role::kGuest;
+    request_.emplace(request).conversation = &talk_.emplace(request, response, role);
     has_gone_on = talk_->has_session();
     if (has_gone_on) talk_->brief(prompts::text("team/prober-go-on"));
     ProbeCommand command;

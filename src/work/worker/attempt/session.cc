@@ -21,6 +21,7 @@
 #include "runners/conversation/session_files.h"
 #include "runners/conversation/session_store.h"
 #include "sandbox/files.h"
+#include "worker/attempt/replies.h"
 #include "worker/steps/follow_up.h"
 #include "workplace/job/disk_watch.h"
 
@@ -103,6 +104,9 @@ class SessionRunner final : public Runner {
                             asks_nothing_new(follow_up);
     if (earlier) restore_earlier_run(*earlier, stays_done);
     request_->conversation = &talk_.emplace(request, response, Inbox::Role::kOwner);
+    if (is_author_of_job(item_)) replies_.emplace(inner_, *request_, response);
+    if (replies_ && earlier && !only_goes_on(follow_up))
+      EZ_TRY(replies_->note_follow_up(member_at(earlier->state, "summary")));
     if (kept && !follows_up && talk_->has_session()) brief_session(kept->state);
     if (!of_earlier_work.empty() && !stays_done) talk_->brief(of_earlier_work);
     if (follows_up && !stays_done) brief_follow_up(follow_up);
@@ -125,19 +129,28 @@ class SessionRunner final : public Runner {
     save_in_workspace(nullptr);
     EZ_TRY(talk_->wait_for_server());
     EZ_TRY(inner_.work(*request_, response));
-    has_worked_ = true;
-    keep_summary(place(), member_at(state_, "summary"), response);
-    state_.set("done", true);
+    EZ_TRY(end_turn(response));
     if (item_.goal) save_in_workspace(nullptr);
     return {};
   }
 
+  Result<bool> has_message() override {
+    if (!replies_ || !talk_->has_listened()) return false;
+    EZ_TRY(talk_->wait_for_server());
+    return !talk_->inbox().empty();
+  }
+
+  Status hear(const RunnerRequest&, RunnerResponse& response) override {
+    begin_turn(response);
+    EZ_TRY(inner_.hear(*request_, response));
+    return end_turn(response);
+  }
+
   Result<bool> fix(const RunnerRequest&, RunnerResponse& response, const Error& failure,
                    const std::string& text) override {
-    note_summary(response);
-    state_.set("done", false);
-    save_in_workspace(nullptr);
+    begin_turn(response);
     Result<bool> fixed = inner_.fix(*request_, response, failure, text);
+    if (replies_ && fixed.ok() && *fixed) EZ_TRY(end_turn(response));
     state_.set("done", fixed.ok());
     return fixed;
   }
@@ -207,11 +220,31 @@ class SessionRunner final : public Runner {
            result.artifacts.size() < protocol::kMaxArtifacts;
   }
 
+  void begin_turn(const RunnerResponse& response) {
+    if (has_worked_) note_summary(response);
+    state_.set("done", false);
+    save_in_workspace(nullptr);
+  }
+
+  Status end_turn(RunnerResponse& response) {
+    const Value earlier = member_at(state_, "summary");
+    if (replies_) {
+      EZ_TRY(replies_->sort_answer(earlier));
+    } else {
+      keep_summary(place(), earlier, response);
+    }
+    has_worked_ = true;
+    state_.set("done", true);
+    return {};
+  }
+
   void note_summary(const RunnerResponse& response) {
     const Value output = summary_output(place(), response);
     Value kept =
         Value::Map{{"summary", talk_->without_secrets(std::string(output.string_or("summary", "")))}};
     if (const Value* outcome = output.find("outcome")) kept.set("outcome", *outcome);
+    if (const std::string reply(output.string_or("reply", "")); !reply.empty())
+      kept.set("reply", talk_->without_secrets(reply));
     state_.set("summary", std::move(kept));
   }
 
@@ -423,6 +456,7 @@ class SessionRunner final : public Runner {
   Runner& inner_;
   std::optional<RunnerRequest> request_;  // with the conversation
   std::optional<Conversation> talk_;
+  std::optional<Replies> replies_;  // of the author of a job
   Value state_;
   std::string files_;
   bool has_worked_ = false;  // the agent has come to an end that was no question

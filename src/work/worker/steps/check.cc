@@ -11,7 +11,8 @@ CheckStep::CheckStep(CheckRequest request) : job_(request.place.job()), fix_(std
     items_.emplace(request.place, std::string(command));
   } else if (!job_.item.checks.is_null() &&
              request.place.workspace().request().mode == WorkspaceMode::kWrite) {
-    judge_.emplace(request.place, std::move(request.ask), std::move(request.reviewer));
+    judge_.emplace(request.place, std::move(request.ask), std::move(request.reviewer),
+                   std::move(request.hear));
   } else {
     plain_.emplace(request.place);
   }

@@ -16,6 +16,7 @@ struct CheckRequest {
   checks::AskColleague ask;   // reviewers
   WorkJudge::Mend fix;        // the author
   checks::Reviewer reviewer;  // with probes
+  WorkJudge::Hear hear = {};
 };
 
 class CheckStep {

@@ -21,6 +21,10 @@ class WorkStep {
     TimedStep step("agent", request_.place.item().agent_type);
     return step.ends_with(runner_.fix(request_, response, failure, text));
   }
+  [[nodiscard]] Status hear() {
+    TimedStep step("agent", request_.place.item().agent_type);
+    return step.ends_with(runner_.hear(request_, response));
+  }
   // Once, however it ended. Nothing runs in the place afterwards.
   void finish() {
     request_.place.stop();
