@@ -1,18 +1,26 @@
 #include "core/run_job_facts.h"
 
+#include <algorithm>
+
+#include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/job_record.h"
+#include "base/value_members.h"
 #include "core/conversation.h"
 #include "core/held_work.h"
 #include "core/run_digest.h"
 #include "core/verdict_view.h"
 #include "orchestration/applied_check.h"
+#include "orchestration/job_workflow.h"
 #include "orchestration/own_workflows.h"
+#include "orchestration/review_job.h"
+#include "verdict/brief.h"
 
 namespace ez::core {
 namespace {
 
 constexpr std::size_t kMaxJobHeadline = 200;
+constexpr std::size_t kMaxJobReason = 400;
 
 std::string label_text(const Run& run, std::string_view name) {
   const std::string* value = orchestration::find_label(run.get_labels(), name);
@@ -43,6 +51,37 @@ std::string_view what_waits(const Run& run) {
   return waits;
 }
 
+std::string job_line_of(std::string_view text) {
+  std::string line(strip(text));
+  std::ranges::replace(line, '\n', ' ');
+  return clipped(printable(line), kMaxJobReason);
+}
+
+void add_why_it_stopped(const Run& run, orchestration::JobFacts& facts) {
+  for (std::uint32_t i = 0; i < run.tasks.size() && facts.question.empty(); ++i) {
+    const Task& task = run.tasks[i];
+    // A goal plans other work in the place of a task that failed.
+    if ((task.state != TaskState::kFailed || run.goal) && !waits_for_person(task.state)) continue;
+    if (has_open_question(task)) {
+      facts.question = job_line_of(question_view(task).string_or("text", ""));
+    } else if (task.get().error.code == "AGENT_BLOCKED" && task.instance == kNoInstance) {
+      facts.question = job_line_of(task.get().error.message);
+    } else if (facts.reason.empty()) {
+      facts.reason = job_line_of(task.get().error.message);
+    }
+  }
+}
+
+void add_job_findings(const Value& verdict, orchestration::JobFacts& facts) {
+  for (const Value& one : list_at(verdict, "findings")) {
+    const verdict::Finding finding = verdict::read_finding(one);
+    if (finding.kind == "probe_fixed") ++facts.bugs_fixed;
+    if (facts.kind == "review" && finding.severity == verdict::Severity::kReview)
+      (verdict::is_bug(finding) ? facts.bugs : facts.doubts) +=
+          (finding.key.empty() ? "-" : finding.key) + " ";
+  }
+}
+
 }  // namespace
 
 bool belongs_to_job(const Run& run) { return !kind_in_job(run).empty(); }
@@ -52,11 +91,17 @@ orchestration::JobFacts job_facts(const Run& run) {
   facts.continues =
       run.resumed_from.valid() ? to_text(run.resumed_from) : label_text(run, orchestration::kFollowsLabel);
   facts.applies = label_text(run, orchestration::kAppliesLabel);
+  facts.base = run.start_commit.empty() ? run.base : run.start_commit;
+  facts.fixes = label_text(run, orchestration::kFixesLabel);
+  facts.fixed_key = run.inputs.string_or(orchestration::kFixedFinding, "");
+  if (facts.kind == "review") facts.change = run.inputs.string_or(orchestration::kChangeName, "");
+  if (run.state != RunState::kSucceeded) add_why_it_stopped(run, facts);
   if (!is_terminal(run.state)) {
     facts.waits_for = what_waits(run);
     return facts;
   }
   const Value verdict = Verdicts(run).of_run();
+  add_job_findings(verdict, facts);
   facts.outcome = verdict.string_or("outcome", "");
   facts.headline = clipped(printable(verdict.string_or("headline", run.error.message)), kMaxJobHeadline);
   return facts;

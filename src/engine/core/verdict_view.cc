@@ -294,6 +294,7 @@ Value Verdicts::of_run() const {
   if (facts.tasks.empty() && !facts.goal && !facts.items) return {};
   facts.steps = verdict::read_steps(project_steps_on(run_, last_merge_, commit_));
   if (run_.state == RunState::kFailed) facts.failure = run_.error.code;
+  if (facts.tasks.size() == 1) facts.tasks[0].is_whole_job = run_.definition().job.kind != JobKind::kNone;
   if (keeps_other_sentences(run_)) name_given_up_sentences(run_, facts);
   return derived_value(std::move(facts));
 }

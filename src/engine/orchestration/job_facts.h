@@ -14,6 +14,12 @@ struct JobFacts {
   std::string applies{};              // of a check: the value of kAppliesLabel
   std::string outcome{}, headline{};  // of its verdict, once it has ended
   std::string waits_for{};            // what a person has to do, while it is live
+  std::string base{};                 // the commit on which it began, if the run knows it
+  std::string question{}, reason{};   // what its agent asks, or else why it has stopped
+  std::int64_t bugs_fixed = 0;        // that its reviewer caught
+  // Of a review: the name of the change, and the keys of its open findings, each with a blank behind it.
+  std::string change{}, bugs{}, doubts{};
+  std::string fixes{}, fixed_key{};  // of a fix: the review's run, and the finding
 };
 
 [[nodiscard]] Value to_value(const JobFacts& facts);

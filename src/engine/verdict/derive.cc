@@ -17,19 +17,20 @@ namespace {
 
 // Empty: the task has not stopped short.
 std::string why_stopped(const TaskFacts& task) {
+  const std::string of = task.is_whole_job ? "" : " of " + task.id, it = task.is_whole_job ? "it" : task.id;
   switch (task.progress) {
     case Progress::kFlagged:
-      return "the work of " + task.id + " is flagged";
+      return "the work" + of + " is flagged";
     case Progress::kConflicting:
-      return "the work of " + task.id + " does not merge";
+      return "the work" + of + " does not merge";
     case Progress::kCheckFailed:
-      return "a check fails with the work of " + task.id;
+      return "a check fails with the work" + of;
     case Progress::kFailed:
-      return task.id + " ended with " + task.error_code;
+      return it + " ended with " + task.error_code;
     case Progress::kBlocked:
-      return "the agent of " + task.id + " cannot go on";
+      return "the agent" + of + " cannot go on";
     case Progress::kCancelled:
-      return task.id + " was cancelled";
+      return it + " was cancelled";
     default:
       return "";
   }

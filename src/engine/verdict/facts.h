@@ -38,7 +38,8 @@ struct TaskFacts {
   // Of `ez review`. Its commit is the tree that is judged, so it counts as merged, but nobody has accepted
   // it.
   bool only_reviews = false;
-  std::string item = "";  // its value, in a task with `for_each`; its sentence, in a job with several
+  std::string item = "";      // its value, in a task with `for_each`; its sentence, in a job with several
+  bool is_whole_job = false;  // so its id means nothing to the person
 };
 
 struct GoalFacts {

@@ -164,6 +164,9 @@ std::vector<Finding> findings_of(const TaskFacts& task) {
                    .tests = tests});
   }
   add_remarks(task, out);
+  // The test for a regression, which ez has asked for, must pass without the change.
+  if (std::ranges::count(out, "probe_fixed", &Finding::kind) > 0)
+    std::erase_if(out, [](const Finding& one) { return one.kind == "test_passes_before"; });
   // A remark on untested hunks has all counts.
   const HunksEvidence hunks = task.evidence.hunks.value_or(HunksEvidence());
   if (hunks.untried > 0 && hunks.untested == 0 &&

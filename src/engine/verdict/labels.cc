@@ -14,7 +14,7 @@ constexpr std::size_t kMaxSubjectCharacters = 100;
 constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"probe_regression", "regression"},
     {"probe_unmet", "request not met"},
-    {"probe_fixed", "fixed in review"},
+    {"probe_fixed", "caught and fixed"},
     {"probe_unconfirmed", "not confirmed"},
     {"behaviour_changed", "behaviour changed"},
     {"signature_changed", "public signature"},

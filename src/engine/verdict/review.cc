@@ -24,7 +24,7 @@ struct ReviewTally {
     const std::string_view state = review.state;
     if (state == "reviewed" || state == "partly")
       reviewers.emplace(review.agent_type.empty() ? "an agent" : review.agent_type);
-    probes += count(&ProbeCounts::handed_in);
+    probes += std::max(count(&ProbeCounts::tried), count(&ProbeCounts::handed_in));
     reproduced += count(&ProbeCounts::reproduced);
     fixed += count(&ProbeCounts::fixed);
     open += std::ranges::count_if(review.findings, [](const Finding& finding) {

@@ -11,6 +11,7 @@
 #include "base/json.h"
 #include "cli/commands/commands.h"
 #include "cli/help.h"
+#include "cli/latest_run.h"
 #include "cli/repository.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
@@ -303,6 +304,8 @@ int run_command_line(const std::vector<std::string>& typed, const Ports& ports, 
     if (!collected.ok()) return print_error(session, collected.error(), json);
     const Arguments& arguments = *collected;
     session.when_idle = bound.command->when_idle;
+    if (const std::string note = job_of_elsewhere(session, arguments); !note.empty())
+      err << "note: " << note << std::endl;
     const Result<int> status = bound.command->run(session, arguments);
     session.end_started(arguments);
     out.flush();

@@ -184,8 +184,7 @@ Result<AppliedRuns> apply_runs(Session& session, const Arguments& given, const j
     item.set("draft", offer.is_draft);
   }
   result.text = jobs::apply_report(progress);
-  if (landing.landed.size() == 1 && !given.has("unattended"))
-    result.text += "`ez apply --undo` takes it back.\n";
+  if (landing.landed.size() == 1 && !given.has("unattended")) result.text += "`ez undo` takes it back.\n";
   return result;
 }
 

@@ -24,6 +24,7 @@ struct Group {
 const std::vector<Group>& groups() {
   static const std::vector<Group> all{
       {"Begin here", {"do", "goal", "review", "apply", "init", "run", "show", "logs", "up"}},
+      {"Jobs", {"jobs", "diff", "discard", "undo"}},
       {"Look at runs",
        {"ps", "follow", "top", "open", "preview", "why", "trace", "graph", "artifacts", "cost", "query"}},
       {"Talk to agents", {"questions", "answer", "tell", "attach"}},
@@ -48,14 +49,13 @@ const std::vector<Group>& groups() {
 std::string_view first_word(std::string_view path) { return path.substr(0, path.find(' ')); }
 
 // Words of other tools for what ez calls otherwise.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 25> kElsewhere{
-    {{"log", "logs"},     {"tail", "logs"},    {"ls", "ps"},         {"list", "ps"},
-     {"jobs", "ps"},      {"runs", "ps"},      {"describe", "show"}, {"inspect", "show"},
-     {"get", "show"},     {"watch", "follow"}, {"attach", "follow"}, {"serve", "up"},
-     {"server", "up"},    {"start", "run"},    {"exec", "run"},      {"submit", "run"},
-     {"merge", "apply"},  {"diff", "review"},  {"stop", "down"},     {"kill", "cancel"},
-     {"abort", "cancel"}, {"create", "init"},  {"worker", "agent"},  {"workers", "agents"},
-     {"undo", "rollback"}}};
+constexpr std::array<std::pair<std::string_view, std::string_view>, 22> kElsewhere{
+    {{"log", "logs"},     {"tail", "logs"},     {"ls", "ps"},        {"list", "ps"},
+     {"runs", "ps"},      {"describe", "show"}, {"inspect", "show"}, {"get", "show"},
+     {"watch", "follow"}, {"attach", "follow"}, {"serve", "up"},     {"server", "up"},
+     {"start", "run"},    {"exec", "run"},      {"submit", "run"},   {"merge", "apply"},
+     {"stop", "down"},    {"kill", "cancel"},   {"abort", "cancel"}, {"create", "init"},
+     {"worker", "agent"}, {"workers", "agents"}}};
 
 }  // namespace
 
@@ -67,7 +67,7 @@ Usage: ez COMMAND [OPTIONS]; ez --help; ez --version
   jobs      What waits in this repository; in a terminal, just `ez`
   goal      Build a product or a large change: ez goal @SPEC.md
   review    Review a run, a branch or your own changes, findings first
-  apply     Bring the work of a run into your branch
+  apply     Bring the work of a job into your branch; also: diff, discard, undo
   run       Run a workflow file
   init      Write a first workflow for this repository
   ps        List runs

@@ -29,21 +29,6 @@ const JobGroup& group_of_job(const JobRow& job) {
   return *std::ranges::find(kJobGroups.begin(), kJobGroups.end() - 1, job.status, &JobGroup::status);
 }
 
-const std::string& key_of_job(const JobRow& job) { return job.runs.empty() ? job.run : job.runs.front(); }
-
-bool can_be_applied(const JobRow& job) {
-  return job.status == "ready" ||
-         (job.status == "needs_you" && !job.outcome.empty() && job.outcome != "failed");
-}
-
-// The title of its verdict, or what it waits for.
-std::string job_note(const JobRow& job) {
-  if (group_of_job(job).status.empty() && job.status != "done") return job.status_text();
-  return printable(job.outcome.empty() || job.status == "needs_you"
-                       ? job.detail
-                       : job.detail.substr(0, job.detail.find(':')));
-}
-
 std::string age_text(std::int64_t ms) {
   constexpr std::int64_t kMinute = 60'000, kHour = 60 * kMinute, kDay = 24 * kHour;
   if (ms >= kDay) return std::to_string(ms / kDay) + "d";
@@ -61,16 +46,15 @@ std::string job_cell(std::string_view text, std::size_t width, bool unicode) {
 }
 
 std::string job_line(const JobRow& job, bool is_selected, const FrameLimits& limits, std::int64_t now_ms) {
-  const std::int64_t cost = job.cost_microusd + job.subscription_microusd;
-  const std::string money = (job.subscription_microusd > 0 ? "~" : "") + money_text(cost);
+  const std::string money = job.cost_text();
   const std::string end = std::string(8 - std::min<std::size_t>(money.size(), 7), ' ') + money + " " +
                           padded(age_text(now_ms - job.changed_ms), 3);
-  const std::string id = padded(printable(job.run), 4) + " ";
+  const std::string id = padded(printable(job.id), 4) + " ";
   const std::size_t room = limits.width - std::min(limits.width - 10, 4 + id.size() + end.size());
-  const std::size_t note_width = std::min<std::size_t>(room / 3, 40);
-  const std::string title = job.label();
-  const std::string text = id + job_cell(printable(title), room - note_width - 1, limits.unicode) + " " +
-                           job_cell(job_note(job), note_width, limits.unicode) + end;
+  const std::size_t note_width = room - std::min<std::size_t>(room * 2 / 5, 50) - 1;
+  const std::string note = (job.size.empty() ? "" : padded(job.size, 8) + " ") + printable(job.note);
+  const std::string text = id + job_cell(printable(job.label()), room - note_width - 1, limits.unicode) +
+                           " " + job_cell(note, note_width, limits.unicode) + end;
   return (is_selected ? "> " : "  ") + state_mark(group_of_job(job).state, limits) + " " +
          colored(text,
                  is_selected     ? "1"
@@ -83,12 +67,14 @@ std::string job_line(const JobRow& job, bool is_selected, const FrameLimits& lim
 
 bool JobBoard::set_jobs(std::vector<JobRow> jobs) {
   bool has_news = false;
+  today_microusd_ = 0;
   std::map<std::string, std::string> statuses;
   for (const JobRow& job : jobs) {
-    const std::string& status = statuses[key_of_job(job)] = job.run + " " + job.status;
+    const std::string& status = statuses[job.id] = job.run + " " + job.status;
+    today_microusd_ += job.today_microusd;
     const bool calls = job.status == "needs_you" || job.status == "ready" || job.status == "failed" ||
                        (job.status == "done" && job.kind == "change");
-    has_news = has_news || (calls && statuses_ && (*statuses_)[key_of_job(job)] != status);
+    has_news = has_news || (calls && statuses_ && (*statuses_)[job.id] != status);
   }
   statuses_ = std::move(statuses);
   if (has_news && is_passing_) message_.clear();
@@ -99,20 +85,16 @@ bool JobBoard::set_jobs(std::vector<JobRow> jobs) {
                              : group.status.empty()   ? kMaxEndedJobsShown
                                                       : SIZE_MAX;
     for (JobRow& job : jobs) {
-      if (&group_of_job(job) == &group && jobs_.size() - first < most) jobs_.push_back(job);
+      if (&group_of_job(job) == &group && (jobs_.size() - first < most || job.id == selected_))
+        jobs_.push_back(job);
     }
   }
-  if (selected() == nullptr && !jobs_.empty()) selected_ = key_of_job(jobs_.front());
+  if (selected() == nullptr && !jobs_.empty()) selected_ = jobs_.front().id;
   return has_news;
 }
 
-void JobBoard::select(const std::string& run) {
-  const auto found = std::ranges::find(jobs_, run, &JobRow::run);
-  if (found != jobs_.end()) selected_ = key_of_job(*found);
-}
-
 const JobRow* JobBoard::selected() const {
-  const auto found = std::ranges::find(jobs_, selected_, key_of_job);
+  const auto found = std::ranges::find(jobs_, selected_, &JobRow::id);
   return found == jobs_.end() ? nullptr : &*found;
 }
 
@@ -123,8 +105,9 @@ std::size_t JobBoard::count_ready() const {
 
 void JobBoard::move(std::ptrdiff_t rows) {
   if (const JobRow* job = selected())
-    selected_ = key_of_job(jobs_[static_cast<std::size_t>(
-        std::clamp<std::ptrdiff_t>(job - jobs_.data() + rows, 0, std::ssize(jobs_) - 1))]);
+    selected_ = jobs_[static_cast<std::size_t>(
+                          std::clamp<std::ptrdiff_t>(job - jobs_.data() + rows, 0, std::ssize(jobs_) - 1))]
+                    .id;
 }
 
 std::optional<JobWish> JobBoard::press(const KeyPress& key) {
@@ -170,10 +153,13 @@ std::optional<JobWish> JobBoard::press_control(char letter) {
   const JobRow* job = selected();
   if (job == nullptr) return std::nullopt;
   asked_about_ = *job;
-  if (letter == 'a' && can_be_applied(*job)) return JobWish{JobWish::Kind::kApply, *job};
-  if (letter == 'a') message_ = job->run + " is not ready. Enter opens it.";
-  if (letter == 'r' && job->kind == "change") asking_ = Asking::kMessage;
-  if (letter == 'x' && job->is_open()) asking_ = Asking::kDiscard;
+  if (letter == 'a' && job->offers("apply")) return JobWish{JobWish::Kind::kApply, *job};
+  if (letter == 'a') message_ = job->id + " has nothing to apply now. Enter opens it.";
+  if (letter == 'r' && job->offers("reply")) asking_ = Asking::kMessage;
+  if (letter == 'x' && job->offers("discard")) return JobWish{JobWish::Kind::kDiscard, *job};
+  if (letter == 'x' && job->offers("cancel")) asking_ = Asking::kDiscard;
+  if (letter == 'u' && (job->offers("undo") || job->offers("restore")))
+    return JobWish{JobWish::Kind::kUndo, *job};
   return std::nullopt;
 }
 
@@ -184,9 +170,10 @@ std::vector<std::string> JobBoard::key_hints() const {
   std::vector<std::string> hints;
   if (const JobRow* job = selected()) {
     hints.emplace_back("Enter open");
-    if (can_be_applied(*job)) hints.emplace_back("^A apply");
-    if (job->kind == "change") hints.emplace_back("^R send back");
-    if (job->is_open()) hints.emplace_back("^X discard");
+    for (const std::string hint :
+         {"^A apply", "^R reply", "^X discard", "^X cancel", "^U undo", "^U restore"}) {
+      if (job->offers(hint.substr(3))) hints.push_back(hint);
+    }
   }
   if (count_ready() > 1) hints.emplace_back("^E apply all");
   hints.emplace_back("Esc quit");
@@ -195,11 +182,14 @@ std::vector<std::string> JobBoard::key_hints() const {
 
 std::vector<std::string> JobBoard::foot_lines(const FrameLimits& limits) const {
   std::string text = message_;
-  if (const JobRow* job = selected(); text.empty() && job != nullptr && !job->detail.empty())
-    text = job->run + "  " + job->detail;
+  // What its row has no room for.
+  if (const JobRow* job = selected();
+      text.empty() && job != nullptr &&
+      job_line(*job, false, limits, 0).find(printable(job->note)) == std::string::npos)
+    text = job->id + "  " + job->note;
   if (asking_ == Asking::kApplyAll)
     text = "Apply all " + std::to_string(count_ready()) + " jobs that are ready?";
-  if (asking_ == Asking::kDiscard) text = "Discard " + asked_about_.run + ", " + asked_about_.title + "?";
+  if (asking_ == Asking::kDiscard) text = "Cancel " + asked_about_.id + ", " + asked_about_.title + "?";
   std::vector<std::string> lines;
   for (const std::string& line : split_ended(text, '\n')) {
     const std::string shown = printable(strip(line));
@@ -211,7 +201,7 @@ std::vector<std::string> JobBoard::foot_lines(const FrameLimits& limits) const {
   for (std::size_t i = 0; i < limits.width; ++i) rule += limits.unicode ? "─" : "-";
   lines.push_back(colored(rule, "2", limits));
   const std::string prompt =
-      asking_ == Asking::kMessage ? "To " + printable(asked_about_.run) + ": " : "New job: ";
+      asking_ == Asking::kMessage ? "To " + printable(asked_about_.id) + ": " : "New job: ";
   for (std::string& row : editor_.rows(prompt, limits.width, limits.color)) lines.push_back(std::move(row));
   std::vector<std::string> hints;
   add_key_hints(hints, key_hints(), limits.width);
@@ -233,7 +223,7 @@ std::vector<std::string> JobBoard::list_lines(const FrameLimits& limits, std::in
       rows.push_back({nullptr, ""});
       rows.push_back({nullptr, colored(std::string(group.heading), "1", limits)});
     }
-    if (key_of_job(job) == selected_) at = rows.size();
+    if (job.id == selected_) at = rows.size();
     rows.push_back({&job, ""});
   }
   if (jobs_.empty())
@@ -255,7 +245,9 @@ std::vector<std::string> JobBoard::draw(const FrameLimits& given, std::int64_t n
   FrameLimits limits = given;
   // Erasing the rest of a full row would take its last character.
   limits.width = std::max(limits.width, kMinBoardColumns) - 1;
-  std::vector<std::string> lines{colored(clipped("ez  " + printable(place_), limits.width), "1", limits)};
+  const std::string today = " today " + money_text(today_microusd_);
+  std::vector<std::string> lines{
+      colored(job_cell(printable(place_), limits.width - today.size(), limits.unicode), "1", limits) + today};
   const std::vector<std::string> foot = foot_lines(limits);
   const std::size_t room = limits.height - std::min(limits.height, foot.size() + 1);
   for (std::string& line : list_lines(limits, now_ms, room)) lines.push_back(std::move(line));

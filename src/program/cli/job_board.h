@@ -11,7 +11,7 @@
 namespace ez::cli {
 
 struct JobWish {
-  enum class Kind { kQuit, kStart, kOpen, kApply, kApplyAll, kSendBack, kDiscard };
+  enum class Kind { kQuit, kStart, kOpen, kApply, kApplyAll, kSendBack, kDiscard, kUndo };
   Kind kind = Kind::kQuit;
   JobRow job = {};
   std::string text = "";
@@ -23,7 +23,6 @@ class JobBoard {
   void set_place(std::string place) { place_ = std::move(place); }
   // The selection stays on its job. True: one has come to need the person, to be ready or to fail.
   bool set_jobs(std::vector<JobRow> jobs);
-  void select(const std::string& run);
   // Shown until the next key; with `is_passing`, at most until a job has news.
   void say(std::string message, bool is_passing = false) {
     message_ = std::move(message);
@@ -49,6 +48,7 @@ class JobBoard {
   [[nodiscard]] std::vector<std::string> key_hints() const;
 
   std::string place_;
+  std::int64_t today_microusd_ = 0;
   std::vector<JobRow> jobs_;                                    // as they are shown
   std::string selected_;                                        // the first run of that job
   std::optional<std::map<std::string, std::string>> statuses_;  // as last seen, by first run

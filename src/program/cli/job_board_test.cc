@@ -10,8 +10,13 @@ namespace {
 using Wish = JobWish::Kind;
 
 JobRow board_job(const std::string& run, const std::string& status, const std::string& title,
-                 const std::string& detail = "", const std::string& outcome = "") {
-  return {run, {run}, {}, "change", title, "/shop", status, detail, outcome, 120'000, 0, 0, 60'000};
+                 const std::string& note) {
+  JobRow job{run, {run}, {}, "change", title, "/shop", status, "", "", 120'000, 0, 0, 60'000, run, note};
+  job.today_microusd = job.cost_microusd;
+  job.actions = {"reply", status == "applied" ? "undo" : "cancel"};
+  if (status == "ready") job.actions = {"apply", "reply", "discard"};
+  if (status == "ready") job.size = "+17 -0";
+  return job;
 }
 
 class JobBoardTest : public testing::Test {
@@ -40,51 +45,50 @@ class JobBoardTest : public testing::Test {
   }
 
   std::vector<JobRow> jobs{
-      board_job("r5", "working", "Add refunds"),
-      board_job("r4", "ready", "Round totals once, and say so in the changelog",
-                "Checked: `make test` passes", "checked"),
-      board_job("r3", "needs_you", "\x1b[2JChoose a currency", "has a question"),
+      board_job("r5", "working", "Add refunds", "editing shop.py"),
+      board_job("r4", "ready", "Round totals once, and say so in the changelog", "checked"),
+      board_job("r3", "needs_you", "\x1b[2JChoose a currency", "\"Which one?\""),
       board_job("r2", "ready", "日本語の説明を追加して、それをテストしてください",
-                "Partly checked: no linter", "partly_checked"),
-      board_job("r1", "applied", "Add coupons", "Checked: `make test` passes", "checked")};
+                "partly checked; 1 bug caught and fixed"),
+      board_job("r1", "applied", "Add coupons", "applied")};
   JobBoard board;
 };
 
 TEST_F(JobBoardTest, JobsStandByWhatTheyNeed) {
   type("\x1b[B");
   EXPECT_EQ(screen(19), R"(
-ez  shop on main
+shop on main                                                        today $0.60
 
 Needs you
-  ◆ r3   ?[2JChoose a currency                  has a question        $0.12 4m
+  ◆ r3   ?[2JChoose a currency   "Which one?"                         $0.12 4m
 
 Ready
-> ✔ r4   Round totals once, and say so in the … Checked               $0.12 4m
-  ✔ r2   日本語の説明を追加して、それをテスト…  Partly checked        $0.12 4m
+> ✔ r4   Round totals once, and… +17 -0   checked                     $0.12 4m
+  ✔ r2   日本語の説明を追加して… +17 -0   partly checked; 1 bug ca…   $0.12 4m
 
 Working
-  ● r5   Add refunds                                                  $0.12 4m
+  ● r5   Add refunds             editing shop.py                      $0.12 4m
 
 Done
-  ○ r1   Add coupons                            applied               $0.12 4m
+  ○ r1   Add coupons             applied                              $0.12 4m
 
-r4  Checked: `make test` passes
+
 ───────────────────────────────────────────────────────────────────────────────
 New job:
-Enter open  ^A apply  ^R send back  ^X discard  ^E apply all  Esc quit
+Enter open  ^A apply  ^R reply  ^X discard  ^E apply all  Esc quit
 )");
 }
 
 TEST_F(JobBoardTest, ALowScreenFollowsTheSelection) {
   type("\x1b[B\x1b[B\x12Use decimals");
   EXPECT_EQ(screen(10), R"(
-ez  shop on main
+shop on main                                                        today $0.60
 
 Ready
-  ✔ r4   Round totals once, and say so in the … Checked               $0.12 4m
-> ✔ r2   日本語の説明を追加して、それをテスト…  Partly checked        $0.12 4m
+  ✔ r4   Round totals once, and… +17 -0   checked                     $0.12 4m
+> ✔ r2   日本語の説明を追加して… +17 -0   partly checked; 1 bug ca…   $0.12 4m
   and 2 more
-r2  Partly checked: no linter
+r2  partly checked; 1 bug caught and fixed
 ───────────────────────────────────────────────────────────────────────────────
 To r2: Use decimals
 Enter send  Esc leave it
@@ -102,12 +106,13 @@ TEST_F(JobBoardTest, TypingAlwaysStartsAJob) {
 
 TEST_F(JobBoardTest, KeysActOnTheJobThatWasSelectedHoweverTheListChanges) {
   EXPECT_FALSE(type("\x01"));  // it is not ready
+  EXPECT_FALSE(type("\x18n"));
+  EXPECT_EQ(type("\x18y")->kind, Wish::kDiscard);
   type("\x1b[B");
   jobs[0].status = "ready";
   board.set_jobs(jobs);
   EXPECT_EQ(type("\x01")->job.run, "r4");
-  EXPECT_FALSE(type("\x18n"));
-  EXPECT_EQ(type("\x18y")->kind, Wish::kDiscard);
+  EXPECT_EQ(type("\x18")->kind, Wish::kDiscard);
   EXPECT_EQ(type("\x05y")->kind, Wish::kApplyAll);
   type("\x12More");
   jobs.erase(jobs.begin() + 1);

@@ -10,6 +10,8 @@
 #include "cli/frame.h"
 #include "cli/latest_run.h"
 #include "cli/person_request.h"
+#include "cli/review_rows.h"
+#include "cli/review_screen.h"
 #include "cli/run_picture.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
@@ -119,6 +121,30 @@ void drop_repeated_remarks(RunPicture& run) {
     std::erase_if(task.remarks, [](const RemarkPicture& remark) { return remark.kind == "nothing_changed"; });
 }
 
+// For a person at a terminal. A log gets the evidence in its place.
+std::string finished_text(const ReviewContent& review, const RunPicture& run, const FrameLimits& limits,
+                          bool says_merge) {
+  std::string words;
+  for (const std::string& line : review.brief) words += printable(line) + "\n";
+  for (const verdict::Finding& one : review.findings) {
+    if (one.kind != "check_green_before") words += printable(one.label + ": " + one.text) + "\n";
+  }
+  words += remarks_text(run) +
+           rows_text(story_rows(review, review.files.empty() ? SIZE_MAX : kMaxEndingLines), {.color = false});
+  std::string out = "\n" + outcome_mark(review.verdict.outcome, limits) + " " +
+                    colored(review_title(review), "1", limits) + "  " + review.job.cost_text() +
+                    run.cost_note + "\n" + word_wrapped(words, terminal_size().columns) + "\n";
+  if (!review.files.empty()) out += rows_text(diff_rows(review, kMaxEndingLines / 2), limits) + "\n";
+  const std::string name = printable(review.job.kind == "review" ? run.id : review.job.id);
+  if (!says_merge) return out;
+  if (review.job.offers("apply"))
+    out += "ez apply " + name +
+           (review.verdict.outcome == verdict::Outcome::kNotChecked ? " --unchecked" : "") + "   ez review " +
+           name + "   ";
+  return out + "ez do --run " + name + " 'REPLY'" +
+         (review.job.offers("discard") ? "   ez discard " + name : "") + "\n";
+}
+
 }  // namespace
 
 Result<std::string> do_ending_text(Api& api, const Value& view, const std::string& verify, bool says_merge) {
@@ -128,6 +154,11 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   RunPicture run;
   run.take_run(view);
   drop_repeated_remarks(run);
+  if (is_live_terminal() && is_over(run.state) && !run.items.is_map()) {
+    EZ_ASSIGN(const ReviewContent review, load_review(api, run.id));
+    if (!review.job.kind.empty() && (run.state == "succeeded" || !review.job.question.empty()))
+      return finished_text(review, run, limits, says_merge);
+  }
   const auto agents = std::ranges::count_if(
       run.tasks, [](const TaskPicture& task) { return has_agent(task) && task.attempt > 0; });
   TaskEndings endings;
@@ -179,11 +210,14 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   out += models_text(api, run.id) + remarks_text(run) + pull_requests;
   if (is_live_terminal()) out = word_wrapped(out, terminal_size().columns);
   run.is_applied = says_merge && jobs::is_applied(run.repository, run.head);
-  if (says_merge) endings.commands += taking_over_text(run);
-  if (agents > 0) endings.commands += going_on_text(run);
+  const std::string going_on = agents > 0 ? going_on_text(run) : "";
+  const Result<Value> latest = latest_run(api);
+  const bool is_latest = latest.ok() && latest->string_or("id", "") == run.id;
+  if (const JobRow job = job_row_of(api, run.id);
+      job.kind == "change" && run.state == "succeeded" && !run.items.is_map())
+    run.id = printable(job.id);
+  endings.commands += (says_merge ? taking_over_text(run) : "") + going_on;
   if (agents > 0 && is_over(run.state)) {
-    const Result<Value> latest = latest_run(api);
-    const bool is_latest = latest.ok() && latest->string_or("id", "") == run.id;
     endings.commands += "  ez do --continue " + (is_latest ? "" : "--run " + run.id + " ") +
                         "\"TEXT\"   goes on with the agent\n";
   }

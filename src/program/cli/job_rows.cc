@@ -13,23 +13,69 @@ std::string JobRow::status_text() const {
   return text;
 }
 
+bool JobRow::offers(std::string_view action) const { return std::ranges::count(actions, action) > 0; }
+
+std::string JobRow::cost_text() const {
+  return (subscription_microusd > 0 ? "~" : "") + money_text(cost_microusd + subscription_microusd);
+}
+
+JobRow read_job_row(const Value& job) {
+  const auto text = [&](std::string_view key) { return std::string(job.string_or(key, "")); };
+  JobRow row{text("run"),
+             texts_at(job, "runs"),
+             texts_at(job, "checks"),
+             text("kind"),
+             text("title"),
+             text("repository"),
+             text("status"),
+             text("detail"),
+             text("outcome"),
+             job.int_or("cost_microusd", 0),
+             job.int_or("subscription_microusd", 0),
+             parse_time(text("created_at")),
+             parse_time(text("changed_at")),
+             text("id"),
+             text("note"),
+             text("question"),
+             text("work"),
+             text("review"),
+             "",
+             texts_at(job, "actions"),
+             job.int_or("today_microusd", 0)};
+  row.drops_lines = member_at(job, "apply").string_or("phase", "") == "needs_consent";
+  if (job.find("added") != nullptr)
+    row.size = "+" + std::to_string(job.int_or("added", 0)) + " -" + std::to_string(job.int_or("removed", 0));
+  return row;
+}
+
 Result<std::vector<JobRow>> list_jobs(Api& api, const std::string& query) {
   EZ_ASSIGN(const Value answer, api.get("/v1/jobs?limit=2000" + query));
   std::vector<JobRow> jobs;
-  for (const Value& job : list_at(answer, "items")) {
-    const auto text = [&](std::string_view key) { return std::string(job.string_or(key, "")); };
-    jobs.push_back({text("run"), texts_at(job, "runs"), texts_at(job, "checks"), text("kind"), text("title"),
-                    text("repository"), text("status"), text("detail"), text("outcome"),
-                    job.int_or("cost_microusd", 0), job.int_or("subscription_microusd", 0),
-                    parse_time(text("created_at")), parse_time(text("changed_at"))});
-  }
+  for (const Value& job : list_at(answer, "items")) jobs.push_back(read_job_row(job));
   return jobs;
 }
 
-std::string job_status_of(Api& api, const std::string& run) {
+JobRow job_row_of(Api& api, const std::string& run) {
   const auto jobs = list_jobs(api, "&run=" + encode(run));
-  if (!jobs.ok() || jobs->empty()) return "";
-  const JobRow& job = jobs->front();
+  return jobs.ok() && !jobs->empty() ? jobs->front() : read_job_row(Value::Map{{"id", run}, {"run", run}});
+}
+
+Result<std::string> discard_job(Api& api, const JobRow& job) {
+  // The name of a review means its fix while that is open.
+  const std::string name = printable(job.kind == "review" && job.run != job.review ? job.run : job.id);
+  if (job.offers("cancel")) {
+    EZ_TRY(api.post(run_target(job.run, "/cancel"), Value::Map{}));
+    return "Cancelled. `ez retry " + printable(job.run) + "` goes on with it.\n";
+  }
+  EZ_ASSIGN(const Value gone, api.post(run_target(job.run, "/discard"),
+                                       job.actions.empty() ? Value::Map{} : Value::Map{{"job", true}}));
+  const std::string commit = printable(gone.string_or("commit", "").substr(0, 12));
+  return "Discarded. `" + (job.actions.empty() ? "git branch NAME " + commit : "ez undo " + name) +
+         "` brings it back.\n";
+}
+
+std::string job_status_of(Api& api, const std::string& run) {
+  const JobRow job = job_row_of(api, run);
   if (job.run == run) return job.status_text();
   const bool is_earlier = std::ranges::find(job.runs, run) < std::ranges::find(job.runs, job.run);
   return is_earlier ? "continued by " + printable(job.run) : "";

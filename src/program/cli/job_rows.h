@@ -11,7 +11,15 @@ struct JobRow {
   std::string kind, title, repository, status, detail, outcome;
   std::int64_t cost_microusd = 0, subscription_microusd = 0;
   std::int64_t created_ms = 0, changed_ms = 0;
+  std::string id{};  // its lasting name
+  std::string note{}, question{}, work{}, review{};
+  std::string size{};  // "+17 -0"; empty: not known
+  std::vector<std::string> actions{};
+  std::int64_t today_microusd = 0;
+  bool drops_lines = false;  // its apply waits for the person's consent
 
+  [[nodiscard]] bool offers(std::string_view action) const;
+  [[nodiscard]] std::string cost_text() const;
   // "needs you"
   [[nodiscard]] std::string status_text() const;
   // "review: Round totals once"
@@ -20,6 +28,12 @@ struct JobRow {
     return status == "working" || status == "needs_you" || status == "ready";
   }
 };
+
+[[nodiscard]] JobRow read_job_row(const Value& job);
+// Of a run that is no job, only `id` and `run`.
+[[nodiscard]] JobRow job_row_of(Api& api, const std::string& run);
+// Or cancels it, while it is live. Gives a line for the person.
+[[nodiscard]] Result<std::string> discard_job(Api& api, const JobRow& job);
 
 // `query`: more parameters, each behind a `&`.
 [[nodiscard]] Result<std::vector<JobRow>> list_jobs(Api& api, const std::string& query = "");

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <sstream>
 
+#include "base/ids.h"
 #include "base/value_members.h"
 #include "cli/repository.h"
 #include "cli/text.h"
@@ -60,6 +62,25 @@ Result<Value> latest_run(Api& api, const RunTest& wanted) {
                std::string("there is no recent run") + (wanted ? " of that kind" : "") +
                    (top.empty() ? "" : " on " + top),
                "Name one; `ez ps --all` lists them.");
+}
+
+std::string job_of_elsewhere(const Session& session, const Arguments& arguments) {
+  const std::string name = arguments.text("RUN", arguments.text("run", arguments.text("CHANGE")));
+  const std::string top = parse_run_id(name) && !arguments.has("server") ? repository_of(".") : "";
+  if (top.empty()) return "";
+  std::ostringstream unprinted;  // the command says what is wrong with its server
+  Session reader(session.ports, unprinted, unprinted);
+  reader.when_idle = WhenIdle::kRead;
+  const auto api = reader.connect(arguments);
+  const Result<Value> run = api.ok() ? (*api)->get(run_target(name, "?tasks=false")) : api.error();
+  if (!run.ok() || (run->find("job") == nullptr && !member_at(*run, "goal").is_map())) return "";
+  const std::string_view repository = run->string_or("repository", top);
+  if (repository == top) return "";
+  const std::set<std::string> here = identities_of_clone(top);
+  if (std::ranges::any_of(repository_identities(repository),
+                          [&](const auto& one) { return here.contains(one); }))
+    return "";
+  return name + " is a job of " + printable(repository) + ", not of this repository.";
 }
 
 Result<Arguments> with_latest_run(Session& session, Arguments arguments, std::string_view operand,

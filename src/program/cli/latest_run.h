@@ -17,6 +17,9 @@ using RunTest = std::function<bool(const Value& summary)>;
 [[nodiscard]] Result<Arguments> with_latest_run(Session& session, Arguments arguments,
                                                 std::string_view operand = "RUN", const RunTest& wanted = {});
 
+// A sentence, if the arguments name no server, and a job of another repository than the one here.
+[[nodiscard]] std::string job_of_elsewhere(const Session& session, const Arguments& arguments);
+
 inline constexpr OperandSpec kRunOrLatest{"RUN", "the run, for example r12 (this repository's latest)",
                                           false};
 

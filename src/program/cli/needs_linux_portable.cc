@@ -28,6 +28,9 @@ Command forge_watch_command() { return on_linux("forge watch"); }
 Command tracker_watch_command() { return on_linux("tracker watch"); }
 Command goal_start_command() { return on_linux("goal start"); }
 Command apply_command() { return on_linux("apply"); }
+Command diff_command() { return on_linux("diff"); }
+Command discard_command() { return on_linux("discard"); }
+Command undo_command() { return on_linux("undo"); }
 Command jobs_command() { return on_linux("jobs"); }
 Command new_command() { return on_linux("new"); }
 Command test_command() { return on_linux("test"); }

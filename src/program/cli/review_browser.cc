@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::size_t kCursorColumns = 2;
 constexpr std::size_t kMinReviewColumns = 16;
-constexpr std::size_t kMaxOverviewTextRows = 2;  // of the headline, and of the summary
+constexpr std::size_t kMaxOverviewTextRows = 30;
+constexpr std::int64_t kMaxInlineDiffLines = 300;
 constexpr std::size_t kMaxFindingPartLines = 200;
 constexpr std::size_t kMaxTypedKeys = 4;  // in one read; more were pasted
 
@@ -24,7 +25,7 @@ ReviewBrowser::ReviewBrowser(const ReviewContent& review, ReviewMarks& marks, co
   resize(limits);
   const auto first =
       std::ranges::find_if(lines_, [](const Line& line) { return line.opens.kind > Target::kSummary; });
-  if (first != lines_.end()) move(first - lines_.begin());
+  if (first != lines_.end() && std::cmp_less(first - lines_.begin(), room())) move(first - lines_.begin());
 }
 
 void ReviewBrowser::resize(const FrameLimits& limits) {
@@ -47,18 +48,21 @@ bool ReviewBrowser::is_shown(const ReviewFile& file) const {
 std::vector<std::string> ReviewBrowser::footer() const {
   std::vector<std::string> rows, hints;
   if (commented_) {
-    rows = editor_.rows(commented_->empty() ? "Send back: " : "Comment: ", limits_.width, limits_.color);
+    rows = editor_.rows(commented_->empty() ? "Reply: " : "Comment: ", limits_.width, limits_.color);
     hints = {commented_->empty() ? "Enter sends it with your comments" : "Enter keeps it", "Esc cancels"};
   } else if (asks_to_discard_) {
     hints = {"Cancel the whole run?", "[y]es", "[n]o"};
   } else if (page_.kind == Target::kOverview) {
     if (review_.offers("apply"))
-      hints.emplace_back(review_.waiting.empty() ? "[a]pply" : "[a]ccept and apply");
+      hints.emplace_back(review_.kind == "review"  ? "[a]pply fix"
+                         : review_.waiting.empty() ? "[a]pply"
+                                                   : "[a]ccept and apply");
     if (review_.offers("pull_request")) hints.emplace_back("[p]ull request");
-    if (review_.offers("send_back")) hints.emplace_back("[c]omment and send back");
-    if (review_.offers("discard")) hints.emplace_back("[d]iscard");
+    if (review_.offers("send_back")) hints.emplace_back("[r]eply");
+    if (review_.offers("discard")) hints.emplace_back(review_.kind == "review" ? "[d]iscard" : "[x] discard");
+    if (review_.offers("undo")) hints.emplace_back("[u]ndo");
     add_key_hints(rows, hints, limits_.width);
-    hints = {review_.findings.empty() ? "Enter opens" : "Number or Enter opens", "[s]ummary", "[v]iewed",
+    hints = {review_.findings.empty() ? "Enter opens" : "Number or Enter opens", "[s] evidence", "[v]iewed",
              "[q]uit"};
   } else {
     hints = {"[n]ext", "[b]ack", "[q] overview"};
@@ -124,23 +128,22 @@ void ReviewBrowser::add_wrapped(const ReviewRow& row) {
 // The words get the rows that the findings leave.
 void ReviewBrowser::lay_out_findings() {
   const Target summary{Target::kSummary, 0};
-  add_line({review_title(review_), "1"}, summary);
-  const auto has_room = [&] { return lines_.size() + review_.findings.size() < room(); };
-  const std::string& said = !review_.summary.empty() ? review_.summary : review_.review_summary;
-  for (const std::string& text :
-       {review_.verdict.headline(), said.empty() ? review_.title : "\"" + std::string(strip(said)) + "\""}) {
-    const std::string line = printable(text);
-    std::string_view rest = line;
-    for (std::size_t row = 1; row <= kMaxOverviewTextRows && !rest.empty() && has_room(); ++row)
-      add_line(
-          {std::string(
-              row == kMaxOverviewTextRows ? rest : take_columns(rest, limits_.width - kCursorColumns, true))},
-          summary);
+  add_line({review_title(review_) + (review_.job.kind.empty() ? "" : "  " + review_.job.cost_text()), "1"},
+           summary);
+  const auto has_room = [&](std::size_t each) {
+    return lines_.size() + each * review_.findings.size() < room();
+  };
+  for (const std::string& line : review_.brief) {
+    if (has_room(1)) add_wrapped({printable(line)});
   }
-  if (has_room()) add_line({}, {});
-  for (std::size_t i = 0; i < review_.findings.size(); ++i)
+  const bool shows_values = has_room(3);
+  for (std::size_t i = 0; i < review_.findings.size(); ++i) {
     add_line(with_dismissal(finding_row(review_, i), i), {Target::kFinding, i});
-  if (review_.findings.empty()) add_line({"No findings."}, {});
+    if (!shows_values || marks_.dismissed.contains(review_.findings[i].key)) continue;
+    for (ReviewRow& row : value_rows(review_.findings[i])) add_line(std::move(row), {Target::kFinding, i});
+  }
+  for (const ReviewRow& row : story_rows(review_, review_.files.empty() ? SIZE_MAX : kMaxOverviewTextRows))
+    add_wrapped(row);
   if (review_.verdict.left_out > 0) add_line({review_.verdict.lines().back()}, summary);
   for (const auto& [place, comment] : marks_.comments)
     add_line({printable("You: " + join_texts({place, comment.text}, ": ")), "36", nullptr, place},
@@ -166,6 +169,12 @@ void ReviewBrowser::lay_out_files() {
   }
   if (review_.more_files > 0)
     add_line({"and " + std::to_string(review_.more_files) + " more, which `git diff` shows"}, {});
+  if (review_.added + review_.removed > kMaxInlineDiffLines) return;
+  for (const ReviewFile& file : files()) {
+    if (!is_shown(file)) continue;
+    add_line({}, {});
+    for (const ReviewRow& row : file_rows(review_, file)) add_wrapped(row);
+  }
 }
 
 void ReviewBrowser::lay_out() {
@@ -267,9 +276,9 @@ void ReviewBrowser::begin_comment(const std::string& place, const std::string& t
 
 void ReviewBrowser::comment_here() {
   const ReviewRow& row = lines_[cursor_].row;
-  if (page_.kind == Target::kOverview) {
+  if (page_.kind == Target::kOverview && (row.place.empty() || row.file == nullptr)) {
     begin_comment("", "");
-  } else if (page_.kind == Target::kFile) {
+  } else if (page_.kind == Target::kFile || page_.kind == Target::kOverview) {
     begin_comment(row.place.empty() ? row.file->path : row.place, row.file->task);
   } else if (page_.kind == Target::kFinding) {
     const verdict::Finding& finding = review_.findings[page_.index];
@@ -300,6 +309,7 @@ void ReviewBrowser::navigate(const KeyPress& key) {
   if (letter == 's') open({Target::kSummary, 0});
   if (letter == 'v') toggle_viewed();
   if (letter == 'c') comment_here();
+  if (letter == 'r') begin_comment("", "");
   if (letter == 'l' && review_.news) {
     only_news_ = !only_news_;
     open({Target::kOverview, 0});
@@ -322,7 +332,9 @@ std::optional<ReviewChoice> ReviewBrowser::edit(const KeyPress& key) {
 std::optional<ReviewChoice> ReviewBrowser::decide(char key) {
   if (key == 'a' && review_.offers("apply")) return ReviewChoice::kApply;
   if (key == 'p' && review_.offers("pull_request")) return ReviewChoice::kPullRequest;
-  if (key != 'd' || !review_.offers("discard")) return std::nullopt;
+  if (key == 'u' && review_.offers("undo")) return ReviewChoice::kUndo;
+  if ((key != 'd' && (key != 'x' || review_.kind == "review")) || !review_.offers("discard"))
+    return std::nullopt;
   // Such a run has more under way than the work that is shown.
   asks_to_discard_ = review_.kind != "job" && !is_over(review_.state);
   return asks_to_discard_ ? std::nullopt : std::optional(ReviewChoice::kDiscard);
@@ -340,7 +352,7 @@ std::optional<ReviewChoice> ReviewBrowser::press(const std::vector<KeyPress>& ke
       if (letter == 'y') choice = ReviewChoice::kDiscard;
     } else if (letter == 'q') {
       choice = ReviewChoice::kLeave;
-    } else if (!is_pasted || letter != 'c') {
+    } else if (!is_pasted || (letter != 'c' && letter != 'r')) {
       if (!is_pasted) choice = decide(letter);
       if (!is_pasted && !choice && key.key == Key::kCharacter) choice = act_on_finding(key.character);
       navigate(key);

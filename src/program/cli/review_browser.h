@@ -8,7 +8,7 @@
 
 namespace ez::cli {
 
-enum class ReviewChoice { kLeave, kInterrupted, kApply, kPullRequest, kSendBack, kDiscard, kFix };
+enum class ReviewChoice { kLeave, kInterrupted, kApply, kPullRequest, kSendBack, kDiscard, kFix, kUndo };
 
 class ReviewBrowser {
  public:

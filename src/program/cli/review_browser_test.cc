@@ -43,12 +43,12 @@ TEST_F(ReviewPages, OneKeyShowsTheLinesAndBothOutputs) {
   EXPECT_THAT(screen_after("1"), testing::Not(testing::HasSubstr("test_ab")));
   review.findings[1].probe->after.output.insert(0, "long" + std::string(50, '\n'));
   for (const std::string& text : {screen_after("2"), review_text(review)})
-    EXPECT_THAT(text, testing::ContainsRegex("passes:\n +zero.*status 1:.*[?]boom.*7  total of none"));
+    EXPECT_THAT(text, testing::ContainsRegex("passes:\n +zero.*fails:.*[?]boom.*7  total of none"));
 }
 
 TEST_F(ReviewPages, TheMostFindingsThatAVerdictHasFitTheFirstScreen) {
   review.findings.resize(20, verdict::Finding(review.findings[0]));
-  EXPECT_THAT(screen_after(""), testing::ContainsRegex("r2 needs review.*1! deleted.*K! deleted"));
+  EXPECT_THAT(screen_after(""), testing::ContainsRegex("r2: Needs review.*1! deleted.*K! deleted"));
   EXPECT_THAT(screen_after("K"), testing::HasSubstr("4711"));
 }
 

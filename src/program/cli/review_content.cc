@@ -68,6 +68,17 @@ ReviewContent read_review(const Value& view) {
   review.waiting = texts_at(view, "waiting");
   review.authors = texts_at(view, "authors");
   review.actions = texts_at(view, "actions");
+  const Value& job = member_at(view, "job");
+  review.job = read_job_row(job.is_map() ? job : Value::Map{{"id", review.run}, {"run", review.run}});
+  for (const std::string& action : review.job.actions) {
+    if (review.run != review.job.run && (review.run != review.job.review || action == "reply")) continue;
+    review.actions.push_back(action == "reply" ? "send_back" : action == "restore" ? "undo" : action);
+  }
+  review.heading = view.string_or("heading", review.verdict.headline());
+  review.brief = texts_at(view, "brief");
+  for (const Value& said : list_at(view, "messages"))
+    review.messages.push_back((said.string_or("from", "") == "author" ? "Author: " : "You: ") +
+                              std::string(said.string_or("text", "")));
   review.finding_actions = texts_at(view, "finding_actions");
   for (std::string& key : texts_at(view, "dismissed")) review.dismissed.insert(std::move(key));
   for (const Value& finding : list_at(view, "findings")) {

@@ -4,6 +4,7 @@
 #include <functional>
 #include <set>
 
+#include "cli/job_rows.h"
 #include "verdict/verdict.h"
 
 namespace ez::cli {
@@ -20,7 +21,11 @@ struct ReviewFile {
 
 struct ReviewContent {
   std::string run, title, state, kind, summary, review_summary, base, head;
-  verdict::Verdict verdict;  // without its findings
+  JobRow job;  // of a run that is no job, only `id` and `run`
+  std::string heading;
+  std::vector<std::string> brief;
+  std::vector<std::string> messages;  // each behind who said it
+  verdict::Verdict verdict;           // without its findings
   bool applied = false;
   std::int64_t added = 0, removed = 0, more_files = 0;
   std::vector<std::string> waiting, authors, actions, finding_actions;

@@ -65,10 +65,12 @@ Status await_run(Session& session, const Arguments& arguments, const std::string
   return end.interrupted ? Error(Code::CallCancelled, "interrupted; " + run + " goes on") : Status();
 }
 
-Result<int> fix_finding(Session& session, const Arguments& given, const verdict::Finding& finding) {
+Result<int> fix_finding(Session& session, const Arguments& given, const ReviewContent& review,
+                        const verdict::Finding& finding) {
   Arguments arguments = given.only(
       {"server", "token-file", "ca-file", "data", "namespace", "plain", "json", "show", "verify", "budget"});
   if (given.has("reviewer")) arguments.add("agent", given.text("reviewer"));
+  arguments.add("of-run", review.run);
   arguments.add("fixes", finding.key);
   session.when_idle = do_command().when_idle;
   return do_command().run(session, arguments);
@@ -90,25 +92,24 @@ Status dismiss_finding(Session& session, const Arguments& given, const ReviewCon
 Result<int> carry_out_review(Session& session, const Arguments& given, const ReviewContent& review,
                              ReviewChoice choice, ReviewMarks& marks) {
   Arguments arguments = given.only({"server", "token-file", "ca-file", "data", "namespace"});
-  arguments.add("RUN", review.run);
+  arguments.add("RUN", review.kind == "review" ? review.job.run : review.run);
   session.when_idle = WhenIdle::kStart;
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_TRY(demand_same_work(*api, review));
   if (choice == ReviewChoice::kSendBack) {
     EZ_ASSIGN(const Value answer, send_review_back(*api, review, marks));
     marks.comments.clear();
-    const std::string next = printable(answer.string_or("run", review.run));
-    session.out << "Sent back. `ez follow " << next << "` follows the work; then `ez review " << next
-                << "` shows what is new.\n";
+    const std::string next =
+        printable(review.kind == "job" ? review.job.id : answer.string_or("run", review.run));
+    session.out << "Sent. `ez follow " << next << "` follows the work.\n";
     return kExitOk;
   }
+  if (choice == ReviewChoice::kUndo) return undo_command().run(session, arguments);
   if (choice == ReviewChoice::kDiscard) {
-    EZ_TRY(api->post(run_target(review.run, is_over(review.state) ? "/discard" : "/cancel"), Value::Map{}));
-    session.out << "Discarded.";
-    if (!review.head.empty())
-      session.out << " `git branch NAME " << printable(review.head.substr(0, 12))
-                  << "` brings the work back.";
-    session.out << "\n";
+    JobRow job = review.job;
+    if (!is_over(review.state)) job.actions = {"cancel"};
+    EZ_ASSIGN(const std::string text, discard_job(*api, job));
+    session.out << text;
     return kExitOk;
   }
   for (const std::string& task : review.waiting)

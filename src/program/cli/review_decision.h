@@ -13,7 +13,7 @@ namespace ez::cli {
                                            ReviewMarks& marks);
 
 // Has an agent fix it, as a job of `ez do` in the repository here.
-[[nodiscard]] Result<int> fix_finding(Session& session, const Arguments& given,
+[[nodiscard]] Result<int> fix_finding(Session& session, const Arguments& given, const ReviewContent& review,
                                       const verdict::Finding& finding);
 // Or takes that back. Starts a server if none runs.
 [[nodiscard]] Status dismiss_finding(Session& session, const Arguments& given, const ReviewContent& review,

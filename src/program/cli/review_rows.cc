@@ -8,11 +8,13 @@
 #include "base/split.h"
 #include "cli/review_lines.h"
 #include "cli/text.h"
+#include "verdict/brief.h"
 
 namespace ez::cli {
 namespace {
 
 constexpr std::size_t kFindingMargin = 3;  // lines on each side
+constexpr std::size_t kMaxTitleColumns = 40;
 constexpr std::ptrdiff_t kProbeEndLines = 3;
 constexpr std::size_t kMaxPlainLines = 24, kMaxPlainNoteLines = 8, kMaxPlainFiles = 40,
                       kMaxPlainColumns = 400;
@@ -81,7 +83,7 @@ ReviewRows add_probe_rows(ReviewRows& rows, const verdict::Probe& probe, bool is
   ReviewRows below;
   const auto add = [&](const std::string& when, const verdict::ProbeRun& ran) {
     if (ran.status < 0 && ran.output.empty()) return;
-    const std::string result = ran.status == 0 ? "passes" : "fails with status " + std::to_string(ran.status);
+    const std::string result = ran.status == 0 ? "passes" : "fails";
     std::vector<std::string> lines = split_ended(strip(ran.output), '\n');
     if (std::ssize(lines) > kProbeEndLines + 1) {
       add_text_rows(below, {when + ", from the start:", "1"}, ran.output, most);
@@ -117,6 +119,7 @@ std::string review_commands_text(const ReviewContent& review) {
     rows.push_back({"", printable(command), effect});
   };
   const std::string& run = review.run;
+  const std::string& job = review.job.run == run || review.job.review == run ? review.job.id : run;
   if (!review.head.empty())
     add("git diff " + review.base.substr(0, 12) + " " + review.head.substr(0, 12), "shows the whole change");
   if (review.kind == "review" && (review.state == "cancelled" || review.state == "failed"))
@@ -138,15 +141,19 @@ std::string review_commands_text(const ReviewContent& review) {
   const std::string when = review.waiting.empty() ? "" : ", once it is accepted";
   const bool is_unchecked = review.verdict.outcome == verdict::Outcome::kNotChecked;
   if (review.offers("apply"))
-    add("ez apply " + run + (is_unchecked ? " --unchecked" : ""), "brings it into your branch" + when);
+    add("ez apply " + job + (is_unchecked ? " --unchecked" : ""),
+        review.kind == "review" ? "applies the fix" : "brings it into your branch" + when);
   if (review.offers("pull_request")) add("ez pr " + run, "opens a pull request" + when);
-  if (review.offers("send_back") && review.held_work().empty() && !review.authors.empty()) {
+  if (review.offers("send_back") && review.held_work().empty() &&
+      (review.kind == "job" || !review.authors.empty())) {
     add(review.kind == "goal"  ? "ez goal change " + run + " TEXT"
-        : review.kind == "job" ? "ez do --run " + run + " TEXT"
+        : review.kind == "job" ? "ez do --run " + job + " TEXT"
                                : "ez retry " + run + " " + review.authors[0] + " --redo -m TEXT",
         "sends it back");
   }
-  if (review.offers("discard") && !review.waiting.empty()) add("ez cancel " + run, "discards it");
+  if (review.offers("discard"))
+    add(is_over(review.state) ? "ez discard " + job : "ez cancel " + run, "discards it");
+  if (review.offers("undo")) add("ez undo " + job, "takes that back");
   return table_text(rows);
 }
 
@@ -158,18 +165,8 @@ char finding_key(std::size_t index) {
 }
 
 std::string review_title(const ReviewContent& review) {
-  std::string title = printable(review.run) + " " + lower(title_of(review.verdict.outcome)) +
-                      (review.applied ? ", applied: " : ": ") +
-                      files_counted(std::ssize(review.files) + review.more_files) + ", " +
-                      lines_counted(review.added, review.removed);
-  // Several checks may share tests, so their counts do not add up.
-  const auto has_counts = [](const verdict::Step& step) { return step.tests.has_value(); };
-  if (std::ranges::count_if(review.verdict.steps, has_counts) != 1) return title;
-  const verdict::Step& step = *std::ranges::find_if(review.verdict.steps, has_counts);
-  if (step.result == verdict::StepResult::kNotTried) return title;
-  title +=
-      "; " + std::to_string(step.tests->passed) + (step.tests->passed == 1 ? " test passes" : " tests pass");
-  return step.tests->failed == 0 ? title : title + ", " + std::to_string(step.tests->failed) + " failed";
+  return printable(verdict::join_present({review.job.id, clipped(review.title, kMaxTitleColumns)}, " ") +
+                   ": " + review.heading);
 }
 
 ReviewRow finding_row(const ReviewContent& review, std::size_t index) {
@@ -198,9 +195,12 @@ std::string group_title(const std::vector<ReviewFile>& files, const std::string&
 }
 
 ReviewRows summary_rows(const ReviewContent& review, std::size_t most) {
-  ReviewRows rows{{printable(review.verdict.headline()), "1"}};
+  ReviewRows rows{{printable(review.dismissed.empty() && review.verdict.outcome != verdict::Outcome::kPending
+                                 ? review.verdict.headline()
+                                 : review.heading),
+                   "1"}};
   for (const std::string& line : review.verdict.lines()) rows.push_back({"  " + printable(line)});
-  add_text_rows(rows, {"The author says:", "1"}, review.summary, most);
+  std::ranges::move(story_rows(review, most), std::back_inserter(rows));
   add_text_rows(rows, {"The reviewer says:", "1"}, review.review_summary, most);
   return rows;
 }
@@ -253,8 +253,59 @@ ReviewRows file_rows(const ReviewContent& review, const ReviewFile& file) {
   return rows;
 }
 
+ReviewRows value_rows(const verdict::Finding& finding) {
+  if (!finding.probe || finding.severity != verdict::Severity::kReview) return {};
+  const auto last_line = [](const verdict::ProbeRun& ran) {
+    const std::string_view text = strip(ran.output, "\r\n");
+    return text.empty() ? (ran.status == 0 ? "passes" : "fails")
+                        : printable(text.substr(text.rfind('\n') + 1));
+  };
+  ReviewRows rows{{"     now     " + last_line(finding.probe->after), "31"}};
+  if (finding.probe->before.status == 0)
+    rows.insert(rows.begin(), {"     before  " + last_line(finding.probe->before)});
+  return rows;
+}
+
+ReviewRows story_rows(const ReviewContent& review, std::size_t most) {
+  ReviewRows rows;
+  const JobRow& job = review.job;
+  if (job.review == review.run && job.run != review.run && job.is_open())
+    rows.push_back({printable(verdict::join_present({job.note, job.size}, ", ") + "; `ez diff " + job.id +
+                              "` shows it."),
+                    "32"});
+  add_text_rows(rows, {"The author says:", "1"}, review.summary, most);
+  for (const std::string& message : review.messages) {
+    for (std::string& line : split_ended(indented_lines(message, "", most), '\n'))
+      rows.push_back({std::move(line), "36"});
+  }
+  return rows;
+}
+
+ReviewRows diff_rows(const ReviewContent& review, std::size_t most) {
+  const bool fits = static_cast<std::size_t>(review.added + review.removed) <= most;
+  ReviewRows rows;
+  for (const ReviewFile& file : review.files) {
+    if (fits) std::ranges::move(file_rows(review, file), std::back_inserter(rows));
+    if (!fits && rows.size() < kMaxPlainLines) rows.push_back({file_title(file)});
+  }
+  if (const std::int64_t more = review.more_files + (fits ? 0 : std::ssize(review.files) - std::ssize(rows));
+      more > 0)
+    rows.push_back({"and " + files_counted(more) + " more"});
+  return rows;
+}
+
+std::string rows_text(const ReviewRows& rows, const FrameLimits& limits) {
+  std::string out;
+  for (const ReviewRow& row : rows) out += colored(row.text, row.color, limits) + "\n";
+  return out;
+}
+
 std::string review_text(const ReviewContent& review) {
-  std::string out = review_title(review) + "\n";
+  std::string out = printable(verdict::join_present({review.job.id, review.title}, " "));
+  if (!review.files.empty())
+    out += ": " + files_counted(std::ssize(review.files) + review.more_files) + ", " +
+           lines_counted(review.added, review.removed);
+  out += review.applied ? "; applied\n" : "\n";
   const auto add = [&](const ReviewRows& rows) {
     for (const ReviewRow& row : rows) out += clipped(row.text, kMaxPlainColumns) + "\n";
     out += "\n";
@@ -265,7 +316,7 @@ std::string review_text(const ReviewContent& review) {
     if (review.dismissed.contains(review.findings[i].key)) list.back().text += " (dismissed)";
   }
   add(list);
-  add(summary_rows(review, kMaxPlainNoteLines));
+  add(summary_rows(review, review.files.empty() ? SIZE_MAX : 3 * kMaxPlainLines));
   for (std::size_t i = 0; i < review.findings.size(); ++i) {
     const bool is_note = review.findings[i].severity == verdict::Severity::kNote;
     const ReviewRows rows = finding_rows(review, i, is_note ? kMaxPlainNoteLines : kMaxPlainLines);

@@ -14,18 +14,6 @@ namespace {
 
 constexpr std::chrono::minutes kReviewIdleTime{1};
 
-Result<ReviewContent> load_review(Api& api, const std::string& run) {
-  EZ_ASSIGN(const Value view, api.get(run_target(run, "/review")));
-  ReviewContent review = read_review(view);
-  if (apply_command().run == nullptr) std::erase(review.actions, "apply");
-  review.load_patch = [&api, run](const std::string& path) -> std::optional<std::string> {
-    const auto alone = api.get(run_target(run, "/review?path=" + encode(path)));
-    const auto files = alone.ok() ? read_review(*alone).files : std::vector<ReviewFile>();
-    return files.empty() ? std::nullopt : files[0].patch;
-  };
-  return review;
-}
-
 // Where the server cannot tell, the whole change is shown.
 void load_review_news(Api& api, const std::string& last_head, ReviewContent& review) {
   if (last_head.empty() || last_head == review.head) return;
@@ -54,13 +42,22 @@ Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& mar
 
 }  // namespace
 
-Result<bool> has_review_screen(Session& session, const Arguments& arguments, const std::string& run) {
-  EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_ASSIGN(const ReviewContent review, load_review(*api, run));
-  return !review.files.empty();
+Result<ReviewContent> load_review(Api& api, const std::string& run) {
+  EZ_ASSIGN(const Value view, api.get(run_target(run, "/review")));
+  ReviewContent review = read_review(view);
+  if (apply_command().run == nullptr) {
+    for (const char* action : {"apply", "undo"}) std::erase(review.actions, action);
+  }
+  review.load_patch = [&api, run](const std::string& path) -> std::optional<std::string> {
+    const auto alone = api.get(run_target(run, "/review?path=" + encode(path)));
+    const auto files = alone.ok() ? read_review(*alone).files : std::vector<ReviewFile>();
+    return files.empty() ? std::nullopt : files[0].patch;
+  };
+  return review;
 }
 
-Result<int> show_review(Session& session, const Arguments& arguments, const std::string& run) {
+Result<int> show_review(Session& session, const Arguments& arguments, const std::string& run,
+                        const std::function<void(const JobWish&)>& to_list) {
   Session reader(session.ports, session.out, session.err);
   reader.when_idle = WhenIdle::kRead;
   EZ_ASSIGN(const auto api, reader.connect(arguments));
@@ -68,13 +65,16 @@ Result<int> show_review(Session& session, const Arguments& arguments, const std:
   EZ_ASSIGN(const Value summary, api->get(run_target(run, "?tasks=false")));
   const std::string folder(summary.string_or("repository", ""));
   // Only a running server knows its forges.
-  if (reader.reads_data() && review.offers("apply") &&
+  if (reader.reads_data() && review.kind != "review" && review.offers("apply") &&
       (!folder.starts_with('/') || !remote_addresses(folder).empty()))
     review.actions.emplace_back("pull_request");
-  if (arguments.has("plain") || !is_live_terminal() || ::isatty(STDIN_FILENO) != 1 || review.files.empty()) {
+  if (arguments.has("plain") || !is_live_terminal() || ::isatty(STDIN_FILENO) != 1 ||
+      (review.files.empty() && !to_list)) {
     session.out << review_text(review);
     return kExitOk;
   }
+  if (folder.starts_with('/') && folder != repository_of("."))
+    review.brief.insert(review.brief.begin(), "In " + folder + ".");
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   // Each review of a person's own change is a new run, on the same base.
   const std::string key = folder + " " + (review.kind == "review" ? review.base : run);
@@ -101,13 +101,19 @@ Result<int> show_review(Session& session, const Arguments& arguments, const std:
   }
   review.dismissed = marks.dismissed;
   if (choice == ReviewChoice::kInterrupted) return kExitInterrupted;
-  if (choice == ReviewChoice::kFix) return fix_finding(session, arguments, *fixed);
+  if (choice == ReviewChoice::kFix) return fix_finding(session, arguments, review, *fixed);
   if (choice == ReviewChoice::kLeave) {
     for (std::size_t i = 0; i < review.findings.size(); ++i) {
       if (!review.dismissed.contains(review.findings[i].key))
         session.out << finding_row(review, i).text << "\n";
     }
     if (!marks.comments.empty()) session.out << "Your comments are kept, and not sent yet.\n";
+    return kExitOk;
+  }
+  if (to_list &&
+      (choice == ReviewChoice::kUndo || (choice == ReviewChoice::kApply && review.job.offers("apply") &&
+                                         review.verdict.outcome != verdict::Outcome::kNotChecked))) {
+    to_list({choice == ReviewChoice::kUndo ? JobWish::Kind::kUndo : JobWish::Kind::kApply, review.job});
     return kExitOk;
   }
   Result<int> status = carry_out_review(session, arguments, review, choice, marks);

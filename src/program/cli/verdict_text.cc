@@ -28,10 +28,14 @@ std::string_view state_that_looks_like(verdict::Outcome outcome) {
 
 }  // namespace
 
+std::string outcome_mark(verdict::Outcome outcome, const FrameLimits& limits) {
+  return state_mark(state_that_looks_like(outcome), limits);
+}
+
 std::string verdict_text(const verdict::Verdict& verdict, const FrameLimits& limits,
                          const std::string& facts) {
-  std::string out = state_mark(state_that_looks_like(verdict.outcome), limits) + " " +
-                    printable(verdict.headline()) + (facts.empty() ? "" : "; " + facts) + ".\n";
+  std::string out = outcome_mark(verdict.outcome, limits) + " " + printable(verdict.headline()) +
+                    (facts.empty() ? "" : "; " + facts) + ".\n";
   for (const std::string& line : verdict.lines()) out += "  " + printable(line) + "\n";
   return out;
 }

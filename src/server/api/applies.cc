@@ -202,10 +202,6 @@ std::string callers_branch(const Services& services, const Deferred& caller, con
   return branch.ok() ? *branch : "";
 }
 
-Value apply_state_of(Context& context, const std::string& run) {
-  return jobs::read_apply_state(context.services.data_dir, run);
-}
-
 void add_apply_routes(Router& router, Context& context) {
   context.applies = std::make_shared<ApplyRunner>(context);
   const EndpointSpec endpoints[] = {

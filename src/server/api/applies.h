@@ -8,9 +8,6 @@ namespace ez::api {
 
 void add_apply_routes(Router& router, Context& context);
 
-// The schema `ApplyState` for a job's `run`, or null. Reads one small file.
-[[nodiscard]] Value apply_state_of(Context& context, const std::string& run);
-
 // The branch to which the server may apply the run for this caller; empty: none. The checkout has to be
 // plainly the caller's: they hold the token file of a single server, call from its machine and started the
 // run.

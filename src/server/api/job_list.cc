@@ -1,6 +1,7 @@
 #include "api/job_list.h"
 
 #include <algorithm>
+#include <ctime>
 #include <map>
 
 #include "api/changes.h"
@@ -11,7 +12,9 @@
 #include "core/run_digest.h"
 #include "core/run_job_facts.h"
 #include "engine/found_run.h"
+#include "jobs/apply_states.h"
 #include "jobs/places.h"
+#include "jobs/ready_work.h"
 #include "orchestration/own_workflows.h"
 #include "security/confinement.h"
 
@@ -22,6 +25,9 @@ constexpr std::size_t kMaxLiveJobRuns = 1'000;
 constexpr std::size_t kMaxEndedJobRuns = 2'000;  // of each kind
 constexpr std::size_t kMaxDecodedJobRuns = 200;  // whose digests are older than jobs
 constexpr std::size_t kMaxJobRepositories = 50;
+constexpr std::size_t kMaxJobWorkflows = 30;
+constexpr std::size_t kMaxApplyStates = 200;
+constexpr std::size_t kMaxInspectedJobs = 30;
 constexpr std::chrono::seconds kJobRunPatience{10};
 
 struct JobQuery {
@@ -31,6 +37,15 @@ struct JobQuery {
   std::size_t limit = kMaxEndedJobRuns;
 };
 
+std::int64_t last_midnight_ms(std::int64_t now_ms) {
+  const std::time_t now = now_ms / 1000;
+  std::tm day{};
+  ::localtime_r(&now, &day);
+  day.tm_hour = day.tm_min = day.tm_sec = 0;
+  day.tm_isdst = -1;
+  return std::int64_t{std::mktime(&day)} * 1000;
+}
+
 class JobList {
  public:
   JobList(const Services& services, const Deferred& caller, const JobQuery& query)
@@ -39,7 +54,7 @@ class JobList {
   Result<Value::List> read(const std::vector<Cow<core::Run>>& live) {
     if (!query_.repository.empty()) {
       tops_ = {query_.repository};
-      if (const auto git = open(query_.repository); git.ok()) {
+      if (const auto& git = open(query_.repository); git.ok()) {
         EZ_ASSIGN(tops_, jobs::working_trees(*git));
       }
     }
@@ -59,11 +74,17 @@ class JobList {
       EZ_TRY(add_history(std::string(workflow), {}));
     EZ_TRY(add_history("", {{std::string(orchestration::kDerivedFromLabel),
                              std::string(workflow_of_job(JobKind::kChange))}}));
+    EZ_TRY(add_other_workflows());
     return derive();
   }
 
  private:
-  [[nodiscard]] Result<agents::Git> open(const std::string& repository) const {
+  const Result<agents::Git>& open(const std::string& repository) {
+    if (!opened_.contains(repository)) opened_.emplace(repository, open_anew(repository));
+    return opened_.at(repository);
+  }
+
+  [[nodiscard]] Result<agents::Git> open_anew(const std::string& repository) const {
     if (config::is_mirrored(repository)) return Error(Code::RepositoryInvalid, "it has no working tree here");
     EZ_TRY(security::confine_repository(repository, services_.repository_roots));
     return agents::Git::open(repository);
@@ -111,6 +132,7 @@ class JobList {
     storage::HistoryFilter filter;
     if (caller_.name_space() != "*") filter.namespace_name = caller_.name_space();
     filter.workflow = workflow;
+    read_.insert(workflow);
     filter.labels = std::move(labels);
     std::string cursor;
     for (std::size_t read = 0; read < kMaxEndedJobRuns; read += storage::kMaxListLimit) {
@@ -123,28 +145,84 @@ class JobList {
     return {};
   }
 
+  // Watched issues and saved jobs have workflows of their own, which the latest runs tell.
+  Status add_other_workflows() {
+    storage::HistoryFilter filter;
+    if (caller_.name_space() != "*") filter.namespace_name = caller_.name_space();
+    EZ_ASSIGN(const storage::HistoryPage page, services_.history.list(filter, kMaxDecodedJobRuns, ""));
+    for (const storage::HistoryRow& row : page.rows) {
+      if (!read_.contains(row.workflow) && read_.size() < kMaxJobWorkflows &&
+          parsed_or_null(row.digest).find("job") != nullptr)
+        EZ_TRY(add_history(row.workflow, {}));
+    }
+    return {};
+  }
+
+  // A later run may begin on the work of an earlier one.
+  [[nodiscard]] std::string base_of(const agents::Git& git, const jobs::JobRun& one) const {
+    if (one.facts.continues.empty() && agents::is_object_id(one.facts.base)) return one.facts.base;
+    const auto run =
+        engine::wait_for_run(services_.engine, parse_run_id(one.id).value_or(RunId()), kJobRunPatience);
+    const Result<CommitRange> range = run.ok() ? range_of_run(services_, git, **run) : run.error();
+    return range.ok() ? range->from : "";
+  }
+
+  void add_ready_work(const agents::Git& git, const std::vector<jobs::JobRun*>& runs,
+                      const std::map<std::string, Value*>& views) const {
+    std::vector<jobs::ReadyWork> works;
+    std::vector<Value*> shown;
+    for (const jobs::JobRun* run : runs) {
+      const auto view = views.find(run->id);
+      const std::string base = view == views.end() ? "" : base_of(git, *run);
+      if (base.empty()) continue;
+      works.push_back({std::string(view->second->string_or("id", "")), base, run->facts.head});
+      shown.push_back(view->second);
+    }
+    std::ranges::reverse(works);
+    std::ranges::reverse(shown);
+    if (works.empty() || !jobs::inspect_ready_work(git, works).ok()) return;
+    for (std::size_t i = 0; i < works.size(); ++i) {
+      const jobs::ReadyWork& work = works[i];
+      shown[i]->set("added", work.added);
+      shown[i]->set("removed", work.removed);
+      if (work.conflicts.empty() || shown[i]->string_or("status", "") != "ready") continue;
+      shown[i]->set("conflicts", Value::List(work.conflicts.begin(), work.conflicts.end()));
+      shown[i]->set("note",
+                    "conflicts with " + (work.conflicts_with.empty() ? "your branch" : work.conflicts_with));
+    }
+  }
+
   Value::List derive() {
+    std::vector<jobs::JobRun> all;
+    all.reserve(runs_.size());
+    for (auto& [id, run] : runs_) all.push_back(std::move(run));
     std::map<std::string, std::vector<jobs::JobRun*>> by_repository;
-    for (auto at = runs_.rbegin(); at != runs_.rend(); ++at) {
-      const orchestration::JobFacts& facts = at->second.facts;
-      if (facts.head.empty() || facts.kind == "review" || facts.kind == "check") continue;
+    for (auto at = all.rbegin(); at != all.rend(); ++at) {
+      const orchestration::JobFacts& facts = at->facts;
+      if (at->finished_ms == 0 || facts.kind == "check") continue;
       if (by_repository.size() < kMaxJobRepositories || by_repository.contains(facts.repository))
-        by_repository[facts.repository].push_back(&at->second);
+        by_repository[facts.repository].push_back(&*at);
     }
     // Nothing waits in a repository that is gone.
     for (const auto& [repository, runs] : by_repository) {
-      if (const auto git = open(repository); git.ok()) (void)jobs::find_places(*git, runs);
+      if (const auto& git = open(repository); git.ok()) (void)jobs::find_places(*git, runs);
     }
-    std::vector<jobs::JobRun> all;
-    for (auto& [id, run] : runs_) all.push_back(std::move(run));
-    Value::List views = jobs::derive_jobs(all);
-    const Value named(to_text(query_.run));
-    std::erase_if(views, [&](const Value& job) {
-      return (query_.only_open && !jobs::is_open_job(job)) ||
-             (query_.run.valid() && std::ranges::count(list_at(job, "runs"), named) == 0);
-    });
+    Value::List views = jobs::derive_jobs(
+        all, {query_.run.valid() ? to_text(query_.run) : "", last_midnight_ms(services_.clock.now_ms())});
+    if (query_.only_open) std::erase_if(views, std::not_fn(jobs::is_open_job));
     std::ranges::stable_partition(views, jobs::is_open_job);
     views.resize(std::min(views.size(), query_.limit));
+    std::map<std::string, Value*> with_work;
+    for (Value& view : views) {
+      if (view.find("work") != nullptr && with_work.size() < kMaxInspectedJobs)
+        with_work.emplace(view.string_or("work", ""), &view);
+    }
+    for (const auto& [repository, runs] : by_repository) {
+      if (const auto& git = open(repository); git.ok()) add_ready_work(*git, runs, with_work);
+    }
+    for (std::size_t i = 0; i < std::min(views.size(), kMaxApplyStates); ++i)
+      jobs::add_apply_state(
+          views[i], jobs::read_apply_state(services_.data_dir, std::string(views[i].string_or("run", ""))));
     return views;
   }
 
@@ -153,6 +231,8 @@ class JobList {
   const JobQuery& query_;
   std::vector<std::string> tops_;  // of the repository that is asked for
   std::map<RunId, jobs::JobRun> runs_;
+  std::set<std::string> read_;  // workflows
+  std::map<std::string, Result<agents::Git>> opened_;
   std::size_t decoded_ = 0;
 };
 

@@ -4,6 +4,8 @@
 
 #include "api/actions.h"
 #include "api/applies.h"
+#include "api/job_discard.h"
+#include "api/job_story.h"
 #include "api/review_view.h"
 #include "base/fields.h"
 #include "base/value_members.h"
@@ -13,8 +15,6 @@
 #include "core/take_over.h"
 #include "core/verdict_view.h"
 #include "core/view.h"
-#include "git/workspace/git_run_branch.h"
-#include "git/workspace/goal_branch.h"
 #include "identity/records.h"
 #include "jobs/applied.h"
 #include "security/confinement.h"
@@ -27,15 +27,8 @@ namespace {
 
 using security::Permission;
 
-constexpr std::chrono::seconds kDiscardLockWait{10};
 constexpr std::size_t kMaxFindingKeyBytes = 64;
 constexpr std::size_t kReviewMarkdownBytes = 60'000;
-
-// A branch that the workflow names may have other work, and a mirror's goes with its run.
-bool has_disposable_branch(const core::Run& run) {
-  return !run.head.empty() && !config::is_mirrored(run.repository) &&
-         agents::run_of_branch(run.branch) == to_text(run.id);
-}
 
 // Whoever reads a data directory without a server can start one, and decide there.
 bool is_owner_without_server(const Services& services, const Deferred& caller) {
@@ -132,29 +125,6 @@ Result<Value> review_for_caller(const Services& services, const Actions& actions
   return view;
 }
 
-Result<Value> discard_run_branch(const Services& services, const core::Run& run, const agents::Git& git) {
-  const std::string id = to_text(run.id);
-  if (!core::is_terminal(run.state))
-    return Error(Code::WrongState, id + " is not over", "`ez cancel " + id + "` ends it.");
-  if (!has_disposable_branch(run))
-    return Error(Code::WrongState, id + " has no branch of its own in a local repository");
-  EZ_TRY(security::confine_repository(run.repository, services.repository_roots));
-  EZ_TRY(agents::finish_landing(git, run.branch));
-  EZ_ASSIGN(const agents::FileLock lock, git.lock_branches(kDiscardLockWait));
-  EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));
-  if (!tip.empty()) {
-    EZ_ASSIGN(const std::string folder, git.checked_out_at(run.branch, lock));
-    if (!folder.empty())
-      return Error(Code::WrongState, run.branch + " is checked out in " + folder,
-                   "Switch to another branch first.");
-    EZ_ASSIGN(const bool deleted, git.move_branch(run.branch, "", run.head, "ez: discarded", lock));
-    if (!deleted)
-      return Error(Code::WrongState, run.branch + " has changed since the run ended",
-                   "`git branch -D " + run.branch + "` deletes it anyway.");
-  }
-  return Value(Value::Map{{"run", id}, {"branch", run.branch}, {"commit", run.head}});
-}
-
 // Answers with the result of `work`, which may wait for git.
 Status answer_from_repository(
     Context& context, Request& request, const DeferredPtr& answer, Permission permission,
@@ -185,16 +155,23 @@ Status show_review(Context& context, const std::shared_ptr<const Actions>& actio
   }
   return answer_from_repository(
       context, request, answer, Permission::kRunRead,
-      [&context, actions, answer, query](const core::Run& run, const agents::Git& git) {
-        return review_for_caller(context.services, *actions, *answer, run, git, query);
+      [&context, actions, answer, query](const core::Run& run, const agents::Git& git) -> Result<Value> {
+        EZ_ASSIGN(Value view, review_for_caller(context.services, *actions, *answer, run, git, query));
+        if (query.path.empty()) EZ_TRY(add_job_story(context, *answer, run, view));
+        return view;
       });
 }
 
 Status discard_reviewed_run(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const Value body, request.json_object());
-  EZ_TRY(Fields(body).done());
+  Fields fields(body);
+  const bool restores = fields.flag("restore", false), of_job = fields.flag("job", false) || restores;
+  EZ_TRY(fields.done());
   return answer_from_repository(context, request, answer, Permission::kRunControl,
-                                std::bind_front(discard_run_branch, std::cref(context.services)));
+                                [=, &context](const core::Run& run, const agents::Git& git) {
+                                  return of_job ? discard_job(context, *answer, run, git, restores)
+                                                : discard_run_branch(context.services, run, git);
+                                });
 }
 
 Status dismiss_reviewed_finding(Context& context, Request& request, const DeferredPtr& answer) {

@@ -3,7 +3,9 @@
 #include <set>
 
 #include "base/split.h"
+#include "checks/probes/review_memory.h"
 #include "jobs/applied.h"
+#include "jobs/discards.h"
 
 namespace ez::jobs {
 namespace {
@@ -29,9 +31,18 @@ Status find_places(const agents::Git& git, const std::vector<JobRun*>& runs) {
                                                  std::string(kAppliedRefs)}));
   std::vector<JobRun*> unrecorded;
   std::string heads;
+  const std::set<std::string> discards = read_discards(git);
   for (JobRun* run : runs) {
+    // The person may have brought its branch back.
+    run->is_discarded = discards.contains(discard_mark(run->id, run->created_ms)) &&
+                        (run->facts.head.empty() || !refs.contains("refs/heads/" + run->facts.branch));
+    for (const std::string& key : split_ended(run->facts.bugs + run->facts.doubts, ' ')) {
+      if (agents::checks::is_dismissed(git, key)) run->dismissed.push_back(key);
+    }
+    if (run->facts.kind == "review") continue;
     if (refs.contains(std::string(kAppliedRefs) + run->facts.head)) {
       run->place = Place::kApplied;
+      run->is_recorded = true;
     } else if (agents::is_object_id(run->facts.head)) {
       unrecorded.push_back(run);
       heads += run->facts.head + "\n";

@@ -8,7 +8,7 @@
 
 namespace ez::jobs {
 
-// Sets the `place` of each. GIT_FAILED.
+// Sets those members of each. GIT_FAILED.
 [[nodiscard]] Status find_places(const agents::Git& git, const std::vector<JobRun*>& runs);
 
 // The tops of all its working trees.

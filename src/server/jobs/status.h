@@ -24,13 +24,28 @@ struct JobRun {
   std::int64_t subscription_microusd = 0;
   std::string pull_request{};  // its address; empty: none
   orchestration::JobFacts facts{};
+  Value progress{};  // while it is live
+  // From its repository:
   Place place = Place::kUnknown;
+  bool is_recorded = false;  // ez has applied it, and can undo that
+  bool is_discarded = false;
+  std::vector<std::string> dismissed{};  // keys of a review's findings
+};
+
+struct JobViewing {
+  std::string
+      named{};  // only the job of this run. If that fixes a review's finding, the job stands as it does
+  std::int64_t midnight_ms = 0;
 };
 
 // `runs`: the oldest first. Gives the schema `Job` of the API for each job, the latest change first.
-[[nodiscard]] Value::List derive_jobs(const std::vector<JobRun>& runs);
+[[nodiscard]] Value::List derive_jobs(const std::vector<JobRun>& runs, const JobViewing& viewing = {});
+
+// `apply`: the schema `ApplyState` of its run, or null. It is left out where the job has moved on.
+void add_apply_state(Value& job, const Value& apply);
 
 // It is at work, or waits for a person.
+[[nodiscard]] bool is_open_status(std::string_view status);
 [[nodiscard]] bool is_open_job(const Value& job);
 
 }  // namespace ez::jobs

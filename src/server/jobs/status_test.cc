@@ -10,6 +10,7 @@ namespace {
 JobRun ended(const std::string& state, Place place, const std::string& outcome = "checked") {
   JobRun run{"", state, "Title", 1, 2, 100};
   run.facts.kind = "change";
+  run.facts.repository = "/shop";
   run.facts.outcome = outcome;
   run.place = place;
   return run;
@@ -50,7 +51,7 @@ TEST(JobStatus, FollowsFromItsRunsAndTheRepository) {
       {{applied}, "r1 applied"},
       {{ended("succeeded", Place::kGone)}, "r1 discarded"},
       {{ended("succeeded", Place::kUnknown, "answered")}, "r1 done"},
-      {{as("review", ended("succeeded", Place::kUnknown, "failed"))}, "r1 failed"},
+      {{as("review", failed)}, "r1 failed"},
       {{cancelled}, "r1 discarded"},
       {{ready, live()}, "r2 working"},
       {{ready, applied}, "r2 applied"},
@@ -63,6 +64,49 @@ TEST(JobStatus, FollowsFromItsRunsAndTheRepository) {
       {{ready, as("check", failed, "r1")}, "r1 needs_you"},
       {{applied, as("check", failed, "r1")}, "r1 applied"}};
   for (const auto& [runs, wanted] : cases) EXPECT_EQ(standing_of(runs), wanted);
+}
+
+TEST(JobStatus, ABlockedAgentAsksAndCanBeCleared) {
+  JobRun blocked = ended("failed", Place::kUnknown, "blocked");
+  blocked.facts.question = "Which version?";
+  EXPECT_EQ(standing_of({blocked}), "r1 needs_you");
+  EXPECT_EQ(derive_jobs({blocked})[0].string_or("note", ""), "\"Which version?\"");
+  blocked.is_discarded = true;
+  EXPECT_EQ(standing_of({blocked}), "r1 discarded");
+}
+
+TEST(JobStatus, ReviewsOfOneChangeAndTheirFixesAreOneJob) {
+  std::vector<JobRun> runs;
+  const auto row = [&](const std::string& named = "") {
+    for (std::size_t i = 0; i < runs.size(); ++i) runs[i].id = "r" + std::to_string(i + 1);
+    const Value job = derive_jobs(runs, {named})[0];
+    std::string text;
+    for (const char* key : {"id", "run", "status", "note"}) text.append(job.string_or(key, "")).append("|");
+    return text;
+  };
+  JobRun review = as("review", ended("succeeded", Place::kUnknown, "needs_review"));
+  review.facts.change = "refs/heads/tax";
+  review.facts.bugs = "a b c ";
+  review.dismissed = {"c"};
+  runs = {review};
+  EXPECT_EQ(row(), "r1|r1|needs_you|2 bugs, 1 dismissed|");
+  for (const char* key : {"a", "b"}) {
+    runs.push_back(ended("succeeded", Place::kWaits));
+    runs.back().facts.fixes = "r1";
+    runs.back().facts.fixed_key = key;
+  }
+  EXPECT_EQ(row(), "r1|r2|ready|fix ready|");
+  EXPECT_EQ(row("r3"), "r1|r3|ready|fix ready|");
+  runs[1].place = Place::kApplied;
+  runs[2].place = Place::kGone;
+  EXPECT_EQ(row(), "r1|r1|needs_you|1 bug, 1 fixed, 1 dismissed|");
+  review.facts.bugs.clear();
+  review.facts.outcome = "checked";
+  runs.push_back(review);
+  EXPECT_EQ(row(), "r1|r4|done|checked|");
+  review.facts.base = "later";
+  runs.push_back(review);
+  EXPECT_EQ(row(), "r5|r5|done|checked|");
 }
 
 TEST(JobStatus, AJobCostsWhatAllItsRunsCost) {

@@ -16,7 +16,7 @@ std::vector<Command> list_all_commands() {
        why_command(),    logs_command(),      trace_command(),     status_command(), alerts_command(),
        graph_command(),  approvals_command(), questions_command(), answer_command(), tell_command(),
        attach_command(), approve_command(),   reject_command()},
-      {jobs_command(), review_command(), apply_command()},
+      {jobs_command(), review_command(), apply_command(), diff_command(), discard_command(), undo_command()},
       goal_commands(),
       auth_commands(),
       audit_commands(),

@@ -9,6 +9,9 @@ namespace ez::cli {
 [[nodiscard]] Command down_command();
 [[nodiscard]] Command do_command();
 [[nodiscard]] Command apply_command();
+[[nodiscard]] Command diff_command();
+[[nodiscard]] Command discard_command();
+[[nodiscard]] Command undo_command();
 [[nodiscard]] Command jobs_command();
 [[nodiscard]] Command review_command();
 [[nodiscard]] Command goal_start_command();

@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include <deque>
+#include <future>
 #include <sstream>
 
 #include "base/clock.h"
@@ -36,7 +37,7 @@ Result<std::vector<JobRow>> jobs_of_repository(const Session& session, const Arg
     for (JobRow& job : jobs) {
       if (has_server || job.status != "working") continue;
       job.status = "needs_you";
-      job.detail = "its server was stopped; `ez follow " + job.run + "` goes on";
+      job.note = "its server was stopped; `ez follow " + job.run + "` goes on";
     }
     return jobs;
   }
@@ -54,7 +55,7 @@ class JobScreen {
     while (true) {
       refresh();
       EZ_ASSIGN(const std::optional<JobWish> wish, wait_for_wish());
-      if (!wish || wish->kind == JobWish::Kind::kQuit) return kExitOk;
+      if (!wish || wish->kind == JobWish::Kind::kQuit) return finish_applies();
       // Each has a session of its own, so that a server which it starts is ended or kept as by a command.
       Session acting(session_.ports, session_.out, session_.err);
       acting.when_idle = WhenIdle::kRead;
@@ -101,8 +102,9 @@ class JobScreen {
         keys_.pop_front();
         if (std::optional<JobWish> wish = board_.press(key)) return wish;
       }
+      go_on_applying();
       draw();
-      const auto keys = screen_->wait_for_keys(signals, kJobRefresh);
+      const auto keys = screen_->wait_for_keys(signals, applies_.empty() ? kJobRefresh : kJobRefresh / 10);
       if (!keys) return std::optional<JobWish>();
       keys_.assign(keys->begin(), keys->end());
       if (keys_.empty() && is_refresh_due()) refresh();
@@ -118,15 +120,61 @@ class JobScreen {
   Result<std::string> carry_out(Session& acting, const JobWish& wish) {
     using enum JobWish::Kind;
     if (wish.kind == kStart || wish.kind == kSendBack) return hand_to_agent(wish);
-    if (wish.kind == kDiscard) return discard(acting, wish.job);
-    leave_screen();
     if (wish.kind == kOpen) return open(acting, wish.job);
+    acting.when_idle = WhenIdle::kStart;
+    EZ_ASSIGN(const auto api, acting.connect(given_));
+    if (wish.kind == kDiscard) return discard_job(*api, wish.job);
+    if (wish.kind == kApply && wish.job.drops_lines) {  // it shows them, and asks
+      leave_screen();
+      EZ_ASSIGN(const AppliedRuns applied,
+                apply_runs(acting, given_, applying_of(given_, top_), {wish.job.run}));
+      return applied.text;
+    }
+    acting.keep_started();
+    const auto is_same = [&](const JobWish& one) {
+      return one.kind == wish.kind && one.job.id == wish.job.id;
+    };
+    if (std::ranges::none_of(applies_, is_same)) applies_.push_back(wish);
+    return std::string(wish.kind == kUndo ? "Undoing" : "Applying");
+  }
+
+  // On a thread of its own, so that the list stays.
+  [[nodiscard]] std::string apply(const JobWish& wish) const {
+    std::ostringstream said;
+    Session session(session_.ports, said, said);
+    session.when_idle = WhenIdle::kStart;
+    Arguments arguments = given_;
+    for (const char* flag : {"plain", "unattended"}) arguments.add(flag, "");
+    if (wish.kind == JobWish::Kind::kUndo) {
+      arguments.add("RUN", wish.job.run);
+      const Result<int> undone = undo_command().run(session, arguments);
+      return undone.ok() ? said.str() : problem_text(undone.error());
+    }
     const jobs::Applying applying = applying_of(given_, top_);
-    EZ_ASSIGN(const AppliedRuns applied, wish.kind == kApplyAll
-                                             ? apply_ready_jobs(acting, given_, applying)
-                                             : apply_runs(acting, given_, applying, {wish.job.run}));
-    acting.out << applied.text << std::flush;
-    return applied.text;
+    const Result<AppliedRuns> applied = wish.kind == JobWish::Kind::kApplyAll
+                                            ? apply_ready_jobs(session, arguments, applying)
+                                            : apply_runs(session, arguments, applying, {wish.job.run});
+    return applied.ok() ? applied->text : wish.job.id + " " + problem_text(applied.error());
+  }
+
+  void go_on_applying() {
+    if (applying_.valid() && applying_.wait_for(std::chrono::seconds(0)) == std::future_status::ready) {
+      applies_.pop_front();
+      applied_ += applying_.get() + "\n";
+      refresh();
+      board_.say(applies_.empty() ? std::exchange(applied_, "") : applied_);
+    }
+    if (!applying_.valid() && !applies_.empty())
+      applying_ = std::async(std::launch::async, &JobScreen::apply, this, applies_.front());
+  }
+
+  int finish_applies() {
+    leave_screen();
+    for (const JobWish& wish : applies_) {
+      session_.out << "Waiting for the apply; Ctrl-C leaves it." << std::endl;
+      session_.out << indented_lines(applying_.valid() ? applying_.get() : apply(wish), "");
+    }
+    return kExitOk;
   }
 
   Result<std::string> hand_to_agent(const JobWish& wish) {
@@ -149,47 +197,23 @@ class JobScreen {
     return message;
   }
 
-  Result<std::string> discard(Session& acting, const JobRow& job) {
-    acting.when_idle = WhenIdle::kStart;
-    EZ_ASSIGN(const auto api, acting.connect(given_));
-    std::string head;
-    for (const std::string& run : job.runs) {
-      EZ_ASSIGN(const Value view, api->get(run_target(run, "?tasks=false")));
-      if (!is_over(view.string_or("state", ""))) {
-        EZ_TRY(api->post(run_target(run, "/cancel"), Value::Map{}));
-        return run + " is cancelled.";
-      }
-    }
-    for (const std::string& run : job.runs) {
-      const auto gone = api->post(run_target(run, "/discard"), Value::Map{});
-      if (gone.ok()) head = gone->string_or("commit", "");
-      if (!gone.ok() && run == job.run && job.status == "ready") return gone.error();
-    }
-    return "Discarded." +
-           (head.empty() ? "" : " `git branch NAME " + head.substr(0, 12) + "` brings the work back.");
-  }
-
   Result<std::string> open(Session& acting, const JobRow& job) {
+    leave_screen();
     Arguments arguments = given_;
     arguments.add("RUN", job.run);
-    const bool is_live = job.outcome.empty() && job.is_open() && job.detail != "needs review";
-    if (is_live) {
+    if (job.offers("cancel") && job.is_open() && job.detail != "needs review") {
       EZ_TRY(follow_command().run(acting, arguments));
-      return std::string();
+      // Once it has ended, its result comes before the list.
+      EZ_ASSIGN(const auto api, acting.connect(given_));
+      if (job_row_of(*api, job.run).offers("cancel")) return std::string();
     }
-    // A review without files is text, which the list would cover at once.
-    EZ_ASSIGN(const bool has_files, has_review_screen(acting, arguments, job.run));
-    EZ_TRY(has_files ? show_review(acting, arguments, job.run) : follow_command().run(acting, arguments));
-    if (!has_files) wait_for_enter(acting);
-    return std::string();
-  }
-
-  static void wait_for_enter(Session& acting) {
-    acting.out << "\nEnter goes back to the jobs." << std::endl;
-    discard_typed_input();
-    char typed = 0;
-    while (::read(STDIN_FILENO, &typed, 1) == 1 && typed != '\n') {
-    }
+    std::string said;
+    EZ_TRY(
+        show_review(acting, arguments, job.review.empty() ? job.run : job.review, [&](const JobWish& wish) {
+          const Result<std::string> done = carry_out(acting, wish);
+          said = done.ok() ? *done : problem_text(done.error());
+        }));
+    return said;
   }
 
   Session& session_;
@@ -200,6 +224,9 @@ class JobScreen {
   std::deque<KeyPress> keys_;  // typed ahead
   std::int64_t refreshed_ms_ = 0;
   bool had_server_ = false;
+  std::deque<JobWish> applies_;  // and undos; the first is under way
+  std::string applied_;          // what those before them have said
+  std::future<std::string> applying_;
 };
 
 Result<int> run_jobs(Session& session, const Arguments& given) {
@@ -219,8 +246,8 @@ Result<int> run_jobs(Session& session, const Arguments& given) {
   for (const JobRow& job : jobs) {
     const Value cost = Value::Map{{"cost_microusd", job.cost_microusd},
                                   {"subscription_microusd", job.subscription_microusd}};
-    rows.push_back({printable(job.run), job.status_text(), cost_cell(cost),
-                    clipped(printable(job.label()), 50), clipped(printable(job.detail), 60)});
+    rows.push_back({printable(job.id), job.status_text(), cost_cell(cost),
+                    clipped(printable(job.label()), 50), clipped(printable(job.note), 100)});
   }
   session.out << (jobs.empty() ? "This repository has no jobs; `ez do SENTENCE` starts one.\n"
                                : table_text(rows));

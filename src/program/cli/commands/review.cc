@@ -93,7 +93,7 @@ Result<int> decide_finding(Session& session, const Arguments& given, const Revie
                        ? ""
                        : "`ez review " + review.run + "` shows how to accept the work or send it back.");
     }
-    if (option == "fix") return fix_finding(session, given, finding);
+    if (option == "fix") return fix_finding(session, given, review, finding);
     EZ_TRY(dismiss_finding(session, given, review, finding, option == "dismiss"));
     return kExitOk;
   }
@@ -137,6 +137,15 @@ Result<int> run_review(Session& session, const Arguments& given) {
       session.err << "note: " << name << " is taken as a run; heads/" << name << " is the branch\n";
     EZ_ASSIGN(const auto api, session.connect(given));
     EZ_TRY(load(*api, name));
+    // To a person, the name of a job means its newest work. Programs get the run that they name.
+    const JobRow job = read_job_row(member_at(view, "job"));
+    const std::string& newest = job.review.empty() ? job.run : job.review;
+    if (job.id == name && newest != name && !given.has("json") && !given.has("sarif") &&
+        !given.has("report") && (job.kind == "change" || has_keyboard())) {
+      EZ_TRY(load(*api, newest));
+    } else if (!newest.empty() && newest != name && !given.has("json")) {
+      session.err << "note: `ez review " << printable(newest) << "` shows the newest run of this job\n";
+    }
   } else {
     EZ_ASSIGN(const int ended, review_change(session, given, load));
     if (ended != kExitOk) return ended;

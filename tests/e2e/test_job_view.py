@@ -1,0 +1,72 @@
+"""A job keeps its name, request, findings and newest work, and its row says what matters."""
+import json
+
+from harness import EZ, git, make_repository
+from terminal import Terminal
+from test_do import KEYS
+from test_do_follow_up import JobCase
+from test_review_findings import FAULTY, FindingsCase
+
+
+def rows(case):
+    return {job["id"]: (job["status"], job["note"]) for job in json.loads(case.ez("jobs", "--json"))["items"]}
+
+
+def in_terminal(case, *arguments):
+    terminal = Terminal([EZ, *arguments], cwd=case.repository, env={
+        "EZ_DATA": str(case.box.data), "HOME": str(case.box.root / "home"), "PATH": "/usr/bin:/bin", **dict.fromkeys(KEYS, "")})
+    case.addCleanup(terminal.close)
+    return terminal
+
+
+class ChangeTest(JobCase):
+    def test_its_first_name_means_all_of_it(self):
+        self.ez("do", "Add a rate by: echo RATE = 50 > rate.py; echo Not done: refunds.")
+        terminal = in_terminal(self, "do", "--run", "r1", "Lower it by: echo RATE = 5 > rate.py")
+        ending = terminal.wait_for("ez discard r1")
+        self.assertRegex(ending, r"(?s)r1 Add a rate.*: checked .*\n1 test passes\..*Not done: refunds.*You: Lower it.*\+RATE = 5\n.*ez apply r1")
+        self.assertEqual(terminal.wait(), 0)
+        self.assertRegex(self.ez("review", "r1"), r"(?s)^r1 Add a rate.*Not done: refunds.*You: Lower it")
+        self.assertEqual(json.loads(self.ez("review", "r1", "--json"))["run"], "r1")
+        self.assertIn("+RATE = 5\n", self.ez("diff", "r1"))
+        self.assertIn("ez undo r1", self.ez("discard", "r1"))
+        self.assertEqual((git(self.repository, "branch", "--list", "ez/r?"), rows(self)), ("", {"r1": ("discarded", "discarded")}))
+        self.ez("undo", "r1")
+        self.ez("apply", "r1")
+        self.assertEqual((self.repository / "rate.py").read_text(), "RATE = 5\n")
+        self.assertIn("r1 is applied", self.ez("discard", "r1", status=3))
+        self.ez("undo")
+        self.assertEqual(rows(self), {"r1": ("ready", "checked")})
+        home, self.repository = self.repository, make_repository(self.box.root / "other")
+        for command in "review", "diff", "show":
+            self.assertIn(f"r1 is a job of {home}, not of this repository", self.ez(command, "r1"))
+
+    def test_rows_tell_conflicts_and_questions_and_can_be_cleared(self):
+        self.commit({"rate.py": "RATE = 1\n"})
+        self.ez("do", "Two by: echo RATE = 2 > rate.py")
+        self.ez("do", "Three by: echo RATE = 3 > rate.py")
+        self.ez("do", "Ask by: echo Which version?; echo EZ-OUTCOME: blocked; exit", status=1)
+        self.assertEqual(rows(self), {"r1": ("ready", "checked"), "r2": ("ready", "conflicts with r1"), "r3": ("needs_you", '"Which version?"')})
+        self.ez("apply", "r1")
+        self.ez("discard", "r3")
+        self.assertEqual(rows(self), {"r1": ("applied", "applied"), "r2": ("ready", "conflicts with your branch"), "r3": ("discarded", "discarded")})
+
+
+class OwnChangeTest(FindingsCase):
+    def test_a_review_its_fix_and_the_next_review_are_one_row(self):
+        self.hire_critic()
+        self.commit({"shop.py": FAULTY})
+        self.ez("review", "--reviewer", "critic", status=1)
+        self.assertEqual(rows(self), {"r1": ("needs_you", "1 bug")})
+        self.ez("review", "r1", "--dismiss", "1")
+        self.assertEqual(rows(self), {"r1": ("done", "1 dismissed")})
+        self.ez("review", "r1", "--restore", "1")
+        self.ez("review", "r1", "--fix", "1", "--reviewer", "fixer")
+        self.assertEqual(rows(self), {"r1": ("ready", "fix ready")})
+        terminal = in_terminal(self, "review", "r1")
+        self.assertRegex(terminal.wait_for("[a]pply fix"), r"(?s): 1 bug .*3 tests pass.*before +0\n +now +ZeroDivisionError.*fix ready, \+3 -1")
+        terminal.press("a")
+        terminal.wait()
+        self.assertEqual(rows(self), {"r1": ("applied", "1 fixed")})
+        self.ez("review", "--reviewer", "critic")
+        self.assertEqual(rows(self), {"r1": ("done", "checked")})
