@@ -79,7 +79,7 @@ class Applies(ShopCase):
         self.assertIn(words, self.task("check")["error"]["message"])
         self.assertIn(words, " ".join(one["text"] for one in run["verdict"]["findings"] if one["kind"] == "check_failed"))
 
-    def test_a_green_merge_runs_the_suite_once(self):
+    def test_a_green_merge_has_no_trials_of_its_tests(self):
         self.assertEqual(self.check(FIXES_TAX, ADDS_FEE)["verdict"]["outcome"], "checked")
         self.assertEqual([one["tree"] for one in self.task("check")["evidence"]["runs"]], ["work"])
 

@@ -3,9 +3,7 @@
 #include <algorithm>
 
 #include "base/sha256.h"
-#include "checks/compare/added_tests.h"
 #include "checks/judge/kept_tests.h"
-#include "checks/results/test_comparison.h"
 
 namespace ez::agents {
 
@@ -39,40 +37,8 @@ bool AcceptedWork::has_fixed_check() {
   });
 }
 
-// Not if nothing is skipped, no side has changed earlier tests or their settings, and all new tests have run.
-bool AcceptedWork::may_have_lost_tests(const checks::CheckRun& merged) const {
-  if (!merged.lists_all_tests() || merged.tests->ran_none() ||
-      merged.tests->count(checks::TestOutcome::kSkipped) > 0)
-    return true;
-  std::set<std::pair<std::string, std::string>> sides;
-  for (const std::string& work : subject_.works) {
-    const std::string start = start_of(work);
-    sides.emplace(start, work);
-    sides.emplace(start, subject_.base);
-  }
-  const auto is_setting = [](const checks::WorkFile& file) {
-    return file.guarded && file.role != checks::FileRole::kTest;
-  };
-  const auto has_run = [&](const std::string& title) {
-    return std::ranges::any_of(merged.tests->tests, [&](const checks::TestResult& test) {
-      return checks::names_test(title, test) && checks::may_share_file(title, test);
-    });
-  };
-  const checks::ProtectedPaths paths = checks::protected_paths_of(job_.item);
-  // In a file that two sides have written to, a definition of one may hide tests of the other.
-  std::set<std::string> test_files;
-  const auto is_shared = [&](const checks::WorkFile& file) {
-    return file.role == checks::FileRole::kTest && !test_files.insert(file.path).second;
-  };
-  return std::ranges::any_of(sides, [&](const auto& side) {
-    const auto changes = checks::WorkChanges::read(git_, paths, side.first, side.second);
-    return !changes.ok() || !changes->test_edits().empty() || !changes->paths(is_setting).empty() ||
-           !changes->paths(is_shared).empty() || !std::ranges::all_of(changes->tests().added, has_run);
-  });
-}
-
 void AcceptedWork::demand_kept_tests(checks::JudgedWork& merged) const {
-  if (merged.failure || !may_have_lost_tests(merged.work)) return;
+  if (merged.failure) return;
   const std::string& script = job_.item.verify;
   Value judged;
   for (const std::string& work : subject_.works)

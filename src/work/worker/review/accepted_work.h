@@ -1,5 +1,5 @@
 // What a change has to keep of the accepted jobs in it. A comparison with the base cannot tell that: a test
-// that a job has fixed would count as an old failure. Earlier trees run only when something calls for it.
+// that a job has fixed would count as an old failure.
 //
 // Threads: one at a time.
 #pragma once
@@ -27,7 +27,6 @@ class AcceptedWork {
  private:
   [[nodiscard]] const checks::CheckRun& run_on(const std::string& commit);
   [[nodiscard]] std::string start_of(const std::string& work) const;
-  [[nodiscard]] bool may_have_lost_tests(const checks::CheckRun& merged) const;
 
   const Job& job_;
   const Git& git_;
