@@ -9,6 +9,7 @@
 #include "core/conversation.h"
 #include "core/held_work.h"
 #include "core/run_digest.h"
+#include "core/unread_messages.h"
 #include "core/verdict_view.h"
 #include "orchestration/applied_check.h"
 #include "orchestration/job_workflow.h"
@@ -102,6 +103,8 @@ orchestration::JobFacts job_facts(const Run& run) {
   }
   const Value verdict = Verdicts(run).of_run();
   add_job_findings(verdict, facts);
+  if (facts.kind == "change" && run.state == RunState::kSucceeded && unread_messages(run) > 0)
+    facts.reason = "its author has not read your message; `ez retry " + to_text(run.id) + "` delivers it";
   facts.outcome = verdict.string_or("outcome", "");
   facts.headline = clipped(printable(verdict.string_or("headline", run.error.message)), kMaxJobHeadline);
   return facts;

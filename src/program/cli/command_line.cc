@@ -302,10 +302,9 @@ int run_command_line(const std::vector<std::string>& typed, const Ports& ports, 
       return print_error(session, needs_linux("`ez " + std::string(bound.command->path) + "`"), json);
     const Result<Arguments> collected = collect(bound);
     if (!collected.ok()) return print_error(session, collected.error(), json);
-    const Arguments& arguments = *collected;
+    Arguments arguments = *collected;
     session.when_idle = bound.command->when_idle;
-    if (const std::string note = job_of_elsewhere(session, arguments); !note.empty())
-      err << "note: " << note << std::endl;
+    heed_job_name(session, bound.command->path, arguments);
     const Result<int> status = bound.command->run(session, arguments);
     session.end_started(arguments);
     out.flush();

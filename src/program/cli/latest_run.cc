@@ -7,6 +7,7 @@
 
 #include "base/ids.h"
 #include "base/value_members.h"
+#include "cli/job_rows.h"
 #include "cli/repository.h"
 #include "cli/text.h"
 #include "config/repository_source.h"
@@ -64,23 +65,32 @@ Result<Value> latest_run(Api& api, const RunTest& wanted) {
                "Name one; `ez ps --all` lists them.");
 }
 
-std::string job_of_elsewhere(const Session& session, const Arguments& arguments) {
+void heed_job_name(const Session& session, std::string_view command, Arguments& arguments) {
+  constexpr std::string_view kActing[] = {"follow", "cancel", "pr", "answer", "tell", "approve", "reject"};
+  constexpr std::string_view kOfOneRun[] = {"logs", "cost", "retry", "preview", "proof", "test"};
   const std::string name = arguments.text("RUN", arguments.text("run", arguments.text("CHANGE")));
   const std::string top = parse_run_id(name) && !arguments.has("server") ? repository_of(".") : "";
-  if (top.empty()) return "";
+  if (top.empty()) return;
   std::ostringstream unprinted;  // the command says what is wrong with its server
   Session reader(session.ports, unprinted, unprinted);
   reader.when_idle = WhenIdle::kRead;
   const auto api = reader.connect(arguments);
   const Result<Value> run = api.ok() ? (*api)->get(run_target(name, "?tasks=false")) : api.error();
-  if (!run.ok() || (run->find("job") == nullptr && !member_at(*run, "goal").is_map())) return "";
-  const std::string_view repository = run->string_or("repository", top);
-  if (repository == top) return "";
-  const std::set<std::string> here = identities_of_clone(top);
-  if (std::ranges::any_of(repository_identities(repository),
-                          [&](const auto& one) { return here.contains(one); }))
-    return "";
-  return name + " is a job of " + printable(repository) + ", not of this repository.";
+  if (!run.ok() || (run->find("job") == nullptr && !member_at(*run, "goal").is_map())) return;
+  if (const std::string_view repository = run->string_or("repository", top); repository != top) {
+    const std::set<std::string> here = identities_of_clone(top);
+    if (std::ranges::none_of(repository_identities(repository),
+                             [&](const auto& one) { return here.contains(one); }))
+      session.err << "note: " << name << " is a job of " << printable(repository)
+                  << ", not of this repository\n";
+  }
+  const bool acts = std::ranges::count(kActing, command) > 0;
+  if (arguments.has("json") || (!acts && std::ranges::count(kOfOneRun, command) == 0)) return;
+  const JobRow job = job_row_of(**api, name);
+  if (job.kind != "change" || job.id != name || job.run == name) return;
+  if (acts) arguments.add("RUN", job.run);
+  if (command != "follow")
+    session.err << "note: the newest run of this job is " << printable(job.run) << "\n";
 }
 
 Result<Arguments> with_latest_run(Session& session, Arguments arguments, std::string_view operand,

@@ -17,8 +17,9 @@ using RunTest = std::function<bool(const Value& summary)>;
 [[nodiscard]] Result<Arguments> with_latest_run(Session& session, Arguments arguments,
                                                 std::string_view operand = "RUN", const RunTest& wanted = {});
 
-// A sentence, if the arguments name no server, and a job of another repository than the one here.
-[[nodiscard]] std::string job_of_elsewhere(const Session& session, const Arguments& arguments);
+// Before a command that names a run and no server. Says so on standard error if that is a job of another
+// repository, or one that has gone on in a later run. Commands that act on a job get its newest run.
+void heed_job_name(const Session& session, std::string_view command, Arguments& arguments);
 
 inline constexpr OperandSpec kRunOrLatest{"RUN", "the run, for example r12 (this repository's latest)",
                                           false};

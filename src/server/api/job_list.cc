@@ -5,6 +5,7 @@
 #include <map>
 
 #include "api/changes.h"
+#include "api/job_progress.h"
 #include "base/future.h"
 #include "base/json.h"
 #include "base/value_members.h"
@@ -112,6 +113,7 @@ class JobList {
     jobs::JobRun one{
         "", std::string(to_text(run.state)), "", run.created_ms, run.finished_ms, run.cost_microusd};
     one.facts = core::job_facts(run);
+    one.progress = progress_of(services_, run);
     add(run.id, std::move(one), core::run_digest(run));
   }
 

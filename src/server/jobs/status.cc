@@ -62,6 +62,8 @@ Standing standing_of_round(const JobRun& run) {
     return {"done", facts.headline, &run, outcome_words(run)};
   if (!facts.question.empty() && can_be_settled(run))
     return {"needs_you", facts.headline, &run, why_or(run, "")};
+  if (run.state == "succeeded" && !facts.reason.empty() && run.place != Place::kGone && can_be_settled(run))
+    return {"needs_you", facts.reason, &run, facts.reason};
   const bool is_part = facts.kind == "change" && facts.outcome == "partly_checked";
   if ((run.state != "succeeded" && !is_part) || facts.outcome == "failed" || facts.outcome == "needs_review")
     return {"failed", facts.headline, &run, why_or(run, facts.headline)};

@@ -66,6 +66,12 @@ TEST(JobStatus, FollowsFromItsRunsAndTheRepository) {
   for (const auto& [runs, wanted] : cases) EXPECT_EQ(standing_of(runs), wanted);
 }
 
+TEST(JobStatus, AnUnreadMessageKeepsItFromBeingReady) {
+  JobRun run = ended("succeeded", Place::kWaits);
+  run.facts.reason = "its author has not read your message";
+  EXPECT_EQ(standing_of({run}), "r1 needs_you");
+}
+
 TEST(JobStatus, ABlockedAgentAsksAndCanBeCleared) {
   JobRun blocked = ended("failed", Place::kUnknown, "blocked");
   blocked.facts.question = "Which version?";

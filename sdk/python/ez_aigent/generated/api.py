@@ -671,6 +671,10 @@ class Api:
         """Ask a query of a run."""
         return cast("T.QueryAnswer", self._transport.call("GET", f"/v1/runs/{segment(run)}/queries/{segment(name)}", query={"namespace": namespace}, repeatable=repeatable))
 
+    def reply_to_job(self, run: str, body: T.ReplyToJobBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ReplyToJobAnswer:
+        """Send a message to the author of a job."""
+        return cast("T.ReplyToJobAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/reply", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def resume_run(self, run: str, body: T.ResumeRunBody | None = None, *, namespace: str | None = None, repeatable: bool = False) -> T.Run:
         """Resume a paused run."""
         return cast("T.Run", self._transport.call("POST", f"/v1/runs/{segment(run)}/resume", body, query={"namespace": namespace}, repeatable=repeatable))
@@ -975,6 +979,10 @@ class Api:
         """Claim the preview of a lease."""
         return cast("None", self._transport.call("POST", "/v1/work/preview", query={"namespace": namespace}, repeatable=repeatable))
 
+    def report_progress(self, body: T.ReportProgressBody, *, namespace: str | None = None, repeatable: bool = False) -> dict[str, Any]:
+        """Report what the author of a job is doing."""
+        return cast("dict[str, Any]", self._transport.call("POST", "/v1/work/progress", body, query={"namespace": namespace}, repeatable=repeatable))
+
     def locate_repository(self, *, namespace: str | None = None, repeatable: bool = False) -> T.RepositoryState:
         """Find the repository of a lease."""
         return cast("T.RepositoryState", self._transport.call("GET", "/v1/work/repository", query={"namespace": namespace}, repeatable=repeatable))
@@ -1002,6 +1010,10 @@ class Api:
     def land_repository_merge(self, body: T.LandRepositoryMergeBody, *, namespace: str | None = None, repeatable: bool = False) -> T.LandRepositoryMergeAnswer:
         """Move the run's branch to a merge that has passed its check."""
         return cast("T.LandRepositoryMergeAnswer", self._transport.call("POST", "/v1/work/repository/merge", body, query={"namespace": namespace}, repeatable=repeatable))
+
+    def receive_objects(self, body: bytes, *, namespace: str | None = None, repeatable: bool = False) -> dict[str, Any]:
+        """Store the commit of a draft."""
+        return cast("dict[str, Any]", self._transport.call("POST", "/v1/work/repository/objects", body, query={"namespace": namespace}, repeatable=repeatable))
 
     def show_repository_parts(self, *, namespace: str | None = None, repeatable: bool = False) -> None:
         """Bring a merge into each repository of its run."""

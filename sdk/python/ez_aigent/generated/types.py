@@ -781,7 +781,10 @@ DiscardDeadLettersBody = TypedDict("DiscardDeadLettersBody", {
     "reason": NotRequired["str"],
     "topic": NotRequired["str"],
 })
-DiscardRunBody: TypeAlias = "dict[str, Any]"
+DiscardRunBody = TypedDict("DiscardRunBody", {
+    "job": NotRequired["bool"],
+    "restore": NotRequired["bool"],
+})
 DismissFindingAnswer = TypedDict("DismissFindingAnswer", {
     "dismissed": "bool",
     "key": "str",
@@ -1498,20 +1501,50 @@ InviteWorkerBody = TypedDict("InviteWorkerBody", {
     "ttl_s": NotRequired["int"],
 })
 Job = TypedDict("Job", {
+    "actions": NotRequired["list[str]"],
+    "added": NotRequired["int"],
+    "apply": NotRequired["ApplyState"],
     "changed_at": "str",
     "checks": "list[str]",
+    "conflicts": NotRequired["list[str]"],
     "cost_microusd": "int",
     "created_at": "str",
     "detail": "str",
     "id": "str",
     "kind": "str",
+    "note": NotRequired["str"],
     "outcome": "str | None",
+    "progress": NotRequired["JobProgress"],
+    "question": NotRequired["str"],
+    "removed": NotRequired["int"],
     "repository": "str",
+    "review": NotRequired["str"],
     "run": "str",
     "runs": "list[str]",
     "status": "str",
     "subscription_microusd": "int",
     "title": "str | None",
+    "today_microusd": NotRequired["int"],
+    "work": NotRequired["str"],
+})
+JobProgress_Draft_1 = TypedDict("JobProgress_Draft_1", {
+    "added": NotRequired["int"],
+    "files": NotRequired["int"],
+    "removed": NotRequired["int"],
+})
+JobProgress_Steps_Item = TypedDict("JobProgress_Steps_Item", {
+    "name": "Literal['Written', 'Tests', 'Reviewer']",
+    "since": "str | None",
+    "state": "Literal['waiting', 'running', 'done', 'failed']",
+    "text": "str",
+})
+JobProgress = TypedDict("JobProgress", {
+    "agent": "str",
+    "doing": "str",
+    "draft": "JobProgress_Draft_1 | None",
+    "phase": "Literal['queued', 'preparing', 'writing', 'fixing', 'testing', 'reviewing', 'merging']",
+    "steps": "list[JobProgress_Steps_Item]",
+    "unread_messages": "int",
 })
 JoinWorkerAnswer = TypedDict("JoinWorkerAnswer", {
     "certificate": "str",
@@ -2293,6 +2326,29 @@ RenewWorkerAnswer = TypedDict("RenewWorkerAnswer", {
 RenewWorkerBody = TypedDict("RenewWorkerBody", {
     "public_key": "str",
 })
+ReplyToJobAnswer = TypedDict("ReplyToJobAnswer", {
+    "continues": NotRequired["str"],
+    "notes": "list[str]",
+    "run": "str",
+    "taken_as": "Literal['message', 'answer', 'follow_up']",
+})
+ReplyToJobBody_Files_Item = TypedDict("ReplyToJobBody_Files_Item", {
+    "name": "str",
+    "sha256": "str",
+})
+ReplyToJobBody = TypedDict("ReplyToJobBody", {
+    "agent": NotRequired["str"],
+    "answers": NotRequired["bool"],
+    "checkout": NotRequired["str"],
+    "cost_budget": NotRequired["float"],
+    "deadline": NotRequired["str"],
+    "files": NotRequired["list[ReplyToJobBody_Files_Item]"],
+    "network": NotRequired["list[str]"],
+    "optimizer": NotRequired["str"],
+    "task": NotRequired["str"],
+    "text": "str",
+    "usual_budget": NotRequired["bool"],
+})
 ReportAttemptChangesAnswer = TypedDict("ReportAttemptChangesAnswer", {
     "items": NotRequired["list[Overlap]"],
 })
@@ -2338,6 +2394,20 @@ ReportPoolsAnswer = TypedDict("ReportPoolsAnswer", {
 })
 ReportPoolsBody = TypedDict("ReportPoolsBody", {
     "pools": NotRequired["list[PoolReport]"],
+})
+ReportProgressBody = TypedDict("ReportProgressBody", {
+    "added": NotRequired["int"],
+    "base": NotRequired["str"],
+    "files": NotRequired["int"],
+    "head": NotRequired["str"],
+    "heard": NotRequired["int"],
+    "key": "str",
+    "listens": NotRequired["bool"],
+    "probes": NotRequired["int"],
+    "removed": NotRequired["int"],
+    "stage": "str",
+    "subject": NotRequired["str"],
+    "verb": NotRequired["str"],
 })
 ReportWorkerHealthAnswer = TypedDict("ReportWorkerHealthAnswer", {
     "kept_ms": "int",
@@ -2530,6 +2600,10 @@ Review_Includes_Item = TypedDict("Review_Includes_Item", {
     "head": "str",
     "tip": NotRequired["str | None"],
 })
+Review_Messages_Item = TypedDict("Review_Messages_Item", {
+    "from": NotRequired["str"],
+    "text": NotRequired["str"],
+})
 Review = TypedDict("Review", {
     "actions": "list[str]",
     "added": "int",
@@ -2538,18 +2612,24 @@ Review = TypedDict("Review", {
     "authors": "list[str]",
     "base": "str | None",
     "branch": "str | None",
+    "brief": NotRequired["list[str]"],
     "conflict_base": NotRequired["str | None"],
     "dismissed": NotRequired["list[str]"],
+    "draft": NotRequired["bool"],
     "files": "list[ReviewFile]",
     "finding_actions": NotRequired["list[Literal['fix', 'dismiss']]"],
     "findings": "list[VerdictFinding]",
     "head": "str | None",
+    "heading": NotRequired["str"],
     "headline": "str",
     "includes": NotRequired["list[Review_Includes_Item]"],
+    "job": NotRequired["Job"],
     "kind": "str",
     "markdown": NotRequired["str"],
+    "messages": NotRequired["list[Review_Messages_Item]"],
     "more_files": "int",
     "removed": "int",
+    "request": NotRequired["str"],
     "review_summary": "str",
     "run": "str",
     "since": "str | None",
@@ -2696,6 +2776,7 @@ Run = TypedDict("Run", {
     "issue": NotRequired["Run_Issue_1 | None"],
     "items": NotRequired["Run_Items"],
     "job": NotRequired["Run_Job"],
+    "job_progress": NotRequired["JobProgress | None"],
     "labels": NotRequired["Labels"],
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[Run_Migrations_Item]"],
@@ -2822,6 +2903,7 @@ RunFull = TypedDict("RunFull", {
     "issue": NotRequired["RunFull_Issue_1 | None"],
     "items": NotRequired["RunFull_Items"],
     "job": NotRequired["RunFull_Job"],
+    "job_progress": NotRequired["JobProgress | None"],
     "labels": NotRequired["Labels"],
     "merge_queue": NotRequired["MergeQueue | None"],
     "migrations": NotRequired["list[RunFull_Migrations_Item]"],

@@ -830,6 +830,11 @@ export class Api {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/queries/${segment(name)}`, { query, ...options });
   }
 
+  /** Send a message to the author of a job. */
+  replyToJob(run: string, body: T.ReplyToJobBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.ReplyToJobAnswer> {
+    return this.transport.call("POST", `/v1/runs/${segment(run)}/reply`, { body, query, ...options });
+  }
+
   /** Resume a paused run. */
   resumeRun(run: string, body: T.ResumeRunBody | undefined = undefined, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.Run> {
     return this.transport.call("POST", `/v1/runs/${segment(run)}/resume`, { body, query, ...options });
@@ -1210,6 +1215,11 @@ export class Api {
     return this.transport.call("POST", `/v1/work/preview`, { query, ...options });
   }
 
+  /** Report what the author of a job is doing. */
+  reportProgress(body: T.ReportProgressBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<Record<string, unknown>> {
+    return this.transport.call("POST", `/v1/work/progress`, { body, query, ...options });
+  }
+
   /** Find the repository of a lease. */
   locateRepository(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.RepositoryState> {
     return this.transport.call("GET", `/v1/work/repository`, { query, ...options });
@@ -1243,6 +1253,11 @@ export class Api {
   /** Move the run's branch to a merge that has passed its check. */
   landRepositoryMerge(body: T.LandRepositoryMergeBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.LandRepositoryMergeAnswer> {
     return this.transport.call("POST", `/v1/work/repository/merge`, { body, query, ...options });
+  }
+
+  /** Store the commit of a draft. */
+  receiveObjects(body: Uint8Array, query: { namespace?: string; } = {}, options?: CallOptions): Promise<Record<string, unknown>> {
+    return this.transport.call("POST", `/v1/work/repository/objects`, { body, query, ...options });
   }
 
   /** Bring a merge into each repository of its run. */

@@ -993,7 +993,12 @@ export type DiscardDeadLettersBody = {
   topic?: string;
 };
 
-export type DiscardRunBody = Record<string, unknown>;
+export type DiscardRunBody = {
+  /** All runs of its job, also those without a branch. */
+  job?: boolean;
+  /** Take that back. */
+  restore?: boolean;
+};
 
 export type DismissFindingAnswer = {
   dismissed: boolean;
@@ -1887,9 +1892,16 @@ export type InviteWorkerBody = {
 };
 
 export type Job = {
+  /** Those of apply, reply, cancel, discard, undo and restore that fit its state. */
+  actions?: Array<string>;
+  /** Lines of that work, for the newest 30 jobs that have some. */
+  added?: number;
+  apply?: ApplyState;
   changed_at: string;
   /** Runs that checked it together with a branch. */
   checks: Array<string>;
+  /** Files in which it conflicts with the checkout's branch or an earlier job. */
+  conflicts?: Array<string>;
   cost_microusd: number;
   created_at: string;
   /** Its verdict, or what it waits for. */
@@ -1898,9 +1910,17 @@ export type Job = {
   id: string;
   /** change, goal or review. */
   kind: string;
+  /** What matters most now, for its row. */
+  note?: string;
   /** Of the verdict, once `run` has ended. */
   outcome: string | null;
+  progress?: JobProgress;
+  /** What its agent asks, or why it cannot go on. */
+  question?: string;
+  removed?: number;
   repository: string;
+  /** Of the kind `review`: the newest review. `run` may be a fix. */
+  review?: string;
   /** The run to review, apply or continue. */
   run: string;
   /** With follow-ups and retries, the oldest first. */
@@ -1909,6 +1929,32 @@ export type Job = {
   status: string;
   subscription_microusd: number;
   title: string | null;
+  /** Of its runs that began since the server's midnight. */
+  today_microusd?: number;
+  /** The run whose work can be applied. */
+  work?: string;
+};
+
+export type JobProgress = {
+  /** The author's name for people; empty without one. */
+  agent: string;
+  /** One line for people. */
+  doing: string;
+  /** The size of the work that the run's review shows already. */
+  draft: {
+    added?: number;
+    files?: number;
+    removed?: number;
+  } | null;
+  phase: "queued" | "preparing" | "writing" | "fixing" | "testing" | "reviewing" | "merging";
+  /** Of the working author that is furthest behind. Reviews and goals have none. */
+  steps: Array<{
+    name: "Written" | "Tests" | "Reviewer";
+    since: string | null;
+    state: "waiting" | "running" | "done" | "failed";
+    text: string;
+  }>;
+  unread_messages: number;
 };
 
 export type JoinWorkerAnswer = {
@@ -2958,6 +3004,42 @@ export type RenewWorkerBody = {
   public_key: string;
 };
 
+export type ReplyToJobAnswer = {
+  /** Of a follow-up: the run before it. */
+  continues?: string;
+  /** For the person: earlier work that stays out, or conflicts. */
+  notes: Array<string>;
+  /** In which the job goes on. */
+  run: string;
+  taken_as: "message" | "answer" | "follow_up";
+};
+
+export type ReplyToJobBody = {
+  /** Another type, or type/model. It begins a new session. */
+  agent?: string;
+  /** False: an open question stays open, because the person has not seen it. */
+  answers?: boolean;
+  /** A working tree of the job's repository, on whose commit it goes on. Default: the branch on which the job began, or the one that has its work. */
+  checkout?: string;
+  /** Dollars for the new run. Default: as many as the earlier run was given. */
+  cost_budget?: number;
+  deadline?: string;
+  /** Stored artifacts, which the agent finds in /ez/files. */
+  files?: Array<{
+    name: string;
+    sha256: string;
+  }>;
+  /** More hosts for the agent, also in later follow-ups. Needs workflow.write, and is refused to MCP clients. */
+  network?: Array<string>;
+  optimizer?: string;
+  /** The one author that gets it. */
+  task?: string;
+  /** As an answer, the number of a choice stands for that choice. */
+  text: string;
+  /** A follow-up of a job without a budget gets $20. */
+  usual_budget?: boolean;
+};
+
 export type ReportAttemptChangesAnswer = {
   items?: Array<Overlap>;
 };
@@ -3007,6 +3089,29 @@ export type ReportPoolsAnswer = {
 
 export type ReportPoolsBody = {
   pools?: Array<PoolReport>;
+};
+
+export type ReportProgressBody = {
+  added?: number;
+  base?: string;
+  files?: number;
+  /** A commit on `base` with the work so far, which the server's repository has. */
+  head?: string;
+  /** Number of the last message that the agent has got. */
+  heard?: number;
+  /** workspace.key of the work item. */
+  key: string;
+  /** Report false before the attempt fetches its messages for the last time. */
+  listens?: boolean;
+  /** That the reviewer has tried. */
+  probes?: number;
+  removed?: number;
+  /** preparing, writing, fixing_tests, fixing_flags, fixing_findings, testing or reviewing. */
+  stage: string;
+  /** That call's command or file. */
+  subject?: string;
+  /** Of its latest tool call: Run, Read, Write, Edit, Search or List. */
+  verb?: string;
 };
 
 export type ReportWorkerHealthAnswer = {
@@ -3285,10 +3390,14 @@ export type Review = {
   base: string | null;
   /** Of the run, while it exists. */
   branch: string | null;
+  /** The verdict in plain sentences, without its findings. */
+  brief?: Array<string>;
   /** The commit on which the job began, if its agent has resolved a conflict since. */
   conflict_base?: string | null;
   /** Of the kind `review`: the keys of its findings that are dismissed by now. */
   dismissed?: Array<string>;
+  /** The job is still working, so `head` may change or fail its checks. */
+  draft?: boolean;
   /** In reading order. */
   files: Array<ReviewFile>;
   /** Of the kind `review`: what you may do with a finding that has a key. */
@@ -3296,6 +3405,8 @@ export type Review = {
   findings: Array<VerdictFinding>;
   /** Null: nothing was changed. */
   head: string | null;
+  /** How it stands, in a few words. */
+  heading?: string;
   headline: string;
   /** The job's earlier runs whose work is a part of it. */
   includes?: Array<{
@@ -3304,13 +3415,22 @@ export type Review = {
     /** A person's later commit on that run's branch. */
     tip?: string | null;
   }>;
+  job?: Job;
   /** job, goal, review or workflow. */
   kind: string;
   /** The verdict and its findings, as a forge gets them. */
   markdown?: string;
+  /** What was said since, the oldest first. */
+  messages?: Array<{
+    /** person or author. */
+    from?: string;
+    text?: string;
+  }>;
   /** Files that are not named here. */
   more_files: number;
   removed: number;
+  /** With which the job began. */
+  request?: string;
   /** What the reviewing agents say. */
   review_summary: string;
   run: string;
@@ -3318,7 +3438,7 @@ export type Review = {
   since: string | null;
   /** Of the run. */
   state: string;
-  /** What the authors say. */
+  /** What the authors say, in all runs of a job so far. */
   summary: string;
   title: string | null;
   verdict: Verdict | null;
@@ -3472,6 +3592,7 @@ export type Run = {
     /** change, review, apply, setup or preview. */
     kind?: string;
   };
+  job_progress?: JobProgress | null;
   labels?: Labels;
   /** Only where one run is asked for; null when none of its changes waits to land. */
   merge_queue?: MergeQueue | null;
