@@ -21,6 +21,20 @@ async function faults(path) {
   return wide > 0 ? [...wrong, `${path}: ${wide} px too wide`] : wrong;
 }
 
+// Of the page as it is now. EZ_CONSOLE_SHOTS names a folder for its screenshots.
+export async function checkAccess(name) {
+  const wrong = [];
+  const folder = process.env.EZ_CONSOLE_SHOTS;
+  await page.evaluate(axe);
+  for (const one of [...LOOKS].reverse()) {
+    await look(one);
+    await settled(page);
+    if (folder) await page.screenshot({ path: `${folder}/${name}-${one.join("-")}.png`, fullPage: true });
+    wrong.push(...await faults(name));
+  }
+  assert.deepEqual(wrong, []);
+}
+
 export function testAccess(places) {
   for (const [theme, width] of LOOKS) {
     test(`axe finds nothing, ${theme} and ${width} px wide`, async () => {

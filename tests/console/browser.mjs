@@ -19,14 +19,18 @@ function countRequests() {
   };
 }
 
-export async function open(options = {}) {
-  const browser = await chromium.launch({ executablePath: world.chromium, args: ["--no-sandbox", "--disable-gpu"] });
+export async function newContext(browser, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1360, height: 860 }, reducedMotion: "reduce", ...options });
   await context.grantPermissions(["clipboard-read", "clipboard-write", "notifications"]);
   await context.addInitScript(countRequests);
-  const page = await context.newPage();
   context.setDefaultTimeout(45_000); // only there to end a broken test
-  return { browser, context, page };
+  return context;
+}
+
+export async function open(options = {}) {
+  const browser = await chromium.launch({ executablePath: world.chromium, args: ["--no-sandbox", "--disable-gpu"] });
+  const context = await newContext(browser, options);
+  return { browser, context, page: await context.newPage() };
 }
 
 // Until the page has drawn all that it asked for.

@@ -45,7 +45,7 @@ test("a finding is one click from its lines, also in a viewed file and outside o
 test("a probe has both outputs, and the reviewer's text stays text", async () => {
   const [before, after] = await file("shop.py").locator("figure").allInnerTexts();
   assert.match(before, /passes\s+got 0/);
-  assert.match(after, /fails with status 1[^]*ZeroDivisionError/);
+  assert.match(after, /Now: fails[^]*ZeroDivisionError/);
   await see("**Bold** <img");
   assert.equal(await page.locator("main :is(img, script)").count(), 0);
 });
@@ -93,7 +93,7 @@ test("a finding of a person's review is dismissed, restored and handed to an age
   await confirm("Dismiss", "Dismiss", card);
   await see("dismissed", card);
   await confirm("Restore", "Restore", card);
-  await confirm("Fix", "Start the job", card);
-  await page.waitForURL((url) => !url.pathname.includes(`/${run}/`));
-  await see("Fix a finding of the review: behaviour changed");
+  await confirm("Fix", "Fix it", card);
+  await page.getByRole("link", { name: "See the fix" }).click();
+  await see("This fixes a finding");
 });

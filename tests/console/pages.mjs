@@ -102,7 +102,7 @@ test("a task is retried by another agent, which is told something while it works
   await page.getByRole("button", { name: "Tell" }).click();
   await page.getByLabel("Your words").fill("Keep the word.");
   await page.getByRole("dialog").getByRole("button", { name: "Tell" }).click();
-  await page.getByText("The agent of capitals is told").waitFor();
+  await page.getByText("The agent has your message").waitFor();
   assert.equal((await api("GET", `/v1/runs/${runs.clash}/tasks/capitals/conversation`)).items.at(-1).text, "Keep the word.");
 });
 

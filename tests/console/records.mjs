@@ -14,7 +14,7 @@ test("stored comments are seen by a colleague, and none is lost when they do not
   const viewer = await browser.newPage();
   await viewer.goto(`${world.url}/runs/${run}/changes#token=${key}`);
   await see("Write <b>one</b>.", viewer.locator("table.diff"));
-  await see("token:local", viewer.locator("table.diff"));
+  await see("the owner", viewer.locator("table.diff"));
   assert.equal(await viewer.getByText("Outdated.").count(), 1);
   assert.equal(await viewer.getByRole("button", { name: /Comment on line|Send count back|Delete the comment/ }).count(), 0);
   await viewer.close();

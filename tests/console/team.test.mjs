@@ -122,7 +122,8 @@ test("a sentence on Home starts work, and a refusal keeps it", async () => {
   await page.getByLabel("What should be done").fill("Export boards as CSV");
   const repository = page.getByLabel("Repository");
   assert.equal(await repository.inputValue(), world.repository);
-  assert.deepEqual(await page.getByLabel("Run as").locator("option").allInnerTexts(), ["change", "a goal"]);
+  assert.deepEqual(await page.getByLabel("Run as").locator("option").allInnerTexts(), ["a job", "a goal", "change"]);
+  await page.getByLabel("Run as").selectOption("change");
   await repository.fill("/no/such/place");
   await press("Start work");
   await see("/no/such/place", page.getByRole("alert"));

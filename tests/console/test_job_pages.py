@@ -1,4 +1,4 @@
-"""Finished jobs at the console. The tests are in jobs.test.mjs."""
+"""A day of jobs at the console, from an empty server on. The tests are in jobs.test.mjs."""
 import json
 import os
 import subprocess
@@ -8,26 +8,42 @@ from pathlib import Path
 from tools import node_packages
 from world import chromium
 
-from harness import Server  # isort: skip  (world puts its folder on the path)
+from harness import EZ, Server  # isort: skip  (world puts its folder on the path)
+from scripted_agents import answers  # isort: skip
 from test_do import DoCase  # isort: skip
+
+# It runs the last DO[...] of its prompt, and knows how to fix the reviewer's finding.
+AUTHOR = r"""
+if grep -q 'Fix a finding' "$0"; then
+  echo 'def mean(xs): return round(sum(xs) / len(xs)) if xs else 0' > mean.py
+  printf 'import unittest, mean\nclass T(unittest.TestCase):\n    def test_empty(self):\n        self.assertEqual(mean.mean([]), 0)\n' > test_mean.py
+fi
+eval "$(sed -n 's/.*DO\[\(.*\)\].*/\1/p' "$0" | tail -n1)"
+printf 'Change the shop\n\nNot done: refunds.\n'
+"""
+REVIEWER = answers({"summary": "I tried an empty list.", "probes": [
+    {"file": "mean.py", "line": 1, "claim": "An empty list fails.", "script": "python3 -BSc 'import mean; print(\"got\", mean.mean([]))'"}]})
+PASSWORD = "four plain words here"
 
 
 class Jobs(DoCase):
-    def test_a_job_has_one_status_on_every_page(self) -> None:
+    def test_jobs_are_started_steered_and_applied(self) -> None:
         packages = node_packages()  # skips early
         if chromium() is None:
             self.skipTest("Chromium is not installed")
-        self.commit({"shop/pay/card.py": "FEE = round(price * 3, 2)\n"})
-        server = Server(self.box.data, agents=1, extra=["--agent-types", "exec,mine"]).start()
+        self.commit({"pay/card.py": "FEE = round(price * 3, 2)\n", "mean.py": "def mean(xs): return sum(xs) / len(xs) if xs else 0\n"})
+        types = {name: {"runner": "cli", "models": [name], "limits": {"checks": 0}, "cli": {"events": "text", "command": ["bash", "-ec", script, "{prompt_file}"]}}
+                 for name, script in (("author", AUTHOR), ("other", REVIEWER))}
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": types}))
+        shared = self.box.root / "shared"
+        shared.mkdir()
+        server = Server(self.box.data, agents=3, extra=["--agent-types", "exec,author,other", "--show", str(shared)]).start()
         self.addCleanup(server.stop)
-        self.ez("do", "Raise the fee by: sed -i s/3/rate/ shop/pay/card.py; echo Fees > NEWS.md", "--agent", "mine")
-        (self.repository / "shop.py").write_text("TOTAL = 2\n")
-        self.ez("review", "--no-review", "-m", "Double the total", status=1)
-        told = {"url": server.url, "token": (self.box.data / "token").read_text().strip(), "packages": str(packages), "chromium": chromium()}
+        told = {"url": server.url, "token": (self.box.data / "token").read_text().strip(), "packages": str(packages), "chromium": chromium(),
+                "ez": EZ, "data": str(self.box.data), "folder": str(self.repository), "hold": str(shared / "hold"), "password": PASSWORD}
         done = subprocess.run(["node", "--test-reporter=spec", str(Path(__file__).with_name("jobs.test.mjs"))], stdin=subprocess.DEVNULL,
-                              env={**os.environ, "EZ_CONSOLE": json.dumps(told)}, timeout=300)
+                              env={**os.environ, "EZ_CONSOLE": json.dumps(told)}, timeout=900)
         self.assertEqual(done.returncode, 0, "the output above names the tests that failed")
-        self.assertIn("rate", (self.repository / "shop/pay/card.py").read_text())
 
 
 if __name__ == "__main__":

@@ -33,6 +33,11 @@ export interface ReviewFile extends FileChange {
 export interface Review {
   kind: string;
   verdict: Verdict | null;
+  heading: string;
+  brief: string[];
+  request?: string;
+  messages?: { from: string; text: string }[];
+  draft?: boolean;
   summary: string;
   review_summary: string;
   base: string | null;

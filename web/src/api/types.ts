@@ -67,6 +67,7 @@ export interface Run {
   pull_requests: PullRequest[];
   waiting_for_review: boolean;
   needs_review?: boolean;
+  job?: { kind: string };
   progress: { done: number; total: number };
   labels?: Record<string, string>;
   priority?: string;

@@ -63,5 +63,6 @@ export function webAddress(text: string): string | undefined {
 
 // "user:ada" and "forge:github:ada" as colleagues say them.
 export function person(principal: string): string {
+  if (principal === "token:local") return "the owner";
   return line(principal.replace(/^user:/, "").replace(/^forge:([^:]+):(.*)$/, "$2 ($1)"), 60);
 }

@@ -16,6 +16,7 @@ export const anyLive = (runs: Page<Run>): boolean => runs.items.some((run) => !i
 // How far a run is: its tasks by what became of them, or the requirements of its goal.
 export function Progress({ run }: { run: Run }) {
   const { done, total } = run.goal ? { done: run.goal.holding, total: run.goal.requirements } : run.progress;
+  if (isOfJob(run)) return null; // its tasks succeed whatever they find
   if (total === 0) return <span class="faint">–</span>;
   const parts = new Map<Tone, number>();
   for (const [state, number] of Object.entries(run.goal ? {} : run.counts ?? {})) parts.set(toneOf(state, true), (parts.get(toneOf(state, true)) ?? 0) + number);

@@ -1,8 +1,10 @@
 // One run: how it stands, what can be done, its graph and tasks, and what it left.
 import { useRunRights } from "../account/rights";
 import { get, path } from "../api/client";
+import type { Job } from "../api/job";
 import type { Costs, FullRun, Page, RunArtifact } from "../api/types";
 import { GoalPage } from "../goal/page";
+import { JobPage } from "../job/page";
 import { inNamespace } from "../lib/command";
 import { useLive } from "../lib/live";
 import { line, person, plain } from "../lib/text";
@@ -72,18 +74,19 @@ function About({ run }: { run: FullRun }) {
 }
 
 // `brief`: a task is open, for which a phone needs the room; likewise `reviewing`.
-function Head({ run, brief, reviewing }: { run: FullRun; brief: boolean; reviewing: boolean }) {
+function Head({ run, jobs, brief, reviewing }: { run: FullRun; jobs: Job[] | undefined; brief: boolean; reviewing: boolean }) {
   const may = useRunRights(run.id);
-  const jobs = useJobOf(run).data;
+  const job = jobs?.[0];
+  const title = job?.title ? line(job.title, 120) : titleOf(run);
   const actions = runActions(run).filter(({ needs }) => may(needs));
   const red = brief || run.error?.code !== "VERIFY_FAILED" ? undefined : run.tasks.find(failedItsCheck);
   useOffer(run.id, actions);
-  useTitle(`${line(titleOf(run), 60)} ${run.id}`);
+  useTitle(`${line(title, 60)} ${run.id}`);
   return (
     <header class={brief ? "of-run brief" : reviewing ? "of-run brief reviewing" : "of-run"}>
       <div class="title">
         <Standing run={run} jobs={jobs} />
-        <h1>{titleOf(run)} <span class="id">{run.id}</span></h1>
+        <h1>{title} <span class="id">{job && job.id !== run.id && `${job.id}, run `}{run.id}</span></h1>
         <span class="grow" />
         <div class="buttons">
           {run.head && <PreviewButton run={run.id} />}
@@ -93,17 +96,17 @@ function Head({ run, brief, reviewing }: { run: FullRun; brief: boolean; reviewi
       <p class="facts">
         <ForgeLinks run={run} />
         <Progress run={run} />
-        {run.title !== null && <span>{line(run.workflow, 60)}</span>}
+        {run.title !== null && !run.job && <span>{line(run.workflow, 60)}</span>}
         <span>started <Time at={run.created_at} />{run.started_by && ` by ${person(run.started_by)}`}</span>
         <span>{isOver(run.state) ? "took" : "for"} <Lasted from={run.created_at} to={run.finished_at} /></span>
         <Spent cost={run.cost_microusd} included={run.subscription_microusd} budget={run.budget_microusd} />
         <Unconfirmed amount={run.unconfirmed_microusd} />
-        {run.branch && (run.head || !isOver(run.state)) && run.workflow !== "ez-review" && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
+        {run.branch && (run.head || !isOver(run.state)) && run.job?.kind !== "review" && <span class="with-copy"><Icon name="branch" size={14} /><code>{plain(run.branch)}</code><Copy text={getRunBranch(run, run.branch)} what="the command that gets it" /></span>}
         <Labels run={run} />
       </p>
       {!brief && run.verdict && run.verdict.outcome !== "pending" && <p><a href={path`/runs/${run.id}/changes`}><VerdictHeadline verdict={run.verdict} /></a></p>}
       {red && <FailedTests run={run.id} task={red} />}
-      {run.error && <p class="wrong"><code>{plain(run.error.code)}</code> {plain(run.error.message)}</p>}
+      {run.error && <p class="wrong">{!job && <code>{plain(run.error.code)}</code>} {plain(run.error.message)}</p>}
       <PresentWaits run={run} />
       {run.held_by && <p class="held">The {run.held_by.kind.replace("_", " ")} {plain(run.held_by.name)} was paused by {plain(run.held_by.by)}{run.held_by.comment && `: ${plain(run.held_by.comment)}`}.</p>}
     </header>
@@ -112,20 +115,23 @@ function Head({ run, brief, reviewing }: { run: FullRun; brief: boolean; reviewi
 
 export function RunPage({ id, view: wanted, task, waiting }: { id: string; view: string; task: string; waiting: Waits }) {
   const { run, problem } = useRun(id);
-  if (!run) return problem ? <Trouble problem={problem} /> : <p class="soft loading">Loading {plain(id)} …</p>;
+  const jobs = useJobOf(run);
+  if (!run || (isOfJob(run) && !jobs.data && !jobs.problem)) return problem ? <Trouble problem={problem} /> : <p class="soft loading">Loading {plain(id)} …</p>;
+  const job = jobs.data?.[0];
+  if (job && (wanted === "" || wanted === "changes")) return <><Trouble problem={jobs.problem} /><JobPage job={job} named={run} pinned={wanted !== ""} waiting={waiting} /></>;
   const chosen = run.tasks.find((one) => one.id === task);
   const used = withoutUnused(run);
-  const hasResult = isOfJob(run) && run.state === "succeeded" && (run.workflow === "ez-review" || Boolean(run.head));
-  const first = run.goal ? "goal" : hasResult ? "changes" : "tasks";
+  const first = run.goal ? "goal" : job ? "job" : "tasks";
   const view = wanted === "" ? first : wanted;
   const tabs = [
+    ...(job ? [{ name: "Job", key: "job" }] : []),
     ...(run.goal ? [{ name: "Goal", key: "goal" }, { name: "Plan", key: "plan" }] : []),
     { name: "Tasks", key: "tasks" }, ...(run.repository ? [{ name: "Changes", key: "changes" }] : []), { name: "Costs", key: "costs" }, { name: "Files", key: "files" }, { name: "About", key: "about" },
   ].map((tab) => ({ name: tab.name, href: path`/runs/${run.id}` + (tab.key === first ? "" : `/${tab.key}`), current: view === tab.key }));
   const ofGoal = view === "goal" || view === "plan";
   return (
     <>
-      <Head run={run} brief={view === "tasks" && chosen !== undefined} reviewing={view === "changes"} />
+      <Head run={run} jobs={jobs.data} brief={view === "tasks" && chosen !== undefined} reviewing={view === "changes"} />
       <div class="tab-line"><Tabs tabs={tabs} label="Of this run" /><Command text={`ez ${ofGoal ? "goal " : ""}show ${run.id}`} /></div>
       <Trouble problem={problem} />
       {ofGoal && <GoalPage run={run} view={view} selected={task} waiting={waiting} />}

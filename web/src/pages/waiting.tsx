@@ -9,6 +9,7 @@ import { useTitle } from "../lib/title";
 import { Conflict } from "../review/conflict";
 import { conflictKind } from "../review/conflict-kind";
 import { decisions, perform, speak } from "../run/actions";
+import { isOfJob } from "../run/jobs";
 import { addressOf, titleOf } from "../run/standing";
 import { Button, Command, Empty, Time, Trouble } from "../ui/basics";
 import { ask } from "../ui/dialog";
@@ -37,7 +38,7 @@ function Origin({ item, kind }: { item: Awaited; kind: string }) {
   return (
     <>
       <span class="kind">{kind}</span>
-      <a href={addressOf(run, path`/tasks/${item.task}`)}>{titleOf(run)} / {plain(item.label ?? item.task)}</a>
+      {isOfJob(run) ? <a href={addressOf(run)}>{titleOf(run)}</a> : <a href={addressOf(run, path`/tasks/${item.task}`)}>{titleOf(run)} / {plain(item.label ?? item.task)}</a>}
       <span class="id">{item.run}</span>
       {run.started_by && <span class="kind">by {person(run.started_by)}</span>}
       {run.namespace !== currentNamespace() && <span class="label">{plain(run.namespace)}</span>}

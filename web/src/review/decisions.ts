@@ -2,8 +2,7 @@
 import { get, path, post, Problem } from "../api/client";
 import type { Review } from "../api/review";
 import type { FullRun, PullRequest, Run } from "../api/types";
-import { copyText } from "../lib/browser";
-import { inNamespace } from "../lib/command";
+import { applyRun, inTerminal } from "../job/apply";
 import { shell } from "../lib/text";
 import { isOver, type Action } from "../run/actions";
 import { isMirrored } from "../run/branches";
@@ -54,17 +53,12 @@ function approval(run: Run, review: Review): Question {
   };
 }
 
-function applying(run: Run, branch: string | null): Question {
-  const command = (): string => `ez ${isMirrored(run) ? "fetch" : "apply"} ${run.id}`;
-  if (branch === null) {
-    return {
-      title: `Apply ${run.id} in your terminal`, text: "This server does not change your checkout. Run the command there.", confirm: "Copy it", command,
-      act: () => copyText(inNamespace(command())).then(() => "Copied"),
-    };
-  }
+function applying(run: Run, { apply_to: branch, verdict }: Review): Question {
+  if (branch === null) return inTerminal(`Apply ${run.id}`, `ez ${isMirrored(run) ? "fetch" : "apply"} ${run.id}`);
+  const unchecked = verdict?.outcome === "not_checked";
   return {
-    title: `Apply ${run.id} to ${branch}?`, text: `The branch ${branch} in ${run.repository ?? ""} gets the work.`, confirm: "Apply", command,
-    act: () => post(path`/v1/runs/${run.id}/apply`, { branch }).then(() => `${run.id} is applied to ${branch}`),
+    title: `Apply the work to ${branch}?`, text: `${unchecked ? "Nothing has checked it. " : ""}The branch ${branch} in ${run.repository ?? ""} gets the work.`, confirm: "Apply",
+    command: () => `ez apply ${run.id}${unchecked ? " --unchecked" : ""}`, act: () => applyRun(run.id, branch, { unchecked }),
   };
 }
 
@@ -94,16 +88,22 @@ function discarding(run: Run): Question {
   };
 }
 
-export function reviewDecisions(run: FullRun, review: Review, sendBack: Question, opened: (requests: PullRequest[]) => void): Action[] {
+export function acceptances(run: FullRun, review: Review, opened: (requests: PullRequest[]) => void): Action[] {
   const may = (name: string): boolean => review.actions.includes(name);
   // Work that is still to come has not been seen, so it is not applied along with an approval.
   const goesOn = review.waiting.length > 0 && (review.kind === "goal" || run.tasks.some(({ id, state }) => !isOver(state) && state !== "skipped" && !review.waiting.includes(id)));
   const all: [boolean, Action][] = [
     [goesOn && (may("apply") || may("pull_request")), { name: "Approve", key: "a", needs: "approve", icon: "check", kind: "main", question: approval(run, review) }],
-    [!goesOn && may("apply"), { name: "Apply", key: "a", needs: "approve", icon: "check", kind: "main", question: afterApproval(run, review, applying(run, review.apply_to)) }],
+    [!goesOn && may("apply"), { name: "Apply", key: "a", needs: "approve", icon: "check", kind: "main", question: afterApproval(run, review, applying(run, review)) }],
     [!goesOn && may("pull_request"), { name: "Pull request", key: "p", needs: "pull_request", icon: "branch", kind: "plain", question: afterApproval(run, review, publishing(run, opened)) }],
-    [may("send_back"), { name: "Send back", key: "c", needs: "retry", icon: "comment", kind: "plain", question: sendBack }],
-    [may("discard"), { name: "Discard", key: "d", needs: "discard", icon: "cross", kind: "danger", question: discarding(run) }],
   ];
   return all.flatMap(([offered, action]) => (offered ? [action] : []));
+}
+
+export function reviewDecisions(run: FullRun, review: Review, sendBack: Question, opened: (requests: PullRequest[]) => void): Action[] {
+  const refusals: Record<string, Action> = {
+    send_back: { name: "Send back", key: "c", needs: "retry", icon: "comment", kind: "plain", question: sendBack },
+    discard: { name: "Discard", key: "d", needs: "discard", icon: "cross", kind: "danger", question: discarding(run) },
+  };
+  return [...acceptances(run, review, opened), ...review.actions.flatMap((name) => refusals[name] ?? [])];
 }

@@ -4,7 +4,8 @@ import { useContext } from "preact/hooks";
 import { path, post } from "../api/client";
 import type { Review, WorkFinding } from "../api/review";
 import type { Run } from "../api/types";
-import { go } from "../lib/router";
+import { startJob } from "../job/start";
+import { newKey } from "../lib/browser";
 import { Button } from "../ui/basics";
 import { ask, type Question } from "../ui/dialog";
 
@@ -16,13 +17,13 @@ interface Reviewed {
 export const ReviewedContext = createContext<Reviewed | undefined>(undefined);
 
 function fixing({ run }: Reviewed, finding: WorkFinding, number: number): Question {
+  const key = newKey();
   return {
-    title: `Have finding ${number} fixed?`, confirm: "Start the job", command: () => `ez review ${run.id} --fix ${finding.key ?? ""}`,
-    text: `An agent works on a branch of its own${finding.probe ? ", and keeps the probe as a test" : ""}. Your checkout stays as it is until you apply the work.`,
+    title: `Have finding ${number} fixed?`, confirm: "Fix it", command: () => `ez review ${run.id} --fix ${finding.key ?? ""}`,
+    text: `An agent works on a branch of its own${finding.probe ? ", and keeps the case as a test" : ""}. Your checkout stays as it is until you apply the work.`,
     act: async () => {
-      const started = await post<{ run: string }>("/v1/jobs", { repository: run.repository, fixes: finding.key });
-      go(path`/runs/${started.run}`);
-      return `${started.run} fixes the finding`;
+      const { notes = [] } = await startJob({ repository: run.repository, fixes: finding.key, of_run: run.id }, key);
+      return ["An agent is fixing it", ...notes].join(". ");
     },
   };
 }
@@ -48,7 +49,7 @@ export function FindingActions({ finding, number }: { finding: WorkFinding; numb
   const isDismissed = reviewed.review.dismissed?.includes(key) ?? false;
   return (
     <div class="decide">
-      {may("fix") && <Button onClick={() => ask(fixing(reviewed, finding, number))}>Fix</Button>}
+      {may("fix") && !isDismissed && <Button onClick={() => ask(fixing(reviewed, finding, number))}>Fix</Button>}
       {may("dismiss") && !finding.kind.endsWith("_failed") && (
         <Button onClick={() => ask(dismissing(reviewed, key, number, !isDismissed))}>{isDismissed ? "Restore" : "Dismiss"}</Button>
       )}

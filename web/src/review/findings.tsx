@@ -1,8 +1,9 @@
 // Findings as a list, and each one at its lines. What reviewers and probes wrote is shown as plain text.
+import { useContext } from "preact/hooks";
 import type { ProbeRun, WorkFinding } from "../api/review";
 import { line, plain } from "../lib/text";
 import { Copy } from "../ui/basics";
-import { FindingActions } from "./finding-actions";
+import { FindingActions, ReviewedContext } from "./finding-actions";
 import type { Pin } from "./pins";
 
 function Label({ finding, number }: { finding: WorkFinding; number: number }) {
@@ -10,12 +11,13 @@ function Label({ finding, number }: { finding: WorkFinding; number: number }) {
 }
 
 export function FindingList({ findings, show }: { findings: WorkFinding[]; show: (id: string) => void }) {
+  const dismissed = useContext(ReviewedContext)?.review.dismissed ?? [];
   if (findings.length === 0) return null;
   return (
     <ol class="finding-list" aria-label="Findings">
       {findings.map((finding, index) => (
         <li key={index}>
-          <a href={`#finding-${index + 1}`} onClick={() => show(`finding-${index + 1}`)}><Label finding={finding} number={index + 1} /> <span class="subject">{line(finding.subject || finding.text)}</span></a>
+          <a href={`#finding-${index + 1}`} onClick={() => show(`finding-${index + 1}`)}><Label finding={finding} number={index + 1} /> <span class="subject">{dismissed.includes(finding.key ?? "") && <><span class="badge">dismissed</span> </>}{line(finding.subject || finding.text)}</span></a>
         </li>
       ))}
     </ol>
@@ -26,7 +28,7 @@ function Output({ name, ran }: { name: string; ran: ProbeRun }) {
   if (ran.status < 0 && ran.output === "") return null; // it has not run
   return (
     <figure>
-      <figcaption>{name}: <b class={ran.status === 0 ? "good" : "bad"}>{ran.status === 0 ? "passes" : `fails with status ${ran.status}`}</b></figcaption>
+      <figcaption>{name}: <b class={ran.status === 0 ? "good" : "bad"}>{ran.status === 0 ? "passes" : "fails"}</b></figcaption>
       <pre>{ran.output === "" ? <i class="soft">no output</i> : plain(ran.output)}</pre>
     </figure>
   );
@@ -43,9 +45,9 @@ export function FindingCard({ pin: { id, number, finding, place }, apart = false
       {excerpt && <pre>{excerpt.text.trimEnd().split("\n").map((text, at) => <span key={at} class={excerpt.line + at === place?.line ? "meant" : undefined}>{`${excerpt.line + at}`.padStart(4)}{"  "}{plain(text)}</span>)}</pre>}
       {probe && (
         <>
-          <div class="outputs"><Output name="Before the change" ran={probe.before} /><Output name={finding.kind === "probe_fixed" ? "Before the fix" : "After the change"} ran={probe.after} /></div>
+          <div class="outputs"><Output name="Before the change" ran={probe.before} /><Output name={finding.kind === "probe_fixed" ? "Before the fix" : "Now"} ran={probe.after} /></div>
           {probe.dispute && <p><b>The author disputes it:</b> {plain(probe.dispute)}</p>}
-          <details><summary>The probe</summary><pre>{plain(probe.script)}</pre>{probe.artifact && <p class="soft">Files has all of <code>{plain(probe.artifact)}</code> and its outputs.</p>}</details>
+          <details><summary>The script</summary><pre>{plain(probe.script)}</pre>{probe.artifact && <p class="soft">Files has all of <code>{plain(probe.artifact)}</code> and its outputs.</p>}</details>
         </>
       )}
       {command && !probe && <p><code>{plain(command)}</code> <Copy text={command} what="the command that reproduces it" /></p>}

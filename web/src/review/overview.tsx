@@ -13,14 +13,15 @@ import { FindingList } from "./findings";
 
 const BRIEF_CHARACTERS = 160; // a long summary must not push the findings off the screen
 
-function Summary({ by, text }: { by: string; text: string }) {
-  const [whole, setWhole] = useState(false);
+// `whole`: at first, because its end may say what was left undone.
+export function Summary({ by, text, whole: given = false }: { by: string; text: string; whole?: boolean }) {
+  const [whole, setWhole] = useState(given);
   if (text.trim() === "") return null;
   const joined = text.trim().split(/\n\n+/).join(" · ");
   const brief = line(joined, BRIEF_CHARACTERS);
   return (
     <p class="told">
-      <b>{by}:</b> {whole ? plain(text) : brief}{" "}
+      <b>{by}:</b> {whole ? plain(text.trim().replace(/\n\n+/g, "\n")) : brief}{" "}
       {brief !== joined && <button type="button" class="link" aria-expanded={whole} onClick={() => setWhole(!whole)}>{whole ? "less" : "more"}</button>}
     </p>
   );

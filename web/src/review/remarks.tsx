@@ -1,7 +1,9 @@
 // Comments on lines. The server stores them; sending a task back gives its agent those that are not sent yet.
 import { useRunRights } from "../account/rights";
 import { asProblem, get, path, post, remove } from "../api/client";
+import type { Job } from "../api/job";
 import type { FullRun } from "../api/types";
+import { replying } from "../job/actions";
 import { POLL_MS, useLive } from "../lib/live";
 import { count, line, person, plain } from "../lib/text";
 import { sendBack } from "../run/actions";
@@ -28,10 +30,11 @@ interface Remark {
 const quoteOf = (at: DiffLine): string => Array.from(plain(at.text.trim().slice(0, 400))).slice(0, 200).join("");
 const messageOf = (remarks: Remark[]): string => remarks.map((remark) => `${remark.path}:${remark.line}: ${remark.text}`).join("\n");
 
-function sendRemarks(run: FullRun, task: string, unsent: Remark[]): Question {
+function sendRemarks(run: FullRun, task: string, unsent: Remark[], job?: Job): Question {
   const fitting = unsent.filter((_, index) => new TextEncoder().encode(messageOf(unsent.slice(0, index + 1))).length <= MESSAGE_BYTES);
   let to = run.id;
-  const question = sendBack(run, task, messageOf(fitting), (next) => { to = next; });
+  const sent = (next: string): void => { to = next; };
+  const question = job ? { ...replying(job, { task, answers: false }, sent), given: messageOf(fitting) } : sendBack(run, task, messageOf(fitting), sent);
   if (unsent.length === 0) return question;
   const rest = fitting.length < unsent.length ? ` One message holds ${fitting.length} of the ${unsent.length} comments; the others stay for the next round.` : "";
   return {
@@ -65,7 +68,7 @@ function RemarkView({ run, remark, placed = false }: { run: string; remark: Rema
   );
 }
 
-export function useRemarks(run: FullRun, authors: (file: string, signal: AbortSignal) => Promise<string[]>) {
+export function useRemarks(run: FullRun, authors: (file: string, signal: AbortSignal) => Promise<string[]>, job?: Job) {
   const target = path`/v1/runs/${run.id}/comments`;
   const { data, problem } = useLive(target, (signal) => get<{ items: Remark[]; may_comment: boolean }>(target, {}, signal), POLL_MS);
   const maySend = useRunRights(run.id)(run.goal ? "change_goal" : "retry");
@@ -74,7 +77,7 @@ export function useRemarks(run: FullRun, authors: (file: string, signal: AbortSi
   const add = (at: DiffLine): void => ask({
     title: `${at.path}, line ${at.line}`, text: quoteOf(at), comment: "What should be different", required: true, confirm: "Add the comment",
     choice: { label: "For the task", required: true, options: (signal) => authors(at.path, signal) },
-    act: (text, task) => post(target, { task, path: at.path, line: at.line, quote: quoteOf(at), text }).then(() => `Saved. The agent gets it when ${task} is sent back`),
+    act: (text, task) => post(target, { task, path: at.path, line: at.line, quote: quoteOf(at), text }).then(() => `Saved. The agent gets it when ${job ? "you send it" : `${task} is sent back`}`),
   });
   const commenting: Commenting = {
     add: data?.may_comment ? add : undefined,
@@ -94,7 +97,7 @@ export function useRemarks(run: FullRun, authors: (file: string, signal: AbortSi
         return (
           <div key={task} class="remarks" role="group" aria-label={`Comments for ${task}`}>
             {list(own)}
-            {maySend && <Button kind="main" icon="comment" onClick={() => ask(sendRemarks(run, task, own))}>Send {task} back</Button>}
+            {maySend && <Button kind="main" icon="comment" onClick={() => ask(sendRemarks(run, task, own, job))}>{job ? "Send to the author" : `Send ${task} back`}</Button>}
           </div>
         );
       })}

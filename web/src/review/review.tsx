@@ -1,6 +1,8 @@
 // The review of a task or of a whole run: findings first, the changes, the checks beside them, and comments that send tasks back.
+import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { get, path, type Problem } from "../api/client";
+import type { Job } from "../api/job";
 import type { Review, ReviewFile } from "../api/review";
 import type { Attempt, Changes, FullRun, Task } from "../api/types";
 import { useLive } from "../lib/live";
@@ -14,6 +16,7 @@ import type { Jump } from "./file";
 import { ReviewedContext } from "./finding-actions";
 import { recordLook } from "./looks";
 import { Overview } from "./overview";
+import type { Commenting } from "./patch";
 import { useRemarks } from "./remarks";
 import { FileTree } from "./tree";
 
@@ -32,14 +35,16 @@ function Loading({ problem }: { problem: Problem | undefined }) {
   return problem ? <Trouble problem={problem} /> : <p class="soft loading">Reading the changes …</p>;
 }
 
-// It stays on the screen while a newer one is read.
-function useReview(run: FullRun, since: string | undefined) {
-  const found = useLive(`review ${run.id} ${since ?? ""}`, async (signal) => {
+// It stays on the screen while a newer one is read, which happens when the run or `news` changes.
+export function useReview(run: FullRun | undefined, news = "") {
+  const since = usePlace().query.get("since") ?? undefined;
+  const found = useLive(`review ${run?.id ?? ""} ${since ?? ""}`, async (signal) => {
+    if (!run) return undefined;
     const review = await get<Review>(path`/v1/runs/${run.id}/review`, { since }, signal);
     return { ...review, earlier: recordLook(run, review) };
   });
-  const held = run.tasks.filter(({ state }) => state === "conflict" || state === "paused").map((task) => `${task.id}.${task.attempt}`);
-  const stamp = [run.state, run.head, run.verdict?.headline, ...held].join(" ");
+  const held = (run?.tasks ?? []).filter(({ state }) => state === "conflict" || state === "paused").map((task) => `${task.id}.${task.attempt}`);
+  const stamp = [run?.state, run?.head, run?.verdict?.headline, news, ...held].join(" ");
   const read = useRef(stamp);
   useEffect(() => {
     if (read.current !== stamp) found.again();
@@ -48,39 +53,56 @@ function useReview(run: FullRun, since: string | undefined) {
   return found;
 }
 
-export function RunReview({ run }: { run: FullRun }) {
+// `children` stand beside the diff.
+function ReviewedChanges({ run, review, jump, comment, children }: {
+  run: FullRun;
+  review: Review & { earlier?: string | undefined };
+  jump: Jump | undefined;
+  comment: Commenting;
+  children?: ComponentChildren;
+}) {
   const since = usePlace().query.get("since") ?? undefined;
-  const { data: review, problem, again } = useReview(run, since);
-  const [jump, setJump] = useState<Jump>();
-  const remarks = useRemarks(run, (file, signal) => authorsOf(run, review?.authors ?? [], file, signal));
+  const [past] = useState(jump); // made in another comparison
   const load = async (file: ReviewFile, _: number, signal: AbortSignal): Promise<ReviewFile | undefined> =>
     (await get<Review>(path`/v1/runs/${run.id}/review`, { since, path: file.path }, signal)).files.find((one) => one.task === file.task);
-  const compareWith = (commit = ""): void => {
-    setJump(undefined);
-    go(withQuery({ since: commit }));
-  };
+  const compareWith = (commit = ""): void => go(withQuery({ since: commit }));
+  const merged = review.head === null ? isOver(run.state) : run.job !== undefined || review.files.every((file) => !file.task);
+  return (
+    <div class="review">
+      <ChangesView
+        run={run} findings={review.findings} jump={jump === past ? undefined : jump} load={load} nothing={review.since === null ? undefined : "Nothing has changed since your last look."}
+        comment={review.kind === "review" ? { ...comment, add: undefined } : comment} changes={{ ...review, from: review.since ?? review.base, to: review.head, merged }}
+      >
+        {review.draft && <span class="badge ask">draft: it may still change</span>}
+        {since && <span class="badge ask">{review.since ? "since your last look" : "all changes: your last look cannot be compared"}</span>}
+        {since ? <Button onClick={() => compareWith()}>All changes</Button> : review.earlier && <Button onClick={() => compareWith(review.earlier)}>Since my last look</Button>}
+      </ChangesView>
+      <div class="beside">
+        {review.files.length > 1 && review.files.length <= MOST_BESIDE && <FileTree files={review.files} />}
+        <Acceptance scenarios={lastScenarios(run.tasks)} run={run.id} />{children}
+      </div>
+    </div>
+  );
+}
+
+export function RunReview({ run }: { run: FullRun }) {
+  const { data: review, problem, again } = useReview(run);
+  const [jump, setJump] = useState<Jump>();
+  const remarks = useRemarks(run, (file, signal) => authorsOf(run, review?.authors ?? [], file, signal));
   return (
     <ReviewedContext.Provider value={review && { run, review, again }}>
       {review && <><Trouble problem={problem} /><Overview run={run} review={review} sendBack={remarks.sendBack(review.authors)} show={(id) => setJump({ id })} /></>}
       {remarks.element}
-      <div class="review">
-        {review ? (
-          <ChangesView
-            run={run} findings={review.findings} jump={jump} load={load} nothing={review.since === null ? undefined : "Nothing has changed since your last look."}
-            comment={review.kind === "review" ? { ...remarks.commenting, add: undefined } : remarks.commenting}
-            changes={{ ...review, from: review.since ?? review.base, to: review.head, merged: review.head === null ? isOver(run.state) : review.files.every((file) => !file.task) }}
-          >
-            {since && <span class="badge ask">{review.since ? "since your last look" : "all changes: your last look cannot be compared"}</span>}
-            {since ? <Button onClick={() => compareWith()}>All changes</Button> : review.earlier && <Button onClick={() => compareWith(review.earlier)}>Since my last look</Button>}
-          </ChangesView>
-        ) : <Loading problem={problem} />}
-        <div class="beside">
-          {review && review.files.length > 1 && review.files.length <= MOST_BESIDE && <FileTree files={review.files} />}
-          <Acceptance scenarios={lastScenarios(run.tasks)} run={run.id} /><RunChecks run={run} />
-        </div>
-      </div>
+      {review
+        ? <ReviewedChanges run={run} review={review} jump={jump} comment={remarks.commenting}><RunChecks run={run} /></ReviewedChanges>
+        : <><Loading problem={problem} />{problem && <RunChecks run={run} />}</>}
     </ReviewedContext.Provider>
   );
+}
+
+export function JobChanges({ job, run, review, jump }: { job: Job; run: FullRun; review: Review; jump: Jump | undefined }) {
+  const remarks = useRemarks(run, (file, signal) => authorsOf(run, review.authors, file, signal), job);
+  return <>{remarks.element}<ReviewedChanges run={run} review={review} jump={jump} comment={remarks.commenting} /></>;
 }
 
 export function TaskReview({ run, task, earlier }: { run: FullRun; task: Task; earlier: Pick<Attempt, "number" | "error"> | undefined }) {

@@ -200,9 +200,9 @@ async function agentsFor(run: string, id: string, namespace: string, signal: Abo
 export function speak(run: string, task: string, verb: "answer" | "tell", about: string, number?: number, namespace = currentNamespace()): Question {
   const name = verb === "answer" ? "Answer" : "Tell";
   return {
-    title: `${name} the agent of ${task}`, [verb === "answer" ? "message" : "text"]: about, namespace, confirm: name, comment: "Your words", required: true,
+    title: `${name} the agent`, [verb === "answer" ? "message" : "text"]: about, namespace, confirm: name, comment: "Your words", required: true,
     command: (text) => `ez ${verb} ${run} ${task} ${shell(text)}`,
-    act: (text) => taskAction(run, task, verb, `The agent of ${task} is told`, { text, question: number }, namespace)(""),
+    act: (text) => taskAction(run, task, verb, "The agent has your message", { text, question: number }, namespace)(""),
   };
 }
 

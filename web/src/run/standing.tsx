@@ -1,11 +1,12 @@
 // A run as a team knows it: its title, how it stands at the forge, and the links to its issue and pull requests.
 import { currentNamespace, path } from "../api/client";
+import type { Job } from "../api/job";
 import type { FullRun, PullRequest, Run } from "../api/types";
 import { line } from "../lib/text";
 import { Icon } from "../ui/icons";
 import { Outside } from "../ui/markdown";
 import { Mark, Marked, State } from "../ui/state";
-import { isOfJob, lookInJob, type Job, type Look } from "./jobs";
+import { isOfJob, lookInJob, type Look } from "./jobs";
 import { toneOfWait } from "./waits";
 
 const IN_REVIEW: Look = { tone: "ask", shape: "review", word: "waits for review" };

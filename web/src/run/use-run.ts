@@ -18,7 +18,7 @@ function withChanges(run: FullRun, changes: Map<string, Change>): FullRun {
   return { ...run, tasks: run.tasks.map((task) => (changes.has(task.id) ? { ...task, ...changes.get(task.id) } : task)) };
 }
 
-export function useRun(id: string): { run: FullRun | undefined; problem: Problem | undefined } {
+export function useRun(id: string | null): { run: FullRun | undefined; problem: Problem | undefined } {
   const [run, setRun] = useState<FullRun>();
   const pause = useRef(LEAST_PAUSE_MS);
   // States show at once; what else changed with them comes with the record. These came since it was last asked for.
@@ -27,7 +27,7 @@ export function useRun(id: string): { run: FullRun | undefined; problem: Problem
   const { data, problem, again } = useLive(id, async (signal) => {
     const began = performance.now();
     changes.clear();
-    const found = await get<FullRun>(path`/v1/runs/${id}`, {}, signal);
+    const found = await get<FullRun>(path`/v1/runs/${id ?? ""}`, {}, signal);
     pause.current = Math.max(LEAST_PAUSE_MS, (performance.now() - began) * SHARE);
     if (isOver(found.state)) changes.clear();
     return withChanges(found, changes);
@@ -35,7 +35,7 @@ export function useRun(id: string): { run: FullRun | undefined; problem: Problem
   useLayoutEffect(() => setRun(data), [data]);
 
   useEffect(() => {
-    if (!live) return;
+    if (!live || id === null) return;
     let fetching: ReturnType<typeof setTimeout> | undefined;
     let drawing: typeof fetching;
     const changed = (): void => {

@@ -76,6 +76,11 @@ function valuesOf(form: HTMLFormElement): FieldValues {
   return (name) => (data.get(name) as string | null) ?? "";
 }
 
+// A click, because a form that is being sent has its button disabled.
+export function submitOnCtrlEnter(event: KeyboardEvent & { currentTarget: HTMLTextAreaElement }): void {
+  if (event.key === "Enter" && (event.metaKey || event.ctrlKey)) event.currentTarget.form?.querySelector<HTMLElement>("[type=submit]")?.click();
+}
+
 export function Form({ confirm, command, act, quiet = false, children }: {
   confirm: string;
   command?: (value: FieldValues) => string; // the same in a terminal

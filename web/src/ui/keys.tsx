@@ -22,12 +22,13 @@ const HELP: [string, string][] = [
   ["r  b", "retry, send back with a comment"],
   ["p", "pause or resume the run"],
   ["a  p  c  d", "under Changes: apply, open a pull request, send back, discard"],
+  ["a  r  x  z", "on a job's page: apply, reply, discard, undo"],
   ["t", "dark or light"],
   ...PLACES.map((entry): [string, string] => [`g ${entry.key}`, entry.name]),
 ];
 
 function step(by: number): void {
-  const rows = [...document.querySelectorAll<HTMLElement>(".row-link, .decision .of a, .finding-list a")];
+  const rows = [...document.querySelectorAll<HTMLElement>(".row-link, .job-row .what > p > a, .decision .of a, .finding-list a")];
   const now = rows.indexOf(document.activeElement as HTMLElement);
   const next = rows[now < 0 ? (by > 0 ? 0 : rows.length - 1) : Math.max(0, Math.min(rows.length - 1, now + by))];
   next?.focus();

@@ -1,0 +1,55 @@
+// Applies work to the person's checkout. Where the server may not do that, it shows the command.
+import { asProblem, get, path, post } from "../api/client";
+import type { ApplyState, Job } from "../api/job";
+import type { Review } from "../api/review";
+import { copyText } from "../lib/browser";
+import { inNamespace } from "../lib/command";
+import { ask, say, type Question } from "../ui/dialog";
+
+interface Terms {
+  commit?: boolean;
+  unchecked?: boolean;
+  drop_lines?: boolean;
+}
+
+export function inTerminal(title: string, command: string): Question {
+  return {
+    title: `${title} in your terminal`, text: "This server does not change your checkout. Run the command there.", confirm: "Copy it", command: () => command,
+    act: () => copyText(inNamespace(command)).then(() => "Copied"),
+  };
+}
+
+const branchFor = async (run: string): Promise<string | null> => (await get<Review>(path`/v1/runs/${run}/review`)).apply_to;
+
+export const applyRun = async (run: string, branch: string, terms: Terms): Promise<string> =>
+  (await post<{ apply: ApplyState }>(path`/v1/runs/${run}/apply`, { branch, ...terms })).apply.text;
+
+export async function applyJob(job: Job, terms: Terms = {}): Promise<void> {
+  const run = job.work ?? job.run;
+  const branch = await branchFor(run);
+  if (branch === null) return ask(inTerminal(`Apply ${job.id}`, `ez apply ${run}`));
+  try {
+    say(await applyRun(run, branch, terms));
+  } catch (error) {
+    const { message, hint } = asProblem(error);
+    // Every refusal has the same code; its hint names the option that overrides it.
+    if (terms.unchecked || !hint.includes("--unchecked")) throw error;
+    ask({
+      title: `Apply ${job.id} unchecked?`, text: `It was not applied, because ${message}.`, confirm: "Apply anyway", danger: true,
+      act: () => applyRun(run, branch, { ...terms, unchecked: true }),
+    });
+  }
+}
+
+// All ready jobs in the repository of `job`. Returns the notes about those that were left out.
+export async function applyAll(job: Job): Promise<string[]> {
+  const branch = await branchFor(job.work ?? job.run);
+  if (branch !== null) return (await post<{ notes: string[] }>("/v1/applies", { repository: job.repository, branch })).notes;
+  ask(inTerminal("Apply the jobs", "ez apply --all"));
+  return [];
+}
+
+export async function undoApply(job: Job): Promise<void> {
+  if (await branchFor(job.run) === null) ask(inTerminal(`Undo ${job.id}`, `ez undo ${job.id}`));
+  else say((await post<{ text: string }>(path`/v1/runs/${job.run}/undo`)).text);
+}
