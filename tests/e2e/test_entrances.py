@@ -1,13 +1,16 @@
 """One table of changes goes to every entrance. Authors of equal trust get equal outcomes."""
 import json
+import os
 import re
+import subprocess
+import sys
 import unittest
 from base64 import b64encode
 from typing import NamedTuple
 
 from entrance_case import ADDS_FEE, AUTHOR, BREAKS_TOTAL, CHECK, SKIPS_TOTAL, EntranceCase, asked, writes_function, writes_test
 from gitea import PASSWORD, Gitea
-from harness import ez, git
+from harness import ROOT, ez, git
 from jira_stand_in import JiraCloud
 from mcp_stdio import connect
 
@@ -48,6 +51,17 @@ def by_renamed_saved_job(case, script):
 def by_api(case, script):
     body = {"repository": str(case.clone), "agent": "author", "review": False, "tasks": [{"prompt": asked(script)}]}
     return case.outcome_of(lambda: case.server.call("POST", "/v1/jobs", body))
+
+
+def by_console(case, script):
+    sys.path.insert(0, str(ROOT / "tests/console"))
+    from tools import node_packages
+    from world import chromium
+    if chromium() is None:
+        case.skipTest("Chromium is not installed")
+    told = {"url": case.server.url, "token": (case.box.data / "token").read_text().strip(), "packages": str(node_packages()), "chromium": chromium()}
+    command = ["node", ROOT / "tests/console/entrance.mjs", case.clone, asked(script)]
+    return case.outcome_of(lambda: subprocess.run(command, env={**os.environ, "EZ_CONSOLE": json.dumps(told)}, timeout=300, check=True))
 
 
 def by_mcp(case, script):
@@ -93,7 +107,8 @@ def by_written_workflow(case, script):
     return {"in_workflow": case.outcome_of(lambda: case.server.start_run("written"))["outcome"]}
 
 
-ENTRANCES = [by_do, by_renamed_saved_job, by_api, by_mcp, by_issue, by_ticket, by_review, by_mcp_review, by_push, by_apply, by_written_workflow]
+ENTRANCES = [by_do, by_renamed_saved_job, by_api, by_console, by_mcp, by_issue, by_ticket, by_review, by_mcp_review, by_push,
+             by_apply, by_written_workflow]
 
 
 class EntrancesTest(EntranceCase):

@@ -27,7 +27,10 @@ export const applyRun = async (run: string, branch: string, terms: Terms): Promi
 export async function applyJob(job: Job, terms: Terms = {}): Promise<void> {
   const run = job.work ?? job.run;
   const branch = await branchFor(run);
-  if (branch === null) return ask(inTerminal(`Apply ${job.id}`, `ez apply ${run}`));
+  if (branch === null) {
+    ask(inTerminal(`Apply ${job.id}`, `ez apply ${run}`));
+    return;
+  }
   try {
     say(await applyRun(run, branch, terms));
   } catch (error) {

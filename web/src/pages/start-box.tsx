@@ -78,7 +78,10 @@ export function StartBox() {
     const { run, notes = [] } = await (way === JOB ? startJob(request, key) : post<Started>(workflow ? "/v1/runs" : "/v1/goals", request, { "Idempotency-Key": key }));
     localStorage.setItem(lastUsed(), workflow?.name ?? "");
     say([`${run} has started`, ...(way === JOB ? [] : notes)].join(". "));
-    if (way !== JOB) return go(path`/runs/${run}`);
+    if (way !== JOB) {
+      go(path`/runs/${run}`);
+      return;
+    }
     // The job appears in the list below, and the box is free for the next one.
     sent.current.request = "";
     setSentence((now) => (now === sentence ? "" : now));
