@@ -41,7 +41,10 @@ test("its draft is shown and tried while the tests run, and a message reaches th
   assert.deepEqual(await page.locator(".diff mark").allInnerTexts(), ["3", "rate"]);
   await press("Try in my files");
   await see("is in your files");
-  assert.equal(typed("cat NEWS.md; ez undo > /dev/null; git status --short"), "Fees\n");
+  assert.equal(typed("cat NEWS.md"), "Fees\n");
+  await press("Remove the draft from my files");
+  await see("Try in my files");
+  assert.equal(typed("git status --short"), "");
   await send("Add a tax. DO[echo 7 > tax.txt]");
   await see("Add a tax", page.locator(".message"));
   await checkAccess("at-work");
@@ -88,7 +91,7 @@ test("a job is applied after the branch has moved, undone, discarded and restore
   await press("Discard", row("Ready", "r1"));
   await press("Restore", row("Discarded", "r1"));
   await row("Ready", "r1").waitFor();
-  assert.equal(typed("git ls-files '*.txt'"), "");
+  assert.equal(typed("git ls-files tax.txt rate.txt"), "");
 });
 
 test("a row takes a reply, and all ready jobs are applied together", async () => {

@@ -11,5 +11,6 @@ export async function startOnHome(page, repository, request, check = "") {
     page.getByRole("button", { name: "Start work" }).click(),
   ]);
   if (!answer.ok()) throw new Error(await answer.text());
+  await page.getByLabel("Repository").waitFor({ state: "detached" });
   return (await answer.json()).run;
 }

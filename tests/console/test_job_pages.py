@@ -12,13 +12,14 @@ from harness import EZ, Server  # isort: skip  (world puts its folder on the pat
 from scripted_agents import answers  # isort: skip
 from test_do import DoCase  # isort: skip
 
-# It runs the last DO[...] of its prompt, and knows how to fix the reviewer's finding.
+# It runs the last DO[...] of its request and messages, and knows how to fix the reviewer's finding.
 AUTHOR = r"""
-if grep -q 'Fix a finding' "$0"; then
+asked=$(sed '/Records of other tasks/,$d' "$0")
+if [[ $asked == *'Fix a finding'* ]]; then
   echo 'def mean(xs): return round(sum(xs) / len(xs)) if xs else 0' > mean.py
   printf 'import unittest, mean\nclass T(unittest.TestCase):\n    def test_empty(self):\n        self.assertEqual(mean.mean([]), 0)\n' > test_mean.py
 fi
-eval "$(sed -n 's/.*DO\[\(.*\)\].*/\1/p' "$0" | tail -n1)"
+eval "$(sed -n 's/.*DO\[\(.*\)\].*/\1/p' <<< "$asked" | tail -n1)"
 printf 'Change the shop\n\nNot done: refunds.\n'
 """
 REVIEWER = answers({"summary": "I tried an empty list.", "probes": [

@@ -6,10 +6,9 @@ import type { Job, JobStep } from "../api/job";
 import type { Review } from "../api/review";
 import type { FullRun } from "../api/types";
 import { go } from "../lib/router";
-import { count, line, plain } from "../lib/text";
+import { count, line, plain, words } from "../lib/text";
 import { useTitle } from "../lib/title";
 import type { Waits } from "../pages/waiting";
-import { RunChecks } from "../review/check";
 import type { Jump } from "../review/file";
 import { ReviewedContext } from "../review/finding-actions";
 import { FindingList } from "../review/findings";
@@ -57,11 +56,11 @@ function Evidence({ job, run, review }: { job: Job; run: FullRun; review: Review
   const left = review?.verdict?.left_out ?? 0;
   return (
     <details class="evidence">
-      <summary>Evidence{left > 0 && `, with ${count(left, "more step or finding", "more steps and findings")}`}</summary>
+      <summary>Evidence{left > 0 && `; its runs have ${count(left, "more step or finding", "more steps and findings")}`}</summary>
       <div>
         {review?.request && <p class="told"><b>Request:</b> {plain(review.request)}</p>}
         {review && <Summary by="Reviewer" text={review.review_summary} />}
-        <RunChecks run={run} />
+        <ul aria-label="The checks">{run.verdict?.steps.map(({ result, text }, at) => <li key={at}><b>{words(result)}:</b> <Words text={text} /></li>)}</ul>
         <p class="facts">Logs, costs and files: {[...job.runs, ...job.checks].map((id) => <a key={id} class="button" href={path`/runs/${id}/tasks`}>Run {id}</a>)}</p>
       </div>
     </details>

@@ -41,7 +41,7 @@ function JobOptions() {
       <summary>Options</summary>
       <div class="terms">
         <Select label="Agent" name="agent" options={[["", "the first that can run"], ...agents.map((type): [string, string] => [type, type])]} />
-        <Field label="Test command" name="verify" hint="found in a local repository" optional />
+        <Field label="Test command" name="verify" hint="the project's" optional />
         <Check label="A reviewer looks for bugs" name="review" given />
       </div>
     </details>
@@ -85,6 +85,7 @@ export function StartBox() {
     // The job appears in the list below, and the box is free for the next one.
     sent.current.request = "";
     setSentence((now) => (now === sentence ? "" : now));
+    setOpen(false);
     setJobNotes(notes.map((note) => `${run}: ${note}`));
     refresh();
   };
@@ -92,7 +93,7 @@ export function StartBox() {
     <div class={open ? "start-box open" : "start-box"}>
       <Form confirm="Start work" act={start}>
         <textarea name="sentence" aria-label="What should be done" placeholder="What should be done?" rows={open ? 3 : 1} required onFocus={() => setOpen(true)}
-                  value={sentence} onInput={(event) => setSentence(event.currentTarget.value)} onKeyDown={submitOnCtrlEnter} />
+                  value={sentence} onInput={(event) => { setSentence(event.currentTarget.value); setOpen(true); }} onKeyDown={submitOnCtrlEnter} />
         <Trouble problem={problem} />
         {data && way === undefined && <p class="soft">No registered workflow takes a sentence as its input. Ask a maintainer for one, or <a href="/start">start another workflow</a>.</p>}
         {data && way !== undefined && (
