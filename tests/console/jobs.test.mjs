@@ -161,7 +161,7 @@ test("a viewer can only read, and a maintainer gets the command that applies", a
     await settled(tab);
     assert.deepEqual(await row("Ready", id, tab).getByRole("button").allInnerTexts(), name === "viewer" ? [] : ["Apply", "Reply", "Discard"]);
     await row("Ready", id, tab).getByRole("link").click();
-    await see("1 test passes", tab);
+    await see("2 tests pass", tab);
     await settled(tab);
     if (name === "viewer") {
       assert.equal(await tab.locator(".decide button, textarea").count(), 0);

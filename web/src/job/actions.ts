@@ -64,7 +64,7 @@ export function jobActions(job: Job, send: Send): Action[] {
         act: () => post(path`/v1/runs/${job.run}/cancel`).then(() => "The work is cancelled"),
       },
     },
-    discard: { name: `Discard${fix}`, key: "x", needs: "discard", icon: "cross", kind: "plain", open: discard({ job: true }, "discarded") },
+    discard: { name: job.review === job.run ? "Discard review" : `Discard${fix}`, key: "x", needs: "discard", icon: "cross", kind: "plain", open: discard({ job: true }, "discarded") },
     undo: { name: `Undo${fix}`, key: "z", needs: "discard", icon: "again", kind: "plain", open: () => send(() => undoApply(job)) },
     restore: { name: `Restore${fix}`, key: "z", needs: "discard", icon: "again", kind: "plain", open: discard({ restore: true }, "restored") },
   };
