@@ -35,7 +35,7 @@ test("the costs of a period are those that its command prints", async () => {
   await (await leased("spender")).finish({ cost_microusd: 2_000_000 });
   await go("/costs");
   await page.getByRole("link", { name: "7 days" }).click();
-  await see("token:local", page.getByRole("table", { name: "By person" }));
+  await see("the owner", page.getByRole("table", { name: "By person" }));
   await see(world.repository, page.getByRole("table", { name: "By repository" }));
   const total = await page.locator(".cost-total strong").innerText();
   assert.ok(typed(await copied(page.locator(".of-page"))).endsWith(`cost ${total}.\n`));
