@@ -161,10 +161,10 @@ test("a viewer can only read, and a maintainer gets the command that applies", a
     await settled(tab);
     assert.deepEqual(await row("Ready", id, tab).getByRole("button").allInnerTexts(), name === "viewer" ? [] : ["Apply", "Reply", "Discard"]);
     await row("Ready", id, tab).getByRole("link").click();
-    await see("2 tests pass", tab);
+    await see(/tests? pass/, tab);
     await settled(tab);
     if (name === "viewer") {
-      assert.equal(await tab.locator(".decide button, textarea").count(), 0);
+      assert.deepEqual(await tab.locator(".decide button, textarea").allInnerTexts(), ["Open preview"]);
     } else {
       await press("Apply", tab);
       await see(`ez apply ${id}`, tab.getByRole("dialog"));

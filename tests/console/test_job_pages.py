@@ -42,7 +42,8 @@ class Jobs(DoCase):
         self.addCleanup(server.stop)
         told = {"url": server.url, "token": (self.box.data / "token").read_text().strip(), "packages": str(packages), "chromium": chromium(),
                 "ez": EZ, "data": str(self.box.data), "folder": str(self.repository), "hold": str(shared / "hold"), "password": PASSWORD}
-        done = subprocess.run(["node", "--test-reporter=spec", str(Path(__file__).with_name("jobs.test.mjs"))], stdin=subprocess.DEVNULL,
+        only = "--test-name-pattern=" + os.environ.get("EZ_CONSOLE_TESTS", ".")
+        done = subprocess.run(["node", "--test-reporter=spec", only, str(Path(__file__).with_name("jobs.test.mjs"))], stdin=subprocess.DEVNULL,
                               env={**os.environ, "EZ_CONSOLE": json.dumps(told)}, timeout=900)
         self.assertEqual(done.returncode, 0, "the output above names the tests that failed")
 
