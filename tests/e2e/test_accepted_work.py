@@ -25,6 +25,10 @@ class Pushes(ShopCase):
         self.assertFalse(self.is_green(self.push(self.propose(FIXES_TAX), writes_function("tax", 0) + "; touch more")))
         self.assertIn("test_tax: AssertionError: 0 != 7", self.verdict("r3")["findings"][0]["text"])
 
+    def test_the_loss_of_a_test_that_the_job_has_added_is_named(self):
+        self.is_green(self.push(self.propose(ADDS_FEE), "rm test_fee.py"))
+        self.assertEqual((self.verdict("r3")["outcome"], self.verdict("r3")["findings"][0]["kind"]), ("needs_review", "tests_removed"))
+
     def test_nor_is_a_check_that_lists_no_tests(self):
         self.assertFalse(self.is_green(self.push(self.propose("touch a b", "--verify", "test -e a"), "rm a")))
         self.assertEqual(self.verdict("r3")["outcome"], "failed")

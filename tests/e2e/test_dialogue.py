@@ -23,15 +23,16 @@ The author asks:
 ● Run echo 1 > db.txt; printf 'step-%s-ran' 1
   Took #
 
+✔ r1 Store the orders: checked  $#
+`test -e README.md` passes.
+The author says:
   The work is done.
 
-✔ Checked: `test -e README.md` passes; 1 file changed, +1 -0; cost $#.
-  passed: `test -e README.md` on a clean checkout of #
-  note: change: its check passed before it began, too
+db.txt  +1 -0, new
+@@ -0,0 +1 @@
+    1 +1
 
-  ez review r1   shows the findings and the changes
-  ez apply r1    brings it into your branch
-  ez do --continue "TEXT"   goes on with the agent""")
+ez apply r1   ez review r1   ez do --run r1 'REPLY'   ez discard r1""")
 
     def test_flagged_work_is_accepted_and_applied(self):
         self.commit({"shop.py": "TOTAL = 1\n", ".gitignore": "__pycache__\n", "test_shop.py":
@@ -101,7 +102,7 @@ The author asks:
         shell.press("touch leaked")
         shell.wait_for(": touch leaked")
         ends.set()
-        self.assertIn("Not sent: touch leaked", shell.wait_for("ez do --continue"))
+        self.assertIn("Not sent: touch leaked", shell.wait_for("ez do --run r1"))
         shell.press("\rexit\r")
         self.assertEqual(shell.wait(), 0)
         self.assertFalse((self.repository / "leaked").exists())

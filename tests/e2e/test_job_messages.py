@@ -137,6 +137,7 @@ class Moments(SteeredJob):
         self.provider.plan = [Step(question=QUESTION, until="answers: PostgreSQL"), Step(words="EZ-OUTCOME: blocked", until=WISH), Step("touch one.py")]
         self.start_job("--no-review")
         self.reach("waiting for you")
+        self.assertIn("Which database?", self.server.call("GET", "/v1/jobs")["items"][0]["question"])
         self.assertEqual(Member(self.server, "dev", "operator").code("/v1/runs/r1/reply", text="1"), "PERMISSION_DENIED")
         for body, code in (({"text": " "}, "REQUEST_INVALID"), ({"to": "x"}, "REQUEST_INVALID"), ({"task": "x"}, "TASK_NOT_FOUND"), ({"run": "r9"}, "RUN_NOT_FOUND")):
             with self.assertRaises(Problem) as refused:

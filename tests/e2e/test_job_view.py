@@ -24,7 +24,7 @@ class ChangeTest(JobCase):
         self.ez("do", "Add a rate by: echo RATE = 50 > rate.py; echo Not done: refunds.")
         terminal = in_terminal(self, "do", "--run", "r1", "Lower it by: echo RATE = 5 > rate.py")
         ending = terminal.wait_for("ez discard r1")
-        self.assertRegex(ending, r"(?s)r1 Add a rate.*: checked .*\n1 test passes\..*Not done: refunds.*You: Lower it.*\+RATE = 5\n.*ez apply r1")
+        self.assertRegex(ending, r"(?s)r1 Add a rate.*: checked .*\n1 test passes\..*Not done: refunds.*\+RATE = 5\n.*ez apply r1")
         self.assertEqual(terminal.wait(), 0)
         self.assertRegex(self.ez("review", "r1"), r"(?s)^r1 Add a rate.*Not done: refunds.*You: Lower it")
         self.assertEqual(json.loads(self.ez("review", "r1", "--json"))["run"], "r1")

@@ -96,7 +96,7 @@ class QuietTest(FindingsCase):
         for arguments in (["--fail-on", "all"], ["--fix", "1"], ["r1", "--fix", "9"]):
             self.ez("review", *arguments, status=2)
         self.assertIn("r1 is a review", self.ez("apply", "r1", status=3))
-        self.assertRegex(self.ez("jobs"), r"r1 +failed .* review: \w")
+        self.assertRegex(self.ez("jobs"), r"r1 +needs you .* review: \w.* 1 bug")
 
     def test_a_failed_step_is_named_once(self):
         self.commit({".ez/environment.yaml": 'setup: "true"\nparts: {shop: {test: python3 -m unittest, lint: "! grep ugly shop.py"}}\n'})
@@ -215,8 +215,7 @@ class ReviewerTest(FindingsCase):
         assert_paragraph(self, "feedback/fix-probe", log)
         self.ez("apply", "r2")
         self.assertIn("test_empty", (self.repository / "test_shop.py").read_text())
-        self.assertEqual(self.kinds()[0], "test_passes_before")
-        self.assertIn("probe_fixed", [one["kind"] for one in self.view["findings"]])
+        self.assertEqual({"probe_fixed", "test_passes_before"} & set(self.kinds()), {"probe_fixed"})
         self.assertIn("has no such finding", self.ez("review", "r1", "--fix", "1", "--reviewer", "fixer", status=3))
 
 

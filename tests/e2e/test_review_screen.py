@@ -40,7 +40,7 @@ class ReviewScreenTest(DoCase):
         self.step(terminal, "\x1b[Fc", "Comment:")
         self.step(terminal, "Say why\r", "You: Say why")
         self.step(terminal, "bvv", "[x] test_shop.py")
-        self.step(terminal, "\x1b[F\rj\r", "+a?]0;x?")
+        self.step(terminal, "\x1b[F" + "k" * 14 + "\rj\r", "+a?]0;x?")
         self.finish(terminal, "\x03")
         self.assertEqual(terminal.process.returncode, 130)
 

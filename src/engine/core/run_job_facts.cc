@@ -62,7 +62,9 @@ void add_why_it_stopped(const Run& run, orchestration::JobFacts& facts) {
   for (std::uint32_t i = 0; i < run.tasks.size() && facts.question.empty(); ++i) {
     const Task& task = run.tasks[i];
     // A goal plans other work in the place of a task that failed.
-    if ((task.state != TaskState::kFailed || run.goal) && !waits_for_person(task.state)) continue;
+    if ((task.state != TaskState::kFailed || run.goal) && !waits_for_person(task.state) &&
+        !has_open_question(task))
+      continue;
     if (has_open_question(task)) {
       facts.question = job_line_of(question_view(task).string_or("text", ""));
     } else if (task.get().error.code == "AGENT_BLOCKED" && task.instance == kNoInstance) {
@@ -95,7 +97,8 @@ orchestration::JobFacts job_facts(const Run& run) {
   facts.base = run.start_commit.empty() ? run.base : run.start_commit;
   facts.fixes = label_text(run, orchestration::kFixesLabel);
   facts.fixed_key = run.inputs.string_or(orchestration::kFixedFinding, "");
-  if (facts.kind == "review") facts.change = run.inputs.string_or(orchestration::kChangeName, "");
+  if (facts.kind == "review")
+    facts.change = std::string(run.inputs.string_or(orchestration::kChangeName, "")) + " " + run.principal;
   if (run.state != RunState::kSucceeded) add_why_it_stopped(run, facts);
   if (!is_terminal(run.state)) {
     facts.waits_for = what_waits(run);

@@ -17,7 +17,8 @@ struct JobFacts {
   std::string base{};                 // the commit on which it began, if the run knows it
   std::string question{}, reason{};   // what its agent asks, or else why it has stopped
   std::int64_t bugs_fixed = 0;        // that its reviewer caught
-  // Of a review: the name of the change, and the keys of its open findings, each with a blank behind it.
+  // Of a review: the change's name and who asked, and the keys of its open findings, each with a blank behind
+  // it.
   std::string change{}, bugs{}, doubts{};
   std::string fixes{}, fixed_key{};  // of a fix: the review's run, and the finding
 };

@@ -188,12 +188,7 @@ Result<AppliedRuns> apply_runs(Session& session, const Arguments& given, const j
   return result;
 }
 
-Result<AppliedRuns> apply_ready_jobs(Session& session, const Arguments& given,
-                                     const jobs::Applying& applying) {
-  return apply_runs(session, given, applying, {});
-}
-
-Result<AppliedRuns> undo_applied(Session& session, const Arguments& given, const jobs::Applying& applying) {
+Result<int> undo_applied(Session& session, const Arguments& given, const jobs::Applying& applying) {
   std::vector<std::string> runs;
   if (given.has("RUN")) {
     Session reader(session.ports, session.out, session.err);
@@ -210,7 +205,7 @@ Result<AppliedRuns> undo_applied(Session& session, const Arguments& given, const
     jobs::forget_apply_state(data, undone.run);
   const std::string again = given.has("unattended") ? "" : " `ez apply " + undone.job + "` applies it again.";
   const Value item = Value::Map{{"job", undone.job}, {"run", undone.run}, {"undone", true}};
-  return AppliedRuns{kExitOk, printable(undone.text + again) + "\n", {item}};
+  return session.print_answer(given, item, printable(undone.text + again) + "\n");
 }
 
 }  // namespace ez::cli

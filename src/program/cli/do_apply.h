@@ -15,19 +15,16 @@ struct AppliedRuns {
   Value::List items;  // for --json, one for each run
 };
 
-// With `unattended` in `given`, the next three touch neither the terminal nor signal handlers.
+// With `unattended` in `given`, the next two touch neither the terminal nor signal handlers.
 
 // Applies the newest work of the jobs of those runs (jobs/apply_driver.h). What keeps a single run out is an
-// error.
+// error. No `runs`: all that are ready in that repository, the oldest first.
 [[nodiscard]] Result<AppliedRuns> apply_runs(Session& session, const Arguments& given,
                                              const jobs::Applying& applying,
                                              const std::vector<std::string>& runs);
-// The same for the changes that are ready in that repository, the oldest first.
-[[nodiscard]] Result<AppliedRuns> apply_ready_jobs(Session& session, const Arguments& given,
-                                                   const jobs::Applying& applying);
-// Takes back the apply of the job of `RUN`, or the last one.
-[[nodiscard]] Result<AppliedRuns> undo_applied(Session& session, const Arguments& given,
-                                               const jobs::Applying& applying);
+// Takes back the apply of the job of `RUN`, or the last one, and says so.
+[[nodiscard]] Result<int> undo_applied(Session& session, const Arguments& given,
+                                       const jobs::Applying& applying);
 
 // Before anything is spent on --pr. `server` is null when one will be started on `data`.
 // FORGE_UNKNOWN, or FORGE_REFUSED for a ruleset, with the way out.

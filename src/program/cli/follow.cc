@@ -18,6 +18,7 @@
 #include "cli/each_text.h"
 #include "cli/goal_ending.h"
 #include "cli/job_ending.h"
+#include "cli/job_rows.h"
 #include "cli/run_display.h"
 #include "cli/run_news.h"
 #include "cli/run_trouble.h"
@@ -122,35 +123,25 @@ class RunFollower {
     return stands_;
   }
 
-  // Null where the server cannot tell.
-  Value load_job() {
-    const auto jobs = state_.api.get("/v1/jobs?run=" + state_.run);
-    return jobs.ok() && !list_at(*jobs, "items").empty() ? list_at(*jobs, "items")[0] : Value();
-  }
-
   std::string find_next_run() {
     if (!is_live_job_) return "";
-    const std::vector<std::string> runs = texts_at(load_job(), "runs");
-    if (runs.empty() || runs.back() == state_.run) return "";
-    const auto last = state_.api.get(run_target(runs.back(), "?tasks=false"));
-    return last.ok() && job_of_run(*last).is_change() && !last->string_or("resumed_from", "").empty()
-               ? runs.back()
-               : "";
+    const JobRow job = job_row_of(state_.api, state_.run);
+    if (std::ranges::find(job.runs, job.run) <= std::ranges::find(job.runs, state_.run)) return "";
+    const auto next = state_.api.get(run_target(job.run, "?tasks=false"));
+    return next.ok() && !next->string_or("resumed_from", "").empty() ? job.run : "";
   }
 
   // --- the thread of events
 
   // Before the first drawing.
   void meet_job() {
-    const Value job = load_job();
+    const JobRow job = job_row_of(state_.api, state_.run);
     const auto view = state_.api.get(run_target(state_.run, "?tasks=false"));
     if (!view.ok()) return;
     std::lock_guard lock(state_.mutex);
     state_.picture.take_figures(*view);
-    state_.picture.job_name =
-        printable(job.string_or("id", state_.run)) + " " + printable(job.string_or("title", ""));
-    state_.picture.earlier_microusd =
-        std::max<std::int64_t>(0, job.int_or("cost_microusd", 0) - confirmed_cost(*view));
+    state_.picture.job_name = printable(job.id + " " + job.title);
+    state_.picture.earlier_microusd = std::max<std::int64_t>(0, job.cost_microusd - confirmed_cost(*view));
     is_live_job_ = true;
   }
 

@@ -116,7 +116,7 @@ std::optional<JobWish> JobBoard::press(const KeyPress& key) {
   if (asking_ == Asking::kDiscard || asking_ == Asking::kApplyAll) {
     const Asking asked = std::exchange(asking_, Asking::kNothing);
     if (key != KeyPress{Key::kCharacter, 'y'}) return std::nullopt;
-    return JobWish{asked == Asking::kDiscard ? kDiscard : kApplyAll, asked_about_};
+    return asked == Asking::kDiscard ? JobWish{kDiscard, asked_about_} : JobWish{kApplyAll};
   }
   if (key.key == Key::kPasteStart || key.key == Key::kPasteEnd) is_pasting_ = key.key == Key::kPasteStart;
   if (key.key == Key::kEscape && (asking_ == Asking::kMessage || !editor_.empty())) {

@@ -53,6 +53,8 @@ void add_summary(const Value& task, bool is_named, TaskEndings& endings) {
   const std::size_t most = task.int_or("changed_files", 0) == 0 ? SIZE_MAX : kMaxEndingLines;
   endings.said += "\n" + (is_named ? printable(task.string_or("id", "")) + ":\n" : "") +
                   indented_lines(summary, "  ", most);
+  if (const std::string_view reply = member_at(task, "output").string_or("reply", ""); !reply.empty())
+    endings.said += "\nTo your message:\n" + indented_lines(reply, "  ", SIZE_MAX);
 }
 
 void add_stop(Api& api, const std::string& run, const Value& task, const FrameLimits& limits,
@@ -126,9 +128,7 @@ std::string finished_text(const ReviewContent& review, const RunPicture& run, co
                           bool says_merge) {
   std::string words;
   for (const std::string& line : review.brief) words += printable(line) + "\n";
-  for (const verdict::Finding& one : review.findings) {
-    if (one.kind != "check_green_before") words += printable(one.label + ": " + one.text) + "\n";
-  }
+  for (const verdict::Finding& one : review.findings) words += printable(one.label + ": " + one.text) + "\n";
   words += remarks_text(run) +
            rows_text(story_rows(review, review.files.empty() ? SIZE_MAX : kMaxEndingLines), {.color = false});
   std::string out = "\n" + outcome_mark(review.verdict.outcome, limits) + " " +
@@ -155,7 +155,10 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   run.take_run(view);
   drop_repeated_remarks(run);
   if (is_live_terminal() && is_over(run.state) && !run.items.is_map()) {
-    EZ_ASSIGN(const ReviewContent review, load_review(api, run.id));
+    EZ_ASSIGN(ReviewContent review, load_review(api, run.id));
+    // The person has just had this dialogue, except for the author's last words.
+    const bool has_reply = !review.messages.empty() && review.messages.back().starts_with("Author");
+    review.messages.erase(review.messages.begin(), review.messages.end() - (has_reply ? 1 : 0));
     if (!review.job.kind.empty() && (run.state == "succeeded" || !review.job.question.empty()))
       return finished_text(review, run, limits, says_merge);
   }

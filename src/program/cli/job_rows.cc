@@ -61,8 +61,6 @@ JobRow job_row_of(Api& api, const std::string& run) {
 }
 
 Result<std::string> discard_job(Api& api, const JobRow& job) {
-  // The name of a review means its fix while that is open.
-  const std::string name = printable(job.kind == "review" && job.run != job.review ? job.run : job.id);
   if (job.offers("cancel")) {
     EZ_TRY(api.post(run_target(job.run, "/cancel"), Value::Map{}));
     return "Cancelled. `ez retry " + printable(job.run) + "` goes on with it.\n";
@@ -70,7 +68,9 @@ Result<std::string> discard_job(Api& api, const JobRow& job) {
   EZ_ASSIGN(const Value gone, api.post(run_target(job.run, "/discard"),
                                        job.actions.empty() ? Value::Map{} : Value::Map{{"job", true}}));
   const std::string commit = printable(gone.string_or("commit", "").substr(0, 12));
-  return "Discarded. `" + (job.actions.empty() ? "git branch NAME " + commit : "ez undo " + name) +
+  return "Discarded. `" +
+         (job.actions.empty() ? "git branch NAME " + commit
+                              : "ez undo " + printable(gone.string_or("run", ""))) +
          "` brings it back.\n";
 }
 

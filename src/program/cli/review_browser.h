@@ -16,6 +16,7 @@ class ReviewBrowser {
   ReviewBrowser(const ReviewContent& review, ReviewMarks& marks, const FrameLimits& limits);
 
   void resize(const FrameLimits& limits);
+  void lay_out();
   [[nodiscard]] std::vector<std::string> draw();
   // The keys of one read. A choice ends the screen.
   [[nodiscard]] std::optional<ReviewChoice> press(const std::vector<KeyPress>& keys);
@@ -39,7 +40,6 @@ class ReviewBrowser {
   [[nodiscard]] std::size_t room() const;
   void add_line(ReviewRow row, Target opens);
   void add_wrapped(const ReviewRow& row);
-  void lay_out();
   void lay_out_findings();
   void lay_out_files();
 

@@ -70,6 +70,7 @@ ReviewContent read_review(const Value& view) {
   review.actions = texts_at(view, "actions");
   const Value& job = member_at(view, "job");
   review.job = read_job_row(job.is_map() ? job : Value::Map{{"id", review.run}, {"run", review.run}});
+  if (review.run != review.job.run && review.run != review.job.work) std::erase(review.actions, "apply");
   for (const std::string& action : review.job.actions) {
     if (review.run != review.job.run && (review.run != review.job.review || action == "reply")) continue;
     review.actions.push_back(action == "reply" ? "send_back" : action == "restore" ? "undo" : action);

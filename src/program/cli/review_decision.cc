@@ -11,16 +11,6 @@
 namespace ez::cli {
 namespace {
 
-Status demand_same_work(Api& api, const ReviewContent& seen) {
-  EZ_ASSIGN(const Value view, api.get(run_target(seen.run, "/review")));
-  const ReviewContent now = read_review(view);
-  if (now.head == seen.head && now.waiting == seen.waiting &&
-      std::ranges::equal(now.files, seen.files, {}, &ReviewFile::version, &ReviewFile::version))
-    return {};
-  return Error(Code::WrongState, seen.run + " has changed while you were reading",
-               "Nothing was done. `ez review " + seen.run + "` shows what is new.");
-}
-
 // Without those that another waiting task gets.
 std::string comments_for_task(const ReviewContent& review, const ReviewMarks& marks,
                               const std::string& task) {
@@ -41,7 +31,7 @@ Result<Value> send_review_back(Api& api, const ReviewContent& review, const Revi
   if (!review.held_work().empty()) return Value();
   const std::string text = comments_for_task(review, marks, "");
   if (review.kind != "workflow")
-    return api.post(run_target(review.run, review.kind == "goal" ? "/goal/changes" : "/follow-ups"),
+    return api.post(run_target(review.run, review.kind == "goal" ? "/goal/changes" : "/reply"),
                     Value::Map{{"text", text}});
   if (review.authors.empty()) return Error(Code::WrongState, review.run + " has no work to send back");
   const std::string& author = review.authors[0];
@@ -52,6 +42,16 @@ Result<Value> send_review_back(Api& api, const ReviewContent& review, const Revi
 }
 
 }  // namespace
+
+Status demand_same_work(Api& api, const ReviewContent& seen) {
+  EZ_ASSIGN(const Value view, api.get(run_target(seen.run, "/review")));
+  const ReviewContent now = read_review(view);
+  if (now.head == seen.head && now.job.run == seen.job.run && now.waiting == seen.waiting &&
+      std::ranges::equal(now.files, seen.files, {}, &ReviewFile::version, &ReviewFile::version))
+    return {};
+  return Error(Code::WrongState, seen.run + " has changed while you were reading",
+               "Nothing was done. `ez review " + seen.job.id + "` shows what is new.");
+}
 
 Status await_run(Session& session, const Arguments& arguments, const std::string& run) {
   session.when_idle = WhenIdle::kStart;
@@ -95,7 +95,7 @@ Result<int> carry_out_review(Session& session, const Arguments& given, const Rev
   arguments.add("RUN", review.kind == "review" ? review.job.run : review.run);
   session.when_idle = WhenIdle::kStart;
   EZ_ASSIGN(const auto api, session.connect(arguments));
-  EZ_TRY(demand_same_work(*api, review));
+  if (choice != ReviewChoice::kSendBack || !review.waiting.empty()) EZ_TRY(demand_same_work(*api, review));
   if (choice == ReviewChoice::kSendBack) {
     EZ_ASSIGN(const Value answer, send_review_back(*api, review, marks));
     marks.comments.clear();

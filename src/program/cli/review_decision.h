@@ -12,6 +12,8 @@ namespace ez::cli {
                                            const ReviewContent& review, ReviewChoice choice,
                                            ReviewMarks& marks);
 
+[[nodiscard]] Status demand_same_work(Api& api, const ReviewContent& seen);
+
 // Has an agent fix it, as a job of `ez do` in the repository here.
 [[nodiscard]] Result<int> fix_finding(Session& session, const Arguments& given, const ReviewContent& review,
                                       const verdict::Finding& finding);

@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <sstream>
+
 #include "cli/commands/commands.h"
 #include "cli/full_screen.h"
 #include "cli/keyboard.h"
@@ -24,7 +26,7 @@ void load_review_news(Api& api, const std::string& last_head, ReviewContent& rev
 
 // `fixed`: the finding that is chosen with kFix.
 Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& marks,
-                                   const verdict::Finding*& fixed) {
+                                   const std::function<Status()>& dismiss, const verdict::Finding*& fixed) {
   StopSignals signals;
   EZ_ASSIGN(const std::unique_ptr<FullScreen> screen, FullScreen::enter());
   discard_typed_input();
@@ -35,6 +37,10 @@ Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& mar
     const auto keys = screen->wait_for_keys(signals, kReviewIdleTime);
     if (!keys) return ReviewChoice::kInterrupted;
     const auto choice = browser.press(*keys);
+    if (marks.dismissed != review.dismissed) {
+      EZ_TRY(dismiss());
+      browser.lay_out();
+    }
     fixed = browser.finding();
     if (choice) return *choice;
   }
@@ -91,15 +97,21 @@ Result<int> show_review(Session& session, const Arguments& arguments, const std:
   session.out.flush();
   marks.dismissed = review.dismissed;
   const verdict::Finding* fixed = nullptr;
-  EZ_ASSIGN(const ReviewChoice choice, browse_review(review, marks, fixed));
+  std::ostringstream dismissals;
+  Session writer(session.ports, dismissals, dismissals);
+  const auto dismiss = [&]() -> Status {
+    for (const verdict::Finding& finding : review.findings) {
+      if (const bool is = marks.dismissed.contains(finding.key); is != review.dismissed.contains(finding.key))
+        EZ_TRY(dismiss_finding(writer, arguments, review, finding, is));
+    }
+    review.dismissed = marks.dismissed;
+    if (const auto now = load_review(*api, run); now.ok()) review.heading = now->heading;
+    return {};
+  };
+  EZ_ASSIGN(const ReviewChoice choice, browse_review(review, marks, dismiss, fixed));
   save();
-  if (choice != ReviewChoice::kInterrupted) session.out << review_title(review) << std::endl;
-  for (const verdict::Finding& finding : review.findings) {
-    const bool dismissed = marks.dismissed.contains(finding.key);
-    if (dismissed != review.dismissed.contains(finding.key))
-      EZ_TRY(dismiss_finding(session, arguments, review, finding, dismissed));
-  }
-  review.dismissed = marks.dismissed;
+  if (choice != ReviewChoice::kInterrupted)
+    session.out << review_title(review) << "\n" << dismissals.str() << std::flush;
   if (choice == ReviewChoice::kInterrupted) return kExitInterrupted;
   if (choice == ReviewChoice::kFix) return fix_finding(session, arguments, review, *fixed);
   if (choice == ReviewChoice::kLeave) {
@@ -113,6 +125,8 @@ Result<int> show_review(Session& session, const Arguments& arguments, const std:
   if (to_list &&
       (choice == ReviewChoice::kUndo || (choice == ReviewChoice::kApply && review.job.offers("apply") &&
                                          review.verdict.outcome != verdict::Outcome::kNotChecked))) {
+    EZ_ASSIGN(const auto now, reader.connect(arguments));
+    EZ_TRY(demand_same_work(*now, review));
     to_list({choice == ReviewChoice::kUndo ? JobWish::Kind::kUndo : JobWish::Kind::kApply, review.job});
     return kExitOk;
   }

@@ -2,6 +2,7 @@
 
 #include "api/conversations.h"
 #include "api/follow_up_start.h"
+#include "api/job_list.h"
 #include "api/mcp_calls.h"
 #include "api/selection.h"
 #include "base/ascii.h"
@@ -119,8 +120,16 @@ Result<FollowUpStart> permitted_follow_up(const Services& services, const Deferr
 Status admit_follow_up_of_client(Context& context, const DeferredPtr& caller,
                                  const core::pb::StartRun& start) {
   if (start.client().empty() || !context.mcp_calls) return {};
+  const std::string earlier = to_text(RunId{start.resumed_from()});
+  EZ_ASSIGN(const Value job, job_with_run(context, *caller, RunId{start.resumed_from()}));
+  const std::string newest(job.string_or("run", earlier));
   const auto ask = [&](auto done) {
-    context.services.engine.read([&context, &start, caller, done](const core::State& state) {
+    context.services.engine.read([&, caller, done](const core::State& state) {
+      // It would lack the work of that run.
+      if (newest != earlier &&
+          !state.idempotency.contains(start.namespace_() + "/" + start.idempotency_key()))
+        return done(Error(Code::WrongState, "the job of " + earlier + " goes on from " + newest,
+                          "Send the message to " + newest + "."));
       const Status room = context.mcp_calls->starts().admit(
           state, {start.principal(), start.namespace_() + "/" + start.idempotency_key(), caller});
       done(room.ok() ? Result<bool>(true) : room.error());
@@ -206,7 +215,7 @@ Result<Value> start_follow_up(Context& context, const DeferredPtr& caller, const
   const auto ask = [&](auto done) {
     context.services.engine.propose(std::move(command), [caller, done](const Result<core::Reply>& reply) {
       // On the engine's loop, so that no other worker gets its tasks first.
-      if (reply.ok() && !reply->error) caller->bind_to_shell(reply->run);
+      if (reply.ok() && !reply->error && reply->created) caller->bind_to_shell(reply->run);
       done(reply);
     });
   };

@@ -80,9 +80,11 @@ Result<Value> discard_job(Context& context, const Deferred& caller, const core::
   EZ_ASSIGN(const std::vector<Cow<core::Run>> runs, runs_to_discard(context, caller, job, only_fix));
   const std::set<std::string> discarded = jobs::read_discards(git);
   Value answer = Value::Map{{"run", name}, {"branch", ""}, {"commit", ""}};
+  bool has_rest = only_fix;  // which the job's name goes on to mean
   for (const Cow<core::Run>& one : runs) {
     const std::string mark = jobs::discard_mark(to_text(one->id), one->created_ms);
     EZ_ASSIGN(const auto applied, jobs::find_apply(git, one->head));
+    has_rest = has_rest || applied.has_value();
     if (applied || (restores && !discarded.contains(mark))) continue;
     if (has_disposable_branch(*one)) {
       const bool is_newest = answer.string_or("commit", "").empty();
@@ -95,6 +97,7 @@ Result<Value> discard_job(Context& context, const Deferred& caller, const core::
     }
     EZ_TRY(jobs::set_discarded(git, mark, !restores));
   }
+  if (has_rest) answer.set("run", member_at(job, "run"));
   return answer;
 }
 

@@ -63,6 +63,7 @@ class JobList {
       const auto run = engine::wait_for_run(services_.engine, query_.run, kJobRunPatience);
       if (!run.ok() || !core::belongs_to_job(**run)) return Value::List();
       tops_ = {(*run)->repository};
+      name_space_ = (*run)->workflow->namespace_name;
       add_run(**run);
     }
     // In this order, a run that moves meanwhile is found at its new place.
@@ -92,7 +93,7 @@ class JobList {
   }
 
   [[nodiscard]] bool may_list(std::string_view name_space, security::Object object) const {
-    return (caller_.name_space() == "*" || caller_.name_space() == name_space) &&
+    return (name_space_ == "*" || name_space_ == name_space) &&
            caller_.may(security::Permission::kRunRead, name_space, object);
   }
 
@@ -132,7 +133,7 @@ class JobList {
 
   Status add_history(const std::string& workflow, storage::HistoryRow::Labels labels) {
     storage::HistoryFilter filter;
-    if (caller_.name_space() != "*") filter.namespace_name = caller_.name_space();
+    if (name_space_ != "*") filter.namespace_name = name_space_;
     filter.workflow = workflow;
     read_.insert(workflow);
     filter.labels = std::move(labels);
@@ -150,7 +151,7 @@ class JobList {
   // Watched issues and saved jobs have workflows of their own, which the latest runs tell.
   Status add_other_workflows() {
     storage::HistoryFilter filter;
-    if (caller_.name_space() != "*") filter.namespace_name = caller_.name_space();
+    if (name_space_ != "*") filter.namespace_name = name_space_;
     EZ_ASSIGN(const storage::HistoryPage page, services_.history.list(filter, kMaxDecodedJobRuns, ""));
     for (const storage::HistoryRow& row : page.rows) {
       if (!read_.contains(row.workflow) && read_.size() < kMaxJobWorkflows &&
@@ -231,6 +232,7 @@ class JobList {
   const Services& services_;
   const Deferred& caller_;
   const JobQuery& query_;
+  std::string name_space_ = caller_.name_space();
   std::vector<std::string> tops_;  // of the repository that is asked for
   std::map<RunId, jobs::JobRun> runs_;
   std::set<std::string> read_;  // workflows

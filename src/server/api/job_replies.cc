@@ -9,6 +9,8 @@
 #include "api/job_list.h"
 #include "api/job_progress.h"
 #include "api/live_agents.h"
+#include "base/json.h"
+#include "base/sha256.h"
 #include "base/value_members.h"
 #include "config/usual_budget.h"
 #include "core/conversation.h"
@@ -187,8 +189,8 @@ class ReplyDelivery {
 void deliver_job_reply(Context& context, const DeferredPtr& answer, JobReply reply) {
   transfer(context, answer, [&context, answer, reply = std::move(reply)]() mutable {
     static std::mutex one_at_a_time;  // two replies must not each continue the same run
-    const std::lock_guard lock(one_at_a_time);
-    const Result<Value> taken = ReplyDelivery(context, answer, reply).step();
+    const std::unique_lock lock(one_at_a_time, std::try_to_lock);
+    const Result<Value> taken = lock.owns_lock() ? ReplyDelivery(context, answer, reply).step() : Value();
     if (!taken.ok() || !taken->is_null()) return answer->result(200, taken);
     const auto again = [&context, answer, reply] { deliver_job_reply(context, answer, reply); };
     if (context.timers.after(kReplyPollInterval, again) == 0)
@@ -204,6 +206,7 @@ Status reply_to_job(Context& context, Request& request, const DeferredPtr& answe
   reply.answers = fields.flag("answers", true);
   reply.takes_usual_budget = fields.flag("usual_budget", false);
   EZ_ASSIGN(reply.order, read_follow_up(fields));
+  reply.order.digest = sha256_hex(to_json(body));
   with_run(context, answer, reply.named, security::Permission::kRunControl,
            [&context, answer, reply](const Cow<core::Run>&) { deliver_job_reply(context, answer, reply); });
   return {};

@@ -269,7 +269,7 @@ void admit_fix_of_review(Context& context, const DeferredPtr& answer, const JobS
     answer->problem(
         Error(Code::RequestInvalid, "of_run: " + to_text(run->id) + " is no review of this namespace"));
   };
-  with_run(context, answer, job->order.of_run, security::Permission::kRunRead, found);
+  with_run(context, answer, job->order.of_run, security::Permission::kRunControl, found);
 }
 
 }  // namespace

@@ -84,7 +84,7 @@ void add_earlier_rounds(const Services& services, const Value& job, const core::
   story.add_round(run, false);
   review.set("request", shortened(join_texts(story.requests, "\n\n"), kMaxStoryTextBytes));
   review.set("messages", std::move(story.messages));
-  if (earlier.empty()) return;
+  if (earlier.empty() && !review.string_or("summary", "").empty()) return;
   review.set("summary", shortened(join_texts(story.summaries, "\n\n"), kMaxStoryTextBytes));
   Value::List findings = list_at(review, "findings");
   for (Value& caught : story.caught) {
@@ -106,6 +106,24 @@ std::int64_t new_tests_of(const core::Run& run) {
     for (const std::string& test : texts_at(evidence, "tests_not_run")) tests.erase(test);
   }
   return std::ssize(tests);
+}
+
+// The verdict keeps them as they were.
+void update_findings(const std::vector<std::string>& fixed, Value& review) {
+  Value::List findings = list_at(review, "findings");
+  // That a project's tests pass before a job is the usual thing.
+  std::erase_if(findings, [](const Value& one) { return one.string_or("kind", "") == "check_green_before"; });
+  for (Value& finding : findings) {
+    const std::string_view key = finding.string_or("key", "");
+    if (key.empty() || std::ranges::count(fixed, key) == 0) continue;
+    Value::Map members = finding.as_map();
+    std::erase_if(members, [](const auto& member) { return member.first == "key"; });
+    finding = std::move(members);
+    finding.set("kind", "probe_fixed");
+    finding.set("severity", "note");
+    finding.set("label", "fixed");
+  }
+  review.set("findings", std::move(findings));
 }
 
 // Of the person's own change, it counts what is open now.
@@ -155,7 +173,11 @@ Status add_job_story(Context& context, const Deferred& caller, const core::Run& 
     const orchestration::JobFacts facts = core::job_facts(run);
     if (!(facts.reason + facts.question).empty()) said.summary = strip(facts.reason, " .");
   }
-  const std::vector<std::string> brief = verdict::brief_of(said, new_tests_of(run));
+  std::vector<std::string> brief = verdict::brief_of(said, new_tests_of(run));
+  const std::vector<std::string> fixed =
+      run.definition().job.is_review() ? texts_at(job, "fixed") : std::vector<std::string>();
+  if (!fixed.empty() && !brief.empty()) brief[0].insert(0, "Before the fix: ");
+  if (job.is_map()) update_findings(fixed, review);
   review.set("brief", Value::List(brief.begin(), brief.end()));
   return {};
 }

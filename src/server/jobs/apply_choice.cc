@@ -55,6 +55,8 @@ class WorkChoice {
       job_.awaited = id;
       progress_.landing.applying.allows_dropped_lines = false;  // they have not seen what it will drop
     } else {
+      if (job_.asked != id && job_.asked != rounds.job && job_.awaited != id)
+        progress_.landing.applying.allows_dropped_lines = false;  // their consent was for another run
       EZ_TRY(heed_follow_up(run, rounds));
       EZ_TRY(read_offer(run));
     }
@@ -158,6 +160,11 @@ class WorkChoice {
       review.set("base", base);
     }
     Applying rules = progress_.landing.applying;
+    // As with a message that its author has not read.
+    if (const Value& job = member_at(review, "job");
+        job.string_or("status", "") == "needs_you" && job.string_or("run", "") == id &&
+        job.find("work") == nullptr && run.string_or("state", "") == "succeeded" && !rules.allows_unchecked)
+      return Error(Code::WrongState, job.string_or("detail", ""), "--unchecked applies it as it is.");
     const Result<ChecksOfRun> checks = checks_of_run(get_, run);  // an error counts once they are needed
     rules.allows_unchecked = rules.allows_unchecked || (checks.ok() && !checks->commands.empty());
     EZ_ASSIGN(offer_, offer_of(rules, run, review));

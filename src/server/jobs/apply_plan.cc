@@ -132,7 +132,7 @@ class Applier {
                                           : " --no-commit";
     return Error(Code::RepositoryInvalid, "the resolved conflict changes or drops lines of yours: " + lines,
                  "`ez apply " + offer.name() + how + " --drop-lines` accepts that; `ez do --run " +
-                     offer.run + " TEXT` sends it back to the agent.");
+                     offer.name() + " TEXT` sends it back to the agent.");
   }
 
   // Where the run's branch is, if it has nothing beyond the work or an earlier apply of it. Notes other

@@ -24,7 +24,7 @@ class ApplyPreparation {
     if (progress_.next == Next::kAwaitCheck) EZ_TRY(read_check());
     EZ_TRY(read_offers());
     if (!landing_.groups.empty() && !progress_.has_turn) return Next::kTakeTurn;
-    EZ_TRY(drop_discarded());
+    EZ_TRY(drop_outdated());
     while (!landing_.groups.empty()) {
       if (!landing_.plan) plan_next_group(git_, landing_);
       if (!landing_.plan) break;
@@ -58,7 +58,9 @@ class ApplyPreparation {
     const Result<std::int64_t> tests = outcome_of_merge_check(run);
     if (tests.ok()) {
       landing_.plan->is_checked = true;
-      for (const PlanStep& step : landing_.plan->steps) progress_.jobs[step.offer].tests = *tests;
+      // The checks of several jobs may run the same tests.
+      const std::int64_t counted = progress_.verify.find(" &&\n") == std::string::npos ? *tests : 0;
+      for (const PlanStep& step : landing_.plan->steps) progress_.jobs[step.offer].tests = counted;
     } else if (tests.error().code() == Code::CallCancelled) {
       return tests.error();
     } else {
@@ -67,13 +69,20 @@ class ApplyPreparation {
     return {};
   }
 
-  Status drop_discarded() {
+  Status drop_outdated() {
     for (std::size_t i = 0; i < progress_.jobs.size(); ++i) {
       if (!progress_.jobs[i].had_branch || !is_in_a_group(landing_, i)) continue;
       const Offer& offer = landing_.offers[i];
       EZ_ASSIGN(const std::string tip, git_.commit_of("refs/heads/" + offer.branch));
-      if (!tip.empty()) continue;
-      refuse_job(progress_, i, Error(Code::WrongState, offer.name() + " was discarded meanwhile"));
+      bool has_gone_on = false;
+      if (progress_.next == Next::kAwaitCheck) {
+        EZ_ASSIGN(const JobRounds rounds, rounds_of_job(get_, offer.run));
+        has_gone_on = std::ranges::count(progress_.jobs[i].shown_at, rounds.shown) == 0;
+      }
+      if (!tip.empty() && !has_gone_on) continue;
+      refuse_job(progress_, i,
+                 Error(Code::WrongState,
+                       offer.name() + (has_gone_on ? " got a reply meanwhile" : " was discarded meanwhile")));
       for (auto& group : landing_.groups) std::erase(group, i);
       landing_.plan.reset();
     }

@@ -17,6 +17,7 @@ struct Standing {
   const JobRun* run = nullptr;   // on which the person acts
   std::string note = "";         // for its row
   const JobRun* work = nullptr;  // that can be applied
+  bool can_undo = false;
 };
 
 using Rounds = std::vector<const JobRun*>;  // a first run, its follow-ups and retries
@@ -55,7 +56,7 @@ Standing standing_of_round(const JobRun& run) {
   const orchestration::JobFacts& facts = run.facts;
   if (is_live(run)) return standing_of_live(run);
   if (run.place == Place::kApplied && (run.state == "succeeded" || facts.kind != "goal"))
-    return {"applied", facts.headline, &run, "applied"};
+    return {"applied", facts.headline, &run, "applied", nullptr, run.is_recorded};
   if (run.is_discarded) return {"discarded", facts.headline, &run, "discarded"};
   if (run.state == "cancelled") return {"discarded", "cancelled", &run, "cancelled"};
   if (facts.kind == "review" && run.state == "succeeded")
@@ -74,25 +75,31 @@ Standing standing_of_round(const JobRun& run) {
 }
 
 // A follow-up that came to nothing leaves the work before it.
-Standing standing_of_rounds(const Rounds& rounds) {
+Standing standing_of_rounds(const Rounds& rounds, const std::string& named) {
   const auto came_to_nothing = [](const Standing& one) {
-    return !is_live(*one.run) && !one.run->is_discarded &&
-           (one.status == "failed" || one.status == "needs_you" || one.run->state == "cancelled");
+    if (is_live(*one.run) || one.status == "applied" || one.status == "ready") return false;
+    return one.run->is_discarded || one.run->state != "succeeded" || one.status == "failed" ||
+           (one.run->facts.kind == "change" && one.run->facts.head.empty() && one.status == "done");
   };
   Standing now = standing_of_round(*rounds.back());
+  if (now.run->is_discarded && now.run->id == named) return now;
   for (auto round = rounds.rbegin() + 1; round != rounds.rend() && came_to_nothing(now); ++round) {
     Standing before = standing_of_round(**round);
     if (came_to_nothing(before)) continue;
-    if (now.run->state == "cancelled") return before;
+    if (now.status == "discarded") return before;
+    if (now.status == "done" && before.status == "applied")
+      return {"applied", before.detail, now.run, "applied; " + now.note, nullptr, before.can_undo};
     if (before.status != "ready") break;
-    return {"needs_you", "its follow-up failed; " + (*round)->id + " is ready without it", now.run,
-            (now.status == "failed" ? "follow-up failed: " : "") + now.note, before.run};
+    const std::string fate = now.status == "done" ? "left no change" : "failed";
+    return {"needs_you", "its follow-up " + fate + "; " + (*round)->id + " is ready without it", now.run,
+            (now.status == "needs_you" ? "" : "follow-up " + fate + ": ") + now.note, before.run};
   }
   return now;
 }
 
-Standing standing_of_work(const Rounds& rounds, const std::vector<const JobRun*>& checks) {
-  Standing now = standing_of_rounds(rounds);
+Standing standing_of_work(const Rounds& rounds, const std::vector<const JobRun*>& checks,
+                          const std::string& named) {
+  Standing now = standing_of_rounds(rounds, named);
   if (now.status != "ready") return now;
   std::int64_t caught = 0;
   for (const JobRun* run : rounds) caught += run->facts.bugs_fixed;
@@ -112,13 +119,12 @@ Standing standing_of_work(const Rounds& rounds, const std::vector<const JobRun*>
 }
 
 // The newest review counts, with what the person and its fixes have settled since.
-Standing standing_of_review(const RunsOfJob& job, const std::string& named) {
-  Standing now = standing_of_rounds(job.strands.front());
+Standing standing_of_review(const RunsOfJob& job, const std::string& named, std::vector<std::string>& fixed) {
+  Standing now = standing_of_rounds(job.strands.front(), named);
   const JobRun& review = *now.run;
-  std::vector<std::string> fixed;
   std::optional<Standing> open_fix, applied_fix;
   for (auto strand = job.strands.begin() + 1; strand != job.strands.end(); ++strand) {
-    Standing fix = standing_of_work(*strand, job.checks);
+    Standing fix = standing_of_work(*strand, job.checks, named);
     fix.note = fix.status == "ready" ? "fix ready" : "fix: " + fix.note;
     if (std::ranges::count(*strand, named, &JobRun::id) > 0) return fix;
     const bool is_of_newest = strand->front()->facts.fixes == review.id;
@@ -141,9 +147,18 @@ Standing standing_of_review(const RunsOfJob& job, const std::string& named) {
                                                         : open);
   }
   if (!tally.text().empty()) now.note = now.detail = tally.text();
+  // A fix may have cured other findings too.
+  if (applied_fix && tally.has_open()) {
+    now.note = now.detail = verdict::join_present(
+        {verdict::FindingTally{0, 0, tally.fixed, tally.dismissed}.text(),
+         std::to_string(tally.bugs + tally.others) + " to check again with `ez review`"},
+        ", ");
+  }
   if (tally.has_open() && open_fix) now.note += "; its fix failed";
   if (tally.has_open() && can_be_settled(review)) now.status = "needs_you";
-  return applied_fix && !tally.has_open() ? Standing{"applied", now.detail, applied_fix->run, now.note} : now;
+  return applied_fix && !tally.has_open()
+             ? Standing{"applied", now.detail, applied_fix->run, now.note, nullptr, applied_fix->can_undo}
+             : now;
 }
 
 Value::List actions_of(const Standing& now) {
@@ -154,7 +169,7 @@ Value::List actions_of(const Standing& now) {
   if (is_live(run)) actions.emplace_back("cancel");
   const bool is_undecided = now.status == "ready" || now.status == "needs_you" || now.status == "failed";
   if (!is_live(run) && is_undecided && can_be_settled(run)) actions.emplace_back("discard");
-  if (now.status == "applied" && run.is_recorded) actions.emplace_back("undo");
+  if (now.can_undo) actions.emplace_back("undo");
   if (now.status == "discarded" && run.is_discarded) actions.emplace_back("restore");
   return actions;
 }
@@ -166,8 +181,9 @@ std::int64_t changed_ms_of(const RunsOfJob& job) {
 Value job_view(const RunsOfJob& job, const JobViewing& viewing) {
   const JobRun& first = *job.all.front();
   const bool is_review = first.facts.kind == "review";
-  const Standing now =
-      is_review ? standing_of_review(job, viewing.named) : standing_of_work(job.strands.front(), job.checks);
+  std::vector<std::string> fixed;
+  const Standing now = is_review ? standing_of_review(job, viewing.named, fixed)
+                                 : standing_of_work(job.strands.front(), job.checks, viewing.named);
   Value::List runs, checks;
   std::int64_t cost = 0, today = 0, of_subscription = 0;
   for (const JobRun* run : job.all) {
@@ -196,6 +212,7 @@ Value job_view(const RunsOfJob& job, const JobViewing& viewing) {
                   {"created_at", format_time(first.created_ms)},
                   {"changed_at", format_time(changed_ms_of(job))}};
   if (is_review) view.emplace_back("review", job.strands.front().back()->id);
+  if (!fixed.empty()) view.emplace_back("fixed", Value::List(fixed.begin(), fixed.end()));
   if (now.work != nullptr) view.emplace_back("work", now.work->id);
   if (now.status == "needs_you" && !now.run->facts.question.empty())
     view.emplace_back("question", now.run->facts.question);
@@ -240,7 +257,8 @@ class JobGrouping {
     if (const auto last = last_reviews_.find({run.facts.repository, run.facts.change});
         last != last_reviews_.end()) {
       const orchestration::JobFacts& before = last->second->facts;
-      if (before.base == run.facts.base || !(before.bugs + before.doubts).empty())
+      const bool is_branch = before.change.starts_with("refs/") || before.change.starts_with("pull/");
+      if (is_branch && (before.base == run.facts.base || !(before.bugs + before.doubts).empty()))
         return spots_.at(last->second->id);
     }
     jobs_.emplace_back().strands.emplace_back();
@@ -272,7 +290,10 @@ void add_apply_state(Value& job, const Value& apply) {
   const bool fits = phase == "applied" ? job.string_or("status", "") == "applied" : is_open_job(job);
   if (phase.empty() || !fits || (is_held && job.string_or("status", "") == "working")) return;
   job.set("apply", apply);
-  if (is_held) job.set("note", apply.string_or("text", ""));
+  // The cause of a refusal may be gone by now.
+  if (is_held)
+    job.set("note", (phase == "refused" ? "last try: " : "") + std::string(apply.string_or("text", "")));
+  if (phase == "needs_consent") job.set("status", "needs_you");
   if (phase == "resolving" && job.string_or("status", "") == "working")
     job.set("note", "resolving a conflict; " + std::string(job.string_or("note", "")));
 }

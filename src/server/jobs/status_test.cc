@@ -44,6 +44,8 @@ TEST(JobStatus, FollowsFromItsRunsAndTheRepository) {
   const JobRun ready = ended("succeeded", Place::kWaits), applied = ended("succeeded", Place::kApplied);
   const JobRun failed = ended("failed", Place::kUnknown, "failed"),
                cancelled = ended("cancelled", Place::kUnknown, "");
+  JobRun discarded = ended("succeeded", Place::kGone);
+  discarded.is_discarded = true;
   const std::pair<std::vector<JobRun>, std::string> cases[] = {
       {{live()}, "r1 working"},
       {{live("has a question")}, "r1 needs_you"},
@@ -58,6 +60,9 @@ TEST(JobStatus, FollowsFromItsRunsAndTheRepository) {
       {{ready, cancelled}, "r1 ready"},
       {{ready, failed, failed}, "r3 needs_you"},
       {{applied, failed}, "r2 failed"},
+      {{applied, discarded}, "r1 applied"},
+      {{discarded, discarded}, "r2 discarded"},
+      {{applied, ended("succeeded", Place::kUnknown, "answered")}, "r2 applied"},
       {{cancelled, ready}, "r2 ready"},
       {{ready, as("check", live(), "r1 r7")}, "r1 working"},
       {{ready, as("check", failed, "r1 r7")}, "r1 ready"},
@@ -105,7 +110,7 @@ TEST(JobStatus, ReviewsOfOneChangeAndTheirFixesAreOneJob) {
   EXPECT_EQ(row("r3"), "r1|r3|ready|fix ready|");
   runs[1].place = Place::kApplied;
   runs[2].place = Place::kGone;
-  EXPECT_EQ(row(), "r1|r1|needs_you|1 bug, 1 fixed, 1 dismissed|");
+  EXPECT_EQ(row(), "r1|r1|needs_you|1 fixed, 1 dismissed, 1 to check again with `ez review`|");
   review.facts.bugs.clear();
   review.facts.outcome = "checked";
   runs.push_back(review);

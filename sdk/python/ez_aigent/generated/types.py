@@ -1510,6 +1510,7 @@ Job = TypedDict("Job", {
     "cost_microusd": "int",
     "created_at": "str",
     "detail": "str",
+    "fixed": NotRequired["list[str]"],
     "id": "str",
     "kind": "str",
     "note": NotRequired["str"],

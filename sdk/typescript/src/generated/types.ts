@@ -1906,6 +1906,8 @@ export type Job = {
   created_at: string;
   /** Its verdict, or what it waits for. */
   detail: string;
+  /** For each applied fix of the newest review: the key of the finding whose probe it passed, or an empty text. */
+  fixed?: Array<string>;
   /** Its first run. */
   id: string;
   /** change, goal or review. */

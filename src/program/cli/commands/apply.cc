@@ -43,12 +43,9 @@ Result<int> run_apply(Session& session, const Arguments& given) {
                  "Go to the repository of the run.");
   if (given.has("abort")) return abort_apply(session, given, top);
   const jobs::Applying applying = applying_of(given, top);
-  if (given.has("undo")) {
-    EZ_ASSIGN(const AppliedRuns undone, undo_applied(session, given, applying));
-    return session.print_answer(given, undone.items.front(), undone.text);
-  }
+  if (given.has("undo")) return undo_applied(session, given, applying);
   if (given.has("all")) {
-    EZ_ASSIGN(const AppliedRuns applied, apply_ready_jobs(session, given, applying));
+    EZ_ASSIGN(const AppliedRuns applied, apply_runs(session, given, applying, {}));
     session.print_answer(given, Value::Map{{"items", applied.items}}, applied.text);
     return applied.status;
   }

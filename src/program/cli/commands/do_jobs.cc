@@ -22,6 +22,7 @@ namespace ez::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kJobRefresh{1'000};
+constexpr std::size_t kMaxListApplies = 16;
 constexpr std::int64_t kIdleJobRefreshMs = 10'000;  // without a server, only the repository can change
 
 std::string problem_text(const Error& error) { return error.message() + "\n" + std::string(error.hint()); }
@@ -102,7 +103,7 @@ class JobScreen {
         keys_.pop_front();
         if (std::optional<JobWish> wish = board_.press(key)) return wish;
       }
-      go_on_applying();
+      show_ended_applies();
       draw();
       const auto keys = screen_->wait_for_keys(signals, applies_.empty() ? kJobRefresh : kJobRefresh / 10);
       if (!keys) return std::optional<JobWish>();
@@ -131,10 +132,9 @@ class JobScreen {
       return applied.text;
     }
     acting.keep_started();
-    const auto is_same = [&](const JobWish& one) {
-      return one.kind == wish.kind && one.job.id == wish.job.id;
-    };
-    if (std::ranges::none_of(applies_, is_same)) applies_.push_back(wish);
+    if (applies_.size() >= kMaxListApplies) return Error(Code::Overloaded, "too many applies are under way");
+    if (!applies_.contains(wish.job.id))
+      applies_[wish.job.id] = std::async(std::launch::async, &JobScreen::apply, this, wish);
     return std::string(wish.kind == kUndo ? "Undoing" : "Applying");
   }
 
@@ -150,30 +150,28 @@ class JobScreen {
       const Result<int> undone = undo_command().run(session, arguments);
       return undone.ok() ? said.str() : problem_text(undone.error());
     }
-    const jobs::Applying applying = applying_of(given_, top_);
-    const Result<AppliedRuns> applied = wish.kind == JobWish::Kind::kApplyAll
-                                            ? apply_ready_jobs(session, arguments, applying)
-                                            : apply_runs(session, arguments, applying, {wish.job.run});
+    const auto runs =
+        wish.kind == JobWish::Kind::kApply ? std::vector{wish.job.run} : std::vector<std::string>();
+    const Result<AppliedRuns> applied = apply_runs(session, arguments, applying_of(given_, top_), runs);
     return applied.ok() ? applied->text : wish.job.id + " " + problem_text(applied.error());
   }
 
-  void go_on_applying() {
-    if (applying_.valid() && applying_.wait_for(std::chrono::seconds(0)) == std::future_status::ready) {
-      applies_.pop_front();
-      applied_ += applying_.get() + "\n";
-      refresh();
-      board_.say(applies_.empty() ? std::exchange(applied_, "") : applied_);
-    }
-    if (!applying_.valid() && !applies_.empty())
-      applying_ = std::async(std::launch::async, &JobScreen::apply, this, applies_.front());
+  void show_ended_applies() {
+    std::string said;
+    std::erase_if(applies_, [&](const auto& one) {
+      const bool has_ended = one.second.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+      if (has_ended) said += one.second.get() + "\n";
+      return has_ended;
+    });
+    if (said.empty()) return;
+    refresh();
+    board_.say(said);
   }
 
   int finish_applies() {
     leave_screen();
-    for (const JobWish& wish : applies_) {
-      session_.out << "Waiting for the apply; Ctrl-C leaves it." << std::endl;
-      session_.out << indented_lines(applying_.valid() ? applying_.get() : apply(wish), "");
-    }
+    if (!applies_.empty()) session_.out << "Waiting for the apply; Ctrl-C leaves it." << std::endl;
+    for (const auto& [job, said] : applies_) session_.out << indented_lines(said.get(), "");
     return kExitOk;
   }
 
@@ -224,9 +222,7 @@ class JobScreen {
   std::deque<KeyPress> keys_;  // typed ahead
   std::int64_t refreshed_ms_ = 0;
   bool had_server_ = false;
-  std::deque<JobWish> applies_;  // and undos; the first is under way
-  std::string applied_;          // what those before them have said
-  std::future<std::string> applying_;
+  std::map<std::string, std::shared_future<std::string>> applies_;  // and undos, by job
 };
 
 Result<int> run_jobs(Session& session, const Arguments& given) {

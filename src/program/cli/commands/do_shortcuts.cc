@@ -15,18 +15,16 @@
 namespace ez::cli {
 namespace {
 
-Result<Arguments> with_latest_job(Session& session, const Arguments& given) {
-  return with_latest_run(session, given, "RUN", [](const Value& run) { return !job_of_run(run).is_apply(); });
-}
-
 Result<int> run_job_diff(Session& session, const Arguments& given) {
-  EZ_ASSIGN(const Arguments arguments, with_latest_job(session, given));
+  const auto has_diff = [](const Value& run) { return !job_of_run(run).is_apply(); };
+  EZ_ASSIGN(const Arguments arguments, with_latest_run(session, given, "RUN", has_diff));
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const JobRow job = job_row_of(*api, arguments.text("RUN"));
   EZ_ASSIGN(const ReviewContent review, load_review(*api, job.work.empty() ? job.run : job.work));
   if (review.files.empty()) {
     session.err << printable(job.id)
-                << (is_over(review.state) ? " has changed nothing.\n" : " has no diff yet.\n");
+                << (is_over(review.state) ? " has changed nothing.\n"
+                                          : " has its diff when its author stops.\n");
   } else if (::isatty(STDOUT_FILENO) == 1) {
     session.out << rows_text(diff_rows(review, SIZE_MAX), {.color = wants_color()});
   } else {
@@ -57,8 +55,7 @@ Result<int> run_job_undo(Session& session, const Arguments& given) {
                                   printable(job.id) + " is back.\n");
     }
   }
-  EZ_ASSIGN(const AppliedRuns undone, undo_applied(session, given, applying_of(given, top)));
-  return session.print_answer(given, undone.items.front(), undone.text);
+  return undo_applied(session, given, applying_of(given, top));
 }
 
 }  // namespace

@@ -113,6 +113,9 @@ bool has_check_verdict(const core::Run& run, const core::Task& task) {
   // Only a worker that cannot judge runs the command of such a task.
   if (orchestration::is_review_task(run.definition_of(task)) && task.get().error.code == "COMMAND_FAILED")
     return false;
+  // One that ignores the job's work would take a test that it has fixed for an old failure.
+  if (orchestration::is_review_task(run.definition_of(task)) && task.state == core::TaskState::kSucceeded)
+    return parsed_or_null(task.get().output).find("works") != nullptr;
   constexpr std::string_view kOfScript[] = {"COMMAND_FAILED", "COMMAND_TIMEOUT", "PRODUCT_FAILED",
                                             "OUTPUT_LIMIT",   "MEMORY_LIMIT",    "PROCESS_LIMIT",
                                             "DISK_LIMIT",     "CPU_LIMIT"};

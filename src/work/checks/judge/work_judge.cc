@@ -96,7 +96,7 @@ Status WorkJudge::judge(const Mend& mend, std::optional<std::int64_t>& exit_code
     if (gave_up) return false;
     Result<bool> mended = mend(why, text);
     gave_up = mended.ok() ? !*mended : can_be_judged_after(mended.error(), place_.job());
-    if (last_.failure || !gave_up) return mended;
+    if (last_.failure || !gave_up || (!mended.ok() && has_new_request())) return mended;
     if (!mended.ok()) place_.log().note(mended.error().to_string());
     if (!mended.ok() && is_of_job(place_.item())) fix_stopped_by_ = mended.error().code();
     return has_changed_since(place_, judged_);

@@ -55,12 +55,13 @@ void CliEvents::show(std::string_view text) {
 }
 
 void CliEvents::show_call(std::string_view name, const Value* input) {
-  std::string text = "> " + std::string(name);
-  if (input != nullptr)
-    text += " " + shortened(input->is_string() ? input->as_string() : logged_input(*input), kMaxShownInput);
-  log_.note(text);
+  const std::string given = input == nullptr     ? ""
+                            : input->is_string() ? input->as_string()
+                                                 : logged_input(*input);
+  log_.note("> " + std::string(name) + (input == nullptr ? "" : " " + shortened(given, kMaxShownInput)));
   ++report_.calls;
-  report_.last_call = text.substr(2);
+  report_.last_call =
+      std::string(name) + " " + given;  // whole, since a cut would hide a secret from its mask
   call_hash_ = sha256_hex(std::string(name) + (input == nullptr ? "" : to_json(*input)));
 }
 

@@ -1,5 +1,6 @@
 #include "runners/programs/cli_session.h"
 
+#include "base/shortened.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "runners/conversation/session_files.h"
 #include "runners/programs/acp_session_files.h"
@@ -21,6 +22,11 @@ constexpr std::string_view kWhatHoldsUp = " What holds you up? Say it, then go o
 
 std::string as_paragraphs(const std::string& first, const std::string& second) {
   return first + (first.empty() || second.empty() ? "" : "\n\n") + second;
+}
+
+std::string shown_call(const Conversation& talk, const CliReport& report) {
+  constexpr std::size_t kMaxShownCall = 330;
+  return shortened(talk.without_secrets(report.last_call), kMaxShownCall);
 }
 
 }  // namespace
@@ -153,7 +159,8 @@ void CliSession::confirm() {
 }
 
 void CliSession::note_progress(const CliReport& report) {
-  if (std::exchange(life_.noted_calls, report.calls) != report.calls) talk_.note_call(report.last_call);
+  if (std::exchange(life_.noted_calls, report.calls) != report.calls)
+    talk_.note_call(shown_call(talk_, report));
   if (report.results >= report.calls) talk_.note_call("");
   if (report.calls > 0 || ((report.ended || (cli_.acp && !report.text.empty())) && !report.failed)) confirm();
 }
@@ -231,7 +238,7 @@ Status CliSession::watch_repeats(const CliReport& report) {
     return {};
   }
   const std::string reason = "made the same call " + std::to_string(report.repeats + 1) +
-                             " times with the same result: " + report.last_call;
+                             " times with the same result: " + shown_call(talk_, report);
   talk_.inbox().set_silence(reason);
   if (restarts_left_ > 0 && !std::exchange(life_.questioned, true)) {
     --restarts_left_;
@@ -246,7 +253,7 @@ Status CliSession::watch_repeats(const CliReport& report) {
 Status CliSession::watch_silence(const CliReport& report, milliseconds idle, bool sees_calls) {
   const std::string time = std::to_string(idle.count() / 1'000) + " s";
   if (report.calls > report.results) {
-    talk_.inbox().set_silence("has waited " + time + " for " + report.last_call);
+    talk_.inbox().set_silence("has waited " + time + " for " + shown_call(talk_, report));
     return {};
   }
   const std::string reason =

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/name_list.h"
 #include "base/sha256.h"
 #include "checks/judge/kept_tests.h"
 
@@ -35,6 +36,26 @@ bool AcceptedWork::has_fixed_check() {
   return std::ranges::any_of(subject_.works, [&](const std::string& work) {
     return run_on(start_of(work)).failed_with.has_value();
   });
+}
+
+Result<std::vector<checks::Finding>> AcceptedWork::taken_tests() const {
+  const checks::ProtectedPaths paths = checks::protected_paths_of(job_.item);
+  std::vector<checks::Finding> flags;
+  for (const std::string& work : subject_.works) {
+    EZ_ASSIGN(const checks::WorkChanges of_job, checks::WorkChanges::read(git_, paths, start_of(work), work));
+    EZ_ASSIGN(const checks::WorkChanges since, checks::WorkChanges::read(git_, paths, work, subject_.tip));
+    const auto flag = [&](std::vector<std::string> titles, const std::string& kind, const std::string& how) {
+      std::erase_if(titles,
+                    [&](const auto& one) { return std::ranges::count(of_job.tests().added, one) == 0; });
+      if (titles.empty()) return;
+      flags.push_back(
+          checks::flag_at(kind, "tests that the job had added " + how + ": " + name_list(titles), titles[0]));
+    };
+    flag(since.tests().deleted, "tests_removed", "are deleted");
+    flag(since.tests().skipped, "tests_skipped", "are skipped");
+    flag(since.tests().weakened, "expectation_changed", "have lost or changed an assertion");
+  }
+  return flags;
 }
 
 void AcceptedWork::demand_kept_tests(checks::JudgedWork& merged) const {

@@ -21,6 +21,8 @@ class AcceptedWork {
   [[nodiscard]] bool has_fixed(const checks::TestResult& test);
   // Whether the check as a whole failed where one of the jobs began.
   [[nodiscard]] bool has_fixed_check();
+  // Flags for tests that a job has added and a push takes away. The base never had them.
+  [[nodiscard]] Result<std::vector<checks::Finding>> taken_tests() const;
   // Fails a merge in which tests no longer run that neither a job nor the person has removed.
   void demand_kept_tests(checks::JudgedWork& merged) const;
 

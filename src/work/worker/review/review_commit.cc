@@ -67,6 +67,7 @@ class CommitReview {
     result_.remarks.resize(std::min(result_.remarks.size(), protocol::kMaxRemarks));
     result_.base = base_;
     result_.output = Value::Map{{"base", base_}, {"commit", subject_.tip}};
+    if (!subject_.works.empty()) result_.output.set("works", std::ssize(subject_.works));
   }
 
   Status decide_apply() {
@@ -96,6 +97,8 @@ class CommitReview {
     EZ_ASSIGN(std::optional<checks::ReviewRecord> review, probe(changes, continued, read));
     const std::string& list_command = std::get<protocol::ReviewTask>(place_.item().task_kind).list_command;
     if (list_command.empty()) checked_.flags = checks::flags_by_cause(checked_);
+    EZ_ASSIGN(const std::vector<checks::Finding> taken, accepted_.taken_tests());
+    failures.insert(failures.end(), taken.begin(), taken.end());
     checked_.flags.insert(checked_.flags.begin(), failures.begin(), failures.end());
     if (list_command.empty()) {
       add_facts(changes);
