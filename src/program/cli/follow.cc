@@ -512,7 +512,7 @@ class RunFollower {
 
 FollowChoice follow_choice(const Arguments& arguments) {
   FollowChoice choice;
-  choice.server = arguments.only({"server", "token-file", "ca-file", "data", "namespace"});
+  choice.server = arguments.only({"server", "token-file", "ca-file", "data", "namespace", "from-list"});
   choice.approve = arguments.has("approve");
   const char* no_color = std::getenv("NO_COLOR");
   const bool plain = arguments.has("plain") || (no_color != nullptr && *no_color != '\0');

@@ -350,7 +350,7 @@ std::optional<ReviewChoice> ReviewBrowser::press(const std::vector<KeyPress>& ke
       choice = edit(breaks_line ? KeyPress{Key::kCharacter, ' '} : key);
     } else if (std::exchange(asks_to_discard_, false)) {
       if (letter == 'y') choice = ReviewChoice::kDiscard;
-    } else if (letter == 'q') {
+    } else if (letter == 'q' || (key.key == Key::kEscape && page_.kind == Target::kOverview)) {
       choice = ReviewChoice::kLeave;
     } else if (!is_pasted || (letter != 'c' && letter != 'r')) {
       if (!is_pasted) choice = decide(letter);

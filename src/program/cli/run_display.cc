@@ -159,9 +159,14 @@ void RunDisplay::show() {
 }
 
 void RunDisplay::let_typing_end(Attendant& attendant) {
+  // The next screen would cover a message that is left unsent.
+  const bool is_patient = choice_.server.has("from-list");
+  if (const std::lock_guard lock(state_.mutex); is_patient && dialogue_.has_draft())
+    state_.add_note("The job has ended. Send your message, or delete it to see the result.");
   const auto is_typing = [&] {
     const std::lock_guard lock(state_.mutex);
-    return dialogue_.has_draft() && std::chrono::steady_clock::now() < typed_at_ + kTypingPause;
+    return dialogue_.has_draft() &&
+           (is_patient || std::chrono::steady_clock::now() < typed_at_ + kTypingPause);
   };
   while (is_typing() && wait_for(kIdleTick) == 0) {
     read_keys(attendant);

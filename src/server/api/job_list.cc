@@ -202,7 +202,7 @@ class JobList {
     std::map<std::string, std::vector<jobs::JobRun*>> by_repository;
     for (auto at = all.rbegin(); at != all.rend(); ++at) {
       const orchestration::JobFacts& facts = at->facts;
-      if (at->finished_ms == 0 || facts.kind == "check") continue;
+      if (facts.kind == "check") continue;
       if (by_repository.size() < kMaxJobRepositories || by_repository.contains(facts.repository))
         by_repository[facts.repository].push_back(&*at);
     }

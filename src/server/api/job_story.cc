@@ -177,6 +177,8 @@ Status add_job_story(Context& context, const Deferred& caller, const core::Run& 
   const std::vector<std::string> fixed =
       run.definition().job.is_review() ? texts_at(job, "fixed") : std::vector<std::string>();
   if (!fixed.empty() && !brief.empty()) brief[0].insert(0, "Before the fix: ");
+  if (job.bool_or("tried", false))
+    brief.emplace_back("A draft is in your files. An apply replaces it, and an undo takes it out.");
   if (job.is_map()) update_findings(fixed, review);
   review.set("brief", Value::List(brief.begin(), brief.end()));
   return {};

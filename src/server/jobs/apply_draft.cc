@@ -86,6 +86,31 @@ Result<std::string> find_draft(const agents::Git& git, const Offer& offer) {
   return std::string();
 }
 
+Result<std::set<std::string>> uncommitted_draft_files(const agents::Git& git, const std::string& draft) {
+  EZ_ASSIGN(const std::string head, git.commit_of("HEAD"));
+  EZ_ASSIGN(const std::string files, agents::tree_with_changes(git, head));
+  EZ_ASSIGN(HeldDraft held, held_draft(git, draft, head, files));
+  return std::move(held.uncommitted);
+}
+
+Status refuse_other_drafts(const agents::Git& git, const Offer& offer) {
+  if (offer.origin.empty()) return {};
+  EZ_ASSIGN(const std::vector<ApplyRecord> records, list_applies(git));
+  for (const ApplyRecord& record : records) {
+    if (record.draft_of.empty() || record.draft_of == offer.origin) continue;
+    EZ_ASSIGN(const std::set<std::string> held, uncommitted_draft_files(git, record.head));
+    EZ_ASSIGN(const std::vector<agents::Change> changes,
+              agents::diff_trees(git, offer.work.base, offer.work.tip));
+    for (const agents::Change& change : changes) {
+      if (held.contains(change.path))
+        return Error(
+            Code::WrongState, "the draft of " + record.name() + " is in your " + change.path,
+            "Apply " + record.name() + " first, or take its draft out with `ez undo " + record.name() + "`.");
+    }
+  }
+  return {};
+}
+
 Result<std::string> with_held_draft(const agents::Git& git, const std::string& base, const std::string& draft,
                                     const std::string& head, const std::string& files) {
   EZ_ASSIGN(HeldDraft held, held_draft(git, draft, head, files));

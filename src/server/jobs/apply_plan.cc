@@ -167,6 +167,7 @@ class Applier {
       EZ_TRY(spent_branch(index));
       return {};
     }
+    EZ_TRY(refuse_other_drafts(git_, offer));
     EZ_ASSIGN(std::string base, base_of_rest(git_, place, work));
     EZ_ASSIGN(const std::string draft, find_draft(git_, offer));
     if (!draft.empty()) {

@@ -165,6 +165,17 @@ TEST_F(ApplyTest, TheWorkReplacesItsDraftWhateverHasBecomeOfThat) {
   }
 }
 
+TEST_F(ApplyTest, NoOtherWorkGoesIntoTheFilesOfADraft) {
+  Offer other = repository.job("sed -i s/^1$/one/ a");
+  other.origin = other.run;
+  const Offer tried = tried_job("sed -i s/^10$/tan/ a", "sed -i s/^10$/ten/ a");
+  expect_refusal(other, "the draft of " + tried.run + " is in your a");
+  shell("git stash -q");
+  undo();
+  EXPECT_TRUE(given(list_applies(repository.git())).empty());
+  EXPECT_TRUE(apply(other).refusal.ok());
+}
+
 TEST_F(ApplyTest, AnEditOfADraftsLineThatTheWorkChangesTooIsKept) {
   const Offer offer = tried_job("sed -i s/^10$/tan/ a", "sed -i s/^10$/ten/ a");
   shell("sed -i s/tan/mine/ a");

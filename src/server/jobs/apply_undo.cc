@@ -7,6 +7,7 @@
 #include "checks/reading/tree_edits.h"
 #include "git/workspace/git_diff.h"
 #include "jobs/apply.h"
+#include "jobs/apply_draft.h"
 #include "jobs/checkout_update.h"
 #include "worker/merge/rules/text_merge.h"
 
@@ -181,6 +182,15 @@ Result<std::string> undo_apply(const Applying& applying, const ApplyRecord& reco
   if (record.commit == record.before)
     return Error(Code::WrongState, "you have merged " + record.name() + " yourself",
                  "`git revert` undoes that.");
+  if (!record.draft_of.empty()) {
+    EZ_ASSIGN(const std::set<std::string> held, uncommitted_draft_files(git, record.head));
+    EZ_ASSIGN(const Checkout here, checkout_of(git));
+    if (held.empty() && here.ref == record.checkout) {
+      EZ_TRY(forget_apply(git, record));
+      return "The draft of " + record.name() +
+             " is no longer among your uncommitted changes, so nothing was changed.";
+    }
+  }
   return ApplyUndo(git, record).run(applying.program);
 }
 

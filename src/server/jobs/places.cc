@@ -1,5 +1,6 @@
 #include "jobs/places.h"
 
+#include <algorithm>
 #include <set>
 
 #include "base/split.h"
@@ -11,6 +12,7 @@ namespace ez::jobs {
 namespace {
 
 constexpr std::size_t kMaxPlaceListBytes = 64 << 20;
+constexpr std::size_t kAppliesSearchedForDrafts = 50;
 
 Result<std::set<std::string>> listed_by_git(const agents::Git& git, std::vector<std::string> arguments,
                                             std::string input = "") {
@@ -32,7 +34,13 @@ Status find_places(const agents::Git& git, const std::vector<JobRun*>& runs) {
   std::vector<JobRun*> unrecorded;
   std::string heads;
   const std::set<std::string> discards = read_discards(git);
+  std::vector<ApplyRecord> latest;
+  if (const auto first = refs.lower_bound(std::string(kAppliedRefs));
+      first != refs.end() && first->starts_with(kAppliedRefs)) {
+    EZ_ASSIGN(latest, list_applies(git, kAppliesSearchedForDrafts));
+  }
   for (JobRun* run : runs) {
+    run->is_tried = std::ranges::count(latest, run->id, &ApplyRecord::draft_of) > 0;
     // The person may have brought its branch back.
     run->is_discarded = discards.contains(discard_mark(run->id, run->created_ms)) &&
                         (run->facts.head.empty() || !refs.contains("refs/heads/" + run->facts.branch));

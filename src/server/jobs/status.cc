@@ -182,8 +182,13 @@ Value job_view(const RunsOfJob& job, const JobViewing& viewing) {
   const JobRun& first = *job.all.front();
   const bool is_review = first.facts.kind == "review";
   std::vector<std::string> fixed;
-  const Standing now = is_review ? standing_of_review(job, viewing.named, fixed)
-                                 : standing_of_work(job.strands.front(), job.checks, viewing.named);
+  Standing now = is_review ? standing_of_review(job, viewing.named, fixed)
+                           : standing_of_work(job.strands.front(), job.checks, viewing.named);
+  const bool is_tried = std::ranges::any_of(job.all, &JobRun::is_tried);
+  if (is_tried) {
+    now.note += "; a draft is in your files";
+    now.can_undo = true;
+  }
   Value::List runs, checks;
   std::int64_t cost = 0, today = 0, of_subscription = 0;
   for (const JobRun* run : job.all) {
@@ -212,6 +217,7 @@ Value job_view(const RunsOfJob& job, const JobViewing& viewing) {
                   {"created_at", format_time(first.created_ms)},
                   {"changed_at", format_time(changed_ms_of(job))}};
   if (is_review) view.emplace_back("review", job.strands.front().back()->id);
+  if (is_tried) view.emplace_back("tried", true);
   if (!fixed.empty()) view.emplace_back("fixed", Value::List(fixed.begin(), fixed.end()));
   if (now.work != nullptr) view.emplace_back("work", now.work->id);
   if (now.status == "needs_you" && !now.run->facts.question.empty())
@@ -293,6 +299,11 @@ void add_apply_state(Value& job, const Value& apply) {
   // The cause of a refusal may be gone by now.
   if (is_held)
     job.set("note", (phase == "refused" ? "last try: " : "") + std::string(apply.string_or("text", "")));
+  if (!is_held && job.string_or("status", "") == "ready") {
+    job.set("status", "working");
+    job.set("note", "applying; waits for its turn");
+    job.set("actions", Value::List{"reply", "discard"});
+  }
   if (phase == "needs_consent") job.set("status", "needs_you");
   if (phase == "resolving" && job.string_or("status", "") == "working")
     job.set("note", "resolving a conflict; " + std::string(job.string_or("note", "")));

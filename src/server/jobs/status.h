@@ -29,6 +29,7 @@ struct JobRun {
   Place place = Place::kUnknown;
   bool is_recorded = false;  // ez has applied it, and can undo that
   bool is_discarded = false;
+  bool is_tried = false;                 // a draft of it was written to the person's files
   std::vector<std::string> dismissed{};  // keys of a review's findings
 };
 

@@ -35,6 +35,7 @@ export interface Job {
   status: string;
   note: string;
   question?: string;
+  tried?: boolean;
   actions: string[];
   added?: number;
   removed?: number;

@@ -1,5 +1,5 @@
 // The buttons of a job's page: its own actions, and the decisions that its run waits for.
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import type { RunRights } from "../account/rights";
 import type { Job } from "../api/job";
 import type { Review } from "../api/review";
@@ -13,7 +13,7 @@ import { Button } from "../ui/basics";
 import { Outside } from "../ui/markdown";
 import { useOffer } from "../ui/offers";
 import { jobActions, useSend } from "./actions";
-import { applyJob, undoApply } from "./apply";
+import { applyJob } from "./apply";
 import { MESSAGE_BOX } from "./conversation";
 
 // A stopped job continues with a decision, a larger budget or another attempt.
@@ -29,15 +29,12 @@ function waysToContinue(job: Job, run: FullRun, review: Review, awaited: Awaited
 
 export function JobButtons({ job, run, review, awaited, may }: { job: Job; run: FullRun; review: Review; awaited: Awaited[]; may: RunRights }) {
   const [opened, setOpened] = useState<PullRequest[]>([]);
-  const [tried, setTried] = useState(false);
   const { busy, send } = useSend();
   const own = jobActions(job, send).filter(({ needs }) => may(needs));
-  const tryDraft = (): void => send(() => applyJob(job, { commit: false, unchecked: true }).then(() => setTried(true)));
-  const removeDraft = (): void => send(() => undoApply(job).then(() => setTried(false)));
-  const draft: Action = { name: tried ? "Remove the draft from my files" : "Try in my files", needs: "discard", icon: "download", kind: "plain", open: tried ? removeDraft : tryDraft };
-  useEffect(() => { if (job.status === "applied") setTried(false); }, [job.status]);
+  const tryDraft = (): void => send(() => applyJob(job, { commit: false, unchecked: true }));
+  const draft: Action = { name: "Try in my files", needs: "discard", icon: "download", kind: "plain", open: tryDraft };
   const actions = [
-    ...(tried || (review.draft && review.files.length > 0 && review.apply_to !== null) ? [draft] : []),
+    ...(!job.tried && review.draft && review.files.length > 0 && review.apply_to !== null ? [draft] : []),
     ...own.filter(({ key }) => key === "a"),
     ...acceptances(run, review, setOpened).filter(({ key }) => key !== "a" || review.waiting.length > 0 || isMirrored(run)),
     ...waysToContinue(job, run, review, awaited, may),

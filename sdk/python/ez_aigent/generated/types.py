@@ -1526,6 +1526,7 @@ Job = TypedDict("Job", {
     "subscription_microusd": "int",
     "title": "str | None",
     "today_microusd": NotRequired["int"],
+    "tried": NotRequired["bool"],
     "work": NotRequired["str"],
 })
 JobProgress_Draft_1 = TypedDict("JobProgress_Draft_1", {

@@ -1933,6 +1933,8 @@ export type Job = {
   title: string | null;
   /** Of its runs that began since the server's midnight. */
   today_microusd?: number;
+  /** A draft was written to the checkout; `undo` takes it out. */
+  tried?: boolean;
   /** The run whose work can be applied. */
   work?: string;
 };

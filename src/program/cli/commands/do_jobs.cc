@@ -165,7 +165,7 @@ class JobScreen {
     });
     if (said.empty()) return;
     refresh();
-    board_.say(said);
+    board_.say(said, true);
   }
 
   int finish_applies() {
@@ -199,6 +199,7 @@ class JobScreen {
     leave_screen();
     Arguments arguments = given_;
     arguments.add("RUN", job.run);
+    arguments.add("from-list", "");
     if (job.offers("cancel") && job.is_open() && job.detail != "needs review") {
       EZ_TRY(follow_command().run(acting, arguments));
       // Once it has ended, its result comes before the list.

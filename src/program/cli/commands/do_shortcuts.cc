@@ -49,7 +49,8 @@ Result<int> run_job_undo(Session& session, const Arguments& given) {
   if (top.empty()) return no_commit_here(top);
   if (given.has("RUN")) {
     EZ_ASSIGN(const auto api, session.connect(given));
-    if (const JobRow job = job_row_of(*api, given.text("RUN")); job.offers("restore")) {
+    if (const JobRow job = job_row_of(*api, given.text("RUN"));
+        job.offers("restore") && !job.offers("undo")) {
       EZ_TRY(api->post(run_target(job.run, "/discard"), Value::Map{{"restore", true}}));
       return session.print_answer(given, Value::Map{{"run", job.id}, {"undone", true}},
                                   printable(job.id) + " is back.\n");
