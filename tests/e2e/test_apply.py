@@ -72,11 +72,11 @@ class Applying(ApplyCase):
     def test_a_resolution_that_drops_lines_of_the_person_waits_until_they_accept_it(self):
         self.start_careless_conflict()
         before = self.state()
-        self.assertRegex(self.ez("apply", status=2), "(?s)shop.py:2: LOGIN = True.*`ez apply r1 --drop-lines`")
         self.assertIn("LOGIN", self.ez("apply", "--all", status=1))
+        self.assertRegex(self.ez("apply", status=2), "(?s)shop.py:2: LOGIN = True.*`ez apply r1 --drop-lines`")
         self.assertIn("needs the name", self.ez("apply", "--all", "--drop-lines", status=2))
         self.assertIn("shop.py:2: LOGIN", self.ez("do", "--run", "r2", "More by: touch a", "--apply", status=2))
-        self.assertEqual((self.state(), self.statuses()), (before, {"r3": "ready"}))
+        self.assertEqual((self.state(), self.statuses()), (before, {"r3": "needs_you"}))
         applied = json.loads(self.ez("apply", "r3", "--drop-lines", "--json"))
         self.assertEqual((applied["head"] + "\n", self.git("show", "HEAD:shop.py")), (self.git("rev-parse", "HEAD"), "TOTAL = 1 * 1\n"))
         self.assertIn("1 passed", self.ez("validate", "r3"))

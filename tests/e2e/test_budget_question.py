@@ -67,7 +67,7 @@ class WithKey(AtTerminal):
         terminal.wait_for(QUESTION)
         terminal.press("y\r")
         self.assertEqual((terminal.wait(), self.steps()), (0, [0, 1, 2]), terminal.screen)
-        self.assertIn("review by builtin", terminal.screen)
+        self.assertIn("The reviewer found no bug.", terminal.screen)
 
     def test_a_named_budget_is_final(self):
         self.costs(5)

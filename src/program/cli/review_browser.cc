@@ -140,7 +140,7 @@ void ReviewBrowser::lay_out_findings() {
   for (std::size_t i = 0; i < review_.findings.size(); ++i) {
     add_line(with_dismissal(finding_row(review_, i), i), {Target::kFinding, i});
     if (!shows_values || marks_.dismissed.contains(review_.findings[i].key)) continue;
-    for (ReviewRow& row : value_rows(review_.findings[i])) add_line(std::move(row), {Target::kFinding, i});
+    for (ReviewRow& row : value_rows(review_.findings[i])) add_line(std::move(row), {});
   }
   for (const ReviewRow& row : story_rows(review_, review_.files.empty() ? SIZE_MAX : kMaxOverviewTextRows))
     add_wrapped(row);

@@ -165,6 +165,9 @@ Status add_job_story(Context& context, const Deferred& caller, const core::Run& 
   }
   verdict::Verdict said =
       verdict::verdict_in(review).value_or(verdict::Verdict{verdict::Outcome::kUnchanged});
+  // Its verdict says nothing of the review's other findings.
+  const bool is_fix = job.string_or("kind", "") == "review" && engine::is_job(run);
+  if (is_fix) review.set("title", "fix of one finding");
   review.set("heading", heading_of(review, job, said));
   said.findings.clear();
   for (const Value& finding : list_at(review, "findings"))
@@ -177,6 +180,8 @@ Status add_job_story(Context& context, const Deferred& caller, const core::Run& 
   const std::vector<std::string> fixed =
       run.definition().job.is_review() ? texts_at(job, "fixed") : std::vector<std::string>();
   if (!fixed.empty() && !brief.empty()) brief[0].insert(0, "Before the fix: ");
+  if (is_fix)
+    brief.push_back("`ez review " + std::string(job.string_or("review", "")) + "` shows all findings.");
   if (job.bool_or("tried", false))
     brief.emplace_back("A draft is in your files. An apply replaces it, and an undo takes it out.");
   if (job.is_map()) update_findings(fixed, review);

@@ -141,7 +141,11 @@ class ApplyUndo {
     if (!check_update(git_, update_).ok()) update_.files = written_;
     EZ_ASSIGN(const std::vector<std::string> kept, differing_paths(git_, {update_.to, files}));
     if (!kept.empty())
-      said_.push_back("Changes that ez did not write stay uncommitted in " + name_list(kept) + ".");
+      said_.push_back(
+          (record_.replaces.empty()
+               ? "Changes that ez did not write stay uncommitted in "
+               : "Your own edits stay uncommitted, with any part of its draft that you had edited, in ") +
+          name_list(kept) + ".");
     return {};
   }
 

@@ -62,7 +62,7 @@ class JobScreen {
       acting.when_idle = WhenIdle::kRead;
       const Result<std::string> done = carry_out(acting, *wish);
       acting.end_started(given_);
-      board_.say(done.ok() ? *done : problem_text(done.error()), done.ok() && !wish->text.empty());
+      board_.say(done.ok() ? *done : problem_text(done.error()), done.ok());
       if (!done.ok() && wish->kind == JobWish::Kind::kStart) board_.restore_text();
     }
   }
