@@ -71,7 +71,7 @@ class FollowUpVariants(JobCase):
         self.ez("do", "One by: echo agent > README.md; touch a")
         self.commit({"README.md": "mine\n"})
         self.assertIn("a conflict marker is left in README.md", self.ez("do", "-c", "Two by: touch b", status=1))
-        self.assertRegex(self.ez("jobs"), "r2 +needs you .* r1 is ready without it")
+        self.assertRegex(self.ez("jobs"), "r1 +needs you .* follow-up failed: a conflict marker")
         self.assertIn("a conflict marker is left in README.md", self.ez("do", "-c", "Three by: touch c", status=1))
         said = self.ez("do", "-c", "Four by: grep -qx agent README.md; echo mine > README.md; cp $0 prompt")
         self.assertIn("lines of its earlier work are changed or dropped in README.md (`agent`)", said)
