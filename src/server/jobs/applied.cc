@@ -94,6 +94,8 @@ Status record_apply(const agents::Git& git, const ApplyRecord& record, const std
   for (const std::string& head : record.includes) {
     EZ_ASSIGN(parents.emplace_back(), git.commit_of(head));
   }
+  EZ_ASSIGN(const std::optional<ApplyRecord> draft, find_apply(git, record.replaces));
+  if (draft) parents.push_back(draft->id);
   std::erase(parents, "");
   agents::GitCall call;
   call.arguments = {"commit-tree", tree, "-F", "-"};
@@ -118,6 +120,18 @@ Status forget_apply(const agents::Git& git, const ApplyRecord& record) {
       commands.append("delete ").append(kAppliedRefs).append(each.found_by + "\n");
   }
   return update_apply_refs(git, std::move(commands));
+}
+
+Status restore_draft_record(const agents::Git& git, const ApplyRecord& replacing) {
+  EZ_ASSIGN(const std::string parents,
+            git.text({"log", "--no-walk", "--format=%H %b", replacing.id + "^@", "--"}));
+  for (std::string_view line : split_ended<std::string_view>(parents, '\n')) {
+    const std::string id(take_until(line, ' '));
+    if (const auto draft = parse_record_line(line);
+        draft && draft->head == replacing.replaces && agents::is_object_id(id))
+      return update_apply_refs(git, "update " + std::string(kAppliedRefs) + draft->head + " " + id + "\n");
+  }
+  return {};
 }
 
 Result<std::string> head_after_apply(const agents::Git& git, const std::string& head) {

@@ -43,6 +43,8 @@ struct ApplyRecord {
 [[nodiscard]] Result<std::vector<ApplyRecord>> list_applies(const agents::Git& git, std::size_t most = 0);
 [[nodiscard]] Status record_apply(const agents::Git& git, const ApplyRecord& record, const std::string& tree);
 [[nodiscard]] Status forget_apply(const agents::Git& git, const ApplyRecord& record);
+// Of the draft that a stored record has replaced.
+[[nodiscard]] Status restore_draft_record(const agents::Git& git, const ApplyRecord& replacing);
 
 // One line, without `id` and `found_by`.
 [[nodiscard]] std::string record_line(const ApplyRecord& record);

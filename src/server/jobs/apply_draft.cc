@@ -119,6 +119,16 @@ Result<std::string> with_held_draft(const agents::Git& git, const std::string& b
   return merge_preferring_ours(git, {part.from, base, part.to});
 }
 
+Result<std::string> without_draft(const agents::Git& git, const std::string& files, const TreeChange& draft) {
+  EZ_ASSIGN(const agents::MergeProblem undone, agents::merge_three_way(git, {draft.to, files, draft.from}));
+  std::string entries;
+  for (const agents::MergeFile& file : undone.files)
+    entries += agents::checks::index_entry(files, file.sides[1].mode, file.sides[1].blob, file.path);
+  EZ_ASSIGN(const std::string rest,
+            agents::checks::edited_commit(git, undone.tree, draft.from, std::move(entries)));
+  return agents::tree_of(git, rest);
+}
+
 Status replace_draft(const agents::Git& git, const std::string& draft, CheckoutUpdate& update) {
   EZ_ASSIGN(const std::string files, agents::tree_with_changes(git, update.at.commit));
   EZ_ASSIGN(const HeldDraft held, held_draft(git, draft, update.at.commit, files));

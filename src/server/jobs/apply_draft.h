@@ -22,6 +22,9 @@ namespace ez::jobs {
 [[nodiscard]] Result<std::string> with_held_draft(const agents::Git& git, const std::string& base,
                                                   const std::string& draft, const std::string& head,
                                                   const std::string& files);
+// A file in which the person has edited the draft keeps all of it, so that an apply can replace it again.
+[[nodiscard]] Result<std::string> without_draft(const agents::Git& git, const std::string& files,
+                                                const TreeChange& draft);
 // Makes the update start from what the person's files have of the draft.
 [[nodiscard]] Status replace_draft(const agents::Git& git, const std::string& draft, CheckoutUpdate& update);
 

@@ -165,6 +165,19 @@ TEST_F(ApplyTest, TheWorkReplacesItsDraftWhateverHasBecomeOfThat) {
   }
 }
 
+TEST_F(ApplyTest, AnEditedDraftOutlastsAnUndoAndIsReplacedAgain) {
+  const Offer offer = tried_job("sed -i 's/^3$/three/; s/^20$/twenty/' a; seq 9 > b; echo 1 > c",
+                                "sed -i 's/^3$/three/; s/^20$/twenty/' a; seq 0 9 > b; echo 2 > c");
+  shell("echo mine | tee -a a b");
+  for (int round = 0; round < 2; ++round) {
+    EXPECT_EQ(apply(offer).fate, Fate::kCommitted);
+    EXPECT_EQ(shell("git diff HEAD | grep '^[+-][a-z0-9]'"), "+mine\n+mine");
+    undo();
+    EXPECT_EQ(shell("git status --short > ../status; grep -c . ../status; grep -h mine a b"),
+              "2\nmine\nmine");
+  }
+}
+
 TEST_F(ApplyTest, NoOtherWorkGoesIntoTheFilesOfADraft) {
   Offer other = repository.job("sed -i s/^1$/one/ a");
   other.origin = other.run;

@@ -53,6 +53,7 @@ class ApplyUndo {
     update_.records = {{record_, true, branch_at}};
     update_.program = program;
     EZ_ASSIGN(const UpdatedCheckout updated, update_checkout(git_, update_));
+    keep_edited_draft();
     if (!rewritten_.empty())
       said_.push_back("Your hooks had rewritten its lines in " + name_list(rewritten_) + "; `git show " +
                       record_.commit.substr(0, 12) + "` has that version.");
@@ -69,6 +70,16 @@ class ApplyUndo {
   }
 
  private:
+  // The undo has taken effect, so a failure here only makes the next apply ask to move these files away.
+  void keep_edited_draft() {
+    if (record_.replaces.empty()) return;
+    const auto held = uncommitted_draft_files(git_, record_.replaces);
+    if (!held.ok() || held->empty()) return;
+    (void)restore_draft_record(git_, record_);
+    said_.push_back("Its draft stays in " + name_list(std::vector(held->begin(), held->end())) +
+                    ", since you had edited it there.");
+  }
+
   // Of the record's `planned` or `written`. For an older record, the work is merged again.
   Result<TreeChange> reversal_of(const std::string& commit) const {
     if (!commit.empty()) return TreeChange{commit, commit + "^"};
@@ -141,11 +152,7 @@ class ApplyUndo {
     if (!check_update(git_, update_).ok()) update_.files = written_;
     EZ_ASSIGN(const std::vector<std::string> kept, differing_paths(git_, {update_.to, files}));
     if (!kept.empty())
-      said_.push_back(
-          (record_.replaces.empty()
-               ? "Changes that ez did not write stay uncommitted in "
-               : "Your own edits stay uncommitted, with any part of its draft that you had edited, in ") +
-          name_list(kept) + ".");
+      said_.push_back("Changes that ez did not write stay uncommitted in " + name_list(kept) + ".");
     return {};
   }
 

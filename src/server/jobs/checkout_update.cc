@@ -9,6 +9,7 @@
 #include "base/split.h"
 #include "git/workspace/git_changes.h"
 #include "git/workspace/git_diff.h"
+#include "jobs/apply_draft.h"
 #include "jobs/own_git.h"
 #include "jobs/own_index.h"
 #include "jobs/work.h"
@@ -169,7 +170,7 @@ class Update {
     if (changes.empty() || changes[0].undoes) return changes;
     std::string own = plan.on_disk;
     for (const TreeChange& draft : update_.drafts) {
-      EZ_ASSIGN(own, merge_preferring_ours(git_, {draft.to, own, draft.from}));
+      EZ_ASSIGN(own, without_draft(git_, own, draft));
     }
     EZ_ASSIGN(std::string files, agents::write_scratch_commit(git_, own, {}, "Files before an apply"));
     for (RecordChange& change : changes) {
