@@ -52,7 +52,7 @@ ez_client_part(http chunked.cc client.cc curl_handle.cc endpoint.cc message.cc p
                tls.cc tls_files.cc transfers.cc upgrade.cc url.cc wire.cc)
 ez_client_part(models glob.cc ready_made.cc)
 ez_client_part(personal *.cc)
-ez_client_part(jobs applied.cc)
+ez_client_part(jobs applied.cc stored_workflow.cc)
 ez_client_part(mcp *.cc)
 ez_client_part(project product_guess.cc project.cc trees.cc)
 ez_client_part(sandbox files.cc machine.cc process.cc process_portable.cc system_program.cc
@@ -65,7 +65,7 @@ ez_client_part(languages syntax.cc
                file_tree.cc manifests.cc projects.cc step_tools.cc test_results.cc text.cc)
 ez_client_part(checks check_text.cc protected_paths.cc)
 # Each command that is left out here has its line in cli/needs_linux_portable.cc.
-ez_client_part(cli *.cc BUT api_artifacts.cc apply.cc local_models.cc run_checks.cc compare_history.cc history/*.cc hook_run.cc hook_turn.cc
+ez_client_part(cli *.cc BUT apply.cc local_models.cc run_checks.cc compare_history.cc history/*.cc hook_run.cc hook_turn.cc
                agent.cc bench*.cc clean.cc do.cc do_*.cc doctor*.cc down.cc environment*.cc flaky.cc goal_start.cc goal_files.cc mcp.cc new.cc new_*.cc operator.cc own_secrets.cc prices.cc
                forge_watch.cc pull_request_target.cc queue_bench.cc rollback.cc test.cc up.cc upgrade.cc validate.cc)
 ez_client_part(app main_portable.cc)

@@ -1,9 +1,9 @@
 #include "cli/agent_advice.h"
 
 #include "base/clock.h"
+#include "base/value_members.h"
 #include "cli/session.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "models/config/glob.h"
 #include "models/config/ready_made.h"
 #include "orchestration/file/definition.h"
@@ -66,7 +66,7 @@ std::string nobody_can(Api& api, const std::string& run, const std::string& task
   for (const Value& reason : reasons->as_list()) {
     if (reason.string_or("kind", "") != "no_agent") continue;
     std::vector<std::string> capabilities;
-    for (const Value& one : view_items(reason, "capabilities")) {
+    for (const Value& one : list_at(reason, "capabilities")) {
       if (one.is_string()) capabilities.emplace_back(one.as_string());
     }
     return label + " waits: " + printable(reason.string_or("text", "")) + "\n  " +

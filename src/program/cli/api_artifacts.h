@@ -1,9 +1,9 @@
 // Artifacts of a server for work on this machine: what a check needs of its dependencies. Nothing is stored.
-//
-// Threads: one at a time. The Api outlives it.
 #pragma once
 
-#include "cli/api_port.h"
+#include <filesystem>
+
+#include "cli/artifact_file.h"
 #include "workplace/job/artifacts.h"
 
 namespace ez::cli {
@@ -11,9 +11,15 @@ namespace ez::cli {
 class ApiArtifacts final : public agents::ArtifactPort {
  public:
   explicit ApiArtifacts(Api& api) : api_(api) {}
-  Status fetch(const std::string& sha256, const std::string& path) override;
-  // INTERNAL: a check leaves nothing.
-  Result<protocol::ArtifactRef> store(const std::string& path) override;
+  Status fetch(const std::string& sha256, const std::string& path) override {
+    if (std::error_code failed; std::filesystem::exists(std::filesystem::symlink_status(path, failed)))
+      return Error(Code::IoFailed, path + " exists");
+    EZ_ASSIGN(const auto file, OutputFile::create(path, OutputFile::Existing::kKeep));
+    return download_artifact(api_, sha256, *file);
+  }
+  Result<protocol::ArtifactRef> store(const std::string& path) override {
+    return Error(Code::Internal, "a check stores nothing, not even " + path);
+  }
 
  private:
   Api& api_;

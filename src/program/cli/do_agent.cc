@@ -6,6 +6,7 @@
 #include <set>
 #include <thread>
 
+#include "base/split.h"
 #include "cli/agent_types_file.h"
 #include "cli/do_account.h"
 #include "cli/local_models.h"
@@ -106,9 +107,7 @@ class AgentSearch {
       if (std::ranges::count(reasons, found.error().message()) == 0)
         reasons.push_back(found.error().message());
     }
-    std::string all;
-    for (const std::string& reason : reasons) all += (all.empty() ? "" : "; ") + reason;
-    return missing("no agent was found: " + all);
+    return missing("no agent was found: " + join_texts(reasons, "; "));
   }
 
   [[nodiscard]] const Value::List& workers() const { return workers_; }

@@ -191,8 +191,7 @@ Result<AppliedRuns> apply_runs(Session& session, const Arguments& given, const j
 Result<int> undo_applied(Session& session, const Arguments& given, const jobs::Applying& applying) {
   std::vector<std::string> runs;
   if (given.has("RUN")) {
-    Session reader(session.ports, session.out, session.err);
-    reader.when_idle = WhenIdle::kRead;
+    Session reader(session.ports, session.out, session.err, WhenIdle::kRead);
     const auto api = reader.connect(given);
     const auto rounds = api.ok()
                             ? jobs::rounds_of_job(std::bind_front(&Api::get, api->get()), given.text("RUN"))

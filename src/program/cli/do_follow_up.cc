@@ -13,6 +13,7 @@
 #include "cli/run_display.h"
 #include "cli/run_terms.h"
 #include "cli/text.h"
+#include "jobs/stored_workflow.h"
 #include "orchestration/file/check_rules.h"
 
 namespace ez::cli {
@@ -56,8 +57,7 @@ Result<EarlierJob> find_earlier_job(const Session& session, const Arguments& giv
       return Error(Code::InvalidArgument, "--" + option + " does not go with --continue",
                    "A follow-up keeps the settings of its job.");
   }
-  Session reader(session.ports, session.out, session.err);
-  reader.when_idle = WhenIdle::kRead;
+  Session reader(session.ports, session.out, session.err, WhenIdle::kRead);
   EZ_ASSIGN(const auto api, reader.connect(given));
   EarlierJob job;
   job.run = given.text("run");
@@ -78,20 +78,16 @@ Result<EarlierJob> find_earlier_job(const Session& session, const Arguments& giv
   for (const Value& task : list_at(run, "tasks")) {
     if (job.agent.empty() && is_agents_task(task)) job.agent = task.string_or("agent_type", "");
   }
-  EZ_ASSIGN(const Value workflow, api->get("/v1/workflows/" + encode(run.string_or("workflow", "")) +
-                                           "?version=" + std::to_string(run.int_or("version", 0))));
-  const orchestration::ParsedWorkflow parsed =
-      orchestration::parse_workflow(workflow.string_or("source", ""));
-  if (!parsed.ok()) return Error(Code::WorkflowInvalid, "the workflow of " + job.run + " cannot be read");
-  if (const auto& gate = parsed.workflow->gate) {
+  EZ_ASSIGN(const auto workflow, jobs::stored_workflow(std::bind_front(&Api::get, api.get()), run));
+  if (const auto& gate = workflow->gate) {
     EZ_ASSIGN(job.check, gate->render([](std::string_view) { return nullptr; }, Template::Quoting::kShell));
   }
-  const auto& tasks = parsed.workflow->tasks;
+  const auto& tasks = workflow->tasks;
   const auto named =
       std::ranges::find_if(tasks, [&](const auto& task) { return task.agent.type == job.agent; });
   if (named != tasks.end() && !named->agent.model.empty()) job.agent += "/" + named->agent.model;
   if (named != tasks.end()) EZ_TRY(check_same_review(given, *named));
-  job.pull_request = !parsed.workflow->publish.is_null();
+  job.pull_request = !workflow->publish.is_null();
   if (strip(given.text("verify", job.check)) != job.check)
     return Error(Code::InvalidArgument, "--verify: a follow-up keeps the check of its job",
                  "Leave it out, or start a new job.");

@@ -4,7 +4,6 @@
 
 #include <cmath>
 
-#include "base/ascii.h"
 #include "base/output_file.h"
 #include "cli/keyboard.h"
 #include "cli/project_tools.h"
@@ -49,24 +48,6 @@ std::string job_agent_name(const FoundAgent& agent) {
   return config::AgentName{agent.type, agent.model, agent.effort}.text();
 }
 
-Value job_body(const jobs::Request& request, const std::string& repository, const jobs::Repository& found) {
-  Value body =
-      Value::Map{{"repository", repository},
-                 {"asker", jobs::kAskerWords[static_cast<std::size_t>(request.asker)]},
-                 {"found", Value::Map{{"agent", request.agent}, {"check", jobs::check_of({}, found)}}},
-                 {"reviewer", request.reviewer},
-                 {"network", Value::List(request.network.begin(), request.network.end())},
-                 {"pull_request", request.pull_request}};
-  if (!request.review) body.set("review", false);
-  if (request.budget_microusd > 0)
-    body.set("cost_budget", static_cast<double>(request.budget_microusd) / 1e6);
-  if (request.verify) {
-    body.set(std::holds_alternative<jobs::Goal>(request.work) ? "suite" : "verify", *request.verify);
-    body.set("unchecked", strip(*request.verify).empty());
-  }
-  return body;
-}
-
 Result<Value> send_job(Api& api, Value body) {
   const bool is_goal = body.find("description") != nullptr;
   if (!is_goal) body.set("anew", true);
@@ -85,10 +66,7 @@ Result<Value> send_job(Api& api, Value body) {
 Result<Value> draft_job(Api& api, const Arguments& given, Value body) {
   body.set("dry_run", true);
   EZ_ASSIGN(Value draft, send_job(api, std::move(body)));
-  if (!given.has("save")) return draft;
-  EZ_ASSIGN(const auto file, OutputFile::create(given.text("save")));
-  EZ_TRY(file->write(draft.string_or("source", "")));
-  EZ_TRY(file->finish());
+  if (given.has("save")) EZ_TRY(write_output_file(given.text("save"), draft.string_or("source", "")));
   return draft;
 }
 

@@ -3,7 +3,7 @@
 
 #include "cli/commands/run_file.h"
 #include "cli/do_agent.h"
-#include "jobs/job.h"
+#include "jobs/job_body.h"
 
 namespace ez::cli {
 
@@ -24,9 +24,6 @@ inline constexpr OptionSpec kReviewerOption{"--reviewer", "TYPE",
 // "type" or "type/model".
 [[nodiscard]] std::string job_agent_name(const FoundAgent& agent);
 
-// The body of POST /v1/jobs, or of POST /v1/goals for a goal, but for the members that describe the work.
-[[nodiscard]] Value job_body(const jobs::Request& request, const std::string& repository,
-                             const jobs::Repository& found);
 // Starts it, also beside an equal one.
 [[nodiscard]] Result<Value> send_job(Api& api, Value body);
 // Starts nothing. The answer's `source` is also written to --save.

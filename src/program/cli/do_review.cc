@@ -101,7 +101,7 @@ class ChangeReview {
 
   Result<std::string> start(Api& api, const jobs::ReviewTarget& target) {
     const jobs::Review& review = target.review;
-    Value body = job_body(request_, top_, target.repository);
+    Value body = jobs::job_body(request_, top_, target.repository);
     Value found = member_at(body, "found");
     const std::string description = given_.has("message") ? "" : shortened(review.asked, SIZE_MAX);
     found.set("change", Value::Map{{"base", review.base},

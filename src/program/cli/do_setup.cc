@@ -1,14 +1,11 @@
 #include "cli/do_setup.h"
 
-#include <algorithm>
-
 #include "base/value_members.h"
 #include "cli/do_consent.h"
 #include "cli/prompt.h"
 #include "cli/repository.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "jobs/defaults.h"
 #include "jobs/own_git.h"
 #include "orchestration/baseline.h"
@@ -39,8 +36,8 @@ std::string accepted_setup_text(const Value& output) {
   }
   for (const auto& [key, title] :
        {std::pair("shown", "Tried on a clean checkout"), std::pair("gaps", "Still open")}) {
-    if (!view_items(output, key).empty()) out += "\n" + std::string(title) + ":\n";
-    for (const Value& line : view_items(output, key)) {
+    if (!list_at(output, key).empty()) out += "\n" + std::string(title) + ":\n";
+    for (const Value& line : list_at(output, key)) {
       if (line.is_string()) out += "  " + printable(line.as_string()) + "\n";
     }
   }
@@ -53,7 +50,7 @@ Result<int> sum_up_setup(std::ostream& out, Api& api, const std::string& run, st
   RunPicture picture;
   picture.take_run(view);
   const std::string cost = "cost " + money_text(picture.cost_microusd) + picture.cost_note;
-  const Value task = view_items(view, "tasks").empty() ? Value() : view_items(view, "tasks").front();
+  const Value task = list_at(view, "tasks").empty() ? Value() : list_at(view, "tasks").front();
   if (picture.state == "succeeded") {
     const Value& output = member_at(task, "output");
     if (output.find("file") == nullptr)
@@ -117,7 +114,7 @@ Result<bool> deliver_description(std::ostream& out, const SetupOrder& order, con
 Result<SetupEnd> set_project_up(Session& session, const Arguments& given, const SetupOrder& order) {
   EZ_TRY(check_description_is_free(order.top));
   std::ostream& out = given.has("json") ? session.err : session.out;
-  Value body = job_body(order.request, order.top, {});
+  Value body = jobs::job_body(order.request, order.top, {});
   body.set("setup", Value::Map{{"hint", std::get<jobs::Setup>(order.request.work).wish}});
   MadeRun made;
   made.needs.agent_types = {order.request.agent};
@@ -141,7 +138,7 @@ Result<SetupEnd> set_project_up(Session& session, const Arguments& given, const 
 std::optional<std::string> why_check_cannot_run(Api& api, const std::string& run) {
   const Result<Value> view = api.get(run_target(run));
   if (!view.ok()) return std::nullopt;
-  for (const Value& task : view_items(*view, "tasks")) {
+  for (const Value& task : list_at(*view, "tasks")) {
     const Value& error = member_at(task, "error");
     const std::string message(error.string_or("message", ""));
     const bool is_baseline = task.string_or("id", "") == orchestration::kBaselineTask;

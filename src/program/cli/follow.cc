@@ -25,7 +25,6 @@
 #include "cli/step_streams.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "orchestration/baseline.h"
 #include "orchestration/each_job.h"
 #include "orchestration/goal/plan_steps.h"
@@ -292,7 +291,7 @@ class RunFollower {
   void tell_setup_failures(const std::string& id) {
     const auto view = state_.api.get(task_target(state_.run, id));
     if (!view.ok()) return;
-    for (const Value& remark : view_items(*view, "remarks")) {
+    for (const Value& remark : list_at(*view, "remarks")) {
       if (remark.string_or("kind", "") == "setup_failures")
         state_.tell(printable(remark.string_or("text", "")));
     }

@@ -11,7 +11,6 @@
 #include "cli/goal_requirements.h"
 #include "cli/person_request.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -27,7 +26,7 @@ std::string red_suite_text(const Value& view) {
     return one.bool_or("optional", false) && !member_at(one, "verdict").bool_or("passed", true) &&
            one.string_or("state", "") == "open";
   };
-  if (std::ranges::none_of(view_items(view, "requirements"), is_red)) return "";
+  if (std::ranges::none_of(list_at(view, "requirements"), is_red)) return "";
   return "  Warning: the project's tests failed before the work, so only those that are reported as "
          "passed protect it; --verify names others.\n";
 }
@@ -62,20 +61,20 @@ std::string present_tasks_text(const Value& view, const FrameLimits& limits) {
 }
 
 std::string history_text(const Value& view, const FrameLimits& limits) {
-  const std::span<const Value> all = view_items(view, "history");
+  const std::span all = list_at(view, "history");
   std::string out;
   for (const Value& change : all.last(std::min(all.size(), kMaxShownChanges))) {
     std::string_view by = change.string_or("by", "");
     const auto is_author = [&](const Value& task) {
       return task.string_or("id", "") == by && task.string_or("role", "") == "plan";
     };
-    if (std::ranges::any_of(view_items(view, "tasks"), is_author)) by = "the planner";
+    if (std::ranges::any_of(list_at(view, "tasks"), is_author)) by = "the planner";
     out += clock_text(parse_time(change.string_or("at", ""))) + "  " +
            on_line((by.empty() ? "" : std::string(by) + ": ") +
                        std::string(change.string_or("label", change.string_or("why", "edited by hand"))),
                    std::max<std::size_t>(limits.width, 50) - 10) +
            "\n";
-    const std::span<const Value> lines = view_items(change, "lines");
+    const std::span lines = list_at(change, "lines");
     for (const Value& line : lines.first(std::min(lines.size(), kMaxChangeLines)))
       out += "          " + on_line(line.as_string(), std::max<std::size_t>(limits.width, 50) - 10) + "\n";
     if (lines.size() > kMaxChangeLines) out += "          …\n";
@@ -86,7 +85,7 @@ std::string history_text(const Value& view, const FrameLimits& limits) {
 std::string waiting_changes_text(const Value& view) {
   const std::string run = printable(member_at(view, "run").string_or("id", ""));
   std::string out;
-  for (const Value& change : view_items(view, "changes")) {
+  for (const Value& change : list_at(view, "changes")) {
     if (change.string_or("state", "") != "proposed") continue;
     const std::string both = run + " " + printable(change.string_or("task", ""));
     out += "\nThis waits for your yes:\n" + proposal_text(view, change) + "  ez approve " + both +
@@ -123,7 +122,7 @@ std::string proposal_text(const Value& view, const Value& change, bool as_overvi
 
 std::vector<const Value*> tasks_under_way(const Value& view) {
   std::vector<const Value*> tasks;
-  for (const Value& task : view_items(view, "tasks")) {
+  for (const Value& task : list_at(view, "tasks")) {
     if (!is_done(task.string_or("state", "")) && task.string_or("state", "") != "waiting")
       tasks.push_back(&task);
   }

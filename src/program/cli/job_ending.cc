@@ -17,7 +17,6 @@
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/verdict_text.h"
-#include "cli/view_items.h"
 #include "jobs/applied.h"
 #include "orchestration/baseline.h"
 #include "orchestration/job_stops.h"
@@ -31,7 +30,7 @@ constexpr std::size_t kMaxEndingLines = 60;  // of one summary, or of one list o
 Result<std::string> diff_size_text(Api& api, const std::string& run) {
   EZ_ASSIGN(const Value changes, api.get(run_target(run, "/changes")));
   const std::int64_t files =
-      static_cast<std::int64_t>(view_items(changes, "files").size()) + changes.int_or("more_files", 0);
+      static_cast<std::int64_t>(list_at(changes, "files").size()) + changes.int_or("more_files", 0);
   return std::to_string(files) + (files == 1 ? " file" : " files") + " changed, +" +
          std::to_string(changes.int_or("added", 0)) + " -" + std::to_string(changes.int_or("removed", 0));
 }
@@ -105,7 +104,7 @@ std::string models_text(Api& api, const std::string& run) {
   const Result<Value> costs = api.get(run_target(run, "/costs"));
   if (!costs.ok()) return "";
   std::map<std::string, std::int64_t> calls;
-  for (const Value& line : view_items(*costs, "items")) {
+  for (const Value& line : list_at(*costs, "items")) {
     const std::int64_t answered = line.int_or("calls", 0) - line.int_or("failed_calls", 0);
     if (answered > 0 && !line.string_or("model", "").empty())
       calls[printable(line.string_or("model", ""))] += answered;
@@ -166,7 +165,7 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
       run.tasks, [](const TaskPicture& task) { return has_agent(task) && task.attempt > 0; });
   TaskEndings endings;
   bool red_before = false;
-  for (const Value& task : view_items(view, "tasks")) {
+  for (const Value& task : list_at(view, "tasks")) {
     if (task.string_or("id", "") == orchestration::kBaselineTask)
       red_before = !member_at(task, "output").bool_or("passed", true);
     // The verdict sums up the batches.

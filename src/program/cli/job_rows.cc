@@ -67,11 +67,10 @@ Result<std::string> discard_job(Api& api, const JobRow& job) {
   }
   EZ_ASSIGN(const Value gone, api.post(run_target(job.run, "/discard"),
                                        job.actions.empty() ? Value::Map{} : Value::Map{{"job", true}}));
-  const std::string commit = printable(gone.string_or("commit", "").substr(0, 12));
-  return "Discarded. `" +
-         (job.actions.empty() ? "git branch NAME " + commit
-                              : "ez undo " + printable(gone.string_or("run", ""))) +
-         "` brings it back.\n";
+  const std::string back = job.actions.empty()
+                               ? "git branch NAME " + printable(gone.string_or("commit", "").substr(0, 12))
+                               : "ez undo " + printable(gone.string_or("run", ""));
+  return "Discarded. `" + back + "` brings it back.\n";
 }
 
 std::string job_status_of(Api& api, const std::string& run) {

@@ -72,8 +72,7 @@ void heed_job_name(const Session& session, std::string_view command, Arguments& 
   const std::string top = parse_run_id(name) && !arguments.has("server") ? repository_of(".") : "";
   if (top.empty()) return;
   std::ostringstream unprinted;  // the command says what is wrong with its server
-  Session reader(session.ports, unprinted, unprinted);
-  reader.when_idle = WhenIdle::kRead;
+  Session reader(session.ports, unprinted, unprinted, WhenIdle::kRead);
   const auto api = reader.connect(arguments);
   const Result<Value> run = api.ok() ? (*api)->get(run_target(name, "?tasks=false")) : api.error();
   if (!run.ok() || (run->find("job") == nullptr && !member_at(*run, "goal").is_map())) return;

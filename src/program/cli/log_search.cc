@@ -2,9 +2,9 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/attempt_log.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -41,7 +41,7 @@ class LogSearch {
                    << ".\n";
       return;
     }
-    const auto lines = view_items(*answer, "lines");
+    const Value::List& lines = list_at(*answer, "lines");
     if (lines.size() == kMostServerLines)
       session_.err << "Of the server's log, only the newest lines are shown.\n";
     for (const Value& line : lines) print(line, "server", to_json(line));

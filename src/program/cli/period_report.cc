@@ -2,8 +2,8 @@
 
 #include <cmath>
 #include <cstdio>
+#include "base/value_members.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -36,10 +36,10 @@ std::string report_figure_text(const Value& figure) {
 
 std::vector<std::vector<std::string>> report_rows(const Value& report) {
   std::vector<std::vector<std::string>> rows{{"FIGURE", "VALUE", "METHOD"}};
-  for (const Value& figure : view_items(report, "figures"))
+  for (const Value& figure : list_at(report, "figures"))
     rows.push_back({printable(figure.string_or("title", "")), report_figure_text(figure),
                     printable(figure.string_or("method", ""))});
-  for (const Value& figure : view_items(report, "left_out"))
+  for (const Value& figure : list_at(report, "left_out"))
     rows.push_back({printable(figure.string_or("title", "")), "-",
                     "left out: " + printable(figure.string_or("why", ""))});
   return rows;

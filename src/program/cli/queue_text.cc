@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "base/name_list.h"
+#include "base/value_members.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "verdict/verdict.h"
 
 namespace ez::cli {
@@ -40,7 +40,7 @@ std::string batches_text(const Value& view) {
   };
   std::vector<Batch> batches;
   std::map<std::string_view, std::size_t> places;  // by commit
-  for (const Value& task : view_items(view, "tasks")) {
+  for (const Value& task : list_at(view, "tasks")) {
     const Value* check = task.find("merge_check");
     if (check == nullptr || check->int_or("batch", 1) < 2) continue;
     const auto [place, added] = places.try_emplace(check->string_or("commit", ""), batches.size());

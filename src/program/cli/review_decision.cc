@@ -1,7 +1,6 @@
 #include "cli/review_decision.h"
 
 #include <algorithm>
-#include <sstream>
 
 #include "base/split.h"
 #include "cli/commands/commands.h"
@@ -53,18 +52,6 @@ Status demand_same_work(Api& api, const ReviewContent& seen) {
                "Nothing was done. `ez review " + seen.job.id + "` shows what is new.");
 }
 
-Status await_run(Session& session, const Arguments& arguments, const std::string& run) {
-  session.when_idle = WhenIdle::kStart;
-  EZ_ASSIGN(const auto api, session.connect(arguments));
-  FollowChoice choice = follow_choice(arguments);
-  choice.converses = choice.says_end = false;
-  choice.until_it_stands = true;
-  std::ostringstream unprinted;
-  Session follower(session.ports, arguments.has("json") ? unprinted : session.out, session.err);
-  EZ_ASSIGN(const Followed end, follow_run(follower, *api, run, choice));
-  return end.interrupted ? Error(Code::CallCancelled, "interrupted; " + run + " goes on") : Status();
-}
-
 Result<int> fix_finding(Session& session, const Arguments& given, const ReviewContent& review,
                         const verdict::Finding& finding) {
   Arguments arguments = given.only(
@@ -78,8 +65,7 @@ Result<int> fix_finding(Session& session, const Arguments& given, const ReviewCo
 
 Status dismiss_finding(Session& session, const Arguments& given, const ReviewContent& review,
                        const verdict::Finding& finding, bool dismissed) {
-  Session writer(session.ports, session.out, session.err);
-  writer.when_idle = WhenIdle::kStart;
+  Session writer(session.ports, session.out, session.err, WhenIdle::kStart);
   EZ_ASSIGN(const auto api, writer.connect(given));
   EZ_ASSIGN(const Value answer, api->post(run_target(review.run, "/dismissals"),
                                           Value::Map{{"key", finding.key}, {"dismissed", dismissed}}));
@@ -114,7 +100,13 @@ Result<int> carry_out_review(Session& session, const Arguments& given, const Rev
   }
   for (const std::string& task : review.waiting)
     EZ_TRY(api->post(task_target(review.run, task, "/approve"), Value::Map{}));
-  if (!is_over(review.state)) EZ_TRY(await_run(session, arguments, review.run));
+  if (!is_over(review.state)) {
+    FollowChoice following = follow_choice(arguments);
+    following.converses = following.says_end = false;
+    following.until_it_stands = true;
+    EZ_ASSIGN(const Followed end, follow_run(session, *api, review.run, following));
+    if (end.interrupted) return Error(Code::CallCancelled, "interrupted; " + review.run + " goes on");
+  }
   if (choice == ReviewChoice::kPullRequest) return pr_command().run(session, arguments);
   arguments.add("unchecked", "");  // they have seen the verdict
   return apply_command().run(session, arguments);

@@ -21,7 +21,4 @@ namespace ez::cli {
 [[nodiscard]] Status dismiss_finding(Session& session, const Arguments& given, const ReviewContent& review,
                                      const verdict::Finding& finding, bool dismissed);
 
-// Follows the run until it is over or waits for a person. CALL_CANCELLED after a signal.
-[[nodiscard]] Status await_run(Session& session, const Arguments& arguments, const std::string& run);
-
 }  // namespace ez::cli

@@ -64,8 +64,7 @@ Result<ReviewContent> load_review(Api& api, const std::string& run) {
 
 Result<int> show_review(Session& session, const Arguments& arguments, const std::string& run,
                         const std::function<void(const JobWish&)>& to_list) {
-  Session reader(session.ports, session.out, session.err);
-  reader.when_idle = WhenIdle::kRead;
+  Session reader(session.ports, session.out, session.err, WhenIdle::kRead);
   EZ_ASSIGN(const auto api, reader.connect(arguments));
   EZ_ASSIGN(ReviewContent review, load_review(*api, run));
   EZ_ASSIGN(const Value summary, api->get(run_target(run, "?tasks=false")));

@@ -7,7 +7,6 @@
 #include "base/value_members.h"
 #include "cli/goal_figures.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "orchestration/publishing.h"
 
 namespace ez::cli {
@@ -136,7 +135,7 @@ void RunPicture::take_run(const Value& view) {
   error = error_text(view);
   error_code = member_at(view, "error").string_or("code", "");
   verdict = verdict::verdict_in(view);
-  for (const Value& task : view_items(view, "tasks")) take_task(task);
+  for (const Value& task : list_at(view, "tasks")) take_task(task);
   take_merge_queue(view);
 }
 
@@ -144,7 +143,7 @@ void RunPicture::take_merge_queue(const Value& view) {
   for (TaskPicture& task : tasks) task.queue_text.clear();
   const Value* queue = view.find("merge_queue");
   if (queue == nullptr) return;
-  for (const Value& change : view_items(*queue, "changes")) {
+  for (const Value& change : list_at(*queue, "changes")) {
     TaskPicture* task = change.string_or("run", "") == id ? find(change.string_or("task", "")) : nullptr;
     if (task == nullptr) continue;
     if (const std::int64_t position = change.int_or("position", 0); position != 0)
@@ -158,7 +157,7 @@ void RunPicture::take_merge_queue(const Value& view) {
 
 void RunPicture::take_costs(const Value& view) {
   model_calls = replayed_calls = 0;
-  for (const Value& line : view_items(view, "items")) {
+  for (const Value& line : list_at(view, "items")) {
     const std::int64_t calls = line.int_or("calls", 0);
     model_calls += calls;
     if (line.bool_or("replayed", false)) replayed_calls += calls;
@@ -198,11 +197,11 @@ void RunPicture::take_task(const Value& view) {
     for (const Value& request : requests->as_list())
       task->remarks.push_back({"pull_request", std::string(request.string_or("url", ""))});
   }
-  for (const Value& remark : view_items(view, "remarks"))
+  for (const Value& remark : list_at(view, "remarks"))
     task->remarks.push_back(
         {std::string(remark.string_or("kind", "")), std::string(remark.string_or("text", ""))});
   task->artifacts.clear();
-  for (const Value& artifact : view_items(view, "artifacts"))
+  for (const Value& artifact : list_at(view, "artifacts"))
     task->artifacts.emplace_back(artifact.string_or("name", ""));
 }
 

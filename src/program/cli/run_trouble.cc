@@ -6,11 +6,11 @@
 
 #include "base/plain_output.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "cli/attempt_log.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -22,8 +22,8 @@ constexpr int kDeepestChild = 8;
 
 bool only_sign_ins_are_awaited(Api& api, const Value& run) {
   const auto tasks = api.get(run_target(run.string_or("id", ""), "/tasks?state=backoff&limit=500"));
-  if (!tasks.ok() || view_items(*tasks, "items").empty()) return false;
-  return std::ranges::all_of(view_items(*tasks, "items"), [](const Value& task) {
+  if (!tasks.ok() || list_at(*tasks, "items").empty()) return false;
+  return std::ranges::all_of(list_at(*tasks, "items"), [](const Value& task) {
     const Value* error = task.find("error");
     return error != nullptr && error->string_or("code", "") == "SIGN_IN_MISSING";
   });

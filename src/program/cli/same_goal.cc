@@ -6,6 +6,7 @@
 #include "cli/latest_run.h"
 #include "cli/repository.h"
 #include "cli/run_picture.h"
+#include "jobs/stored_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -36,8 +37,7 @@ Result<std::optional<SameGoal>> find_same_goal(Session& session, const Arguments
   std::error_code failed;
   EZ_ASSIGN(const std::string data, Session::data_dir(given));
   if (!Session::endpoint(given).ok() && !std::filesystem::exists(data + "/log", failed)) return none;
-  Session reader(session.ports, session.out, session.err);
-  reader.when_idle = WhenIdle::kRead;
+  Session reader(session.ports, session.out, session.err, WhenIdle::kRead);
   auto connected = reader.connect(given);
   if (!connected.ok()) {  // the directory is in use, or of an older version
     session.when_idle = WhenIdle::kStart;
@@ -50,12 +50,9 @@ Result<std::optional<SameGoal>> find_same_goal(Session& session, const Arguments
   const auto is_same = [&](const Value& run) {
     if (run.find("goal") == nullptr || (!principal.empty() && run.string_or("started_by", "") != principal))
       return false;
-    const auto registered = api->get("/v1/workflows/" + encode(run.string_or("workflow", "")) +
-                                     "?version=" + std::to_string(run.int_or("version", 0)));
-    if (!registered.ok()) return false;
-    const auto parsed = orchestration::parse_workflow(registered->string_or("source", ""));
-    same.workflow = parsed.workflow;
-    return parsed.ok() && (prompt.empty() || same.workflow->tasks[0].prompt->source() == prompt);
+    const auto stored = jobs::stored_workflow(std::bind_front(&Api::get, api.get()), run);
+    if (stored.ok()) same.workflow = *stored;
+    return stored.ok() && (prompt.empty() || same.workflow->tasks[0].prompt->source() == prompt);
   };
   const auto found = latest_run(*api, is_same);
   if (!found.ok() && found.error().retry()) return found.error();

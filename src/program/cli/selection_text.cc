@@ -3,8 +3,8 @@
 #include <iomanip>
 #include <sstream>
 
+#include "base/value_members.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -28,13 +28,13 @@ std::string decimal_text(double number, int decimals) {
 
 std::string choices_text(const Value& selection) {
   std::string text;
-  for (const Value& choice : view_items(selection, "choices")) {
+  for (const Value& choice : list_at(selection, "choices")) {
     const std::int64_t attempt = choice.int_or("attempt", 0);
     text += attempt == 0 ? "\nGiven up" : "\nAttempt " + std::to_string(attempt);
     text += ": " + printable(choice.string_or("reason", "")) + ".\n";
     std::vector<std::vector<std::string>> rows{
         {"AGENT", "CHANCE", "PASSES", "CONFIDENCE", "PRICE", "TIME", "INDEX", "NOTE"}};
-    for (const Value& one : view_items(choice, "agents")) {
+    for (const Value& one : list_at(choice, "agents")) {
       const std::string_view note =
           one.string_or("outcome", one.bool_or("chosen", false) ? "chosen" : one.string_or("standing", ""));
       rows.push_back({printable(one.string_or("agent", "")), percent_cell(one, "solves_percent"),
@@ -51,7 +51,7 @@ std::string scores_text(const Value& scores) {
   std::vector<std::vector<std::string>> rows{
       {"AGENT", "STATE", "SOLVES", "PRICE", "TIME", "ATTEMPTS", "ACCEPTED"}};
   std::vector<std::vector<std::string>> bidders{{"BIDDER", "EARNED", "BREACHES", "PENALTIES"}};
-  for (const Value& one : view_items(scores, "items")) {
+  for (const Value& one : list_at(scores, "items")) {
     rows.push_back({printable(one.string_or("agent", "")), printable(one.string_or("state", "")),
                     percent_cell(one, "solves_percent"), money_cell(one, "cost_microusd"),
                     time_cell(one, "time_ms"), std::to_string(one.int_or("attempts", 0)),
@@ -69,7 +69,7 @@ std::string scores_text(const Value& scores) {
 
 std::string voters_text(const Value& voters) {
   std::vector<std::vector<std::string>> rows{{"AGENT", "WEIGHT", "VOTES", "LIED", "STALLED", "COPIED"}};
-  for (const Value& one : view_items(voters, "items")) {
+  for (const Value& one : list_at(voters, "items")) {
     rows.push_back({printable(one.string_or("agent", "")),
                     std::to_string(one.int_or("weight_permille", 0) / 10) + " %"});
     for (const char* key : {"votes", "lied", "stalled", "copied"})
@@ -79,14 +79,14 @@ std::string voters_text(const Value& voters) {
 }
 
 Dangers dangers_of(const Value& forecast) {
-  if (view_items(forecast, "rests_on").empty()) return {};
+  if (list_at(forecast, "rests_on").empty()) return {};
   return {forecast.int_or("worst_in_ten_microusd", 0) > forecast.int_or("budget_microusd", INT64_MAX),
           forecast.int_or("worst_in_ten_ms", 0) > forecast.int_or("deadline_in_ms", INT64_MAX)};
 }
 
 std::string forecast_text(const Value& forecast) {
   const std::string run = printable(forecast.string_or("run", ""));
-  if (view_items(forecast, "rests_on").empty())
+  if (list_at(forecast, "rests_on").empty())
     return run + " is over; it cost " + money_cell(forecast, "spent_microusd") + ".\n";
   std::string text = "Forecast: likely " + money_cell(forecast, "likely_microusd") + " in all and " +
                      time_cell(forecast, "likely_ms") + " more; worst in ten " +
@@ -104,7 +104,7 @@ std::string forecast_text(const Value& forecast) {
 
 std::string forecast_basis_text(const Value& forecast) {
   std::vector<std::vector<std::string>> rows{{"TASK", "OPEN", "NEXT AGENT", "PRICE", "TIME", "RESTS ON"}};
-  for (const Value& one : view_items(forecast, "rests_on")) {
+  for (const Value& one : list_at(forecast, "rests_on")) {
     const std::int64_t seen = one.int_or("attempts_seen", 0);
     std::string basis = one.find("agent") != nullptr ? "list price, public rating" : "a guess";
     if (seen > 0) basis = std::to_string(seen) + (seen == 1 ? " attempt" : " attempts");

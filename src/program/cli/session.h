@@ -30,13 +30,13 @@ enum class WhenIdle {
 
 class Session {
  public:
-  Session(const Ports& given, std::ostream& output, std::ostream& errors)
-      : ports(given), out(output), err(errors) {}
+  Session(const Ports& given, std::ostream& output, std::ostream& errors, WhenIdle idle = WhenIdle::kRefuse)
+      : ports(given), out(output), err(errors), when_idle(idle) {}
 
   const Ports& ports;
   std::ostream& out;
   std::ostream& err;
-  WhenIdle when_idle = WhenIdle::kRefuse;  // of the command that runs
+  WhenIdle when_idle;  // of the command that runs
 
   // Absolute. INVALID_ARGUMENT when there is no home directory either.
   [[nodiscard]] static Result<std::string> data_dir(const Arguments& arguments);

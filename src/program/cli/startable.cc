@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "cli/view_items.h"
+#include "base/value_members.h"
 #include "config/text.h"
 
 namespace ez::cli {
@@ -40,7 +40,7 @@ Result<Startable> find_by_name(Api& api, const std::string& name) {
   }
   auto workflow = std::make_shared<orchestration::Workflow>();
   workflow->name = name;
-  for (const Value& view : view_items(*found, "inputs")) workflow->inputs.push_back(declared_input(view));
+  for (const Value& view : list_at(*found, "inputs")) workflow->inputs.push_back(declared_input(view));
   return Startable{*found, std::move(workflow)};
 }
 

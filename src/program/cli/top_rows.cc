@@ -4,9 +4,9 @@
 
 #include "base/cost_text.h"
 #include "base/utf8.h"
+#include "base/value_members.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -49,7 +49,7 @@ TopTable runs_table(const TopData& data, std::int64_t now_ms) {
                                                   : " (" + std::to_string(count_at(run, "goal", "holding")) +
                                                         "/" + std::to_string(requirements) + " hold)";
     const std::string_view workflow = run.string_or("workflow", "");
-    const std::span<const Value> waits = view_items(run, "waiting_for");
+    const Value::List& waits = list_at(run, "waiting_for");
     const std::string word =
         waits.empty() || state != "running" ? state : "waits: " + printable(waits[0].string_or("cause", ""));
     table.rows.push_back(
@@ -75,7 +75,7 @@ TopTable agents_table(const TopData& data) {
   table.nothing = "No agents. Start one with `ez agent`.";
   for (const Value& agent : data.agents) {
     std::string capabilities;
-    for (const Value& one : view_items(agent, "capabilities")) {
+    for (const Value& one : list_at(agent, "capabilities")) {
       if (one.is_string()) capabilities += (capabilities.empty() ? "" : ",") + one.as_string();
     }
     const std::string id(agent.string_or("id", ""));
@@ -225,13 +225,13 @@ std::vector<std::string> top_figures(const TopData& data, std::int64_t now_ms) {
   if (asks > 0) second += ", " + std::to_string(asks) + " ask";
   second += "  agents " + std::to_string(busy) + "/" + std::to_string(capacity) + " busy";
   std::string alerts;
-  for (const Value& alert : view_items(status, "alerts")) {
+  for (const Value& alert : list_at(status, "alerts")) {
     const std::string name = printable(alert.string_or("name", "")) + " ";
     if (alert.string_or("state", "") == "firing" && !alerts.ends_with(name)) alerts += name;
   }
   std::string silent;
   for (const Value& run : data.runs) {
-    for (const Value& task : view_items(run, "silent")) {
+    for (const Value& task : list_at(run, "silent")) {
       silent += printable(run.string_or("id", "")) + "/" + printable(task.string_or("task", "")) + " " +
                 printable(task.string_or("reason", "")) + "  ";
     }

@@ -2,17 +2,16 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <filesystem>
 #include <set>
 
 #include "base/input_file.h"
 #include "base/sha256.h"
 #include "base/tree_file.h"
+#include "base/value_members.h"
 #include "cli/saved_text.h"
 #include "cli/session.h"
 #include "cli/text.h"
 #include "cli/typed_value.h"
-#include "cli/view_items.h"
 #include "config/repository_source.h"
 #include "orchestration/file/advice.h"
 
@@ -214,7 +213,7 @@ Result<Value> register_workflow(Api& api, const WorkflowFile& file, const std::s
   const std::string query = place.empty() ? "" : "?namespace=" + encode(place);
   const fs::path folder = fs::path(file.folder) / fs::path(file.parsed.workflow->files).lexically_normal();
   std::set<std::string> sent;
-  for (const Value& shipped : view_items(body, "files")) {
+  for (const Value& shipped : list_at(body, "files")) {
     const std::string target = "/v1/artifacts/" + std::string(shipped.string_or("sha256", "")) + query;
     if (sent.insert(target).second)
       EZ_TRY(api.put_file(target, (folder / shipped.string_or("path", "")).string()));

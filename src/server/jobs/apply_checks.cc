@@ -12,7 +12,6 @@
 #include "jobs/workflow_text.h"
 #include "orchestration/applied_check.h"
 #include "orchestration/each_job.h"
-#include "orchestration/file/parse.h"
 #include "orchestration/labels.h"
 #include "verdict/verdict.h"
 
@@ -35,15 +34,11 @@ Value applies_label(std::vector<std::string> runs) {
 }  // namespace
 
 Result<ChecksOfRun> checks_of_run(const ApiRead& get, const Value& run) {
-  const std::string id(run.string_or("id", "")), name(run.string_or("workflow", ""));
+  const std::string id(run.string_or("id", ""));
   const Error unknown(Code::VerifyFailed,
                       "your branch has new commits, and the checks of " + id + " cannot run outside of it",
                       "Merge " + std::string(run.string_or("branch", "")) + " yourself, and run them.");
-  EZ_ASSIGN(const Value stored,
-            get("/v1/workflows/" + name + "?namespace=" + std::string(run.string_or("namespace", "default")) +
-                "&version=" + std::to_string(run.int_or("version", 0))));
-  const auto parsed = orchestration::parse_workflow(std::string(stored.string_or("source", "")));
-  if (!parsed.ok()) return unknown;
+  EZ_ASSIGN(const auto workflow, stored_workflow(get, run));
   std::vector<std::string> checks;
   const auto add = [&](std::string_view check) {
     std::erase(checks, check);
@@ -63,13 +58,12 @@ Result<ChecksOfRun> checks_of_run(const ApiRead& get, const Value& run) {
     }
     for (const Value& suite : list_at(member_at(run, "goal"), "tests")) add(suite.string_or("command", ""));
   } else if (!job_of_run(run).is_change()) {
-    for (const orchestration::Task& task : parsed.workflow->tasks) {
+    for (const orchestration::Task& task : workflow->tasks) {
       if (task.workspace == orchestration::WorkspaceMode::kWrite) EZ_TRY(add_rendered(task.verify));
     }
   }
-  EZ_TRY(add_rendered(parsed.workflow->gate));
-  const auto environment =
-      parsed.workflow->tasks.empty() ? nullptr : parsed.workflow->tasks.front().environment;
+  EZ_TRY(add_rendered(workflow->gate));
+  const auto environment = workflow->tasks.empty() ? nullptr : workflow->tasks.front().environment;
   const bool are_found = job_of_run(run).is_change() && environment &&
                          environment->find("parts") == nullptr &&
                          environment->string_or("found_check", "") == join_texts(checks, "\n");

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "jobs/apply_plan.h"
+#include "jobs/stored_workflow.h"
 
 namespace ez::jobs {
 
@@ -97,6 +98,5 @@ void abandon_apply(ApplyProgress& progress, const Error& error);
 [[nodiscard]] Result<ApplyProgress> read_progress(const Value& value);
 
 // A GET of the server's API, with the rights of whoever applies.
-using ApiRead = std::function<Result<Value>(const std::string& target)>;
 
 }  // namespace ez::jobs

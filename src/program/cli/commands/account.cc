@@ -2,10 +2,10 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/value_members.h"
 #include "cli/commands/identity.h"
 #include "cli/prompt.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -24,10 +24,10 @@ std::string account_target(const Arguments& arguments) {
 void warn_of_unknown_forges(Api& api, const Value& account, std::ostream& warnings) {
   const auto forges = api.get("/v1/forges?namespace=*");
   if (!forges.ok()) return;
-  for (const Value& link : view_items(account, "forge_logins")) {
+  for (const Value& link : list_at(account, "forge_logins")) {
     const std::string name = link.as_string().substr(0, link.as_string().find(':'));
     const auto has_name = [&](const Value& one) { return lower(one.string_or("name", "")) == name; };
-    if (std::ranges::none_of(view_items(*forges, "items"), has_name))
+    if (std::ranges::none_of(list_at(*forges, "items"), has_name))
       warnings << "warning: no forge is named " << printable(name) << ", so that link has no effect yet\n";
   }
 }

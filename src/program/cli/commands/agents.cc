@@ -3,7 +3,6 @@
 #include "cli/commands/commands.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {

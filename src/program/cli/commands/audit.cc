@@ -5,9 +5,9 @@
 #include "base/json.h"
 #include "base/output_file.h"
 #include "base/stop_signals.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 #include "security/audit/report.h"
 #include "security/audit/verify.h"
@@ -107,7 +107,7 @@ Result<int> audit_verify(Session& session, const Arguments& arguments) {
     session.out << to_json(verdict) << "\n";
     return intact ? kExitOk : info(Code::AuditDamaged).exit_status;
   }
-  for (const Value& member : view_items(verdict, "missing_members")) {
+  for (const Value& member : list_at(verdict, "missing_members")) {
     if (member.is_string())
       session.err << "warning: records of the member " << printable(member.as_string())
                   << " are not included yet\n";
@@ -117,7 +117,7 @@ Result<int> audit_verify(Session& session, const Arguments& arguments) {
                 << "\nSigned checkpoint: " << printable(verdict.string_or("checkpoint", "")) << "\n";
     return kExitOk;
   }
-  for (const Value& finding : view_items(verdict, "findings")) {
+  for (const Value& finding : list_at(verdict, "findings")) {
     session.out << printable(finding.string_or("file", "")) << ":" << finding.int_or("line", 0) << ": "
                 << printable(finding.string_or("what", "")) << "\n";
   }

@@ -6,9 +6,9 @@
 #include <thread>
 
 #include "base/shell_word.h"
+#include "base/value_members.h"
 #include "cli/commands/forge.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "config/backup_command.h"
 #include "config/text.h"
 
@@ -72,7 +72,7 @@ Result<Value> run_backup_here(Session& session, const Arguments& arguments, Back
 
 std::string joined_backup_files(const Value& view, std::string_view key) {
   std::string names;
-  for (const Value& name : view_items(view, key)) {
+  for (const Value& name : list_at(view, key)) {
     if (name.is_string()) names += (names.empty() ? "" : ", ") + printable(name.as_string());
   }
   return names;
@@ -80,7 +80,7 @@ std::string joined_backup_files(const Value& view, std::string_view key) {
 
 std::string backup_notes(const Value& backup) {
   std::string text;
-  for (const Value& note : view_items(backup, "notes")) {
+  for (const Value& note : list_at(backup, "notes")) {
     if (note.is_string()) text += printable(note.as_string()) + "\n";
   }
   return text;
@@ -99,7 +99,7 @@ Result<Value> await_backup(Api& api, std::string_view id) {
       return status.error();
     if (!status.ok()) continue;
     failed_looks = 0;
-    const auto jobs = view_items(*status, "jobs");
+    const Value::List& jobs = list_at(*status, "jobs");
     const auto job =
         std::ranges::find_if(jobs, [id](const Value& one) { return one.string_or("id", "") == id; });
     if (job == jobs.end())
@@ -154,7 +154,7 @@ Result<int> backup_list(Session& session, const Arguments& arguments) {
     return Error(Code::WrongState, "this server has no backup location", "Run: ez backup list LOCATION");
   std::vector<std::vector<std::string>> rows{{"BACKUP", "TAKEN", "OF", "REASON", "SIZE", "ADDED", "KEYS"}};
   std::string damage;
-  for (const Value& item : view_items(view, "items")) {
+  for (const Value& item : list_at(view, "items")) {
     const auto field = [&item](std::string_view key) { return printable(item.string_or(key, "")); };
     if (item.find("damage") != nullptr) {
       damage += "Unusable: " + field("damage") + ".\n";
@@ -179,7 +179,7 @@ int print_restoration(Session& session, const Arguments& arguments, const Value&
     const Value& backup = *report.find("backup");
     session.out << "Backup " << backup.string_or("id", "") << ", taken at "
                 << backup.string_or("taken_at", "") << "\n";
-    for (const Value& finding : view_items(report, "findings")) print_finding(session.out, finding);
+    for (const Value& finding : list_at(report, "findings")) print_finding(session.out, finding);
     session.out << backup_notes(backup) << outcome << "\n";
   }
   return report.bool_or("healthy", false) ? kExitOk : info(Code::BackupDamaged).exit_status;

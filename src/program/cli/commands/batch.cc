@@ -3,12 +3,12 @@
 
 #include "base/json.h"
 #include "base/stop_signals.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/payload.h"
 #include "cli/prompt.h"
 #include "cli/run_filter.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -34,7 +34,7 @@ void print_preview(Session& session, const std::string& action, const Value& vie
 }
 
 void print_failures(Session& session, const Value& view) {
-  for (const Value& failure : view_items(view, "failures")) {
+  for (const Value& failure : list_at(view, "failures")) {
     session.out << "  " << failure.string_or("run", "") << "  " << failure.string_or("code", "") << ": "
                 << printable(failure.string_or("message", "")) << "\n";
   }

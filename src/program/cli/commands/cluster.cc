@@ -3,9 +3,9 @@
 
 #include "base/json.h"
 #include "base/output_file.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "security/crypto/private_file.h"
 
 namespace ez::cli {
@@ -24,7 +24,7 @@ std::string cluster_text(const Value& view) {
   std::vector<std::vector<std::string>> rows{
       {"MEMBER", "ROLE", "ADDRESS", "VERSION", "SEMANTICS", "APPLIED"}};
   std::string notes = lacks_leader(view) ? "No member leads.\n" : "";
-  for (const Value& member : view_items(view, "members")) {
+  for (const Value& member : list_at(view, "members")) {
     auto& row = rows.emplace_back();
     for (const char* field : {"name", "role", "url", "version"})
       row.push_back(printable(member.string_or(field, "")));
@@ -32,7 +32,7 @@ std::string cluster_text(const Value& view) {
     if (const std::string_view trouble = member.string_or("trouble", ""); !trouble.empty())
       notes += "warning: " + row.front() + ": " + printable(trouble) + "\n";
   }
-  for (const Value& warning : view_items(view, "warnings")) {
+  for (const Value& warning : list_at(view, "warnings")) {
     if (warning.is_string()) notes += "warning: " + printable(warning.as_string()) + "\n";
   }
   return "cluster " + printable(view.string_or("id", "")) + "  epoch " +

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/input_file.h"
 #include "base/stop_signals.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/compare_history.h"
 #include "cli/comparison.h"
@@ -15,7 +16,6 @@
 #include "cli/saved_text.h"
 #include "cli/text.h"
 #include "cli/typed_value.h"
-#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 #include "orchestration/selection/outcomes.h"
 
@@ -124,8 +124,8 @@ class Comparison {
     const Value* past = task.find("selection");
     if (past == nullptr) return false;
     std::string_view last;
-    for (const Value& choice : view_items(*past, "choices")) {
-      for (const Value& agent : view_items(choice, "agents")) last = agent.string_or("outcome", last);
+    for (const Value& choice : list_at(*past, "choices")) {
+      for (const Value& agent : list_at(choice, "agents")) last = agent.string_or("outcome", last);
     }
     return last == "unavailable";
   }
@@ -133,7 +133,7 @@ class Comparison {
   Result<bool> look_at(const Trial& trial) {
     EZ_ASSIGN(const Value run, api_.get(run_target(trial.run)));
     const std::string_view state = run.string_or("state", "");
-    const auto tasks = view_items(run, "tasks");
+    const Value::List& tasks = list_at(run, "tasks");
     const auto has = [&](std::string_view wanted) {
       return std::any_of(tasks.begin(), tasks.end(),
                          [&](const Value& task) { return task.string_or("state", "") == wanted; });

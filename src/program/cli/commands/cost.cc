@@ -3,11 +3,11 @@
 
 #include "base/clock.h"
 #include "base/cost_text.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/run_filter.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "config/text.h"
 
 namespace ez::cli {
@@ -74,7 +74,7 @@ Result<std::string> cost_period_query(const Arguments& arguments) {
 std::string cost_groups_text(const Value& report, const std::string& by) {
   const std::string head = by == "day" ? "DAY" : by == "person" ? "PERSON" : "REPOSITORY";
   std::vector<std::vector<std::string>> rows{{head, "RUNS", "COST"}};
-  for (const Value& group : view_items(report, "by_" + by)) {
+  for (const Value& group : list_at(report, "by_" + by)) {
     rows.push_back({printable(group.string_or("name", "(none)")), count(group, "runs"),
                     money_text(group.int_or("cost_microusd", 0))});
   }
@@ -116,7 +116,7 @@ Result<int> run_cost(Session& session, const Arguments& arguments) {
   } else {
     rows.push_back({"TASK", "ROLE", "AGENT", "MODEL", "KEY", "CALLS", "INPUT", "CACHED", "OUTPUT", "COST"});
   }
-  for (const Value& line : view_items(view, "items")) rows.push_back(row_of(line, !id.empty()));
+  for (const Value& line : list_at(view, "items")) rows.push_back(row_of(line, !id.empty()));
   if (rows.size() > 1) session.out << table_text(rows);
   session.out << (id.empty() ? "All runs" : id) << " cost " << cost_in_words(view);
   if (const Value* budget = view.find("budget_microusd"); budget != nullptr && budget->is_int()) {

@@ -1,9 +1,7 @@
 // ez do: from a sentence to a checked branch, in the repository here. It is an ordinary run.
-#include <algorithm>
 #include <filesystem>
 
 #include "base/name_list.h"
-#include "base/value_members.h"
 #include "cli/budget_question.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
@@ -22,12 +20,6 @@
 
 namespace ez::cli {
 namespace {
-
-Result<std::string> repository_here() {
-  const std::string top = repository_of(".");
-  if (!top.empty() && has_commit(top)) return top;
-  return no_commit_here(top);
-}
 
 std::string project_line(const jobs::Repository& repository, const std::string& top) {
   if (!repository.project || repository.project->language.empty()) return "not recognised";
@@ -66,7 +58,7 @@ Result<int> sum_up(Session& session, const Arguments& arguments, Api& api, const
 // `fixes` and `of-run` are given by `ez review`: the key of a finding, and the run that has it.
 Result<std::string> start_changes(Session& session, const Arguments& given, Api& api, const std::string& top,
                                   const DoJob& about, const DoMessage& message) {
-  Value body = job_body(about.request, top, about.repository);
+  Value body = jobs::job_body(about.request, top, about.repository);
   Value::List tasks;
   for (const jobs::Change& change : message.changes)
     tasks.emplace_back(Value::Map{{"prompt", change.sentence}});
@@ -107,7 +99,8 @@ Status heed_stopped_operation(Session& session, const std::string& top, bool wit
 }
 
 Result<int> run_do(Session& session, const Arguments& given) {
-  EZ_ASSIGN(const std::string top, repository_here());
+  const std::string top = repository_of(".");
+  if (top.empty() || !has_commit(top)) return no_commit_here(top);
   DoJob about;
   DoMessage message;
   if (given.has("fixes")) {

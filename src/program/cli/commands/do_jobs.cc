@@ -29,8 +29,7 @@ std::string problem_text(const Error& error) { return error.message() + "\n" + s
 
 Result<std::vector<JobRow>> jobs_of_repository(const Session& session, const Arguments& given,
                                                const std::string& top) {
-  Session reader(session.ports, session.out, session.err);
-  reader.when_idle = WhenIdle::kRead;
+  Session reader(session.ports, session.out, session.err, WhenIdle::kRead);
   const auto api = reader.connect(given);
   if (api.ok()) {
     EZ_ASSIGN(std::vector<JobRow> jobs, list_jobs(**api, "&repository=" + encode(top)));
@@ -58,8 +57,7 @@ class JobScreen {
       EZ_ASSIGN(const std::optional<JobWish> wish, wait_for_wish());
       if (!wish || wish->kind == JobWish::Kind::kQuit) return finish_applies();
       // Each has a session of its own, so that a server which it starts is ended or kept as by a command.
-      Session acting(session_.ports, session_.out, session_.err);
-      acting.when_idle = WhenIdle::kRead;
+      Session acting(session_.ports, session_.out, session_.err, WhenIdle::kRead);
       const Result<std::string> done = carry_out(acting, *wish);
       acting.end_started(given_);
       board_.say(done.ok() ? *done : problem_text(done.error()), done.ok());
@@ -141,8 +139,7 @@ class JobScreen {
   // On a thread of its own, so that the list stays.
   [[nodiscard]] std::string apply(const JobWish& wish) const {
     std::ostringstream said;
-    Session session(session_.ports, said, said);
-    session.when_idle = WhenIdle::kStart;
+    Session session(session_.ports, said, said, WhenIdle::kStart);
     Arguments arguments = given_;
     for (const char* flag : {"plain", "unattended"}) arguments.add(flag, "");
     if (wish.kind == JobWish::Kind::kUndo) {

@@ -3,9 +3,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include <filesystem>
-
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/doctor_acceptance.h"
 #include "cli/commands/doctor_agents.h"
@@ -15,7 +14,6 @@
 #include "cli/do_agent.h"
 #include "cli/server_file.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "config/sandbox_choice.h"
 #include "environments/cloning.h"
 #include "environments/egress.h"
@@ -245,7 +243,7 @@ Result<int> run_doctor(Session& session, const Arguments& arguments) {
   }
   const Value chain = examine_forges(session, data);
   const bool broken = !chain.bool_or("healthy", true);
-  for (const Value& finding : view_items(chain, "findings")) items.push_back(finding);
+  for (const Value& finding : list_at(chain, "findings")) items.push_back(finding);
   if (arguments.has("json")) {
     session.out << to_json(Value(Value::Map{{"data", Value(data)},
                                             {"healthy", Value(!bad && !broken && !no_sandbox)},

@@ -2,9 +2,9 @@
 #include "cli/commands/forge.h"
 
 #include "base/ascii.h"
+#include "base/value_members.h"
 #include "cli/prompt.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "config/repository_source.h"
 
 namespace ez::cli {
@@ -37,7 +37,7 @@ Result<int> run_forge_add(Session& session, const Arguments& arguments) {
 Result<int> run_forge_list(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->get("/v1/forges"));
-  const auto forges = view_items(answer, "items");
+  const Value::List& forges = list_at(answer, "items");
   if (arguments.has("json")) return session.print_items(Value::List(forges.begin(), forges.end()));
   std::vector<std::vector<std::string>> rows{{"FORGE", "TYPE", "URL", "NAMESPACES", "REPOSITORIES"}};
   for (const Value& one : forges) {
@@ -45,7 +45,7 @@ Result<int> run_forge_list(Session& session, const Arguments& arguments) {
     for (const char* key : {"name", "type", "url"}) row.push_back(printable(one.string_or(key, "")));
     for (const char* key : {"namespaces", "repositories"}) {
       std::string& cell = row.emplace_back();
-      for (const Value& pattern : view_items(one, key))
+      for (const Value& pattern : list_at(one, key))
         cell += (cell.empty() ? "" : ",") + printable(pattern.as_string());
     }
     rows.push_back(std::move(row));
@@ -59,7 +59,7 @@ Result<int> run_forge_check(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value report,
             api->post("/v1/forges/check", Value::Map{{"repository", arguments.text("REPOSITORY")}}));
-  if (view_items(report, "findings").empty())
+  if (list_at(report, "findings").empty())
     return Error(Code::ForgeUnknown, "this namespace has no forge", "`ez forge add URL` connects one.");
   return print_findings(session, arguments, report);
 }
@@ -123,7 +123,7 @@ int print_findings(Session& session, const Arguments& arguments, const Value& re
   if (arguments.has("json")) {
     session.print_json(report);
   } else {
-    for (const Value& finding : view_items(report, "findings")) print_finding(session.out, finding);
+    for (const Value& finding : list_at(report, "findings")) print_finding(session.out, finding);
   }
   return report.bool_or("healthy", false) ? kExitOk : kExitNegative;
 }

@@ -2,8 +2,8 @@
 #include "base/random.h"
 #include "base/sha256.h"
 #include "base/stop_signals.h"
+#include "base/value_members.h"
 #include "cli/commands/forge.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -48,7 +48,7 @@ class ForgeTrial {
     }
     EZ_ASSIGN(const Value report, check_repository_for(api_, "issues", repository_, false));
     if (!report.bool_or("healthy", false)) return print_findings(session_, arguments_, report);
-    for (const Value& finding : view_items(report, "findings")) add(finding);
+    for (const Value& finding : list_at(report, "findings")) add(finding);
     repository_ = report.string_or("repository", "");
     deadline_ = std::chrono::steady_clock::now() + patience;
     if (const Status walked = walk(std::string(report.string_or("account", ""))); !walked.ok())
@@ -87,7 +87,7 @@ class ForgeTrial {
   // Among the newest, since others may try at the same time.
   Result<bool> find_run() {
     EZ_ASSIGN(const Value runs, api_.get("/v1/runs?workflow=ez-forge-try&limit=20"));
-    for (const Value& each : view_items(runs, "items")) {
+    for (const Value& each : list_at(runs, "items")) {
       EZ_ASSIGN(const Value view, api_.get(run_target(each.string_or("id", ""))));
       const Value* inputs = view.find("inputs");
       if (inputs != nullptr && inputs->string_or("trial", "") == name_) run_ = each.string_or("id", "");

@@ -135,7 +135,7 @@ Result<int> watch_pull_requests(Session& session, const Arguments& arguments, co
   EZ_ASSIGN(const jobs::Repository repository, repository_with_check(request, top, address));
   EZ_ASSIGN(const std::string reviewer, choose_watch_reviewer(*api, arguments, request));
   const std::string name = watch_name(address, "pull,requests");  // no label has a comma
-  Value body = job_body(request, address, repository);
+  Value body = jobs::job_body(request, address, repository);
   body.set("watch", Value::Map{{"workflow", name}, {"pull_requests", true}});
   EZ_ASSIGN(const Value draft, draft_job(*api, arguments, body));
   const Value source(Value::Map{{"on", "pull_request"},
@@ -193,7 +193,7 @@ Result<int> run_forge_watch(Session& session, const Arguments& arguments) {
   const std::string name = watch_name(watched, cause);
   if (!repository.note.empty()) session.err << "note: " << repository.note << "\n";
   if (of_tickets) EZ_TRY(refuse_second_repository(*api, name, address));
-  Value body = job_body(request, address, repository);
+  Value body = jobs::job_body(request, address, repository);
   body.set("watch",
            Value::Map{{"workflow", name}, {"allow", Value::List(reviewers.begin(), reviewers.end())}});
   EZ_ASSIGN(const Value draft, draft_job(*api, arguments, body));

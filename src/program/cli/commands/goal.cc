@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/goal_dialogue.h"
 #include "cli/goal_ending.h"
@@ -14,7 +15,6 @@
 #include "cli/saved_text.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "orchestration/goal/goal.h"
 
 namespace ez::cli {
@@ -38,7 +38,7 @@ Result<int> show_goal(Session& session, const Arguments& given) {
 
 const Value& change_in(const Value& view, std::int64_t number) {
   static const Value kNoChange;
-  const std::span<const Value> changes = view_items(view, "changes");
+  const Value::List& changes = list_at(view, "changes");
   return number >= 1 && number <= std::ssize(changes) ? changes[static_cast<std::size_t>(number - 1)]
                                                       : kNoChange;
 }
@@ -54,7 +54,7 @@ Result<Value> wait_for_planner(Api& api, const std::string& run, std::int64_t nu
       return true;
     view = api.get(run_target(run, "/goal"));
     return view.ok() && event.name != "end" && change_in(*view, number).string_or("state", "") == "pending" &&
-           !(asks && std::ranges::any_of(view_items(*view, "tasks"), needs_person));
+           !(asks && std::ranges::any_of(list_at(*view, "tasks"), needs_person));
   }));
   return view;
 }

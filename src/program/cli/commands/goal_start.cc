@@ -17,7 +17,6 @@
 #include "cli/run_picture.h"
 #include "cli/same_goal.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "jobs/agents.h"
 #include "orchestration/goal/goal.h"
 
@@ -78,7 +77,7 @@ Result<int> sum_up_goal(Session& session, const Arguments& given, Api& api, cons
     session.out << goal_ending_text(api, view);
     const auto opened = given.has("pr") ? api.get(run_target(run, "/pull-requests")) : Result<Value>(Value());
     if (opened.ok()) {
-      for (const Value& request : view_items(*opened, "requests"))
+      for (const Value& request : list_at(*opened, "requests"))
         session.out << "  " << printable(request.string_or("url", "")) << "\n";
     }
   }
@@ -129,7 +128,7 @@ Result<std::string> start_wanted_goal(Session& session, const Arguments& given, 
                                       const WantedGoal& wanted) {
   const auto& [place, request, repository, planner, same] = wanted;
   const jobs::Goal& goal = std::get<jobs::Goal>(request.work);
-  Value body = job_body(request, place.top, repository);
+  Value body = jobs::job_body(request, place.top, repository);
   body.set("description", goal.description);
   body.set("files", Value::Map(goal.files.begin(), goal.files.end()));
   body.set("agents", Value::List(goal.agents.begin(), goal.agents.end()));

@@ -3,14 +3,14 @@
 #include <map>
 
 #include "base/ids.h"
-#include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/latest_run.h"
 #include "cli/run_picture.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "cli/workflow_file.h"
+#include "jobs/stored_workflow.h"
 #include "orchestration/dag.h"
 #include "orchestration/graph.h"
 
@@ -30,7 +30,7 @@ Result<Subject> subject_of_goal(const Value& goal, std::string_view name) {
     const std::string_view role = step.string_or("role", "");
     return role == "work" || role == "check" || role == "tests" || role == "dispute";
   };
-  const auto all = view_items(goal, "tasks");
+  const Value::List& all = list_at(goal, "tasks");
   Value::List steps(all.begin(), all.end());
   if (std::ranges::any_of(steps, is_planned)) std::erase_if(steps, std::not_fn(is_planned));
   const auto workflow = std::make_shared<Workflow>();
@@ -43,11 +43,11 @@ Result<Subject> subject_of_goal(const Value& goal, std::string_view name) {
     if (step.string_or("role", "") == "approve") task.approval.emplace();
     places[task.id] = static_cast<std::uint32_t>(workflow->tasks.size() - 1);
     states[task.id] = step.string_or("outcome", "") != "dropped" ? printable(step.string_or("state", ""))
-                      : view_items(step, "replaced_by").empty()  ? "dropped"
+                      : list_at(step, "replaced_by").empty()     ? "dropped"
                                                                  : "replaced";
   }
   for (std::size_t i = 0; i < steps.size(); ++i) {
-    for (const Value& id : view_items(steps[i], "dependencies")) {
+    for (const Value& id : list_at(steps[i], "dependencies")) {
       if (const auto found = places.find(id.is_string() ? id.as_string() : ""); found != places.end())
         workflow->tasks[i].dependencies.push_back(found->second);
     }
@@ -65,14 +65,10 @@ Result<Subject> subject_of_run(Session& session, const Arguments& arguments) {
     EZ_ASSIGN(const Value goal, api->get(run_target(arguments.text("WHAT"), "/goal")));
     return subject_of_goal(goal, view.string_or("workflow", ""));
   }
-  EZ_ASSIGN(const Value workflow, api->get("/v1/workflows/" + encode(view.string_or("workflow", "")) +
-                                           "?version=" + std::to_string(view.int_or("version", 0)) +
-                                           "&namespace=" + encode(view.string_or("namespace", "default"))));
-  const auto parsed = orchestration::parse_workflow(workflow.string_or("source", ""));
-  if (!parsed.ok()) return Error(Code::Internal, "the workflow of that run does not parse any more");
+  EZ_ASSIGN(const auto workflow, jobs::stored_workflow(std::bind_front(&Api::get, api.get()), view));
   auto picture = std::make_shared<RunPicture>();
   picture->take_run(view);
-  return Subject{parsed.workflow, [picture](const orchestration::Task& task) -> std::string {
+  return Subject{workflow, [picture](const orchestration::Task& task) -> std::string {
                    const TaskPicture* found = picture->find(task.id);
                    return found == nullptr ? "" : found->state;
                  }};

@@ -2,9 +2,9 @@
 #include "cli/commands/health.h"
 
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -13,7 +13,7 @@ Result<int> run_health(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value health, api->get("/v1/health"));
   std::vector<std::vector<std::string>> rows{{"KIND", "NAME", "LEVEL", "SINCE", "REMEDY", "PROBLEM"}};
-  for (const Value& finding : view_items(health, arguments.has("events") ? "events" : "findings")) {
+  for (const Value& finding : list_at(health, arguments.has("events") ? "events" : "findings")) {
     rows.emplace_back();
     for (const char* key : {"kind", "name", "level", "since", "remedy", "problem"})
       rows.back().push_back(printable(finding.string_or(key, "-")));
@@ -28,7 +28,7 @@ void print_pool_decision(std::ostream& out, const Value& pool) {
       << printable(pool.string_or("type", "")) << "): " << pool.int_or("workers", 0) << " wanted, "
       << (members != nullptr && members->is_map() ? members->as_map().size() : 0) << " registered.\n";
   std::vector<std::vector<std::string>> rows{{"", "RULE", "WORKERS", "WHY"}};
-  for (const Value& step : view_items(pool, "steps")) {
+  for (const Value& step : list_at(pool, "steps")) {
     const std::string_view rule = step.string_or("rule", "");
     rows.push_back({rule == pool.string_or("rule", "") ? ">" : "", printable(rule),
                     std::to_string(step.int_or("workers", 0)), printable(step.string_or("why", ""))});
@@ -40,7 +40,7 @@ void print_pool_decision(std::ostream& out, const Value& pool) {
     out << "By its attempts a worker needs " << pool.int_or("memory_mb", 0) << " MiB and "
         << pool.int_or("millicores", 0) << " millicores.\n";
   }
-  for (const Value& change : view_items(pool, "changes")) {
+  for (const Value& change : list_at(pool, "changes")) {
     out << printable(change.string_or("at", "")) << "  " << change.int_or("from", 0) << " -> "
         << change.int_or("to", 0) << ": " << printable(change.string_or("why", "")) << "\n";
   }
@@ -53,7 +53,7 @@ Result<int> explain_scale(Session& session, const Arguments& arguments, const st
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value all, api->get("/v1/pools"));
   Value::List pools;
-  for (const Value& pool : view_items(all, "items")) {
+  for (const Value& pool : list_at(all, "items")) {
     if (name.empty() || pool.string_or("name", "") == name) pools.push_back(pool);
   }
   if (pools.empty() && !name.empty())

@@ -3,7 +3,6 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -34,7 +33,7 @@ std::string ended_text(const Value& answer, bool for_good) {
   if (ended == nullptr) return "";
   std::string text;
   const auto add = [&](std::string_view key, const std::string& what, const std::string& way_on) {
-    const auto items = view_items(*ended, key);
+    const Value::List& items = list_at(*ended, key);
     if (items.empty()) return;
     std::string names;
     for (const Value& item : items) names += (names.empty() ? "" : ", ") + ended_item_text(item);

@@ -7,13 +7,13 @@
 #include "base/json.h"
 #include "base/output_file.h"
 #include "base/utf8.h"
+#include "base/value_members.h"
 #include "cli/agents_md.h"
 #include "cli/commands/commands.h"
 #include "cli/first_use.h"
 #include "cli/repository.h"
 #include "cli/saved_text.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 #include "config/text.h"
 
@@ -42,7 +42,7 @@ Result<std::string> repository_argument(const Arguments& arguments) {
 std::string graph_cell(const Value* value) {
   if (value == nullptr) return "-";
   const Value* properties = value->find("properties");
-  if (const auto labels = view_items(*value, "labels"); properties != nullptr && !labels.empty())
+  if (const Value::List& labels = list_at(*value, "labels"); properties != nullptr && !labels.empty())
     return "(:" + graph_cell(&labels[0]) + " " + graph_cell(properties->find("id")) + ")";
   return printable(value->is_string() ? value->as_string() : to_json(*value));
 }
@@ -113,7 +113,7 @@ Result<int> send_lessons(Session& session, const Arguments& arguments,
   const Value body =
       Value::Map{{"repository", repository}, {"texts", Value::List(texts.begin(), texts.end())}};
   EZ_ASSIGN(const Value answer, api->post("/v1/knowledge/lessons", body));
-  const auto items = view_items(answer, "items");
+  const Value::List& items = list_at(answer, "items");
   return session.print_answer(arguments, answer,
                               knowledge_table("lessons", Value::List(items.begin(), items.end())));
 }
@@ -141,7 +141,7 @@ Result<int> import_lessons(Session& session, const Arguments& arguments) {
   EZ_TRY(check_saved_as_utf8(file, text));
   std::vector<std::string> texts;
   if (const Result<Value> exported = parse_json(text); exported.ok()) {
-    for (const Value& item : view_items(*exported, "items"))
+    for (const Value& item : list_at(*exported, "items"))
       texts.push_back(printable(item.string_or("text", "")));
   } else if (strip(text).starts_with('{') || file.ends_with(".json")) {
     return exported.error().in(file);
@@ -232,8 +232,8 @@ Result<int> query_knowledge(Session& session, const Arguments& arguments) {
     rows.emplace_back();
     for (const Value& cell : cells) rows.back().push_back(clipped(graph_cell(&cell), 200));
   };
-  add_row(view_items(table, "columns"));
-  for (const Value& row : view_items(table, "rows")) {
+  add_row(list_at(table, "columns"));
+  for (const Value& row : list_at(table, "rows")) {
     if (row.is_list()) add_row(row.as_list());
   }
   if (table.bool_or("truncated", false)) session.err << "There are more rows than --limit or 2 MB allow.\n";

@@ -1,7 +1,7 @@
 // limit: what a person, or their MCP clients, may spend over time.
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "config/text.h"
 
 namespace ez::cli {
@@ -24,7 +24,7 @@ Result<Value> limit_request(const Arguments& arguments) {
 
 std::string spending_limits_text(const Value& answer) {
   std::vector<std::vector<std::string>> rows{{"PERSON", "MCP CLIENT", "LIMIT", "PER", "SPENT", "RESERVED"}};
-  for (const Value& limit : view_items(answer, "items")) {
+  for (const Value& limit : list_at(answer, "items")) {
     const std::string client = printable(limit.string_or("client", ""));
     rows.push_back({printable(limit.string_or("person", "")), client.empty() ? "-" : client,
                     money_text(limit.int_or("limit_microusd", 0)),

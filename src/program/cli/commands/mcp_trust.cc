@@ -8,11 +8,11 @@
 #include "base/json.h"
 #include "base/name_list.h"
 #include "base/tree_file.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/prompt.h"
 #include "cli/repository.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "config/mcp_file.h"
 #include "config/repository_source.h"
 
@@ -111,7 +111,7 @@ Result<int> list_trusted_mcp_files(Session& session, const Arguments& arguments)
   std::vector<std::vector<std::string>> rows{{"REPOSITORY", "SERVERS", "BY", "AT"}};
   for (const Value& item : items) {
     std::vector<std::string> names;
-    for (const Value& name : view_items(item, "servers"))
+    for (const Value& name : list_at(item, "servers"))
       names.push_back(name.is_string() ? name.as_string() : "");
     rows.push_back({printable(item.string_or("repository", "")), printable(name_list(names)),
                     printable(item.string_or("trusted_by", "")),

@@ -1,8 +1,8 @@
 // migrate: moves live runs to another version of their workflow.
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t kMaxListedRuns = 100'000;
 
 std::string ids(const Value& view, std::string_view key) {
-  const auto list = view_items(view, key);
+  const Value::List& list = list_at(view, key);
   if (list.empty()) return "";
   std::string out = ", " + std::string(key);
   for (std::size_t i = 0; i < list.size(); ++i) {

@@ -1,8 +1,8 @@
 // models: the accounts at vendors of models, their limits and when those end; and what may be called.
 #include "base/clock.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -49,7 +49,7 @@ void add_key(const Value& provider, const Value& key, std::vector<std::vector<st
   if (state.empty()) state = key.bool_or("available", true) ? "ready" : "paused: it kept failing";
   rows.push_back({printable(key.string_or("key", "")), "", std::to_string(key.int_or("calls", 0)), state,
                   clipped(printable(key.string_or("reason", "")), kReasonWidth)});
-  for (const Value& model : view_items(key, "models")) {
+  for (const Value& model : list_at(key, "models")) {
     std::string more = printable(model.string_or("reason", ""));
     if (more.empty()) more = limits_text(model.find("limits"));
     const std::string rests = state_text(model);
@@ -63,7 +63,7 @@ Result<int> run_models(Session& session, const Arguments& arguments) {
   if (arguments.has("list")) {
     EZ_ASSIGN(const Value view, api->get("/v1/models"));
     if (arguments.has("json")) return session.print_json(view);
-    const auto listed = view_items(view, "data");
+    const Value::List& listed = list_at(view, "data");
     for (const Value& model : listed) session.out << printable(model.string_or("id", "")) << "\n";
     if (listed.empty())
       session.err << "No model has a name here: give a provider a key, or name its models in models.yaml.\n";
@@ -72,8 +72,8 @@ Result<int> run_models(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const Value view, api->get("/v1/providers"));
   if (arguments.has("json")) return session.print_json(view);
   std::vector<std::vector<std::string>> rows{{"ACCOUNT", "MODEL", "CALLS", "STATE", "LIMITS"}};
-  for (const Value& provider : view_items(view, "items")) {
-    for (const Value& key : view_items(provider, "keys")) add_key(provider, key, rows);
+  for (const Value& provider : list_at(view, "items")) {
+    for (const Value& key : list_at(provider, "keys")) add_key(provider, key, rows);
   }
   if (rows.size() == 1) {
     session.out << "No provider has a key here. Set one in the environment of `ez up`, for example "

@@ -7,9 +7,9 @@
 #include "base/clock.h"
 #include "base/input_file.h"
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "config/text.h"
 #include "models/price_store.h"
 #include "models/upstream/fetch.h"
@@ -52,7 +52,7 @@ Result<int> list_prices(Session& session, const Arguments& arguments) {
   }
   if (arguments.has("json")) return session.print_json(table);
   std::vector<std::vector<std::string>> rows{{"MODEL", "INPUT", "FROM CACHE", "OUTPUT", "DATED"}};
-  for (const Value& price : view_items(table, "models")) {
+  for (const Value& price : list_at(table, "models")) {
     rows.push_back(
         {printable(price.string_or("provider", "")) + "/" + printable(price.string_or("model", "")),
          rate_text(price, "input"), rate_text(price, "cache_read"), rate_text(price, "output"),

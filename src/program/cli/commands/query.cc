@@ -1,9 +1,9 @@
 // ez query: what a workflow shows of its run under a name.
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/latest_run.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -15,7 +15,7 @@ Result<int> list_queries(Session& session, Api& api, const std::string& run, boo
     return kExitOk;
   }
   std::vector<std::vector<std::string>> rows{{"QUERY", "EXPRESSION"}};
-  for (const Value& item : view_items(view, "items")) {
+  for (const Value& item : list_at(view, "items")) {
     rows.push_back(
         {printable(item.string_or("name", "")), clipped(printable(item.string_or("expression", "")), 100)});
   }

@@ -62,7 +62,8 @@ Result<int> list_topics(Session& session, const Arguments& arguments) {
   return kExitOk;
 }
 
-Result<int> set_paused(Session& session, const Arguments& arguments, bool on) {
+template <bool on>
+Result<int> set_paused(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   const std::string target = queue_target(arguments.text("TOPIC"), on ? "pause" : "resume");
   EZ_ASSIGN(const Value view, api->post(target, Value(Value::Map{})));
@@ -70,14 +71,6 @@ Result<int> set_paused(Session& session, const Arguments& arguments, bool on) {
   session.out << printable(view.string_or("topic", "")) << (on ? " is paused; " : " goes on; ")
               << view.int_or("ready", 0) << " messages wait\n";
   return kExitOk;
-}
-
-Result<int> pause(Session& session, const Arguments& arguments) {
-  return set_paused(session, arguments, true);
-}
-
-Result<int> resume(Session& session, const Arguments& arguments) {
-  return set_paused(session, arguments, false);
 }
 
 Result<int> purge(Session& session, const Arguments& arguments) {
@@ -127,7 +120,7 @@ Command queue_pause_command() {
           {kJson},
           {kTopic},
           true,
-          pause};
+          set_paused<true>};
 }
 
 Command queue_resume_command() {
@@ -137,7 +130,7 @@ Command queue_resume_command() {
           {kJson},
           {kTopic},
           true,
-          resume};
+          set_paused<false>};
 }
 
 Command queue_purge_command() {

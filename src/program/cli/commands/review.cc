@@ -110,8 +110,7 @@ std::string run_awaiting_review(Session& session, const Arguments& given) {
   const std::string top = repository_of(".");
   if (top.empty()) return "";
   if (const auto changed = changes_in(top, ""); !changed || !changed->empty()) return "";
-  Session reader(session.ports, session.out, session.err);
-  reader.when_idle = WhenIdle::kRead;
+  Session reader(session.ports, session.out, session.err, WhenIdle::kRead);
   const auto api = reader.connect(given);
   if (!api.ok()) return "";
   const Result<Value> run = latest_run(**api);

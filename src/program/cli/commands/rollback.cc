@@ -1,6 +1,5 @@
 // rollback: undoes what a finished run merged, by commits on top of the branch that has it. Not the rollback
 // of a run that fails, which the server does with the workflow's compensations.
-#include <filesystem>
 #include <map>
 
 #include "base/ids.h"
@@ -9,7 +8,6 @@
 #include "cli/mirror_folder.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "git/workspace/undo_run.h"
 #include "jobs/applied.h"
 
@@ -21,7 +19,7 @@ namespace fs = std::filesystem;
 // Whether a change of the run was checked only together with changes of other runs, which stay.
 bool splits_batch(const Value& view) {
   std::map<std::string_view, std::int64_t> others;  // by the last commit of a batch
-  for (const Value& task : view_items(view, "tasks")) {
+  for (const Value& task : list_at(view, "tasks")) {
     const Value* check = task.find("merge_check");
     if (check != nullptr && check->int_or("batch", 1) > 1)
       --others.try_emplace(check->string_or("commit", ""), check->int_or("batch", 1)).first->second;
@@ -29,7 +27,7 @@ bool splits_batch(const Value& view) {
   // The run's own changes without a check do not name their batch.
   std::int64_t count = 0;
   for (const auto& [commit, left] : others) count += left;
-  for (const Value& task : view_items(view, "tasks")) {
+  for (const Value& task : list_at(view, "tasks")) {
     if (!task.string_or("merged_head", "").empty() && task.find("merge_check") == nullptr) --count;
   }
   return count > 0;

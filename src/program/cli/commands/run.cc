@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/agent_types_file.h"
 #include "cli/budget_question.h"
 #include "cli/commands/commands.h"
@@ -20,7 +21,6 @@
 #include "cli/startable.h"
 #include "cli/terminal.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 
 namespace ez::cli {
@@ -72,6 +72,17 @@ Result<Value> gather_inputs(Session& session, const orchestration::Workflow& wor
   return inputs;
 }
 
+// Returns the run that the answer names.
+Result<std::string> say_start(Session& session, const Arguments& arguments, const Value& answer,
+                              const std::string& what) {
+  std::string run(answer.string_or("run", ""));
+  if (run.empty()) return Error(Code::Internal, "the server started a run without an id: " + to_json(answer));
+  if (!arguments.has("json") || !arguments.has("follow"))
+    session.print_answer(arguments, answer, "run " + run + "  (" + what + ")\n");
+  session.out.flush();
+  return run;
+}
+
 Result<std::string> start_run(Session& session, Api& api, const Startable& what, Value inputs,
                               const Arguments& arguments, Dangers& told) {
   const Value& registered = what.registered;
@@ -87,18 +98,13 @@ Result<std::string> start_run(Session& session, Api& api, const Startable& what,
   if (arguments.has("idempotency-key")) body.set("idempotency_key", Value(arguments.text("idempotency-key")));
   EZ_TRY(add_run_terms(arguments, body));
   EZ_ASSIGN(const Value answer, api.post("/v1/runs", body));
-  std::string run(answer.string_or("run", ""));
-  if (run.empty()) return Error(Code::Internal, "the server started a run without an id: " + to_json(answer));
-  if (!arguments.has("json")) {
-    session.out << "run " << run << "  (" << registered.string_or("name", "") << " version "
-                << registered.int_or("version", 0)
-                << (answer.bool_or("created", true) ? "" : ", started earlier with this key") << ")\n";
-    if (arguments.has("optimizer") || chooses_agents(*what.workflow))
-      told = say_forecast(api, run, session.out);
-    session.out.flush();
-  } else if (!arguments.has("follow")) {
-    session.out << to_json(answer) << "\n";
-  }
+  const std::string name = std::string(registered.string_or("name", "")) + " version " +
+                           std::to_string(registered.int_or("version", 0));
+  const char* earlier = answer.bool_or("created", true) ? "" : ", started earlier with this key";
+  EZ_ASSIGN(std::string run, say_start(session, arguments, answer, name + earlier));
+  if (!arguments.has("json") && (arguments.has("optimizer") || chooses_agents(*what.workflow)))
+    told = say_forecast(api, run, session.out);
+  session.out.flush();
   return run;
 }
 
@@ -111,17 +117,10 @@ Result<std::string> start_from(Session& session, Api& api, const Arguments& argu
   if (arguments.has("idempotency-key")) body.set("idempotency_key", Value(arguments.text("idempotency-key")));
   const std::string from = arguments.text("from");
   EZ_ASSIGN(const Value answer, api.post(run_target(from, "/retry"), body));
-  std::string run(answer.string_or("run", ""));
-  if (run.empty()) return Error(Code::Internal, "the server started a run without an id: " + to_json(answer));
-  if (!arguments.has("json")) {
-    session.out << "run " << run << "  (does " << (arguments.has("keep") ? "only " : "")
-                << "the chosen tasks of " << from << (arguments.has("keep") ? "" : " and what follows them")
-                << " again)\n";
-    session.out.flush();
-  } else if (!arguments.has("follow")) {
-    session.out << to_json(answer) << "\n";
-  }
-  return run;
+  return say_start(session, arguments, answer,
+                   arguments.has("keep")
+                       ? "does only the chosen tasks of " + from + " again"
+                       : "does the chosen tasks of " + from + " and what follows them again");
 }
 
 // The types that the worker of a server of our own has to serve: those that it knows. Others wait for agents
@@ -289,7 +288,7 @@ Result<int> run_file(Session& session, const Arguments& arguments) {
 std::vector<std::string> agents_of_workflow(const orchestration::Workflow& workflow) {
   std::vector<std::string> agents;
   for (const orchestration::Task& task : workflow.tasks) agents.push_back(task.agent.type);
-  for (const Value& agent : view_items(workflow.goal, "agents")) agents.push_back(agent.as_string());
+  for (const Value& agent : list_at(workflow.goal, "agents")) agents.push_back(agent.as_string());
   return agents;
 }
 

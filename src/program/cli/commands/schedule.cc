@@ -2,9 +2,9 @@
 #include "cli/commands/schedule.h"
 
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t kMaxListedSchedules = 10'000;
 
 std::string first_next(const Value& view) {
-  const auto next = view_items(view, "next");
+  const Value::List& next = list_at(view, "next");
   return next.empty() ? "-" : printable(next[0].as_string());
 }
 
@@ -91,7 +91,7 @@ std::string schedule_target(const Arguments& arguments, std::string_view rest) {
 
 std::string next_text(const Value& view) {
   std::string out;
-  for (const Value& instant : view_items(view, "next")) out += "  " + printable(instant.as_string()) + "\n";
+  for (const Value& instant : list_at(view, "next")) out += "  " + printable(instant.as_string()) + "\n";
   return out;
 }
 
@@ -117,7 +117,7 @@ std::string schedule_text(const Value& view) {
          std::to_string(view.int_or("skipped", 0)) + " skipped, " + std::to_string(view.int_or("missed", 0)) +
          " missed, " + std::to_string(view.int_or("failed", 0)) + " failed to start\n";
   if (const std::string next = next_text(view); !next.empty()) out += "next\n" + next;
-  const auto events = view_items(view, "events");
+  const Value::List& events = list_at(view, "events");
   if (events.empty()) return out;
   std::vector<std::vector<std::string>> rows{{"INSTANT", "CAUSE", "OUTCOME", "RUN", ""}};
   for (const Value& event : events) {

@@ -1,8 +1,8 @@
 // ez secrets generate, keys and revoke: keys of the model gateway.
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "config/text.h"
 
 namespace ez::cli {
@@ -41,7 +41,7 @@ Result<int> generate_gateway_key(Session& session, const Arguments& arguments) {
 Result<int> list_gateway_keys(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value answer, api->get("/v1/gateway-keys"));
-  const auto keys = view_items(answer, "items");
+  const Value::List& keys = list_at(answer, "items");
   std::vector<std::vector<std::string>> rows{{"ID", "PROVIDER", "USED", "BUDGET", "EXPIRES", "BY"}};
   for (const Value& key : keys) {
     const auto cell = [&key](std::string_view name) { return printable(key.string_or(name, "")); };

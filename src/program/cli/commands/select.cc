@@ -1,17 +1,16 @@
 // ez select: the policy that chooses agents, on a table of outcomes; and such a table of one's own history.
-#include <algorithm>
 #include <cmath>
 #include <map>
 #include <set>
 
 #include "base/ascii.h"
 #include "base/input_file.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/run_terms.h"
 #include "cli/saved_text.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 #include "orchestration/selection/replay.h"
 
@@ -120,8 +119,8 @@ Result<int> run_select_replay(Session& session, const Arguments& arguments) {
 // The first verdict on each agent that worked at it alone.
 void export_outcomes(const std::string& name, const Value& past, std::ostream& out) {
   std::set<std::string_view> seen;
-  for (const Value& choice : view_items(past, "choices")) {
-    const auto agents = view_items(choice, "agents");
+  for (const Value& choice : list_at(past, "choices")) {
+    const Value::List& agents = list_at(choice, "agents");
     if (agents.empty() || (agents.size() > 1 && agents[1].bool_or("chosen", false))) continue;
     const std::string_view agent = agents[0].string_or("agent", "");
     const std::string_view outcome = agents[0].string_or("outcome", "");
@@ -139,7 +138,7 @@ Result<int> run_select_export(Session& session, const Arguments& arguments) {
   for (const Value& listed : runs) {
     const std::string id(listed.string_or("id", ""));
     EZ_ASSIGN(const Value run, api->get(run_target(id)));
-    for (const Value& task : view_items(run, "tasks")) {
+    for (const Value& task : list_at(run, "tasks")) {
       const Value* past = task.find("selection");
       if (past != nullptr && past->string_or("check", "") != "none")
         export_outcomes(id + "/" + std::string(task.string_or("id", "")), *past, session.out);

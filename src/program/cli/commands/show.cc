@@ -14,7 +14,6 @@
 #include "cli/terminal.h"
 #include "cli/text.h"
 #include "cli/verdict_text.h"
-#include "cli/view_items.h"
 #include "jobs/applied.h"
 
 namespace ez::cli {
@@ -30,7 +29,7 @@ void print_subject(Session& session, const Value& view) {
   print("title", view.string_or("title", ""));
   print("by", view.string_or("started_by", ""));
   if (const Value* issue = view.find("issue")) print("issue", issue->string_or("url", ""));
-  for (const Value& request : view_items(view, "pull_requests")) {
+  for (const Value& request : list_at(view, "pull_requests")) {
     std::string state(request.string_or("state", ""));
     if (state == "open" && view.bool_or("waiting_for_review", false)) state += ", waiting for review";
     if (state == "open" && is_over(view.string_or("state", ""))) state += " when last seen";
@@ -40,7 +39,7 @@ void print_subject(Session& session, const Value& view) {
 
 // What does not merge, and what resolvers did about it.
 void print_conflicts(Session& session, const Value& view) {
-  for (const Value& task : view_items(view, "tasks")) {
+  for (const Value& task : list_at(view, "tasks")) {
     const std::string text = conflict_text(task, "  ");
     if (text.empty()) continue;
     const bool open = task.string_or("state", "") == "conflict";
@@ -53,7 +52,7 @@ void print_conflicts(Session& session, const Value& view) {
 
 // Whom the workflow names for a decision that is due.
 void print_owners(Session& session, const Value& view) {
-  for (const Value& task : view_items(view, "tasks")) {
+  for (const Value& task : list_at(view, "tasks")) {
     const std::string owner = printable(task.string_or("owner", ""));
     if (!owner.empty() && task.find("message") != nullptr)
       session.out << "asked  " << owner << ", about " << printable(task.string_or("id", "")) << "\n";
@@ -62,8 +61,8 @@ void print_owners(Session& session, const Value& view) {
 
 // What the knowledge graph gave to attempts.
 void print_given(Session& session, const Value& view) {
-  for (const Value& task : view_items(view, "tasks")) {
-    for (const Value& attempt : view_items(task, "knowledge")) {
+  for (const Value& task : list_at(view, "tasks")) {
+    for (const Value& attempt : list_at(task, "knowledge")) {
       const std::string names = join_texts(texts_at(attempt, "given"), ", ");
       session.out << "given  " << label_in(task) << ", attempt " << attempt.int_or("attempt", 0) << ": "
                   << printable(names) << "\n";
@@ -137,7 +136,7 @@ Result<int> run_show(Session& session, const Arguments& arguments) {
                 << " of " << (tasks != nullptr && tasks->is_list() ? tasks->as_list().size() : 0)
                 << " compensations begun\n";
   }
-  for (const Value& move : view_items(view, "migrations")) {
+  for (const Value& move : list_at(view, "migrations")) {
     session.out << "moved  from version " << move.int_or("from", 0) << " to " << move.int_or("to", 0)
                 << " by " << printable(move.string_or("by", "")) << ", " << move.string_or("at", "") << "\n";
   }

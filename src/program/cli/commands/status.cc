@@ -1,9 +1,9 @@
 // status and alerts: how the server does, what it warns of, and silences.
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/run_filter.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "config/text.h"
 
 namespace ez::cli {
@@ -11,7 +11,7 @@ namespace {
 
 void print_alert_table(std::ostream& out, const Value& view) {
   std::vector<std::vector<std::string>> rows{{"ALERT", "STATE", "SINCE", "WHAT"}};
-  for (const Value& alert : view_items(view, "alerts")) {
+  for (const Value& alert : list_at(view, "alerts")) {
     rows.emplace_back();
     for (const char* key : {"name", "state", "since", "summary"})
       rows.back().push_back(printable(alert.string_or(key, "")));
@@ -33,7 +33,7 @@ void print_server_status(std::ostream& out, const Value& status) {
       << count("tasks", "ready") << " ready. Agents: " << count("agents", "registered") << ".\n";
   if (status.find("telemetry") == nullptr) return;
   std::vector<std::vector<std::string>> rows{{"TELEMETRY", "TYPE", "SENT", "DROPPED", "QUEUED", "STATE"}};
-  for (const Value& backend : view_items(status, "telemetry")) {
+  for (const Value& backend : list_at(status, "telemetry")) {
     const bool sends = backend.find("sent") != nullptr;
     rows.push_back({printable(backend.string_or("name", "")), printable(backend.string_or("type", "")),
                     sends ? std::to_string(backend.int_or("sent", 0)) : "-",
@@ -82,7 +82,7 @@ Result<int> show_alerts(Session& session, const Arguments& arguments) {
   if (arguments.has("json")) return session.print_json(view);
   print_alert_table(session.out, view);
   std::vector<std::vector<std::string>> rows{{"SILENCE", "OF", "UNTIL", "BY", "COMMENT"}};
-  for (const Value& silence : view_items(view, "silences")) {
+  for (const Value& silence : list_at(view, "silences")) {
     const Value* labels = silence.find("labels");
     rows.push_back(
         {std::to_string(silence.int_or("id", 0)), labels != nullptr ? printable(to_json(*labels)) : ""});

@@ -15,7 +15,7 @@
 #include "cli/keys.h"
 #include "cli/text.h"
 #include "cli/top_view.h"
-#include "orchestration/file/parse.h"
+#include "jobs/stored_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -48,11 +48,8 @@ Value top_value(Api& api, const std::string& target, Status& failed) {
 
 // The workflow of a run, for its graph; null when it cannot be had.
 std::shared_ptr<const orchestration::Workflow> workflow_of(Api& api, const Value& run) {
-  const auto found = api.get("/v1/workflows/" + encode(run.string_or("workflow", "")) +
-                             "?version=" + std::to_string(run.int_or("version", 0)) +
-                             "&namespace=" + encode(run.string_or("namespace", "default")));
-  if (!found.ok()) return nullptr;
-  return orchestration::parse_workflow(found->string_or("source", "")).workflow;
+  const auto found = jobs::stored_workflow(std::bind_front(&Api::get, &api), run);
+  return found.ok() ? *found : nullptr;
 }
 
 // One look. What could not be had is empty; the first reason is in `failure`. `before` keeps what never

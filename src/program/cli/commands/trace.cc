@@ -1,11 +1,11 @@
 // trace: where the time and the money of a run went.
 #include <algorithm>
 #include "base/json.h"
+#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/latest_run.h"
 #include "cli/queue_text.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -17,8 +17,8 @@ std::string microseconds_text(std::int64_t us) { return duration_text(us / 1000)
 
 void print_critical_path(std::ostream& out, const Value& trace) {
   std::vector<std::vector<std::string>> rows{{"CRITICAL PATH", "FROM", "TOOK", "MOSTLY"}};
-  for (const Value& task : view_items(trace, "critical_path")) {
-    const auto steps = view_items(task, "time");
+  for (const Value& task : list_at(trace, "critical_path")) {
+    const std::span steps = list_at(task, "time");
     std::string mostly;
     for (const Value& step : steps.first(std::min<std::size_t>(3, steps.size()))) {
       if (!mostly.empty()) mostly += ", ";
@@ -36,7 +36,7 @@ void print_shares(std::ostream& out, const Value& trace, const char* title, std:
   const bool time = list == "time";
   const std::string_view unit = time ? "duration_us" : "cost_microusd";
   std::vector<std::vector<std::string>> rows{{title, time ? "TOOK" : "COST", "SHARE"}};
-  for (const Value& item : view_items(trace, list)) {
+  for (const Value& item : list_at(trace, list)) {
     if (rows.size() > kShownShares) break;
     const std::int64_t amount = item.int_or(unit, 0);
     rows.push_back({printable(item.string_or(name, "")),
@@ -47,7 +47,7 @@ void print_shares(std::ostream& out, const Value& trace, const char* title, std:
 }
 
 void print_span_tree(std::ostream& out, const Value& trace) {
-  const auto spans = view_items(trace, "spans");
+  const std::span spans = list_at(trace, "spans");
   // A message waits in its queue before the run begins, and the graph is updated after it has ended.
   std::int64_t first_us = INT64_MAX, last_us = 0;
   for (const Value& span : spans) {

@@ -120,7 +120,8 @@ Result<int> set(Session& session, const Arguments& arguments) {
   return kExitOk;
 }
 
-Result<int> set_paused(Session& session, const Arguments& arguments, bool on) {
+template <bool on>
+Result<int> set_paused(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(const auto api, session.connect(arguments));
   EZ_ASSIGN(const Value trigger, api->get(target(arguments)));
   Value body(Value::Map{{"paused", Value(on)}});
@@ -130,14 +131,6 @@ Result<int> set_paused(Session& session, const Arguments& arguments, bool on) {
   EZ_ASSIGN(const Value changed, api->post(target(arguments), body));
   print(session, arguments, changed);
   return kExitOk;
-}
-
-Result<int> pause(Session& session, const Arguments& arguments) {
-  return set_paused(session, arguments, true);
-}
-
-Result<int> resume(Session& session, const Arguments& arguments) {
-  return set_paused(session, arguments, false);
 }
 
 Result<int> remove(Session& session, const Arguments& arguments) {
@@ -188,14 +181,14 @@ std::vector<Command> trigger_commands() {
        {kJson},
        {kName},
        true,
-       pause},
+       set_paused<true>},
       {"trigger resume",
        "Let a trigger go on",
        "  ez trigger resume orders\n",
        {kJson},
        {kName},
        true,
-       resume},
+       set_paused<false>},
       {"trigger remove",
        "Remove a trigger, and what waits for it",
        "  ez trigger remove orders\n",

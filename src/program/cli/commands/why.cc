@@ -13,7 +13,6 @@
 #include "cli/latest_run.h"
 #include "cli/selection_text.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 
 namespace ez::cli {
 namespace {
@@ -32,9 +31,9 @@ std::string why_text(const Value& view) {
        : state == "backoff" && label != task                          ? " waits"
                                                                       : " is " + state) +
       ".\n";
-  for (const Value& reason : view_items(view, "reasons"))
+  for (const Value& reason : list_at(view, "reasons"))
     out += "- " + printable(reason.string_or("text", "")) + "\n";
-  for (const Value& reason : view_items(view, "reasons")) {
+  for (const Value& reason : list_at(view, "reasons")) {
     if (const Value* choices = reason.find("selection")) out += choices_text(*choices);
   }
   return out;
@@ -43,7 +42,7 @@ std::string why_text(const Value& view) {
 // Those that build it or write its check, the newest first.
 std::vector<const Value*> tasks_for_requirement(const Value& goal, const std::string& id) {
   std::vector<const Value*> tasks;
-  for (const Value& task : view_items(goal, "tasks")) {
+  for (const Value& task : list_at(goal, "tasks")) {
     if (task.string_or("role", "") != "verify" && std::ranges::count(texts_at(task, "requirements"), id) != 0)
       tasks.insert(tasks.begin(), &task);
   }
@@ -93,7 +92,7 @@ Result<int> run_why(Session& session, const Arguments& arguments) {
                                goal_next_steps(*api, *goal, goal_limits());
     return explain_goal_tasks(session, arguments, *api, status, tasks_under_way(*goal));
   }
-  for (const Value& requirement : view_items(*goal, "requirements")) {
+  for (const Value& requirement : list_at(*goal, "requirements")) {
     if (requirement.string_or("id", "") != name) continue;
     const std::string standing = name + ": " + printable(requirement.string_or("text", "")) + "\n- " +
                                  requirement_standing(requirement) + "\n";

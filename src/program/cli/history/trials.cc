@@ -5,11 +5,11 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/random.h"
+#include "base/value_members.h"
 #include "cli/comparison.h"
 #include "cli/run_picture.h"
 #include "cli/session.h"
 #include "cli/text.h"
-#include "cli/view_items.h"
 #include "cli/workflow_file.h"
 #include "expression/expression.h"
 #include "orchestration/selection/blame.h"
@@ -64,7 +64,7 @@ std::string error_part(const Value& run, std::string_view key) {
 
 // Without the wait for a worker; 0: none came.
 std::int64_t working_ms(const Value& run) {
-  const auto tasks = view_items(run, "tasks");
+  const Value::List& tasks = list_at(run, "tasks");
   const std::int64_t began = tasks.empty() ? 0 : parse_time(tasks[0].string_or("started_at", ""));
   const std::int64_t ended = parse_time(run.string_or("finished_at", ""));
   return began == 0 ? 0 : std::max<std::int64_t>((ended == 0 ? system_clock().now_ms() : ended) - began, 0);
