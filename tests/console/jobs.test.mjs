@@ -164,7 +164,7 @@ test("a viewer can only read, and a maintainer gets the command that applies", a
     await see(/tests? pass/, tab);
     await settled(tab);
     if (name === "viewer") {
-      assert.deepEqual(await tab.locator(".decide button, textarea").allInnerTexts(), ["Open preview"]);
+      assert.deepEqual(await tab.locator(".decide button, textarea").allInnerTexts(), []);
     } else {
       await press("Apply", tab);
       await see(`ez apply ${id}`, tab.getByRole("dialog"));

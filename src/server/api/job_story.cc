@@ -80,6 +80,8 @@ void add_earlier_rounds(const Services& services, const Value& job, const core::
     earlier.push_back(std::move(*found));
   }
   Story story;
+  if (earlier.size() == kMaxStoryRounds && earlier.back()->resumed_from.valid())
+    story.summaries.push_back("(The rounds before " + to_text(earlier.back()->id) + " are not shown.)");
   for (auto round = earlier.rbegin(); round != earlier.rend(); ++round) story.add_round(**round, true);
   story.add_round(run, false);
   review.set("request", shortened(join_texts(story.requests, "\n\n"), kMaxStoryTextBytes));
@@ -91,8 +93,14 @@ void add_earlier_rounds(const Services& services, const Value& job, const core::
     const auto is_same = [&](const Value& one) {
       return member_at(one, "text") == member_at(caught, "text");
     };
-    if (findings.size() < kMaxStoryFindings && std::ranges::none_of(findings, is_same))
-      findings.push_back(std::move(caught));
+    if (std::ranges::none_of(findings, is_same)) findings.push_back(std::move(caught));
+  }
+  if (const std::size_t most = std::max(kMaxStoryFindings, list_at(review, "findings").size());
+      findings.size() > most) {
+    review.set("summary", std::string(review.string_or("summary", "")) + "\n\n(Not shown: " +
+                              verdict::count_of(static_cast<std::int64_t>(findings.size() - most), "bug") +
+                              " that earlier rounds fixed.)");
+    findings.resize(most);
   }
   review.set("findings", std::move(findings));
 }

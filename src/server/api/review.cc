@@ -18,6 +18,7 @@
 #include "identity/records.h"
 #include "jobs/applied.h"
 #include "security/confinement.h"
+#include "teamwork/publishing/preview_link.h"
 #include "teamwork/publishing/target.h"
 #include "teamwork/teamwork.h"
 #include "teamwork/verdict_text.h"
@@ -116,6 +117,10 @@ Result<Value> review_for_caller(const Services& services, const Actions& actions
   view.set("apply_to", onto.empty() ? Value() : Value(onto));
   view.set("actions", review_actions(services, actions, caller, run, view, has_result && !tip.empty()));
   set_finding_actions(services, caller, run, git, view);
+  if (query.with_product && !run.head.empty()) {
+    const Result<bool> found = teamwork::has_product(git, run, run.head);
+    view.set("has_product", found.ok() && *found);
+  }
   if (query.with_markdown) {
     const auto no_links = [](const verdict::Location&) { return std::string(); };
     verdict::Verdict said = verdict::verdict_in(view).value_or(verdict::Verdict());
@@ -147,6 +152,7 @@ Status show_review(Context& context, const std::shared_ptr<const Actions>& actio
   EZ_TRY(request.query.only({"namespace", "since", "path", "markdown"}));
   ReviewQuery query;
   if (const std::string* markdown = request.query.find("markdown")) query.with_markdown = *markdown == "true";
+  if (const std::string* product = request.query.find("product")) query.with_product = *product == "true";
   if (const std::string* path = request.query.find("path")) query.path = *path;
   if (const std::string* since = request.query.find("since")) {
     if (!agents::is_object_id(*since))

@@ -10,6 +10,7 @@ struct ReviewQuery {
   std::string since;  // the commit of an earlier look; empty: the whole change
   std::string path;   // the one file that is wanted; empty: all
   bool with_markdown = false;
+  bool with_product = false;
 };
 
 // The schema `Review` of the API, without what depends on the caller.

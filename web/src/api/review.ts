@@ -46,6 +46,7 @@ export interface Review {
   branch: string | null;
   applied: boolean;
   apply_to: string | null;
+  has_product?: boolean;
   added: number;
   removed: number;
   more_files: number;

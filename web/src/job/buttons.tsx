@@ -49,7 +49,7 @@ export function JobButtons({ job, run, review, awaited, may }: { job: Job; run: 
           {action.name}{action.key && <kbd aria-hidden="true">{action.key}</kbd>}
         </Button>
       ))}
-      {run.head && <PreviewButton run={run.id} />}
+      {review.has_product && <PreviewButton run={run.id} />}
       {opened.map(({ url, number }) => <p key={url}><Outside to={url}>PR #{number}</Outside></p>)}
     </div>
   );

@@ -34,7 +34,7 @@ function Row({ job, mixed }: { job: Job; mixed: boolean }) {
           {mixed && <span class="label">{folderOf(job)}</span>}
           <Size job={job} />
         </p>
-        {job.note !== job.status && job.note !== job.apply?.text && <p class="soft"><Words text={line(job.note, 300)} /></p>}
+        {job.note !== job.status && !(job.apply?.text && job.note.endsWith(job.apply.text)) && <p class="soft"><Words text={line(job.note, 300)} /></p>}
         {job.apply && <ApplyResult apply={job.apply} />}
       </div>
       <div class="buttons">

@@ -106,6 +106,7 @@ export function JobPage({ job, named, pinned, waiting }: { job: Job; named: Full
         {newest !== job.run && <p class="lead">{job.status !== "applied" && <b class="outcome">{line(job.note)}</b>} <Size job={job} /> <a href={path`/runs/${job.run}`}>See the fix</a></p>}
         {current && job.work && job.work !== job.run && <p><a href={path`/runs/${job.work}/changes`}>The earlier work</a> is still ready.</p>}
         <Messages job={job} review={review} />
+        {question?.default && <p class="soft">Without an answer, the author takes: {line(question.default)}</p>}
         <MessageBox job={job} offered={job.actions.includes("reply") && (may("retry") || question !== undefined)} choices={question?.choices ?? []}
                     sent={() => go(path`/runs/${named.id}`, { replace: true })} />
         {job.apply && <ApplyResult apply={job.apply} />}

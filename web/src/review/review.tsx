@@ -40,7 +40,7 @@ export function useReview(run: FullRun | undefined, news = "") {
   const since = usePlace().query.get("since") ?? undefined;
   const found = useLive(`review ${run?.id ?? ""} ${since ?? ""}`, async (signal) => {
     if (!run) return undefined;
-    const review = await get<Review>(path`/v1/runs/${run.id}/review`, { since }, signal);
+    const review = await get<Review>(path`/v1/runs/${run.id}/review`, { since, product: "true" }, signal);
     return { ...review, earlier: recordLook(run, review) };
   });
   const held = (run?.tasks ?? []).filter(({ state }) => state === "conflict" || state === "paused").map((task) => `${task.id}.${task.attempt}`);

@@ -25,7 +25,10 @@ const STATUSES: Record<string, Look> = {
 const MOST = 2000;
 const AT_WORK_MS = 1000;
 
-export const lookOfJob = (job: Job): Look => STATUSES[job.status] ?? { tone: "idle", word: job.status };
+export function lookOfJob(job: Job): Look {
+  const look: Look = STATUSES[job.status] ?? { tone: "idle", word: job.status };
+  return job.status === "discarded" && job.note.startsWith("cancelled") ? { ...look, word: "cancelled" } : look;
+}
 
 // Of `ez do` or `ez review`. A goal's heading tells of its requirements.
 export const isOfJob = (run: Run): boolean => run.job?.kind === "change" || run.job?.kind === "review";

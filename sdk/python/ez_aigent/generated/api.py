@@ -683,9 +683,9 @@ class Api:
         """Retry the paused tasks of a live run, or take up a finished one."""
         return cast("T.RetryRunAnswer", self._transport.call("POST", f"/v1/runs/{segment(run)}/retry", body, query={"namespace": namespace}, repeatable=repeatable))
 
-    def show_review(self, run: str, *, since: str | None = None, path: str | None = None, markdown: bool | None = None, namespace: str | None = None, repeatable: bool = False) -> T.Review:
+    def show_review(self, run: str, *, since: str | None = None, path: str | None = None, product: bool | None = None, markdown: bool | None = None, namespace: str | None = None, repeatable: bool = False) -> T.Review:
         """The findings and files of a run, for its review."""
-        return cast("T.Review", self._transport.call("GET", f"/v1/runs/{segment(run)}/review", query={"since": since, "path": path, "markdown": markdown, "namespace": namespace}, repeatable=repeatable))
+        return cast("T.Review", self._transport.call("GET", f"/v1/runs/{segment(run)}/review", query={"since": since, "path": path, "product": product, "markdown": markdown, "namespace": namespace}, repeatable=repeatable))
 
     def mark_comments_sent(self, run: str, body: T.MarkCommentsSentBody, *, namespace: str | None = None, repeatable: bool = False) -> T.ReviewComments:
         """Mark comments as sent to their agent."""

@@ -2621,6 +2621,7 @@ Review = TypedDict("Review", {
     "files": "list[ReviewFile]",
     "finding_actions": NotRequired["list[Literal['fix', 'dismiss']]"],
     "findings": "list[VerdictFinding]",
+    "has_product": NotRequired["bool"],
     "head": "str | None",
     "heading": NotRequired["str"],
     "headline": "str",

@@ -846,7 +846,7 @@ export class Api {
   }
 
   /** The findings and files of a run, for its review. */
-  showReview(run: string, query: { since?: string; path?: string; markdown?: boolean; namespace?: string; } = {}, options?: CallOptions): Promise<T.Review> {
+  showReview(run: string, query: { since?: string; path?: string; product?: boolean; markdown?: boolean; namespace?: string; } = {}, options?: CallOptions): Promise<T.Review> {
     return this.transport.call("GET", `/v1/runs/${segment(run)}/review`, { query, ...options });
   }
 

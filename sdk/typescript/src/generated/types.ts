@@ -3407,6 +3407,8 @@ export type Review = {
   /** Of the kind `review`: what you may do with a finding that has a key. */
   finding_actions?: Array<"fix" | "dismiss">;
   findings: Array<VerdictFinding>;
+  /** The merged work has something that a preview can start. Only with `product=true`. */
+  has_product?: boolean;
   /** Null: nothing was changed. */
   head: string | null;
   /** How it stands, in a few words. */
