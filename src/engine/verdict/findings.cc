@@ -27,6 +27,8 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"hunks_untested", Severity::kWarning},
                                        {"mutants_survived", Severity::kWarning},
                                        {"check_flaky", Severity::kWarning},
+                                       {"result_differs", Severity::kWarning},
+                                       {"result_reused", Severity::kNote},
                                        {"review_stopped", Severity::kWarning},
                                        {"fix_stopped", Severity::kWarning},
                                        {"agent_hurried", Severity::kWarning},

@@ -13,8 +13,8 @@
 #include "app/managed_worker.h"
 #include "base/stop_signals.h"
 #include "checks/hunks/idle_slots.h"
+#include "checks/run/check_memory.h"
 #include "checks/run/running_baselines.h"
-#include "checks/run/verdict_cache.h"
 #include "cli/agent_types_file.h"
 #include "config/sandbox_choice.h"
 #include "git/remote/repositories.h"
@@ -278,7 +278,7 @@ Status work(const config::AgentOptions& given) {
   agents::Environments environments(sandbox, workspaces, options.environments);
   environments.set_person(options.personal_data);
   environments.store().sweep();
-  agents::checks::VerdictCache verdicts;
+  agents::checks::CheckMemory memory(environments.store().root());
   agents::checks::IdleSlots slots(capacity("exec"));
   agents::checks::RunningBaselines baselines;
   agents::EqualFailures equal_failures;
@@ -300,7 +300,7 @@ Status work(const config::AgentOptions& given) {
   std::vector<std::unique_ptr<agents::Worker>> workers;
   std::list<agents::A2aBidder> bidders;
   for (std::size_t i = 0; i < options.types.size(); ++i) {
-    const agents::WorkerPorts ports{{sandbox, workspaces, &environments, &verdicts, &slots, &baselines},
+    const agents::WorkerPorts ports{{sandbox, workspaces, &environments, &memory, &slots, &baselines},
                                     *planes[i],
                                     runners,
                                     &server,

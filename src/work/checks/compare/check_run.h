@@ -1,4 +1,5 @@
 // The result of a check on one tree, or of one of a project's suites. Pure.
+// run/stored_result.cc lists the members that a run sets, to store them.
 #pragma once
 
 #include "checks/hunks/mutation_report.h"
@@ -27,11 +28,10 @@ struct CheckRun {
   bool provisional = false;  // its environment was made from another tree, and may not hold for this one
   bool tree_breaks_setup = false;  // as in EnvironmentResponse
 
-  std::shared_ptr<const TestResults> tests;  // null: no runner reported. Shared with the cache
+  std::shared_ptr<const TestResults> tests;  // null: no runner reported
   std::vector<std::string> report_notes;     // on reports that were ignored
   TestList excused;                          // of its command, like the next
   TestList only;
-  std::string store_key;        // of a baseline; empty: its verdict serves no other task
   std::string shortfall;        // why its status of 0 says nothing, such as "it ran no tests"
   bool refused = false;         // for that
   bool hides_failure = false;   // its status is 0, but a test failed or did not load

@@ -9,7 +9,6 @@
 #include "checks/results/runner_commands.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/clean_check.h"
-#include "checks/run/known_tests.h"
 #include "git/workspace/object_cache.h"
 #include "git/workspace/squash.h"
 

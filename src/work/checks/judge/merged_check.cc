@@ -14,8 +14,8 @@ namespace {
 
 // Null unless the task's own commit fails without them too, so they never cover what a merge has broken.
 std::shared_ptr<const BuiltFiles> needed_built_files(const Job& job, const std::string& script) {
-  if (job.host.verdicts == nullptr || script != std::string_view(job.item.verify)) return nullptr;
-  auto built = job.host.verdicts->built_by(job);
+  if (job.host.memory == nullptr || script != std::string_view(job.item.verify)) return nullptr;
+  auto built = job.host.memory->built_by(job);
   if (!built) return nullptr;
   const std::string work(job.item.checks.string_or("work", job.item.merge.commit));
   return check_tree(job, {view_of(job.item, work)}, {script, {}, false, Reuse::kAny}).failed_with ? built

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "checks/compare/old_and_flaky.h"
-#include "checks/run/verdict_cache.h"
+#include "checks/run/check_memory.h"
 
 namespace ez::agents::checks {
 

@@ -5,8 +5,8 @@
 
 #include "checks/run/excuses.h"
 #include "checks/run/hidden_failures.h"
+#include "checks/run/result_lookup.h"
 #include "checks/run/sandbox_runs.h"
-#include "checks/run/verdict_turn.h"
 #include "checks/run/workspace_state.h"
 #include "environments/key.h"
 #include "workplace/job/tree_secrets.h"
@@ -20,8 +20,8 @@ constexpr std::uintmax_t kLargeIndexBytes = 256 * 1024;  // about 3,000 files
 
 // Then it takes longer to prove that the workspace equals its commit than to run the check again.
 bool is_quick_in_large_tree(const Workplace& place, std::string_view script) {
-  VerdictCache* verdicts = place.job().host.verdicts;
-  if (verdicts == nullptr || !verdicts->is_quick(script)) return false;
+  CheckMemory* memory = place.job().host.memory;
+  if (memory == nullptr || !memory->is_quick(script)) return false;
   std::error_code failed;
   const auto bytes = std::filesystem::file_size(place.workspace().git_call().git_dir + "/index", failed);
   return !failed && bytes > kLargeIndexBytes;
@@ -58,8 +58,8 @@ PlainCheck::Verdict PlainCheck::run() {
   first = settle_tests(runs, std::move(first), {.of_change = true});
   allow_mere_build(place_, first);
   first.demand_tests();
-  if (VerdictCache* verdicts = place_.job().host.verdicts)
-    verdicts->set_quick(place_.item().verify, first.process.duration < kQuickCheck);
+  if (CheckMemory* memory = place_.job().host.memory)
+    memory->set_quick(place_.item().verify, first.process.duration < kQuickCheck);
   last_ = {first.verdict(), std::move(first.text), first.failed_with, first.process.duration,
            test_remarks(first)};
   const bool runs_elsewhere =
@@ -103,9 +103,10 @@ CheckRun PlainCheck::run_in_place() {
   const SandboxSpec spec = place_.sandbox_spec();
   const bool setup_failed =
       std::ranges::any_of(spec.environment, [](const auto& one) { return one.first == "EZ_SETUP_FAILED"; });
-  VerdictTurn turn(
+  ResultLookup lookup(
       job, {*workspace.git(), commit, workspace.ground(), place_.plan(), setup_failed, spec.tools}, command);
-  CheckRun ran = turn.run(place_, check);
+  CheckRun ran = lookup.run(place_, check);
+  lookup.keep(ran);
   if (ran.passed() && job.item.prompt.empty()) WorkspaceManager::keep_ignored(workspace, commit, false);
   return ran;
 }
@@ -113,11 +114,11 @@ CheckRun PlainCheck::run_in_place() {
 bool PlainCheck::keep_built_files(bool may_have_any) const {
   const Job& job = place_.job();
   const Workspace& workspace = place_.workspace();
-  if (job.host.verdicts == nullptr || !job.item.prompt.empty() || workspace.ground() != nullptr ||
+  if (job.host.memory == nullptr || !job.item.prompt.empty() || workspace.ground() != nullptr ||
       workspace.request().mode != WorkspaceMode::kWrite)
     return false;
   const auto built = may_have_any ? BuiltFiles::take(workspace) : nullptr;
-  job.host.verdicts->keep_built(job, built);
+  job.host.memory->keep_built(job, built);
   return built != nullptr;
 }
 

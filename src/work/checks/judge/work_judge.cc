@@ -9,7 +9,7 @@
 #include "checks/plan/request.h"
 #include "checks/reading/check_text.h"
 #include "checks/run/baseline.h"
-#include "checks/run/verdict_cache.h"
+#include "checks/run/check_memory.h"
 #include "checks/run/verdict_key.h"
 #include "checks/run/workspace_state.h"
 #include "checks/trials/causes.h"

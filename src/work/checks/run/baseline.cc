@@ -6,11 +6,9 @@
 #include "base/sha256.h"
 #include "base/shortened.h"
 #include "checks/plan/colleagues.h"
-#include "checks/run/baseline_store.h"
 #include "checks/run/build_cache.h"
 #include "checks/run/excuses.h"
 #include "checks/run/test_watch.h"
-#include "checks/run/verdict_cache.h"
 #include "orchestration/baseline.h"
 
 namespace ez::checks {
@@ -37,53 +35,21 @@ std::string baseline_subject(std::string_view check, const std::string& commit) 
   return sha256_hex(commit + "\n" + std::string(check));
 }
 
-// A failure may have been chance, or due to the machine.
-bool still_fails(const Job& job, const std::string& commit, const CheckRun& stored) {
-  if (!stored.tests || stored.tests->count(TestOutcome::kFailed) == 0) return false;
-  CheckCommand command{job.item.verify, {}, false};
-  command.only = stored.tests->with(TestOutcome::kFailed);
-  job.log.note("checking that its failed tests still fail");
-  const CheckRun again = check_tree(job, {workspace_of(job.item, commit)}, command);
-  return again.tests && std::ranges::all_of(command.only, [&](const TestResult& test) {
-           const TestResult* same = again.tests->find(test);
-           return same != nullptr && same->outcome == TestOutcome::kFailed && fails_alike(test, *same) &&
-                  !is_known_flaky(job, test);
-         });
-}
-
 CheckRun check_untouched(const Job& job, const std::string& commit,
                          const std::function<void(const Workplace&)>& on_start) {
-  const CheckCommand command{
-      job.item.verify, {}, true, job.item.attempt > 1 ? Reuse::kNever : Reuse::kBaseline};
-  const auto check = [&] {
-    VisitRequest tree{workspace_of(job.item, commit)};
-    tree.quiet = true;
-    return check_tree(job, std::move(tree), command, [&](Workplace& place) {
-      on_start(place);
-      CheckRun ran = run_check(place, command);
-      if (ran.is_slow() && !ran.process.stopped) keep_build_cache(place, command.script);
-      return ran;
-    });
-  };
-  CheckRun known = check();
-  if (!known.cached) return known;
-  job.log.note(std::string("verdict reused: the check ") + (known.passed() ? "passed" : "failed") +
-               " on the same tree in an earlier run");
-  if (known.passed() || still_fails(job, commit, known)) return known;
-  job.log.note("that verdict does not hold; the whole check runs");
-  if (const auto store = BaselineStore::of(job)) store->forget(known.store_key);
-  return check();
-}
-
-// For the tasks of this run. Later runs get a failure only if it can be tried again by its tests.
-void store_baseline(const Job& job, const CheckRun& ran, bool all_start) {
-  const std::optional<BaselineStore> store = BaselineStore::of(job);
-  if (!store || ran.store_key.empty()) return;
-  Status kept = store->keep(ran.store_key + run_key(job), ran);
-  if (kept.ok() && all_start && !ran.cached &&
-      (ran.passed() || (!ran.first_failure.empty() && ran.lists_all_tests())))
-    kept = store->keep(ran.store_key, ran);
-  if (!kept.ok()) job.log.note("the verdict is not kept: " + kept.error().message());
+  const CheckCommand command{job.item.verify, {}, true, Reuse::kAny};
+  VisitRequest tree{workspace_of(job.item, commit)};
+  tree.quiet = true;
+  CheckRun run = check_tree(job, std::move(tree), command, [&](Workplace& place) {
+    on_start(place);
+    CheckRun ran = run_check(place, command);
+    if (ran.is_slow() && !ran.process.stopped) keep_build_cache(place, command.script);
+    return ran;
+  });
+  if (run.cached)
+    job.log.note(std::string("verdict reused: the check ") + (run.passed() ? "passed" : "failed") +
+                 " on the same tree");
+  return run;
 }
 
 // COMMAND_FAILED when every test lacks a server, which no work can change.
@@ -119,8 +85,8 @@ ScriptEnd diagnose(Workplace& place, const CheckRun& suite, const std::string& a
 
 std::string trouble_of(const Job& job) { return job.host.setup == nullptr ? "" : job.host.setup->trouble(); }
 
-// One suite that works is enough. False: not all can.
-bool diagnose_suites(Workplace& place, const CheckRun& ran, const std::string& asked, Baseline& out) {
+// One suite that works is enough.
+void diagnose_suites(Workplace& place, const CheckRun& ran, const std::string& asked, Baseline& out) {
   const std::vector<CheckRun> suites = ran.suites.empty() ? std::vector{ran} : ran.suites;
   std::vector<Remark> broken;
   ScriptEnd last;
@@ -149,7 +115,6 @@ bool diagnose_suites(Workplace& place, const CheckRun& ran, const std::string& a
       out.end.status = Error(last.status.error().code(), last.status.error().message() + "\n" + first);
   }
   if (out.end.status.ok() && !broken.empty()) out.remarks.push_back(broken.front());
-  return broken.empty();
 }
 
 }  // namespace
@@ -190,19 +155,16 @@ Baseline run_baseline(const Job& of_task, const protocol::BaselineTask& task, co
 
   Baseline out{{{}, 0}};
   const bool passed = ran.process.exit_code == 0;
-  bool starts = passed;
   if (!passed) {
     const VisitResponse visit = visit_tree(
         job, {.tree = workspace_of(item, commit), .quiet = true, .defers_services = absent.empty()},
         [&](Workplace& place) {
-          starts = diagnose_suites(place, ran, task.asked, out);
+          diagnose_suites(place, ran, task.asked, out);
           return Status();
         });
     if (!visit.status.ok()) out.end = {visit.status};
   }
   if (!out.end.status.ok()) return out;
-  // What is missing may be installed next.
-  if (absent.empty()) store_baseline(job, ran, starts);
   out.output = Value::Map{{"passed", passed},
                           {"note", passed ? "" : kFailsBeforeNote},
                           {"subject", ran.hides_failure ? "" : baseline_subject(task.check, commit)}};

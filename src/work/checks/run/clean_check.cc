@@ -5,7 +5,6 @@
 
 #include "checks/plan/colleagues.h"
 #include "checks/reading/check_text.h"
-#include "checks/reading/coverage.h"
 #include "checks/run/build_cache.h"
 #include "checks/run/hidden_failures.h"
 #include "sandbox/files.h"
@@ -28,26 +27,13 @@ Status copy_results(const std::string& from, const std::string& to) {
 }
 
 Status check_in(Workplace& place, const CheckCommand& command, const CheckOptions& options, CheckRun& run) {
-  const std::string& tree = place.workspace().tree();
-  std::vector<std::string> reports;  // one that came with the work is not believed
-  std::vector<MutationReport> brought;
   if (options.of_work != nullptr) {
-    brought = mutation_reports_in(tree, {});
     for (const char* folder : {"/out", "/artifacts"})
       EZ_TRY(copy_results(options.of_work->ez_dir() + folder, place.ez_dir() + folder));
-    for (const std::string_view name : kCoverageReports) {
-      if (!open_beneath(tree, std::string(name)).ok()) reports.emplace_back(name);
-    }
   }
   run = run_check(place, command);
   EZ_TRY(run.ran);
   if (place.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during the check");
-  if (options.of_work != nullptr) run.mutation_reports = mutation_reports_in(tree, brought);
-  for (const std::string& name : reports) {
-    const auto file = open_beneath(tree, name);
-    if (!file.ok()) continue;
-    if (auto text = read_all(file->get(), kMaxCoverageBytes); text.ok()) run.coverage += *text + "\n";
-  }
   if (options.fills_build_cache && run.is_slow() && !run.process.stopped)
     keep_build_cache(place, command.script);
   if (run.passed() && options.leaves_cache)
@@ -63,8 +49,10 @@ Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, cons
   item.run_command = job.item.run_command;
   item.verify = job.item.verify;
   const bool of_work = options.of_work != nullptr;
+  Reuse reuse = options.reuse;
+  if (of_work) reuse = options.repetition == 0 && job.item.artifacts.empty() ? Reuse::kPassed : Reuse::kNever;
   const CheckCommand command{job.item.verify, options.timeout,    of_work,
-                             options.reuse,   options.repetition, of_work ? options.of_work->ez_dir() : "",
+                             reuse,           options.repetition, of_work ? options.of_work->ez_dir() : "",
                              options.only,    options.excused,    true,
                              options.suite,   options.watched};
   const auto look = [&](Workplace& place, CheckRun& ran) -> Status {

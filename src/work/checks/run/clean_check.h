@@ -16,10 +16,10 @@ namespace ez::agents::checks {
 struct CheckOptions {
   std::chrono::milliseconds timeout{0};  // 0: what is left of the attempt
   // The check of the work itself: it prints into the log, sees the task's output and artifacts, and leaves
-  // artifacts and coverage. This is where the work was done; null for any other tree.
+  // artifacts. This is where the work was done; null for any other tree.
   const Workplace* of_work = nullptr;
   bool leaves_cache = false;    // its build outputs serve later checks, once this tree has landed
-  Reuse reuse = Reuse::kNever;  // a reused verdict has no coverage and no artifacts
+  Reuse reuse = Reuse::kNever;  // for other trees; the work takes a pass, unless this is a repetition
   int repetition = 0;           // as in CheckCommand, like the next four
   TestList only = {};
   TestList excused = {};

@@ -3,13 +3,12 @@
 #include <algorithm>
 
 #include "base/ascii.h"
-#include "base/sha256.h"
 #include "base/value_members.h"
 #include "checks/reading/check_text.h"
+#include "checks/run/check_memory.h"
 #include "checks/run/clean_check.h"
 #include "checks/run/flaky_store.h"
 #include "checks/run/test_watch.h"
-#include "checks/run/verdict_cache.h"
 #include "workplace/environment/environments.h"
 #include "workplace/job/task_kinds.h"
 
@@ -22,29 +21,28 @@ FlakyTest flaky_record(const Job& job, const TestResult& test) {
           item.run + "/" + item.task};
 }
 
-std::shared_ptr<VerdictSlot> slot_of_foreseen(const Job& job, std::string_view script) {
-  if (job.host.verdicts == nullptr) return nullptr;
-  return job.host.verdicts->slot(sha256_hex("foreseen " + run_key(job) + " " + std::string(strip(script))),
-                                 "");
+std::string name_of_foreseen(const Job& job, std::string_view script) {
+  return "foreseen " + run_key(job) + " " + std::string(strip(script));
 }
 
 }  // namespace
 
 TestList foreseen_failures(const Job& job, std::string_view script) {
-  const auto slot = slot_of_foreseen(job, script);
-  const auto known = slot ? slot->tests() : nullptr;
-  return known ? known->tests : TestList();
+  if (job.host.memory == nullptr) return {};
+  const auto known = decode_result(job.host.memory->results.find(name_of_foreseen(job, script)));
+  return known ? known->run.excused : TestList();
 }
 
 void foresee_failures(const Job& job, std::string_view script, const CheckRun& before) {
   if (!before.is_large() || !before.lists_all_tests() || before.hides_failure ||
       before.tests->count(TestOutcome::kFailed) > kMaxExcusedTests)
     return;
-  TestResults failed;
+  StoredResult failed;
   for (const TestResult& test : before.tests->with(TestOutcome::kFailed))
-    failed.tests.push_back({.suite = test.suite, .name = test.name, .step = test.step});
-  if (const auto slot = slot_of_foreseen(job, script))
-    slot->keep_tests(std::make_shared<const TestResults>(std::move(failed)));
+    failed.run.excused.push_back({.suite = test.suite, .name = test.name, .step = test.step});
+  if (job.host.memory != nullptr)
+    std::ignore =
+        job.host.memory->results.keep(name_of_foreseen(job, script), encode_result(std::move(failed)));
 }
 
 void allow_mere_build(const Workplace& place, CheckRun& run) {

@@ -9,11 +9,12 @@
 #include "checks/plan/check_time.h"
 #include "checks/plan/step_plan.h"
 #include "checks/run/build_cache.h"
-#include "checks/run/known_tests.h"
+#include "checks/run/result_lookup.h"
 #include "checks/run/skeleton_check.h"
 #include "checks/run/test_watch.h"
-#include "checks/run/verdict_turn.h"
+#include "git/workspace/object_cache.h"
 #include "orchestration/goal/check_sequence.h"
+#include "sandbox/files.h"
 #include "sandbox/timed_step.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/product/product_use.h"
@@ -46,9 +47,41 @@ CheckRun run_sequence(const Job& job, std::string_view script,
   }
 }
 
-}  // namespace
+// A report that came with the tree is not believed.
+CheckRun run_with_reports(Workplace& place, const RunInPlace& check) {
+  const std::string& tree = place.workspace().tree();
+  const std::vector<MutationReport> brought = mutation_reports_in(tree, {});
+  std::vector<std::string> reports;
+  for (const std::string_view name : kCoverageReports) {
+    if (!open_beneath(tree, std::string(name)).ok()) reports.emplace_back(name);
+  }
+  CheckRun run = check(place);
+  run.mutation_reports = mutation_reports_in(tree, brought);
+  for (const std::string& name : reports) {
+    const auto file = open_beneath(tree, name);
+    if (!file.ok()) continue;
+    if (auto text = read_all(file->get(), kMaxCoverageBytes); text.ok()) run.coverage += *text + "\n";
+  }
+  return run;
+}
 
-namespace {
+// Under this name the store has the key of a check that has passed in this run.
+std::string name_of_pass(const Job& job, const Git& git, const std::string& commit, std::string_view script) {
+  const auto tree = top_entries(git, commit);
+  std::string name = run_key(job) + " " + (tree.ok() ? *tree : commit) + std::string(script);
+  for (const auto& [variable, value] : job.item.env)
+    name.append(1, '\0').append(variable).append("=").append(value);
+  return name;
+}
+
+void log_reuse(const Job& job, const CheckCommand& command, const StoredResult& known) {
+  const CheckRun& run = known.run;
+  if (command.logged && !command.results.empty() && !run.text.empty())
+    job.log.append(run.text + (run.text.ends_with('\n') ? "" : "\n"));
+  job.log.note(std::string("verdict reused: the check ") + (run.passed() ? "passed" : "failed") +
+               " on the same tree for " + known.origin.name + ", in " +
+               std::to_string(run.process.duration.count()) + " ms");
+}
 
 CheckRun run_check_once(Workplace& place, const CheckCommand& command, std::size_t step = 0) {
   CheckRun run;
@@ -64,9 +97,15 @@ CheckRun run_check_once(Workplace& place, const CheckCommand& command, std::size
     run.text.append(plain.feed(bytes));
     keep_end(kMaxCheckText);
   };
-  if (const std::string failure = place.migrate_for_check(); !failure.empty()) {
-    show(failure + "\n");
+  const auto end_output = [&](std::string_view last) {
+    show(last);
+    run.text = place.job().secrets.masked(run.text + plain.flush());
+    keep_end(0);
     run.output_sha256 = digest.finish_hex();
+    if (const WorkspaceGround* ground = place.workspace().ground()) run.environment = ground->key();
+  };
+  if (const std::string failure = place.migrate_for_check(); !failure.empty()) {
+    end_output(failure + "\n");
     run.failed_with = run.process.exit_code = 1;
     return run;
   }
@@ -76,11 +115,7 @@ CheckRun run_check_once(Workplace& place, const CheckCommand& command, std::size
       watch.script(), has_own_limit ? command.timeout : check_timeout(place),
       [&](std::string_view bytes) { show(watch.read(bytes)); }, true, nullptr,
       [&](SandboxSpec& spec) { watch.show_in(spec); });
-  show(watch.end_output());
-  run.text = place.job().secrets.masked(run.text + plain.flush());
-  keep_end(0);
-  run.output_sha256 = digest.finish_hex();
-  if (const WorkspaceGround* ground = place.workspace().ground()) run.environment = ground->key();
+  end_output(watch.end_output());
   if (!outcome.ok()) {
     run.ran = outcome.error();
     return run;
@@ -168,14 +203,24 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
   run.tree_breaks_setup = environment.tree_breaks_setup;
   if (!run.ran.ok()) return run;
   const bool provisional = environment.plan && environment.plan->fit != EnvironmentFit::kHolds;
-  VerdictTurn turn(job,
-                   {*tree.tree.git, tree.tree.commit, environment.ground ? &*environment.ground : nullptr,
-                    environment.plan.get(), !environment.failure.empty()},
-                   command, tree.quiet);
+  const protocol::WorkItem item = without_job_variables(job.item);
+  ResultLookup lookup(job.of(item),
+                      {*tree.tree.git, tree.tree.commit, environment.ground ? &*environment.ground : nullptr,
+                       environment.plan.get(), !environment.failure.empty()},
+                      command);
   const Git git = *tree.tree.git;
   const std::string commit = tree.tree.commit;
-  if (turn.known()) {
-    run = *turn.known();
+  if (command.only.empty()) {
+    lookup.repeat_failures([&](const TestList& failed) {
+      return check_tree(
+          job, {.tree = tree.tree, .certain = tree.certain, .quiet = true},
+          {.script = command.script, .timeout = command.timeout, .logged = false, .only = failed});
+    });
+  }
+  if (const StoredResult* known = lookup.known()) {
+    run = known->run;
+    lookup.report_reuse();
+    if (!tree.quiet) log_reuse(job, command, *known);
   } else {
     const RunInPlace plain = [&](Workplace& place) { return run_check(place, command); };
     const auto run_in_new_place = [&](const Job& visitor) {
@@ -186,7 +231,8 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
       request.is_check = true;
       VisitResponse visit = visit_tree(visitor, std::move(request), [&](Workplace& place) {
         bring_build_cache(place, command.script);
-        ran = turn.run(place, check ? check : plain);
+        ran =
+            lookup.run(place, [&](Workplace& here) { return run_with_reports(here, check ? check : plain); });
         return ran.ran;
       });
       ran.ran = visit.status;
@@ -195,14 +241,23 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
       return ran;
     };
     run = orchestration::goals::is_check_sequence(command.script)
-              ? run_sequence(job, command.script, run_in_new_place)
-              : run_in_new_place(job);
+              ? run_sequence(job.of(item), command.script, run_in_new_place)
+              : run_in_new_place(job.of(item));
+    lookup.keep(run);
   }
   run.provisional = provisional;
   run.only = command.only;
-  run.store_key = turn.store_key();
-  if (command.only.empty() && !command.suite) remember_tests(job, git, commit, command.script, run);
+  if (command.only.empty() && !command.suite && run.passed() && run.tests && !lookup.key().empty())
+    std::ignore = job.host.memory->results.keep(name_of_pass(job, git, commit, command.script), lookup.key());
   return run;
+}
+
+std::shared_ptr<const TestResults> remembered_tests(const Job& job, const Git& git, const std::string& commit,
+                                                    std::string_view script) {
+  if (job.host.memory == nullptr) return nullptr;
+  const ResultStore& store = job.host.memory->results;
+  const auto stored = decode_result(store.find(store.find(name_of_pass(job, git, commit, script))));
+  return stored && stored->run.passed() ? stored->run.tests : nullptr;
 }
 
 CheckRun run_check_beside(Workplace& place, const CheckCommand& command,

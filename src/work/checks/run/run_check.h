@@ -6,6 +6,7 @@
 
 #include "checks/compare/check_run.h"
 #include "checks/reading/coverage.h"
+#include "checks/run/stored_result.h"
 #include "workplace/visit.h"
 
 namespace ez::agents::checks {
@@ -13,16 +14,6 @@ namespace ez::agents::checks {
 inline constexpr std::string_view kUnchangedNote = "verdict reused: nothing has changed since the last check";
 inline constexpr std::string_view kWithoutOutputsNote =
     "the check failed; once more without what the earlier one had left";
-
-// Which verdict of the cache (verdict_turn.h) may stand for a run of the check.
-enum class Reuse {
-  kNever,
-  kPassed,
-  // For trees that are only compared with the work. A failure serves only in its own run, and a later attempt
-  // uses no verdict of an earlier one, so that a retry is judged anew.
-  kAny,
-  kBaseline,  // as kAny, and that of an earlier run's baseline (baseline_store.h)
-};
 
 struct CheckCommand {
   std::string_view script;
@@ -44,6 +35,10 @@ struct CheckCommand {
 using RunInPlace = std::function<CheckRun(Workplace&)>;
 [[nodiscard]] CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& command,
                                   const RunInPlace& check = {});
+// Of a check_tree() that has passed in this run, without preparing its environment. Null: they are not known.
+[[nodiscard]] std::shared_ptr<const TestResults> remembered_tests(const Job& job, const Git& git,
+                                                                  const std::string& commit,
+                                                                  std::string_view script);
 // With the files that bring_ignored() has `brought`. When it fails with them it runs once more without, and
 // sets `repeated`.
 [[nodiscard]] CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command,

@@ -3,7 +3,7 @@
 #include <poll.h>
 #include <cstdlib>
 #include "base/shortened.h"
-#include "checks/run/verdict_cache.h"
+#include "checks/run/check_memory.h"
 #include "config/text.h"
 #include "orchestration/baseline.h"
 #include "workplace/run_job.h"

@@ -6,7 +6,8 @@
 #include "base/sha256.h"
 #include "checks/plan/colleagues.h"
 #include "checks/run/build_cache.h"
-#include "checks/run/verdict_key.h"
+#include "checks/run/result_lookup.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -43,41 +44,6 @@ Result<std::set<std::string>> rewritten_files(const Workspace& workspace) {
   return paths;
 }
 
-// The cache holds a CheckRun; its notes are each rewritten path and its diff.
-void remember_step(const Job& job, const std::shared_ptr<VerdictSlot>& slot, const StepRun& run) {
-  if (!slot || run.is_cut) return;
-  CheckRun kept;
-  kept.process.exit_code = run.status;
-  kept.text = run.output;
-  kept.shortfall = run.stopped;
-  std::size_t bytes = run.output.size();
-  for (const auto& [path, diff] : run.rewrites) {
-    kept.report_notes.insert(kept.report_notes.end(), {path, diff});
-    bytes += path.size() + diff.size();
-  }
-  job.host.verdicts->make_room(slot, bytes);
-  std::string by;
-  (void)slot->begin([](const KnownVerdict&) { return false; }, [] { return false; }, by);
-  slot->end(KnownVerdict{std::move(kept), "", "", std::chrono::steady_clock::now()});
-}
-
-bool recall_step(const std::shared_ptr<VerdictSlot>& slot, StepRun& run) {
-  if (!slot) return false;
-  std::string by;
-  std::optional<CheckRun> kept =
-      slot->begin([](const KnownVerdict&) { return true; }, [] { return false; }, by);
-  if (!kept) {
-    slot->end(std::nullopt);
-    return false;
-  }
-  run.status = kept->process.exit_code;
-  run.output = std::move(kept->text);
-  run.stopped = std::move(kept->shortfall);
-  for (std::size_t i = 0; i + 1 < kept->report_notes.size(); i += 2)
-    run.rewrites[kept->report_notes[i]] = kept->report_notes[i + 1];
-  return true;
-}
-
 class StepRunner {
  public:
   StepRunner(const Job& job, const Git& git, const StepPlan& plan, const StepTree& tree)
@@ -110,45 +76,83 @@ class StepRunner {
     const auto run_due = [&](Workplace& place) -> Status {
       bring_build_cache(place, job_.item.verify);
       EZ_ASSIGN(of_setup_, rewritten_files(place.workspace()));
-      for (const std::size_t index : due) {
-        for (bool runs = true; runs;) {
-          EZ_TRY(run_step(place, plan_.steps[index], runs_[index]));
-          EZ_TRY(undo_rewrites(place.workspace(), plan_.steps[index], runs_[index]));
-          if (runs_[index].status == 0) break;
-          EZ_ASSIGN(runs, place.start_deferred_services());  // it may have failed for lack of them
-        }
-        remember_step(job_, slots_[index], runs_[index]);
-      }
+      for (const std::size_t index : due) EZ_TRY(run_and_store(place, index));
       return {};
     };
     return visit_tree(job_, std::move(request), run_due).status;
   }
 
-  // Returns those that have to run.
+  // Returns those that have to run. The store has no files that a step builds, so a step without a result
+  // takes all before it along. Only hooks need nothing of them.
   std::set<std::size_t> recall(const std::set<std::size_t>& wanted, const EnvironmentResponse& environment) {
-    std::string commands;
-    for (const ProjectStep& step : plan_.steps) commands += step.command + "\n";
-    const auto key = verdict_key(job_,
-                                 {git_, tree_.commit, environment.ground ? &*environment.ground : nullptr,
-                                  environment.plan.get(), !environment.failure.empty()},
-                                 {commands});
-    std::set<std::size_t> due;
-    for (const std::size_t index : wanted) {
-      const ProjectStep& step = plan_.steps[index];
-      const std::string staged =
-          step.kind == orchestration::StepKind::kHooks ? tree_.staged_from + entries_ : "";
-      if (key) {
-        slots_[index] =
-            job_.host.verdicts->slot(sha256_hex(key->content + run_key(job_) + step.script + staged), "");
-        runs_[index].forget = [slot = slots_[index]] { slot->forget(); };
-      }
-      if (recall_step(slots_[index], runs_[index])) continue;
-      due.insert(index);
-      for (std::size_t i = 0; i < index; ++i) {
-        if (prepares_step(plan_.steps[i], step)) due.insert(i);
+    std::set<std::size_t> needed = wanted, due;
+    std::string commands, before;
+    for (std::size_t i = 0; i < plan_.steps.size(); ++i) {
+      commands += plan_.steps[i].command + "\n";
+      for (const std::size_t index : wanted) {
+        if (i < index && prepares_step(plan_.steps[i], plan_.steps[index])) needed.insert(i);
       }
     }
+    const CheckedTree tree{git_, tree_.commit, environment.ground ? &*environment.ground : nullptr,
+                           environment.plan.get(), !environment.failure.empty()};
+    const std::optional<VerdictKey> of_plan = verdict_key(job_, tree, {commands});
+    const ResultRequest request{.reuse = Reuse::kAny,
+                                .scope = is_of_job(job_.item) ? ResultScope::kMachine : ResultScope::kRun,
+                                .judges_work = true};
+    for (const std::size_t index : needed) {
+      const ProjectStep& step = plan_.steps[index];
+      const bool is_hook = step.kind == orchestration::StepKind::kHooks;
+      std::optional<VerdictKey> key = of_plan;
+      if (key) {
+        key->subject = sha256_hex(key->subject + step.script);
+        key->parts[is_hook ? "the staged files" : "the steps before it"] =
+            sha256_hex(is_hook ? plan_.base + tree_.staged_from + entries_ : before);
+      }
+      before += sha256_hex(step.script);
+      const ResultLookup& lookup = lookups_.try_emplace(index, job_, tree, key, request).first->second;
+      if (const StoredResult* known = lookup.known()) {
+        runs_[index] = {known->run.process.exit_code, known->run.text, false,
+                        known->run.shortfall,         known->rewrites, {}};
+      } else {
+        due.insert(is_hook ? needed.find(index) : needed.begin(), needed.upper_bound(index));
+      }
+      if (key)
+        runs_[index].forget = [memory = job_.host.memory, name = lookup.key()] {
+          memory->results.forget(name);
+        };
+    }
+    for (const auto& [index, lookup] : lookups_) {
+      if (!due.contains(index) && tree_.commit != tree_.staged_from) lookup.report_reuse();
+    }
     return due;
+  }
+
+  Status run_and_store(Workplace& place, std::size_t index) {
+    const ProjectStep& step = plan_.steps[index];
+    ResultLookup& lookup = lookups_.at(index);
+    StepRun& run = runs_[index];
+    run.rewrites.clear();
+    for (bool runs = true; runs;) {
+      Status ran;
+      if (lookup.observe(place, [&] { ran = run_step(place, step, run); })) {
+        for (auto& [later, of_later] : lookups_) {
+          if (later == index || (later > index && step.kind != orchestration::StepKind::kHooks))
+            of_later.narrow(ResultScope::kRun, step.name + " calls git");
+        }
+      }
+      EZ_TRY(ran);
+      EZ_TRY(undo_rewrites(place.workspace(), step, run));
+      if (run.status == 0) break;
+      EZ_ASSIGN(runs, place.start_deferred_services());  // it may have failed for lack of them
+    }
+    if (run.is_cut) lookup.narrow(ResultScope::kNobody, "its output is too long");
+    CheckRun result;
+    result.process.exit_code = run.status;
+    result.text = run.output;
+    result.shortfall = run.stopped;
+    result.refused = !run.stopped.empty();
+    lookup.keep(std::move(result), run.rewrites);
+    return {};
   }
 
   // One that hangs leaves time for the tests.
@@ -210,7 +214,7 @@ class StepRunner {
   const std::string entries_;
   std::set<std::string> of_setup_;  // tracked files that differed before any step
   StepRuns runs_;
-  std::map<std::size_t, std::shared_ptr<VerdictSlot>> slots_;
+  std::map<std::size_t, ResultLookup> lookups_;
 };
 
 }  // namespace
@@ -218,7 +222,7 @@ class StepRunner {
 Result<StepRuns> run_steps(const Job& job, const Git& git, const StepPlan& plan,
                            const std::set<std::size_t>& wanted, const StepTree& tree) {
   if (wanted.empty()) return StepRuns();
-  protocol::WorkItem item = side_item(job.item);
+  protocol::WorkItem item = without_job_variables(side_item(job.item));
   // The task's commands decide what is installed.
   item.run_command = job.item.run_command;
   item.verify = job.item.verify;

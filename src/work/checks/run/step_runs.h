@@ -1,13 +1,13 @@
 // Runs steps of a project on a commit, all in one clean workspace. Tracked files that a step rewrites are put
-// back before the next one. What a step said of a tree serves for the rest of the run.
+// back before the next one. A stored result stands for a step only where no later one has to run.
 //
 // Threads: any number at once.
 #pragma once
 
 #include "checks/compare/runs.h"
 #include "checks/plan/step_plan.h"
-#include "checks/run/verdict_cache.h"
 #include "git/workspace/git_diff.h"
+#include "workplace/job/job.h"
 
 namespace ez::agents::checks {
 

@@ -6,13 +6,18 @@
 #include "base/sha256.h"
 #include "checks/plan/step_plan.h"
 #include "checks/reading/check_text.h"
+#include "checks/run/check_memory.h"
 #include "checks/run/workspace_state.h"
 #include "environments/key.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/object_cache.h"
+#include "orchestration/each_job.h"
 #include "orchestration/goal/check_sequence.h"
+#include "orchestration/review_job.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_chains.h"
+#include "workplace/environment/described.h"
+#include "workplace/job/task_kinds.h"
 #include "workplace/product/product_use.h"
 
 namespace ez::agents::checks {
@@ -86,18 +91,41 @@ std::shared_ptr<const ToolView> tools_of_tree(const Job& job, const CheckedTree&
   });
 }
 
-void add_machine(KeyDigest& key, const Job& job, const CheckedTree& tree, const ToolView& tools) {
-  key.add(environments::machine_base(job.host.sandbox.read_only()), tools.stamp, tools.path,
-          tree.setup_failed);
-  for (const auto& [name, file] : tools.programs) key.add("program", name, file);
-  for (const auto& [name, value] : tools.variables) key.add("tool variable", name, value);
+using KeyDigests = std::map<std::string, KeyDigest>;
+
+void add_machine(KeyDigests& parts, const Job& job, const CheckedTree& tree, const ToolView& tools) {
+  parts["the version of ez"].add(build_stamp());
+  parts["the system"].add(environments::machine_base(job.host.sandbox.read_only()));
+  parts["tools"].add(tools.stamp, tools.path);
+  for (const auto& [name, file] : tools.programs) parts["tools"].add(name, file);
+  for (const auto& [name, value] : tools.variables) parts["variable " + name].add(value);
+  KeyDigest& key = parts["the environment"];
+  key.add(tree.setup_failed);
   if (tree.ground == nullptr || tree.plan == nullptr) return;
   // An environment that was made again has its old key.
   key.add(tree.ground->key(), environments::file_stamp(tree.ground->folder() + "/commit"), tree.plan->start);
   key.add(tree.plan->preparation);
-  for (const auto& [path, text] : tree.plan->settings.for_checks) key.add("settings", path, text);
-  for (const auto& [name, value] : tree.plan->wish.env) key.add("environment variable", name, value);
-  for (const orchestration::Service& service : tree.plan->wish.services) key.add("service", service.ready);
+  key.add(tree.plan->folder, tree.plan->borrowed.stamp);
+  for (const auto& [path, text] : tree.plan->settings.for_checks) parts["file " + path].add(text);
+  for (const auto& [name, value] : tree.plan->wish.env) parts["variable " + name].add(value);
+  orchestration::Environment needs;
+  needs.services = tree.plan->wish.services;
+  needs.files = tree.plan->wish.files;
+  parts["services and example files"].add(to_json(orchestration::environment_value(needs)));
+}
+
+void add_item(KeyDigests& parts, const protocol::WorkItem& item, const Git& git) {
+  const protocol::SandboxLimits& limits = item.sandbox;
+  parts["limits"].add(limits.memory_mb, limits.processes, limits.output_mb, limits.disk_mb, limits.cpu_s);
+  if (const auto described = described_for(item, git); described.ok())
+    parts["limits"].add(described->limits.check_timeout_ms);
+  for (const auto& [name, value] : item.env) {
+    if (name != kCandidateVariable) parts["variable " + name].add(value);
+  }
+  if (const Value* product = item.environment.is_map() ? item.environment.find("product") : nullptr)
+    parts["the product"].add(to_json(*product));
+  for (const protocol::WorkflowFile& file : item.files)
+    parts["file " + file.path].add(file.sha256, file.mode);
 }
 
 std::string task_digest(const Job& job, const std::string& results) {
@@ -121,17 +149,17 @@ std::string task_digest(const Job& job, const std::string& results) {
 
 std::optional<std::string> outside_stamp(const Job& job, std::string_view script) {
   const protocol::WorkItem& item = job.item;
-  if (job.host.verdicts == nullptr || item.sandbox.network || !item.sandbox.hosts.empty() ||
+  if (job.host.memory == nullptr || item.sandbox.network || !item.sandbox.hosts.empty() ||
       !item.secrets.empty() || job.secrets.any())
     return std::nullopt;
   return stamp_of_files(shown_paths_in(job.host.sandbox, words_of_check(item, script)), kMaxShownEntries);
 }
 
 std::optional<VerdictKey> verdict_key(const Job& job, const CheckedTree& tree, const CheckCommand& command) {
+  if (job.host.memory == nullptr) return std::nullopt;
   const protocol::WorkItem& item = job.item;
   const std::optional<std::string> outside = outside_stamp(job, command.script);
   const std::optional<std::string> results = stamp_of_results(command.results);
-  if (!outside || !results) return std::nullopt;
   // The entries at the top stand for the tree, and tell which version files it has.
   const Result<std::string> top = top_entries(tree.git, tree.commit);
   if (!top.ok()) return std::nullopt;
@@ -139,34 +167,55 @@ std::optional<VerdictKey> verdict_key(const Job& job, const CheckedTree& tree, c
   KeyDigest key;
   const std::string_view script = command.script.substr(0, command.script.find_last_not_of('\n') + 1);
   key.add(item.namespace_name, item.workspace.repository, *top,
-          orchestration::goals::without_check_label(script), *outside, command.repetition);
+          orchestration::goals::without_check_label(script), command.repetition);
+  // A fork's results serve that commit's reviews alone.
+  if (const auto* review = std::get_if<protocol::ReviewTask>(&item.task_kind);
+      review != nullptr && review->of_stranger)
+    key.add("fork", review->commit);
   for (const TestResult& test : command.only) key.add("only", test.step, test.id());
   for (const TestResult& test : command.excused) key.add("excused", test.step, test.id());
   if (command.suite) key.add("suite", *command.suite);
-  if (plan_suites(item, tree.git, command.script).size() > 1) key.add("each suite by itself");
-  const protocol::SandboxLimits& limits = item.sandbox;
-  key.add(limits.memory_mb, limits.processes, limits.output_mb, limits.disk_mb, limits.cpu_s);
-  for (const auto& [name, value] : item.env) {
-    if (name != kCandidateVariable) key.add("variable", name, value);
+  if (const auto suites = plan_suites(item, tree.git, command.script); suites.size() > 1) {
+    for (const ProjectStep& suite : suites) key.add("after", suite.part.name, suite.name, suite.script);
   }
-  if (const Value* product = item.environment.is_map() ? item.environment.find("product") : nullptr)
-    key.add("product", to_json(*product));
-  for (const protocol::WorkflowFile& file : item.files) key.add("file", file.path, file.sha256, file.mode);
-  add_machine(key, job, tree, *tools_of_tree(job, tree, *top));
-  const std::string task = task_digest(job, *results);
+  VerdictKey out{key.finish(), {}, task_digest(job, results.value_or("")), outside && results};
+  KeyDigests parts;
+  add_machine(parts, job, tree, *tools_of_tree(job, tree, *top));
+  add_item(parts, item, tree.git);
+  parts["outside inputs"].add(out.is_complete ? *outside : run_key(job));
   // A script in a shown folder is not searched for these names.
-  if (may_name_task(words_of_check(item, script)) || !outside->empty()) key.add(task);
-  return VerdictKey{key.finish(), task};
+  if (may_name_task(words_of_check(item, script)) || !outside.value_or("").empty())
+    parts["the task"].add(out.task);
+  for (auto& [name, digest] : parts) out.parts[name] = digest.finish();
+  if (is_of_job(item) || item.job.is_change())
+    out.shown = stamp_of_files(job.host.sandbox.read_only(), kMaxShownEntries);
+  return out;
+}
+
+protocol::WorkItem without_job_variables(protocol::WorkItem item) {
+  static constexpr std::string_view kNames[] = {orchestration::kReviewedCommit,
+                                                orchestration::kWithoutReviewer,
+                                                orchestration::kUnnamedReviewer,
+                                                orchestration::each::kBase,
+                                                "ASKED",
+                                                "DESCRIBED"};
+  if (!item.is<protocol::ReviewTask>()) return item;
+  std::erase_if(item.env, [](const auto& one) {
+    return std::ranges::count(kNames, one.first) > 0 ||
+           (one.first == orchestration::kUntrustedCommit && one.second.empty());
+  });
+  return item;
 }
 
 bool tree_names_task(const CheckedTree& tree) {
+  if (tree.names_task) return *tree.names_task;
   GitCall call;
   call.arguments = {"grep", "-qF"};
   for (const std::string_view word : words_of(kTaskWords, " "))
     call.arguments.insert(call.arguments.end(), {"-e", std::string(word)});
   call.arguments.insert(call.arguments.end(), {tree.commit, "--", ":(exclude)*.md", ":(exclude)*.rst"});
   const auto found = tree.git.run(call);
-  return !found.ok() || found->exit_code != 1;
+  return tree.names_task.emplace(!found.ok() || found->exit_code != 1);
 }
 
 }  // namespace ez::agents::checks

@@ -10,7 +10,7 @@
 #include "checks/plan/colleagues.h"
 #include "checks/run/build_cache.h"
 #include "checks/run/excuses.h"
-#include "checks/run/verdict_turn.h"
+#include "checks/run/result_lookup.h"
 #include "sandbox/files.h"
 
 namespace ez::agents::checks {
@@ -132,10 +132,12 @@ class HunkTrials {
     command.only = options.only;
     command.excused = options.excused;
     const Workspace& workspace = place.workspace();
-    VerdictTurn turn(place.job(), {*workspace.git(), commit, workspace.ground(), place.plan(), false},
-                     command, true);
-    if (turn.known()) return *turn.known();
-    return turn.run(place, [&](Workplace& here) { return run_check(here, command); });
+    ResultLookup lookup(place.job(), {*workspace.git(), commit, workspace.ground(), place.plan(), false},
+                        command);
+    if (const StoredResult* known = lookup.known()) return known->run;
+    CheckRun ran = lookup.run(place, [&](Workplace& here) { return run_check(here, command); });
+    lookup.keep(ran);
+    return ran;
   }
 
   Status run_trial(HunkTrial trial, Workplace* place) {

@@ -6,8 +6,8 @@
 #include "base/re2_text.h"
 #include "checks/reading/check_text.h"
 #include "checks/run/baseline.h"
+#include "checks/run/check_memory.h"
 #include "checks/run/skeleton_check.h"
-#include "checks/run/verdict_cache.h"
 #include "checks/trials/narrow_trials.h"
 
 namespace ez::agents::checks {

@@ -23,7 +23,7 @@ class SetupReport;
 namespace checks {
 class IdleSlots;
 class RunningBaselines;
-class VerdictCache;
+class CheckMemory;
 }  // namespace checks
 
 // What this machine provides to every job.
@@ -31,7 +31,7 @@ struct Host {
   const Sandbox& sandbox;
   WorkspaceManager& workspaces;
   Environments* environments = nullptr;           // null: workspaces hold the repository alone
-  checks::VerdictCache* verdicts = nullptr;       // null: every check runs
+  checks::CheckMemory* memory = nullptr;          // null: every check runs
   checks::IdleSlots* slots = nullptr;             // null: a job has only its own
   checks::RunningBaselines* baselines = nullptr;  // null: agents wait for the whole baseline
   DiskWatch* disk = nullptr;                      // set by run_job(), like the next
