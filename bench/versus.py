@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """ez against one agent alone, and against `xargs -P32` without checks, on commits of keon/algorithms and on two products that a model replays.
 
-    bench/versus.py CLONE --python VENV/bin/python [migration] [control] [backlog] [scale] [everyday] [small] [large]
+    bench/versus.py CLONE --python VENV/bin/python [migration] [control] [backlog] [scale] [fix] [everyday] [small] [large]
 
 The environment has pytest and ruff. ez runs with its defaults and waits for each answer. The rivals have ez's system prompt and tools;
 their commands run, and their waits for the model are added up. A replay measures orchestration, not a model. EZ_BINARY names the ez.
-Prices are the bill of the strict provider in tests/provider. `everyday` installs the real Claude Code."""
+Prices are the bill of the strict provider in tests/provider. `fix` and `everyday` install the real Claude Code."""
 import argparse
 import heapq
 import json
@@ -23,7 +23,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from everyday import everyday
+from everyday import everyday, small_fix
 from products import STARTERS, product
 from public_work import copy_commit, folders_of
 from replayed_model import DONE, Edits, ReplayedModel, prices
@@ -224,7 +224,7 @@ def contestant(task: Task, python: Path, *agents: str) -> Iterator[Contestant]:
 
 def with_ratios(ours: Figures, alone: Figures, **more: Figures) -> Figures:
     return {"ez": ours, "one_agent": alone, **more, "times_faster": round(alone["seconds"] / ours["seconds"], 1),
-            "price_ratio": round(ours["dollars"] / alone["dollars"], 2),
+            "time_ratio": round(ours["seconds"] / alone["seconds"], 2), "price_ratio": round(ours["dollars"] / alone["dollars"], 2),
             "price_ratio_to_middle_model": round(ours["dollars"] / alone["dollars_on_middle_model"], 2)}
 
 
@@ -277,17 +277,18 @@ def scale(task: Task, python: Path) -> Figures:
 
 def main() -> None:
     contests = {"migration": migration, "control": migration, "backlog": backlog, "scale": scale}
+    with_claude_code = {"fix": small_fix, "everyday": everyday}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("clone", type=Path, help="of https://github.com/keon/algorithms")
-    parser.add_argument("contests", nargs="*", default=[*contests, "everyday", *STARTERS])
+    parser.add_argument("contests", nargs="*", default=[*contests, *with_claude_code, *STARTERS])
     parser.add_argument("--python", type=Path, required=True)
     parser.add_argument("--keep", action="store_true", help="leave the temporary folders")
     options = parser.parse_args()
     for name in options.contests:
         folder = Path(tempfile.mkdtemp(prefix="ez-versus-"))
         try:
-            if name == "everyday":
-                print(json.dumps({name: with_ratios(*everyday(options.clone.absolute(), options.python.absolute(), folder))}), flush=True)
+            if name in with_claude_code:
+                print(json.dumps({name: with_ratios(*with_claude_code[name](options.clone.absolute(), options.python.absolute(), folder))}), flush=True)
                 continue
             if name in STARTERS:
                 print(json.dumps({name: with_ratios(*product(name, folder))}), flush=True)

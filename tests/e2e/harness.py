@@ -21,6 +21,9 @@ SOAK = bool(os.environ.get("EZ_SOAK"))  # for tests that do more in a part of `m
 os.environ["EZ_PERSONAL_SETUP"] = "off"
 for _name in ("ANTHROPIC_AUTH_TOKEN", "ANTHROPIC_BASE_URL", "CODEX_API_KEY", "OPENAI_BASE_URL", "GOOGLE_GEMINI_BASE_URL"):
     os.environ.pop(_name, None)
+# Under load, a quick baseline has to end before its agent starts too. Benchmarks keep the default.
+if Path(sys.argv[0]).resolve().parent.name != "bench":
+    os.environ.setdefault("EZ_BASELINE_START", "10s")
 
 
 class Problem(Exception):

@@ -159,12 +159,6 @@ class SharedPrompts(EachCase):
                          [{"type": "text", "text": guide + "r1", "cache_control": {"type": "ephemeral"}}] * 2)
 
 
-class Cores(ApplyCase):
-    def test_the_check_that_a_program_runs_waits_for_its_turn(self):
-        has_turn = "[ ! -e /ez/checks ] || [ -e /ez/checks/.go ]"
-        self.assertIn("1 file changed", self.ez("do", "One by: [ ! -e /ez/checks/.go ]; /ez/check; touch a", "--verify", has_turn))
-
-
 class Reviews(EachCase):
     def test_reformatted_files_are_folded_and_unusual_ones_come_first(self):
         self.modules(24)

@@ -30,7 +30,7 @@ class StepsTest(StepsCase):
         hook.write_text(HOOK)
         hook.chmod(0o755)
         self.agent('if grep -q "It rewrites" "$0" && grep -q "shop.py:2:# BAD" "$0" && grep -q "hook refuses" "$0"\n'
-                   'then /ez/check; else echo "# BAD" >> shop.py; fi')
+                   'then sed -i s/BAD/GOOD/ shop.py; /ez/check; else echo "# BAD" >> shop.py; fi')
         said = self.ez("do", "Comment")
         self.assertRegex(said, r"(?s)Checked: .* passes; some steps were not tried.*`playwright test`.*needs a browser.*passed: the pre-commit hook")
         self.assertEqual(git(self.repository, "show", "ez/r1:shop.py"), "TOTAL = 1\n# GOOD\n")
@@ -41,7 +41,7 @@ class StepsTest(StepsCase):
         self.agent('if grep "check has failed" "$0" >&2; then sed -i s/BAD/GOOD/ shop.py\n'
                    'else echo "# BAD" >> shop.py; echo "last: $(/ez/check | tail -n 1)" >&2; fi')
         self.ez("do", "Comment")
-        self.assertRegex(self.ez("logs", "r1", "change"), r"(?s)last: FAILED: `[^\n]*`\n.*The task's check has failed\.\n")
+        self.assertRegex(self.ez("logs", "r1", "change"), r"(?s)last: FAILED: `[^\n]*` fails\n.*The task's check has failed\.\n")
 
     def test_a_learned_python_part_covers_all_lists_of_requirements(self):
         self.commit({"dev-requirements.txt": "", "setup.py": "", "static/app.js": ""})

@@ -104,7 +104,7 @@ class SentPromptsTest(PromptCase):
         self.server.wait_for_run(self.start([shell("/ez/check"), shell("touch word; /ez/check"), FINISH], verify="seq 100; test -e word"))
         failed, passed = (text_of(request["messages"][-1]["content"]) for request in self.provider.requests[1:3])
         self.assertIn("\n1\n2\n", failed)
-        self.assertRegex(passed, r"^exit status 0\n91\n(\d+\n){9}Passed. All output is in /tmp/check")
+        self.assertRegex(passed, r"^exit status 0\n91\n(\d+\n){9}$")
 
     def test_question_and_changed_test(self):
         self.commit({"tests/test_word.sh": "test 1 = 1\n"})

@@ -213,6 +213,7 @@ class ReviewerTest(FindingsCase):
         log = self.ez("logs", "r2", "change")
         self.assertRegex(log, "(?s)An empty list fails.*an earlier probe passes now")
         assert_paragraph(self, "feedback/fix-probe", log)
+        self.assertNotIn('{"fixes"', log)
         self.ez("apply", "r2")
         self.assertIn("test_empty", (self.repository / "test_shop.py").read_text())
         self.assertEqual({"probe_fixed", "test_passes_before"} & set(self.kinds()), {"probe_fixed"})

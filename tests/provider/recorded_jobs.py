@@ -59,5 +59,10 @@ class Replay:
         self.ran[call.role].update(map(int, re.findall(r"\[ran (\d+)]", call.text)))
         return in_order(**self.moves)(call) if call.purpose == "work" else Say("The work goes on.")
 
+    def take(self, moves: dict[str, list[Move]]) -> None:
+        """In place of those of the recorded job."""
+        self.moves = {role: [Run(f"{move.command}\nprintf '[ran %s]' {step}") if isinstance(move, Run) else move for step, move in enumerate(own)]
+                      for role, own in moves.items()}
+
     def missing(self, role: str) -> list[int]:
         return sorted(set(range(len(self.moves[role]) - 1)) - self.ran[role])

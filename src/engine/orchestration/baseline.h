@@ -10,4 +10,8 @@ inline constexpr std::string_view kBaselineTask = "baseline";
 // script that does so follows this line.
 inline constexpr std::string_view kBaselineMark = "# ez reads the test results of $CHECK.";
 
+// Begins the error of an agent beside which the baseline has proved broken.
+inline constexpr std::string_view kStoppedByBaseline =
+    "the agent was stopped, because the check cannot run on the untouched tree. ";
+
 }  // namespace ez::orchestration

@@ -141,7 +141,8 @@ std::optional<std::string> why_check_cannot_run(Api& api, const std::string& run
   for (const Value& task : list_at(*view, "tasks")) {
     const Value& error = member_at(task, "error");
     const std::string message(error.string_or("message", ""));
-    const bool is_baseline = task.string_or("id", "") == orchestration::kBaselineTask;
+    const bool is_baseline = task.string_or("id", "") == orchestration::kBaselineTask ||
+                             message.starts_with(orchestration::kStoppedByBaseline);
     if (task.string_or("state", "") == "failed" && error.string_or("code", "") != "SANDBOX_UNAVAILABLE" &&
         (is_baseline || !consent_named_in(message).empty()))
       return message;

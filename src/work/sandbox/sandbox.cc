@@ -352,15 +352,11 @@ Sandbox::Sandbox(Options options)
   if (options_.bwrap.empty()) options_.bwrap = find_system_program("bwrap", kOldestBubblewrap).path;
 }
 
-std::unique_ptr<CoreQueue::Turn> Sandbox::take_turn(CoreWait wait, const Cancellation* cancel) const {
-  return cores_->take(options_.cores == 0 ? CoreWait::kNone : wait, cancel);
-}
-
 Result<SandboxOutcome> Sandbox::run(const SandboxSpec& spec, const Sink& sink,
                                     const Cancellation* cancel) const {
   if (spec.argv.empty()) return Error(Code::InvalidArgument, "a sandbox needs a command");
   const auto since = Steady::now();
-  const auto turn = take_turn(spec.core_wait, cancel);
+  const auto turn = cores_->take(options_.cores == 0 ? CoreWait::kNone : spec.core_wait, cancel);
   if (spec.waited) spec.waited(since);
   return run_in_turn(spec, sink, cancel, *turn);
 }

@@ -119,9 +119,6 @@ class Sandbox {
   [[nodiscard]] Result<SandboxOutcome> run(const SandboxSpec& spec, const Sink& sink,
                                            const Cancellation* cancel = nullptr) const;
 
-  // For work inside a sandbox that runs already.
-  [[nodiscard]] std::unique_ptr<CoreQueue::Turn> take_turn(CoreWait wait, const Cancellation* cancel) const;
-
   // Whether a sandbox works here, by running one: for `ez doctor` and the start of a worker.
   // SANDBOX_UNAVAILABLE.
   [[nodiscard]] Status probe() const;

@@ -26,6 +26,7 @@ struct PlaceOptions {
   std::shared_ptr<AgentNetwork> agent_network = {};
   bool defers_services = false;  // until start_deferred_services()
   bool is_check = false;         // no agent works in it
+  std::string ez_dir = "";       // in place of the workspace's own
 };
 [[nodiscard]] PlaceOptions options_for(const EnvironmentResponse& environment);
 
@@ -83,7 +84,9 @@ class Workplace {
   [[nodiscard]] const EnvironmentPlan* plan() const { return options_.plan.get(); }
   // Null: its commands reach what the checks do.
   [[nodiscard]] AgentNetwork* agent_network() const { return options_.agent_network.get(); }
-  [[nodiscard]] std::string ez_dir() const { return workspace_.root() + "/ez"; }
+  [[nodiscard]] std::string ez_dir() const {
+    return options_.ez_dir.empty() ? workspace_.root() + "/ez" : options_.ez_dir;
+  }
   [[nodiscard]] bool over_disk() const { return over_disk_; }  // after the last command
 
   // Tells the person, once, of something in the repository that the agent does not get, and what to do.

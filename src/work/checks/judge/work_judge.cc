@@ -17,9 +17,11 @@
 #include "checks/trials/tree_runs.h"
 #include "git/workspace/changes.h"
 #include "git/workspace/git_diff.h"
+#include "orchestration/baseline.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/job_stops.h"
 #include "prompts/prompts.h"
+#include "sandbox/files.h"
 #include "workplace/job/task_kinds.h"
 #include "workplace/job/tree_secrets.h"
 
@@ -52,12 +54,33 @@ Result<bool> has_changed_since(const Workplace& place, const std::string& commit
   return !changes.empty();
 }
 
+// On the untouched tree; 0: it is not known.
+std::chrono::milliseconds usual_check_time(const protocol::WorkItem& item) {
+  const auto baseline = item.dependencies.find(std::string(orchestration::kBaselineTask));
+  return std::chrono::milliseconds(
+      baseline == item.dependencies.end() ? 0 : baseline->second.output.int_or("check_ms", 0));
+}
+
+// Flags that come after its answer cost the reviewer a second conversation.
+bool may_flag_tests(const checks::WorkChanges& changes) {
+  const checks::TestChanges& tests = changes.tests();
+  return !tests.changed_files.empty() || !tests.weakened.empty() || !checks::keeps_tests(tests).ok();
+}
+
+// Others may go on with a stopped review, which must not be dropped with an early one.
+bool is_first_work_of_job(const protocol::WorkItem& item) {
+  return item.job.is_change() && item.attempt == 1 && item.conversation.find("follow_up") == nullptr;
+}
+
 }  // namespace
 
-WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer, Hear hear)
+WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer, Hear hear,
+                     std::function<void()> on_review)
     : place_(place),
       ask_(std::move(ask)),
       hear_(std::move(hear)),
+      on_review_(std::move(on_review)),
+      reviewer_(early_.watched(std::move(reviewer))),
       git_(*place.workspace().git()),
       rules_(orchestration::check_rules_of(place.item().checks)),
       paths_(checks::protected_paths_of(place.item())),
@@ -65,7 +88,7 @@ WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewe
       base_(place.workspace().start()),
       judged_(base_) {
   if (rules_.review && rules_.review->probes)
-    probes_.emplace(place, std::move(reviewer), *rules_.review, paths_, shares_);
+    probes_.emplace(place, reviewer_, *rules_.review, paths_, shares_);
 }
 
 Status WorkJudge::begin() {
@@ -148,14 +171,14 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   EZ_ASSIGN(const Commit work, place_.job().host.workspaces.snapshot(place_.workspace()));
   EZ_TRY(refuse_secrets_in(place_.workspace(), place_.job().secrets, work.id));
   if (!work.in_modules.empty()) return false;  // refused when it is committed
-  const std::string earlier = std::exchange(judged_, work.id.empty() ? place_.workspace().start() : work.id);
+  judged_ = work.id.empty() ? place_.workspace().start() : work.id;
   if (work.id.empty() && baseline_suffices_) {
     place_.log().note("nothing was changed, so the check is not run again");
     return false;
   }
   EZ_ASSIGN(checks::WorkChanges read, checks::WorkChanges::read(git_, paths_, base_, judged_));
   const checks::WorkChanges& changes = changes_.emplace(std::move(read));
-  EZ_TRY(check_unless_unchanged(changes, earlier));
+  EZ_TRY(check(changes));
   if (last_.failure) {
     EZ_TRY(acceptance_.put_scripts());
     return mend(*last_.failure, (restored.empty() ? "" : "Note that " + undone + ".\n\n") + last_.details);
@@ -179,33 +202,78 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
               last_.details + "\n" + prompts::text("feedback/flags"));
 }
 
-Status WorkJudge::check_unless_unchanged(const checks::WorkChanges& changes, const std::string& earlier) {
-  const auto outside = checks::outside_stamp(place_.job(), place_.item().verify);
-  const auto results = checks::stamp_of_results(place_.ez_dir());
+Status WorkJudge::check_unless_unchanged(const Workplace& place, const std::string& commit,
+                                         const std::function<Result<checks::JudgedWork>()>& run) {
+  const Job& job = place.job();
+  const auto outside = checks::outside_stamp(job, job.item.verify);
+  const auto results = checks::stamp_of_results(place.ez_dir());
   const auto state = outside && results ? std::optional(*outside + " " + *results) : std::nullopt;
-  bool unchanged = state && state == checked_in_ && !checks::has_been_flaky(place_.job());
-  if (unchanged) {
-    EZ_ASSIGN(const std::vector<Change> since, diff_trees(git_, earlier, judged_));
-    unchanged = since.empty();
+  if (state && state == checked_.state && !checks::has_been_flaky(job)) {
+    EZ_ASSIGN(const std::vector<Change> since, diff_trees(git_, checked_.commit, commit));
+    if (since.empty()) {
+      job.log.note(checks::kUnchangedNote);
+      return {};
+    }
   }
-  if (unchanged) {
-    place_.log().note(checks::kUnchangedNote);
-  } else {
-    EZ_TRY(check(changes));
-    // Otherwise the setup failed, which has a network and may pass by itself.
-    checked_in_ = checked_.work.passed() || checked_.work.failed_with ? state : std::nullopt;
-  }
-  last_ = checked_;
+  EZ_ASSIGN(checks::JudgedWork judged, run());
+  if (job.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled during the check");
+  // Otherwise the setup failed, which has a network and may pass by itself.
+  const bool stands = judged.work.passed() || judged.work.failed_with;
+  checked_ = {commit, stands ? state : std::nullopt, std::move(judged)};
   return {};
 }
 
-Status WorkJudge::check(const checks::WorkChanges& changes) {
-  EZ_ASSIGN(checked_, checks::judge_work(place_, rules_, base_, changes));
-  if (checked_.failure) return {};
+Result<checks::JudgedWork> WorkJudge::check_draft(const Job& job, const std::string& commit) {
+  // The author still uses its own Workplace, and could show the run an output that it then removes.
+  const TemporaryFolder results("results");
+  if (results.path().empty()) return Error(Code::IoFailed, "there is no temporary folder");
+  EZ_TRY(checks::copy_results(place_.ez_dir(), results.path()));
+  const Workplace view(job, place_.workspace(), {.plan = nullptr, .ez_dir = results.path()});
+  EZ_TRY(check_unless_unchanged(view, commit, [&]() -> Result<checks::JudgedWork> {
+    EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, commit));
+    return checks::judge_work(view, rules_, base_, changes);
+  }));
+  return checked_.judged;
+}
 
-  if (rules_.strong) gaps_ = checks::find_gaps(place_, rules_, changes, gaps_, checked_);
-  EZ_TRY(acceptance_.judge(base_, judged_, checked_, shares_));
-  return checked_.failure ? Status() : checks::flag_changed_scripts(changes, checked_);
+Status WorkJudge::check(const checks::WorkChanges& changes) {
+  EZ_TRY(check_unless_unchanged(place_, judged_, [&] { return check_beside_review(changes); }));
+  checks::JudgedWork judged = checked_.judged;
+  if (!judged.failure && !checked_.has_acceptance) EZ_TRY(add_acceptance(changes, judged));
+  checked_.has_acceptance = true;
+  last_ = checked_.judged = std::move(judged);
+  return {};
+}
+
+Result<checks::JudgedWork> WorkJudge::check_beside_review(const checks::WorkChanges& changes) {
+  const std::chrono::milliseconds usual = usual_check_time(place_.item());
+  if (!probes_ || probes_->record || checked_.judged.failure || !early_.can_start(usual) ||
+      changes.files().empty() || !rules_.scenarios.empty() || !is_first_work_of_job(place_.item()) ||
+      may_flag_tests(changes))
+    return checks::judge_work(place_, rules_, base_, changes);
+  early_.start(usual, [&] {
+    checks::JudgedWork pending;
+    pending.is_pending = true;
+    pending.work.process.duration = usual;
+    std::ignore = probes_->judge(changes, pending);  // judge_once() takes its findings from the record
+  });
+  Result<checks::JudgedWork> judged = checks::judge_work(place_, rules_, base_, changes);
+  const bool passed = judged.ok() && !judged->failure;
+  if (passed && early_.has_asked() && on_review_) on_review_();
+  if (!passed && early_.has_asked())
+    place_.log().note("the check has not passed, so the reviewer is stopped");
+  early_.finish(passed, place_.cancel());
+  if (passed || !probes_->record) return judged;
+  dropped_review_microusd_ = probes_->record->cost_microusd;
+  if (reviewer_.store) reviewer_.store->remove();
+  probes_.emplace(place_, reviewer_, *rules_.review, paths_, shares_);
+  return judged;
+}
+
+Status WorkJudge::add_acceptance(const checks::WorkChanges& changes, checks::JudgedWork& judged) {
+  if (rules_.strong) gaps_ = checks::find_gaps(place_, rules_, changes, gaps_, judged);
+  EZ_TRY(acceptance_.judge(base_, judged_, judged, shares_));
+  return judged.failure ? Status() : checks::flag_changed_scripts(changes, judged);
 }
 
 Result<bool> WorkJudge::ask_reviewers(const checks::WorkChanges& changes, const Mend& mend) {
@@ -321,6 +389,7 @@ Status WorkJudge::is_as_judged(const std::string& commit) const {
 void WorkJudge::report(protocol::TaskResult& result) {
   shares_.artifacts.insert(shares_.artifacts.end(), acceptance_.pictures().begin(),
                            acceptance_.pictures().end());
+  if (probes_ && probes_->record) probes_->record->cost_microusd += dropped_review_microusd_;
   // Half of a fix may already pass the probe.
   if (fix_stopped_by_ && last_.flags.empty() && probes_ && probes_->record) {
     probes_->record->cut_short("the author was stopped before it had finished its fix");

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "checks/acceptance/acceptance.h"
+#include "checks/judge/early_review.h"
 #include "checks/probes/probe_review.h"
 #include "checks/probes/review.h"
 #include "checks/trials/gaps.h"
@@ -22,13 +23,18 @@ class WorkJudge {
   // Gives the author the messages that wait. True: there were some.
   using Hear = std::function<Result<bool>()>;
 
-  // The place outlives this; report() does not need its workspace.
-  WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer, Hear hear = {});
+  // The place outlives this; report() does not need its workspace. `on_review`: the check has passed, and a
+  // reviewer is already at work.
+  WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer, Hear hear = {},
+            std::function<void()> on_review = {});
 
   // Before the work: a test that was written for it comes into the workspace.
   [[nodiscard]] Status begin();
   // In the prepared place, so that nobody is paid for work that cannot be judged. ACCEPTANCE_UNTRIED.
   [[nodiscard]] Status check_tools();
+  // For /ez/check: all runs that judge() would make on that commit, and then does not repeat. On any one
+  // thread, but only while the author has its turn.
+  [[nodiscard]] Result<checks::JudgedWork> check_draft(const Job& job, const std::string& commit);
   // After the work, and again after a message. Fine also when a person has to decide. `exit_code` gets that
   // of a check that failed.
   [[nodiscard]] Status judge(const Mend& mend, std::optional<std::int64_t>& exit_code, bool answered);
@@ -43,14 +49,26 @@ class WorkJudge {
     std::optional<checks::ReviewRecord> review;
   };
 
+  // The latest check, before any review.
+  struct Checked {
+    std::string commit;
+    std::optional<std::string> state;  // what it saw besides the tree; nullopt: not known
+    checks::JudgedWork judged;
+    bool has_acceptance = false;
+  };
+
   [[nodiscard]] bool has_new_request() const;
   // Work that a message has asked for is never taken back, and gets a review of its own.
   void take_new_request();
   // True: there is new work to judge.
   [[nodiscard]] Result<bool> judge_once(const Mend& mend);
-  // Sets last_. Work that is as it was at the last judgement is not checked again.
-  [[nodiscard]] Status check_unless_unchanged(const checks::WorkChanges& changes, const std::string& earlier);
+  // Sets checked_. Work that is as it was at the last check is not checked again.
+  [[nodiscard]] Status check_unless_unchanged(const Workplace& place, const std::string& commit,
+                                              const std::function<Result<checks::JudgedWork>()>& run);
+  // Sets last_.
   [[nodiscard]] Status check(const checks::WorkChanges& changes);
+  [[nodiscard]] Result<checks::JudgedWork> check_beside_review(const checks::WorkChanges& changes);
+  [[nodiscard]] Status add_acceptance(const checks::WorkChanges& changes, checks::JudgedWork& judged);
   [[nodiscard]] Result<bool> ask_reviewers(const checks::WorkChanges& changes, const Mend& mend);
   [[nodiscard]] Result<bool> tell_findings(const Mend& mend, const std::string& lead);
   [[nodiscard]] Passed as_passed() const;
@@ -64,6 +82,9 @@ class WorkJudge {
   Workplace& place_;
   const checks::AskColleague ask_;
   const Hear hear_;
+  const std::function<void()> on_review_;
+  checks::EarlyReview early_;
+  const checks::Reviewer reviewer_;
   std::string request_;  // by which the work is judged
   const Git git_;
   const orchestration::CheckRules rules_;
@@ -73,8 +94,7 @@ class WorkJudge {
   std::string judged_;
   std::optional<checks::WorkChanges> changes_;  // of judged_; nullopt: it was not judged
   checks::JudgedWork last_;
-  checks::JudgedWork checked_;             // last_ before its review
-  std::optional<std::string> checked_in_;  // what its check saw besides the tree; nullopt: not known
+  Checked checked_;
   checks::Gaps gaps_;
   checks::Review review_;
   std::uint32_t rounds_ = 0;
@@ -83,6 +103,7 @@ class WorkJudge {
   bool told_flags_ = false;
   protocol::TaskResult shares_;  // of the reviewers and the acceptance agents
   std::optional<checks::ProbeReview> probes_;
+  std::int64_t dropped_review_microusd_ = 0;
   std::optional<Passed> before_fix_;      // of the probes' findings
   std::chrono::milliseconds reserve_{0};  // of the time, to go back to that
 };

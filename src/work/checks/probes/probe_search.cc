@@ -155,7 +155,7 @@ Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged)
     flag_answers_[last_flags_] = earlier_.read.flag_answers;
     return {};
   }
-  place_.log().note("the checks are done: " + result_of_checks(judged));
+  if (!judged.is_pending) place_.log().note("the checks are done: " + result_of_checks(judged));
   EZ_ASSIGN(const ReviewParts all, review_parts(git, paths_, news ? *news : changes, size));
   const std::string known = known_claims();
   record->rounds = calls_;

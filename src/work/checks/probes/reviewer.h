@@ -19,6 +19,10 @@ struct ReviewerCall {
   TryProbe try_probe;
   // A reviewer that was stopped in a call with the same subject continues its conversation; empty: none does.
   std::string subject{};
+  // Of judge/early_review.h, like the next two.
+  bool is_beside_check = false;
+  const Cancellation* cancel = nullptr;             // in place of the attempt's
+  std::function<void(std::string_view)> on_call{};  // as in RunnerRequest
 };
 
 struct ReviewerAnswer {

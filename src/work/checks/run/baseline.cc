@@ -167,7 +167,8 @@ Baseline run_baseline(const Job& of_task, const protocol::BaselineTask& task, co
   if (!out.end.status.ok()) return out;
   out.output = Value::Map{{"passed", passed},
                           {"note", passed ? "" : kFailsBeforeNote},
-                          {"subject", ran.hides_failure ? "" : baseline_subject(task.check, commit)}};
+                          {"subject", ran.hides_failure ? "" : baseline_subject(task.check, commit)},
+                          {"check_ms", std::int64_t{ran.process.duration.count()}}};
   if (!ran.passed() && (!ran.tests || ran.tests->tests.empty()) &&
       item.environment.find("found_check") != nullptr) {
     out.remarks.push_back(

@@ -13,7 +13,7 @@
 namespace ez::agents::checks {
 namespace {
 
-Status copy_results(const std::string& from, const std::string& to) {
+Status copy_result_files(const std::string& from, const std::string& to) {
   constexpr std::size_t kMaxCopied = 10'000;
   for (const std::string& name : list_files(from, kMaxCopied).files) {
     EZ_ASSIGN(const UniqueFd file, open_beneath(from, name));
@@ -27,10 +27,7 @@ Status copy_results(const std::string& from, const std::string& to) {
 }
 
 Status check_in(Workplace& place, const CheckCommand& command, const CheckOptions& options, CheckRun& run) {
-  if (options.of_work != nullptr) {
-    for (const char* folder : {"/out", "/artifacts"})
-      EZ_TRY(copy_results(options.of_work->ez_dir() + folder, place.ez_dir() + folder));
-  }
+  if (options.of_work != nullptr) EZ_TRY(copy_results(options.of_work->ez_dir(), place.ez_dir()));
   run = run_check(place, command);
   EZ_TRY(run.ran);
   if (place.cancel().cancelled()) return Error(Code::TaskCancelled, "cancelled during the check");
@@ -83,6 +80,11 @@ Result<CheckRun> run_clean_check(const Job& job, const std::string& commit, cons
   run.process.exit_code = 1;
   run.text = error.message();
   return run;
+}
+
+Status copy_results(const std::string& from, const std::string& to) {
+  for (const char* folder : {"/out", "/artifacts"}) EZ_TRY(copy_result_files(from + folder, to + folder));
+  return {};
 }
 
 CheckOptions limited_by(std::chrono::milliseconds usual) {

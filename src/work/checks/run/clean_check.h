@@ -36,6 +36,9 @@ struct CheckOptions {
 // For the same check on another tree, where it may never end, and where a known verdict serves.
 [[nodiscard]] CheckOptions limited_by(std::chrono::milliseconds usual);
 
+// The output and artifacts of one Workplace::ez_dir() into another.
+[[nodiscard]] Status copy_results(const std::string& from, const std::string& to);
+
 [[nodiscard]] ProtectedPaths protected_paths_of(const protocol::WorkItem& item);
 
 }  // namespace ez::agents::checks

@@ -14,8 +14,8 @@ namespace {
 
 using BaselineClock = std::chrono::steady_clock;
 
-// A check that lacks a program, a package or a server has failed by then.
-constexpr std::int64_t kBaselineStartMs = 10'000;
+// A check that lacks a program, a package or a server has mostly failed by then.
+constexpr std::int64_t kBaselineStartMs = 2'000;
 constexpr std::chrono::minutes kUnfollowedBaseline{2};
 constexpr std::chrono::milliseconds kBaselineLook{100};
 constexpr std::size_t kMaxUnreadBaselineLog = 64 << 10;
@@ -197,7 +197,7 @@ Status BesideBaseline::failure() const {
   const Baseline* result = baseline_->result();
   if (result == nullptr || result->end.status.ok()) return {};
   const Error& error = result->end.status.error();
-  return Error(error.code(), "the agent was stopped, because the check cannot run on the untouched tree. " +
+  return Error(error.code(), std::string(orchestration::kStoppedByBaseline) +
                                  (result->cause.empty() ? error.message() : result->cause));
 }
 

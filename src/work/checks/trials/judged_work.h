@@ -53,6 +53,8 @@ struct JudgedWork {
   std::set<std::string> needed_edits;     // the tests whose edits are all that `protected_changed` is about
   std::set<std::string> settled;          // the tests whose changes were asked for
   std::vector<Finding> excused_by_words;  // (request_words.h); flags, once a reviewer answers
+
+  bool is_pending = false;  // the check still runs, and `work` has only its usual duration
 };
 
 // Whether accepted work has fixed a test, which may then not count as an old failure.

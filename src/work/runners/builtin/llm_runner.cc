@@ -11,7 +11,7 @@
 #include "base/json.h"
 #include "prompts/prompts.h"
 #include "protocol/model_error.h"
-#include "runners/conversation/check_turns.h"
+#include "runners/conversation/check_on_demand.h"
 #include "runners/conversation/conversation.h"
 #include "runners/conversation/equipment.h"
 #include "runners/conversation/session_files.h"
@@ -109,6 +109,7 @@ class LlmRunner final : public Runner {
   }
 
   Status hear(const RunnerRequest& request, RunnerResponse&) override {
+    renew(request.place.item());  // a message has its own turns, as it has with a program
     Status done = drive_to_end(request.place);
     if (!done.ok() && is_final(done.error().code())) response_->final = true;
     return done;
@@ -166,6 +167,7 @@ class LlmRunner final : public Runner {
     EZ_TRY(add_agent_tools(tools_, request));
     for (const char* name : {"read_file", "write_file", "ask_person"}) tools_.allow_repeat(name);
     has_handed_in_ = request.has_handed_in;
+    judge_draft_ = request.judge_draft;
     EZ_ASSIGN(equipment_, equip_agent(place));
     mcp_ = std::make_unique<McpTools>(place, ports_);
     EZ_TRY(mcp_->add_to(tools_, item.mcp));
@@ -179,11 +181,13 @@ class LlmRunner final : public Runner {
     answers_ = std::move(replayed.answers);
     interrupted_ = loop_->next() == Loop::Next::kTools;
     log_->note("agent " + type_.name + " goes on with its session");
-    if (const auto number = static_cast<std::int64_t>(item.attempt); number != replayed.attempt) {
-      transcript_->add("renewed", Value::Map{{"attempt", number}});
-      loop_->renew();
-    }
+    if (static_cast<std::int64_t>(item.attempt) != replayed.attempt) renew(item);
     return true;
+  }
+
+  void renew(const protocol::WorkItem& item) {
+    transcript_->add("renewed", Value::Map{{"attempt", static_cast<std::int64_t>(item.attempt)}});
+    loop_->renew();
   }
 
   Status start(Workplace& place, LoopSettings settings) {
@@ -282,6 +286,7 @@ class LlmRunner final : public Runner {
   }
 
   Status drive(Workplace& place) {
+    const CheckOnDemand checks(place, equipment_, judge_draft_);
     while (goes_on()) {
       wait_for_disk(place.job());
       if (place.cancel().cancelled()) {
@@ -435,6 +440,7 @@ class LlmRunner final : public Runner {
   std::unique_ptr<McpTools> mcp_;
   std::unique_ptr<PictureStore> pictures_;
   Equipment equipment_;
+  JudgeDraft judge_draft_;
   ToolBox tools_;
   std::function<bool()> has_handed_in_;
   const AttemptSecrets* secrets_ = nullptr;

@@ -11,7 +11,7 @@
 #include "expression/expression.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/scenarios.h"
-#include "runners/conversation/check_turns.h"
+#include "runners/conversation/check_on_demand.h"
 #include "runners/conversation/layout.h"
 #include "runners/conversation/project_context.h"
 #include "sandbox/files.h"
@@ -21,23 +21,21 @@
 #include "workplace/job/task_kinds.h"
 #include "workplace/product/product_use.h"
 
-namespace ez::runners {
-std::string_view check_steps_script();  // check_steps.sh
-}
-
 namespace ez::agents {
 namespace {
 
 constexpr std::size_t kMaxListedPathBytes = 32 * 1024 * 1024;
 constexpr std::size_t kMaxBrowserProbeBytes = 1'000;
 
-// The list of tests that passed would fill the agent's context.
 constexpr std::string_view kCheckCommandStart = R"sh(cd /workspace || exit
 [ ! -e /ez/migrate.sh ] || bash /ez/migrate.sh
-status=0 failures=
+)sh";
+
+// The list of tests that passed would fill the agent's context.
+constexpr std::string_view kCheckInPlaceStart = R"sh(status=0 failures=
 quietly() {
   log=$(mktemp /tmp/check.XXXXXX) || return
-  "$@" > "$log" 2>&1 9>&- || { failed=$?; cat "$log"; rm "$log"; return $failed; }
+  "$@" > "$log" 2>&1 || { failed=$?; cat "$log"; rm "$log"; return $failed; }
   tail -n 10 "$log"
   if [ "$(wc -l < "$log")" -gt 10 ]; then echo "Passed. All output is in $log"; fi
 }
@@ -81,7 +79,8 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
         checks::item_check_script(std::string(command), checks::own_items(item)));
     if (is_batch_of_items(item)) return all;
   }
-  add("this task's check", "task.sh", checks::without_skeleton_check(item.verify));
+  add(kOwnCheckTitle, "task.sh", checks::without_skeleton_check(item.verify));
+  if (!all.empty()) all.back().is_own = all.back().title == kOwnCheckTitle;
   if (item.checks.bool_or("gated", false) && item.workspace.mode == "write") {
     add(!item.goal ? "the check of every merge" : "the requirements that hold already", "merge.sh",
         item.conversation.string_or("gate", ""));
@@ -125,33 +124,20 @@ std::string path_assignment(const SandboxSpec& spec) {
   return line + "\n";
 }
 
-Result<std::string> write_step_scripts(const Workplace& place, const std::vector<checks::ProjectStep>& steps,
-                                       const std::string& shell) {
-  std::string calls(steps.empty() ? "" : runners::check_steps_script());
-  for (std::size_t i = 0; i < steps.size(); ++i) {
-    const checks::ProjectStep& step = steps[i];
-    const std::string path =
-        "/ez/checks/" + std::to_string(i + 1) + "-" + std::string(kind_name(step)) + ".sh";
-    EZ_TRY(write_file(place.workspace().root() + path, step.script + "\n"));
-    append_shell_word(calls += "step ", step.name);
-    append_shell_word(calls += " ", "./" + step.part.folder);
-    calls += " " + shell + path + " || status=$?\n";
-  }
-  return calls;
+// A check without protection and the list of a batch run in the agent's place in the end too, and may need
+// its ignored files. A recording holds what the check printed there.
+bool is_checked_cleanly(const Workplace& place) {
+  const protocol::WorkItem& item = place.item();
+  return item.workspace.mode == "write" && place.workspace().git() != nullptr && !item.checks.is_null() &&
+         !is_batch_of_items(item) && !item.conversation.bool_or("recorded", false);
 }
 
-Status add_check_command(Workplace& place, const std::vector<AgentCheck>& checks,
-                         const std::vector<checks::ProjectStep>& steps, bool has_product) {
-  const SandboxSpec spec = place.sandbox_spec();
-  std::string shell = shell_of(spec.image);
+std::string check_in_place_script(const Workplace& place, const std::vector<AgentCheck>& checks,
+                                  bool has_product) {
+  std::string shell = shell_of(place.sandbox_spec().image);
   shell += shell == "/bin/bash" ? " -eo pipefail " : " -e ";
-  EZ_TRY(make_folders(place.ez_dir() + "/checks"));
-  show_ez_path(place, "checks");
-  EZ_ASSIGN(const std::string step_calls, write_step_scripts(place, steps, shell));
-  std::string script =
-      path_assignment(spec) + std::string(kWaitForTurnScript) + std::string(kCheckCommandStart) + step_calls;
+  std::string script(kCheckInPlaceStart);
   for (const AgentCheck& check : checks) {
-    EZ_TRY(write_file(place.workspace().root() + check.path, check.script + "\n"));
     if (check.is_in_other) continue;
     const ProductUse use = product_use_of(check.script);
     // A product's whole suite is slow, and would repeat the failures of the task's own tests.
@@ -164,7 +150,19 @@ Status add_check_command(Workplace& place, const std::vector<AgentCheck>& checks
               check.title + "\"; }\n";
   }
   script += "[ -z \"$failures\" ] || printf 'FAILED: %s\\n' \"$failures\"\n";
-  return add_ez_command(place, "check", script + "exit $status\n");
+  return script + "exit $status\n";
+}
+
+Status add_check_command(Workplace& place, const Equipment& equipment, bool has_product) {
+  EZ_TRY(make_folders(place.ez_dir() + "/checks"));
+  show_ez_path(place, "checks");
+  for (const AgentCheck& check : equipment.checks)
+    EZ_TRY(write_file(place.workspace().root() + check.path, check.script + "\n"));
+  const std::string script = equipment.checks_cleanly
+                                 ? std::string(kAskForCheckScript)
+                                 : check_in_place_script(place, equipment.checks, has_product);
+  return add_ez_command(place, "check",
+                        path_assignment(place.sandbox_spec()).append(kCheckCommandStart) + script);
 }
 
 // A task may be the one that writes the product.
@@ -213,7 +211,8 @@ Result<Equipment> equip_agent(Workplace& place) {
   }
   EZ_ASSIGN(const std::vector<checks::ProjectStep> steps, steps_for_agent(place));
   std::ranges::transform(steps, std::back_inserter(out.steps), &checks::ProjectStep::name);
-  if (!out.checks.empty() || !steps.empty()) EZ_TRY(add_check_command(place, out.checks, steps, has_product));
+  out.checks_cleanly = !steps.empty() || (!out.checks.empty() && is_checked_cleanly(place));
+  if (!out.checks.empty() || !steps.empty()) EZ_TRY(add_check_command(place, out, has_product));
   out.has_browser = has_product && !is_recorded && can_start_browser(place);
   if (out.has_browser)
     EZ_TRY(add_ez_command(place, "browser", path_assignment(place.sandbox_spec()) + kBrowserCommand));

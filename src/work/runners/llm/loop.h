@@ -73,8 +73,8 @@ class Loop {
   void hear(const std::string& text);
   // Blocks of PictureStore::named_in(), behind the task or what was heard last.
   void show(Value::List blocks);
-  // Another attempt goes on with this conversation: its limits begin anew, and what had ended it is
-  // forgotten.
+  // Another attempt or a message goes on with this conversation: its limits begin anew, and what had ended it
+  // is forgotten.
   void renew();
   [[nodiscard]] int stale_turns() const { return stale_turns_; }
   // The model was told that its turns are running out.

@@ -10,6 +10,7 @@
 #include "orchestration/baseline.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/goal/briefs.h"
+#include "orchestration/review_job.h"
 #include "prompts/prompts.h"
 #include "runners/work/runner.h"
 #include "workplace/job/task_kinds.h"
@@ -96,7 +97,8 @@ const protocol::Dependency* baseline_of_job(const protocol::WorkItem& item) {
   if (found == item.dependencies.end()) return nullptr;
   const Value& output = found->second.output;
   const bool is_ours = output.find("passed") != nullptr && output.find("note") != nullptr &&
-                       output.as_map().size() == (output.find("subject") == nullptr ? 2U : 3U);
+                       output.as_map().size() ==
+                           2U + (output.find("subject") != nullptr) + (output.find("check_ms") != nullptr);
   return is_ours ? &found->second : nullptr;
 }
 
@@ -110,7 +112,9 @@ Value inputs_worth_telling(const protocol::WorkItem& item) {
   std::erase_if(inputs, [&](const auto& input) {
     if (!input.second.is_string()) return false;
     const std::string& text = input.second.as_string();
-    if (is_job && (input.first == "repo" || item.prompt.find(text) != std::string::npos)) return true;
+    if (is_job && (input.first == "repo" || input.first == orchestration::kFixedFinding ||
+                   item.prompt.find(text) != std::string::npos))
+      return true;
     return !text.empty() && text == item.workspace.repository;
   });
   return inputs;
@@ -158,6 +162,9 @@ std::string workspace_text(const protocol::WorkItem& item, const Equipment& equi
 
 std::string checks_section_text(const protocol::WorkItem& item, const Equipment& equipment) {
   std::string out = prompts::text("task/check");
+  if (equipment.checks_cleanly && item.job.is_change() && item.kind == protocol::WorkKind::kExecute &&
+      list_command_of(item).empty() && !item.conversation.bool_or("recorded", false))
+    out += " " + prompts::text("task/check-counts");
   if (!equipment.steps.empty()) out += "\n- where only new failures count: " + name_list(equipment.steps);
   for (const AgentCheck& check : equipment.checks) {
     const std::string script(strip(check.script));

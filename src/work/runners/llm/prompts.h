@@ -22,6 +22,7 @@ struct AgentCheck {
   std::string path;  // in the sandbox
   std::string script;
   bool is_in_other = false;  // another check runs it
+  bool is_own = false;       // the task's `verify`
 };
 
 struct Equipment {
@@ -34,6 +35,7 @@ struct Equipment {
   std::vector<std::string> hosts;  // that it reaches, where its checks reach fewer
   std::string services = "";       // how they are used
   std::string files = "";          // sections with those that this task needs
+  bool checks_cleanly = false;     // /ez/check asks ez; otherwise it runs in the agent's sandbox
 };
 
 // What stands before this in a task's prompt is the same for other tasks, so providers can cache it.

@@ -12,7 +12,7 @@
 #include "base/json_schema.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "prompts/prompts.h"
-#include "runners/conversation/check_turns.h"
+#include "runners/conversation/check_on_demand.h"
 #include "runners/conversation/equipment.h"
 #include "runners/conversation/standing_instructions.h"
 #include "runners/llm/ending.h"
@@ -139,6 +139,7 @@ class CliRunner final : public Runner {
 
   Status begin(const RunnerRequest& request) {
     has_handed_in_ = request.has_handed_in;
+    judge_draft_ = request.judge_draft;
     Workplace& place = request.place;
     const protocol::WorkItem& item = place.item();
     if (item.workspace.mode == "write" && !gets_checked(item) &&
@@ -319,6 +320,7 @@ class CliRunner final : public Runner {
 
   // When it ends with a question that no person gets, it is told to decide by itself.
   Status start_and_answer(Workplace& place, const std::string& more) {
+    const CheckOnDemand checks(place, equipment_, judge_draft_);
     const auto life = [&](const std::string& words) -> Status {
       outages_->begin_life();
       Status lived = start(place, session_->resumes() ? words : prompt(place, words));
@@ -429,7 +431,6 @@ class CliRunner final : public Runner {
     if (acp) EZ_TRY(acp->attach(spec));
     left_.clear();
     EZ_ASSIGN(auto product, place.serve_product(spec));
-    const CheckTurns turns(place);
     auto ran = place.run_command(
         std::move(spec), milliseconds(0), [&](std::string_view bytes) { heard(out, bytes); }, &left_);
     product.reset();
@@ -567,6 +568,7 @@ class CliRunner final : public Runner {
   std::optional<CliSession> session_;
   StandingInstructions standing_;
   Equipment equipment_;
+  JudgeDraft judge_draft_;
   std::unique_ptr<AttemptLog> log_;
   std::optional<CliUsage> usage_;  // of all its lives
   std::optional<AttemptSignIn> sign_in_;

@@ -19,6 +19,16 @@ class ConversationPort;
 class McpSignIns;
 class ToolBox;
 
+// What /ez/check tells an agent.
+struct CheckAnswer {
+  std::string failed;  // what has failed, in a few words; empty: nothing
+  std::string text;
+};
+// The judgement that the attempt would make of that commit. Called on another thread, one at a time, and only
+// during a call of the runner.
+using JudgeDraft = std::function<Result<CheckAnswer>(const std::string& commit, const Cancellation& cancel)>;
+inline constexpr const char* kOwnCheckTitle = "this task's check";
+
 struct RunnerRequest {
   Workplace& place;
   // Adds the tools that ez offers to this agent; may be empty. They are not always called on its thread.
@@ -32,6 +42,7 @@ struct RunnerRequest {
   std::function<void(std::string_view call)> on_call = {};
   // Gets the number of the last message that the agent has been given.
   std::function<void(std::int64_t number)> on_message = {};
+  JudgeDraft judge_draft = {};  // empty: the work is judged in another way, or later
 };
 
 struct RunnerResponse {
@@ -86,6 +97,11 @@ struct RunnerPorts {
   const McpSignIns* sign_ins = nullptr;    // null: nobody is signed in at MCP servers
   Subscriptions* subscriptions = nullptr;  // null: no server is asked about their use
 };
+
+// A draft is checked later, when its tests are there.
+[[nodiscard]] inline bool gets_checked(const protocol::WorkItem& item) {
+  return !item.verify.empty() || item.goal->drafts;
+}
 
 // Whether fix() is given untested parts of work that has passed, in place of a failure.
 [[nodiscard]] inline bool is_about_gaps(const Error& failure) { return failure.code() == Code::ReviewNeeded; }

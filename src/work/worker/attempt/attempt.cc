@@ -1,5 +1,6 @@
 #include "worker/attempt/attempt.h"
 
+#include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/shortened.h"
 #include "checks/plan/check_time.h"
@@ -81,7 +82,7 @@ class Attempt {
         report_refused_hosts(job_, *network, runner_.keeps_session(), result_);
       if (!job_.item.prompt.empty()) free_session_name(result_.artifacts);
     }
-    result_.final = result_.final || !broken.ok();
+    result_.final = result_.final || !broken.ok() || (is_stuck_ && result_.error_code == "VERIFY_FAILED");
     if (result_.outcome == protocol::Outcome::kFailed) findings();
     return std::move(result_);
   }
@@ -112,19 +113,39 @@ class Attempt {
       work.on_call = std::bind_front(&AuthorProgress::note_call, &*progress_);
       work.on_message = std::bind_front(&AuthorProgress::note_message, &*progress_);
     }
+    check_.emplace(CheckRequest{
+        *place_, std::bind_front(&Attempt::ask_judge, this), std::bind_front(&Attempt::fix, this), reviewer(),
+        std::bind_front(&Attempt::hear, this), [this] { enter(AuthorStage::kReviewing); }});
+    if (check_->judge() != nullptr && !job_.item.goal->drafts)
+      work.judge_draft = std::bind_front(&Attempt::judge_draft, this);
     work_.emplace(runner_, std::move(work));
-    check_.emplace(CheckRequest{*place_, std::bind_front(&Attempt::ask_judge, this),
-                                std::bind_front(&Attempt::fix, this), reviewer(),
-                                std::bind_front(&Attempt::hear, this)});
     EZ_TRY(connected);
     return check_->begin();
+  }
+
+  // With the time of the attempt, not that of its agent, so that no trial is left out.
+  Result<CheckAnswer> judge_draft(const std::string& commit, const Cancellation& cancel) {
+    const Job job = job_.of(job_.item, cancel);
+    std::optional<checks::BesideBaseline>
+        baseline;  // the attempt's own would change the item under the agent
+    if (baseline_ != nullptr && checks::is_baseline_running(job.item)) EZ_TRY(baseline.emplace(job).wait());
+    EZ_ASSIGN(const checks::JudgedWork judged,
+              check_->judge()->check_draft(baseline ? baseline->job() : job, commit));
+    if (!judged.failure) {
+      return CheckAnswer{
+          "",
+          judged.work.text +
+              (judged.work.failures().empty() ? "" : "\nPassed: these failures are not due to your change.")};
+    }
+    if (!judged.steps.failure.empty()) return CheckAnswer{judged.steps.failure, judged.details};
+    return CheckAnswer{judged.work.passed() ? judged.failure->message() : kOwnCheckTitle, judged.details};
   }
 
   checks::Reviewer reviewer() {
     checks::Reviewer made = reviewer_of(request_);
     if (!progress_) return made;
     made.ask = [this, ask = made.ask](checks::ReviewerCall& call) {
-      enter(AuthorStage::kReviewing);
+      if (!call.is_beside_check) enter(AuthorStage::kReviewing);
       call.try_probe = [this, run = call.try_probe](const std::string& script, const Cancellation& cancel) {
         progress_->note_probe();
         return run(script, cancel);
@@ -272,8 +293,21 @@ class Attempt {
 
   Result<bool> fix(const Error& failure, const std::string& text) {
     if (is_about_gaps(failure)) return add_tests(failure, text);
+    const bool may_give_up = progress_ && failure.code() == Code::VerifyFailed &&
+                             !job_.item.conversation.bool_or("recorded", false);
+    if (may_give_up) {
+      EZ_ASSIGN(const Commit work, snapshot_of_work(*place_));
+      const std::string state = work.tree + " " + std::to_string(work_->response.messages.size());
+      is_stuck_ = std::exchange(failed_state_, state) == state;
+      if (is_stuck_) {
+        job_.log.note("the agent has changed nothing since the check failed, and is not asked again");
+        return false;
+      }
+    }
     const Value earlier = summary_output(*place_, work_->response);
-    EZ_ASSIGN(const bool again, work_on(failure, text));
+    EZ_ASSIGN(const bool again, work_on(failure, may_give_up ? std::string(strip(text)) + "\n\n" +
+                                                                   prompts::text("feedback/may-block")
+                                                             : text));
     keep_summary(*place_, earlier, work_->response);
     if (again && work_->response.output) EZ_TRY(output());
     return again;
@@ -389,6 +423,8 @@ class Attempt {
   std::optional<Workplace> place_;
   std::optional<WorkStep> work_;
   std::optional<CheckStep> check_;
+  std::string failed_state_;  // the tree and the number of messages when the author last got a failure
+  bool is_stuck_ = false;     // it has failed in that state again, so another attempt would too
   OutputResponse output_;
   ArtifactsResponse artifacts_;
 };
@@ -397,6 +433,7 @@ class Attempt {
 
 RunnerRequest AttemptRequest::work_in(Workplace& place) const {
   RunnerRequest request{place};
+  request.on_call = on_call;
   if (knowledge != nullptr && job.uses_knowledge())
     request.add_tools = std::bind_front(&AttemptKnowledge::add_tools, knowledge);
   if (server != nullptr) request.conversations = &server->conversations;

@@ -41,6 +41,7 @@ struct AttemptRequest {
   const ServerPorts* server;    // null: there is none
   AttemptKnowledge* knowledge;  // null: its agents get no tools of the knowledge graph
   std::string looks_at = {};    // for an item that only reads: that commit in place of the run's branch
+  std::function<void(std::string_view)> on_call = {};  // as in RunnerRequest
 
   // For another job under the same lease.
   [[nodiscard]] AttemptRequest of(const Job& other, const std::string& commit = "") const {

@@ -101,7 +101,9 @@ checks::ReviewerAnswer ask_reviewer(const AttemptRequest& attempt, const std::sh
   const Result<std::string> commit = commit_for_judge(attempt, call.base, call.commit, item);
   if (!commit.ok()) return {failure_of(item, protocol::Outcome::kFailed, commit.error())};
   ReviewerRunner runner(**agent, call, *kept, type != nullptr && type->runner == "cli");
-  AttemptRequest own = attempt.of(attempt.job.of(item).restarted(), *commit);
+  AttemptRequest own = attempt.of(
+      attempt.job.of(item, call.cancel != nullptr ? *call.cancel : attempt.job.cancel).restarted(), *commit);
+  own.on_call = call.on_call;
   // Elsewhere a person waits for the result of the checks.
   if (!attempt.job.item.goal) own.job.may_wait = false;
   const std::optional<std::int64_t> before = cost_of_lease(attempt);

@@ -17,6 +17,7 @@ struct CheckRequest {
   WorkJudge::Mend fix;        // the author
   checks::Reviewer reviewer;  // with probes
   WorkJudge::Hear hear = {};
+  std::function<void()> on_review = {};  // as in WorkJudge
 };
 
 class CheckStep {
@@ -33,6 +34,7 @@ class CheckStep {
   // After the commit, however it ended: evidence and remarks, or that a person has to decide.
   void report(protocol::TaskResult& result);
 
+  [[nodiscard]] WorkJudge* judge() { return judge_ ? &*judge_ : nullptr; }
   [[nodiscard]] const std::string& findings() const { return findings_; }  // of the last check that failed
   // False: nothing keeps the work from changing its own check.
   [[nodiscard]] bool protects() const {

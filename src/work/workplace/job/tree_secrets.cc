@@ -17,17 +17,6 @@ namespace {
 constexpr std::size_t kMaxLeakNamesBytes = 1'000;
 constexpr std::size_t kMaxChangedListBytes = 256 * 1024 * 1024;
 
-// The folder that holds a path of the tree, reached through no link; invalid when there is none.
-UniqueFd folder_holding(const std::string& tree, const std::string& path) {
-  UniqueFd folder(::open(tree.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  for (std::size_t at = 0, slash = path.find('/'); slash != std::string::npos && folder.valid();
-       at = slash + 1, slash = path.find('/', at)) {
-    folder = UniqueFd(::openat(folder.get(), path.substr(at, slash - at).c_str(),
-                               O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-  }
-  return folder;
-}
-
 Result<std::vector<std::string>> paths_to_commit(const Workspace& workspace) {
   // As the commit does: git would not look into these folders.
   EZ_ASSIGN(const auto nested, nested_git(workspace.tree()));
@@ -49,6 +38,16 @@ Result<std::vector<std::string>> paths_to_commit(const Workspace& workspace) {
 }
 
 }  // namespace
+
+UniqueFd folder_holding(const std::string& tree, const std::string& path) {
+  UniqueFd folder(::open(tree.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  for (std::size_t at = 0, slash = path.find('/'); slash != std::string::npos && folder.valid();
+       at = slash + 1, slash = path.find('/', at)) {
+    folder = UniqueFd(::openat(folder.get(), path.substr(at, slash - at).c_str(),
+                               O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  }
+  return folder;
+}
 
 Result<bool> cut_secrets_from_path(const std::string& tree, const std::string& path, const SecretMask& mask) {
   const auto failed = [&path] { return system_error(Code::IoFailed, Code::DiskFull, path, errno); };

@@ -16,6 +16,9 @@ namespace ez::agents {
 [[nodiscard]] Status refuse_secrets_in(const Workspace& workspace, const AttemptSecrets& secrets,
                                        const std::string& commit);
 
+// The folder that holds a path of the tree, reached through no link; invalid when there is none.
+[[nodiscard]] UniqueFd folder_holding(const std::string& tree, const std::string& path);
+
 // Of one file or link below `tree`, which is reached through no link. Whether it held one.
 [[nodiscard]] Result<bool> cut_secrets_from_path(const std::string& tree, const std::string& path,
                                                  const SecretMask& mask);
