@@ -25,7 +25,7 @@ class ResultStoreTest(JudgementCase):
         self.edit()
         self.assertNotRegex(self.ez("review"), "reused|failed before")
         self.commit({})
-        self.assertIn("results of r1 on the same tree were reused", self.ez("review", "HEAD~..HEAD"))
+        self.assertRegex(self.ez("review", "HEAD~..HEAD"), "passed: .*; results of r1 on the same tree were reused")
         self.assertEqual(self.ran("r2"), [])
         for key in ("coverage", "tests", "steps"):
             self.assertEqual(self.evidence("r2")[key], self.evidence("r1")[key])

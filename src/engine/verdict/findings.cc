@@ -60,7 +60,8 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
 
 // A review tells these beside its check, since they are about ez and not about the change.
 constexpr std::string_view kLimitRemarks[] = {"tests_not_listed",   "tests_not_compared", "tests_not_parsed",
-                                              "leaks_not_searched", "not_lent",           "dismissed"};
+                                              "leaks_not_searched", "not_lent",           "dismissed",
+                                              "result_reused"};
 // These concern only an agent's task.
 constexpr std::string_view kTaskRemarks[] = {"check_green_before", "tests_renamed", "code_renamed"};
 
