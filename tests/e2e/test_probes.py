@@ -71,7 +71,8 @@ class ProbesTest(ProbeCase):
     def test_what_is_invented_or_read_from_the_text_is_no_finding(self):
         self.assert_kinds(self.review(hands_in(
             "exit 1", "echo wrong; exit 42", "grep 'if xs' shop.py", python("import shop; shop.typo()") + " || exit 42",
-            python("import shop; assert 'round' not in open('shop.py').read()"), notes=[{"text": "I dislike it."}])), "review_note")
+            python("import shop; assert 'round' not in open('shop.py').read()"), notes=[{"text": "I dislike it."}])),
+            *["probe_refused"] * 5, "review_note")
 
     def test_a_reviewer_that_crashes_changes_nothing(self):
         self.assertEqual(self.review("exit 3")["state"], "not_reviewed")
@@ -95,7 +96,7 @@ class MoreProbesTest(ProbeCase):
 
     def test_an_unmet_request_needs_its_words(self):
         self.assert_kinds(self.review(hands_in(UNMET)), "probe_unmet")
-        self.assert_kinds(self.review(hands_in(UNMET, quote="Round the report.")), "review_note")
+        self.assert_kinds(self.review(hands_in(UNMET, quote="Round the report.")), "probe_refused")
 
     def test_a_retry_keeps_an_open_probe_until_it_passes(self):
         too_long_for_evidence = "# Padding.\n" * 300 + EMPTY
@@ -126,8 +127,9 @@ class MoreProbesTest(ProbeCase):
                                       loads + "test $(git rev-list --count HEAD) = 2", "test ! -e tests/test_round.py",
                                       loads + "echo no; grep -q Decimal shop.py || exit 42", *(f"exit {n}" for n in range(500))),
                              files={".ez/environment.yaml": "limits: {check_timeout: 3s}\n"})
-        self.assert_kinds(review)
-        self.assertEqual((review["state"], review["probes"]["tried"], self.log.count("it is flaky")), ("partly", 8, 3), self.log)
+        self.assert_merged(self.view)
+        self.assertEqual(review["claims"]["refused"], 507)
+        self.assertEqual((review["state"], review["probes"]["tried"], self.log.count("no finding: it is flaky")), ("partly", 8, 3), self.log)
 
     def test_a_probe_is_offline_and_has_no_secret(self):
         self.server.call("POST", "/v1/secrets/token", {"value": "made-up-for-the-test"})

@@ -183,7 +183,8 @@ class SentPromptsTest(PromptCase):
     def test_probes(self):
         self.commit({"word.sh": "word() {\n  echo no\n}\n", "say.sh": ". ./word.sh\nword\n"})
         probe = {"number": 1, "file": "word.sh", "line": 2, "claim": "say.sh no longer says no"}
-        self.assert_told(self.start([shell("sed -i s/no/yes/ word.sh"), FINISH, shell("echo 'sh say.sh | grep no' | /ez/probe"),
+        examples = "@example it says no\nsh say.sh | grep no\n@example it says something\nsh say.sh | grep ."
+        self.assert_told(self.start([shell("sed -i s/no/yes/ word.sh"), FINISH, shell(f"echo '{examples}' | /ez/probe"),
                                      answers(summary="It says yes.", probes=[probe]), shell("echo As asked. > /ez/out/probe-1.dispute"), FINISH,
                                      answers(withdrawn=[1])], verify="sh say.sh | grep yes", review={"probes": True}))
 

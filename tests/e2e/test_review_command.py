@@ -150,7 +150,7 @@ class TargetsTest(ReviewCase):
     def test_a_follow_up_keeps_an_open_probe(self):
         self.commit({"shop.py": "TOTAL = 1\nRATE = 2\n"})
         command = ["sh", "-c", 'test $EZ_RUN = r1 && printf %s "$0" > "$EZ_OUTPUT"', json.dumps({"summary": "Read", "probes": [PROBE]}), "{prompt_file}"]
-        types = {"critic": command, "author": ["sh", "-c", "echo TOTAL = 1 > shop.py; touch $EZ_RUN.md", "{prompt_file}"]}
+        types = {"critic": command, "author": ["sh", "-c", "echo TOTAL = 1 > shop.py; echo x = 1 > $EZ_RUN.py", "{prompt_file}"]}
         (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {
             name: {"runner": "cli", "cli": {"command": words}} for name, words in types.items()}}))
         self.ez("do", "Tidy up", "--agent", "author", "--reviewer", "critic", status=1)

@@ -38,6 +38,15 @@ Value::List open_probes_of(const core::Run& run, const core::Task& task) {
   return open;
 }
 
+// The artifact with the examples of a job's last review, and what was read; empty: none.
+std::string review_record_of(const core::Run& run, const core::Task& task) {
+  const std::string own(member_at(parsed_or_null(task.get().evidence), "review").string_or("record", ""));
+  const core::Seed* seed = core::follow_up_seed(run, task);
+  return !own.empty() || seed == nullptr
+             ? own
+             : std::string(parsed_or_null(seed->output).string_or("review_record", ""));
+}
+
 bool is_by_one_author(const Value& checks) {
   const orchestration::CheckRules rules = orchestration::check_rules_of(checks);
   return !rules.write && rules.race.empty() && rules.candidates.empty();
@@ -286,6 +295,7 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
                                {"job", job_name_of(run, task)},
                                {"findings", (has_finding ? findings_to_tell(task.get()) : "") + unheard},
                                {"open_probes", open_probes_of(run, task)},
+                               {"review_record", review_record_of(run, task)},
                                {"network", list_at(allowed, "network")},
                                {"requests", std::move(rounds.requests)}})));
   seed.clear_artifacts();
@@ -321,6 +331,8 @@ void add_earlier_work(protocol::WorkItem& item, const core::Run& run, const core
   if (item.checks.find("probes") != nullptr) {
     if (Value::List open = open_probes_of(run, task); !open.empty())
       item.conversation.set("open_probes", std::move(open));
+    if (const std::string record = is_job(run) ? review_record_of(run, task) : ""; !record.empty())
+      item.conversation.set("review_record", record);
     if (is_by_one_author(item.checks)) item.conversation.set("job", job_name_of(run, task));
   }
   const core::Seed* seed = core::follow_up_seed(run, task);

@@ -45,7 +45,8 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
 void set_agent_network(Value& conversation, const core::Run& run, const core::Task& task);
 // Adds what people have said about the task to the prompt, and what they have attached to the files.
 void add_messages(protocol::WorkItem& item, const core::Run& run, const core::Task& task);
-// Sets `conversation.follow_up` and `.open_probes` (docs/formats/session.md), once the item has its checks.
+// Sets `conversation.follow_up`, `.open_probes` and `.review_record` (docs/formats/session.md), once the item
+// has its checks.
 void add_earlier_work(protocol::WorkItem& item, const core::Run& run, const core::Task& task);
 
 }  // namespace ez::engine

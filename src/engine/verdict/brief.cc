@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/split.h"
+#include "verdict/review.h"
 #include "verdict/steps.h"
 
 namespace ez::verdict {
@@ -37,7 +38,9 @@ std::string brief_of_review(const Verdict& verdict, const Step& step) {
     return as_sentence(join_present({"not reviewed", step.reason}, ": "));
   if (!step.reason.empty()) return "Partly reviewed: " + step.reason + ".";
   const auto has_probe = [](const Finding& finding) { return finding.kind.starts_with("probe_"); };
-  return std::ranges::any_of(verdict.findings, has_probe) ? "" : "The reviewer found no bug.";
+  return step.examples.failed > 0 || std::ranges::any_of(verdict.findings, has_probe)
+             ? ""
+             : "The reviewer found no bug.";
 }
 
 }  // namespace
@@ -73,7 +76,7 @@ std::vector<std::string> brief_of(const Verdict& verdict, std::int64_t new_tests
   for (const Step& step : verdict.steps) {
     if (step.kind == StepKind::kRedBefore) continue;
     if (step.kind == StepKind::kReview) {
-      review = brief_of_review(verdict, step);
+      review = join_present({brief_of_review(verdict, step), as_sentence(examples_text(step.examples))}, " ");
     } else if (step.result == StepResult::kNotTried) {
       not_run.push_back(brief_name_of(step) + (step.reason.empty() ? "" : " (" + step.reason + ")"));
     } else if (has_run_tests(step)) {

@@ -76,6 +76,7 @@ class Deriver {
     const std::optional<ReviewStep> review = review_step_of(run_);
     keep_first(out_.steps, review ? kMaxSteps - 1 : kMaxSteps);
     if (review) add_review(*review);
+    limit_open_points(out_);
     keep_first(out_.findings, kMaxFindings);
     for (Finding& finding : out_.findings) {
       if (finding.label.empty()) label_finding(finding);

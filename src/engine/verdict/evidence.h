@@ -265,6 +265,25 @@ struct ProbeCounts {
   }
 };
 
+// What has become of the claims. All but `told`, which reached the author, add up to those handed in.
+struct ClaimCounts {
+  std::int64_t fixed = 0;
+  std::int64_t open = 0;
+  std::int64_t withdrawn = 0;
+  std::int64_t refused = 0;
+  std::int64_t unconfirmed = 0;
+  std::int64_t told = 0;
+
+  static void fields(auto& io, auto& it) {
+    io("fixed", it.fixed, true);
+    io("open", it.open, true);
+    io("withdrawn", it.withdrawn, true);
+    io("refused", it.refused, true);
+    io("unconfirmed", it.unconfirmed, true);
+    io("told", it.told, true);
+  }
+};
+
 struct ReviewEvidence {
   std::string state{};  // reviewed, partly or not_reviewed
   std::string reason{};
@@ -277,6 +296,9 @@ struct ReviewEvidence {
   std::int64_t unread_count = 0;
   std::vector<Finding> findings{};
   bool cut_short = false;  // a reviewer was asked, and a limit or a failure kept it from judging all
+  ExampleCounts examples{};
+  ClaimCounts claims{};
+  std::string record{};  // the hash of the artifact that a follow-up goes on from
 
   static void fields(auto& io, auto& it) {
     const bool whole = it.probes.has_value();
@@ -291,6 +313,9 @@ struct ReviewEvidence {
     io("unread_count", it.unread_count, whole);
     io("findings", it.findings, whole);
     io("cut_short", it.cut_short);
+    io("examples", it.examples, whole);
+    io("claims", it.claims, whole);
+    io("record", it.record);
   }
 };
 

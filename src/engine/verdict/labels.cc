@@ -16,6 +16,8 @@ constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"probe_unmet", "request not met"},
     {"probe_fixed", "caught and fixed"},
     {"probe_unconfirmed", "not confirmed"},
+    {"probe_refused", "not counted"},
+    {"open_point", "left open"},
     {"behaviour_changed", "behaviour changed"},
     {"signature_changed", "public signature"},
     {"lines_not_covered", "never ran"},

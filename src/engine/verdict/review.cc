@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/name_list.h"
+#include "verdict/brief.h"
 #include "verdict/labels.h"
 #include "verdict/steps.h"
 
@@ -15,6 +16,7 @@ struct ReviewTally {
   std::set<std::string> reviewers, reasons;
   bool is_whole = true, is_cut_short = false;
   std::int64_t probes = 0, reproduced = 0, fixed = 0, open = 0;
+  ExampleCounts examples;
 
   void add(const std::string& task, const ReviewEvidence& review) {
     const auto count = [&](std::int64_t ProbeCounts::*member) {
@@ -25,6 +27,8 @@ struct ReviewTally {
     if (state == "reviewed" || state == "partly")
       reviewers.emplace(review.agent_type.empty() ? "an agent" : review.agent_type);
     probes += std::max(count(&ProbeCounts::tried), count(&ProbeCounts::handed_in));
+    for (const auto member : {&ExampleCounts::held, &ExampleCounts::failed, &ExampleCounts::withdrawn})
+      examples.*member += std::clamp<std::int64_t>(review.examples.*member, 0, INT32_MAX);
     reproduced += count(&ProbeCounts::reproduced);
     fixed += count(&ProbeCounts::fixed);
     open += std::ranges::count_if(review.findings, [](const Finding& finding) {
@@ -35,6 +39,13 @@ struct ReviewTally {
     is_cut_short = is_cut_short || review.cut_short;
     if (!review.reason.empty()) reasons.emplace(review.reason);
     unread.insert(unread.end(), review.unread.begin(), review.unread.end());
+  }
+
+  [[nodiscard]] std::string text() const {
+    if (const std::string held = examples_text(examples); !held.empty())
+      return held + (fixed > 0 ? ", " + count_of(fixed, "bug") + " caught and fixed" : "");
+    return count_of(probes, "probe") + ", " + std::to_string(reproduced) + " reproduced" +
+           (reproduced > 0 ? ", " + std::to_string(fixed) + " fixed" : "");
   }
 };
 
@@ -56,28 +67,43 @@ std::optional<ReviewStep> review_step_of(const RunFacts& run) {
   if (std::ranges::all_of(run.tasks, has_only_checks)) out.reservation = "no agent read it";
   Step& step = out.step;
   step.tasks = all.tasks;
+  step.examples = all.examples;
   if (!all.reasons.empty()) step.reason = first_names({all.reasons.begin(), all.reasons.end()});
   if (!all.unread.empty())
     step.reason += (step.reason.empty() ? "not read: " : "; not read: ") + first_names(all.unread);
   if (!all.reviewers.empty()) {
     step.result = all.open > 0 ? StepResult::kFailed : StepResult::kPassed;
-    step.text += " by " + first_names({all.reviewers.begin(), all.reviewers.end()}) + " (" +
-                 std::to_string(all.probes) + (all.probes == 1 ? " probe, " : " probes, ") +
-                 std::to_string(all.reproduced) + " reproduced" +
-                 (all.reproduced > 0 ? ", " + std::to_string(all.fixed) + " fixed)" : ")");
+    step.text += " by " + first_names({all.reviewers.begin(), all.reviewers.end()}) + " (" + all.text() + ")";
     out.reservation = all.is_whole ? "" : "partly reviewed";
   }
   if (all.open > 0) {
     out.reservation = std::to_string(all.open) + (all.open == 1 ? " probe fails" : " probes fail") +
                       (all.is_whole ? "" : "; " + out.reservation);
+  } else if (const std::int64_t failed = all.examples.failed; failed > 0) {
+    out.reservation = join_present(
+        {count_of(failed, "example") + (failed == 1 ? " fails" : " fail"), out.reservation}, "; ");
   }
   if (!step.reason.empty()) step.text += "; " + step.reason;
   return out;
 }
 
+std::string examples_text(const ExampleCounts& examples) {
+  if (examples.held + examples.failed == 0) return "";
+  return (examples.failed > 0 ? std::to_string(examples.held) + " of " : "") +
+         count_of(examples.held + examples.failed, "example") + (examples.held == 1 ? " holds" : " hold");
+}
+
+void limit_open_points(Verdict& verdict) {
+  std::size_t seen = 0;
+  verdict.left_out += static_cast<std::int64_t>(std::erase_if(verdict.findings, [&](const Finding& one) {
+    return one.kind == "open_point" && ++seen > kMaxOpenPoints;
+  }));
+}
+
 bool quotes_reviewer(const Finding& finding) {
   return finding.kind.starts_with("probe_") || finding.kind == "review_note" ||
-         finding.kind == "change_asked";
+         finding.kind == "change_asked" || finding.kind == "open_point" ||
+         finding.kind == "examples_outdated";
 }
 
 bool may_be_dismissed(const Finding& finding) {

@@ -14,6 +14,13 @@ struct ReviewStep {
 // One for all tasks. Nothing where no review was asked for.
 [[nodiscard]] std::optional<ReviewStep> review_step_of(const RunFacts& run);
 
+// "12 examples hold", "11 of 12 examples hold"; empty without any.
+[[nodiscard]] std::string examples_text(const ExampleCounts& examples);
+
+inline constexpr std::size_t kMaxOpenPoints = 3;
+// Takes out the open points beyond that number, and counts them as left out.
+void limit_open_points(Verdict& verdict);
+
 [[nodiscard]] bool quotes_reviewer(const Finding& finding);
 
 // A verdict's value without the words of reviewers, the outputs of probes and the values of items, which may

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "base/value_fields.h"
 #include "base/value_members.h"
 #include "verdict/labels.h"
 
@@ -44,14 +45,17 @@ Value step_value(const Step& step) {
     tests = Value::Map{
         {"passed", step.tests->passed}, {"failed", step.tests->failed}, {"skipped", step.tests->skipped}};
   }
-  return Value::Map{{"kind", name_in(kStepKinds, step.kind)},
-                    {"result", name_in(kResults, step.result)},
-                    {"text", step.text},
-                    {"command", text_or_null(step.command)},
-                    {"reason", text_or_null(step.reason)},
-                    {"commit", text_or_null(step.commit)},
-                    {"tests", std::move(tests)},
-                    {"tasks", Value::List(step.tasks.begin(), step.tasks.end())}};
+  Value out = Value::Map{{"kind", name_in(kStepKinds, step.kind)},
+                         {"result", name_in(kResults, step.result)},
+                         {"text", step.text},
+                         {"command", text_or_null(step.command)},
+                         {"reason", text_or_null(step.reason)},
+                         {"commit", text_or_null(step.commit)},
+                         {"tests", std::move(tests)},
+                         {"tasks", Value::List(step.tasks.begin(), step.tasks.end())}};
+  if (step.examples.held + step.examples.failed + step.examples.withdrawn > 0)
+    out.set("examples", write_fields(step.examples));
+  return out;
 }
 
 Value probe_value(const Probe& probe) {
@@ -93,7 +97,8 @@ Step read_step(const Value& value) {
           text_in(value, "reason"),
           text_in(value, "commit"),
           test_counts_in(value),
-          texts_at(value, "tasks")};
+          texts_at(value, "tasks"),
+          read_fields<ExampleCounts>(member_at(value, "examples"))};
 }
 
 Value finding_value(const Finding& finding) {
@@ -131,7 +136,8 @@ std::vector<std::string> Verdict::lines() const {
     out.push_back(std::string(name_in(kResultLabels, step.result)) + ": " + step.text);
   for (const Finding& finding : findings) {
     out.push_back(std::string(name_in(kSeverities, finding.severity)) + ": " +
-                  (finding.task.empty() ? "" : finding.task + ": ") + finding.text);
+                  (finding.task.empty() ? "" : finding.task + ": ") +
+                  (finding.kind == "open_point" ? finding.label + ": " : "") + finding.text);
   }
   if (left_out > 0) out.push_back("and " + std::to_string(left_out) + " more, which the tasks have");
   return out;

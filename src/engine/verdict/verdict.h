@@ -34,6 +34,19 @@ struct TestCounts {
   std::int64_t skipped = 0;
 };
 
+// Of a reviewer's named examples, on the last state of the work.
+struct ExampleCounts {
+  std::int64_t held = 0;
+  std::int64_t failed = 0;
+  std::int64_t withdrawn = 0;  // failed ones that the reviewer has taken back
+
+  static void fields(auto& io, auto& it) {
+    io("held", it.held, true);
+    io("failed", it.failed, true);
+    io("withdrawn", it.withdrawn, true);
+  }
+};
+
 struct Step {
   StepKind kind = StepKind::kCheck;
   StepResult result = StepResult::kNotTried;
@@ -43,6 +56,7 @@ struct Step {
   std::string commit = "";  // on which it last ran
   std::optional<TestCounts> tests = {};
   std::vector<std::string> tasks = {};
+  ExampleCounts examples = {};  // of a review
 };
 
 struct Location {

@@ -32,7 +32,8 @@ Value proven_evidence(const std::string& json) {
   Value evidence = parsed_or_null(json);
   if (const Value* review = evidence.find("review")) {
     Value figures;
-    for (const char* key : {"state", "agent_type", "rounds", "probes", "unread_count"}) {
+    for (const char* key :
+         {"state", "agent_type", "rounds", "probes", "examples", "claims", "unread_count"}) {
       if (const Value* member = review->find(key)) figures.set(key, *member);
     }
     evidence.set("review", std::move(figures));

@@ -107,7 +107,9 @@ std::string verdict_text(const verdict::Verdict& verdict, const LineLinks& links
       is_whole = false;
     }
     used += details.size();
-    (verdict.findings[i].severity == verdict::Severity::kNote ? notes : out) += titles[i] + details;
+    const verdict::Finding& finding = verdict.findings[i];
+    (finding.severity == verdict::Severity::kNote && finding.kind != "open_point" ? notes : out) +=
+        titles[i] + details;
   }
   out += folded_text("Notes", notes);
   if (!is_whole) out += "The run has more about its findings.\n\n";

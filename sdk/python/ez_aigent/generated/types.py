@@ -3688,6 +3688,11 @@ VerdictFinding = TypedDict("VerdictFinding", {
     "tests": "list[str]",
     "text": "str",
 })
+VerdictStep_Examples = TypedDict("VerdictStep_Examples", {
+    "failed": NotRequired["int"],
+    "held": NotRequired["int"],
+    "withdrawn": NotRequired["int"],
+})
 VerdictStep_Tests_1 = TypedDict("VerdictStep_Tests_1", {
     "failed": NotRequired["int"],
     "passed": NotRequired["int"],
@@ -3696,6 +3701,7 @@ VerdictStep_Tests_1 = TypedDict("VerdictStep_Tests_1", {
 VerdictStep = TypedDict("VerdictStep", {
     "command": "str | None",
     "commit": "str | None",
+    "examples": NotRequired["VerdictStep_Examples"],
     "kind": "str",
     "reason": "str | None",
     "result": "Literal['passed', 'failed', 'not_tried']",

@@ -4721,6 +4721,12 @@ export type VerdictStep = {
   command: string | null;
   /** On which it last ran. */
   commit: string | null;
+  /** Of a review whose reviewer wrote examples. */
+  examples?: {
+    failed?: number;
+    held?: number;
+    withdrawn?: number;
+  };
   /** check, requirements, red_before, format, lint, hooks, types, build or review. */
   kind: string;
   /** Why it was not tried, or why its pass does not make the work checked. */

@@ -1,5 +1,7 @@
 #include "checks/probes/probe_prompts.h"
 
+#include <algorithm>
+
 #include "base/shortened.h"
 #include "base/value_members.h"
 #include "checks/plan/request.h"
@@ -12,6 +14,9 @@
 
 namespace ez::agents::checks {
 namespace {
+
+constexpr std::size_t kMaxTriedOutput = 8 * 1024;
+constexpr std::size_t kMaxShownExampleOutput = 1'200;
 
 // What all reviews of a goal share comes first, where providers cache it.
 std::string goal_sections(const Workplace& place) {
@@ -31,7 +36,7 @@ std::string goal_sections(const Workplace& place) {
   };
   return quoted("The goal; other tasks build what the request below leaves out", description,
                 orchestration::kMaxRequestBytes) +
-         "\n\n## Your task\n\nReview this part of it.\n" +
+         "\n\n## Your task\n\nReview this part of it. What its tests already show needs no example.\n" +
          quoted("The request", own, orchestration::kMaxRequestHistoryBytes);
 }
 
@@ -55,6 +60,38 @@ const char* title_of_part(const SearchBrief& brief) {
 std::string request_section(const Workplace& place) {
   return quoted_section("The request", shortened(place.job().secrets.masked(request_of(place.item())),
                                                  orchestration::kMaxRequestHistoryBytes));
+}
+
+std::string probe_report(const ProbeTrial& trial) {
+  const bool differs = trial.outcome == ProbeOutcome::kPasses && trial.before.status >= 0 &&
+                       trial.before.output != trial.after.output;
+  return "Probe " + std::to_string(trial.number) + ", " + explanation_of(trial.outcome) +
+         (differs ? ", but its two outputs differ\n" : "\n") + trial.outputs(kMaxTriedOutput);
+}
+
+std::string examples_report(const std::vector<ProbeTrial>& examples) {
+  const auto held =
+      static_cast<std::size_t>(std::ranges::count(examples, ProbeOutcome::kPasses, &ProbeTrial::outcome));
+  std::string out =
+      "Examples that hold: " + std::to_string(held) + " of " + std::to_string(examples.size()) + "\n";
+  const ProbeTrial* last = nullptr;
+  for (const ProbeTrial& one : examples) {
+    if (one.outcome == ProbeOutcome::kPasses) continue;
+    out += "Example " + std::to_string(one.number) +
+           (!one.fails()             ? " did not run"
+            : one.before.status == 0 ? " fails, and passed before the change"
+                                     : " fails") +
+           ": " + one.title() + "\n";
+    const std::string printed =
+        one.after.output.empty() ? "status " + std::to_string(one.after.status)
+        : last != nullptr && last->after.output == one.after.output
+            ? "(the same output)"
+            : shortened(one.after.output, std::clamp(kMaxTriedOutput / (examples.size() - held),
+                                                     kMaxShownExampleOutput / 4, kMaxShownExampleOutput));
+    for (const std::string_view line : lines_of(printed)) out.append("> ").append(line) += '\n';
+    last = &one;
+  }
+  return out;
 }
 
 std::string search_prompt(const Workplace& place, const SearchBrief& brief) {

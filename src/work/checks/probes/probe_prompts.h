@@ -2,6 +2,7 @@
 // cache them.
 #pragma once
 
+#include "checks/probes/probe_trials.h"
 #include "checks/probes/review_parts.h"
 #include "workplace/workplace.h"
 
@@ -19,5 +20,8 @@ struct SearchBrief {
 
 [[nodiscard]] std::string search_prompt(const Workplace& place, const SearchBrief& brief);
 [[nodiscard]] std::string request_section(const Workplace& place);
+// What /ez/probe prints.
+[[nodiscard]] std::string probe_report(const ProbeTrial& trial);
+[[nodiscard]] std::string examples_report(const std::vector<ProbeTrial>& examples);
 
 }  // namespace ez::agents::checks

@@ -27,7 +27,6 @@ namespace {
 
 constexpr std::size_t kMaxDisputeBytes = 1'000;
 constexpr std::size_t kMaxFindingsText = 8 * 1024;
-constexpr std::size_t kMaxTriedOutput = 8 * 1024;
 constexpr std::string_view kProbeHeader = "#!/bin/bash\nset -eo pipefail\n";
 constexpr std::string_view kDisputeSchema = R"({
   "type": "object", "properties": {"withdrawn": {"type": "array", "items": {"type": "integer"}}}})";
@@ -39,15 +38,17 @@ std::string runnable_probe(const ReproducedProbe& finding) {
   return std::string(kProbeHeader) + finding.trial.script;
 }
 
+Result<std::string> review_artifact(const Job& job, const std::string& sha256, std::size_t max_bytes) {
+  if (sha256.empty()) return std::string();
+  const TemporaryFolder folder("probes");
+  if (folder.path().empty()) return Error(Code::IoFailed, "there is no temporary folder");
+  EZ_TRY(job.artifacts.fetch(sha256, folder.path() + "/text"));
+  return read_file(folder.path() + "/text", max_bytes);
+}
+
 // Of a probe in evidence, which may have cut it. One that is lost fails, so that a person decides.
 std::string whole_probe_script(const Job& job, const verdict::Probe& probe) {
-  const TemporaryFolder folder("probes");
-  const auto stored = [&]() -> Result<std::string> {
-    if (folder.path().empty() || probe.sha256.empty()) return std::string();
-    EZ_TRY(job.artifacts.fetch(probe.sha256, folder.path() + "/script"));
-    EZ_ASSIGN(const auto file, open_beneath(folder.path(), "script"));
-    return read_all(file.get(), 2 * kMaxProbeBytes);
-  }();
+  const Result<std::string> stored = review_artifact(job, probe.sha256, 2 * kMaxProbeBytes);
   if (stored.ok() && stored->starts_with(kProbeHeader))
     return std::string(strip(std::string_view(*stored).substr(kProbeHeader.size())));
   const std::string_view shown = probe.script;
@@ -74,12 +75,18 @@ ProbeReview::ProbeReview(Workplace& place, Reviewer reviewer, const orchestratio
       paths_(paths),
       shares_(shares),
       agent_(rules.agents.empty() ? reviewer_.own_type : rules.agents.front()) {
+  const Result<std::string> kept =
+      review_artifact(place.job(), std::string(place.item().conversation.string_or("review_record", "")),
+                      kMaxRememberedBytes);
+  has_lost_examples_ = !kept.ok();
+  if (kept.ok()) earlier_ = remembered_in(parsed_or_null(*kept));
   for (const Value& finding : list_at(place.item().conversation, "open_probes"))
     earlier_.findings.push_back(verdict::read_finding(finding));
   const std::string_view fixed = place.item().inputs.string_or(orchestration::kFixedFinding, "");
-  if (!earlier_.findings.empty() || !place.item().is<protocol::ChangeTask>()) return;
+  if (!list_at(place.item().conversation, "open_probes").empty() || !place.item().is<protocol::ChangeTask>())
+    return;
   if (auto review = review_with_finding(*place.workspace().git(), fixed))
-    earlier_.findings = std::move(review->findings);
+    std::ranges::move(review->findings, std::back_inserter(earlier_.findings));
 }
 
 void ProbeReview::go_on_from(RememberedReview earlier, std::vector<Finding> dismissed) {
@@ -90,9 +97,29 @@ void ProbeReview::go_on_from(RememberedReview earlier, std::vector<Finding> dism
 RememberedReview::Reading ProbeReview::reading() const {
   if (!record || !record->answered || !record->reason.empty()) return {};
   const auto answers = flag_answers_.find(last_flags_);
-  return {
-      probed_,         reviewer_name(),         request_of(place_.item()),
-      record->summary, sha256_hex(last_flags_), answers == flag_answers_.end() ? Value() : answers->second};
+  return {record->commit,          reviewer_name(),
+          searched_request_,       record->summary,
+          sha256_hex(last_flags_), answers == flag_answers_.end() ? Value() : answers->second,
+          record->open_points};
+}
+
+std::string ProbeReview::request_as_read() const {
+  const std::string request = request_of(place_.item());
+  return place_.item().is<protocol::ReviewTask>() ? request : sha256_hex(request);
+}
+
+RememberedReview ProbeReview::memory() const {
+  RememberedReview kept{"", base_, record->commit, false, record->notes, reading(), record->examples};
+  if (kept.read.commit.empty() && !earlier_.read.commit.empty()) {
+    kept.base = earlier_.base;
+    kept.read = earlier_.read;
+  }
+  // The server hands on the open ones, unless a person has accepted them.
+  for (const ReproducedProbe& one : record->findings) {
+    if (one.is_left() && !one.is_open())
+      kept.findings.emplace_back(one.claim).probe = one.probe(kMaxProbeBytes);
+  }
+  return kept;
 }
 
 std::string ProbeReview::reviewer_name() const { return agent_ + "/" + place_.item().agent_model; }
@@ -104,18 +131,26 @@ Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
   if (!record && flags.empty() && !has_probes && !changes_behaviour(*place_.workspace().git(), changes))
     return {};
   const bool outdated = is_outdated(changes);
-  if (outdated) record->reason = "its code was changed after the review";
+  if (outdated) {
+    earlier_ = memory();
+    record->reason = "its code was changed after the review";
+  }
   if (!record || (outdated && calls_ < rules_.rounds)) {
+    base_ = changes.base();
     begin_record(changes, judged.work);
-    probed_ = changes.work();
+    record->commit = changes.work();
     has_news_ = true;
-    trials_.emplace(place_, paths_, changes.base(), probed_, judged.work.process.duration);
+    trials_.emplace(place_, paths_, changes.base(), record->commit, judged.work.process.duration);
     load_progress(changes);
     for (const Finding& finding : earlier_.findings) {
-      if (finding.probe && record->findings.size() < kMaxHandedInProbes) run_earlier(finding, changes.base());
+      if (finding.probe) run_earlier(finding, changes.base());
     }
     if (const Status searched = search(changes, judged); !searched.ok())
       record->reason = searched.error().message();
+    collect_examples();
+    take_failed_examples(*trials_);
+    if (has_lost_examples_)
+      record->add_note(flag_at("review_note", "the examples of the last review are lost, and did not run"));
     save_progress();
     if (!record->answered) place_.log().note("not reviewed: " + record->reason);
   } else {
@@ -132,7 +167,9 @@ Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
   for (const ReproducedProbe& finding : record->findings) {
     if (!finding.is_left()) continue;
     if (finding.is_open()) judged.flags.push_back(finding.claim);
-    details += finding.text(kMaxFindingsText / record->findings.size());
+    details += details.size() < kMaxFindingsText
+                   ? finding.text(kMaxFindingsText / std::min(record->findings.size(), kMaxHandedInProbes))
+                   : quoted_section("Probe " + std::to_string(finding.trial.number), finding.claim.text);
   }
   if (!details.empty()) judged.details.insert(0, std::string(strip(details)) + "\n\n");
   return {};
@@ -145,6 +182,7 @@ void ProbeReview::renew_rounds() {
 }
 
 void ProbeReview::begin_record(const WorkChanges& changes, const CheckRun& check) {
+  if (record) record->examples.clear();  // the next search runs them, and may find some outdated
   if (record && !record->findings.empty()) run_again(changes, check);
   ReviewRecord last = record.value_or(ReviewRecord());
   record.emplace().cost_microusd = last.cost_microusd;
@@ -153,6 +191,10 @@ void ProbeReview::begin_record(const WorkChanges& changes, const CheckRun& check
     finding.trial.number = kFirstEarlierProbe + record->handed_in++;
     record->findings.push_back(std::move(finding));
   }
+  record->refused = std::move(last.refused);
+  record->handed_in += std::ssize(record->refused);
+  withdrawn_.clear();
+  searched_request_ = request_as_read();
   has_new_request_ = false;
 }
 
@@ -162,16 +204,24 @@ void ProbeReview::run_earlier(const Finding& finding, const std::string& base) {
   again.claim.key = finding.key;
   ProbeTrial& trial = again.trial;
   trial.script = whole_probe_script(place_.job(), *finding.probe);
-  if (record->has_script(trial.script)) return;
+  if (record->with_script(trial.script) != nullptr) return;
   trial.before = {static_cast<int>(finding.probe->before.status), finding.probe->before.output};
   trial.after = {static_cast<int>(finding.probe->after.status), finding.probe->after.output};
-  const bool has_moved = !earlier_.base.empty() && earlier_.base != base;
-  if (!again.is_confirmed()) {
+  const bool has_moved =
+      place_.item().is<protocol::ReviewTask>() && !earlier_.base.empty() && earlier_.base != base;
+  if (again.is_refused()) {
+    again.claim.severity = finding.severity;
+    again.dispute = finding.probe->dispute;
+    // The author gets another chance at a real failure that it has neither fixed nor disputed.
+    again.is_told = finding.severity == verdict::Severity::kNote || !again.dispute.empty();
+    trial.after = trials_->repeat(trial.script, record->commit);
+    if (trial.after.status == 0 || has_moved) return;
+  } else if (!again.is_confirmed()) {
     trial = trials_->attempt(trial.script, place_.cancel());
-    if (trial.outcome != ProbeOutcome::kRegression && trial.outcome != ProbeOutcome::kUntried) return;
-    again.claim.kind = "probe_regression";
-    if (trial.outcome == ProbeOutcome::kUntried) again.claim = as_unconfirmed(std::move(again.claim));
-  } else if (const ProbeRun ran = trials_->repeat(trial.script, probed_); ran.status == 0) {
+    again.is_asked = is_asked_for(trial, "");
+    weigh(again, *trials_);
+    if (trial.outcome == ProbeOutcome::kPasses) return;
+  } else if (const ProbeRun ran = trials_->repeat(trial.script, record->commit); ran.status == 0) {
     place_.log().note("an earlier probe passes now: " + finding.text);
     if (!place_.item().is<protocol::ReviewTask>()) return;
     again.fixed = true;
@@ -190,7 +240,7 @@ void ProbeReview::run_earlier(const Finding& finding, const std::string& base) {
 bool ProbeReview::is_outdated(const WorkChanges& changes) const {
   if (!record) return false;
   if (!has_new_request_ && (!record->answered || !record->findings.empty() || has_told_notes_)) return false;
-  const auto since = WorkChanges::read(*place_.workspace().git(), paths_, probed_, changes.work());
+  const auto since = WorkChanges::read(*place_.workspace().git(), paths_, record->commit, changes.work());
   return since.ok() && changes_behaviour(*place_.workspace().git(), *since);
 }
 
@@ -202,11 +252,12 @@ Result<ReviewerAnswer> ProbeReview::ask(const WorkChanges& changes, const std::s
                                         std::string_view schema, const std::string& flags,
                                         const std::string& subject) {
   const auto try_probe = [this](const std::string& script, const Cancellation& cancel) {
-    const ProbeTrial trial = trials_->attempt(script, cancel);
+    const Result<ExampleScript> split = split_examples(script);
+    if (!split.ok()) return "Not tried: " + split.error().message();
+    std::string report = split->examples.empty() ? probe_report(trials_->attempt(script, cancel))
+                                                 : examples_report(trials_->attempt(*split, cancel));
     save_progress();
-    const bool differs = trial.outcome == ProbeOutcome::kPasses && trial.before.output != trial.after.output;
-    return "Probe " + std::to_string(trial.number) + ", " + std::string(explanation_of(trial.outcome)) +
-           (differs ? ", but its two outputs differ\n" : "\n") + trial.outputs(kMaxTriedOutput);
+    return report;
   };
   ReviewerCall call{item_without_secrets(place_.job()), changes.base(), changes.work(), try_probe, subject};
   protocol::WorkItem& item = call.item;
@@ -234,7 +285,9 @@ Result<ReviewerAnswer> ProbeReview::ask(const WorkChanges& changes, const std::s
 }
 
 bool ProbeReview::hand_to_author() {
-  const auto is_unanswered = [](const ReproducedProbe& one) { return one.is_left() && one.dispute.empty(); };
+  const auto is_unanswered = [](const ReproducedProbe& one) {
+    return one.is_left() && one.dispute.empty() && (one.is_open() || !one.is_told);
+  };
   if (!record || !std::exchange(has_news_, false) || hand_overs_ >= rules_.rounds ||
       place_.item().prompt.empty() || std::ranges::none_of(record->findings, is_unanswered))
     return false;
@@ -244,6 +297,7 @@ bool ProbeReview::hand_to_author() {
     if (!write_file(folder + "/" + finding.name() + ".sh", runnable_probe(finding) + "\n").ok()) return false;
     ::unlink((place_.ez_dir() + "/out/" + dispute_name(finding)).c_str());  // of an earlier attempt
   }
+  for (ReproducedProbe& finding : record->findings) finding.is_told = finding.is_told || finding.is_left();
   ++hand_overs_;
   if (!std::exchange(shows_probes_, true)) place_.show({folder, "/ez/review", false});
   record->rounds = std::max<std::int64_t>(record->rounds, hand_overs_);
@@ -269,23 +323,45 @@ std::string ProbeReview::notes_for_author() {
 
 void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
   const auto since =
-      diff_trees(*place_.workspace().git(), std::exchange(probed_, changes.work()), changes.work());
+      diff_trees(*place_.workspace().git(), std::exchange(record->commit, changes.work()), changes.work());
   if (since.ok() && since->empty()) return;
   has_news_ = true;
   constexpr std::string_view kAnswered = " (Its author has read this, and changed the code since.)";
   for (Finding& note : record->notes) {
     if (has_told_notes_ && !note.text.ends_with(kAnswered)) note.text += kAnswered;
   }
+  ProbeTrials later(place_, paths_, changes.base(), record->commit, check.process.duration);
+  later.run_examples(record->examples, place_.cancel());
+  bool has_fixed_claim = false;
   for (ReproducedProbe& finding : record->findings) {
-    if (finding.withdrawn) continue;
-    const ProbeRun ran = trials_->repeat(finding.trial.script, probed_);
+    // That a flaky one passes says nothing.
+    if (finding.withdrawn || finding.trial.outcome == ProbeOutcome::kUnstable) continue;
+    const auto example = std::ranges::find(record->examples, finding.trial.script, &ProbeTrial::script);
+    const bool is_example = example != record->examples.end();
+    const ProbeRun ran = is_example && example->after.status == 0 && !finding.is_open()
+                             ? example->after
+                             : later.repeat(finding.trial.script, record->commit);
+    if (is_example) example->after = ran;
+    if (!is_example && ran.status == 0) record->examples.emplace_back(finding.trial).after = ran;
+    has_fixed_claim = has_fixed_claim || (ran.status == 0 && !finding.fixed && !finding.is_bare_example());
     finding.fixed = ran.status == 0;
     if (!finding.fixed) finding.trial.after = ran;
     place_.log().note("probe " + std::to_string(finding.trial.number) +
                       (finding.fixed ? " passes now" : " still fails"));
   }
-  std::erase_if(record->findings,
-                [](const ReproducedProbe& one) { return one.fixed && !one.is_confirmed(); });
+  for (ReproducedProbe& finding : std::exchange(record->findings, {})) {
+    if (finding.fixed && !finding.trial.fails()) {
+      finding.fixed = false;
+      record->refuse(std::move(finding), "ez never saw it fail, and it passes now");
+    } else if (finding.fixed && finding.is_bare_example() && has_fixed_claim) {
+      --record->handed_in;  // one bug has failed several examples
+    } else {
+      if (finding.is_left() && finding.trial.outcome == ProbeOutcome::kFails && !record->stopped_by)
+        weigh(finding, later);
+      record->findings.push_back(std::move(finding));
+    }
+  }
+  take_failed_examples(later);
   if (std::ranges::none_of(record->findings, &ReproducedProbe::fixed)) return;
   const Result<bool> noticed = tests_notice_fix(changes, check);
   record->fix_is_tested = noticed.ok() ? std::optional(*noticed) : std::nullopt;
@@ -305,9 +381,9 @@ Result<bool> ProbeReview::tests_notice_fix(const WorkChanges& changes, const Che
 void ProbeReview::ask_again(const WorkChanges& changes, const std::string& flags) {
   std::string disputes;
   for (ReproducedProbe& finding : record->findings) {
-    if (hand_overs_ == 0 || !finding.is_open() || !finding.dispute.empty()) continue;
+    if (hand_overs_ == 0 || !finding.is_left() || !finding.dispute.empty()) continue;
     finding.dispute = dispute_in(place_, finding);
-    if (!finding.dispute.empty()) disputes += finding.text(kMaxFindingsText / 2);
+    if (finding.is_open() && !finding.dispute.empty()) disputes += finding.text(kMaxFindingsText / 2);
   }
   if ((disputes.empty() && flags.empty()) || calls_ >= rules_.rounds) return;
   record->rounds = std::max<std::int64_t>(record->rounds, ++calls_);
@@ -318,13 +394,17 @@ void ProbeReview::ask_again(const WorkChanges& changes, const std::string& flags
   take_flag_answers(flags, answer->result.output);
   for (ReproducedProbe& finding : record->findings) {
     if (!finding.dispute.empty() &&
-        std::ranges::count(list_at(answer->result.output, "withdrawn"), Value(finding.trial.number)) > 0)
+        std::ranges::count(list_at(answer->result.output, "withdrawn"), Value(finding.trial.number)) > 0) {
       finding.withdrawn = true;
+      record->drop_example(finding.trial.script);
+      if (!finding.trial.name.empty()) ++record->withdrawn_examples;
+    }
   }
 }
 
 std::optional<Remark> ProbeReview::finish() {
-  store_probes();
+  if (const Status kept = record ? store_record() : Status(); !kept.ok())
+    place_.log().note("the probes were not kept: " + kept.error().message());
   if (record && record->stopped_by && is_of_job(place_.item())) {
     const std::string more(record->stopped_by == Code::BudgetExceeded ? orchestration::kMoreBudgetOption
                                                                       : "");
@@ -336,26 +416,27 @@ std::optional<Remark> ProbeReview::finish() {
   return std::nullopt;
 }
 
-void ProbeReview::store_probes() {
-  if (!record || record->findings.empty()) return;
+Status ProbeReview::store_record() {
   const TemporaryFolder folder("probes");
-  if (folder.path().empty()) return;
-  const std::string path = folder.path() + "/text";
+  if (folder.path().empty()) return Error(Code::IoFailed, "there is no temporary folder");
+  const auto store = [&](const std::string& name, const std::string& text) -> Result<std::string> {
+    const std::string path = folder.path() + "/text";
+    EZ_TRY(write_file(path, text + "\n"));
+    EZ_ASSIGN(const auto stored, store_artifact("review/" + name, path, place_.job().artifacts));
+    // Before the reviewer's own files, which may be too many.
+    shares_.artifacts.insert(shares_.artifacts.begin(), stored);
+    return stored.sha256;
+  };
   for (ReproducedProbe& finding : record->findings) {
-    const ProbeTrial& trial = finding.trial;
-    for (const auto& [suffix, text] : {std::pair(".sh", runnable_probe(finding)),
-                                       {".before.txt", trial.before.output},
-                                       {".after.txt", trial.after.output}}) {
-      const Status written = write_file(path, text + "\n");
-      const auto stored =
-          written.ok() ? store_artifact("review/" + finding.name() + suffix, path, place_.job().artifacts)
-                       : written.error();
-      if (!stored.ok()) return place_.log().note("the probes were not kept: " + stored.error().message());
-      if (stored->name.ends_with(".sh")) finding.sha256 = stored->sha256;
-      // Before the reviewer's own files, which may be too many.
-      shares_.artifacts.insert(shares_.artifacts.begin(), *stored);
-    }
+    EZ_ASSIGN(finding.sha256, store(finding.name() + ".sh", runnable_probe(finding)));
+    EZ_TRY(store(finding.name() + ".before.txt", finding.trial.before.output));
+    EZ_TRY(store(finding.name() + ".after.txt", finding.trial.after.output));
   }
+  if (!record->answered && record->findings.empty() && record->examples.empty()) return {};
+  Value whole = remembered_value(memory());
+  whole.set("claims", record->claims());
+  EZ_ASSIGN(record->sha256, store("record.json", to_json(whole)));
+  return {};
 }
 
 }  // namespace ez::agents::checks

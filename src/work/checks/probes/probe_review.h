@@ -1,5 +1,6 @@
 // The review of one attempt by probes (docs/workflows/reviews.md). The reviewer searches once. After that ez
-// runs the probes itself, and asks again only about disputes and changes that no finding has caused.
+// runs the examples and probes itself, and asks again only about disputes and changes that no finding has
+// caused.
 //
 // Threads: of the Workplace.
 #pragma once
@@ -45,8 +46,9 @@ class ProbeReview {
   std::optional<ReviewRecord> record;
 
  private:
-  static constexpr std::size_t kMaxHandedInProbes = 8;     // of one answer; also the findings of a review
-  static constexpr std::int64_t kFirstEarlierProbe = 101;  // above the numbers that a reviewer's trials get
+  static constexpr std::size_t kMaxHandedInProbes =
+      8;  // untried ones of one answer; also examples that are open at once
+  static constexpr std::int64_t kFirstEarlierProbe = 1'001;  // above the numbers that a reviewer's trials get
 
   // A finding that an earlier attempt or review has left open stays one while its probe fails.
   void run_earlier(const Finding& finding, const std::string& base);
@@ -60,14 +62,27 @@ class ProbeReview {
   [[nodiscard]] bool is_outdated(const WorkChanges& changes) const;
   [[nodiscard]] Status search(const WorkChanges& changes, const JudgedWork& judged);
   [[nodiscard]] Status search_part(const WorkChanges& changes, std::size_t part, const std::string& prompt);
-  void take_findings(const Value& answer, const std::string& commit);
+  void take_answer(const Value& answer, const std::string& commit);
+  void take_claim(ReproducedProbe found);
+  [[nodiscard]] bool is_asked_for(const ProbeTrial& trial, std::string_view quote) const;
+  // Decides whether it would stop a person.
+  void weigh(ReproducedProbe& finding, ProbeTrials& trials);
+  void collect_examples();
+  // Those that no finding is about yet.
+  void take_failed_examples(ProbeTrials& trials);
+  // For the reviewer: the examples and open points that exist already.
+  [[nodiscard]] std::string earlier_sections(bool with_open_points) const;
+  // What a later search of the same job goes on from.
+  [[nodiscard]] RememberedReview memory() const;
+  // That of an author is a hash, since it is stored with the run and may have secrets.
+  [[nodiscard]] std::string request_as_read() const;
   // For a reviewer that lacks the stopped one's conversation.
   [[nodiscard]] std::string unjudged_probes() const;
   // Of a reviewer that could not say what its probes show.
   void take_unclaimed_probes();
   void load_progress(const WorkChanges& changes);
   void save_progress();
-  void store_probes();
+  [[nodiscard]] Status store_record();
   void run_again(const WorkChanges& changes, const CheckRun& check);
   [[nodiscard]] Result<bool> tests_notice_fix(const WorkChanges& changes, const CheckRun& check) const;
   void ask_again(const WorkChanges& changes, const std::string& flags);
@@ -87,8 +102,11 @@ class ProbeReview {
   std::string last_flags_;  // their section of the prompt
   std::optional<ProbeTrials> trials_;
   SearchProgress progress_;
-  std::string probed_;                         // the commit that the findings are about
-  bool has_news_ = false;                      // the author has not heard of the probes on that commit
+  std::set<std::int64_t> withdrawn_;  // numbers of examples, by the answers of the search
+  std::string searched_request_;
+  std::string base_;
+  bool has_lost_examples_ = false;
+  bool has_news_ = false;  // the author has not heard of the probes on the record's commit
   std::map<std::string, Value> flag_answers_;  // by the flags' section of the prompt
   std::uint32_t calls_ = 0;                    // the parts of the search count as one
   std::uint32_t hand_overs_ = 0;

@@ -5,19 +5,22 @@
 #include "base/display_text.h"
 #include "base/json.h"
 #include "base/sha256.h"
+#include "base/shortened.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "checks/plan/request.h"
 #include "checks/probes/probe_prompts.h"
 #include "checks/probes/probe_review.h"
 #include "checks/reading/check_text.h"
 #include "git/workspace/changes.h"
+#include "git/workspace/three_way.h"
 #include "verdict/review.h"
 #include "workplace/job/task_kinds.h"
 
 namespace ez::agents::checks {
 namespace {
 
-constexpr std::size_t kMaxClaimLength = 300;
+constexpr std::size_t kMaxEarlierOutput = 300;
 constexpr std::string_view kUnclaimed = "a probe fails; the reviewer was stopped before it said why";
 
 // Without bounds: an answer that is too long is cut, which costs no further turn.
@@ -30,25 +33,14 @@ constexpr std::string_view kSearchSchema = R"({
       "properties": {"file": {"type": "string"}, "line": {"type": "integer"}, "claim": {"type": "string"},
                      "number": {"type": "integer"}, "script": {"type": "string"},
                      "quote": {"type": "string"}}}},
+    "withdrawn": {"type": "array", "items": {"type": "integer"}},
+    "open_points": {"type": "array", "items": {
+      "type": "object", "required": ["question", "chosen"],
+      "properties": {"question": {"type": "string"}, "chosen": {"type": "string"}}}},
     "notes": {"type": "array", "items": {
       "type": "object", "required": ["text"],
       "properties": {"file": {"type": "string"}, "line": {"type": "integer"},
                      "text": {"type": "string"}}}}}})";
-
-// It has a place only in a file that the work has.
-Finding placed_finding(const char* kind, std::string_view text, const Value& said, const Git& git,
-                       const std::string& commit) {
-  Finding finding = flag_at(kind, clipped(printable(text), kMaxClaimLength));
-  std::string file = printable(said.string_or("file", ""));
-  for (const std::string_view root : {"/workspace/", "./"}) {
-    if (file.starts_with(root)) file.erase(0, root.size());
-  }
-  if (!protocol::is_safe_path(file) || !git.text({"cat-file", "-e", commit + ":" + file}).ok())
-    return finding;
-  const auto line = std::clamp<std::int64_t>(said.int_or("line", 0), 0, INT32_MAX);
-  finding.locations = {{file, line, line}};
-  return finding;
-}
 
 std::string result_of_checks(const JudgedWork& judged) {
   if (judged.failure) return printable(judged.failure->message());
@@ -59,6 +51,14 @@ std::string result_of_checks(const JudgedWork& judged) {
 Result<std::int64_t> changed_line_count(const Git& git, const WorkChanges& changes) {
   EZ_ASSIGN(const Changes all, read_changes(git, changes.base(), changes.work()));
   return all.added + all.removed;
+}
+
+// What was read, on another base. What conflicts there counts as not read.
+Result<std::string> read_work_on(const Git& git, const RememberedReview& earlier, const std::string& base) {
+  if (earlier.base == base) return earlier.read.commit;
+  EZ_ASSIGN(const MergeProblem merged, merge_three_way(git, {earlier.base, base, earlier.read.commit}));
+  EZ_ASSIGN(const std::string tree, tree_with_conflicts(git, merged.tree, merged.files, ConflictsAre::kOurs));
+  return write_scratch_commit(git, tree, {base}, "the reviewed work");
 }
 
 bool is_unjudged(const ProbeTrial& trial, const SearchProgress& progress) {
@@ -86,37 +86,46 @@ void ProbeReview::load_progress(const WorkChanges& changes) {
                                                         : item.conversation.string_or("job", ""));
   if (progress_.subject.empty() && reviewer_.store && !key.empty() && !agent_.empty()) {
     progress_ = read_progress(reviewer_.store->open(key));
-    if (progress_.subject != subject)
+    if (progress_.subject != subject) {
       std::ranges::copy(progress_.findings, std::back_inserter(earlier_.findings));
+      if (!progress_.examples.empty()) earlier_.examples = progress_.examples;
+    }
   }
   if (progress_.subject != subject) progress_ = {subject};
   trials_->restore(progress_.probes);
+  trials_->add_examples(earlier_.examples, place_.cancel());
 }
 
 void ProbeReview::save_progress() {
   if (!reviewer_.store) return;
   progress_.probes = trials_->tried();
+  progress_.examples = record->examples.empty() ? earlier_.examples : record->examples;
   progress_.findings.clear();
   for (const ReproducedProbe& found : record->findings) {
-    if (found.is_open()) progress_.findings.emplace_back(found.claim).probe = found.probe(kMaxProbeBytes);
+    if (found.is_left()) progress_.findings.emplace_back(found.claim).probe = found.probe(kMaxProbeBytes);
   }
   reviewer_.store->save(progress_value(progress_));
 }
 
 std::optional<WorkChanges> ProbeReview::news_since_last_review(const WorkChanges& changes) const {
   const RememberedReview::Reading& read = earlier_.read;
-  const std::string request = request_of(place_.item());
-  if (read.commit.empty() || earlier_.base != changes.base() || read.reviewer != reviewer_name() ||
-      !contains(request, read.request))
+  const std::string request = request_as_read();
+  // The request of a job only grows, and its examples vouch for the work on a newer base.
+  const bool is_review = place_.item().is<protocol::ReviewTask>();
+  if (read.commit.empty() || read.reviewer != reviewer_name() ||
+      (is_review && (earlier_.base != changes.base() || !contains(request, read.request))))
     return std::nullopt;
   const Git& git = *place_.workspace().git();
-  Result<WorkChanges> news = WorkChanges::read(git, paths_, read.commit, changes.work());
+  const Result<std::string> known = read_work_on(git, earlier_, changes.base());
+  if (!known.ok()) return std::nullopt;
+  Result<WorkChanges> news = WorkChanges::read(git, paths_, *known, changes.work());
   // Other words about the same code may ask for more.
-  if (!news.ok() || (news->files().empty() && request != read.request && !read.request.empty()))
+  if (!news.ok() || (is_review && news->files().empty() && request != read.request && !read.request.empty()))
     return std::nullopt;
   const Result<std::int64_t> new_lines = changed_line_count(git, *news),
                              all_lines = changed_line_count(git, changes);
-  if (!new_lines.ok() || !all_lines.ok() || *new_lines >= *all_lines) return std::nullopt;
+  if (!new_lines.ok() || !all_lines.ok() || (*new_lines >= *all_lines && changes_behaviour(git, *news)))
+    return std::nullopt;
   return std::move(*news);
 }
 
@@ -124,7 +133,7 @@ std::string ProbeReview::known_claims() const {
   std::string lines;
   const auto add = [&](const Finding& claim) { lines += claim.place().file + ": " + claim.text + "\n"; };
   for (const ReproducedProbe& finding : record->findings) {
-    if (finding.is_left() && !finding.claim.key.empty() && finding.claim.text != kUnclaimed)
+    if (finding.is_left() && !finding.claim.text.starts_with(kUnclaimed) && !finding.is_bare_example())
       add(finding.claim);
   }
   std::ranges::for_each(record->notes, add);
@@ -146,8 +155,12 @@ Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged)
   for (const Finding& finding : earlier_.findings) {
     if (news && finding.kind == "review_note") record->notes.push_back(finding);
   }
-  if (news && !changes_behaviour(git, *news) &&
-      (last_flags_.empty() || sha256_hex(last_flags_) == earlier_.read.flags_sha256)) {
+  // A follow-up may ask for a change of tests that was flagged before.
+  const bool has_same_flags =
+      sha256_hex(last_flags_) == earlier_.read.flags_sha256 &&
+      (place_.item().is<protocol::ReviewTask>() || request_as_read() == earlier_.read.request);
+  if (news && !changes_behaviour(git, *news) && (last_flags_.empty() || has_same_flags)) {
+    record->open_points = earlier_.read.open_points;
     place_.log().note("the code is as the reviewer last read it");
     record->answered = true;
     record->agent_type = agent_;
@@ -177,7 +190,8 @@ Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged)
                             news.has_value(),
                             known};
     if (status.ok()) {
-      status = search_part(changes, i, search_prompt(place_, brief) + unjudged_probes());
+      status = search_part(changes, i,
+                           search_prompt(place_, brief) + earlier_sections(i == 0) + unjudged_probes());
       continue;
     }
     for (const std::string& file : part.files) {
@@ -213,12 +227,13 @@ Status ProbeReview::search_part(const WorkChanges& changes, std::size_t part, co
   } else {
     // It has now judged the probes that it had tried before a stop.
     const std::size_t judged = std::erase_if(record->findings, [this](const ReproducedProbe& one) {
-      return one.claim.text == kUnclaimed &&
-             std::ranges::count(trials_->tried(), one.trial.script, &ProbeTrial::script) > 0;
+      const auto tried = std::ranges::find(trials_->tried(), one.trial.script, &ProbeTrial::script);
+      return (one.claim.text.starts_with(kUnclaimed) || one.is_bare_example()) && !one.fixed &&
+             tried != trials_->tried().end() && !tried->is_known;
     });
     record->handed_in -= static_cast<std::int64_t>(judged);
   }
-  take_findings(said, changes.work());
+  take_answer(said, changes.work());
   if (answer->hurried_by) {
     if (list_at(said, "probes").empty()) take_unclaimed_probes();
     return Error(answer->hurried_by->code(),
@@ -231,6 +246,26 @@ Status ProbeReview::search_part(const WorkChanges& changes, std::size_t part, co
   return {};
 }
 
+std::string ProbeReview::earlier_sections(bool with_open_points) const {
+  std::string names, failed;
+  for (const ProbeTrial& one : trials_->tried()) {
+    if (one.is_replaced || withdrawn_.contains(one.number)) continue;
+    if (one.outcome == ProbeOutcome::kPasses && !one.name.empty()) names += one.name + "\n";
+    if (one.outcome != ProbeOutcome::kFails || one.is_known || one.number <= progress_.answered_probes)
+      continue;
+    failed += "Example " + std::to_string(one.number) + ": " + one.title() + "\n" +
+              shortened(one.script.substr(one.setup().size()), kMaxEarlierOutput) +
+              "\nIt prints: " + shortened(one.after.output, kMaxEarlierOutput) + "\n\n";
+  }
+  return quoted_section("Earlier examples that hold; do not write them again",
+                        shortened(names, kMaxProbeBytes)) +
+         quoted_section(
+             "Earlier examples that fail now; withdraw or replace those that the request has outdated",
+             shortened(failed, kMaxExamplesBytes)) +
+         quoted_section("Earlier open points; repeat those that are still open",
+                        with_open_points ? join_texts(earlier_.read.open_points, "\n") : "");
+}
+
 std::string ProbeReview::unjudged_probes() const {
   std::string text;
   for (const ProbeTrial& trial : trials_->tried()) {
@@ -238,7 +273,7 @@ std::string ProbeReview::unjudged_probes() const {
       text += quoted_section("An earlier reviewer's probe " + std::to_string(trial.number) +
                                  " fails; hand it in if that is a fault",
                              trial.script) +
-              "\n" + trial.outputs(kMaxClaimLength);
+              "\n" + trial.outputs(kMaxEarlierOutput);
   }
   return text;
 }
@@ -247,54 +282,12 @@ void ProbeReview::take_unclaimed_probes() {
   for (const ProbeTrial& trial : trials_->tried()) {
     const bool is_regression = trial.outcome == ProbeOutcome::kRegression;
     if (!is_unjudged(trial, progress_) || record->findings.size() >= kMaxHandedInProbes ||
-        record->has_script(trial.script))
+        record->with_script(trial.script) != nullptr)
       continue;
     // One that fails on both trees needs the words of the request.
     const Finding claim = flag_at("probe_regression", std::string(kUnclaimed));
     record->findings.push_back({is_regression ? claim : as_unconfirmed(claim), trial});
     ++record->handed_in;
-  }
-}
-
-void ProbeReview::take_findings(const Value& answer, const std::string& commit) {
-  const Git& git = *place_.workspace().git();
-  const AskedWords request(place_.item(), AskedWords::Scope::kWithMaterial);
-  record->answered = true;
-  const std::string summary = clipped(printable(answer.string_or("summary", "")), 2 * kMaxClaimLength);
-  if (!contains(record->summary, summary)) record->summary += (record->summary.empty() ? "" : " ") + summary;
-  for (const Value& note : list_at(answer, "notes"))
-    record->add_note(placed_finding("review_note", note.string_or("text", ""), note, git, commit));
-  std::size_t taken = 0;
-  record->handed_in += std::ssize(list_at(answer, "probes"));
-  for (const Value& probe : list_at(answer, "probes")) {
-    std::string script(probe.string_or("script", ""));
-    const auto known = std::ranges::find(trials_->tried(), probe.int_or("number", 0), &ProbeTrial::number);
-    if (script.empty() && known != trials_->tried().end()) script = known->script;
-    const bool has_room = ++taken <= kMaxHandedInProbes && record->findings.size() < kMaxHandedInProbes;
-    ProbeTrial trial = has_room && !script.empty() ? trials_->attempt(script, place_.cancel()) : ProbeTrial();
-    const bool is_untried = trial.outcome == ProbeOutcome::kUntried,
-               is_unmet = trial.outcome == ProbeOutcome::kUnmet;
-    if (is_untried) record->cut_short("some probes were not tried");
-    if (is_untried ? trial.script.empty() || trial.script.size() > kMaxProbeBytes
-                   : !is_unmet && trial.outcome != ProbeOutcome::kRegression)
-      continue;
-    if (record->has_script(trial.script)) {
-      --record->handed_in;  // it was counted before
-      continue;
-    }
-    Finding claim = placed_finding(is_unmet ? "probe_unmet" : "probe_regression",
-                                   probe.string_or("claim", ""), probe, git, commit);
-    if (claim.text.empty()) claim.text = "a probe fails";
-    if (is_untried) {
-      if (trial.number == 0) trial.number = kFirstEarlierProbe + std::ssize(record->findings);
-      record->findings.push_back({as_unconfirmed(std::move(claim)), std::move(trial)});
-    } else if (!is_unmet || request.has(probe.string_or("quote", ""))) {
-      place_.log().note("finding: " + claim.text);
-      record->findings.push_back({std::move(claim), trial});
-    } else {
-      claim.kind = "review_note";
-      record->add_note(std::move(claim));
-    }
   }
 }
 

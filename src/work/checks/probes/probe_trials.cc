@@ -18,12 +18,12 @@ namespace {
 constexpr int kWrongResultStatus = 42;  // no interpreter or test runner ends with it by itself
 constexpr int kStoppedProbeStatus = 124;
 constexpr std::size_t kMaxTriedProbes = 100;
-constexpr std::size_t kMaxProbeOutput = 16 * 1024;
 constexpr std::chrono::milliseconds kLeastProbeLimit = std::chrono::minutes(1);
 constexpr std::chrono::milliseconds kMostProbeLimit = std::chrono::minutes(5);
 constexpr int kProbeLimitsInAll = 10;
 constexpr int kProbeLimitsInGoal = 4;  // for each of its tasks
 constexpr int kProbeRepetitions = 4;
+constexpr int kExampleRepetitions = 2;                    // it has run among the others too
 constexpr std::chrono::seconds kProbeRepetitionTime{10};  // after that, no further repetition begins
 
 std::string probe_run_text(std::string_view when, const ProbeRun& run, std::size_t max_bytes) {
@@ -34,26 +34,53 @@ std::string probe_run_text(std::string_view when, const ProbeRun& run, std::size
   return out + "\n";
 }
 
+// Digits are left out, since times and line numbers differ between runs that end alike.
+bool ends_alike(ProbeRun one, ProbeRun other) {
+  for (ProbeRun* ran : {&one, &other})
+    std::erase_if(ran->output, [](char c) { return c >= '0' && c <= '9'; });
+  return one.status == other.status && one.output == other.output;
+}
+
+// It fails on both trees. Is there a sign that this is no mistake of its own? The reviewer has seen an
+// example fail, and could have withdrawn it.
+bool may_show_crash(const ProbeTrial& trial) {
+  return !trial.name.empty() || trial.has_held ||
+         (trial.before.status > 0 && !ends_alike(trial.before, trial.after));
+}
+
 }  // namespace
 
-std::string_view explanation_of(ProbeOutcome outcome) {
+std::string_view refusal_of(ProbeOutcome outcome) {
   switch (outcome) {
     case ProbeOutcome::kPasses:
-      return "no finding: it passes after the change";
+      return "it passes after the change";
+    case ProbeOutcome::kBroken:
+      return "it fails in the same way without the change";
+    case ProbeOutcome::kUnstable:
+      return "it is flaky or too slow, or depends on comments in the source or on git";
+    case ProbeOutcome::kRunsNoCode:
+      return "it ends the same way when the project's code cannot be loaded";
+    case ProbeOutcome::kNotAsked:
+      return "it is no regression, and quotes no words of the request";
+    default:
+      return "";
+  }
+}
+
+std::string explanation_of(ProbeOutcome outcome) {
+  switch (outcome) {
     case ProbeOutcome::kRegression:
       return "reproduced: it passes before the change and fails after it";
     case ProbeOutcome::kUnmet:
-      return "reproduced: it fails on both trees, and counts only with a quote of the request";
-    case ProbeOutcome::kBroken:
-      return "no finding: it fails on both trees, and does not print a wrong result and exit with 42";
-    case ProbeOutcome::kUnstable:
-      return "no finding: it is flaky or too slow, or depends on comments in the source or on git";
-    case ProbeOutcome::kRunsNoCode:
-      return "no finding: it still exits with 0 or 42 when the project's code cannot be loaded";
+      return "reproduced: it fails on both trees; quote the request if that asks for it";
+    case ProbeOutcome::kFails:
+      return "it fails after the change";
     case ProbeOutcome::kUntried:
-      break;
+      return "not tried: its tree could not be prepared, or probes have reached a limit of size, number or "
+             "time";
+    default:
+      return "no finding: " + std::string(refusal_of(outcome));
   }
-  return "not tried: its tree could not be prepared, or probes have reached a limit of size, number or time";
 }
 
 std::string ProbeTrial::outputs(std::size_t max_bytes_each) const {
@@ -91,8 +118,8 @@ ProbeTrials::ProbeTrials(const Workplace& place, const ProtectedPaths& paths, st
     run_limit_ = std::min(run_limit_, of_checks);
 }
 
-Result<ProbeRun> ProbeTrials::run(const Job& job, const std::string& script,
-                                  const std::string& commit) const {
+Result<ProbeRun> ProbeTrials::run(const Job& job, const std::string& script, const std::string& commit,
+                                  std::size_t max_output) const {
   ProbeRun ran;
   VisitRequest tree{workspace_of(job.item, commit)};
   tree.quiet = true;
@@ -111,7 +138,7 @@ Result<ProbeRun> ProbeTrials::run(const Job& job, const std::string& script,
   if (job.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled during a probe");
   if (!visited.ok() && visited.error().code() != Code::EnvironmentFailed) return visited.error();
   if (!visited.ok()) ran.output = visited.error().message();
-  ran.output = shortened(job.secrets.masked(strip(plain_output(ran.output), "\n")), kMaxProbeOutput);
+  ran.output = shortened(job.secrets.masked(strip(plain_output(ran.output), "\n")), max_output);
   return ran;
 }
 
@@ -122,8 +149,9 @@ Result<bool> ProbeTrials::notices_broken_code(const Job& job, const ProbeTrial& 
   for (const bool all : {false, true}) {
     EZ_ASSIGN(const std::string commit, trees.broken(trial.script, all));
     EZ_ASSIGN(const ProbeRun ran, run(job, trial.script, commit));
-    // A probe that has never passed must also tell a crash from a wrong result: the crash may be its own.
-    if (ran.status != 0 && (passed || ran.status != kWrongResultStatus)) return true;
+    if (ran.status == 0) continue;
+    if (passed || ran.status != trial.after.status) return true;
+    if (may_show_crash(trial) && !ends_alike(ran, trial.after)) return true;
   }
   return false;
 }
@@ -136,7 +164,8 @@ Result<bool> ProbeTrials::is_stable(const Job& job, const ProbeTrial& trial) con
   EZ_ASSIGN(const std::string after, of_work.commented(passed ? "" : trial.script));
   EZ_ASSIGN(const std::string before, passed ? of_base.commented("") : Result<std::string>(after));
   const auto end = std::chrono::steady_clock::now() + kProbeRepetitionTime;
-  for (int i = 0; i < kProbeRepetitions && std::chrono::steady_clock::now() < end; ++i) {
+  const int repetitions = trial.name.empty() ? kProbeRepetitions : passed ? kExampleRepetitions : 1;
+  for (int i = 0; i < repetitions && std::chrono::steady_clock::now() < end; ++i) {
     EZ_ASSIGN(const ProbeRun first, run(job, trial.script, before));
     if (first.status != (passed ? 0 : trial.after.status)) return false;
     EZ_ASSIGN(const ProbeRun second, run(job, trial.script, after));
@@ -145,13 +174,15 @@ Result<bool> ProbeTrials::is_stable(const Job& job, const ProbeTrial& trial) con
   return true;
 }
 
-Result<ProbeOutcome> ProbeTrials::decide(const Job& job, ProbeTrial& trial) const {
+Result<ProbeOutcome> ProbeTrials::decide(const Job& job, ProbeTrial& trial, bool is_asked) const {
   EZ_ASSIGN(trial.before, run(job, trial.script, base_));
   EZ_ASSIGN(trial.after, run(job, trial.script, work_));
   if (trial.after.status < 0) return ProbeOutcome::kUntried;
   if (trial.after.status == 0) return ProbeOutcome::kPasses;
   const bool passed = trial.before.status == 0;
-  if (!passed && (trial.after.status != kWrongResultStatus || trial.after.output.empty()))
+  if (!passed && !is_asked && trial.before.status > 0) return ProbeOutcome::kNotAsked;
+  if (!passed && !may_show_crash(trial) &&
+      (trial.after.status != kWrongResultStatus || trial.after.output.empty()))
     return trial.before.status < 0 ? ProbeOutcome::kUntried : ProbeOutcome::kBroken;
   if (trial.after.status == kStoppedProbeStatus && trial.before.duration > run_limit_ / 4)
     return ProbeOutcome::kUnstable;
@@ -162,27 +193,50 @@ Result<ProbeOutcome> ProbeTrials::decide(const Job& job, ProbeTrial& trial) cons
   return passed ? ProbeOutcome::kRegression : ProbeOutcome::kUnmet;
 }
 
-ProbeTrial ProbeTrials::attempt(const std::string& script, const Cancellation& cancel) {
-  ProbeTrial trial;
-  trial.script = strip(script);
-  if (const auto known = std::ranges::find(tried_, trial.script, &ProbeTrial::script); known != tried_.end())
-    return *known;
+ProbeTrial* ProbeTrials::find(const std::string& script) {
+  const auto known = std::ranges::find(tried_, script, &ProbeTrial::script);
+  return known == tried_.end() ? nullptr : &*known;
+}
+
+void ProbeTrials::within_time(const Cancellation& cancel, const std::function<Status(const Job&)>& work) {
   if (const auto left = job_.time_left()) time_left_ = std::min(time_left_, *left / 2);
-  if (script.size() > kMaxProbeBytes || cancel.cancelled()) return trial;
-  is_exhausted_ = tried_.size() == kMaxTriedProbes || time_left_.count() <= 0;
-  if (is_exhausted_) return trial;
+  if (time_left_.count() <= 0) {
+    is_exhausted_ = true;
+    return;
+  }
   protocol::WorkItem item = item_;
   item.start_to_close_ms = time_left_.count();
   const Job job = job_.of(item, cancel).restarted();
-  const Result<ProbeOutcome> outcome = decide(job, trial);
+  const Status done = work(job);
   time_left_ = job.time_left().value_or(time_left_);
-  if (cancel.cancelled()) return trial;
-  if (outcome.ok()) trial.outcome = *outcome;
-  is_exhausted_ = !outcome.ok() && time_left_.count() <= 0;
+  if (done.ok() || cancel.cancelled()) return;
+  is_exhausted_ = is_exhausted_ || time_left_.count() <= 0;
+  job_.log.note("a probe was not finished: " + done.error().message());
+}
+
+void ProbeTrials::confirm(ProbeTrial& trial, bool is_asked, const Cancellation& cancel) {
+  trial.outcome = ProbeOutcome::kUntried;
+  within_time(cancel, [&](const Job& job) -> Status {
+    EZ_ASSIGN(trial.outcome, decide(job, trial, is_asked));
+    return {};
+  });
+  if (cancel.cancelled()) return;
+  job_.log.note("probe " + std::to_string(trial.number) + ", " + explanation_of(trial.outcome));
+}
+
+ProbeTrial ProbeTrials::attempt(const std::string& script, const Cancellation& cancel) {
+  ProbeTrial trial;
+  trial.script = strip(script);
+  if (const ProbeTrial* known = find(trial.script)) return *known;
+  if (script.size() > kMaxProbeBytes || cancel.cancelled()) return trial;
+  if (std::cmp_greater_equal(std::ranges::count(tried_, "", &ProbeTrial::name), kMaxTriedProbes) ||
+      time_left_.count() <= 0) {
+    is_exhausted_ = true;
+    return trial;
+  }
   trial.number = std::ssize(tried_) + 1;
-  job_.log.note("probe " + std::to_string(trial.number) + ", " + std::string(explanation_of(trial.outcome)) +
-                (outcome.ok() ? "" : " (" + outcome.error().message() + ")"));
-  return tried_.emplace_back(std::move(trial));
+  confirm(trial, true, cancel);
+  return cancel.cancelled() ? trial : tried_.emplace_back(std::move(trial));
 }
 
 ProbeRun ProbeTrials::repeat(const std::string& script, const std::string& commit) const {

@@ -5,33 +5,14 @@
 // Threads: one at a time.
 #pragma once
 
+#include <span>
+
+#include "checks/probes/example_script.h"
+#include "checks/probes/trial.h"
 #include "checks/reading/protected_paths.h"
 #include "workplace/workplace.h"
 
 namespace ez::agents::checks {
-
-inline constexpr std::size_t kMaxProbeBytes = 16 * 1024;
-
-struct ProbeRun {
-  int status = -1;  // 124: a limit has stopped it; -1: it was not started
-  std::string output;
-  std::chrono::milliseconds duration{0};
-};
-
-// Their numbers are stored (search_progress.h).
-enum class ProbeOutcome { kPasses, kRegression, kUnmet, kBroken, kUnstable, kRunsNoCode, kUntried };
-[[nodiscard]] std::string_view explanation_of(ProbeOutcome outcome);
-
-struct ProbeTrial {
-  std::int64_t number = 0;  // from 1; 0: it was refused
-  std::string script;
-  ProbeOutcome outcome = ProbeOutcome::kUntried;
-  ProbeRun before;
-  ProbeRun after;
-
-  // Both runs, for an agent.
-  [[nodiscard]] std::string outputs(std::size_t max_bytes_each) const;
-};
 
 // For commands that see the author's tree and environment, and none of the task's inputs or secrets.
 [[nodiscard]] protocol::WorkItem item_without_secrets(const Job& job);
@@ -44,6 +25,13 @@ class ProbeTrials {
 
   // A script that was tried before is not run again.
   [[nodiscard]] ProbeTrial attempt(const std::string& script, const Cancellation& cancel);
+  // Examples get no controls, and run on the base only if they fail.
+  [[nodiscard]] std::vector<ProbeTrial> attempt(const ExampleScript& script, const Cancellation& cancel);
+  // Runs those that were not tried yet, and gives them numbers.
+  void add_examples(const std::vector<ProbeTrial>& examples, const Cancellation& cancel);
+  void run_examples(std::span<ProbeTrial> examples, const Cancellation& cancel);
+  // Runs a failed example alone, and with the controls if it could stop a person.
+  void confirm(ProbeTrial& trial, bool is_asked, const Cancellation& cancel);
   // On a later state of the work. It passes only if it does so twice.
   [[nodiscard]] ProbeRun repeat(const std::string& script, const std::string& commit) const;
 
@@ -56,10 +44,17 @@ class ProbeTrials {
   [[nodiscard]] bool is_exhausted() const { return is_exhausted_; }
 
  private:
+  static constexpr std::size_t kMaxOutput = 16 * 1024;
+
+  [[nodiscard]] ProbeTrial* find(const std::string& script);
+  // Takes its time from that of all probes, and logs its failure.
+  void within_time(const Cancellation& cancel, const std::function<Status(const Job&)>& work);
+  [[nodiscard]] Status run_together(const Job& job, std::vector<ProbeTrial*> left, const std::string& commit,
+                                    ProbeRun ProbeTrial::*result) const;
   // Errors: the job's time or cancellation, and those of the place other than a failed setup.
-  [[nodiscard]] Result<ProbeRun> run(const Job& job, const std::string& script,
-                                     const std::string& commit) const;
-  [[nodiscard]] Result<ProbeOutcome> decide(const Job& job, ProbeTrial& trial) const;
+  [[nodiscard]] Result<ProbeRun> run(const Job& job, const std::string& script, const std::string& commit,
+                                     std::size_t max_output = kMaxOutput) const;
+  [[nodiscard]] Result<ProbeOutcome> decide(const Job& job, ProbeTrial& trial, bool is_asked) const;
   [[nodiscard]] Result<bool> notices_broken_code(const Job& job, const ProbeTrial& trial) const;
   [[nodiscard]] Result<bool> is_stable(const Job& job, const ProbeTrial& trial) const;
 

@@ -18,6 +18,29 @@ TEST(ControlTrees, OtherLinesBecomeCommentsOfTheLanguage) {
   EXPECT_EQ(with_comments("a.vue", "<p/>\n", "old\n"), "<p/>\n\n");
 }
 
+TEST(ExampleScript, IsSplitAtItsNames) {
+  const auto split = split_examples("make\n@example one\na\n\n@example: two \r\nb\n@examples\n");
+  ASSERT_TRUE(split.ok());
+  EXPECT_EQ(split->setup, "make\n");
+  ASSERT_EQ(split->examples.size(), 2U);
+  EXPECT_EQ(split->examples[1].name, "two");
+  EXPECT_EQ(split->examples[1].body, "b\n@examples");
+  EXPECT_FALSE(split_examples("@example one\n@example two\nb").ok());
+  EXPECT_FALSE(split_examples("@example\na").ok());
+  EXPECT_FALSE(split_examples(std::string(kMaxProbeBytes, 'x') + "\n@example one\na").ok());
+}
+
+TEST(ReviewRecord, ClaimsThatDoNotFitAreStillCounted) {
+  ReviewRecord record;
+  for (int i = 0; i < 50; ++i) record.refuse({flag_at("", "it fails"), {}}, "it passes");
+  record.answered = true;
+  const verdict::ReviewEvidence evidence = record.evidence(6'000);
+  EXPECT_EQ(evidence.claims.refused, 50);
+  EXPECT_EQ(evidence.findings.front().text, "it fails (not counted: it passes)");
+  EXPECT_EQ(evidence.findings.back().text, "30 more in the reviewer's transcript");
+  EXPECT_EQ(record.claims().as_list().size(), 50U);
+}
+
 TEST(ReviewRecord, OpenFindingsKeepTheirPlaceInEvidenceThatIsCut) {
   ReviewRecord record;
   record.answered = true;

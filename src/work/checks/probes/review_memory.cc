@@ -9,6 +9,8 @@
 #include "base/json.h"
 #include "base/sha256.h"
 #include "base/value_members.h"
+#include "checks/hunks/program_text.h"
+#include "checks/probes/search_progress.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/report_files.h"
 #include "git/workspace/object_cache.h"
@@ -20,7 +22,6 @@ namespace ez::agents::checks {
 namespace {
 
 constexpr std::size_t kMaxRememberedReviews = 100;
-constexpr std::size_t kMaxRememberedBytes = 2 << 20;  // of one
 constexpr std::size_t kMaxDismissals = 10'000;
 constexpr std::size_t kFindingKeyDigits = 16;
 
@@ -56,21 +57,7 @@ bool follow_line(const Git& git, const std::string& from, const std::string& to,
 
 RememberedReview read_remembered(const std::string& path) {
   const Result<std::string> text = read_file(path, kMaxRememberedBytes);
-  const Value stored = parsed_or_null(text.ok() ? *text : "");
-  const Value& read = member_at(stored, "read");
-  const auto in = [](const Value& map, std::string_view key) { return std::string(map.string_or(key, "")); };
-  RememberedReview review{in(stored, "change"), in(stored, "base"), in(stored, "commit"),
-                          stored.bool_or("of_stranger", true)};
-  if (!is_object_id(review.base) || !is_object_id(review.commit)) return {};
-  for (const Value& finding : list_at(stored, "findings"))
-    review.findings.push_back(verdict::read_finding(finding));
-  review.read = {is_object_id(in(read, "commit")) ? in(read, "commit") : "",
-                 in(read, "reviewer"),
-                 in(read, "request"),
-                 in(read, "summary"),
-                 in(read, "flags_sha256"),
-                 member_at(read, "flag_answers")};
-  return review;
+  return remembered_in(parsed_or_null(text.ok() ? *text : ""));
 }
 
 // The latest first.
@@ -87,12 +74,56 @@ std::vector<std::string> remembered_files(const Git& git) {
 
 }  // namespace
 
+Value remembered_value(const RememberedReview& review) {
+  Value::List findings;
+  for (const Finding& finding : review.findings) findings.push_back(evidence_value(finding));
+  const RememberedReview::Reading& read = review.read;
+  return Value::Map{
+      {"change", review.change},
+      {"base", review.base},
+      {"commit", review.commit},
+      {"of_stranger", review.of_stranger},
+      {"findings", std::move(findings)},
+      {"examples", trials_value(review.examples)},
+      {"read", Value::Map{{"commit", read.commit},
+                          {"reviewer", read.reviewer},
+                          {"request", read.request},
+                          {"summary", read.summary},
+                          {"flags_sha256", read.flags_sha256},
+                          {"flag_answers", read.flag_answers},
+                          {"open_points", Value::List(read.open_points.begin(), read.open_points.end())}}}};
+}
+
+RememberedReview remembered_in(const Value& stored) {
+  const Value& read = member_at(stored, "read");
+  const auto in = [](const Value& map, std::string_view key) { return std::string(map.string_or(key, "")); };
+  RememberedReview review{in(stored, "change"), in(stored, "base"), in(stored, "commit"),
+                          stored.bool_or("of_stranger", true)};
+  if (!is_object_id(review.base) || !is_object_id(review.commit)) return {};
+  for (const Value& finding : list_at(stored, "findings"))
+    review.findings.push_back(verdict::read_finding(finding));
+  review.read = {is_object_id(in(read, "commit")) ? in(read, "commit") : "",
+                 in(read, "reviewer"),
+                 in(read, "request"),
+                 in(read, "summary"),
+                 in(read, "flags_sha256"),
+                 member_at(read, "flag_answers"),
+                 texts_at(read, "open_points")};
+  review.examples = read_trials(list_at(stored, "examples"));
+  return review;
+}
+
 std::string key_of_finding(const Git& git, const std::string& commit, const Finding& finding) {
   const bool is_at_lines = verdict::quotes_reviewer(finding) || finding.kind == "lines_not_covered";
   // A claim stays the same one when it is confirmed later.
   std::string about = (finding.kind.starts_with("probe_") ? "probe" : finding.kind) + "\n" + finding.lines;
   for (const std::string& test : finding.tests) about += "\n" + test;
-  if (is_at_lines ? finding.place().line == 0 : finding.lines.empty()) about += "\n" + finding.text;
+  if (finding.probe) {
+    about += "\n" + finding.probe->script;
+  } else if (verdict::quotes_reviewer(finding) ||
+             (is_at_lines ? finding.place().line == 0 : finding.lines.empty())) {
+    about += "\n" + finding.text;
+  }
   for (const verdict::Location& place : finding.locations) {
     about += "\n" + place.file;
     const std::string text = text_at_commit(git, commit, place.file);
@@ -100,6 +131,12 @@ std::string key_of_finding(const Git& git, const std::string& commit, const Find
       about += text;
     const std::vector<std::string_view> lines = lines_of(text);
     const std::int64_t last = std::min(std::max(place.line, place.end_line), std::ssize(lines));
+    if (is_at_lines && place.line > 0 && place.line <= last) {
+      const ProgramText program(place.file, text);
+      const auto line = static_cast<std::size_t>(place.line);
+      if (const ProgramText::Block* function = program.block_around({line - 1, line}))
+        about += function->name;
+    }
     for (std::int64_t at = place.line; is_at_lines && at <= last; ++at)
       about.append("\n").append(line_in(lines, at));
   }
@@ -129,22 +166,9 @@ std::optional<RememberedReview> review_with_finding(const Git& git, std::string_
 }
 
 Status remember_review(const Git& git, const RememberedReview& review) {
-  Value::List findings;
-  for (const Finding& finding : review.findings) findings.push_back(evidence_value(finding));
-  const RememberedReview::Reading& read = review.read;
-  const Value stored = Value::Map{{"change", review.change},
-                                  {"base", review.base},
-                                  {"commit", review.commit},
-                                  {"of_stranger", review.of_stranger},
-                                  {"findings", std::move(findings)},
-                                  {"read", Value::Map{{"commit", read.commit},
-                                                      {"reviewer", read.reviewer},
-                                                      {"request", read.request},
-                                                      {"summary", read.summary},
-                                                      {"flags_sha256", read.flags_sha256},
-                                                      {"flag_answers", read.flag_answers}}}};
   EZ_TRY(make_folders(reviews_folder(git)));
-  EZ_TRY(write_file(reviews_folder(git) + "/" + review_file_name(review.change), to_json(stored) + "\n"));
+  EZ_TRY(write_file(reviews_folder(git) + "/" + review_file_name(review.change),
+                    to_json(remembered_value(review)) + "\n"));
   const std::vector<std::string> all = remembered_files(git);
   std::error_code kept;
   for (std::size_t i = kMaxRememberedReviews; i < all.size(); ++i) std::filesystem::remove(all[i], kept);

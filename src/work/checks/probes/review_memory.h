@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "checks/compare/findings.h"
+#include "checks/probes/trial.h"
 #include "git/workspace/git.h"
 
 namespace ez::agents::checks {
@@ -26,10 +27,17 @@ struct RememberedReview {
     std::string summary{};
     std::string flags_sha256{};  // of the flags that it was asked about
     Value flag_answers{};
+    std::vector<std::string> open_points{};
   } read{};
+  std::vector<ProbeTrial> examples{};
 };
 
-// Equal in a later review while the lines that it is about are the same.
+inline constexpr std::size_t kMaxRememberedBytes = 32 << 20;  // of one; above what the limits on probes allow
+[[nodiscard]] Value remembered_value(const RememberedReview& review);
+[[nodiscard]] RememberedReview remembered_in(const Value& stored);
+
+// Equal in a later review while the lines that it is about are the same. Several faults may meet in
+// one line, so that of a reviewer's claim also depends on its probe, or else on its words.
 [[nodiscard]] std::string key_of_finding(const Git& git, const std::string& commit, const Finding& finding);
 
 // The places of its findings are those in `commit`. A note whose line is gone is left out.

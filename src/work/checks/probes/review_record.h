@@ -7,7 +7,8 @@
 
 namespace ez::agents::checks {
 
-// A fault that ez has reproduced, or a claim that it had no time to try.
+// A claim or an example that fails, or that ez had no time to try. Its author hears of it in any case, and it
+// stops a person only if the controls have confirmed it.
 struct ReproducedProbe {
   Finding claim;
   ProbeTrial trial;          // `after` is its last failure
@@ -15,8 +16,15 @@ struct ReproducedProbe {
   bool fixed = false;
   bool withdrawn = false;   // the reviewer has accepted the dispute
   std::string sha256 = "";  // of its script, once that is stored
+  bool is_asked = false;    // the request asks for what it expects
+  bool is_told = false;     // to the author
 
-  [[nodiscard]] bool is_confirmed() const { return claim.kind != "probe_unconfirmed"; }
+  [[nodiscard]] bool is_confirmed() const { return claim.kind != "probe_unconfirmed" && !is_refused(); }
+  [[nodiscard]] bool is_refused() const { return claim.kind == "probe_refused"; }
+  // A failed example about which the reviewer has made no claim.
+  [[nodiscard]] bool is_bare_example() const;
+  // Gives the claim the kind that follows from its trial.
+  void take_outcome();
   [[nodiscard]] bool is_left() const { return !fixed && !withdrawn; }
   [[nodiscard]] bool is_open() const { return is_left() && is_confirmed(); }
   // With its script and outputs, each cut to so many bytes.
@@ -27,9 +35,11 @@ struct ReproducedProbe {
 };
 
 [[nodiscard]] Finding as_unconfirmed(Finding claim);
+[[nodiscard]] ReproducedProbe finding_of_example(const ProbeTrial& example);
 
 struct ReviewRecord {
   bool answered = false;
+  std::string commit;              // that the findings and examples are about
   std::string reason;              // why all or some of it was not reviewed
   bool is_cut_short = false;       // by a limit or a failure
   std::optional<Code> stopped_by;  // of its reviewer, which can go on
@@ -44,13 +54,23 @@ struct ReviewRecord {
   std::optional<bool> fix_is_tested;  // the work's tests fail without the fixes; nullopt: not known
   std::vector<Finding> asked;
   std::vector<Finding> notes;
-  std::int64_t surplus_notes = 0;  // that were not kept
+  std::int64_t surplus_notes = 0;        // that were not kept
+  std::vector<ReproducedProbe> refused;  // claims without a failure to hand to the author
+  std::vector<ProbeTrial> examples;      // with plain probes that have passed; `after` is the latest run
+  std::int64_t withdrawn_examples = 0;
+  std::vector<std::string> outdated;  // examples that had held, and that the reviewer has given up
+  std::vector<std::string> open_points;
+  std::string sha256;  // of what a follow-up goes on from, once that is stored
 
   void cut_short(std::string why) {
     reason = std::move(why);
     is_cut_short = true;
   }
-  [[nodiscard]] bool has_script(const std::string& script) const;
+  [[nodiscard]] const ReproducedProbe* with_script(const std::string& script) const;  // null: none
+  void refuse(ReproducedProbe claim, std::string_view why);
+  void drop_example(const std::string& script);
+  // Every claim with its fate, uncut (docs/formats/proof.md).
+  [[nodiscard]] Value claims() const;
   void add_note(Finding note);
   // Texts are cut, and then the last findings left out, until its JSON fits into `room` bytes.
   // A last note counts what is left out.

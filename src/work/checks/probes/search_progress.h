@@ -13,7 +13,11 @@ struct SearchProgress {
   std::vector<ProbeTrial> probes{};
   std::int64_t answered_probes = 0;          // so many of them belong to those parts
   std::vector<verdict::Finding> findings{};  // with their probes whole; they outlast a change of the code
+  std::vector<ProbeTrial> examples{};        // so do these
 };
+
+[[nodiscard]] Value trials_value(const std::vector<ProbeTrial>& trials);
+[[nodiscard]] std::vector<ProbeTrial> read_trials(const Value::List& stored);
 
 [[nodiscard]] Value progress_value(const SearchProgress& progress);
 // What cannot be read counts as no progress.

@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "checks/probes/probe_trials.h"
+#include "checks/probes/example_script.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -48,7 +48,7 @@ void ProbeCommand::serve(const std::string& ez_dir, const checks::TryProbe& try_
     for (const std::string& name : list_files(ez_dir + "/out", kMaxProbeCommands).files) {
       if (!name.ends_with(".probe") || name.find('/') != name.npos || !served.insert(name).second) continue;
       const auto file = open_beneath(ez_dir + "/out", name);
-      const auto script = file.ok() ? read_all(file->get(), checks::kMaxProbeBytes) : file.error();
+      const auto script = file.ok() ? read_all(file->get(), checks::kMaxExamplesBytes) : file.error();
       const std::string answer =
           script.ok() ? try_probe(*script, stop_) : "Not tried: " + script.error().message();
       if (!write_file(ez_dir + "/probed/" + name, answer + "\n").ok()) return;

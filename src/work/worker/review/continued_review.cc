@@ -22,16 +22,26 @@ ContinuedReview::ContinuedReview(const Workplace& place, const Value& inputs,
   // A stranger's words have settled nothing, and the same words of a member may.
   if (inputs.bool_or(orchestration::kReadsAgain, false) || earlier_.of_stranger != now_.of_stranger)
     earlier_.read = {};
-  std::erase_if(earlier_.findings, [this](const checks::Finding& finding) {
+  // The reviewer reads everything then, and writes them anew.
+  if (earlier_.base != now_.base || inputs.bool_or(orchestration::kReadsAgain, false))
+    earlier_.examples.clear();
+  std::erase_if(earlier_.findings, [&](const checks::Finding& finding) {
     if (!verdict::quotes_reviewer(finding)) return true;  // it is found anew
-    if (is_dismissed(finding) && earlier_.base == now_.base) dismissed_.push_back(finding);
-    return is_dismissed(finding);
+    if (!is_dismissed(finding)) return false;
+    if (earlier_.base == now_.base ||
+        std::ranges::count(changes.files(), finding.place().file, &checks::WorkFile::path) > 0)
+      dismissed_.push_back(finding);
+    if (finding.probe)
+      std::erase_if(earlier_.examples,
+                    [&](const checks::ProbeTrial& one) { return one.script == finding.probe->script; });
+    return true;
   });
 }
 
 bool ContinuedReview::has_probes() const {
-  return std::ranges::any_of(earlier_.findings,
-                             [](const checks::Finding& one) { return one.probe.has_value(); });
+  return !earlier_.examples.empty() || std::ranges::any_of(earlier_.findings, [](const checks::Finding& one) {
+    return one.probe.has_value();
+  });
 }
 
 bool ContinuedReview::is_dismissed(const checks::Finding& finding) const {
@@ -42,7 +52,7 @@ bool ContinuedReview::is_dismissed(const checks::Finding& finding) const {
 bool ContinuedReview::take(checks::Finding& finding, std::optional<verdict::Probe> probe) {
   if (finding.key.empty()) {
     checks::Finding known = finding;
-    if (probe && finding.locations.empty()) known.text += probe->script;  // it may have no claim of its own
+    known.probe = probe;
     finding.key = checks::key_of_finding(git_, now_.commit, known);
   }
   while (std::ranges::count(now_.findings, finding.key, &checks::Finding::key) > 0)  // two faults of one line
@@ -68,11 +78,16 @@ void ContinuedReview::finish(checks::JudgedWork& judged, checks::ReviewRecord* r
     for (checks::ReproducedProbe& found : std::exchange(review->findings, {})) {
       verdict::Probe whole = found.probe(checks::kMaxProbeBytes);
       whole.sha256.clear();  // the next review may have another store
-      if (found.is_left() && !take(found.claim, std::move(whole))) continue;
+      if (found.is_left() && !take(found.claim, std::move(whole))) {
+        review->drop_example(found.trial.script);
+        --review->handed_in;
+        continue;
+      }
       if (found.is_open()) judged.flags.push_back(found.claim);
       review->findings.push_back(std::move(found));
     }
     keep_taken(review->notes);
+    now_.examples = review->examples;
   }
   const auto carry = [this](const checks::Finding& finding) {
     if (std::ranges::count(now_.findings, finding.key, &checks::Finding::key) == 0)
