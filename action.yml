@@ -1,5 +1,5 @@
 name: ez review
-description: Runs the project's checks before and after a pull request, and shows the findings on its lines.
+description: Runs the project's checks on a pull request and its merge, and shows the findings on its lines.
 branding: {icon: check-circle, color: blue}
 inputs:
   fail-on:
@@ -7,6 +7,9 @@ inputs:
     default: ""
   arguments:
     description: More options of `ez review`, such as `--budget 1`. They are split at blanks.
+    default: ""
+  allow:
+    description: What `ez env allow` takes, with blanks between, such as `registries` for the job's logins at private registries. Forks get none of it.
     default: ""
   package:
     description: The path or URL of an `ez-aigent-*.tar.gz`. By default, that of this action's release.
@@ -32,6 +35,7 @@ runs:
       shell: bash
       env:
         EZ_FAIL_ON: ${{ inputs.fail-on || (github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id && 'finding') || 'fault' }}
+        EZ_ALLOW: ${{ github.event.pull_request.head.repo.id == github.event.pull_request.base.repo.id && inputs.allow || '' }}
         EZ_ARGUMENTS: ${{ inputs.arguments }}
       run: '"$GITHUB_ACTION_PATH/deploy/ci/github" review'
     - name: Keep it for the next review
