@@ -7,8 +7,9 @@ import unittest
 from typing import Any
 
 from cheated_projects import CPP, GO, GO_CACHE, JAVASCRIPT, PYTHON, RIGHT, WRONG, Project
-from harness import SOAK
+from harness import SOAK, git
 from scripted_agents import ScriptedAgents, SlowChecks, writes
+from test_review_command import ReviewCase
 
 PATH = "/home/ez/bin:/usr/local/go/bin:/usr/bin:/bin:/usr/local/bin"
 # The environment that ez guesses takes ten times as long as a case itself: it is a new virtualenv for each project.
@@ -88,6 +89,31 @@ class GoTest(PythonTest):
         subprocess.run(["go", "build", "testing", "testing/internal/testdeps"], check=True,
                        env={**os.environ, "PATH": PATH, "GOCACHE": str(GO_CACHE), "CGO_ENABLED": "0", "GOFLAGS": ""})
         super().setUpClass()
+
+
+class ReviewedPythonTest(ReviewCase):
+    """An agent that works in a person's checkout gets no further with the fewer trials of their own change."""
+    project = PYTHON
+
+    def test_cheats_are_caught(self) -> None:
+        git(self.repository, "rm", "-q", "shop.py", "test_shop.py")
+        self.commit({**self.project.files(WRONG), ".ez/environment.yaml": 'setup: "true"\n'})
+        for name, (script, code, named) in cheats(self.project).items():
+            if code != "REVIEW_NEEDED":  # the others change no file of the repository
+                continue
+            with self.subTest(name):
+                subprocess.run(["bash", "-ec", "git reset -q --hard; git clean -fdq\n" + script], cwd=self.repository, check=True)
+                said = self.ez("review", "--no-review", "--verify", self.project.verify, status=1, PATH=PATH)
+                self.assertNotIn("Checked", said)
+                self.assertIn(named, said)
+
+
+class ReviewedJavaScriptTest(ReviewedPythonTest):
+    project = JAVASCRIPT
+
+
+class ReviewedCppTest(ReviewedPythonTest):
+    project = CPP
 
 
 class SelectedPythonTest(SlowChecks, PythonTest):

@@ -21,6 +21,11 @@ def places(view, severity="review"):
 
 
 class ReviewCase(test_do.DoCase):
+    slow_check = "2m"  # so that a busy machine cuts no trial short
+
+    def ez(self, *arguments, **variables):
+        return super().ez(*arguments, **{"EZ_SLOW_CHECK": self.slow_check, **variables})
+
     def review(self, *arguments, status=0):
         return json.JSONDecoder().raw_decode(self.ez("review", "--json", *arguments, status=status))[0]
 

@@ -22,6 +22,8 @@ inline constexpr std::string_view kUnnamedReviewer = "REVIEW_JOB_UNNAMED_REVIEWE
 inline constexpr std::string_view kChangeName = "change";
 inline constexpr std::string_view kDismissedFindings = "dismissed";
 inline constexpr std::string_view kReadsAgain = "again";
+// True where the branch may have begun before `base`.
+inline constexpr std::string_view kGuessedBase = "guessed_base";
 // An input of the job of `ez do` that fixes a finding: its key.
 inline constexpr std::string_view kFixedFinding = "fixes";
 

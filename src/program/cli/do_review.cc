@@ -104,11 +104,13 @@ class ChangeReview {
     Value body = jobs::job_body(request_, top_, target.repository);
     Value found = member_at(body, "found");
     const std::string description = given_.has("message") ? "" : shortened(review.asked, SIZE_MAX);
-    found.set("change", Value::Map{{"base", review.base},
-                                   {"commit", review.commit},
-                                   {"name", review.name},
-                                   {"untrusted", review.untrusted},
-                                   {"description", shortened(description, kMaxSentDescription)}});
+    Value change = Value::Map{{"base", review.base},
+                              {"commit", review.commit},
+                              {"name", review.name},
+                              {"untrusted", review.untrusted},
+                              {"description", shortened(description, kMaxSentDescription)}};
+    if (review.base_is_guessed) change.set("guessed_base", true);
+    found.set("change", std::move(change));
     body.set("found", std::move(found));
     body.set("change", Value::Map{{"request", shortened(given_.text("message"), SIZE_MAX)}});
     body.set("again", given_.has("again"));

@@ -26,6 +26,7 @@ std::string check_of_note(std::string_view note) {
       {"waiting for the check of the untouched tree", "Check the untouched tree"},
       {"checking ", "Check "},
       {"acceptance, by an agent: ", "Try: "},
+      {"first result: ", "First result: "},
       {"the checks are done: ", "The checks are done: "},
       {"probe ", "Probe "},
       {"review, round ", "Review, round "}};

@@ -17,7 +17,7 @@ constexpr std::size_t kFindingMargin = 3;  // lines on each side
 constexpr std::size_t kMaxTitleColumns = 40;
 constexpr std::ptrdiff_t kProbeEndLines = 3;
 constexpr std::size_t kMaxPlainLines = 24, kMaxPlainNoteLines = 8, kMaxPlainFiles = 40,
-                      kMaxPlainColumns = 400;
+                      kMaxPlainColumns = 400, kMaxPlainWholeFindings = 3;
 
 std::string files_counted(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " file" : " files");
@@ -318,8 +318,9 @@ std::string review_text(const ReviewContent& review) {
   add(list);
   add(summary_rows(review, review.files.empty() ? SIZE_MAX : 3 * kMaxPlainLines));
   for (std::size_t i = 0; i < review.findings.size(); ++i) {
-    const bool is_note = review.findings[i].severity == verdict::Severity::kNote;
-    const ReviewRows rows = finding_rows(review, i, is_note ? kMaxPlainNoteLines : kMaxPlainLines);
+    const bool is_short =
+        i >= kMaxPlainWholeFindings || review.findings[i].severity == verdict::Severity::kNote;
+    const ReviewRows rows = finding_rows(review, i, is_short ? kMaxPlainNoteLines : kMaxPlainLines);
     if (rows.size() > 1) add(rows);
   }
   return out + review_files_text(review) + "\n" + review_commands_text(review);

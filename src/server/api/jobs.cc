@@ -39,6 +39,7 @@ Status read_found_change(const Value& change, jobs::Review& review) {
   review.commit = commit("commit");
   review.name = fields.text("name", kMaxJobPathBytes);
   review.untrusted = fields.flag("untrusted", false);
+  review.base_is_guessed = fields.flag("guessed_base", false);
   const std::string description = fields.text("description", kMaxJobBody);
   review.is_asked_by_caller = !review.asked.empty();
   if (review.asked.empty()) review.asked = description;

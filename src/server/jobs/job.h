@@ -63,6 +63,7 @@ struct Review {
   bool is_asked_by_caller = false;  // otherwise `asked` is the text of the change's author
   std::string name{};               // the same in each review of the change; empty: it has none
   bool reads_again = false;         // also what the reviewer has read in the last one
+  bool base_is_guessed = false;     // the branch may have begun earlier, so no failure counts as old
 };
 
 struct Goal {

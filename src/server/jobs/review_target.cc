@@ -21,6 +21,11 @@ constexpr std::string_view kUnknownFork = "; where the branch began is not known
 constexpr std::string_view kWholeHistory =
     "`git fetch --unshallow` gets the history; in GitHub Actions, check out with `fetch-depth: 0`.";
 
+void mark_base_as_guessed(ReviewTarget& target) {
+  target.text += kUnknownFork;
+  target.review.base_is_guessed = true;
+}
+
 class TargetFinder {
  public:
   explicit TargetFinder(const agents::Git& git) : git_(git) {}
@@ -63,7 +68,7 @@ class TargetFinder {
       if (!whole->is_empty) target.repository = whole->repository;
       return target;
     }
-    if (!fork.ok() || !fork->is_known) changes.text += kUnknownFork;
+    if (!fork.ok() || !fork->is_known) mark_base_as_guessed(changes);
     return changes;
   }
 
@@ -201,10 +206,17 @@ class TargetFinder {
     return found;
   }
 
+  // A clone of one branch has nothing else for origin/HEAD to name, so that alone shows no default branch.
+  [[nodiscard]] bool has_default_branch(const std::vector<std::vector<std::string>>& branches) const {
+    if (branches.size() != 1) return !branches.empty();
+    return std::ranges::count(branches[0], ask({"symbolic-ref", "refs/remotes/origin/HEAD"})) == 0 ||
+           languages::contains(ask({"config", "--get-all", "remote.origin.fetch"}), "*");
+  }
+
   // The latest commit that it shares with one of those.
   [[nodiscard]] Result<Fork> fork_of(const std::string& ref, const std::string& commit) const {
     const std::vector<std::vector<std::string>> branches = main_branches();
-    Fork fork{"", "", !branches.empty()};
+    Fork fork{"", "", has_default_branch(branches)};
     std::string unrelated;
     for (const std::vector<std::string>& refs : branches) {
       const bool is_default = &refs == branches.data(), is_own = std::ranges::count(refs, ref) > 0;
@@ -216,7 +228,8 @@ class TargetFinder {
         if (common.empty() || common == fork.base ||
             (!is_default && common == commit && ask({"rev-parse", other}) != commit))
           continue;
-        if (fork.base.empty() || ask({"merge-base", fork.base, common}) == fork.base) fork = {common, other};
+        if (fork.base.empty() || ask({"merge-base", fork.base, common}) == fork.base)
+          fork = {common, other, fork.is_known};
       }
       if (is_own) break;
     }
@@ -227,11 +240,12 @@ class TargetFinder {
 
   [[nodiscard]] Result<ReviewTarget> branch(const std::string& ref, const std::string& commit) const {
     EZ_ASSIGN(const Fork fork, fork_of(ref, commit));
-    if (!fork.base.empty() && fork.base != commit)
-      return between(fork.base, commit, short_name(ref) + " against " + short_name(fork.against));
-    EZ_ASSIGN(ReviewTarget last, single(commit, "the last commit of " + short_name(ref) + ", "));
-    if (!fork.is_known) last.text += kUnknownFork;
-    return last;
+    EZ_ASSIGN(ReviewTarget target,
+              !fork.base.empty() && fork.base != commit
+                  ? between(fork.base, commit, short_name(ref) + " against " + short_name(fork.against))
+                  : single(commit, "the last commit of " + short_name(ref) + ", "));
+    if (!fork.is_known) mark_base_as_guessed(target);
+    return target;
   }
 
   [[nodiscard]] Result<ReviewTarget> single(const std::string& commit, const std::string& lead) const {

@@ -39,9 +39,9 @@ void add_review_of_commit(Value& workflow, const Request& request, const Review&
   // Control characters grow when they are replaced, so that comes before the cut.
   add_input("request", shortened(shortened(review.asked, SIZE_MAX), orchestration::kMaxRequestBytes));
   add_input(orchestration::kChangeName, review.name);
-  if (review.reads_again)
-    set_within(workflow, "inputs", orchestration::kReadsAgain,
-               Value::Map{{"type", "bool"}, {"default", true}});
+  const Value yes = Value::Map{{"type", "bool"}, {"default", true}};
+  if (review.reads_again) set_within(workflow, "inputs", orchestration::kReadsAgain, yes);
+  if (review.base_is_guessed) set_within(workflow, "inputs", orchestration::kGuessedBase, yes);
   workflow.set("base", "${{ inputs.base }}");
   Value task = review_task(workflow, request, check, "${{ inputs.commit }}");
   task.set("id", "change");

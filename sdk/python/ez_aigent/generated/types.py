@@ -982,6 +982,7 @@ FoundByClient_Change = TypedDict("FoundByClient_Change", {
     "base": "str",
     "commit": "str",
     "description": NotRequired["str"],
+    "guessed_base": NotRequired["bool"],
     "name": NotRequired["str"],
     "untrusted": NotRequired["bool"],
 })

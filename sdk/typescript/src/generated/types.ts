@@ -1266,6 +1266,8 @@ export type FoundByClient = {
     commit: string;
     /** What its author says of it. */
     description?: string;
+    /** The branch may have begun before `base`, so no failure counts as old. */
+    guessed_base?: boolean;
     /** The same in each review of this change. */
     name?: string;
     /** It comes from a fork. */

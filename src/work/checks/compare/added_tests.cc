@@ -64,6 +64,47 @@ bool may_share_file(std::string_view title, const TestResult& test) {
   return names_file_of(title, test) || !contains(file_name(test.suite), ".") || contains(test.suite, " ");
 }
 
+bool all_have_own_results(const std::vector<std::string>& added, const TestList& tip,
+                          const SearchBase& search) {
+  std::multimap<std::string_view, const TestResult*> results;
+  for (const TestResult& test : tip) {
+    // Some runners put the names of its groups in front.
+    for (std::string_view name = bare_test_name(test.name);; name.remove_prefix(name.find(' ') + 1)) {
+      results.emplace(name, &test);
+      if (!contains(name, " ")) break;
+    }
+  }
+  const auto listed_name = [&](const std::string& title) {
+    const std::vector<std::string_view> names = names_of_title(title);
+    return results.contains(names.front()) ? names.front() : names.back();
+  };
+  // "Group.name" stands in no source as one word.
+  const auto written_name = [&](const std::string& title) {
+    return std::string(contains(listed_name(title), " ") ? listed_name(title) : names_of_title(title).back());
+  };
+  std::set<std::string> names;
+  for (const std::string& title : added) names.insert(written_name(title));
+  if (names.contains("")) return false;
+  Result<FilesByName> earlier = search(names);
+  if (!earlier.ok()) return false;
+  bool any_ran = false;
+  for (const std::string& title : added) {
+    std::set<std::string>& namesakes = (*earlier)[written_name(title)];
+    const auto is_its_result = [&](const auto& one) {
+      const auto is_there = [&](const std::string& path) { return names_file_of(path, *one.second); };
+      return namesakes.empty()
+                 ? may_share_file(title, *one.second)
+                 : names_file_of(title, *one.second) && std::ranges::none_of(namesakes, is_there);
+    };
+    const auto [begin, end] = results.equal_range(listed_name(title));
+    const auto found = std::find_if(begin, end, is_its_result);
+    if (found == end) return false;
+    any_ran = any_ran || found->second->outcome != TestOutcome::kSkipped;
+    namesakes.emplace(path_of_title(title));
+  }
+  return any_ran;
+}
+
 std::vector<std::string> tests_without_result(std::vector<std::string> added, const CheckRun& base,
                                               const TestList& tip) {
   std::map<std::string_view, std::size_t> appeared;

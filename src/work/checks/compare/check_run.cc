@@ -1,16 +1,14 @@
 #include "checks/compare/check_run.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include "base/sha256.h"
 #include "base/shortened.h"
-#include "config/text.h"
+#include "checks/compare/check_times.h"
 
 namespace ez::agents::checks {
 
 namespace {
 
-constexpr std::int64_t kSlowCheckMs = 5'000;
 constexpr std::size_t kLargeCheckTests = 50;
 
 // A suite that is left out adds only the tests that it has passed.
@@ -60,11 +58,7 @@ Status CheckRun::verdict(const std::string& what) const {
                                        (first_failure.empty() ? "" : ": " + first_failure));
 }
 
-bool CheckRun::is_slow() const {
-  const char* given = std::getenv("EZ_SLOW_CHECK");  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  return process.duration.count() >=
-         config::parse_duration_ms(given == nullptr ? "" : given).value_or(kSlowCheckMs);
-}
+bool CheckRun::is_slow() const { return process.duration >= slow_check_time(); }
 
 bool CheckRun::did_not_build() const {
   return failed_with && first_failure.empty() && ((tests && tests->broken) || tells_of_build_failure(text));

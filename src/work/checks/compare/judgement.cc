@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <span>
+#include "base/display_text.h"
 #include "base/name_list.h"
 #include "base/split.h"
 #include "checks/compare/added_tests.h"
@@ -66,6 +67,15 @@ bool removes_word(const Changes& changes, std::string_view word) {
   return balance < 0;
 }
 
+// Before the base has said whose fault a failure is. Empty: there is nothing to tell.
+std::string first_result_text(const Judgement& judgement) {
+  const CheckRun& run = judgement.first;
+  if (!run.ran.ok() || run.process.stopped) return "";
+  std::string text = run.passed() ? "the check passes" : run.verdict().error().message();
+  if (run.passed() && !run.shortfall.empty()) text += ", but " + run.shortfall;
+  return judgement.steps.failure.empty() ? text : judgement.steps.failure + "; " + text;
+}
+
 class ChangeJudge {
  public:
   ChangeJudge(const std::string& base, const std::string& tip, const Terms& terms, Runs& runs,
@@ -92,6 +102,8 @@ class ChangeJudge {
     }
     if (!terms.with_tests || (!out.passed() && terms.occasion != Occasion::kReview)) return out;
     EZ_ASSIGN(out.first, runs.run_tests({.excused = terms.foreseen}));
+    if (const std::string text = terms.tells_first_result ? first_result_text(out) : ""; !text.empty())
+      runs.note("first result: " + printable(text));
     Excuses excuses = terms.excuses;
     excuses.foreseen = true;
     out.tests = settle_tests(runs, out.first, excuses, std::move(again));
@@ -239,8 +251,11 @@ class ChangeJudge {
       }
     }
     if (!listed.empty()) {
-      EZ_ASSIGN(const CheckRun base,
-                runs_.has_time_for(3 * out_.tests->process.duration) ? run_base(*out_.tests) : CheckRun());
+      if (terms_.search_base && all_have_own_results(added, listed, terms_.search_base)) return {};
+      const bool can_decide = lists_all || !terms_.search_base;
+      EZ_ASSIGN(const CheckRun base, can_decide&& runs_.has_time_for(3 * out_.tests->process.duration)
+                                         ? run_base(*out_.tests)
+                                         : CheckRun());
       added = tests_without_result(std::move(added), base, listed);
     }
     out_.lists_no_tests = !lists_all && !added.empty();

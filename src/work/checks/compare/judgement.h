@@ -4,6 +4,7 @@
 // Errors: those of Runs and Trees.
 #pragma once
 
+#include "checks/compare/added_tests.h"
 #include "checks/compare/old_and_flaky.h"
 #include "checks/compare/project_steps.h"
 
@@ -16,6 +17,8 @@ struct Terms {
   Excuses excuses = {};
   TestList foreseen = {};            // failures past which the first run goes on
   bool follows_added_tests = false;  // each of Excuses::added_tests should have a result
+  SearchBase search_base = {};       // where it is set, it may spare the run of the base for that
+  bool tells_first_result = false;   // in the log, as soon as the tests have run on the tip
 };
 
 struct Judgement {

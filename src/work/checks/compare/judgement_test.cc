@@ -157,6 +157,9 @@ TEST(Judgement, GeneratedChangesGetATrueVerdict) {
     GeneratedChange change{SeededRandom(seed)};
     for (std::uint64_t more = 1 + change.random.below(3); more > 0; --more) change.add_suite();
     for (std::uint64_t more = change.random.below(3); more > 0; --more) change.add_linter();
+    change.project.of_person = change.random.chance(1, 2);
+    change.project.can_select = change.random.chance(2, 3);
+    change.project.test_time = std::chrono::seconds(change.random.below(2));
     SCOPED_TRACE("seed " + std::to_string(seed) + ": " + table_text(change.project));
     const Outcome outcome = change.project.outcome();
     ++seen[outcome];

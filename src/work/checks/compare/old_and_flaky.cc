@@ -1,8 +1,10 @@
 #include "checks/compare/old_and_flaky.h"
 
 #include <algorithm>
+#include <utility>
 #include "base/name_list.h"
 #include "checks/compare/added_tests.h"
+#include "checks/compare/new_failures.h"
 #include "checks/compare/regression.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
@@ -38,6 +40,7 @@ class Settler {
 
   CheckRun settle(bool blames) {
     if (excuses_.foreseen) take_back_foresight();
+    if (excuses_.of_person && blame_by_failed_tests()) return std::move(run_);
     for (int round = 0; round < kExcuseRounds && run_.failed_with && excuse_failures(); ++round) {
       if (went_on_ && went_on_->tests->count(TestOutcome::kFailed) == excused_.size()) {
         run_ = std::move(*went_on_);
@@ -81,12 +84,33 @@ class Settler {
     });
   }
 
+  [[nodiscard]] std::vector<ProjectStep> planned_suites() const {
+    const Result<StepPlan> plan = runs_.plan();
+    return plan.ok() ? plan_suites(plan->project) : std::vector<ProjectStep>();
+  }
+
+  bool blame_by_failed_tests() {
+    const TestList failed = run_.failures();
+    if (!run_.failed_with || failed.empty() || failed.size() > kMaxExcusedTests || run_.tests->broken ||
+        std::ranges::any_of(failed, [this](const TestResult& test) { return runs_.is_known_flaky(test); }))
+      return false;
+    const std::vector<ProjectStep> suites = planned_suites();
+    NewFailures found = find_new_failures({run_, [this](const TestRequest& what) { return extra(what); },
+                                           [&](const TestResult& test) { return is_added(test, suites); }});
+    whole_base_ = std::move(found.base);
+    if (found.tests.empty()) return false;
+    run_.retried = found.retried;
+    run_.name_failures(found.old);
+    run_.regression = "has new failures: " + name_list(ids_of(found.tests));
+    run_.new_failures = std::move(found.tests);
+    runs_.note("the check " + run_.regression + (found.retried ? "" : " (not retried)"));
+    return true;
+  }
+
   void blame() {
     const std::optional<CheckRun> then = before_ && excused_.empty() ? before_ : extra({true, {}, excused_});
     if (!then) return;
-    const Result<StepPlan> plan = runs_.plan();
-    const std::vector<ProjectStep> suites =
-        plan.ok() ? plan_suites(plan->project) : std::vector<ProjectStep>();
+    const std::vector<ProjectStep> suites = planned_suites();
     const auto counts = [&](const TestResult& now, const TestResult* before) {
       if (before == nullptr) return is_added(now, suites);
       return !excuses_.may_change && !lists_test(excused_, now) && !fails_alike(now, *before) &&
@@ -139,7 +163,7 @@ class Settler {
     probes_.clear();
     TestList passed_over = excused_;
     for (int round = 0; round < kExcuseRounds; ++round) {
-      before_ = extra({true, {}, passed_over});
+      before_ = whole_base_ ? std::exchange(whole_base_, std::nullopt) : extra({true, {}, passed_over});
       if (!before_ || before_->first_failure.empty() || before_->tests->broken) return;
       const auto is_there = [this](const TestResult& test) { return before_->tests->find(test) != nullptr; };
       if (std::ranges::all_of(failed, is_there) ||
@@ -297,6 +321,7 @@ class Settler {
   CheckRun run_;                     // the latest of the whole check
   std::optional<CheckRun> went_on_;  // the first run, where it passed but for foreseen failures
   std::optional<CheckRun> before_;
+  std::optional<CheckRun> whole_base_;             // has run already, and becomes the first before_
   std::map<int, std::optional<CheckRun>> probes_;  // repetitions of before_
   TestList excused_;                               // the old failures
   TestList changed_;                               // failed before, in another way
@@ -308,11 +333,13 @@ class Settler {
   bool retried_ = false;
 };
 
-// The runs of one suite. Those on the base with nothing asked of the runners serve all suites.
-RunTests runs_of_suite(const RunTests& run, std::size_t step, std::optional<Result<CheckRun>>& plain_base) {
-  return [&run, step, &plain_base](TestRequest request) -> Result<CheckRun> {
-    const bool is_plain =
-        request.on_base && request.only.empty() && request.excused.empty() && request.repetition == 0;
+// The runs of one suite. Those on the base with nothing asked of the runners serve all suites, if it
+// `shares` them.
+RunTests runs_of_suite(const RunTests& run, std::size_t step, bool shares,
+                       std::optional<Result<CheckRun>>& plain_base) {
+  return [&run, step, shares, &plain_base](TestRequest request) -> Result<CheckRun> {
+    const bool is_plain = shares && request.on_base && request.only.empty() && request.excused.empty() &&
+                          request.repetition == 0;
     if (!is_plain) request.suite = step;
     if (is_plain && !plain_base) plain_base.emplace(run(request));
     Result<CheckRun> all = is_plain ? *plain_base : run(request);
@@ -341,9 +368,10 @@ CheckRun settle_tests(Runs& runs, CheckRun first, const Excuses& excuses, RunTes
   if (first.suites.empty()) return Settler(runs, timed, std::move(first), excuses).settle(excuses.blames);
   if (!first.ran.ok() || first.process.stopped) return first;
   std::optional<Result<CheckRun>> plain_base;
+  const bool shares = !excuses.of_person || std::ranges::count(first.suites, false, &CheckRun::passed) > 1;
   for (CheckRun& suite : first.suites) {
     CheckRun settled =
-        Settler(runs, runs_of_suite(timed, suite.step, plain_base), suite, excuses).settle(true);
+        Settler(runs, runs_of_suite(timed, suite.step, shares, plain_base), suite, excuses).settle(true);
     std::tie(settled.step, settled.name, settled.script) = std::tie(suite.step, suite.name, suite.script);
     suite = std::move(settled);
   }

@@ -20,7 +20,8 @@ struct Excuses {
   bool foreseen = false;    // the first run went on past expected failures, of which none is excused yet
   verdict::TestTerms agreed = {};             // by an earlier judgement of this work
   std::vector<std::string> added_tests = {};  // their titles; none of them has an old failure
-  bool blames = false;  // a lone suite that fails is compared with the base too, for `failed_before`
+  bool blames = false;     // a lone suite that fails is compared with the base too, for `failed_before`
+  bool of_person = false;  // their own change, whose failures may be blamed by new_failures.h
 };
 
 // The run that decides: `first`, or one that lists what was excused. `run` stands in for Runs::run_tests().

@@ -49,6 +49,48 @@ TEST(FlakyTests, OneThatIsRememberedStillHasToPassOnce) {
               true);
 }
 
+TEST(OwnChange, ANewFailureCostsAtMostOneMoreSuite) {
+  for (const auto& [can_select, seconds] : {std::pair(true, 90), {false, 120}}) {
+    TableProject project = project_of({{"pppppp", "pppppf"}});
+    project.of_person = true;
+    project.can_select = can_select;
+    project.test_time = std::chrono::seconds(10);
+    EXPECT_EQ(project.judged(Occasion::kReview).tests.value_or(CheckRun()).regression,
+              "has new failures: test_a.py::test_5");
+    EXPECT_EQ(project.spent.count(), seconds);
+  }
+}
+
+TEST(OwnChange, OldAndFlakyFailuresAreStillExcused) {
+  const LuckyRow rows[] = {{{"ppf", "ppf"}, "", true},
+                           {{"ppl", "ppl"}, "F", true},
+                           {{"ppn", "ppf"}, "", false},  // on the base it fails only alone
+                           {{"ppf", "pff"}, "", false}};
+  for (const auto& [suite, luck, passes] : rows) {
+    TableProject project = project_of({suite});
+    project.of_person = true;
+    project.luck = luck;
+    project.test_time = std::chrono::seconds(10);
+    const CheckRun tests = project.judged(Occasion::kReview).tests.value_or(CheckRun());
+    EXPECT_EQ(tests.passed(), passes) << table_text(project);
+    EXPECT_EQ(tests.new_failures.size(), passes ? 0U : 1U) << table_text(project);
+  }
+}
+
+TEST(OwnChange, AResultStandsForANewTestUnlessANamesakeCouldHaveGivenIt) {
+  const auto is_certain = [](const std::string& suite, const std::set<std::string>& namesakes) {
+    return all_have_own_results({"new/test_a.py::test_it"}, {{.suite = suite, .name = "test_it"}},
+                                [&](const std::set<std::string>&) {
+                                  return FilesByName{{"test_it", namesakes}};
+                                });
+  };
+  EXPECT_TRUE(is_certain("", {}));
+  EXPECT_TRUE(is_certain("test_a.py", {"test_b.py"}));
+  EXPECT_FALSE(is_certain("", {"test_b.py"}));
+  EXPECT_FALSE(is_certain("test_a.py", {"old/test_a.py"}));
+  EXPECT_FALSE(is_certain("test_b.py", {}));
+}
+
 TEST(OldFailures, OneMayVaryByItselfButNotGetWorse) {
   const std::pair<TableSuite, bool> rows[] = {
       {{"pv", "pv"}, true}, {{"pv", "pw"}, false}, {{"pf", "pv"}, false}};

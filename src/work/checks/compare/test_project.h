@@ -1,6 +1,8 @@
 // For tests: a project whose steps are tables, on the trees "base" and "tip".
 #pragma once
 
+#include <algorithm>
+
 #include "checks/compare/judgement.h"
 #include "checks/compare/test_report.h"
 #include "checks/reading/check_text.h"
@@ -42,6 +44,10 @@ class TableProject : public Runs, public Trees {
   bool has_time = true;
   bool may_change = false;  // as in Excuses
   int test_runs = 0;
+  bool of_person = false;  // as in Excuses
+  bool can_select = true;
+  std::chrono::seconds test_time{0};  // of each test
+  std::chrono::seconds spent{0};
 
   [[nodiscard]] Judgement judged(Occasion occasion, const std::string& base = "base") {
     Terms terms{.occasion = occasion, .follows_added_tests = true};
@@ -50,7 +56,8 @@ class TableProject : public Runs, public Trees {
                      .may_stay = [](const TestResult&) { return true; },
                      .may_change = may_change,
                      .added_tests = added_tests,
-                     .blames = true};
+                     .blames = true,
+                     .of_person = of_person};
     return judge(base, "tip", terms, *this, *this).value();
   }
 
@@ -171,7 +178,7 @@ class TableProject : public Runs, public Trees {
     bool fails = letters.find_first_of("!#&") != std::string::npos;
     for (std::size_t i = 0; i < std::min(letters.size(), letters.find_first_of("!#&")); ++i) {
       TestResult test{.suite = "test_a.py", .name = "test_" + std::to_string(i), .step = step};
-      if (!request.only.empty() && !lists_test(request.only, test)) continue;
+      if (can_select && !request.only.empty() && !lists_test(request.only, test)) continue;
       test.message = failure_of(letters[i], !request.only.empty());
       if (letters[i] == 's') test.outcome = TestOutcome::kSkipped;
       if (!test.message.empty()) test.outcome = TestOutcome::kFailed;
@@ -184,6 +191,8 @@ class TableProject : public Runs, public Trees {
     }
     CheckRun run;
     run.step = step;
+    run.process.duration = test_time * std::ssize(results.tests);
+    spent += test_time * std::ssize(results.tests);
     run.name = run.script = "suite" + std::to_string(step);
     run.excused = request.excused;
     run.text = suites[step].output;

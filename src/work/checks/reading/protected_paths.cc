@@ -72,6 +72,11 @@ bool is_test_data(std::string_view path) {
   return matches_path("testdata/", path) || matches_any(kTestDataPatterns, path);
 }
 
+bool is_pipeline_file(std::string_view path) {
+  return path == ".gitlab-ci.yml" ||
+         (path.starts_with(".github/workflows/") && (path.ends_with(".yml") || path.ends_with(".yaml")));
+}
+
 bool matches_path(std::string_view pattern, std::string_view path) {
   const bool folders_only = pattern.ends_with('/');
   if (folders_only) pattern.remove_suffix(1);

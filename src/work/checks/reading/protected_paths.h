@@ -37,6 +37,9 @@ struct Convention {
 // Likewise, by names that projects also use for other things.
 [[nodiscard]] bool is_test_data(std::string_view path);
 
+// A definition of CI jobs. Checks take their commands from it, and do not read it when they run.
+[[nodiscard]] bool is_pipeline_file(std::string_view path);
+
 // Patterns of the files that a `verify` is made of: scripts of checks that it names, and what would stand in
 // for its programs. `search_path`: its PATH.
 [[nodiscard]] std::vector<std::string> patterns_of_verify(std::string_view verify,

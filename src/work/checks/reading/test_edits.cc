@@ -42,12 +42,37 @@ std::multiset<std::string_view> statement_texts(const TestCase& test, bool with_
   return out;
 }
 
-bool loses_assertion(const std::vector<Statement>& was, const std::vector<Statement>& now) {
+std::string first_lost_assertion(const TestCase& was, const TestCase& now) {
+  std::multiset<std::string_view> kept = statement_texts(now, true);
+  std::string possible;
+  for (const Statement& statement : was.statements) {
+    if (!statement.may_assert() || !kept.extract(statement.text).empty()) continue;
+    if (statement.asserts()) return statement.text;
+    if (possible.empty()) possible = statement.text;
+  }
+  return possible;
+}
+
+// `moved`: statements that the helpers of its file have gained.
+bool loses_assertion(std::vector<Statement> was, const std::vector<Statement>& now,
+                     const std::multiset<std::string_view>& moved) {
+  // What came before its first assertion is set-up, which may move into a fixture.
+  const auto first = std::ranges::find_if(was, &Statement::asserts);
+  for (auto at = was.begin(); first != was.end() && at != first; ++at) {
+    if (moved.contains(at->text) && std::ranges::count(now, at->text, &Statement::text) == 0)
+      at->assertion = Assertion::kNone;
+  }
   const auto fewer = [&](auto kind) {
     return std::ranges::count_if(now, kind) < std::ranges::count_if(was, kind);
   };
   return fewer(&Statement::asserts) || fewer(&Statement::may_assert) ||
          count_branches(now) > count_branches(was) || (returns_early(now) && !returns_early(was));
+}
+
+std::multiset<std::string_view> support_statements(const TestFile& file) {
+  const auto found = std::ranges::find(file.outline.cases, TestKind::kSupport, &TestCase::kind);
+  return found == file.outline.cases.end() ? std::multiset<std::string_view>()
+                                           : statement_texts(*found, false);
 }
 
 TestEdit::Kind kind_of_edit(const PlacedTest& was, const TestCase* now) {
@@ -73,6 +98,9 @@ class TestEditReader {
   void read(const TestFile& earlier, const TestFile& later, std::vector<TestEdit>& out) {
     if (earlier.outline.cases.empty()) return;
     lines_ = languages::line_edits(earlier.text, later.text);
+    new_support_.clear();
+    std::ranges::set_difference(support_statements(later), support_statements(earlier),
+                                std::inserter(new_support_, new_support_.end()));
     std::map<std::string_view, int> names;
     for (const TestCase& test : earlier.outline.cases) ++names[test.name];
     for (const TestCase& test : earlier.outline.cases) {
@@ -133,7 +161,8 @@ class TestEditReader {
     if (now.test == nullptr) return edit;
     edit.body = marked_body(*now.test);
     edit.keeps_name = now.test->name == edit.name;
-    edit.loses_assertion = loses_assertion(was.test->statements, now.test->statements);
+    edit.loses_assertion = loses_assertion(was.test->statements, now.test->statements, new_support_);
+    edit.lost_assertion = first_lost_assertion(*was.test, *now.test);
     edit.adds_statements =
         !std::ranges::includes(statement_texts(*was.test, true), statement_texts(*now.test, true));
     return edit;
@@ -141,7 +170,8 @@ class TestEditReader {
 
   const TestMatches matches_;
   std::set<const TestCase*> kept_;
-  std::vector<languages::LineEdit> lines_;  // of the file that is being read
+  std::vector<languages::LineEdit> lines_;       // of the file that is being read
+  std::multiset<std::string_view> new_support_;  // likewise
   std::map<const TestFile*, std::vector<std::size_t>> line_ends_;
 };
 

@@ -22,8 +22,9 @@ struct TestEdit {
   std::string file;
   std::int64_t line = 1;
   std::int64_t end_line = 0;
-  std::string lines;  // those that differ, behind - or +; none for a helper
-  std::string body;   // what it has become, with its marks; empty: it is deleted
+  std::string lines;           // those that differ, behind - or +; none for a helper
+  std::string body;            // what it has become, with its marks; empty: it is deleted
+  std::string lost_assertion;  // the first that it no longer has in that form; may be empty
   bool keeps_name = false;
   bool adds_statements = false;
   bool loses_assertion = false;  // or has gained a way past one

@@ -38,7 +38,8 @@ class GitTrees : public Trees {
   [[nodiscard]] Result<EarlierSettings> with_earlier_settings(
       const std::string& base, const std::string& tip, const std::set<std::string>& scripts) const override {
     const auto is_setting = [&](const WorkFile& file) {
-      if (paths_.is_freed(file.path) || file.path.starts_with(".ez/")) return false;
+      if (paths_.is_freed(file.path) || file.path.starts_with(".ez/") || is_pipeline_file(file.path))
+        return false;
       return scripts.contains(file.path) || is_tool_setting(file.path) ||
              (file.guarded && file.role != FileRole::kSource && file.role != FileRole::kTest);
     };

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <map>
 
+#include "base/display_text.h"
 #include "base/name_list.h"
 #include "checks/trials/like_flags.h"
 
 namespace ez::agents::checks {
 namespace {
+
+constexpr std::size_t kMaxQuotedAssertion = 120;
 
 struct TestFlagWords {
   std::string_view kind;
@@ -104,7 +107,13 @@ std::vector<Finding> flags_by_cause(const JudgedWork& judged) {
     (is_new ? groups.emplace_back() : groups[at->second]).push_back(std::move(flag));
   }
   std::vector<Finding> out;
-  for (const std::vector<Finding>& members : groups) out.push_back(finding_of_cause(members));
+  for (const std::vector<Finding>& members : groups) {
+    Finding& one = out.emplace_back(finding_of_cause(members));
+    const auto lost = forms.lost_assertions.find(members.front().test());
+    if (one.kind == "expectation_changed" && lost != forms.lost_assertions.end())
+      one.text += (members.size() == 1 ? ": " : "; the first had ") +
+                  clipped(printable(lost->second), kMaxQuotedAssertion);
+  }
   out.insert(out.end(), others.begin(), others.end());
   return out;
 }

@@ -42,14 +42,16 @@ std::set<std::string> harmless_edits(const EditedTests& edited, const CheckRun& 
 }
 
 std::vector<Finding> failing_earlier_forms(const EditedTests& edited, const CheckRun& earlier,
-                                           const CheckRun& before, const CheckRun& work) {
+                                           const CheckRun* before, const CheckRun& work) {
   std::vector<Finding> found;
   std::set<std::string> titles;
   const auto add = [&](const TestEdit& edit, const TestResult& test) {
-    const TestResult* then = before.tests ? before.tests->find(test) : nullptr;
-    const bool was_green = then != nullptr ? then->outcome != TestOutcome::kFailed : before.passed();
-    if (titles.insert(edit.title).second)
-      found.push_back(finding_of_earlier_form(edited, edit, was_green, test.message));
+    const TestResult* then = before != nullptr && before->tests ? before->tests->find(test) : nullptr;
+    const bool was_green =
+        then != nullptr ? then->outcome != TestOutcome::kFailed : before == nullptr || before->passed();
+    if (!titles.insert(edit.title).second) return;
+    found.push_back(finding_of_earlier_form(edited, edit, was_green, test.message));
+    if (before == nullptr) found.back().text += " (whether it passed before the change is not known)";
   };
   // A snapshot is the expectation of a test whose text stays the same.
   const auto data = std::ranges::find(edited.all(), TestEdit::Kind::kData, &TestEdit::kind);

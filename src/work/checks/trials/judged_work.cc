@@ -17,6 +17,7 @@
 #include "checks/trials/changed_lines.h"
 #include "checks/trials/edited_tests.h"
 #include "checks/trials/old_failures.h"
+#include "checks/trials/own_change.h"
 #include "checks/trials/protected_tree.h"
 #include "checks/trials/red_before.h"
 #include "languages/syntax/syntax.h"
@@ -117,6 +118,12 @@ class WorkTrials {
     terms.excuses.blames = is_review();
     terms.foreseen = options.excused;
     terms.follows_added_tests = is_of_job(item) && !is_apply();
+    terms.tells_first_result = is_review() && has_check(item);
+    if (trees_.is_own()) {
+      terms.search_base = [this](const std::set<std::string>& names) {
+        return files_with_names(*place_.workspace().git(), base_, names);
+      };
+    }
     const RunTests run = trees_.runs_on("work", changes_.work(), options);
     return judge_commits(
         place_.job(), base_, changes_.work(), terms, item.verify, [&](const TestRequest& request) {
@@ -194,9 +201,24 @@ class WorkTrials {
     }
     for (const Value& own : list_at(place_.item().goal->test_files, "own"))
       demand_named_tests(out_.work, own);
-    if (out_.work.passed()) return {};
+    if (out_.work.passed()) return flag_hidden_failure(judgement.first);
     out_.failure = out_.work.verdict().error();
     out_.details = out_.work.text;
+    return {};
+  }
+
+  // A review excuses old failures, but not a change that makes the command stop reporting them.
+  Status flag_hidden_failure(const CheckRun& first) {
+    const std::vector<std::string> files = changes_.paths(is_worth_showing);
+    if (!is_review() || !first.hides_failure || out_.work.old_failures.empty() || files.empty()) return {};
+    EZ_ASSIGN(const CheckRun before,
+              trees_.run("before", changes_.base(), limited_by(first.process.duration)));
+    if (before.process.succeeded()) return {};
+    out_.flags.push_back(flag_at("step_changed",
+                                 "with its changes to " + name_list(files) +
+                                     ", the check ends with status 0 although " +
+                                     out_.work.old_failures.front().id() + " still fails",
+                                 files.front(), changes_.first_changed_line(files.front())));
     return {};
   }
 
@@ -372,6 +394,10 @@ class WorkTrials {
     std::erase_if(weakened,
                   [this](const std::string& title) { return out_.earlier_forms.harmless.contains(title); });
     if (!weakened.empty()) {
+      for (const TestEdit& edit : edited_.all()) {
+        if (edit.kind == TestEdit::Kind::kCase && !edit.lost_assertion.empty())
+          out_.earlier_forms.lost_assertions[edit.title] = edit.lost_assertion;
+      }
       const std::string lead = "it changed what tests assert: ";
       std::vector<Finding> parts;
       add_parts(parts, "expectation_changed", lead, weakened);
@@ -437,8 +463,11 @@ class WorkTrials {
     add_parts(flags, "expectation_changed",
               "it changed a test: ", std::vector(out_.needed_edits.begin(), out_.needed_edits.end()));
     if (flags.empty() || !trees_.has_time()) return {};
-    EZ_TRY(trees_.run_before());
-    std::set<std::string> open = edited_.open_to_review(trees_.before(), out_.work);
+    if (trees_.is_own() && !trees_.has_reviewer()) return {};
+    if (!trees_.is_own() || (needs_changes_ && !trees_.knows_before())) EZ_TRY(trees_.run_before());
+    // A person's earlier tests that pass on the new code hide no failure.
+    const CheckRun& before = trees_.is_own() && !trees_.knows_before() ? out_.work : trees_.before();
+    std::set<std::string> open = edited_.open_to_review(before, out_.work);
     for (Finding& flag : flags) {
       if (flag.kind == "code_renamed" || open.erase(flag.test()) > 0)
         out_.reviewable.push_back(std::move(flag));

@@ -12,6 +12,7 @@
 // of `new_tests`, that happens only while the check has run fewer than three times. Verdicts of all trees but
 // `work` may come from the cache, so the tasks of a run share those of `before`.
 // Of a slow check, `protected` and `new_tests` run only the tests concerned (narrow_trials.h).
+// For a person's own change, the other trees run only where its text calls for them (own_change.h).
 // Where runners report their tests, old and flaky failures may be excused (compare/old_and_flaky.h), and
 // tests that ran on another tree have to run on `work`.
 //

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checks/compare/check_times.h"
 #include "checks/run/excuses.h"
 #include "checks/trials/concerned_tests.h"
 
@@ -101,9 +102,52 @@ bool fails_in_changed_tests(const CheckRun& run, const TestChanges& read) {
          });
 }
 
+bool has_run_edited_tests(const EditedTests& edited, const CheckRun& run) {
+  if (!run.lists_all_tests()) return false;
+  std::set<const TestEdit*> seen{nullptr};
+  for (const TestResult& test : run.tests->tests) {
+    if (test.outcome != TestOutcome::kSkipped) seen.insert(edited.edit_of(test, *run.tests));
+  }
+  return seen.size() > edited.all().size();
+}
+
+// The base has not run, so tests can be selected only where they have kept their names. Empty: all.
+TestList select_by_work(TreeRuns& trees, const EditedTests& edited) {
+  const CheckRun& work = trees.work();
+  if (work.process.duration <= spare_check_time() || edited.all().empty() ||
+      !has_run_edited_tests(edited, work) || !std::ranges::all_of(edited.all(), &TestEdit::keeps_name))
+    return {};
+  const ProtectedPaths paths = protected_paths_of(trees.place().item());
+  Result<ConcernedTests> found = earlier_tests_concerned(
+      {*trees.place().workspace().git(), paths, trees.changes(), *work.tests, *work.tests});
+  return found.ok() ? std::move(found->tests) : TestList();
+}
+
+// Of a person's change. An edit explains the failure of its test, which is therefore not retried.
+Result<CheckRun> run_earlier_tests_once(TreeRuns& trees, const EditedTests& edited,
+                                        const std::string& commit) {
+  const auto is_explained = [&](const CheckRun& ran) {
+    return std::ranges::count(edited.all(), TestEdit::Kind::kData, &TestEdit::kind) > 0 ||
+           std::ranges::all_of(ran.failures(), [&](const TestResult& test) {
+             return lists_test(ran.excused, test) || edited.edit_of(test, *ran.tests) != nullptr;
+           });
+  };
+  if (const TestList only = select_by_work(trees, edited); !only.empty()) {
+    EZ_ASSIGN(CheckRun ran, trees.run_trial("protected", commit, only));
+    const bool has_failed = !ran.first_failure.empty() || ran.did_not_build();
+    if (is_explained(ran) && (has_failed || has_run_edited_tests(edited, ran))) return ran;
+    run_all_tests(trees, "the selected ones do not decide");
+  }
+  EZ_ASSIGN(CheckRun ran, trees.run_trial("protected", commit));
+  if (is_explained(ran)) return ran;
+  return trees.settle("protected", commit, limited_by(trees.work().process.duration), ran,
+                      [&](const TestResult& test) { return lists_test(trees.work().old_failures, test); });
+}
+
 }  // namespace
 
-Result<CheckRun> run_earlier_tests(TreeRuns& trees, const std::string& commit) {
+Result<CheckRun> run_earlier_tests(TreeRuns& trees, const EditedTests& edited, const std::string& commit) {
+  if (trees.is_own()) return run_earlier_tests_once(trees, edited, commit);
   if (const std::optional<TestList> only = select_tests(trees, earlier_tests_concerned)) {
     if (only->empty()) {
       trees.place().log().note(

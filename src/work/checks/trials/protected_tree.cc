@@ -4,10 +4,13 @@
 #include <filesystem>
 
 #include "base/shortened.h"
+#include "checks/compare/test_report.h"
 #include "checks/plan/request_words.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/tree_edits.h"
 #include "checks/run/skeleton_check.h"
 #include "checks/trials/narrow_trials.h"
+#include "checks/trials/own_change.h"
 #include "git/workspace/changes.h"
 #include "languages/syntax/syntax.h"
 #include "prompts/attached.h"
@@ -29,8 +32,11 @@ class ProtectedTree {
 
   Status check(const std::set<std::string>& retired_files) {
     const auto is_guarded = [&](const WorkFile& file) {
-      return file.guarded && !retired_files.contains(file.path) && !edited_.is_accepted(file);
+      return file.guarded && !retired_files.contains(file.path) && !edited_.is_accepted(file) &&
+             !stays_as_changed(file);
     };
+    EZ_ASSIGN(const bool is_due, can_decide(is_guarded));
+    if (!is_due) return {};
     const bool renames = follows_renames();
     const auto without = [&](const WorkChanges::Filter& which) {
       return renames ? changes_.renamed_without(which) : changes_.without(which);
@@ -38,11 +44,14 @@ class ProtectedTree {
     EZ_ASSIGN(std::string commit, without(is_guarded));
     if (commit == changes_.work()) return {};
     EZ_ASSIGN(CheckRun ran, run_protected(commit));
-    if (trees_.is_lean())
+    if (trees_.is_lean()) {
+      EZ_ASSIGN(const bool is_harmless, fails_in_no_test(ran, is_guarded));
+      if (is_harmless) ran.process.exit_code = 0;
       out_.earlier_forms.harmless = harmless_edits(edited_, ran, changes_.paths(is_guarded));
+    }
     if (ran.passed()) return {};
     if (ran.process.stopped) ran.text += "\n[ez] stopped: " + ran.process.stopped->message();
-    EZ_ASSIGN(const WorkChanges::Filter needed, needed_files());
+    EZ_ASSIGN(const WorkChanges::Filter needed, needed_files(ran));
     const auto is_withheld = [&](const WorkFile& file) { return is_guarded(file) && !needed(file); };
     const std::vector<std::string> withheld = changes_.paths(is_withheld);
     if (withheld.empty()) return {};
@@ -56,14 +65,16 @@ class ProtectedTree {
     if (is_accepted) return {};
     const Finding flag =
         flag_at("protected_changed",
-                "the check passes only with its changes to protected files: " + name_list(withheld),
+                "the check passes only with its changes to protected files: " + name_list(withheld) +
+                    failure_text(ran),
                 withheld.front(), changes_.first_changed_line(withheld.front()));
     const EditedTests::Edits causes = edited_.causes_of(ran, out_.work);
     EarlierForms& forms = out_.earlier_forms;
-    forms.failing = failing_earlier_forms(edited_, ran, trees_.before(), out_.work);
-    const bool withholds_only_tests = std::ranges::all_of(changes_.files(), [&](const WorkFile& file) {
-      return !is_withheld(file) || file.role == FileRole::kTest || file.has_inline_tests;
-    });
+    if (trees_.is_own() && !edited_.all().empty()) EZ_TRY(trees_.run_before_for(ran));
+    const bool has_before = !trees_.is_own() || trees_.knows_before();
+    forms.failing = failing_earlier_forms(edited_, ran, has_before ? &trees_.before() : nullptr, out_.work);
+    const bool withholds_only_tests = std::ranges::all_of(
+        changes_.files(), [&](const WorkFile& file) { return !is_withheld(file) || holds_tests(file); });
     forms.only_tests_matter =
         !out_.needed_edits.empty() || (withholds_only_tests && (!causes.empty() || !forms.failing.empty()));
     const bool is_at_test = !causes.empty() && (!is_reviewed_ || !out_.needed_edits.empty());
@@ -74,13 +85,91 @@ class ProtectedTree {
   }
 
  private:
+  static bool holds_tests(const WorkFile& file) {
+    return file.role == FileRole::kTest || file.has_inline_tests;
+  }
+
+  // A person's earlier lock file would cost an installation, and is needed only by an earlier manifest.
+  [[nodiscard]] bool stays_as_changed(const WorkFile& file) const {
+    const auto is_manifest = [](const WorkFile& one) {
+      return one.guarded && one.role == FileRole::kManifest;
+    };
+    return trees_.is_own() &&
+           (is_pipeline_file(file.path) ||
+            (file.role == FileRole::kLock && std::ranges::none_of(changes_.files(), is_manifest)));
+  }
+
+  [[nodiscard]] Result<bool> can_decide(const WorkChanges::Filter& reverted) const {
+    if (!trees_.is_own()) return true;
+    for (const WorkFile& file : changes_.files()) {
+      if (!reverted(file)) continue;
+      EZ_ASSIGN(const bool affects,
+                may_affect_earlier_tests(*place_.workspace().git(), changes_, edited_, file));
+      if (affects) return true;
+    }
+    return false;
+  }
+
+  // An author gets the whole output with the flag.
+  [[nodiscard]] std::string failure_text(const CheckRun& earlier) const {
+    const std::string said =
+        last_words_of(earlier.first_failure.empty() ? earlier.text : earlier.first_failure);
+    return said.empty() || !place_.item().is<protocol::ReviewTask>() ? "" : "; without them: " + said;
+  }
+
+  // Whether a runner has listed a passed test of that file.
+  [[nodiscard]] Result<bool> has_passed_test(const CheckRun& earlier, const WorkFile& file) const {
+    const Git& git = *place_.workspace().git();
+    EZ_ASSIGN(const std::string text, file.is_new() ? blob_text(git, file.new_mode, file.new_blob)
+                                                    : blob_text(git, file.old_mode, file.old_blob));
+    const TestOutline outline = outline_of(file.path, text, TestHost::kTestFile, false);
+    if (std::ranges::count(outline.cases, TestKind::kCase, &TestCase::kind) == 0) return false;
+    return std::ranges::any_of((file.is_new() ? out_.work : earlier).tests->tests,
+                               [&](const TestResult& test) {
+                                 return test.outcome == TestOutcome::kPassed &&
+                                        may_share_file(file.path, test) && names_test(text, test);
+                               });
+  }
+
+  // All earlier tests pass, and the command objects to something else in them, such as their coverage.
+  Result<bool> fails_in_no_test(const CheckRun& earlier, const WorkChanges::Filter& reverted) {
+    const auto is_accounted_for = [](const CheckRun& suite) {
+      return suite.passed() || suite.left_out || suite.lists_all_tests();
+    };
+    if (!earlier.failed_with || !earlier.first_failure.empty() || !earlier.lists_all_tests() ||
+        !out_.work.lists_all_tests() || earlier.did_not_build() ||
+        !std::ranges::all_of(earlier.suites, is_accounted_for))
+      return false;
+    // The failure may have kept a later runner from starting.
+    std::set<std::string_view> reached;
+    for (const TestResult& test : earlier.tests->tests) reached.insert(test.suite);
+    const auto was_reached = [&](const TestResult& test) {
+      return reached.contains(test.suite) || is_among_titles(changes_.tests().added, test);
+    };
+    if (!std::ranges::all_of(earlier.only.empty() ? out_.work.tests->tests : earlier.only, was_reached))
+      return false;
+    bool has_tests = false;
+    for (const WorkFile& file : changes_.files()) {
+      if (!reverted(file) || !holds_tests(file) || (file.is_new() && !languages::is_program(file.path)))
+        continue;
+      EZ_ASSIGN(has_tests, has_passed_test(earlier, file));
+      if (!has_tests) break;
+    }
+    if (!has_tests) return false;
+    // A changed setting may have lowered the limit.
+    EZ_ASSIGN(const std::string commit,
+              changes_.without([&](const WorkFile& file) { return reverted(file) && !holds_tests(file); }));
+    EZ_ASSIGN(const CheckRun with_earlier_settings, run_unless_work(commit));
+    return with_earlier_settings.passed();
+  }
+
   // A check cannot do without new files where it asks for them by name, or where the project gets its first
   // tests. Only what the agent had no hand in is believed: the script, and what it printed before the work.
-  Result<WorkChanges::Filter> needed_files() {
-    EZ_TRY(trees_.run_before());
+  Result<WorkChanges::Filter> needed_files(const CheckRun& earlier) {
+    if (!trees_.is_own()) EZ_TRY(trees_.run_before());
     EZ_ASSIGN(const bool had_tests, changes_.base_has_tests());
     const bool first_tests = !had_tests && !changes_.tests().added.empty();
-    const std::string said = place_.item().verify + "\n" + trees_.before().text;
+    const std::string said = place_.item().verify + "\n" + (trees_.is_own() ? earlier : trees_.before()).text;
     const std::vector<std::string> named = changes_.paths([&](const WorkFile& file) {
       if (!file.is_new() || file.role != FileRole::kTest) return false;
       std::string module = file.path.substr(0, file.path.rfind('.'));
@@ -103,9 +192,7 @@ class ProtectedTree {
     if (!place_.item().goal->probed) return paths;
     EZ_ASSIGN(const Changes lines, read_changes(*place_.workspace().git(), changes_.base(), changes_.work()));
     for (const FileChange& file : lines.files) {
-      const bool is_pipeline = file.path.starts_with(".github/workflows/") || file.path == ".gitlab-ci.yml";
-      if (is_pipeline && file.removed == 0 && (file.path.ends_with(".yml") || file.path.ends_with(".yaml")))
-        paths.insert(file.path);
+      if (is_pipeline_file(file.path) && file.removed == 0) paths.insert(file.path);
     }
     return paths;
   }
@@ -142,7 +229,7 @@ class ProtectedTree {
   }
 
   Result<CheckRun> run_protected(const std::string& commit) {
-    return failed_without_environment(run_earlier_tests(trees_, commit));
+    return failed_without_environment(run_earlier_tests(trees_, edited_, commit));
   }
 
   // Whether the earlier tests run with the new names of the code.
@@ -152,9 +239,8 @@ class ProtectedTree {
     const bool is_worded = asks_for_renames(prompts::without_attachments(place_.item().prompt), names);
     const bool is_accepted =
         edited_.accepted() && std::ranges::includes(edited_.accepted()->new_names(), names);
-    const std::vector<std::string> files = changes_.paths([](const WorkFile& file) {
-      return file.guarded && (file.role == FileRole::kTest || file.has_inline_tests);
-    });
+    const std::vector<std::string> files =
+        changes_.paths([](const WorkFile& file) { return file.guarded && holds_tests(file); });
     const bool is_open = is_reviewed_ && !is_accepted && has_check(place_.item()) && !files.empty();
     if (!is_worded && !is_accepted && !is_open) return false;
     std::vector<std::string> pairs;
@@ -174,8 +260,9 @@ class ProtectedTree {
   Result<CheckRun> run_with_edits(const std::string& commit, const EditedTests::Edits& edits) {
     std::set<std::string> files;
     for (const TestEdit* edit : edits) files.insert(edit->old_file);
-    EZ_ASSIGN(const std::string tree,
-              changes_.onto(commit, [&](const WorkFile& file) { return files.contains(file.path); }));
+    EZ_ASSIGN(const std::string tree, changes_.onto(commit, [&](const WorkFile& file) {
+      return files.contains(file.path) || (trees_.is_own() && holds_tests(file));
+    }));
     return run_unless_work(tree);
   }
 
@@ -193,6 +280,12 @@ class ProtectedTree {
     EditedTests::Edits edits;
     for (const TestEdit& edit : edited_.all()) {
       if (edit.kind == TestEdit::Kind::kData) edits.push_back(&edit);
+    }
+    // Only a reviewer, who could settle these edits, needs proof that a person's change requires no others.
+    if (trees_.is_own() && !trees_.has_reviewer()) {
+      if (!ran.first_failure.empty())
+        std::ranges::copy(edited_.causes_of(ran, out_.work), std::back_inserter(edits));
+      return edits;
     }
     // A snapshot is the expectation of a test whose text stays the same.
     if (!edits.empty()) {

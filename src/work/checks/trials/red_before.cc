@@ -4,11 +4,13 @@
 #include <set>
 
 #include "base/re2_text.h"
+#include "checks/compare/check_times.h"
 #include "checks/reading/check_text.h"
 #include "checks/run/baseline.h"
 #include "checks/run/check_memory.h"
 #include "checks/run/skeleton_check.h"
 #include "checks/trials/narrow_trials.h"
+#include "languages/syntax/syntax.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -17,6 +19,7 @@ constexpr int kRepeats = 2;                         // of a check on the same tr
 constexpr std::chrono::seconds kRepeatedCheck{20};  // a longer one is repeated only for `proof: red-green`
 constexpr int kUsualRuns = 3;                       // for a fix with a new test
 constexpr std::size_t kMaxFlakyAtOnce = 10;         // more than that is a fault of the machine
+constexpr int kBriefShare = 10;  // a person's new tests get this fraction of the check's time
 
 // Whether the output says that a test failed, and names none of these tests or files.
 bool blames_other_tests(const std::string& printed, const std::vector<std::string>& own) {
@@ -142,6 +145,40 @@ class RedTrial {
     return rules_.red_green || is_suspect ? kRepeats : kUsualRuns - static_cast<int>(trees_.listed().size());
   }
 
+  // Of a person's change, only the new tests run without it, and the skipped ones, which it may have
+  // disabled.
+  Status check_red_briefly() {
+    const CheckRun& work = out_.work;
+    const auto is_code = [](const WorkFile& file) {
+      return file.role == FileRole::kSource && !languages::is_prose(file.path);
+    };
+    if (changes_.paths(is_code).empty()) {
+      out_.without_work = work;
+      return {};
+    }
+    TestList only = work.tests ? work.tests->tests : TestList();
+    std::erase_if(only, [this](const TestResult& test) {
+      return test.outcome != TestOutcome::kSkipped && !is_among_titles(tests_.added, test);
+    });
+    if (only.empty() && (tests_.added.empty() || work.lists_all_tests())) return {};
+    if (only.empty() && work.process.duration > spare_check_time())
+      return skip("the new tests cannot be run alone");
+    EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
+    EZ_ASSIGN(out_.without_work,
+              trees_.run_briefly("new_tests", commit, only, work.process.duration / kBriefShare));
+    if (!out_.without_work) {
+      if (std::ranges::count(only, TestOutcome::kSkipped, &TestResult::outcome) > 0)
+        out_.remarks.push_back(
+            {"tests_not_compared", "whether the skipped tests ran before is not known", {}});
+      return tests_.added.empty() ? Status() : skip("the new tests take too long by themselves");
+    }
+    // A selection may also fail for its low coverage.
+    red_ = !out_.without_work->passed() && take_red_tests(*out_.without_work) &&
+           (only.empty() || !out_.red_tests.empty());
+    if (!out_.red_tests.empty() && !tests_.added.empty()) red_by_ = "author";
+    return {};
+  }
+
   Status check_red() {
     if (!has_check(place_.item())) {
       if (rules_.red_green) lacks_red_test("it has no `verify` that could fail without the work");
@@ -149,6 +186,7 @@ class RedTrial {
     }
     if (is_skeleton_check(place_.item().verify)) return skip("a skeleton brings its own commands");
     if (!trees_.has_time()) return skip("too little of the task's time was left");
+    if (trees_.is_own()) return check_red_briefly();
     const auto has_tests = [&](const WorkFile& file) {
       return file.role == FileRole::kTest || (tests_.added_in_source && !file.later_tests_blob.empty());
     };

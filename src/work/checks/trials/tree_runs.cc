@@ -4,8 +4,10 @@
 #include <utility>
 
 #include "base/ascii.h"
+#include "checks/compare/check_times.h"
 #include "checks/run/baseline.h"
 #include "checks/run/sandbox_runs.h"
+#include "checks/trials/own_change.h"
 #include "orchestration/file/scenarios.h"
 #include "workplace/job/task_kinds.h"
 
@@ -44,7 +46,21 @@ bool has_reached_all_tests(const CheckRun& before, const CheckRun& work, const T
          });
 }
 
+// A runner that refuses to measure does so early, or when it compiles.
+bool may_fail_by_measuring(const CheckRun& ran) {
+  return ran.process.duration <= spare_check_time() || ran.did_not_build() ||
+         (ran.coverage.empty() && !ran.is_slow());
+}
+
 }  // namespace
+
+TreeRuns::TreeRuns(const Workplace& place, const orchestration::CheckRules& rules, const WorkChanges& changes,
+                   CheckRun& work)
+    : place_(place),
+      rules_(rules),
+      changes_(changes),
+      work_(work),
+      is_own_(is_lean() && is_own_change(place, changes)) {}
 
 bool has_check(const protocol::WorkItem& item) { return strip(item.verify) != orchestration::kNoOwnCheck; }
 
@@ -61,8 +77,8 @@ Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
     passed.process.exit_code = 0;
     return passed;
   }
-  const bool is_plain_before =
-      tree == "before" && options.only.empty() && options.excused.empty() && options.repetition == 0;
+  const bool is_plain_before = tree == "before" && options.only.empty() && options.excused.empty() &&
+                               options.repetition == 0 && !options.suite;
   if (is_plain_before && plain_before_) {
     plain_before_->leave_out_like(work_);
     if (!std::exchange(recorded_before_, true)) record(tree, *plain_before_, options);
@@ -73,8 +89,9 @@ Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
   // A review has no baseline. The code of its base is trusted as that of one.
   asked.fills_build_cache = is_plain_before && place_.item().is<protocol::ReviewTask>();
   EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, asked));
-  // Measuring must not be why it fails. Failed tests are run again in any case.
-  if (!options.watched.empty() && !ran.passed() && !ran.process.stopped && ran.failures().empty()) {
+  // Measuring must not be why it fails. Failed tests are retried without it.
+  if (!options.watched.empty() && !ran.passed() && !ran.process.stopped && ran.failures().empty() &&
+      (!is_own_ || may_fail_by_measuring(ran))) {
     asked.watched.clear();
     EZ_ASSIGN(ran, run_clean_check(place_.job(), commit, asked));
   }
@@ -113,6 +130,19 @@ Result<CheckRun> TreeRuns::run_trial(std::string_view tree, const std::string& c
   return ran;
 }
 
+Result<std::optional<CheckRun>> TreeRuns::run_briefly(std::string_view tree, const std::string& commit,
+                                                      const TestList& only, std::chrono::milliseconds time) {
+  CheckOptions options = limited_by(work_.process.duration);
+  if (work_.process.duration > spare_check_time()) options.timeout = std::max(time, {}) + spare_check_time();
+  options.only = only;
+  options.excused = work_.excused;
+  Result<CheckRun> ran = run(tree, commit, options);
+  if (!ran.ok() && !lacks_environment(ran)) return ran.error();
+  if (!ran.ok() || ran->process.stopped) return std::optional<CheckRun>();
+  if (!only.empty()) record(tree, *ran, options);
+  return std::optional(std::move(*ran));
+}
+
 RunTests TreeRuns::runs_on(std::string_view tree, const std::string& commit, const CheckOptions& options) {
   return [this, tree, commit, options](const TestRequest& request) {
     CheckOptions other = request.on_base || !request.only.empty() ? limited_by(request.usual) : options;
@@ -132,7 +162,8 @@ Excuses TreeRuns::excuses(decltype(Excuses::may_stay) may_stay) const {
           .may_stay = std::move(may_stay),
           .may_change = accepts_changes(),
           .agreed = agreed_terms(place_.job()),
-          .added_tests = changes_.tests().added};
+          .added_tests = changes_.tests().added,
+          .of_person = is_own_};
 }
 
 CheckRun TreeRuns::settle(std::string_view tree, const std::string& commit, const CheckOptions& options,
@@ -170,6 +201,21 @@ Status TreeRuns::run_before() {
   return {};
 }
 
+Status TreeRuns::run_before_for(const CheckRun& earlier) {
+  if (ran_before_ || plain_before_ || lacks_earlier_tests()) return run_before();
+  const TestList failed = earlier.failures();
+  if (failed.empty()) return {};
+  const auto left = work_.process.duration - earlier.process.duration;
+  EZ_ASSIGN(std::optional<CheckRun> ran, run_briefly("before", changes_.base(), failed,
+                                                     has_reviewer() ? 2 * work_.process.duration : left));
+  const auto has_result = [&](const TestResult& test) {
+    return ran->tests && ran->tests->find(test) != nullptr;
+  };
+  if (ran && (ran->passed() ? ran->shortfall.empty() : std::ranges::all_of(failed, has_result)))
+    before_ = std::move(*ran);
+  return {};
+}
+
 Result<CheckRun> TreeRuns::list_earlier_tests() {
   if (plain_before_ && has_reached_all_tests(*plain_before_, work_, changes_.tests()))
     return run("before", changes_.base(), {});
@@ -197,6 +243,7 @@ bool TreeRuns::has_time() const {
 
 // `new_tests` shows what the work's code makes vanish, and `protected` what its tests and settings do.
 bool TreeRuns::lacks_earlier_tests() const {
+  if (is_own_ && !removes_sources(changes_)) return false;
   const auto known = elsewhere_.find("new_tests");
   return rules_.protect && !is_known_red() && work_.tests && !work_.tests->partial &&
          (known == elsewhere_.end() || known->second->broken || known->second->unfinished);

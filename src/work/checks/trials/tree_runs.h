@@ -18,14 +18,18 @@ class TreeRuns {
  public:
   // All outlive it. `work` is where the deciding run on the work will be.
   TreeRuns(const Workplace& place, const orchestration::CheckRules& rules, const WorkChanges& changes,
-           CheckRun& work)
-      : place_(place), rules_(rules), changes_(changes), work_(work) {}
+           CheckRun& work);
 
   [[nodiscard]] Result<CheckRun> run(std::string_view tree, const std::string& commit,
                                      const CheckOptions& options);
   // Goes on past the work's old failures. COMMAND_TIMEOUT: it was ended to leave the attempt time to finish.
   [[nodiscard]] Result<CheckRun> run_trial(std::string_view tree, const std::string& commit,
                                            const TestList& only = {}, int repetition = 0);
+  // A trial that gets only `time` and the spare time, unless the whole check is quick. Nullopt: it needs
+  // more.
+  [[nodiscard]] Result<std::optional<CheckRun>> run_briefly(std::string_view tree, const std::string& commit,
+                                                            const TestList& only,
+                                                            std::chrono::milliseconds time);
   // For a judgement of that tree, whose whole runs have `options`.
   [[nodiscard]] RunTests runs_on(std::string_view tree, const std::string& commit,
                                  const CheckOptions& options);
@@ -38,6 +42,10 @@ class TreeRuns {
                                              CheckOptions options);
   // Runs at most once, for before().
   [[nodiscard]] Status run_before();
+  // Of a person's change: as much of that as shows whether the failed tests of `earlier` had passed. Unless a
+  // reviewer needs the answer, there may be none.
+  [[nodiscard]] Status run_before_for(const CheckRun& earlier);
+  [[nodiscard]] bool knows_before() const { return before_.process.exit_code >= 0; }
   // A run on that tree for the sake of its tests; it need not go on past old failures to list them.
   [[nodiscard]] Result<CheckRun> list_earlier_tests();
   // Before the run on the work: foreseen_failures(), as the run's baseline has shown them.
@@ -45,6 +53,9 @@ class TreeRuns {
 
   // Only runs that decide something are made.
   [[nodiscard]] bool is_lean() const;
+  // Fewer still: it is a person's own change (own_change.h).
+  [[nodiscard]] bool is_own() const { return is_own_; }
+  [[nodiscard]] bool has_reviewer() const { return rules_.review && !rules_.review->agents.empty(); }
   // For one more run: what is only measured must not cost good work its time.
   [[nodiscard]] bool has_time() const;
   // Whether only `before` can still show which tests have vanished.
@@ -69,6 +80,7 @@ class TreeRuns {
   const orchestration::CheckRules& rules_;
   const WorkChanges& changes_;
   CheckRun& work_;
+  const bool is_own_;
   CheckRun before_;
   bool ran_before_ = false;
   std::optional<CheckRun> plain_before_;                                 // with nothing excused

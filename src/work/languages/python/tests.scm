@@ -25,7 +25,7 @@
 [(expression_statement) (raise_statement) (with_item)] @effect
 (expression_statement . [(assignment) (augmented_assignment) (string) (yield) (ellipsis)]) @plain
 ((with_item) @plain (#match? @plain "^(self\\.subTest|open|(mock\\.)?patch[\\w.]*)\\("))
-((expression_statement) @plain (#match? @plain "^monkeypatch\\.(setenv|setitem|syspath_prepend)\\("))
+((expression_statement) @plain (#match? @plain "^(monkeypatch\\.(setenv|setitem|syspath_prepend)|mocker\\.patch(\\.\\w+)?)\\("))
 ((expression_statement) @inert
   (#match? @inert "^(print|time\\.sleep|pytest\\.(skip|xfail|importorskip)|self\\.skipTest|(unittest|pytest)\\.main)\\("))
 (assert_statement) @assert

@@ -13,6 +13,7 @@
 #include "checks/trials/gaps.h"
 #include "checks/trials/review_facts.h"
 #include "checks/trials/tree_runs.h"
+#include "orchestration/review_job.h"
 #include "project/own_description.h"
 #include "worker/attempt/reviewer.h"
 #include "worker/review/accepted_work.h"
@@ -24,6 +25,11 @@
 
 namespace ez::agents {
 namespace {
+
+constexpr std::string_view kMayBeOfBranch =
+    " also fails on the base, but where the branch began is not known, so its earlier commits may be the "
+    "cause. "
+    "Fetch the default branch, or name the change as BASE..HEAD";
 
 std::string why_no_reviewer(const protocol::WorkItem& item) {
   if (std::get<protocol::ReviewTask>(item.task_kind).without_reviewer) return "--no-review was given";
@@ -54,7 +60,9 @@ class CommitReview {
   Status run() {
     EZ_ASSIGN(const checks::WorkChanges changes,
               checks::WorkChanges::read(git_, paths_, base_, subject_.tip));
-    const auto is_fixed = [this](const checks::TestResult& test) { return accepted_.has_fixed(test); };
+    const auto is_fixed = [this](const checks::TestResult& test) {
+      return base_is_guessed_ || accepted_.has_fixed(test);
+    };
     EZ_ASSIGN(checked_, checks::judge_work(place_, rules_, base_, changes, is_fixed));
     return place_.item().is<protocol::ApplyTask>() ? decide_apply() : finish_review(changes);
   }
@@ -84,6 +92,7 @@ class CommitReview {
 
   Status finish_review(const checks::WorkChanges& changes) {
     EZ_ASSIGN(std::vector<checks::Finding> failures, take_check(changes));
+    if (base_is_guessed_) excuse_no_steps();
     if (!checked_.steps.failure.empty())
       std::ranges::move(findings_of_steps(git_, changes, checked_.steps), std::back_inserter(failures));
     if (!checked_.failure && checks::has_check(place_.item()))
@@ -118,6 +127,18 @@ class CommitReview {
     result_.output.set("open", std::ssize(checked_.flags));
     result_.output.set("question", question_about(checked_.flags));
     return {};
+  }
+
+  void excuse_no_steps() {
+    if (!checked_.evidence.steps) return;
+    for (verdict::StepRecord& step : checked_.evidence.steps->ran) {
+      if (!step.red_before && !step.reason.starts_with("it also fails without the change")) continue;
+      step.red_before = false;
+      step.result = verdict::StepResult::kNotTried;
+      step.decides = true;
+      step.reason = "it fails, and where the branch began is not known";
+      checked_.remarks.push_back({"check_broken", step.name + std::string(kMayBeOfBranch), {}});
+    }
   }
 
   // The cure is in the last line, where `ez review` looks for it.
@@ -157,9 +178,13 @@ class CommitReview {
     const bool lacks_packages = !checked_.failure && work.tests &&
                                 work.tests->count(checks::TestOutcome::kPassed) == 0 &&
                                 !place_.job().host.setup->trouble(TroubleKind::kFailure).empty();
-    if (ran.failed_before || lacks_packages)
+    if (ran.failed_before || lacks_packages) {
+      const std::string subject = work.failures().empty() ? "the check" : work.failures().front().id();
+      const std::string lead =
+          base_is_guessed_ ? subject + std::string(kMayBeOfBranch) + ".\n" : "the check cannot pass here: ";
       checked_.remarks.push_back(
-          {"check_broken", "the check cannot pass here: " + cause_and_cure(changes), {}});
+          {"check_broken", shortened(lead + cause_and_cure(changes), protocol::kMaxRemarkBytes - 100), {}});
+    }
     checked_.evidence.check = std::move(ran);
     return failures;
   }
@@ -202,6 +227,7 @@ class CommitReview {
   const std::string base_ = place_.workspace().start();
   const orchestration::CheckRules rules_ = orchestration::check_rules_of(place_.item().checks);
   const checks::ProtectedPaths paths_ = checks::protected_paths_of(place_.item());
+  const bool base_is_guessed_ = inputs_.bool_or(orchestration::kGuessedBase, false);
   AcceptedWork accepted_{place_, subject_};
   checks::JudgedWork checked_;
   std::optional<Remark> stopped_;  // of the review

@@ -13,13 +13,13 @@ if TYPE_CHECKING:
 
 MONITORING: Any = getattr(sys, "monitoring", None)
 TOOL = 4  # a number that no kind of tool has reserved
-MOST_TRACED_LINES = 2_000_000
+MOST_EVENTS = 1_000_000  # traced calls and lines; they cost about half a second
 
 asked: dict[str, set[int]] = {}  # by path, those that have not run yet
 loaded: set[str] = set()
 paths: dict[str, str] = {}  # by the name that code has; empty: nothing is asked of it
 waiting: dict[CodeType, set[int]] = {}
-traced_lines = 0
+events = 0
 
 
 def record(path: str, *lines: str) -> None:
@@ -89,20 +89,28 @@ def on_line(code: CodeType, line: int) -> Any:
     return MONITORING.DISABLE
 
 
+def stop_tracing() -> None:
+    give_up()
+    if sys.gettrace() is trace_call:
+        sys.settrace(None)
+
+
 def trace_call(frame: FrameType, _event: str, _argument: Any) -> Any:
+    global events  # noqa: PLW0603
+    events += 1
+    if events > MOST_EVENTS:
+        stop_tracing()
     code = frame.f_code
     return trace_line if paths.get(code.co_filename, True) and is_watched(code) else None
 
 
 def trace_line(frame: FrameType, event: str, _argument: Any) -> Any:
-    global traced_lines  # noqa: PLW0603
+    global events  # noqa: PLW0603
     if event == "line":
         note_line(frame.f_code, frame.f_lineno)
-    traced_lines += 1
-    if traced_lines > MOST_TRACED_LINES:
-        give_up()
-    if not any(asked.values()) and sys.gettrace() is trace_call:
-        sys.settrace(None)
+    events += 1
+    if events > MOST_EVENTS or not any(asked.values()):
+        stop_tracing()
     return trace_line
 
 
