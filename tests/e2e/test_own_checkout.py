@@ -111,6 +111,8 @@ class SettingsTest(CheckoutCase):
         terminal = Terminal([EZ, "review", "--no-review", "--plain"], rows=100, columns=150, cwd=self.repository,
                             env={"EZ_DATA": str(self.box.data), **self.variables, **dict.fromkeys(KEYS, "")})
         self.addCleanup(terminal.close)
+        terminal.wait_for("Press Enter to use it")  # the second review does not ask again
+        terminal.press("\n")
         terminal.wait_for("Allow that?")
         terminal.press("y\n")
         self.assertEqual(terminal.wait(), 0, terminal.screen)

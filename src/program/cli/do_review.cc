@@ -11,6 +11,7 @@
 #include "cli/agent_types_file.h"
 #include "cli/do_ci_event.h"
 #include "cli/do_consent.h"
+#include "cli/do_guess.h"
 #include "cli/do_roles.h"
 #include "cli/do_setup.h"
 #include "cli/pull_request_target.h"
@@ -63,6 +64,11 @@ class ChangeReview {
     EZ_TRY(target.repository.described);
     const std::string check = jobs::check_of(request, target.repository);
     say("check", check.empty() ? "no tests were found before the change; --verify names a command" : check);
+    if (!request.verify) {
+      EZ_ASSIGN(const bool is_replaced,
+                settle_guess(session_.out, top_, target.review.base, may_ask_person(given_)));
+      if (is_replaced) return run(sum_up);
+    }
     if (request.review) EZ_TRY(choose_reviewer(request, target.review.untrusted));
     if (request.agent.empty()) note_missing_worker();
     MadeRun made;

@@ -24,12 +24,13 @@ enum class ToolRole {
   kNeedsBrowser,
   kNeedsDocker,
   kNeedsNetwork,
-  kSubset,  // some tests, which must not take the place of the whole suite
+  kMeasures,  // a benchmark or a fuzzer
+  kSubset,    // some tests, which must not take the place of the whole suite
   // No checks.
   kGenerate,  // writes code that later checks need
   kHarmless,
   kRewrite,  // changes the sources
-  kLeftOut,  // installs, serves, measures or uploads
+  kLeftOut,  // installs, serves or reports
   kPublish,
   kUnknown,
 };
@@ -87,13 +88,16 @@ struct TaskRunner {
 struct CommandRules {
   std::string_view name{};           // of a part at the top
   std::string_view sources{};        // as in .gitignore: what such a part consists of
-  std::vector<TextRule> wrappers{};  // what stands before a tool and is replaced
+  std::vector<TextRule> wrappers{};  // what stands before a tool, and what it is read as
   std::string_view launchers{};      // a pattern of what stands before it and stays
   std::vector<ToolRule> tools{};     // the first that fits counts
-  std::vector<TextRule> changes{};   // make a check offline, whole and read-only
+  std::vector<TextRule> changes{};   // make a guessed check offline, whole and read-only
   std::vector<TextRule> actions{};   // names of GitHub actions, and their commands with `${{ inputs.NAME }}`
+  std::vector<TextRule> needs{};     // commands that cannot run in a sandbox, each with the reason
   std::vector<TaskRunner> runners{};
-  // The command so that it finds the installed packages.
+  // Where the programs of that folder's packages are; empty: on PATH.
+  std::string (*program_folder)(const FileTree& top, const std::string& folder) = nullptr;
+  // A guessed command so that it finds the installed packages.
   std::string (*with_packages)(const FileTree& top, const std::string& folder,
                                const std::string& command) = nullptr;
   // The type check and the build of a project that has no tests.

@@ -4,29 +4,17 @@
 
 #include "base/ascii.h"
 #include "base/re2_text.h"
-#include "base/shell_word.h"
 #include "languages/foreign_yaml.h"
 #include "languages/text.h"
-#include "project/ci/jobs.h"
 #include "project/ci/trace.h"
+#include "project/ci_job_choice.h"
 #include "project/hook_tools.h"
-#include "project/needs/migrations.h"
 #include "project/runnable.h"
 
 namespace ez::project {
 namespace {
 
 constexpr std::size_t kMaxStepPrograms = 60;
-constexpr std::size_t kMaxPreparationBytes = 16 * 1024;
-
-// Each line of a script, unless its lines belong together.
-std::vector<std::string> pieces_of_script(const std::string& script) {
-  static const RE2 kJoined(
-      R"((?m)<<|(?:[\\|({]|&&) *$|^\s*(?:if|for|while|case|until)\b|^[^"\n]*"(?:[^"\n]*"[^"\n]*")*[^"\n]*$)");
-  if (RE2::PartialMatch(script, kJoined)) return {script};
-  const std::vector<std::string_view> lines = languages::words_of(script, "\n");
-  return {lines.begin(), lines.end()};
-}
 
 class CiNeedsFinder {
  public:
@@ -44,14 +32,13 @@ class CiNeedsFinder {
     for (const languages::ManagedTool& tool : languages::list_of_all(&languages::Ecosystem::tools))
       add_interpreter(tool);
     std::string scripts = tree_.text("Makefile") + tree_.text("CMakeLists.txt") + tree_.text("meson.build");
-    std::set<std::string> prepared;
+    if (described_.parts_learned) add_preparation();
     for (const CiJob& job : jobs_) {
       for (const CiCommand& command : job.commands) {
         add_installs(command.script);
         scripts += "\n" + command.script;
       }
       for (const CiAction& action : job.actions) scripts += "\n" + action.name;
-      if (described_.parts_learned) add_preparation(job, prepared);
     }
     out_.runs_pre_commit =
         tree_.has(kHookSettingsFile) && languages::has_match(scripts, R"(\bpre-commit(?: run\b|/action))");
@@ -65,6 +52,7 @@ class CiNeedsFinder {
     std::ignore = tracer_.trace(script, folder, Value::Map());
     for (const TracedLine& line : tracer_.lines()) lines += "\n" + line.text;
     for (std::string& program : started_programs(lines)) {
+      if (languages::is_listed("python pytest coverage", program)) out_.programs.insert("python3");
       if (out_.programs.size() < kMaxStepPrograms && is_alphanumeric_or(program, "-_.+"))
         out_.programs.insert(std::move(program));
     }
@@ -101,62 +89,17 @@ class CiNeedsFinder {
       out_.installs.emplace(of_go + of_npm + of_cargo, command);
   }
 
-  // Packages, servers, migrations and example files are provided in other ways.
-  [[nodiscard]] bool only_prepares(const std::string& piece, const TracedCalls& calls) const {
-    static const RE2 kOutside(R"(\b(?:sudo|apt|apt-get|brew|curl|wget|docker|docker-compose|git|gh)"
-                              R"(|sleep|source|psql|createdb|mysql|rm)\b|^\s*\. )");
-    const auto is_plain = [](const TracedCall& call) {
-      using enum languages::ToolRole;
-      // A later line may write into the folder that this one makes.
-      const bool makes_folder = call.role == kGenerate && call.command.starts_with("mkdir -p ");
-      return (call.role == kHarmless || call.role == kUnknown || makes_folder) && !call.in_background &&
-             !call.has_secret;
+  // Example files are copied in another way.
+  void add_preparation() {
+    const std::string script = checks_of_ci(tree_, jobs_).preparation;
+    const auto copies = [this](std::string_view command) {
+      return languages::has_match(command, R"(\A(?:cp|mv|ln) )") &&
+             std::ranges::any_of(described_.files, [&](const auto& file) {
+               return languages::contains(command, languages::file_name(file.second));
+             });
     };
-    const auto is_copied = [&](const auto& file) {
-      return languages::contains(piece, languages::file_name(file.second));
-    };
-    return std::ranges::all_of(calls, is_plain) && !languages::contains(piece, "$EZ_CI_") &&
-           !RE2::PartialMatch(piece, kOutside) && std::ranges::none_of(tracer_.lines(), is_migration) &&
-           std::ranges::none_of(described_.files, is_copied);
-  }
-
-  // Of the job's steps before its first tests, if those are a step here and no earlier job had them.
-  void add_preparation(const CiJob& job, std::set<std::string>& prepared) {
-    static const RE2 kWrites(R"(>|\b(?:touch|mkdir|cp|mv|ln|chmod|tee|sed -i|openssl|ssh-keygen)\b)");
-    std::string script;
-    for (const CiCommand& command : job.commands) {
-      std::string folder = languages::folder_after("", command.folder), kept;
-      bool has_effect = false;
-      for (const std::string& piece : pieces_of_script(command.script)) {
-        const TracedCalls calls = tracer_.trace(piece, folder, Value::Map(job.env.begin(), job.env.end()));
-        const auto test = std::ranges::find(calls, languages::ToolRole::kTest, &TracedCall::role);
-        if (test != calls.end()) {
-          if (has_effect) script += as_step(command, kept);
-          if (languages::contains(tests_, test->command) &&
-              prepared.insert(test->folder + test->command).second &&
-              out_.preparation.size() + script.size() <= kMaxPreparationBytes)
-            out_.preparation += script;
-          return;
-        }
-        if (!only_prepares(piece, calls)) continue;
-        kept += piece + "\n";
-        has_effect = has_effect || RE2::PartialMatch(piece, kWrites) ||
-                     std::ranges::count(calls, languages::ToolRole::kUnknown, &TracedCall::role) > 0;
-        if (const std::string entered = languages::captured(piece, R"(\A\s*cd ([\w./-]+)\s*\z)");
-            !entered.empty())
-          folder = languages::folder_after(folder, entered);
-      }
-      if (has_effect) script += as_step(command, kept);
-    }
-  }
-
-  static std::string as_step(const CiCommand& command, const std::string& lines) {
-    std::string step = "(\n";
-    if (!command.folder.empty()) step += "cd " + pasteable_word("./" + command.folder) + " || exit\n";
-    for (const auto& [name, value] : command.env) {
-      if (is_alphanumeric_or(name, "_")) step += "export " + name + "=" + pasteable_word(value) + "\n";
-    }
-    return step + lines + ")\n";
+    out_.preparation = languages::shell::without_pipelines(script, copies).value_or(script);
+    RE2::GlobalReplace(&out_.preparation, R"((?m)^\(\n:\n\)\n)", "");
   }
 
   const FileTree& tree_;

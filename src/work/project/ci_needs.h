@@ -21,7 +21,8 @@ struct CiNeeds {
   std::set<std::string> programs;  // that the steps start by their names
   std::vector<InterpreterNeed> interpreters;
   std::map<std::string, std::string> installs;  // by program: the CI's command, such as `go install …`
-  // The lines of the test jobs that only write files or variables, as one script for the top of the tree.
+  // The first blocks of the test jobs, which only write files or variables, as one script for the top of the
+  // tree.
   std::string preparation;
   bool runs_pre_commit = false;
   bool searches_leaks = false;  // it builds with AddressSanitizer

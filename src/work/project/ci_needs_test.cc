@@ -28,14 +28,14 @@ CiNeeds needs_with_ci(const std::string& steps) {
   return ci_needs_of(tree, *describe(tree));
 }
 
-TEST(CiNeeds, OnlyLinesThatWriteBeforeTheTestsPrepareThem) {
+TEST(CiNeeds, OnlyBlocksThatWriteBeforeTheTestsPrepareThem) {
   const std::string lines = needs_with_ci(R"(
       - run: |
           pip install -r requirements.txt
           mkdir -p uploads
           sudo touch /etc/shop
           echo "KEY=${{ secrets.KEY }}" > .key
-          ./serve &
+      - run: ./serve &
       - run: echo hello
       - run: python3 -m unittest
       - run: touch afterwards

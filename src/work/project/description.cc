@@ -107,9 +107,9 @@ Result<orchestration::Environment> describe(const FileTree& tree, const Value& g
   out.none = none;
   const std::vector<CiJob> jobs = read_ci(tree);
   orchestration::Environment learned;
-  learn_parts(tree, jobs, learned);
+  const StepBlocks blocks = learn_parts(tree, jobs, learned);
   if (!none) {
-    learn_needs(tree, jobs, learned);
+    learn_needs(tree, jobs, blocks, learned);
     take_learned_needs(said, learned, out);
     take_learned_setup(tree, out);
   }

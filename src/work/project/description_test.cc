@@ -31,11 +31,20 @@ TEST(Description, OnlyALearnedCommandGivesWayWhenItsProgramIsMissing) {
     return test_script(environment);
   };
   for (const char* command : {"uv run pytest", "A='b c' tox -e py", "cd . && just test"}) {
-    EXPECT_EQ(runs(command, true), look_at_project(tree).check());
+    EXPECT_EQ(runs(command, true), command[0] == 'u' ? "python3 -m pytest" : look_at_project(tree).check());
     EXPECT_EQ(runs(command, false), command);
   }
   for (const char* command : {"coverage run -m pytest -k 'a | b' 2>&1", "./test.sh", "export A=b; pytest"})
     EXPECT_EQ(runs(command, true), command);
+}
+
+TEST(Description, OnlyTestsThatNobodyWroteAreAGuess) {
+  const FileTree tree = tree_of({{"test_a.py", "import unittest\n"}});
+  EXPECT_EQ(*guessed_tests(tree), look_at_project(tree).check());
+  EXPECT_EQ(*guessed_tests(tree.with_file(".gitlab-ci.yml", "a: {script: [python -m unittest]}")), "");
+  const FileTree answered = tree.with_file(".ez/environment.yaml", *description_with_tests(tree, "./all"));
+  EXPECT_EQ(*guessed_tests(answered), "");
+  EXPECT_EQ(test_script(*describe(answered)), "./all");
 }
 
 }  // namespace

@@ -26,8 +26,9 @@ struct TracedJob {
   const CiJob* job;
   Value variables;  // at its first tests
   std::vector<TracedLine> lines{};
-  std::size_t lines_to_tests = 0;                      // up to the end of the step with its first tests
-  std::vector<std::pair<TracedCall, Value>> checks{};  // each with its variables
+  std::size_t lines_to_tests = 0;  // up to the end of the step with its first tests
+  TracedCalls checks{};
+  std::map<const CiCommand*, Value> of_blocks{};  // their variables
   bool has_tests = false;
   bool tests_in_container = false;
 };
@@ -61,6 +62,7 @@ TracedJob trace_job(CommandTracer& tracer, const CiJob& job) {
     Value variables = Value::Map(command.env.begin(), command.env.end());
     add_missing_variables(variables, of_job);
     for (const std::string& name : command.secrets) variables.set(name, kCiSecret);
+    out.of_blocks[&command] = variables;
     const TracedCalls calls =
         tracer.trace(command.script, languages::folder_after("", command.folder), variables);
     const std::string own = assignments_beyond(variables, of_job);
@@ -72,7 +74,7 @@ TracedJob trace_job(CommandTracer& tracer, const CiJob& job) {
     if (!out.has_tests) out.lines_to_tests = out.lines.size();
     for (const TracedCall& call : calls) {
       if (!is_check(call.role)) continue;
-      out.checks.emplace_back(call, variables);
+      out.checks.push_back(call);
       checked_lines = out.lines.size();
       if (call.role == languages::ToolRole::kTest && !std::exchange(out.has_tests, true))
         out.variables = variables;
@@ -83,15 +85,20 @@ TracedJob trace_job(CommandTracer& tracer, const CiJob& job) {
   return out;
 }
 
+struct LearnedStep {
+  orchestration::PartStep* step;
+  const CiCommand* block;  // null: no job runs it
+};
+
 class NeedsLearner {
  public:
-  NeedsLearner(const FileTree& tree, orchestration::Environment& out)
+  NeedsLearner(const FileTree& tree, const StepBlocks& blocks, orchestration::Environment& out)
       : tree_(tree), out_(out), tracer_(tree) {
     if (!out.parts) return;
     for (orchestration::ProjectPart& part : *out.parts) {
       const std::string folder = languages::folder_after("", part.folder);
       if (folders_.size() < kMaxNeedsFolders) folders_.insert(folder);
-      for (orchestration::PartStep& step : part.steps) steps_.emplace_back(folder, &step);
+      for (orchestration::PartStep& step : part.steps) steps_.push_back({&step, blocks.at(steps_.size())});
     }
   }
 
@@ -100,8 +107,8 @@ class NeedsLearner {
     const std::vector<TracedJob*> testing = testing_jobs();
     for (TracedJob* job : testing) take_job(*job);
     for (const TracedJob& job : jobs_) {
-      const auto is_step = [this](const auto& check) { return is_taken(check.first); };
-      if (!job.has_tests && std::ranges::any_of(job.checks, is_step)) take_copies(job);
+      const auto is_own = [&](const LearnedStep& one) { return job.of_blocks.contains(one.block); };
+      if (!job.has_tests && std::ranges::any_of(steps_, is_own)) take_copies(job);
     }
     if (testing.empty() || (servers_.database() == nullptr && installation_migrates())) {
       take_development_setup();
@@ -113,54 +120,50 @@ class NeedsLearner {
   }
 
  private:
-  static bool is_step_of(const std::pair<std::string, orchestration::PartStep*>& step,
-                         const TracedCall& call) {
-    return call.folder.starts_with(step.first) &&
-           strip(step.second->command, ")").ends_with(strip(call.command, ")"));
-  }
-
-  [[nodiscard]] bool is_taken(const TracedCall& call) const {
-    return std::ranges::any_of(steps_, [&](const auto& step) { return is_step_of(step, call); });
-  }
+  static bool is_suite(const LearnedStep& one) { return one.step->kind == orchestration::StepKind::kTest; }
 
   // Those whose tests are steps of the project. Without any, the one that comes closest.
   std::vector<TracedJob*> testing_jobs() {
     std::vector<TracedJob*> found;
-    std::set<std::string> seen;
     for (TracedJob& job : jobs_) {
-      const std::size_t before = seen.size();
-      for (const auto& [call, variables] : job.checks) {
-        if (call.role == languages::ToolRole::kTest && is_taken(call))
-          seen.insert(call.folder + " " + call.command);
-      }
-      if (seen.size() > before) found.push_back(&job);
+      const auto is_own = [&](const auto& one) { return is_suite(one) && job.of_blocks.contains(one.block); };
+      if (std::ranges::any_of(steps_, is_own)) found.push_back(&job);
     }
+    const bool has_suites = !found.empty();
     const auto rank = [](const TracedJob& job) {
       return (job.has_tests || job.tests_in_container ? 2 : 0) + (job.job->services.empty() ? 0 : 1);
     };
     const auto best = std::ranges::max_element(jobs_, {}, rank);
     if (found.empty() && best != jobs_.end() && rank(*best) > 0) found.push_back(&*best);
     // A part that CI tests in a container, or by a tool that ez does not know, has a step by other rules.
-    const auto is_guessed = [&](const auto& step) {
-      return step.second->kind == orchestration::StepKind::kTest && variables_of(step) == nullptr;
-    };
+    const auto is_guessed = [&](const auto& step) { return is_suite(step) && step.block == nullptr; };
     const auto other = std::ranges::find_if(jobs_, [&](TracedJob& job) {
       return (job.tests_in_container || !job.job->services.empty()) && std::ranges::count(found, &job) == 0;
     });
-    if (!seen.empty() && other != jobs_.end() && std::ranges::any_of(steps_, is_guessed))
+    if (has_suites && other != jobs_.end() && std::ranges::any_of(steps_, is_guessed))
       found.push_back(&*other);
     return found;
   }
 
   // Null: no job runs it.
-  [[nodiscard]] const Value* variables_of(
-      const std::pair<std::string, orchestration::PartStep*>& step) const {
+  [[nodiscard]] const Value* variables_of(const LearnedStep& step) const {
     for (const TracedJob& job : jobs_) {
-      for (const auto& [call, variables] : job.checks) {
-        if (is_step_of(step, call)) return &variables;
-      }
+      if (job.of_blocks.contains(step.block)) return &job.of_blocks.at(step.block);
     }
     return nullptr;
+  }
+
+  // " A" for each common variable that the CI gives only to other suites. It might switch tests off.
+  [[nodiscard]] std::string names_of_others(const Value& own, const Value& common) const {
+    std::string names;
+    for (const auto& variable : common.as_map()) {
+      const auto has_it = [&](const LearnedStep& one) {
+        return one.block != nullptr && variables_of(one)->find(variable.first) != nullptr;
+      };
+      if (own.find(variable.first) == nullptr && std::ranges::any_of(steps_, has_it))
+        names += " " + variable.first;
+    }
+    return names;
   }
 
   void take_job(TracedJob& job) {
@@ -168,7 +171,7 @@ class NeedsLearner {
     servers_.read_clients(job.variables, LearnedServers::Trust::kExact);
     for (const auto& check : job.checks) {
       Value given = Value::Map();  // before the command, or exported by its script
-      for (const std::string& word : languages::command_words(check.first.command))
+      for (const std::string& word : languages::command_words(check.command))
         add_missing_variables(given, dotenv_variables(word));
       if (!given.as_map().empty()) servers_.read_clients(given, LearnedServers::Trust::kExact);
     }
@@ -301,8 +304,13 @@ class NeedsLearner {
     for (const auto& [name, value] : common.as_map()) out_.env.emplace_back(name, value.as_string());
     for (const auto& step : steps_) {
       const Value* own = variables_of(step);
-      const std::string more = own == nullptr ? "" : assignments_beyond(usable(*own), common);
-      if (!more.empty()) step.second->command.insert(0, "export" + more + " && ");
+      if (own == nullptr) continue;
+      std::string& command = step.step->command;
+      const char* then = languages::contains(command, "\n") ? "\n" : " && ";
+      if (const std::string more = assignments_beyond(usable(*own), common); !more.empty())
+        command.insert(0, "export" + more + then);
+      if (const std::string names = is_suite(step) ? names_of_others(*own, common) : ""; !names.empty())
+        command.insert(0, "unset" + names + then);
     }
     for (const std::string& image : servers_.unavailable()) {
       if (!languages::is_listed("docker adminer pgadmin4 phpmyadmin traefik nginx caddy", image))
@@ -315,7 +323,7 @@ class NeedsLearner {
   orchestration::Environment& out_;
   CommandTracer tracer_;
   std::set<std::string> folders_{""};
-  std::vector<std::pair<std::string, orchestration::PartStep*>> steps_;  // each with its part's folder
+  std::vector<LearnedStep> steps_;
   std::vector<TracedJob> jobs_;
   LearnedServers servers_;
   Value variables_ = Value::Map();
@@ -323,9 +331,9 @@ class NeedsLearner {
 
 }  // namespace
 
-void learn_needs(const languages::FileTree& tree, const std::vector<CiJob>& jobs,
+void learn_needs(const languages::FileTree& tree, const std::vector<CiJob>& jobs, const StepBlocks& blocks,
                  orchestration::Environment& out) {
-  NeedsLearner(tree, out).learn(jobs);
+  NeedsLearner(tree, blocks, out).learn(jobs);
 }
 
 }  // namespace ez::project

@@ -4,13 +4,13 @@
 #include <vector>
 
 #include "orchestration/file/environment.h"
-#include "project/ci/jobs.h"
+#include "project/parts.h"
 
 namespace ez::project {
 
 // Fills `services`, `env` and `files`, and adds the services that ez cannot provide to `not_run`.
 // Call it after learn_parts(): a step gets the variables that CI gives to it alone.
-void learn_needs(const languages::FileTree& tree, const std::vector<CiJob>& jobs,
+void learn_needs(const languages::FileTree& tree, const std::vector<CiJob>& jobs, const StepBlocks& blocks,
                  orchestration::Environment& out);
 
 }  // namespace ez::project

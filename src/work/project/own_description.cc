@@ -24,11 +24,12 @@ OwnDescription OwnDescription::of(const agents::Git& git) {
   if (!text.ok()) return {};
   const Value stored = parsed_or_null(*text);
   return {std::string(stored.string_or("text", "")), texts_at(stored, "replaces"),
-          texts_at(stored, "left_to_ci")};
+          texts_at(stored, "left_to_ci"), std::string(stored.string_or("confirmed_guess", ""))};
 }
 
 std::string OwnDescription::stamp() const {
   return to_json(Value::Map{{"text", text},
+                            {"confirmed_guess", confirmed_guess},
                             {"replaces", Value::List(replaces.begin(), replaces.end())},
                             {"left_to_ci", Value::List(left_to_ci.begin(), left_to_ci.end())}});
 }

@@ -13,6 +13,7 @@ struct OwnDescription {
   std::string text;                   // of the accepted .ez/environment.yaml; empty: there is none
   std::vector<std::string> replaces;  // digests of the earlier versions of that file
   std::vector<std::string> left_to_ci;
+  std::string confirmed_guess = "";  // a guessed test command that is not asked about again
 
   // Empty where it cannot be read.
   [[nodiscard]] static OwnDescription of(const agents::Git& git);

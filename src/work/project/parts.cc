@@ -2,7 +2,7 @@
 #include <algorithm>
 #include "base/ascii.h"
 #include "languages/text.h"
-#include "project/ci/checks.h"
+#include "project/ci_job_choice.h"
 #include "project/hook_tools.h"
 #include "project/project.h"
 
@@ -42,6 +42,7 @@ struct PartPlace {
   const Ecosystem* ecosystem;
   Project project{};
   std::vector<orchestration::PartStep> steps{};
+  StepBlocks blocks{};
 };
 
 class PartLearner {
@@ -49,7 +50,7 @@ class PartLearner {
   PartLearner(const FileTree& tree, const std::vector<CiJob>& jobs)
       : tree_(tree), tracer_(tree_), checks_(checks_of_ci(tree_, jobs)), usual_(look_at_project(tree)) {}
 
-  void learn(orchestration::Environment& out) {
+  StepBlocks learn(orchestration::Environment& out) {
     const bool has_ci = std::ranges::any_of(
         checks_.taken, [](const TracedCall& one) { return one.role <= ToolRole::kFormat; });
     ci_has_tests_ = has_test("", nullptr);
@@ -74,7 +75,8 @@ class PartLearner {
       for (const PartPlace& place : places_) add_compilers(place);
     }
     for (const TracedCall& call : checks_.taken) {
-      std::erase_if(checks_.not_run, [&](const auto& one) { return one.command == command_from("", call); });
+      std::erase_if(checks_.not_run,
+                    [&](const auto& one) { return !one.decides && one.command == command_from("", call); });
       add_step(call);
     }
     std::erase_if(places_, [&](const PartPlace& one) {
@@ -91,6 +93,10 @@ class PartLearner {
                             {},
                             place.steps});
     out.not_run = checks_.not_run;
+    StepBlocks blocks;
+    for (const PartPlace& place : places_)
+      blocks.insert(blocks.end(), place.blocks.begin(), place.blocks.end());
+    return blocks;
   }
 
  private:
@@ -350,9 +356,10 @@ class PartLearner {
       return one.folder == folder && one.ecosystem == call.ecosystem;
     });
     if (place == places_.end() ? places_.size() >= kMaxLearnedParts : place->steps.size() >= kMaxLearnedSteps)
-      return checks_.skip(call, "the project has too many steps", call.role == ToolRole::kTest);
+      return checks_.skip(call, "the project has too many steps", true);
     if (place == places_.end()) place = places_.insert(place, {folder, call.ecosystem});
     place->steps.push_back({step_kind_of(call.role), command_from(folder, call)});
+    place->blocks.push_back(call.block);
   }
 
   // None, which means all, unless its folder has the sources of another ecosystem.
@@ -408,9 +415,9 @@ class PartLearner {
 
 }  // namespace
 
-void learn_parts(const FileTree& tree, const std::vector<CiJob>& jobs,
-                 orchestration::Environment& environment) {
-  PartLearner(tree, jobs).learn(environment);
+StepBlocks learn_parts(const FileTree& tree, const std::vector<CiJob>& jobs,
+                       orchestration::Environment& environment) {
+  return PartLearner(tree, jobs).learn(environment);
 }
 
 }  // namespace ez::project

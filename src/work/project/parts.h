@@ -9,8 +9,11 @@
 
 namespace ez::project {
 
+// For each step of each part, in their order: where `jobs` has it, or null.
+using StepBlocks = std::vector<const CiCommand*>;
+
 // Sets `parts` and `not_run`.
-void learn_parts(const languages::FileTree& tree, const std::vector<CiJob>& jobs,
-                 orchestration::Environment& environment);
+StepBlocks learn_parts(const languages::FileTree& tree, const std::vector<CiJob>& jobs,
+                       orchestration::Environment& environment);
 
 }  // namespace ez::project

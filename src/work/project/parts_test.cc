@@ -73,11 +73,30 @@ TEST(LearnedParts, EachSuiteOfManyProjectsRunsOrCountsAsNotRun) {
   }
 }
 
+TEST(LearnedParts, ThePlainestRowRunsAndOtherCommandsLowerTheVerdict) {
+  const orchestration::Environment learned =
+      parts_learned_from({{"CMakeLists.txt", ""}, {kExampleWorkflow, R"(
+on: push
+jobs:
+  a:
+    strategy: {matrix: {flags: [-DSANITIZE=ON, -DEXTRA=ON]}}
+    steps:
+      - run: sudo apt-get install ninja-build && cmake -B out ${{ matrix.flags }}
+      - {run: ctest, working-directory: out}
+)"}});
+  ASSERT_EQ(learned.parts->at(0).steps.size(), 1U);
+  EXPECT_EQ(learned.parts->at(0).steps[0].command, "cmake -B out -DEXTRA=ON && cd out && ctest");
+  ASSERT_EQ(learned.not_run.size(), 1U);
+  EXPECT_EQ(learned.not_run[0].command, "cmake -B out -DSANITIZE=ON");
+  EXPECT_TRUE(learned.not_run[0].decides);
+}
+
 TEST(LearnedParts, TablesCompile) {
   for (const languages::Ecosystem& one : languages::all_ecosystems()) {
     std::vector<std::string_view> patterns{one.commands.launchers};
     for (const auto& rule : one.commands.tools) patterns.push_back(rule.pattern);
     for (const auto& rule : one.commands.wrappers) patterns.push_back(rule.pattern);
+    for (const auto& rule : one.commands.needs) patterns.push_back(rule.pattern);
     for (const auto& rule : one.commands.changes) patterns.push_back(rule.pattern);
     for (const std::string_view pattern : patterns) EXPECT_TRUE(RE2(re2_text(pattern)).ok()) << pattern;
   }

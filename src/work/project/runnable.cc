@@ -1,10 +1,15 @@
 #include "project/runnable.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "base/json.h"
 #include "base/re2_text.h"
+#include "base/split.h"
+#include "base/value_members.h"
 #include "languages/ecosystem.h"
 #include "languages/text.h"
+#include "project/ci_job_choice.h"
 #include "sandbox/process.h"
 #include "sandbox/tool_chains.h"
 
@@ -15,14 +20,20 @@ constexpr std::size_t kMaxRequirementFiles = 20;
 
 // Only a virtual environment adds to the PATH of checks.
 bool comes_with_packages(const FileTree& folder, const std::string& program) {
+  ToolLine line{.tool = program};
+  const KnownTool tool = identify_tool(line);
+  if (languages::is_listed("python coverage", program) ||
+      (tool.ecosystem->commands.name == "python" && tool.role <= languages::ToolRole::kRewrite))
+    return true;  // the setup adds those that the steps start
+  if (folder.says("package.json", '"' + RE2::QuoteMeta(program) + R"(" *: *"[\d^~])") &&
+      !languages::is_listed("node npm pnpm yarn bun", program))
+    return true;
   std::vector<std::string> files = folder.files("", ".txt");
   std::erase_if(files, [](const std::string& path) { return !languages::contains(path, "requirements"); });
   files.resize(std::min(files.size(), kMaxRequirementFiles));
   files.insert(files.end(), {"pyproject.toml", "setup.py", "uv.lock", "poetry.lock"});
   const std::string requirement = R"((?m)(^|["']))" + RE2::QuoteMeta(program) + R"( *([=<>~!;\["'\r]|$))";
-  return std::ranges::any_of(files, [&](const std::string& path) {
-    return program == "python" || program == "pytest" ? folder.has(path) : folder.says(path, requirement);
-  });
+  return std::ranges::any_of(files, [&](const std::string& path) { return folder.says(path, requirement); });
 }
 
 // By its manifests alone, the usual one first. With `paths`, only those of the language that they name.
@@ -45,6 +56,30 @@ std::vector<std::string> checks_covering(const FileTree& folder, const std::vect
   return commands;
 }
 
+// The test runners that a step reaches, without their wrappers and reporting options.
+std::string bare_runners(const FileTree& tree, const std::string& folder, const std::string& command) {
+  std::vector<std::string> runners;
+  for (const TracedCall& call : CommandTracer(tree).trace(command, folder, {})) {
+    if (call.role == languages::ToolRole::kCompile && call.ecosystem->commands.name == "cpp") return "";
+    if (call.role == languages::ToolRole::kTest && !call.bound && call.ecosystem != any_ecosystem())
+      runners.push_back(command_from(folder, call));
+  }
+  return join_texts(runners, " && ");
+}
+
+// The closest one first.
+std::vector<std::string> guesses_for(const FileTree& tree, const orchestration::ProjectPart& part,
+                                     const std::string& command) {
+  const std::string folder = languages::folder_after("", part.folder);
+  std::vector<std::string> guesses = checks_covering(tree.in(folder), part.paths);
+  std::erase_if(guesses, [&](const std::string& one) {
+    return one.starts_with("make ") && languages::contains(command, "make ");
+  });
+  guesses.insert(guesses.begin(), bare_runners(tree, folder, command));
+  std::erase_if(guesses, [&](const std::string& one) { return one.empty() || one == command; });
+  return guesses;
+}
+
 class RunnableTests {
  public:
   RunnableTests(const FileTree& tree, const std::function<bool(const std::string&)>& has_program,
@@ -53,21 +88,28 @@ class RunnableTests {
 
   void keep_in(orchestration::ProjectPart& part) {
     const FileTree folder = tree_.in(part.folder.empty() ? "" : part.folder + "/");
-    const std::size_t first = environment_.not_run.size();
-    const auto removed = std::erase_if(part.steps, [&](const orchestration::PartStep& step) {
-      const std::string program =
-          step.kind == orchestration::StepKind::kTest ? missing_in(folder, step.command) : "";
-      if (!program.empty()) environment_.not_run.push_back({step.command, program + " is not installed"});
-      return !program.empty();
-    });
-    if (removed == 0) return;
-    for (const std::string& command : checks_covering(folder, part.paths)) {
-      if (!missing_in(folder, command).empty()) continue;
-      if (std::ranges::count(part.steps, command, &orchestration::PartStep::command) == 0)
-        part.steps.push_back({orchestration::StepKind::kTest, command});
-      return;
+    const auto suites =
+        std::ranges::count(part.steps, orchestration::StepKind::kTest, &orchestration::PartStep::kind);
+    for (orchestration::PartStep& step : part.steps) {
+      // Which programs a longer script starts shows only when it runs.
+      if (step.kind != orchestration::StepKind::kTest ||
+          step.command.find_first_of("\n;#") != std::string::npos)
+        continue;
+      const std::string program = missing_in(folder, step.command);
+      if (program.empty()) continue;
+      const std::string command = std::exchange(step.command, "");
+      environment_.not_run.push_back({command, program + " is not installed", true});
+      if (suites > 1 && !has_role(CommandTracer(folder).trace(command, "", {}), languages::ToolRole::kTest))
+        continue;
+      for (const std::string& guess : guesses_for(tree_, part, command)) {
+        if (!missing_in(folder, guess).empty()) continue;
+        step.command = guess;
+        environment_.not_run.back().reason += kGuessRuns;
+        environment_.not_run.back().decides = !read_ci(tree_).empty();
+        break;
+      }
     }
-    for (std::size_t i = first; i < environment_.not_run.size(); ++i) environment_.not_run[i].decides = true;
+    std::erase_if(part.steps, [](const orchestration::PartStep& step) { return step.command.empty(); });
   }
 
  private:
@@ -115,7 +157,6 @@ void keep_runnable_tests(const FileTree& tree, const std::function<bool(const st
   if (!test_script(environment).empty()) return;
   if (const std::string usual = look_at_project(tree).check(); !usual.empty()) {
     environment.parts->push_back({.name = "whole", .steps = {{orchestration::StepKind::kTest, usual}}});
-    for (orchestration::SkippedStep& skipped : environment.not_run) skipped.decides = false;
   }
 }
 
@@ -145,6 +186,44 @@ Result<Project> described_project(const FileTree& tree) {
   project.test_name = script.find_first_of("'\n") == script.npos ? script : "the tests of each part";
   project.only_builds = false;
   return project;
+}
+
+Result<std::string> guessed_tests(const FileTree& tree) {
+  EZ_ASSIGN(const orchestration::Environment here, describe_here(tree));
+  if (!here.parts_learned) return std::string();
+  const std::vector<CiJob> jobs = read_ci(tree);
+  const ChosenChecks of_ci = checks_of_ci(tree, jobs);
+  const auto runs = [&](const TracedCall& step) {
+    return step.role == languages::ToolRole::kTest &&
+           std::ranges::any_of(suites_of(here), [&](const Suite& one) {
+             return languages::contains(one.step.command, step.command);
+           });
+  };
+  return of_ci.has_tests && std::ranges::any_of(of_ci.taken, runs) ? "" : test_script(here);
+}
+
+Result<std::string> description_with_tests(const FileTree& tree, const std::string& command) {
+  EZ_ASSIGN(orchestration::Environment here, describe_here(tree));
+  for (orchestration::ProjectPart& part : *here.parts)
+    std::erase_if(part.steps, [](const auto& step) { return step.kind == orchestration::StepKind::kTest; });
+  std::erase_if(*here.parts, [](const auto& part) { return part.steps.empty(); });
+  here.parts->push_back({.name = "all tests", .steps = {{orchestration::StepKind::kTest, command}}});
+  here.none = false;
+  EZ_ASSIGN(Value document, orchestration::environment_document(tree.text(orchestration::kEnvironmentFile)));
+  if (!document.is_map()) document = Value::Map{{"setup", "true"}};  // it said `none`
+  document.set("parts", member_at(orchestration::environment_value(here), "parts"));
+  EZ_TRY(orchestration::parse_environment(document));
+  return to_json(document) + "\n";
+}
+
+std::string guess_in_place_of(const FileTree& tree, const orchestration::ProjectPart& part,
+                              const std::string& command) {
+  if (read_ci(tree).empty() ||
+      !has_role(CommandTracer(tree).trace(command, languages::folder_after("", part.folder), {}),
+                languages::ToolRole::kTest))
+    return "";
+  const std::vector<std::string> guesses = guesses_for(tree, part, command);
+  return guesses.empty() ? "" : guesses.front();
 }
 
 }  // namespace ez::project

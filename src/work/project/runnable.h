@@ -19,4 +19,12 @@ void keep_runnable_tests(const FileTree& tree, const std::function<bool(const st
 // look_at_project(), with the tests of describe_here().
 [[nodiscard]] Result<Project> described_project(const FileTree& tree);
 
+// The tests of describe_here(), if they are neither written down nor those of the CI. Otherwise empty.
+[[nodiscard]] Result<std::string> guessed_tests(const FileTree& tree);
+// The text of a description in which that command takes the place of all tests.
+[[nodiscard]] Result<std::string> description_with_tests(const FileTree& tree, const std::string& command);
+// What to try when that test step of the CI cannot start. Empty: nothing.
+[[nodiscard]] std::string guess_in_place_of(const FileTree& tree, const orchestration::ProjectPart& part,
+                                            const std::string& command);
+
 }  // namespace ez::project

@@ -7,7 +7,7 @@
 #include "languages/ecosystem.h"
 #include "languages/text.h"
 #include "orchestration/file/services.h"
-#include "project/ci/checks.h"
+#include "project/ci_job_choice.h"
 
 namespace ez::project {
 namespace {

@@ -12,6 +12,7 @@
 #include "sandbox/timed_step.h"
 #include "sandbox/tool_chains.h"
 #include "workplace/agent_network.h"
+#include "workplace/ci_shell.h"
 #include "workplace/environment/described.h"
 #include "workplace/environment/project_limits.h"
 #include "workplace/job/disk_watch.h"
@@ -204,6 +205,7 @@ SandboxSpec Workplace::sandbox_spec() const {
                                                    {"EZ_FILES", "/ez/files"}});
   workspace_.show_in(spec);
   name_chromium(spec);
+  show_ci_job_file(item, spec);
   show_settings(spec);
   show_inputs(job_, {workspace_, ez_dir()}, spec);
   spec.mounts.insert(spec.mounts.end(), options_.mounts.begin(), options_.mounts.end());
@@ -269,7 +271,7 @@ Result<SandboxOutcome> Workplace::run_shell(const std::string& script, milliseco
   }
   SandboxSpec spec = sandbox_spec();
   if (amend) amend(spec);
-  set_script(spec, script, strict);
+  set_script(spec, strict ? on_ci_machine(item(), script, spec) : script, strict);
   std::unique_ptr<ProductOnDemand> on_demand;
   if (provided.ok() && *provided) {
     EZ_ASSIGN(on_demand,

@@ -4,7 +4,9 @@
 #include "base/ascii.h"
 #include "base/name_list.h"
 #include "base/shortened.h"
+#include "checks/compare/diagnostics.h"
 #include "checks/reading/check_text.h"
+#include "project/ci/checks.h"
 
 namespace ez::agents::checks {
 
@@ -28,6 +30,22 @@ verdict::SuiteRecord suite_record(const CheckRun& suite, bool others_have_tests)
   if (suite.tests && !(others_have_tests && suite.tests->ran_none())) record.tests = counts_of(*suite.tests);
   record.old_failures = std::ssize(suite.old_failures);
   return record;
+}
+
+// Each suite that was left out has a guess in its place, or is an unknown command that could not start.
+bool has_result_of_all_runners(const CheckRun& run) {
+  project::CommandTracer tracer(languages::FileTree({}, {}));
+  std::ptrdiff_t missing = 0;
+  for (const CheckRun& suite : run.suites) {
+    if (suite.passed() && suite.name.ends_with(project::kGuessMark)) --missing;
+    if (!suite.left_out) continue;
+    const project::TracedCalls calls = tracer.trace(suite.script, "", {});
+    if (suite.tests || obstacle_in(suite.text, suite.process.exit_code).empty() ||
+        project::has_role(calls, languages::ToolRole::kTest) ||
+        !project::has_role(calls, languages::ToolRole::kUnknown))
+      ++missing;
+  }
+  return missing <= 0;
 }
 
 }  // namespace
@@ -124,8 +142,10 @@ std::vector<Remark> test_remarks(const CheckRun& run) {
                            name_list(ids_of(tests)),
                        {}});
   }
-  if (const auto suite = std::ranges::find_if(run.suites, &CheckRun::left_out); suite != run.suites.end())
+  if (const auto suite = std::ranges::find_if(run.suites, &CheckRun::left_out); suite != run.suites.end()) {
     remarks.push_back(broken_suite_remark(*suite));
+    if (has_result_of_all_runners(run)) remarks.back().kind = "steps_not_tried";
+  }
   if (!run.flaky.empty())
     remarks.push_back(
         {"tests_flaky", "flaky tests failed, and passed when retried: " + name_list(ids_of(run.flaky)), {}});

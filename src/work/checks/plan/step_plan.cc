@@ -14,8 +14,11 @@
 #include "languages/ecosystem.h"
 #include "languages/syntax/syntax.h"
 #include "languages/text.h"
+#include "project/ci/checks.h"
+#include "project/ci_job_script.h"
 #include "project/commit_tree.h"
 #include "project/description.h"
+#include "project/runnable.h"
 #include "workplace/environment/described.h"
 #include "workplace/job/task_kinds.h"
 
@@ -50,7 +53,7 @@ bool checks_code(const orchestration::ProjectPart& part) {
 ProjectStep step_of_part(const orchestration::ProjectPart& part, const orchestration::PartStep& step) {
   constexpr std::size_t kMaxShown = 60;
   return {step.kind,
-          "`" + clipped(printable(strip(step.command)), kMaxShown) + "`" +
+          "`" + clipped(printable(project::script_summary(step.command)), kMaxShown) + "`" +
               (part.folder.empty() ? "" : " in " + part.folder),
           step.command,
           project::step_script(part, step),
@@ -175,6 +178,26 @@ std::vector<ProjectStep> plan_suites(const protocol::WorkItem& item, const Git& 
   const auto described = described_for(item, git);
   if (!described.ok() || project::test_script(*described) != strip(script)) return {};
   return plan_suites(*described);
+}
+
+std::optional<ProjectStep> plan_guess(const protocol::WorkItem& item, const Git& git,
+                                      const ProjectStep& suite) {
+  const auto described = described_for(item, git);
+  const auto base = git.start_of(item.workspace.base);
+  if (!described.ok() || !described->parts_learned || !base.ok()) return std::nullopt;
+  const auto tree = project::commit_tree(git, *base);
+  const std::string guess = tree.ok() ? project::guess_in_place_of(*tree, suite.part, suite.command) : "";
+  if (guess.empty()) return std::nullopt;
+  ProjectStep step = step_of_part(suite.part, {orchestration::StepKind::kTest, guess});
+  step.name += project::kGuessMark;
+  return step;
+}
+
+bool may_prepare(const ProjectStep& suite) {
+  const project::TracedCalls calls =
+      project::CommandTracer(project::FileTree({}, {})).trace(suite.command, "", {});
+  return calls.size() != 1 || suite.command.starts_with("make ") ||
+         calls[0].role != languages::ToolRole::kTest;
 }
 
 bool is_due(const ProjectStep& step, const std::vector<Change>& changed) {

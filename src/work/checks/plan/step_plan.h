@@ -26,6 +26,12 @@ struct StepPlan {
 [[nodiscard]] std::vector<ProjectStep> plan_suites(const protocol::WorkItem& item, const Git& git,
                                                    std::string_view script);
 
+// A guess for a suite of the CI that cannot start here. Nullopt: there is none.
+[[nodiscard]] std::optional<ProjectStep> plan_guess(const protocol::WorkItem& item, const Git& git,
+                                                    const ProjectStep& suite);
+// Whether later suites of its part may need what it leaves in the workspace.
+[[nodiscard]] bool may_prepare(const ProjectStep& suite);
+
 [[nodiscard]] std::string_view kind_name(const ProjectStep& step);
 [[nodiscard]] bool is_due(const ProjectStep& step, const std::vector<Change>& changed);
 [[nodiscard]] bool touches_part(const orchestration::ProjectPart& part, std::string_view path);

@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/re2_text.h"
+#include "base/shell_word.h"
 #include "checks/reading/check_text.h"
 #include "languages/ecosystem.h"
 #include "languages/shell/script.h"
@@ -65,6 +66,25 @@ AskingScript ask_runners(std::string_view script, const TestList& only, bool goe
   }
   out.text.append(script.substr(copied));
   return out;
+}
+
+AskingScript wrap_runners(AskingScript script, std::string_view called, const TestList& only, bool goes_on) {
+  const std::string hooks(kTestHooks);
+  std::string wrappers;
+  for (const std::string program : {"go", "cargo"}) {
+    if (!languages::has_match(called, R"((?i)\b)" + program + R"(\w*[)}]? test\b)")) continue;
+    const std::string line = program + " test ARGUMENTS", file = "/tmp/.ez-runners/" + program;
+    AskingScript call = ask_runners(line, only, goes_on);
+    if (call.text == line) continue;
+    RE2::Replace(&call.text, " ARGUMENTS", R"( "$@")");
+    if (call.events != RunnerEvents::kAsTheyAre) script.events = call.events;
+    wrappers += "{ cat " + hooks + "/runner.sh; echo " + pasteable_word(call.text) + "; } > " + file +
+                "; chmod +x " + file + "; ";
+  }
+  if (!wrappers.empty())
+    script.text.insert(0, "rm -rf /tmp/.ez-runners; mkdir /tmp/.ez-runners; " + wrappers +
+                              "export EZ_CHECK_PID=$$ PATH=\"/tmp/.ez-runners:$PATH\"; ");
+  return script;
 }
 
 bool may_run_no_tests(std::string_view commands) {

@@ -18,6 +18,10 @@ struct AskingScript {
 [[nodiscard]] AskingScript ask_runners(std::string_view script, const TestList& only, bool goes_on,
                                        const WatchedLines& watched = {});
 
+// Puts wrappers on PATH that do the same for the runners in `called`, the recipes and scripts that it starts.
+[[nodiscard]] AskingScript wrap_runners(AskingScript script, std::string_view called, const TestList& only,
+                                        bool goes_on);
+
 // Whether the commands say that they may run no test: they only list or build them, or handle that case.
 [[nodiscard]] bool may_run_no_tests(std::string_view commands);
 

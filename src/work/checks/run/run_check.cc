@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "base/plain_output.h"
+#include "base/re2_text.h"
 #include "base/sha256.h"
+#include "checks/compare/diagnostics.h"
 #include "checks/plan/check_time.h"
 #include "checks/plan/step_plan.h"
 #include "checks/run/build_cache.h"
@@ -146,27 +148,58 @@ CheckRun run_check_once(Workplace& place, const CheckCommand& command, std::size
   return run;
 }
 
+// For lack of a program, a plugin or the network, by what runners and build tools print.
+bool could_not_start(const CheckRun& run) {
+  static const RE2 kLacks(
+      "error: unrecognized arguments: |Could not find (?:the )?compiler|is not a full path|Could NOT find |"
+      "unable to find a build program|Does not match the generator|could not be resolved|requires cgo|"
+      "only accepted on the nightly|target may not be installed|npx canceled|: No such file or directory");
+  return run.failed_with && run.failures().empty() &&
+         (!obstacle_in(run.text, run.process.exit_code).empty() || RE2::PartialMatch(run.text, kLacks));
+}
+
 // In one workspace, each whatever the others have said. One may need what earlier ones of its part have
-// built.
+// built. The guesses for those that could not start are numbered after them.
 CheckRun run_suites(Workplace& place, const CheckCommand& command, const std::vector<ProjectStep>& suites) {
+  const std::size_t count = suites.size();
+  const auto is_named = [&](std::size_t step) {
+    return command.only.empty() ? command.suite == step
+                                : std::ranges::count(command.only, step, &TestResult::step) > 0;
+  };
+  const bool is_whole = command.only.empty() && !command.suite;
   CheckRun all;
-  for (std::size_t step = 0; step < suites.size(); ++step) {
+  for (std::size_t step = 0; step < 2 * count; ++step) {
+    std::optional<ProjectStep> suite = suites[step % count];
+    bool is_wanted = is_named(step) || (is_whole && step < count), prepares = false;
+    for (std::size_t later = step + 1; later < count && !is_wanted && !prepares; ++later)
+      prepares = is_named(later) && suites[later].part.name == suite->part.name && may_prepare(*suite);
+    if (step >= count) {
+      is_wanted = is_wanted || (is_whole && could_not_start(all.suites[step - count]));
+      suite = is_wanted ? plan_guess(place.item(), *place.workspace().git(), *suite) : std::nullopt;
+      if (!suite || std::ranges::count(all.suites, suite->script, &CheckRun::script) > 0) continue;
+    }
+    if (!is_wanted && !prepares) continue;
     CheckCommand own = command;
-    own.script = suites[step].script;
+    own.script = suite->script;
     for (TestList* tests : {&own.only, &own.excused}) {
       std::erase_if(*tests, [&](const TestResult& test) { return test.step != step; });
     }
-    const std::size_t last = std::min(command.suite.value_or(step), suites.size() - 1);
-    if (step > last || suites[step].part.name != suites[last].part.name ||
-        own.only.empty() != command.only.empty())
-      continue;
-    if (command.logged) place.log().note("checking test: " + suites[step].name);
-    CheckRun& ran = all.suites.emplace_back(run_check_once(place, own, step));
-    ran.name = suites[step].name;
-    ran.script = suites[step].script;
+    if (command.logged && count + step > 1) place.log().note("checking test: " + suite->name);
+    CheckRun ran = run_check_once(place, own, step);
+    ran.name = suite->name;
+    ran.script = suite->script;
+    const bool is_over = !ran.ran.ok() || ran.process.stopped;
+    if (is_wanted || is_over) all.suites.push_back(std::move(ran));
+    if (is_over) break;
+  }
+  if (all.suites.empty() && count == 1) return run_check_once(place, command);
+  if (count == 1 && all.suites.back().step == 0) {
+    all.suites[0].name = all.suites[0].script = "";
+    return std::move(all.suites[0]);
+  }
+  for (CheckRun& ran : all.suites) {
     all.environment = ran.environment;
     all.coverage += std::exchange(ran.coverage, "");
-    if (!ran.ran.ok() || ran.process.stopped) break;
   }
   all.add_up_suites();
   return all;
@@ -181,7 +214,7 @@ CheckRun run_check(Workplace& place, const CheckCommand& command) {
       git == nullptr ? std::vector<ProjectStep>() : plan_suites(place.item(), *git, command.script);
   CheckRun run;
   const Status status = retry_on_full_disk(place.job(), [&] {
-    run = suites.size() > 1 ? run_suites(place, command, suites) : run_check_once(place, command);
+    run = !suites.empty() ? run_suites(place, command, suites) : run_check_once(place, command);
     return run.verdict();
   });
   if (status.ok() || status.error().code() == run.verdict().error().code()) return run;

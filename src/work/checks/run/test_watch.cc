@@ -117,7 +117,8 @@ TestWatch::TestWatch(const Workplace& place, std::string_view script, const Test
       plain_(script),
       called_(called_texts(place.workspace().tree(), script)),
       mask_(mask_of_tests(place.job().secrets)),
-      script_(ask_runners(script, only, !excused.empty(), watched)),
+      script_(wrap_runners(ask_runners(script, only, !excused.empty(), watched), called_, only,
+                           !excused.empty())),
       output_(script_.events, mask_) {
   if (remove_tree(folder_).ok() && make_folders(folder_).ok() && write_file(folder_ + "/report", "").ok()) {
     began_ns_ = changed_at_ns(folder_ + "/report");

@@ -1,5 +1,7 @@
 // C and C++ with CMake.
 #include "languages/ecosystem.h"
+#include "base/re2_text.h"
+#include "languages/text.h"
 
 namespace ez::languages::cpp {
 namespace {
@@ -16,6 +18,23 @@ std::optional<Project> detect_cmake(const FileTree& folder) {
   return out;
 }
 
+class CtestLines final : public ResultLines {
+ public:
+  using ResultLines::ResultLines;
+  void read(std::string_view line) override {
+    static const RE2 kTest(
+        R"( *\d+/\d+ Test +#\d+: (.+?) \.*(?: +|\*\*\*)(Passed|Failed|Skipped|Not Run|Timeout|)"
+        R"(Exception|Subprocess|Child)(.*) sec)");
+    std::string name, word, rest;
+    if (!line.ends_with(" sec") || !RE2::FullMatch(re2_text(line), kTest, &name, &word, &rest)) return;
+    out_.reported = true;
+    out_.results.partial = true;  // each is a program, which may have many cases
+    if (word == "Passed") return out_.add("", name, TestOutcome::kPassed);
+    out_.add("", name,
+             word == "Skipped" || contains(rest, "Disabled") ? TestOutcome::kSkipped : TestOutcome::kFailed);
+  }
+};
+
 }  // namespace
 
 std::vector<Ecosystem> ecosystems() {
@@ -28,6 +47,7 @@ std::vector<Ecosystem> ecosystems() {
   out.linter_settings = ".clang-tidy .clang-format";
   out.build_files = "CMakeLists.txt *.cmake meson.build";
   out.test_commands = "ctest";
+  out.result_lines = {make_lines<CtestLines>};
   out.found_no_tests = "^No tests were found";
   out.build_failures = "undefined reference to";
   out.programs = "cmake ctest ninja meson";

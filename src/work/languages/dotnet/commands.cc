@@ -9,7 +9,8 @@ CommandRules command_rules() {
   out.tools = {{kPublish, "dotnet nuget push"},
                {kTest, "dotnet test"},
                {kFormat, "dotnet (?:format.* --verify-no-changes|csharpier.* (?:--)?check)"},
-               {kLeftOut, "dotnet (?:restore|tool|workload|publish|pack|build)"}};
+               {kCompile, "dotnet build"},
+               {kLeftOut, "dotnet (?:restore|tool|workload|publish|pack)"}};
   out.changes = {{R"( --no-(?:build|restore)| --collect[ :=](?:"[^"]*"|\S+))", ""}};
   return out;
 }

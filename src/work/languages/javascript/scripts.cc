@@ -108,7 +108,7 @@ std::optional<Expansion> package_script(Invocation call) {
   const std::string name = call.word(1) == "t" ? "test" : call.word(1);
   const bool runs = own.take_flag("run run-script"), executes = own.take_flag("exec");
   if (name.empty() || (!runs && is_listed("ci i install add update config cache store link rebuild version "
-                                          "pack publish audit outdated dedupe dlx npm focus",
+                                          "rm ls pack publish audit outdated dedupe dlx npm focus",
                                           name)))
     return std::nullopt;
   if (own.take_flag("-r --recursive recursive --workspaces -ws --ws workspaces") || !filters.empty()) {

@@ -77,6 +77,13 @@ std::optional<Installer> java_installer(const InstallPlace& place) {
     for (const std::string_view plugin : words_of(plugins, " "))
       out.build +=
           (out.build.empty() ? "" : "\n") + programs[0] + " -B -q " + std::string(plugin) + " || true";
+    // The steps' own goals and profiles load more plugins.
+    static const RE2 kStep(R"((?m)(?:^|&& )((?:mvn|\./mvnw) [\w .,:=/!@+-]*))");
+    re2::StringPiece steps(place.steps);
+    for (std::string line; RE2::FindAndConsume(&steps, kStep, &line);) {
+      if (!contains(line, "--offline") && !has_match(line, "deploy|release:"))
+        out.build += (out.build.empty() ? "" : "\n") + line + " -DskipTests -Dmaven.install.skip || true";
+    }
     for (const std::string& program : programs) {
       out.build += (out.build.empty() ? "" : "\n") + program + " -B " + goal +
                    " -Dmaven.test.failure.ignore=true || true\n" + program + " -B -q clean || true";

@@ -6,6 +6,13 @@
 namespace ez::languages::python {
 namespace {
 
+std::string python_program_folder(const FileTree& top, const std::string& folder) {
+  const std::string home = folder_with(top, folder, "uv.lock poetry.lock requirements.txt").value_or("");
+  const bool has_own_venv = !home.empty() && top.has(home + "requirements.txt") &&
+                            top.has_any("uv.lock poetry.lock requirements.txt pyproject.toml setup.py");
+  return has_own_venv ? std::string(kTopInSandbox) + "/" + home + ".venv/bin" : "";
+}
+
 std::string with_python_packages(const FileTree& top, const std::string& folder, const std::string& command) {
   const std::string program = command.substr(0, command.find(' '));
   const std::string home = folder_with(top, folder, "uv.lock poetry.lock requirements.txt").value_or("");
@@ -15,12 +22,8 @@ std::string with_python_packages(const FileTree& top, const std::string& folder,
                            command;
   if (top.has(home + "uv.lock")) return "uv run --no-sync " + line;
   if (top.has(home + "poetry.lock")) return "poetry run " + line;
-  const bool has_own_venv =
-      !home.empty() && top.has_any("uv.lock poetry.lock requirements.txt pyproject.toml setup.py");
-  const std::string path =
-      has_own_venv
-          ? "PATH=" + pasteable_word(std::string(kTopInSandbox) + "/" + home + ".venv/bin") + ":$PATH "
-          : "";
+  const std::string programs = python_program_folder(top, folder);
+  const std::string path = programs.empty() ? "" : "PATH=" + pasteable_word(programs) + ":$PATH ";
   if (program == "python") return path + "python3" + command.substr(program.size());
   return path + (program == "pytest" ? "python3 -m " : "") + line;
 }
@@ -47,10 +50,14 @@ CommandRules command_rules() {
       {kPublish, "twine upload|(?:uv|poetry|hatch|flit|pdm) publish"},
       {kNeedsNetwork, "pip-audit|safety"},
       {kNeedsBrowser, R"(py\.?test.* --(?:driver|browser|headed|splinter-webdriver)(?:=\S+)?)"},
+      {kUnknown, R"(coverage.* --fail-under\S*|alembic check)"},
+      {kMeasures, R"(py\.?test.* --(?:codspeed|benchmark-only))"},
+      {kBuild, "sphinx-build|mkdocs build"},
+      {kCompile, R"(setup\.py build\w*)"},
       {kLeftOut,
-       "pip3?|pipx|uv|poetry|pipenv|pdm|conda|venv|virtualenv|build|twine|coverage"
-       R"(|sphinx-build|mkdocs|alembic|\S*manage\.py (?:migrate|runserver))"
-       R"(|py\.?test.* --(?:codspeed|benchmark-only|collect-only))"},
+       "pip3?|pipx|uv|poetry|pipenv|pdm|conda|venv|virtualenv|ensurepip|build|twine|coverage|flit install"
+       R"(|mkdocs|alembic|\S*manage\.py (?:migrate|runserver)|setup\.py (?:install|develop|[sb]dist\w*))"
+       R"(|py\.?test.* --collect-only|(?:source|\.) \S*activate\S?)"},
       {kTest, R"(py\.?test|unittest|nose2|nosetests|trial|stestr run|behave|(?:\S*manage\.py)"
               R"(|django-admin|django) test|\S*runtests\.py)"},
       {kTypes, "mypy|pyright|basedpyright|pytype|(?:ty|pyrefly|pyre) check"},
@@ -76,6 +83,10 @@ CommandRules command_rules() {
                  {"py-actions/flake8", "flake8 ${{ inputs.args }} ${{ inputs.path }}"},
                  {"jakebailey/pyright-action", "pyright"},
                  {"pypa/gh-action-pypi-publish", "twine upload"}};
+  out.needs = {{R"((?:^|-m |/|run .*?|^\w+=\S* )\b(?:tox|nox|hatch|uvx|uv tool run|pipx run)(?: |$))"
+                R"(|\buv run(?: -\S+(?: [^- ]\S*)?)* (?:--with|--isolated|--python|-p )|^python3\.\d+ )",
+                "needs an environment of its own"}};
+  out.program_folder = python_program_folder;
   out.runners = session_runners();
   out.with_packages = with_python_packages;
   return out;

@@ -22,8 +22,13 @@ CommandRules command_rules() {
   out.tools = {{kPublish, "cargo (?:publish|release)"},
                {kNeedsNetwork, "cargo (?:audit|deny|outdated|semver-checks)"},
                {kNeedsDocker, "cross test"},
-               {kLeftOut, R"(rustup|cargo .* (?:--target|-Z\S*|--no-run)(?:=\S+)?|cargo llvm-cov (?:report)"
-                          "|clean|show-env)|cargo (?:install|binstall|update|fetch|bench|build|doc)"},
+               {kLeftOut,
+                "rustup|grcov|cargo llvm-cov (?:report|clean|show-env)"
+                "|cargo (?:install|binstall|update|fetch|generate-lockfile|clean)"},
+               {kBuild, "cargo (?:build|doc|.* --no-run)"},
+               {kMeasures, "cargo (?:bench|fuzz|mutants)"},
+               {kSubset, R"(cargo test.* (?:--target|-Z\S*)(?:=\S+)?)"},
+               {kHarmless, "(?:rustc|cargo) -[vV]+"},
                {kTest, "cargo (?:test|nextest run|llvm-cov|tarpaulin)"},
                {kFormat, "(?:cargo fmt|rustfmt).* --check"},
                {kRewrite, "cargo (?:fmt|fix)|cargo clippy.* --fix"},
@@ -38,6 +43,7 @@ CommandRules command_rules() {
                  {"actions-rs/clippy-check clechasseur/rs-clippy-check", "cargo clippy ${{ inputs.args }}"},
                  {"actions-rust-lang/rustfmt", "cargo fmt --all --check"},
                  {"embarkstudios/cargo-deny-action", "cargo deny check"}};
+  out.needs = {{R"(\bcargo (?:\+|miri |.* -Z))", "needs another toolchain"}};
   out.with_packages = with_fetched_crates;
   return out;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ascii.h"
+#include "base/re2_text.h"
 #include "languages/syntax/tree.h"
 
 namespace ez::languages::shell {
@@ -197,6 +199,25 @@ void collect_commands(Block& block, bool direct, bool& diverted, std::vector<Com
   }
 }
 
+// False: some lie inside compound commands.
+bool collect_pipelines(const Block& block, std::vector<std::string_view>& out) {
+  bool is_flat = true;
+  for (const List& list : block) {
+    for (const Pipeline& pipeline : list.pipelines) {
+      bool continues = false;
+      for (const Command& command : pipeline.commands) {
+        for (const Block& inner : command.blocks) collect_pipelines(inner, out);
+        is_flat = is_flat && command.blocks.empty();
+        const bool is_simple = command.blocks.empty() && !command.source.empty();
+        if (is_simple && continues) out.back() = {out.back().begin(), command.source.end()};
+        if (is_simple && !continues) out.push_back(command.source);
+        continues = is_simple;
+      }
+    }
+  }
+  return is_flat;
+}
+
 }  // namespace
 
 std::string_view Command::program() const {
@@ -236,6 +257,29 @@ std::vector<Command> commands_in(std::string_view script) {
   bool diverted = false;
   if (std::optional<Block> block = parse_script(script)) collect_commands(*block, true, diverted, commands);
   return commands;
+}
+
+std::optional<std::string> without_pipelines(std::string_view script,
+                                             const std::function<bool(std::string_view)>& drops) {
+  static const RE2 kEmpty(R"((?m)^(?:: && )*:$\n?|^(?:: && )+|(?: && :)+$)"), kJoined(R"(<<|[&|][ \\]*\n)"),
+      kDocument(R"( <<-? ?['"]?\w+['"]?)");
+  const std::optional<Block> block = parse_script(script);
+  if (!block) return std::nullopt;
+  std::vector<std::string_view> pipelines;
+  const bool is_flat = collect_pipelines(*block, pipelines);
+  std::string out;
+  std::size_t copied = 0;
+  for (const std::string_view pipeline : pipelines) {
+    const auto begin = static_cast<std::size_t>(pipeline.data() - script.data());
+    if (begin < copied || !drops(pipeline)) continue;
+    out.append(script.substr(copied, begin - copied)) += ':';
+    if (std::string opener; RE2::Extract(re2_text(pipeline), kDocument, R"(\0)", &opener)) out += opener;
+    copied = begin + pipeline.size();
+  }
+  out.append(script.substr(copied));
+  if (copied == 0 || !is_flat || RE2::PartialMatch(out, kJoined)) return out;
+  RE2::GlobalReplace(&out, kEmpty, "");
+  return std::string(strip(out));
 }
 
 }  // namespace ez::languages::shell

@@ -1,6 +1,7 @@
 // A shell script as lists of pipelines of commands. Pure.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -55,5 +56,10 @@ struct List {
 
 // The simple ones in their order, without those in substitutions. Empty: the script does not parse.
 [[nodiscard]] std::vector<Command> commands_in(std::string_view script);
+
+// The script without the pipelines of simple commands that `drops` selects by their place in it. Where the
+// syntax needs a command, `:` stays. Nullopt: it does not parse.
+[[nodiscard]] std::optional<std::string> without_pipelines(
+    std::string_view script, const std::function<bool(std::string_view)>& drops);
 
 }  // namespace ez::languages::shell

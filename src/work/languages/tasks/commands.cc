@@ -26,17 +26,24 @@ CommandRules command_rules() {
       {kFormat,
        "(?:terraform|tofu) fmt.* -check|taplo (?:fmt|format).* --check"
        "|buf format.* --exit-code"},
+      {kTest, "g?make(?: .*)? (?:tests?|check)"},
+      {kLeftOut, R"(g?make(?: .*)? install|\$\S+ (?:-m pip )?install|nvm|pyenv|asdf)"},
+      {kCompile, "g?make"},
+      {kUnknown, R"((?:curl|wget) .*(?:localhost|127\.0\.0\.1)\S*)"},
+      {kHarmless, "git config --global"},
       {kLeftOut,
        "sudo|apt|apt-get|apk|yum|dnf|pacman|brew|curl|wget|docker|docker-compose|podman"
        "|gh|git (?:clone|fetch|pull|submodule|config|checkout|add)|pre-commit|prek"
        R"(|lefthook|codecov\S*|coveralls|mise install|systemctl|service|psql|mysql|mariadb)"
-       "|createdb|dropdb|open|xdg-open"},
+       "|createdb|createuser|add-apt-repository|dpkg|bash <.curl.*|cc-test-reporter|dropdb|open|xdg-open"},
       {kGenerate, R"((?:mkdir -p|touch)(?: (?:\./)?\w[\w./-]*)+$)"},
-      {kHarmless, R"(echo|printf|true|false|:|exit|return|set|unset|shift|trap|test|\[\[?|cat|ls|pwd)"
-                  "|rm|mkdir|touch|cp|mv|ln|chmod|grep|sed|awk|tee|sort|head|tail|tr|cut|wc|find"
-                  R"(|which|command|type|sleep|date|diff|jq|git|source|\.|ulimit)"
-                  "|env|printenv|tar|unzip|zip|gzip|chown|uname|df|du|free|nproc|kill|wait|break|continue|"
-                  "read|shopt|pg_isready"}};
+      {kHarmless,
+       R"(echo|printf|true|false|:|exit|return|set|unset|shift|trap|test|\[\[?|cat|ls|pwd)"
+       "|rm|mkdir|touch|cp|mv|ln|chmod|grep|sed|awk|tee|sort|head|tail|tr|cut|wc|find"
+       R"(|which|command|type|sleep|date|diff|jq|git|source|\.|ulimit)"
+       "|env|printenv|tar|unzip|zip|gzip|chown|uname|lscpu|dirname|whoami|id|df|du|free|nproc|kill|wait|"
+       "break|continue|"
+       "read|shopt|pg_isready"}};
   out.changes = {{" --(?:shard|partition|splits|splitting-algorithm|shard-id|num-shards"
                   R"(|test-group[\w-]*)[ =]\S+)",
                   ""},

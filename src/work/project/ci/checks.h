@@ -1,4 +1,4 @@
-// Chooses the checks among traced calls: each once, with what prepares it, and none that cannot run here.
+// The checks that were chosen for a project, and those that are only named.
 #pragma once
 
 #include "orchestration/file/environment.h"
@@ -7,19 +7,25 @@
 
 namespace ez::project {
 
+// Ends the reason of a command that is not run.
+inline constexpr std::string_view kGuessRuns = ", so a guess runs in its place";
+// Ends the name of a suite that runs for one that could not start.
+inline constexpr std::string_view kGuessMark = " (a guess)";
+
 struct ChosenChecks {
   TracedCalls taken;
-  TracedCalls variants;  // of those, with other options
   std::vector<orchestration::SkippedStep> not_run;
   std::set<const languages::Ecosystem*> used;  // of which any tool was seen
   bool uses_containers = false;
+  bool has_tests = false;   // that run as the CI has them
+  std::string preparation;  // as in CiNeeds
 
-  // The calls of one job, in their order.
+  void take(TracedCall step);
+  // Guesses from the calls of one task: each check once, after what prepares it.
   void add(const TracedCalls& calls);
   void skip(const TracedCall& call, std::string reason, bool decides = false);
 };
 
-[[nodiscard]] ChosenChecks checks_of_ci(const languages::FileTree& tree, const std::vector<CiJob>& jobs);
 // Its command, for a shell in that folder.
 [[nodiscard]] std::string command_from(const std::string& folder, const TracedCall& call);
 

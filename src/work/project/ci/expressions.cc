@@ -18,7 +18,9 @@ using languages::scalar_text;
 
 constexpr std::size_t kMaxExpressionTokens = 300;  // also bounds the recursion
 
-bool is_undecided(const Value& value) { return contains(scalar_text(value), kCiUnknown); }
+bool is_undecided(const Value& value) {
+  return contains(scalar_text(value), kCiUnknown) || scalar_text(value).starts_with("${");
+}
 bool is_falsy(const Value& value) { return value.is_null() || value == Value(false) || value == Value(""); }
 
 Value function_value(const std::string& name, Value::List arguments) {

@@ -87,6 +87,44 @@ std::string command_of_action(const std::string& name, const Value& inputs) {
   return "";
 }
 
+// Many jobs skip the pull requests of their own repository, because the push has run them.
+bool runs_for_change(const Value& condition, const Value& workflow, Value contexts) {
+  if (condition_may_hold(condition, contexts)) return true;
+  if (!has_trigger(workflow, "push") || !setting_at(workflow, "on.push").is_null()) return false;
+  contexts.set("github", laid_over(member_at(contexts, "github"),
+                                   Value::Map{{"event_name", "push"}, {"ref", "refs/heads/change"}}));
+  return condition_may_hold(condition, contexts);
+}
+
+// What a step writes for later ones is known only when it has run, so expressions get shell variables.
+void add_passed_values(const std::string& script, const std::string& id, Value& contexts) {
+  static const RE2 kWritten(R"((?:echo|printf) +["']?([\w-]+)(?:=|<<))");
+  Value env = member_at(contexts, "env"), outputs;
+  re2::StringPiece rest(script);
+  for (std::string name; RE2::FindAndConsume(&rest, kWritten, &name);) {
+    if (contains(script, "GITHUB_ENV")) env.set(name, "${" + name + "}");
+    if (contains(script, "GITHUB_OUTPUT")) outputs.set(name, "${" + output_variable(id, name) + "}");
+  }
+  if (contains(script, "$EZ_CI_")) return;
+  contexts.set("env", env);
+  if (outputs.is_map())
+    contexts.set("steps",
+                 laid_over(member_at(contexts, "steps"), Value::Map{{id, Value::Map{{"outputs", outputs}}}}));
+}
+
+// The workspace has the path of the checkout where build folders are lent, so a shell is asked for it.
+std::string script_of_step(std::string script, std::string shell, const Value& contexts) {
+  static const RE2 kWorkspace(R"(\$\{\{ *github\.workspace *\}\})"), kQuoted(R"('[^'\n]*github\.workspace)"),
+      kShell(R"(^$|^(?:\S*/)?sh\b|bash)");
+  const bool is_shell = RE2::PartialMatch(shell, kShell);
+  if (is_shell && !RE2::PartialMatch(script, kQuoted))
+    RE2::GlobalReplace(&script, kWorkspace, "${GITHUB_WORKSPACE}");
+  script = scalar_text(resolve_expressions(script, contexts));
+  if (is_shell || script.empty()) return script;
+  if (!RE2::Replace(&shell, R"(\{0\})", "/dev/stdin")) shell += " /dev/stdin";
+  return shell + " <<'END_OF_STEP'\n" + script + "\nEND_OF_STEP";
+}
+
 class ActionsReader {
  public:
   explicit ActionsReader(const languages::FileTree& tree) : tree_(tree) {}
@@ -98,11 +136,12 @@ class ActionsReader {
           if (contains(name, "/") || !(name.ends_with(".yml") || name.ends_with(".yaml"))) continue;
           const Value event = checking_event(file(folder + name).document);
           if (!event.is_map() || (event.string_or("event_name", "") == "push") != on_push) continue;
-          read_workflow(folder + name,
-                        Value::Map{{"github", event},
-                                   {"secrets", kCiSecret},
-                                   {"runner", Value::Map{{"os", "Linux"}, {"temp", "/tmp"}}}},
-                        0);
+          read_workflow(
+              folder + name,
+              Value::Map{{"github", event},
+                         {"secrets", kCiSecret},
+                         {"runner", Value::Map{{"os", "Linux"}, {"temp", "/tmp"}, {"workspace", "/tmp"}}}},
+              0);
         }
       }
     }
@@ -123,6 +162,8 @@ class ActionsReader {
     std::string folder = "";
     bool may_fail = false;
     int depth = 0;
+    std::string shell = "";
+    std::string id = "";
   };
 
   const File& file(const std::string& path) {
@@ -145,7 +186,9 @@ class ActionsReader {
     }
     for (const auto& entry : in_order) {
       const Value& job = entry.second.second;
-      if (!condition_may_hold(member_at(job, "if"), contexts) || job.find("environment") != nullptr) continue;
+      if (!runs_for_change(member_at(job, "if"), workflow.document, contexts) ||
+          job.find("environment") != nullptr)
+        continue;
       std::size_t rows = 0;
       for (const Value& row :
            actions_matrix(resolve_expressions(setting_at(job, "strategy.matrix"), contexts))) {
@@ -156,6 +199,9 @@ class ActionsReader {
         if (++rows > kMaxMatrixRows || ++steps_ > kMaxCiSteps) break;
         const std::string called(job.string_or("uses", ""));
         if (called.empty()) read_job(workflow.document, job, own, {path, entry.second.first});
+        if (contains(called, "@"))
+          add_ci_job(jobs_,
+                     {path, entry.second.first, {}, {}, {{lower(called.substr(0, called.find('@')))}}});
         if (!called.starts_with("./") || depth == kMaxCiNesting) continue;
         own.set("inputs", with_default_inputs(setting_at(file(called.substr(2)).document, "on.workflow_call"),
                                               resolve_expressions(member_at(job, "with"), own), own));
@@ -186,8 +232,9 @@ class ActionsReader {
     }
     contexts.set("job", Value::Map{{"services", services}});
     Around around{contexts, env};
-    around.folder = laid_over(resolved(workflow, "defaults.run"), resolved(job, "defaults.run"))
-                        .string_or("working-directory", "");
+    const Value defaults = laid_over(resolved(workflow, "defaults.run"), resolved(job, "defaults.run"));
+    around.folder = defaults.string_or("working-directory", "");
+    around.shell = defaults.string_or("shell", "");
     around.may_fail = resolved(job, "continue-on-error") == Value(true);
     read_steps(list_at(job, "steps"), around, out);
     if (place_checkout(out)) add_ci_job(jobs_, std::move(out));
@@ -204,14 +251,23 @@ class ActionsReader {
         continue;
       }
       for (CiCommand& command : job.commands) {
-        if ((command.folder + "/").starts_with(path)) command.folder.erase(0, path.size());
+        if (path.empty()) break;
+        if ((command.folder + "/").starts_with(path)) {
+          command.folder.erase(0, path.size());
+          command.directory.clear();
+        } else if (command.folder.empty()) {
+          RE2::Replace(
+              &command.script,
+              R"((?m)^cd (?:\./)?)" + RE2::QuoteMeta(path.substr(0, path.size() - 1)) + R"(([/ ]|$))",
+              R"(cd .\1)");
+        }
       }
       break;
     }
     return true;
   }
 
-  void read_steps(const Value::List& steps, const Around& around, CiJob& out) {
+  void read_steps(const Value::List& steps, Around around, CiJob& out) {
     for (const Value& written : steps) {
       if (++steps_ > kMaxCiSteps) return;
       Around own = around;
@@ -221,13 +277,17 @@ class ActionsReader {
       const Value step = resolve_expressions(written, own.contexts);
       own.may_fail = own.may_fail || step.bool_or("continue-on-error", false);
       own.folder = step.string_or("working-directory", around.folder);
-      const std::string_view shell = step.string_or("shell", "sh");
+      own.shell = step.string_or("shell", around.shell);
+      own.id = step.string_or("id", "");
       if (step.find("parallel") != nullptr) {
         read_steps(list_at(written, "parallel"), own, out);
       } else if (step.find("uses") != nullptr) {
         read_action(std::string(step.string_or("uses", "")), member_at(step, "with"), own, out);
-      } else if (shell.starts_with("sh") || contains(shell, "bash")) {
-        add_command(scalar_text(member_at(step, "run")), own, out);
+      } else {
+        const std::string script =
+            script_of_step(scalar_text(member_at(written, "run")), own.shell, own.contexts);
+        add_command(script, own, out);
+        add_passed_values(script, own.id, around.contexts);
       }
     }
   }
@@ -235,9 +295,15 @@ class ActionsReader {
   void read_action(const std::string& uses, const Value& with, Around around, CiJob& out) {
     around.folder.clear();
     if (!uses.starts_with("./")) {
-      out.actions.push_back({lower(uses.substr(0, uses.find('@'))), known_variables(with)});
+      out.actions.push_back(
+          {lower(uses.substr(0, uses.find('@'))), known_variables(with), uses.substr(uses.find('@') + 1)});
       around.folder = with.string_or("working-directory", with.string_or("workdir", ""));
-      return add_command(command_of_action(out.actions.back().name, with), around, out);
+      if (const std::string path(with.string_or("path", "")); contains(path, kCiUnknown))
+        out.actions.back().with.emplace_back("path", path);  // the folders of steps repeat it
+      std::string command = command_of_action(out.actions.back().name, with);
+      if (with.find("args") != nullptr) std::ranges::replace(command, '\n', ' ');
+      out.actions.back().has_command = !command.empty();
+      return add_command(command, around, out);
     }
     const std::string folder = languages::folder_after("", uses);
     const Value& action = file(folder + tree_.in(folder).first("action.yml action.yaml")).document;
@@ -252,6 +318,9 @@ class ActionsReader {
                       known_variables(around.step_env),
                       {},
                       around.may_fail};
+    command.has_pipefail = around.shell == "bash" || contains(around.shell, "pipefail");
+    command.id = around.id;
+    if (command.folder.starts_with("..") || contains(around.folder, "$")) command.directory = around.folder;
     const Value env = laid_over(around.job_env, around.step_env);
     for (const auto& [name, value] : env.as_map()) {
       if (contains(scalar_text(value), kCiSecret)) command.secrets.push_back(name);

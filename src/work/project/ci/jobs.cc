@@ -1,5 +1,6 @@
 #include "project/ci/jobs.h"
 #include <algorithm>
+#include "base/ascii.h"
 #include "languages/commands.h"
 #include "languages/foreign_yaml.h"
 #include "languages/text.h"
@@ -40,13 +41,25 @@ Value::List matrix_product(const Value::Map& axes) {
 }
 
 void add_ci_job(std::vector<CiJob>& jobs, CiJob job) {
+  const auto is_same_toolchain = [](const CiAction& a, const CiAction& b) {
+    return !a.name.ends_with("toolchain") || a.with == b.with;
+  };
   const auto is_same = [&](const CiJob& other) {
-    return other.file == job.file && other.name == job.name &&
+    return other.file == job.file && other.name == job.name && other.env == job.env &&
+           std::ranges::equal(other.actions, job.actions, is_same_toolchain) &&
            std::ranges::equal(other.commands, job.commands, [](const CiCommand& a, const CiCommand& b) {
-             return a.script == b.script && a.folder == b.folder && a.may_fail == b.may_fail;
+             return a.script == b.script && a.folder == b.folder && a.env == b.env &&
+                    a.may_fail == b.may_fail;
            });
   };
   if (jobs.size() < kMaxCiJobs && std::ranges::none_of(jobs, is_same)) jobs.push_back(std::move(job));
+}
+
+std::string output_variable(const std::string& step, const std::string& name) {
+  std::string variable = "STEP_" + step + "_" + name;
+  std::ranges::replace_if(
+      variable, [](char c) { return !is_letter_or_digit(c); }, '_');
+  return variable;
 }
 
 std::vector<CiJob> read_ci(const languages::FileTree& tree) {

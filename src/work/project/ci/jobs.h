@@ -22,6 +22,9 @@ struct CiCommand {
   CiVariables env = {};                   // the step's own, which win over the job's
   std::vector<std::string> secrets = {};  // variables that hold a secret, the job's too
   bool may_fail = false;                  // its failure does not fail the CI
+  bool has_pipefail = true;
+  std::string id = "";
+  std::string directory = "";  // in place of `folder`: outside the tree, or named by an earlier step
 };
 
 struct CiService {
@@ -31,10 +34,12 @@ struct CiService {
   std::vector<std::string> ports = {};  // "5433:5432" or "5432"
 };
 
-// A `uses:` of another repository.
+// A `uses:` of another repository: an action, or a whole workflow.
 struct CiAction {
   std::string name;  // "owner/name" in lower case, without the version
   CiVariables with = {};
+  std::string version = "";
+  bool has_command = false;  // among those of its job
 };
 
 struct CiJob {
@@ -46,9 +51,12 @@ struct CiJob {
   std::vector<CiCommand> commands = {};  // all in their order, also those that install or deploy
 };
 
+// The variable that holds an output of the step with that id.
+[[nodiscard]] std::string output_variable(const std::string& step, const std::string& name);
+
 // The jobs that run on Linux for a pull request or a push to a branch, without those that deploy to an
-// environment. A matrix gives one job for each different list of commands. Files that cannot be read are
-// left out.
+// environment. A matrix gives one job for each different list of commands and variables. Files that cannot be
+// read are left out.
 [[nodiscard]] std::vector<CiJob> read_ci(const languages::FileTree& tree);
 
 }  // namespace ez::project

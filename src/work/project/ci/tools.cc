@@ -67,6 +67,23 @@ bool take_launcher(ToolLine& line) {
 
 }  // namespace
 
+std::string_view need_of(ToolRole role) {
+  if (role == ToolRole::kNeedsBrowser) return "needs a browser";
+  if (role == ToolRole::kNeedsDocker) return "needs Docker";
+  if (role == ToolRole::kNeedsNetwork) return "needs the network";
+  return role == ToolRole::kMeasures ? "is a benchmark or a fuzzer" : "";
+}
+
+std::string_view need_of_line(const std::string& line) {
+  if (line.ends_with(" --version") || contains(line, " --notest")) return "";
+  for (const Ecosystem& ecosystem : languages::all_ecosystems()) {
+    for (const languages::TextRule& rule : ecosystem.commands.needs) {
+      if (RE2::PartialMatch(line, table_pattern(rule.pattern))) return rule.replacement;
+    }
+  }
+  return "";
+}
+
 bool has_unknown_value(std::string_view text) {
   static const RE2 kKnown(R"('[^']*'|\$\{?(?:PWD|HOME|PATH)\b)"), kVariable(R"(\$[\w{@*])");
   if (!contains(text, "$")) return false;

@@ -26,6 +26,9 @@ struct KnownTool {
 // Browser tests whose settings take the Chromium that a sandbox names, and so can run there.
 [[nodiscard]] bool uses_system_browser(const KnownTool& tool, const ToolLine& line,
                                        const languages::FileTree& top, const std::string& folder);
+// Why it cannot run in a sandbox; empty: it can.
+[[nodiscard]] std::string_view need_of(languages::ToolRole role);
+[[nodiscard]] std::string_view need_of_line(const std::string& line);
 [[nodiscard]] bool has_unknown_value(std::string_view text);
 // Equal for commands that check the same: the tool with its files and filters, without other options.
 [[nodiscard]] std::string tool_identity(const languages::FileTree& top, const std::string& folder,

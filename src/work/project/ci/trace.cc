@@ -103,6 +103,8 @@ TracedCalls CommandTracer::trace(const std::string& script, const std::string& f
   const auto [known, is_new] = traced_.try_emplace(folder + "\n" + to_json(variables) + script);
   auto& [calls, seen] = known->second;
   lines_ = seen;
+  script_ = script;
+  origin_ = 0;
   if (is_new) read_script(script, shell, calls);
   seen = lines_;
   return calls;
@@ -117,7 +119,7 @@ void CommandTracer::read_script(const std::string& script, Shell shell, TracedCa
   const bool is_cut = is_exhausted() || open_.size() > kMaxTracedDepth;
   if (const auto block = is_cut ? std::nullopt : languages::shell::parse_script(script))
     return read_block(*block, shell, out);
-  out.push_back({is_cut ? ToolRole::kLeftOut : ToolRole::kUnknown, any_ecosystem(), shell.folder, ""});
+  out.push_back({ToolRole::kUnknown, any_ecosystem(), shell.folder, ""});
 }
 
 void CommandTracer::read_block(const languages::shell::Block& block, Shell& shell, TracedCalls& out) {
@@ -127,7 +129,9 @@ void CommandTracer::read_block(const languages::shell::Block& block, Shell& shel
     const bool is_ignored = !list.pipelines.empty() && list.pipelines.back().after_failure &&
                             is_listed("true : echo", list.pipelines.back().commands[0].program());
     for (std::size_t i = first; i < out.size(); ++i) {
-      if (is_ignored && out[i].role != ToolRole::kPublish) out[i].role = ToolRole::kHarmless;
+      if (is_ignored && out[i].role != ToolRole::kPublish &&
+          (out[i].role != ToolRole::kLeftOut || !open_.empty()))
+        out[i].role = ToolRole::kHarmless;
       out[i].in_background = out[i].in_background || list.in_background;
     }
   }
@@ -141,17 +145,19 @@ void CommandTracer::read_pipeline(const languages::shell::Pipeline& pipeline, Sh
       read_compound(command, shell, out);
       continue;
     }
+    if (open_.empty() && !command.source.empty())
+      origin_ = static_cast<std::size_t>(command.source.data() - script_.data());
     const std::string text = filled_line(command, shell.variables);
     if (++commands_ > kMaxTracedCommands || text.size() > kMaxTracedLine) {
-      out.push_back({ToolRole::kLeftOut, any_ecosystem(), shell.folder, ""});
+      out.push_back({ToolRole::kUnknown, any_ecosystem(), shell.folder, ""});
+      out.back().origin = origin_;
       return;
     }
     const bool is_builtin = changes_shell(text, shell);
     TracedCalls calls;
     if (!is_builtin || contains(text, "$(")) read_line(text, input, shell, calls);
     for (TracedCall& call : calls) {
-      if (!input.empty() && call.role == ToolRole::kUnknown)
-        call.role = ToolRole::kLeftOut;  // it formats a report
+      call.origin = origin_;
       if (call.role == ToolRole::kUnknown && shell.functions.contains(std::string(command.program())))
         call.command.clear();  // it is no program that could be named
       if (!is_builtin || call.role == ToolRole::kFormat) out.push_back(std::move(call));
@@ -240,7 +246,7 @@ void CommandTracer::read_line(const std::string& text, const std::string& input,
                               TracedCalls& out) {
   static const RE2 kOtherFolder(
       R"(^(uv|poetry|go)((?: run)?(?: --[\w-]+)*?) (?:--directory|-C)[ =](\S+)( .*))");
-  lines_.push_back({text, shell.folder, "", open_.size()});
+  lines_.push_back({text, shell.folder, "", open_.size(), origin_});
   for (const auto& one : shell.exported) {
     if (lines_.back().exported.size() < kMaxTracedLine) lines_.back().exported += one.second + " ";
   }
@@ -265,23 +271,13 @@ void CommandTracer::read_line(const std::string& text, const std::string& input,
     }
   }
   if (!expansion) {
-    static const RE2 kThreshold(R"( --(?:cov-)?fail-under\b| --min[ =]\d)");
-    const std::string written = line.tool;
     const KnownTool tool = identify_tool(line);
-    const bool loses_threshold = tool.role == ToolRole::kLeftOut ||
-                                 (tool.role == ToolRole::kTest && !RE2::PartialMatch(line.tool, kThreshold));
-    if (loses_threshold && RE2::PartialMatch(written, kThreshold)) {
-      call.not_run = written;
-      call.why_not_run = "has a coverage threshold";
-    }
     call.role = uses_system_browser(tool, line, tree_, inner.folder) ? ToolRole::kTest : tool.role;
     call.ecosystem = tool.ecosystem;
     if (call.role == ToolRole::kUnknown) expansion = script_file(line, inner);
   }
   call.bound = inner.bound || has_unknown_value(input + line.launchers + line.tool);
-  // Where results are asked for by options, the runner has to be in sight.
-  call.changed = line.changed || (call.role == ToolRole::kTest && call.ecosystem->runner_options != nullptr &&
-                                  call.ecosystem->hook.variable.empty());
+  call.changed = line.changed;
   call.is_own = expansion || line.changed || line.launchers.starts_with("npx") ||
                 tree_.has(strip(languages::folder_after(inner.folder, line.path), "/")) ||
                 tree_.has(inner.folder + invocation.word(1));

@@ -3,6 +3,7 @@
 // Bounds: 12 levels, and 20,000 commands and 2 MiB of scripts for each tracer. Threads: one.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include "languages/shell/script.h"
@@ -10,12 +11,14 @@
 
 namespace ez::project {
 
+struct CiCommand;
+
 // A tool, or a task whose tools are of one kind and run in a sandbox as they are.
 struct TracedCall {
   languages::ToolRole role;
   const languages::Ecosystem* ecosystem;
   std::string folder;                  // empty, or with a slash at its end
-  std::string command;                 // to run it alone in that folder
+  std::string command;                 // a guess at how it runs alone in that folder
   std::set<std::string> identities{};  // of its checks (tool_identity)
   std::set<std::string> tools{};       // likewise, with all their options
   bool changed = false;                // it is better run as `command` than by its caller
@@ -24,10 +27,14 @@ struct TracedCall {
   bool has_secret = false;
   bool rewrites = false;  // it also formats the sources
   bool in_background = false;
-  std::string not_run{};  // what the CI has in place of `command`, where that checks more
-  std::string why_not_run{};
+  std::size_t origin = 0;            // where the command that leads to it begins in the traced script
+  const CiCommand* block = nullptr;  // of a step: where the CI has it
 };
 using TracedCalls = std::vector<TracedCall>;
+
+[[nodiscard]] inline bool has_role(const TracedCalls& calls, languages::ToolRole role) {
+  return std::ranges::count(calls, role, &TracedCall::role) > 0;
+}
 
 // A command as it is written, with its variables filled in.
 struct TracedLine {
@@ -35,6 +42,7 @@ struct TracedLine {
   std::string folder;
   std::string exported;  // "A=b "
   std::size_t depth;     // the lines that it calls follow it, and are deeper
+  std::size_t origin = 0;
 };
 
 class CommandTracer {
@@ -74,6 +82,8 @@ class CommandTracer {
   std::vector<TracedLine> lines_;
   // Jobs and the rows of a matrix repeat their steps.
   std::map<std::string, std::pair<TracedCalls, std::vector<TracedLine>>> traced_;
+  std::string_view script_;  // of the current trace()
+  std::size_t origin_ = 0;
   std::size_t commands_ = 0;
   std::size_t bytes_ = 0;
 };

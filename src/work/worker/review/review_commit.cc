@@ -15,6 +15,7 @@
 #include "checks/trials/tree_runs.h"
 #include "orchestration/review_job.h"
 #include "project/own_description.h"
+#include "sandbox/files.h"
 #include "worker/attempt/reviewer.h"
 #include "worker/review/accepted_work.h"
 #include "worker/review/continued_review.h"
@@ -152,6 +153,11 @@ class CommitReview {
       return cause + "\nthe change's own description is not used unasked; `ez env allow " +
              std::string(orchestration::kEnvironmentFile) + "` accepts it";
     }
+    const std::string file(orchestration::kEnvironmentFile);
+    if (used.ok() && used->empty() && !git_.top().empty() && !is_of_stranger(place_.item()) &&
+        open_beneath(git_.top(), file).ok())
+      return cause + "\nthis commit has no description; `ez env allow " + file +
+             "` uses that of your checkout";
     if (!failure.empty()) return failure;
     const std::string other = setup.trouble();
     return cause + "\n" +

@@ -1,0 +1,244 @@
+#include "project/ci_blocks.h"
+#include <algorithm>
+#include "base/ascii.h"
+#include "base/re2_text.h"
+#include "languages/text.h"
+#include "project/needs/migrations.h"
+
+namespace ez::project {
+namespace {
+
+using languages::contains;
+using languages::ToolRole;
+
+constexpr std::string_view kFindsNothing =
+    R"(\A(?:\w+=|(?:export|local|cd|pushd) )| (?:--if-present|--notest|--?version|-v$))";
+
+// Without these tokens, a check only lacks a cache, a report or a higher rate limit.
+bool is_needed_secret(const std::string& variable) {
+  static const RE2 kOfTools(
+      "(?:GITHUB|GH|TURBO|NX|CODECOV|COVERALLS|CC_TEST|SONAR|DEVELOCITY|GRADLE|NPM|NODE_AUTH|COMPOSER|"
+      "KNAPSACK|BUILDKITE|DD)_.*");
+  return !RE2::FullMatch(variable, kOfTools);
+}
+
+bool goes_online(const TracedCall& call) {
+  static const RE2 kOnline(languages::pattern_of_all(&languages::Ecosystem::needs_network) +
+                           R"(|\b(?:sudo|apt-get|curl|wget|codecov|[cg]overalls|git clone)\b)");
+  return call.role == ToolRole::kLeftOut && RE2::PartialMatch(call.command, kOnline);
+}
+
+CiBlock::Use use_of_call(const TracedCall& call) {
+  using enum CiBlock::Use;
+  if (call.in_background) return kPrepares;
+  if (call.role == ToolRole::kTest) return kTests;
+  if (call.role <= ToolRole::kFormat) return kInspects;
+  if (is_check(call.role)) return kBuilds;
+  if (call.role == ToolRole::kUnknown) return kUnknown;
+  return call.role == ToolRole::kHarmless ? kNothing : kPrepares;
+}
+
+class BlockReader {
+ public:
+  BlockReader(const languages::FileTree& tree, CommandTracer& tracer, const CiJob& job,
+              const CiCommand& command)
+      : tree_(tree),
+        job_(job),
+        script_(strip(command.script)),
+        out_{&command, languages::folder_after("", command.folder)} {
+    take_first_cd();
+    Value::Map variables(job.env.begin(), job.env.end());
+    variables.insert(variables.end(), command.env.begin(), command.env.end());
+    for (const std::string& name : command.secrets) variables.emplace_back(name, kCiSecret);
+    calls_ = tracer.trace(script_, out_.folder, variables);
+    lines_ = tracer.lines();
+  }
+
+  CiBlock read() {
+    const auto kept = languages::shell::without_pipelines(
+        script_, [this](std::string_view pipeline) { return is_left_out(pipeline); });
+    out_.text = kept.value_or(script_);
+    if (!kept) out_.calls = calls_;
+    find_use();
+    const bool tests = out_.use == CiBlock::Use::kTests;
+    if (contains(out_.text, kCiSecret) || ((tests || out_.use == CiBlock::Use::kUnknown) && has_secret())) {
+      omit_all("needs a secret", tests);
+    } else if (contains(out_.text + out_.source->directory, kCiUnknown)) {
+      omit_all("needs values that only the CI has", out_.use > CiBlock::Use::kPrepares);
+    } else if (downloads_ && out_.use < CiBlock::Use::kInspects) {
+      if (out_.use == CiBlock::Use::kPrepares) out_.use = CiBlock::Use::kNothing;  // it unpacks a tool
+      omit_all("needs the network", true);
+    }
+    return std::move(out_);
+  }
+
+ private:
+  // It says which part of the project the block belongs to.
+  void take_first_cd() {
+    static const RE2 kEnters(R"((?s)cd ([\w./-]+) *(?:&&|\n)\s*(.+))");
+    std::string path, rest;
+    if (!RE2::FullMatch(script_, kEnters, &path, &rest) || contains(rest, "cd -") ||
+        !tree_.has(languages::folder_after(out_.folder, path)))
+      return;
+    out_.folder = languages::folder_after(out_.folder, path);
+    script_ = rest;
+  }
+
+  [[nodiscard]] bool has_secret() const {
+    return std::ranges::any_of(out_.source->secrets, is_needed_secret);
+  }
+
+  template <typename Traced>
+  [[nodiscard]] std::vector<Traced> within(const std::vector<Traced>& all, std::string_view pipeline) const {
+    const auto begin = static_cast<std::size_t>(pipeline.data() - script_.data());
+    const auto first = std::ranges::lower_bound(all, begin, {}, &Traced::origin);
+    return {first, std::ranges::lower_bound(first, all.end(), begin + pipeline.size(), {}, &Traced::origin)};
+  }
+
+  // A task that cannot be followed, or only to unknown programs, may still be known by its name.
+  static ToolRole role_by_name(std::string_view command) {
+    ToolLine line = split_tool_line(std::string(command));
+    return identify_tool(line).role;
+  }
+
+  bool is_left_out(std::string_view pipeline) {
+    TracedCalls calls = within(calls_, pipeline);
+    const std::vector<TracedLine> lines = within(lines_, pipeline);
+    const ToolRole named = lines.empty() ? ToolRole::kHarmless : role_by_name(lines[0].text);
+    // A task in which nothing was found may still do anything.
+    if (calls.empty() && !lines.empty() && !languages::has_match(pipeline, kFindsNothing))
+      calls.push_back({ToolRole::kUnknown, any_ecosystem(), lines[0].folder, lines[0].text});
+    const bool migrates = std::ranges::any_of(lines, is_migration);
+    for (TracedCall& call : calls) {
+      if (call.role == ToolRole::kSubset || (call.role == ToolRole::kUnknown && named == ToolRole::kTest))
+        call.role = ToolRole::kTest;
+      if (migrates && call.role >= ToolRole::kLeftOut && !goes_online(call))  // a service runs its own
+        call.role = job_.services.empty() && !contains(call.command, "psql") ? ToolRole::kGenerate
+                                                                             : ToolRole::kLeftOut;
+    }
+    out_.publishes = out_.publishes || has_role(calls, ToolRole::kPublish);
+    if (pipeline.starts_with("sudo ") &&
+        role_by_name(languages::captured(pipeline, R"(sudo(?: -\S+)* (.*))")) == ToolRole::kTest) {
+      out_.omissions.push_back({std::string(pipeline), "needs root", true});
+    } else if (is_provided(pipeline, named, calls)) {
+      static const RE2 kDownloads(R"(^(?:curl|wget|git clone) [^|]*$)");
+      downloads_ = downloads_ || RE2::PartialMatch(re2_text(pipeline), kDownloads);
+    } else if (const std::string reason = obstacle_to(pipeline, calls, lines); !reason.empty()) {
+      omit(pipeline, reason, calls);
+    } else {
+      static const RE2 kPassesOn(R"(GITHUB_(?:ENV|PATH))");
+      for (const TracedLine& line : lines) {
+        const std::string file =
+            languages::folder_after(line.folder, line.text.substr(0, line.text.find(' ')));
+        out_.passes_on = out_.passes_on || RE2::PartialMatch(tree_.text(strip(file, "/")), kPassesOn);
+      }
+      std::ranges::move(calls, std::back_inserter(out_.calls));
+      return false;
+    }
+    return is_shortened_ = true;
+  }
+
+  // Whether it only installs, publishes or reports, or starts a server that is a service here.
+  static bool is_provided(std::string_view pipeline, ToolRole named, const TracedCalls& calls) {
+    static const RE2 kServer(R"((?:^|run |bin/)(?:Xvfb|redis-server|mysqld\w*|mariadbd|postgres|mailpit)"
+                             R"(|localstripe(?:==\S+)?)(?: |$)|^docker run.* (?:-d|--detach) )");
+    static const RE2 kPrintsOfCi(
+        R"(^[\w./ -]+ (?:--version|--notest.*)$|^(?:echo|printf) .*\$EZ_CI_UNKNOWN)");
+    if (std::ranges::any_of(calls, [](const TracedCall& one) { return one.role <= ToolRole::kFormat; }))
+      return false;
+    if (RE2::PartialMatch(re2_text(pipeline), kServer) || RE2::PartialMatch(re2_text(pipeline), kPrintsOfCi))
+      return true;
+    if (std::ranges::any_of(calls, [](const auto& one) { return one.in_background && !goes_online(one); }))
+      return false;
+    const bool has_any = has_role(calls, ToolRole::kLeftOut) || has_role(calls, ToolRole::kPublish);
+    if (named == ToolRole::kLeftOut &&
+        (pipeline.starts_with("make ") || (has_any && contains(pipeline, "|"))))
+      return true;
+    return has_any && std::ranges::all_of(calls, [](const TracedCall& one) {
+             return one.role >= ToolRole::kGenerate && one.role != ToolRole::kUnknown;
+           });
+  }
+
+  static std::string obstacle_to(std::string_view pipeline, const TracedCalls& calls,
+                                 const std::vector<TracedLine>& lines) {
+    for (const TracedCall& call : calls) {
+      if (call.has_secret) return "needs a secret";
+      if (const std::string_view need = need_of(call.role); !need.empty()) return std::string(need);
+    }
+    for (const TracedLine& line : lines) {
+      if (const std::string_view need = need_of_line(line.text); !need.empty()) return std::string(need);
+    }
+    if (has_role(calls, ToolRole::kPublish)) return "also publishes";
+    if (std::ranges::any_of(calls, goes_online)) return "needs the network";
+    const bool checks = std::ranges::any_of(calls, is_check, &TracedCall::role);
+    return checks && contains(pipeline, kCiUnknown) ? "needs values that only the CI has" : "";
+  }
+
+  void omit(std::string_view pipeline, const std::string& reason, const TracedCalls& calls) {
+    const bool tests = has_role(calls, ToolRole::kTest) || has_role(calls, ToolRole::kNeedsBrowser);
+    out_.omissions.push_back({std::string(pipeline), reason, tests, tests || reason != "needs a secret"});
+    std::ranges::copy_if(calls, std::back_inserter(out_.guesses), [this](const TracedCall& one) {
+      return one.role <= ToolRole::kFormat && !one.bound && !one.has_secret && !has_secret() &&
+             (one.folder.empty() || tree_.has(one.folder));
+    });
+  }
+
+  void omit_all(const std::string& reason, bool decides) {
+    if (out_.use != CiBlock::Use::kNothing)
+      out_.omissions.push_back({out_.text, reason, out_.use == CiBlock::Use::kTests, decides});
+    out_.use = CiBlock::Use::kNothing;
+    out_.calls.clear();
+    out_.passes_on = false;
+  }
+
+  [[nodiscard]] bool is_output_used() const {
+    const std::string use = output_variable(out_.source->id, "");
+    return std::ranges::any_of(job_.commands, [&](const CiCommand& one) {
+      return contains(one.script + one.directory, use) ||
+             std::ranges::any_of(one.env, [&](const auto& pair) { return contains(pair.second, use); });
+    });
+  }
+
+  void find_use() {
+    using enum CiBlock::Use;
+    static const RE2 kPassesOn(R"(GITHUB_(?:ENV|PATH))"),
+        kWrites(R"(> *["']?(?:[\w.~]|/tmp|\$\{?(?:HOME|RUNNER_TEMP|GITHUB_WORKSPACE)))"
+                R"(|\b(?:touch|mkdir|cp|mv|rm|ln|chmod|tee|tar|unzip|sed -i|git config)\b)"),
+        kAsserts(R"((?m)(?:^|&& |\| )\s*(?:! )?(?:diff|grep|test|\[\[?) [^|&\n]*$|\bexit [1-9]|-exec )"
+                 R"(|git diff.*--(?:exit-code|quiet|check))"),
+        kEdits(R"(\b(?:sed -i|rm|git)\b)");
+    for (const TracedCall& call : out_.calls) out_.use = std::max(out_.use, use_of_call(call));
+    out_.serves = std::ranges::any_of(out_.calls, &TracedCall::in_background);
+    out_.passes_on = out_.passes_on || RE2::PartialMatch(out_.text, kPassesOn) || is_output_used();
+    if (out_.passes_on || RE2::PartialMatch(out_.text, kWrites)) out_.use = std::max(out_.use, kPrepares);
+    if (out_.use <= kPrepares && !is_shortened_ && !out_.passes_on && RE2::PartialMatch(out_.text, kAsserts))
+      out_.use = kUnknown;
+    out_.only_writes = out_.use == kPrepares && !out_.serves && !RE2::PartialMatch(out_.text, kEdits) &&
+                       std::ranges::all_of(out_.calls, [](const TracedCall& one) {
+                         return one.role == ToolRole::kHarmless || one.command.starts_with("mkdir ") ||
+                                one.command.starts_with("touch ");
+                       });
+  }
+
+  const languages::FileTree& tree_;
+  const CiJob& job_;
+  std::string script_;
+  CiBlock out_;
+  TracedCalls calls_;
+  std::vector<TracedLine> lines_;
+  bool is_shortened_ = false;
+  bool downloads_ = false;
+};
+
+}  // namespace
+
+std::vector<CiBlock> blocks_of(const languages::FileTree& tree, CommandTracer& tracer, const CiJob& job) {
+  std::vector<CiBlock> blocks;
+  for (const CiCommand& command : job.commands) {
+    if (!command.may_fail && !tracer.is_exhausted())
+      blocks.push_back(BlockReader(tree, tracer, job, command).read());
+  }
+  return blocks;
+}
+
+}  // namespace ez::project
