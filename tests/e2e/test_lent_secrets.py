@@ -1,15 +1,23 @@
 """A made-up canary in each source of lent material: no sandbox can read one, and what it needs still works."""
+import functools
+import http.server
 import json
 import re
+import threading
 import unittest
 
 from checkout_case import CheckoutCase
-from harness import git
-from real_registries import wheel
+from harness import EZ, Server, git
+from real_registries import tarball, wheel
 from test_own_checkout import LABEL, TEST, web
 
 # Secrets that ez knows. Every other canary is unknown to it.
 KEY, FILE_KEY, LOGIN, SIGN_IN = "canary-provider-key", "canary-key-of-a-file", "canary-registry-login", "canary-refresh-token-of-a-sign-in"
+
+
+class QuietFiles(http.server.SimpleHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
 
 
 class CanaryCase(CheckoutCase):
@@ -81,8 +89,37 @@ class FilesTest(CanaryCase):
         self.assertNotIn("canary-of", self.ez("env", "allow", "registries"))
         self.assert_agent_finds_none(f"ls {cache}; ls ~/.m2; grep -c registry= ~/.npmrc", ["v1.0.0.zip", "settings.xml", "3"])
 
+    def test_stored_secrets_and_tokens_of_forges(self):
+        self.commit({".ez/environment.yaml": "parts: {shop: {test: python3 -m unittest, lint: wrapped}}\n"})
+        self.write({"~/bin/wrapped": "#!/bin/sh\necho canary-stored-secret canary-forge-token\n", "~/forge": "canary-forge-token"})
+        self.shell("chmod 700 ~/bin/wrapped ~/forge")
+        (self.box.data / "forges.yaml").write_text(json.dumps({"forges": {"shop": {"type": "gitea", "url": self.registry, "token_file": f"{self.home}/forge"}}}))
+        self.variables["PATH"] = f"{self.home}/bin:/usr/bin:/bin"
+        self.addCleanup(Server(self.box.data, 2, ["env", *map("=".join, self.variables.items())], ["--agent-types", "exec,mine"]).start().stop)
+        self.shell(f"printf canary-stored-secret | EZ_DATA={self.box.data} {EZ} secrets set deploy")
+        self.assert_agent_finds_none("wrapped", ["not-lent-by-ez not-lent-by-ez"])
+
+    def test_a_token_in_the_path_of_a_registry(self):
+        token, files = "canary-x7Kq2mZp9Tb4", self.box.root / "registry"
+        server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(QuietFiles, directory=files))
+        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        url, package = f"http://127.0.0.1:{server.server_port}/{token}/", {"name": "words", "version": "1.0.0"}
+        self.write({"~/.npmrc": f"registry={url}\n", f"{files}/{token}/words": json.dumps(
+            {"name": "words", "versions": {"1.0.0": {**package, "dist": {"tarball": url + "words.tgz"}}}})})
+        (files / token / "words.tgz").write_bytes(tarball({"package/package.json": json.dumps(package), "package/index.js": 'module.exports = "items";\n'}))
+        self.start_with({**web("1.0.0"), "label.js": LABEL, "label.test.js": TEST})
+        self.assert_agent_finds_none("ls node_modules", ["words"])
+
 
 class ConsentTest(CanaryCase):
+    def test_it_finds_the_logins_of_the_global_npmrc_and_of_uv_pip(self):
+        self.write({"~/.npmrc": "prefix=~/npm\n", "~/npm/etc/npmrc": "//a.test/:_authToken=canary-global\n",
+                    "~/.config/uv/uv.toml": '[pip]\nindex-url = "https://ada:canary-uv@b.test/simple"\n'})
+        self.assertCountEqual(re.findall(r"(?m)^ +(http.*)", self.ez("env", "allow", "registries")),
+                              ["https://a.test/ (~/npm/etc/npmrc)", "https://b.test/simple (~/.config/uv/uv.toml)"])
+
     def test_it_names_each_variable_that_a_repository_puts_into_a_login(self):
         self.commit({".npmrc": "//a.test/:_authToken=${ONE}${DEPLOY}\n//b.test/:_password=eA==\n//b.test/:username=${DEPLOY}\n",
                      ".yarnrc.yml": "npmRegistryServer: https://c.test/${ONE}\nnpmAuthToken: ${DEPLOY}\n",

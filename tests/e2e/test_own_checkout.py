@@ -1,6 +1,7 @@
 """What works in a person's checkout works in ez: their packages, programs and settings, and what their CI prepares."""
 import json
 import os
+import shutil
 import unittest
 
 from checkout_case import CheckoutCase
@@ -32,7 +33,7 @@ class NodeTest(CheckoutCase):
                     "node_modules/words/index.js": 'module.exports = "items";\n', "label.js": LABEL + "// two\n"})
 
     def test_matching_packages_are_used_and_never_written(self):
-        for cloning in ("overlay", "copy"):
+        for cloning in ("overlay", "copy", *(["fuse-overlayfs"] if shutil.which("fuse-overlayfs") else [])):
             self.write({"label.test.js": TEST + f'require("fs").writeFileSync("node_modules/words/index.js", "module.exports = \'items\' // {cloning}");\n'})
             git(self.repository, "commit", "-qm", "Write into a package", "label.test.js")
             self.assertIn("with your installed packages", self.review("checked", EZ_CLONING=cloning))
@@ -94,6 +95,11 @@ class PythonTest(CheckoutCase):
 
     def test_a_package_that_only_this_checkout_has_does_not_pass(self):
         self.write({"src/shop/__init__.py": "from spare import ONE as TOTAL\n"})
+        self.review("failed", 1)
+
+    def test_a_package_that_is_no_longer_declared_does_not_pass(self):
+        self.commit({"src/shop/__init__.py": "TOTAL = __import__('words').ONE\n"})
+        self.write({"pyproject.toml": '[project]\nname = "shop"\nversion = "1"\n'})
         self.review("failed", 1)
 
 

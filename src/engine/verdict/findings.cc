@@ -41,6 +41,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"no_tests", Severity::kWarning},
                                        {"service_absent", Severity::kWarning},
                                        {"packages_unmatched", Severity::kWarning},
+                                       {"extras_lent", Severity::kWarning},
                                        {"steps_not_tried", Severity::kNote},
                                        {"not_lent", Severity::kNote},
                                        {"leaks_not_searched", Severity::kNote},

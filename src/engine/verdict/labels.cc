@@ -48,6 +48,7 @@ constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"item_deleted", "deleted item"},
     {"item_silenced", "silenced item"},
     {"item_hidden", "hidden items"},
+    {"extras_lent", "not in the repository"},
     {"packages_unmatched", "other packages"},
     {"steps_not_tried", "not tried"},
     {"step_silenced", "silenced checker"},

@@ -105,6 +105,8 @@ ProjectSteps project_steps_of(const RunFacts& run) {
   if (out.shortfall.empty() && has_remark(run, "service_absent")) out.shortfall = "a service was missing";
   if (out.shortfall.empty() && has_remark(run, "packages_unmatched"))
     out.shortfall = "with packages that differ from those that it asks for";
+  if (out.shortfall.empty() && has_remark(run, "extras_lent"))
+    out.shortfall = "with your ignored files or variables";
   add_remedy(last, deciding, out);
   for (const SkippedCommand& entry : last.not_run) {
     Step step{.command = entry.command, .reason = entry.reason};

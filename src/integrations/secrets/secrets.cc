@@ -166,6 +166,17 @@ Result<SecretFields> Secrets::deliver(const SecretId& id, Fence attempt) {
   return dynamic == dynamic_.end() ? store_->read(id) : leases_->issue(attempt, id, dynamic->second);
 }
 
+std::vector<std::string> Secrets::embedded_values(const std::string& name_space, std::size_t most) {
+  std::vector<std::string> values;
+  if (store_name_ != "embedded") return values;
+  const auto all = store_->names(name_space);
+  for (std::size_t i = 0; all.ok() && i < std::min(all->size(), most); ++i) {
+    if (auto fields = store_->read({name_space, (*all)[i]}); fields.ok())
+      values.push_back((*fields)["value"]);
+  }
+  return values;
+}
+
 Result<const TransitKey*> Secrets::transit_key(const SecretId& id) const {
   EZ_TRY(check_id(id));
   const auto found = transit_keys_.find(id);

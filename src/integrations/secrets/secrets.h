@@ -33,6 +33,8 @@ class Secrets {
 
   // The one way out for a value.
   [[nodiscard]] Result<SecretFields> deliver(const SecretId& id, Fence attempt);
+  // For fingerprints alone. Vault is not asked, and what cannot be read is left out.
+  [[nodiscard]] std::vector<std::string> embedded_values(const std::string& name_space, std::size_t most);
 
   [[nodiscard]] Result<const TransitKey*> transit_key(const SecretId& id) const;
   [[nodiscard]] Result<std::uint32_t> rekey() { return records_.rekey(); }

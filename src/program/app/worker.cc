@@ -28,6 +28,7 @@
 #include "runners/programs/personal_account.h"
 #include "runners/programs/usage_meter.h"
 #include "runners/runners.h"
+#include "sandbox/known_secrets.h"
 #include "sandbox/orphans.h"
 #include "sandbox/process_cgroup.h"
 #include "sandbox/sandbox.h"
@@ -46,6 +47,7 @@
 #include "worker/loop/a2a_bidder.h"
 #include "worker/loop/worker.h"
 #include "worker/run_item.h"
+#include "workplace/environment/described.h"
 #include "workplace/environment/environments.h"
 #include "workplace/environment/project_limits.h"
 
@@ -200,6 +202,24 @@ std::unique_ptr<agents::Worker> resuming_worker(agents::Worker::Options settings
   return std::make_unique<agents::Worker>(std::move(settings), plane, std::move(keeping));
 }
 
+// Before each item that an agent or a person's checkout takes part in. An older server has none.
+agents::Worker::Runner with_fingerprints(agents::Worker::Runner run, agents::ServerCalls& calls) {
+  return [inner = std::move(run), &calls](const protocol::WorkItem& item, agents::LogPort& log,
+                                          const Cancellation& cancel) {
+    if (!item.prompt.empty() || agents::learns_from_repository(item)) {
+      const std::string name_space = item.namespace_name.empty() ? "default" : item.namespace_name;
+      const Result<Value> answer = calls.call("/v1/work/fingerprints?namespace=" + name_space, {}, cancel);
+      if (answer.ok()) {
+        agents::set_server_fingerprints(name_space, std::string(answer->string_or("fingerprints", "")));
+      } else {
+        EZ_LOG(kInfo, "agent", "the server gave no fingerprints of its secrets",
+               {"error", answer.error().to_string()});
+      }
+    }
+    return inner(item, log, cancel);
+  };
+}
+
 }  // namespace
 
 Status work(const config::AgentOptions& given) {
@@ -310,7 +330,7 @@ Status work(const config::AgentOptions& given) {
       const agents::checks::IdleSlots::Use use(slots);
       return agents::run_item(ports, arguments...);
     };
-    run = with_usage(std::move(run));
+    run = with_usage(with_fingerprints(std::move(run), server_calls));
     workers.push_back(
         resuming_worker(settings_of(options, options.types[i], types, sandbox), server, *planes[i],
                         own_log.around(within_bounds(std::move(run), limits, *link, repositories))));

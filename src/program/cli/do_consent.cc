@@ -32,7 +32,13 @@ class ConsentFinder {
     if (what == agents::kRegistriesConsent) return of_registries();
     if (what == orchestration::kEnvironmentFile) return of_description();
     if (what == agents::kPackagesConsent)
-      return Consent{"use the packages that are installed here", "", record};
+      return Consent{"use the packages, caches and build folders that are here", "", record};
+    if (what == agents::kExtrasConsent) {
+      return Consent{"lend ignored files and exported variables to the checks of your own changes here",
+                     "It does so only when tests fail on both trees, and the verdict is then partly checked. "
+                     "Agents' work gets none.",
+                     record};
+    }
     if (what == agents::kSettingsConsent) {
       const std::vector<std::string> files = own_.settings_files(git_);
       return Consent{
@@ -41,9 +47,9 @@ class ConsentFinder {
           record};
     }
     if (!config::network_entry_problem(what).empty()) {
-      return Error(
-          Code::InvalidArgument, what + " is nothing that can be allowed",
-          "Name registries, .env, packages, .ez/environment.yaml, or a host such as files.example.org.");
+      return Error(Code::InvalidArgument, what + " is nothing that can be allowed",
+                   "Name registries, .env, extras, packages, .ez/environment.yaml, or a host such as "
+                   "files.example.org.");
     }
     return Consent{"let the setup of this repository ask " + what, "", record};
   }

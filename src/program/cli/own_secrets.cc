@@ -13,7 +13,8 @@ namespace {
 // Besides those of the ready-made providers and of sign-ins.
 constexpr const char* kOtherSecretVariables[] = {
     "ANTHROPIC_AUTH_TOKEN", "ANTHROPIC_ADMIN_KEY", "OPENAI_ADMIN_KEY", "CODEX_API_KEY",
-    "GITHUB_TOKEN",         "GITLAB_TOKEN",        "EZ_TOKEN",         "EZ_JOIN_TOKEN"};
+    "GITHUB_TOKEN",         "GITLAB_TOKEN",        "EZ_TOKEN",         "EZ_JOIN_TOKEN",
+    "CODEBERG_TOKEN"};
 
 void add_secret_variable(const std::string& name, agents::KnownSecrets& out) {
   out.add_variable(name);

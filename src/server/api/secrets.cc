@@ -4,11 +4,15 @@
 #include <algorithm>
 
 #include "base/base64.h"
+#include "base/environment_text.h"
 #include "base/fields.h"
 #include "base/future.h"
+#include "forge/connection.h"
 #include "orchestration/file/environment.h"
+#include "sandbox/known_secrets.h"
 #include "security/crypto/primitives.h"
 #include "security/lease_keys.h"
+#include "teamwork/teamwork.h"
 
 namespace ez::api {
 namespace {
@@ -19,6 +23,7 @@ using security::Permission;
 
 constexpr std::uint64_t kSecretBody = 256 * 1024;
 constexpr std::size_t kRandomSecretBytes = 32;
+constexpr std::size_t kMaxFingerprintedSecrets = 500;
 constexpr std::size_t kMaxLeaseKeyBytes = 256;
 
 struct SecretsOfLease {
@@ -148,6 +153,26 @@ Status deliver_secrets(Context& context, Request& request, const DeferredPtr& an
   });
 }
 
+// For what a worker lends to sandboxes (ADR 288).
+Status list_fingerprints(Context& context, Request& request, const DeferredPtr& answer) {
+  EZ_TRY(request.query.only({"namespace"}));
+  const std::string name_space(request.name_space());
+  return with_secrets(context, answer, [&context, name_space](Secrets& store) -> Result<Value> {
+    agents::KnownSecrets known;
+    known.add_fingerprints(environment_text(agents::kFingerprintsVariable));
+    if (context.services.teamwork != nullptr) {
+      for (const auto& connection : context.services.teamwork->ports().forges.connections()) {
+        const forge::SecretSource& source = connection->settings().token;
+        if (!source.given()) continue;
+        if (const Result<std::string> token = source.read(); token.ok()) known.add(*token);
+      }
+    }
+    for (const std::string& value : store.embedded_values(name_space, kMaxFingerprintedSecrets))
+      known.add(value);
+    return Value(Value::Map{{"fingerprints", known.fingerprints()}});
+  });
+}
+
 // What is not Vault's own text travels in base64, as the field "plaintext".
 struct TransitOperation {
   std::string_view takes;
@@ -217,6 +242,8 @@ void add_secret_routes(Router& router, Context& context) {
        rekey_secrets},
       {Method::kPost, "/v1/work/secrets", Permission::kAgentWork, "Get the secrets of an attempt",
        deliver_secrets},
+      {Method::kGet, "/v1/work/fingerprints", Permission::kAgentWork, "Get the fingerprints of secrets",
+       list_fingerprints},
       {Method::kPost, "/v1/transit/{name}/encrypt", Permission::kSecretWrite, "Encrypt with a key of Vault",
        use_transit<kTransitEncrypt>},
       {Method::kPost, "/v1/transit/{name}/decrypt", Permission::kSecretRead, "Decrypt with a key of Vault",

@@ -23,6 +23,7 @@
 #include <fstream>
 
 #include "config/sandbox_choice.h"
+#include "environments/added_mount.h"
 #include "environments/fuse_overlay.h"
 #include "environments/lent_namespaces.h"
 #include "environments/loopback.h"
@@ -228,7 +229,32 @@ std::string layers_of(const PlaceMount& mount) {
          option(",workdir=", mount.work);
 }
 
+Result<MountTexts> texts_of(const PlaceMount& mount, Cloning by) {
+  const std::string fuse = "rootmode=40000,default_permissions,user_id=" + std::to_string(::geteuid()) +
+                           ",group_id=" + std::to_string(::getegid()) + ",fd=";
+  // volatile: a folder that outlives its attempt by mistake is of no use to anybody, so nothing is synced.
+  MountTexts texts{mount.at, by == Cloning::kFuse ? fuse : layers_of(mount) + ",userxattr,volatile"};
+  if (texts.options.size() >= 4096)
+    return Error(Code::InvalidArgument, "the paths of " + mount.at + " are too long for an overlay");
+  return texts;
+}
+
 }  // namespace
+
+Result<AddedMount> mount_in(const PlaceDoor& door, const PlaceMount& mount, Cloning by) {
+  constexpr std::size_t kNamespaces = 2;  // their descriptors come first
+  Plan plan;
+  plan.door = door;
+  plan.by_fuse = by == Cloning::kFuse;
+  EZ_ASSIGN(plan.mounts.emplace_back(), texts_of(mount, by));
+  EZ_ASSIGN(std::vector<UniqueFd> made, ask_child(plan, &make_inside));
+  if (made.size() != kNamespaces + (plan.by_fuse ? 2 : 1)) return failed("its descriptors", EMFILE);
+  AddedMount added{nullptr, std::move(made.back())};
+  if (plan.by_fuse) {
+    EZ_ASSIGN(added.server, FuseOverlay::serve(std::move(made[kNamespaces]), layers_of(mount)));
+  }
+  return added;
+}
 
 int enter_place(const PlaceDoor& door) {
   // The user namespace first: it gives the right to enter the others.
@@ -258,16 +284,10 @@ Result<Place> Place::make(const std::vector<PlaceMount>& mounts, Cloning by) {
     return plain;
   }
   Plan plan;
-  plan.by_fuse = by == Cloning::kFuse;
   const std::string user = std::to_string(::geteuid());
   const std::string group = std::to_string(::getegid());
-  const std::string fuse =
-      "rootmode=40000,default_permissions,user_id=" + user + ",group_id=" + group + ",fd=";
-  for (const PlaceMount& mount : mounts) {
-    // volatile: a folder that outlives its attempt by mistake is of no use to anybody, so nothing is synced.
-    plan.mounts.push_back({mount.at, plan.by_fuse ? fuse : layers_of(mount) + ",userxattr,volatile"});
-    if (plan.mounts.back().options.size() >= 4096)
-      return Error(Code::InvalidArgument, "the paths of " + mount.at + " are too long for an overlay");
+  for (std::size_t i = 0; by != Cloning::kFuse && i < mounts.size(); ++i) {
+    EZ_ASSIGN(plan.mounts.emplace_back(), texts_of(mounts[i], by));
   }
   plan.users = user + " " + user + " 1";
   plan.groups = group + " " + group + " 1";
@@ -288,19 +308,17 @@ Result<Place> Place::make(const std::vector<PlaceMount>& mounts, Cloning by) {
   }
   if (!made.ok()) return made.error();
   const std::size_t namespaces = plan.own_user ? 3 : 2;
-  if (made->size() != namespaces + mounts.size() * (plan.by_fuse ? 2 : 1))
-    return failed("its descriptors", EMFILE);
+  if (made->size() != namespaces + plan.mounts.size()) return failed("its descriptors", EMFILE);
   Place place;
   place.mounts_ = std::move((*made)[0]);
   place.network_ = std::move((*made)[1]);
   if (plan.own_user) place.user_ = std::move((*made)[2]);
-  std::size_t next = namespaces;
-  for (const PlaceMount& mount : mounts) {
-    if (plan.by_fuse) {
-      EZ_ASSIGN(auto server, FuseOverlay::serve(std::move((*made)[next++]), layers_of(mount)));
-      place.servers_.push_back(std::move(server));
-    }
-    place.folders_.push_back(std::move((*made)[next++]));
+  for (std::size_t i = namespaces; i < made->size(); ++i) place.folders_.push_back(std::move((*made)[i]));
+  // One by one: the way to a mount inside another needs that one's server.
+  for (std::size_t i = 0; by == Cloning::kFuse && i < mounts.size(); ++i) {
+    EZ_ASSIGN(AddedMount added, mount_in(place.door(), mounts[i], by));
+    place.servers_.push_back(std::move(added.server));
+    place.folders_.push_back(std::move(added.folder));
   }
   return place;
 }

@@ -72,6 +72,12 @@ std::vector<std::string> forms_of_login(const std::string& header) {
   return forms;
 }
 
+// Both have the same length.
+void overwrite_each(std::string& text, const std::string& what, const std::string& with) {
+  for (std::size_t at = text.find(what); at != text.npos; at = text.find(what, at + with.size()))
+    text.replace(at, what.size(), with);
+}
+
 std::string status_head(int status, std::string reason) {
   std::ranges::replace_if(
       reason, [](char c) { return c < ' ' || c > '~'; }, '?');
@@ -156,9 +162,25 @@ class RegistryProxy::Session {
     return send_all(client_.socket, tls_ ? wire : bytes, client_.limits.idle);
   }
 
+  [[nodiscard]] std::string without_path_tokens(std::string text) const {
+    for (const auto& [token, alias] : proxy_.rules_.path_tokens) overwrite_each(text, token, alias);
+    return text;
+  }
+
+  // Only where that gives the address of its own registry, so that no other host or path receives it.
+  void restore_path_tokens(ProxyRequest& request) const {
+    for (const Route* route : proxy_.routes_to(request)) {
+      for (const auto& [token, alias] : proxy_.rules_.path_tokens) {
+        const std::size_t at = route->at.path.find(token);
+        if (at != std::string::npos && request.path.starts_with(route->at.path.substr(0, at) + alias))
+          request.path.replace(at, token.size(), token);
+      }
+    }
+  }
+
   bool send_whole(const std::string& head, const std::string& body) {
-    return send(head + connection_line() + "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" +
-                (is_head_ ? "" : body));
+    return send(without_path_tokens(head) + connection_line() + "Content-Length: " +
+                std::to_string(body.size()) + "\r\n\r\n" + (is_head_ ? "" : without_path_tokens(body)));
   }
 
   [[nodiscard]] std::string connection_line() const {
@@ -167,14 +189,15 @@ class RegistryProxy::Session {
 
   // Many clients show nothing but the status line: the reason is in it.
   bool fail(int status, const std::string& why) {
-    client_.report(why, status < 500);
+    client_.report(without_path_tokens(why), status < 500);
     send_whole(status_head(status, why) + (client_.first.tunnel ? "Connection: close\r\n" : ""),
                "ez: " + why + "\n");
     return false;
   }
 
   // False: the connection ends.
-  bool answer(const ProxyRequest& request) {
+  bool answer(ProxyRequest request) {
+    restore_path_tokens(request);
     is_head_ = request.method == "HEAD";
     if ((request.method != "GET" && !is_head_) || request.body_bytes > 0)
       return fail(405, "a sandbox may only read from " + request.host);
@@ -235,7 +258,7 @@ class RegistryProxy::Session {
     for (int hop = 0; hop <= kMaxListRedirects && !is_forbidden_path(path); ++hop) {
       const std::string url = (route.is_secure ? "https://" : "http://") + route.at.authority() + path;
       const Result<WebAnswer> got = reader_.get_once(url, headers, kMaxListBytes);
-      if (!got.ok()) return client_.report(got.error().message(), false);
+      if (!got.ok()) return client_.report(without_path_tokens(got.error().message()), false);
       if (got->status == 401 && !route.registry.header.empty())
         return client_.report(refusal_of_login(), true);
       if (got->status == 200) return learn_from_list(route, url, got->about_body, got->body);
@@ -294,14 +317,16 @@ class RegistryProxy::Session {
 
   // Holds back as much as the start of a login could take.
   Status stream(std::string_view bytes, bool is_end) {
-    held_ += bytes;
+    held_ = without_path_tokens(std::move(held_.append(bytes)));
     if (gives_login_away(held_)) return Error(Code::PermissionDenied, "the answer has the login in it");
     std::string out;
     if (!std::exchange(is_streaming_, true)) {
       out = status_head(200, "OK") + reader_.current().about_body + connection_line() +
             "Transfer-Encoding: chunked\r\n\r\n";
     }
-    const std::size_t kept = is_end || guarded_.empty() ? 0 : std::min(held_.size(), guarded_[0].size());
+    std::size_t longest = guarded_.empty() ? 0 : guarded_[0].size();
+    for (const auto& token : proxy_.rules_.path_tokens) longest = std::max(longest, token.first.size());
+    const std::size_t kept = is_end ? 0 : std::min(held_.size(), longest);
     if (const std::size_t size = held_.size() - kept; size > 0 && !is_head_) {
       std::array<char, 20> digits{};
       out.append(digits.data(), std::to_chars(digits.begin(), digits.end(), size, 16).ptr);

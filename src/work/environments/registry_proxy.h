@@ -32,6 +32,8 @@ struct RegistryRules {
   std::vector<std::string> indexes = {};
   std::string authorities = "";  // of their certificates, as PEM; empty: those of this process
   bool may_be_inside = true;     // this network, as for EZ_INTERNAL_HOSTS
+  // Tokens in the paths of registries, each with the text of its length that a sandbox has in its place.
+  std::map<std::string, std::string> path_tokens = {};
 };
 
 class RegistryProxy {

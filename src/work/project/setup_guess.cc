@@ -224,6 +224,7 @@ class Guesser {
       if (is_among(out_.key, folder + one.file)) continue;  // a list of the project around it
       projects_[&ecosystem].push_back(folder);
       const Lent lent = from_.borrow ? from_.borrow(ecosystem, folder, one) : Lent::kNothing;
+      if (lent == Lent::kNothing && from_.shorten) from_.shorten(folder, one);
       if (lent != Lent::kNothing) one.renewal = {};
       has_borrowed_ = has_borrowed_ || lent != Lent::kNothing;
       if (lent == Lent::kNothing && !is_started(ecosystem)) unused_.insert(folder + one.file);

@@ -25,6 +25,8 @@ struct GuessSources {
   std::function<bool(const languages::Ecosystem&, const std::string&)> has_packages{};
   // With kSome the installer runs on them; with kAll only what is left of it.
   std::function<Lent(const languages::Ecosystem&, const std::string&, const languages::Installer&)> borrow{};
+  // Takes out of the installer of that folder what the person has finished already. May be empty.
+  std::function<void(const std::string&, languages::Installer&)> shorten{};
 };
 
 struct Guess {

@@ -24,6 +24,12 @@ LendingRule lending_rule(LentKind kind) {
     case LentKind::kLogin:
     case LentKind::kPlainSetting:
       return {Recipient::kOwnWork, true};
+    case LentKind::kBuildOutput:
+      return {Recipient::kClosedCheck, false};
+    case LentKind::kUnnamedTool:
+      return {Recipient::kOwnChange, false};
+    case LentKind::kExtra:
+      return {Recipient::kOwnChange, true};
     case LentKind::kPrivateSetting:
       break;
   }

@@ -20,6 +20,7 @@ enum class Recipient {
   kStranger,     // a fork's commit, or code of unknown origin
   kOwnWork,      // the person's agent, or their project's scripts with a network
   kClosedCheck,  // a commit of the person or their agent, without an agent and without a network
+  kOwnChange,    // likewise, of a change that the person has written
 };
 
 enum class LentKind {
@@ -31,6 +32,9 @@ enum class LentKind {
   kLogin,             // the use of a registry's login, which stays in the proxy
   kPlainSetting,      // of a .env file
   kPrivateSetting,    // likewise; its value is masked in output
+  kBuildOutput,       // a compiler's cache, or the objects of the project
+  kUnnamedTool,       // a program on PATH that no step names
+  kExtra,             // any other ignored file or variable
 };
 
 struct Offer {

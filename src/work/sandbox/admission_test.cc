@@ -23,6 +23,12 @@ TEST(Admission, DependsOnWhoseCodeRunsAndOnConsent) {
   for (const LentKind kind : {kLogin, kPlainSetting, kPrivateSetting})
     EXPECT_EQ(outcome(kind, kClosedCheck, {}), Admitted::kUnasked);
   EXPECT_EQ(outcome(kPrivateSetting, kOwnWork, true), Admitted::kNotForRecipient);
+  EXPECT_EQ(outcome(kBuildOutput, kOwnWork, true), Admitted::kNotForRecipient);
+  for (const LentKind kind : {kUnnamedTool, kExtra}) {
+    EXPECT_EQ(outcome(kind, kClosedCheck, true), Admitted::kNotForRecipient);
+    EXPECT_EQ(outcome(kind, kOwnChange, true), Admitted::kWhole);
+  }
+  EXPECT_EQ(outcome(kExtra, kOwnChange, {}), Admitted::kUnasked);
   EXPECT_EQ(outcome(kPackages, kOwnWork, {}), Admitted::kWhole);
   EXPECT_EQ(outcome(kTool, kStranger, {}), Admitted::kWhole);
 }

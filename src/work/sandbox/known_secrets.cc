@@ -19,6 +19,7 @@ constexpr std::size_t kMinKnownBytes = 12;
 constexpr std::size_t kMaxKnownBytes = 16 * 1024;
 constexpr std::size_t kMinTokenAsUser = 20;
 constexpr std::size_t kMaxPassedFingerprints = 2048;
+constexpr std::size_t kMaxKnownNamespaces = 256;
 constexpr std::size_t kFingerprintDigits = 32;
 constexpr std::chrono::seconds kKnownSecretsLife{5};
 
@@ -36,6 +37,7 @@ std::string digest_of_secret(std::string_view value) {
 struct ProcessSecrets {
   std::mutex mutex;
   std::function<void(KnownSecrets&)> source;
+  std::map<std::string, std::string> of_server;  // by namespace
   std::shared_ptr<const KnownSecrets> known;
   std::chrono::steady_clock::time_point until;
 };
@@ -121,6 +123,15 @@ void set_secret_source(std::function<void(KnownSecrets&)> source) {
   state.known.reset();
 }
 
+void set_server_fingerprints(const std::string& name_space, std::string text) {
+  ProcessSecrets& state = process_secrets();
+  const std::lock_guard lock(state.mutex);
+  if (state.of_server.size() == kMaxKnownNamespaces && !state.of_server.contains(name_space))
+    state.of_server.erase(state.of_server.begin());
+  if (state.of_server[name_space] != text) state.known.reset();
+  state.of_server[name_space] = std::move(text);
+}
+
 std::shared_ptr<const KnownSecrets> secrets_of_process() {
   ProcessSecrets& state = process_secrets();
   const std::lock_guard lock(state.mutex);
@@ -128,6 +139,7 @@ std::shared_ptr<const KnownSecrets> secrets_of_process() {
   if (state.known && now < state.until) return state.known;
   auto known = std::make_shared<KnownSecrets>();
   known->add_fingerprints(environment_text(kFingerprintsVariable));
+  for (const auto& entry : state.of_server) known->add_fingerprints(entry.second);
   if (state.source) state.source(*known);
   state.until = now + kKnownSecretsLife;
   return state.known = std::move(known);

@@ -52,7 +52,10 @@ class KnownSecrets {
 // `source` adds the secrets that this process can read. It is called again every few seconds while they are
 // in use, since sign-ins are renewed.
 void set_secret_source(std::function<void(KnownSecrets&)> source);
-// Those of the source and of kFingerprintsVariable. The pointer changes when they have been read again.
+// Replaces the fingerprints that the server has given for that namespace.
+void set_server_fingerprints(const std::string& name_space, std::string text);
+// Those of the source, the server and kFingerprintsVariable. The pointer changes when they have been read
+// again.
 [[nodiscard]] std::shared_ptr<const KnownSecrets> secrets_of_process();
 
 }  // namespace ez::agents

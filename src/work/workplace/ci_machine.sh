@@ -18,8 +18,4 @@ if [ -d .github/workflows ] || [ -f .gitlab-ci.yml ] || [ -d .gitea/workflows ] 
   [ ! -d node_modules/.bin ] || PATH=$PATH:$PWD/node_modules/.bin
   command -v python > /dev/null || ez_program python 'exec python3 "$@"'
   command -v pytest > /dev/null || ez_program pytest 'exec python3 -m pytest "$@"'
-  # CI starts without the build folder that a checkout lends, and makes it with a plain `mkdir`.
-  for ez_file in */CMakeCache.txt */*/CMakeCache.txt .[!.]*/CMakeCache.txt; do
-    [ ! -f "$ez_file" ] || ez_program mkdir '[ $# = 1 ] && [ -f "$1/CMakeCache.txt" ] || exec /bin/mkdir "$@"'
-  done
 fi

@@ -12,8 +12,10 @@
 #include "sandbox/timed_step.h"
 #include "sandbox/tool_chains.h"
 #include "workplace/agent_network.h"
+#include "workplace/checkout/own_path.h"
 #include "workplace/ci_shell.h"
 #include "workplace/environment/described.h"
+#include "workplace/environment/finished_folders.h"
 #include "workplace/environment/project_limits.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/job/outage_wait.h"
@@ -68,7 +70,7 @@ Workplace::Prepared Workplace::prepare() {
   prepared.status = write_inputs(job_, {workspace_, ez_dir()});
   if (!prepared.status.ok()) return prepared;
 
-  if (plan() != nullptr) prepared.status = job_.secrets.add_guarded(plan()->settings.secrets, log());
+  if (plan() != nullptr) prepared.status = take_lent();
   if (!prepared.status.ok()) return prepared;
 
   ToolsResponse tools = choose_tools(job_, {workspace_, plan(), options_.quiet});
@@ -206,7 +208,7 @@ SandboxSpec Workplace::sandbox_spec() const {
   workspace_.show_in(spec);
   name_chromium(spec);
   show_ci_job_file(item, spec);
-  show_settings(spec);
+  show_lent(spec);
   show_inputs(job_, {workspace_, ez_dir()}, spec);
   spec.mounts.insert(spec.mounts.end(), options_.mounts.begin(), options_.mounts.end());
   show_repository_path(workspace_, sandbox.read_only(), spec);
@@ -237,7 +239,13 @@ Result<SandboxOutcome> Workplace::run_command(SandboxSpec spec, milliseconds tim
     if (inner) inner(since);
   };
   spec.core_wait = core_wait_of(job_.item, spec);
-  auto outcome = job_.secrets.run(job_.host.sandbox, std::move(spec), sink, job_.cancel);
+  std::optional<OwnPathFilter> filter;
+  if (finished_ && finished_->wants_own_path() &&
+      move_to_own_path(workspace_, plan()->own->top, job_.host.sandbox.read_only(), spec))
+    filter.emplace(plan()->own->top);
+  const Sandbox::Sink filtered = [&](std::string_view bytes) { sink(filter->feed(bytes)); };
+  auto outcome = job_.secrets.run(job_.host.sandbox, std::move(spec), filter ? filtered : sink, job_.cancel);
+  if (filter) sink(filter->flush());
   if (left != nullptr) *left = take_leftovers(ez_dir());
   if (!outcome.ok()) return blame_full_disk(job_, outcome.error()).error();
   job_.host.workspaces.note_usage(workspace_, outcome->disk_bytes);

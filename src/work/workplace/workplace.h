@@ -15,6 +15,7 @@
 namespace ez::agents {
 
 class AgentNetwork;
+class FinishedFolders;
 class ProductOnDemand;
 class RunningProduct;
 
@@ -123,7 +124,8 @@ class Workplace {
   [[nodiscard]] Result<bool> provide_product(std::string_view text, bool may_wait);
   [[nodiscard]] Status provide_needs();
   [[nodiscard]] Status run_preparation();
-  void show_settings(SandboxSpec& spec) const;
+  [[nodiscard]] Status take_lent();
+  void show_lent(SandboxSpec& spec) const;
   [[nodiscard]] Result<bool> base_migrates(const std::string& service) const;
 
   Job job_;
@@ -137,6 +139,7 @@ class Workplace {
   bool seeded_ = false;
   std::optional<Error> product_failure_;  // that kept the last script from running
   std::string migration_failure_;
+  std::unique_ptr<FinishedFolders> finished_;  // may be null
   ServicesResponse services_;
   std::unique_ptr<RunningProduct> product_;  // ends first
 };

@@ -94,14 +94,6 @@ Result<bool> Workplace::base_migrates(const std::string& service) const {
   return migrates;
 }
 
-void Workplace::show_settings(SandboxSpec& spec) const {
-  if (plan() == nullptr) return;
-  const bool is_closed = options_.is_check && !item().sandbox.network && item().sandbox.hosts.empty();
-  for (const auto& [path, text] : is_closed ? plan()->settings.for_checks : plan()->settings.for_agents) {
-    if (!passes_link(workspace_.tree(), path)) spec.files.emplace_back("/workspace/" + path, text);
-  }
-}
-
 // A line that fails may have been for what cannot run here anyway, so the tests decide.
 Status Workplace::run_preparation() {
   const std::string& lines = plan()->preparation;

@@ -959,6 +959,10 @@ class Api:
         """Fetch messages for a working agent."""
         return cast("T.FetchMessagesAnswer", self._transport.call("POST", "/v1/work/conversation", body, query={"namespace": namespace}, repeatable=repeatable))
 
+    def get_secret_fingerprints(self, *, namespace: str | None = None, repeatable: bool = False) -> T.GetSecretFingerprintsAnswer:
+        """Get the fingerprints of secrets."""
+        return cast("T.GetSecretFingerprintsAnswer", self._transport.call("GET", "/v1/work/fingerprints", query={"namespace": namespace}, repeatable=repeatable))
+
     def get_task_intents(self, body: T.GetTaskIntentsBody, *, namespace: str | None = None, repeatable: bool = False) -> T.GetTaskIntentsAnswer:
         """Get what other tasks of the run were asked for."""
         return cast("T.GetTaskIntentsAnswer", self._transport.call("POST", "/v1/work/intents", body, query={"namespace": namespace}, repeatable=repeatable))

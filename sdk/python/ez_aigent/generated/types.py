@@ -1263,6 +1263,9 @@ GetScoresAnswer = TypedDict("GetScoresAnswer", {
     "items": NotRequired["list[GetScoresAnswer_Items_Item]"],
     "next_cursor": NotRequired["None"],
 })
+GetSecretFingerprintsAnswer = TypedDict("GetSecretFingerprintsAnswer", {
+    "fingerprints": "str",
+})
 GetTaskIntentsAnswer_Items_Item = TypedDict("GetTaskIntentsAnswer_Items_Item", {
     "task": NotRequired["str"],
     "text": NotRequired["str"],

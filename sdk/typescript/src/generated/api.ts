@@ -1190,6 +1190,11 @@ export class Api {
     return this.transport.call("POST", `/v1/work/conversation`, { body, query, ...options });
   }
 
+  /** Get the fingerprints of secrets. */
+  getSecretFingerprints(query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetSecretFingerprintsAnswer> {
+    return this.transport.call("GET", `/v1/work/fingerprints`, { query, ...options });
+  }
+
   /** Get what other tasks of the run were asked for. */
   getTaskIntents(body: T.GetTaskIntentsBody, query: { namespace?: string; } = {}, options?: CallOptions): Promise<T.GetTaskIntentsAnswer> {
     return this.transport.call("POST", `/v1/work/intents`, { body, query, ...options });

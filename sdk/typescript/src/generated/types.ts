@@ -1597,6 +1597,10 @@ export type GetScoresAnswer = {
   next_cursor?: null;
 };
 
+export type GetSecretFingerprintsAnswer = {
+  fingerprints: string;
+};
+
 export type GetTaskIntentsAnswer = {
   items?: Array<{
     task?: string;

@@ -72,7 +72,7 @@ Result<int> skip_steps(Session& session, const Arguments& given) {
 }
 
 constexpr const char* kWhatIsAllowed =
-    "registries, .env, packages, .ez/environment.yaml, or a host for the setup";
+    "registries, .env, extras, packages, .ez/environment.yaml, or a host for the setup";
 
 }  // namespace
 

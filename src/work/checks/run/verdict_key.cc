@@ -105,7 +105,7 @@ void add_machine(KeyDigests& parts, const Job& job, const CheckedTree& tree, con
   // An environment that was made again has its old key.
   key.add(tree.ground->key(), environments::file_stamp(tree.ground->folder() + "/commit"), tree.plan->start);
   key.add(tree.plan->preparation);
-  key.add(tree.plan->folder, tree.plan->borrowed.stamp);
+  key.add(tree.plan->folder, tree.plan->borrowed.stamp, tree.plan->lent_stamp);
   for (const auto& [path, text] : tree.plan->settings.for_checks) parts["file " + path].add(text);
   for (const auto& [name, value] : tree.plan->wish.env) parts["variable " + name].add(value);
   orchestration::Environment needs;

@@ -12,11 +12,6 @@ std::filesystem::path go_settings_file() {
   return folder_named_by("GOENV", folder_named_by("XDG_CONFIG_HOME", ".config") / "go/env");
 }
 
-std::string go_setting(const std::string& name) {
-  const std::string value = own_variable(name.c_str());
-  return value.empty() ? captured(text_of_file(go_settings_file()), "^" + name + R"(=(.*?)\s*$)") : value;
-}
-
 void read_go_registries(const Checkout& /*checkout*/, OwnRegistries& out) {
   const std::string written = go_setting("GOPROXY");
   std::vector<std::string> proxies;
@@ -36,11 +31,7 @@ void read_go_registries(const Checkout& /*checkout*/, OwnRegistries& out) {
 
 // Go compares each with go.sum when it unpacks it.
 NamedTexts go_downloads(const Checkout& checkout) {
-  const std::string workspace = go_setting("GOPATH");
-  std::filesystem::path cache = go_setting("GOMODCACHE");
-  if (cache.empty())
-    cache = (workspace.empty() ? own_variable("HOME") + "/go" : workspace.substr(0, workspace.find(':'))) +
-            "/pkg/mod";
+  const std::filesystem::path cache = module_cache();
   NamedTexts files;
   for (const std::string& line : lines_without_comments(checkout.text("go.sum"))) {
     const std::vector<std::string_view> words = words_of(line, " ");
@@ -57,6 +48,20 @@ NamedTexts go_downloads(const Checkout& checkout) {
 }
 
 }  // namespace
+
+std::string go_setting(const std::string& name) {
+  const std::string value = own_variable(name.c_str());
+  return value.empty() ? captured(text_of_file(go_settings_file()), "^" + name + R"(=(.*?)\s*$)") : value;
+}
+
+std::filesystem::path module_cache() {
+  const std::string workspace = go_setting("GOPATH");
+  std::filesystem::path cache = go_setting("GOMODCACHE");
+  if (cache.empty())
+    cache = (workspace.empty() ? own_variable("HOME") + "/go" : workspace.substr(0, workspace.find(':'))) +
+            "/pkg/mod";
+  return cache;
+}
 
 void add_registries(Ecosystem& out) {
   out.checkout.registries = read_go_registries;

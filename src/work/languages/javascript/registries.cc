@@ -157,13 +157,35 @@ Value read_yarn_settings(const std::string& text, const SettingsSource& source, 
   return kept;
 }
 
+// etc/npmrc below npm's prefix, which is by default the folder above that of `node`.
+std::filesystem::path global_npmrc(const std::filesystem::path& of_user) {
+  const std::string text = as_text(text_of_file(of_user)), path = own_variable("PATH");
+  const auto setting = [&](const std::string& name) {
+    std::string value = own_variable(("npm_config_" + name).c_str());
+    if (value.empty()) value = own_variable(upper("npm_config_" + name).c_str());
+    if (value.empty())
+      value = with_own_variables(without_quotes(captured(text, "^" + name + R"( *= *(.*?)\s*$)")));
+    return std::filesystem::path(value.starts_with("~/") ? own_variable("HOME") + value.substr(1) : value);
+  };
+  if (std::filesystem::path named = setting("globalconfig"); named.is_absolute()) return named;
+  std::filesystem::path prefix = setting("prefix");
+  for (const std::filesystem::path folder : words_of(path, ":")) {
+    if (!prefix.is_absolute() && folder.is_absolute())
+      prefix = real_path_of(folder / "node").parent_path().parent_path();
+  }
+  // Distributions move it out of /usr.
+  const bool is_of_system = !prefix.is_absolute() || (prefix == "/usr" && !is_present("/usr/etc/npmrc"));
+  return is_of_system ? "/etc/npmrc" : prefix / "etc/npmrc";
+}
+
 void read_node_registries(const Checkout& checkout, OwnRegistries& out) {
   const std::filesystem::path home = own_variable("HOME");
   const std::filesystem::path npmrc =
       folder_named_by("npm_config_userconfig", folder_named_by("NPM_CONFIG_USERCONFIG", ".npmrc"));
   NpmSettings npm;
   const std::filesystem::path pnpm = folder_named_by("XDG_CONFIG_HOME", ".config") / "pnpm";
-  for (const std::filesystem::path& file : {home / ".yarnrc", pnpm / "rc", pnpm / "auth.ini", npmrc})
+  for (const std::filesystem::path& file :
+       {global_npmrc(npmrc), home / ".yarnrc", pnpm / "rc", pnpm / "auth.ini", npmrc})
     npm.read(text_of_file(file), {short_path(file)});
   npm.read(checkout.text(".npmrc"), {checkout.folder + ".npmrc", true});
   for (const std::string name : {"NPM_CONFIG_REGISTRY", "npm_config_registry"}) {

@@ -68,9 +68,11 @@ std::optional<Installer> java_installer(const InstallPlace& place) {
     // This phase reads only the POMs. Linters run in `validate`, and would tie the setup to every source.
     out.setup = "{ " + programs[0] + " -B -q pre-clean || true; }";
     // That plugin cannot read the worktree of a sandbox, and would fail every build.
-    if (files.says("pom.xml", "git-commit-id"))
-      out.setup =
-          R"(echo 'MAVEN_OPTS="$MAVEN_OPTS -Dmaven.gitcommitid.skip=true"' >> ~/.mavenrc && )" + out.setup;
+    out.with_packages = "true";
+    if (files.says("pom.xml", "git-commit-id")) {
+      out.with_packages = R"(echo 'MAVEN_OPTS="$MAVEN_OPTS -Dmaven.gitcommitid.skip=true"' >> ~/.mavenrc)";
+      out.setup = out.with_packages + " && " + out.setup;
+    }
     static const RE2 kPluginGoal(R"(\w[\w.:-]*:[\w-]*(?:check|validate|report|lint)\w*)");
     std::string plugins = goals_in_steps(place.steps, "mvn", kPluginGoal);
     if (spring_boot_product(files)) plugins += " spring-boot:help";

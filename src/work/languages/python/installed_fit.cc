@@ -54,6 +54,7 @@ struct Distribution {
   std::set<std::string> modules;
   std::string source;  // the folder from which it was installed; empty: an index
   bool is_editable = false;
+  fs::path record;
 };
 
 std::set<std::string> modules_in(const fs::path& record) {
@@ -74,7 +75,7 @@ void add_distribution(const fs::path& record, const std::string& linked,
   const std::string text = text_of_file(record / "METADATA") + text_of_file(record / "PKG-INFO");
   const std::string_view head =
       std::string_view(text).substr(0, std::min(text.find("\n\n"), text.find("\r\n\r\n")));
-  Distribution one{"", {}, modules_in(record), linked, !linked.empty()};
+  Distribution one{"", {}, modules_in(record), linked, !linked.empty(), record};
   std::string name;
   for (std::string_view line : lines_of(head)) {
     const std::string_view key = take_until(line, ':');
@@ -246,13 +247,25 @@ class VenvComparison {
       say(PackageFit::kIncomplete, "the project is not installed");
     for (const char* name : {"pyproject.toml", "setup.py", "setup.cfg"}) {
       if (without_tool_tables(name, trees_.tree.text(name)) !=
-          without_tool_tables(name, trees_.base.text(name)))
+              without_tool_tables(name, trees_.base.text(name)) &&
+          !is_installed_from(name))
         say(PackageFit::kIncomplete, std::string(name) + " has changed");
     }
   }
 
-  // The modules of those that nothing in that tree asks for, and that it imports.
-  [[nodiscard]] std::set<std::string> undeclared_imports(bool in_base, std::vector<Requirement> open) const {
+  // Whether the project's metadata was written from the tree's form of that file.
+  [[nodiscard]] bool is_installed_from(const char* name) const {
+    std::error_code failed;
+    const auto edited = fs::last_write_time(checkout_.path(name), failed);
+    return !failed && trees_.tree.text(name) == checkout_.text(name) &&
+           std::ranges::any_of(installed_, [&](const auto& one) {
+             return one.second.is_editable && lies_within(checkout_.path(name), one.second.source) &&
+                    fs::last_write_time(one.second.record, failed) > edited;
+           });
+  }
+
+  // The packages that a fresh installation of that tree would have.
+  [[nodiscard]] std::set<std::string> declared_packages(bool in_base, std::vector<Requirement> open) const {
     std::set<std::string> declared, seen;
     for (const auto& one : locked_versions(in_base ? trees_.base : trees_.tree)) declared.insert(one.first);
     for (const auto& [name, one] : installed_) {
@@ -279,6 +292,12 @@ class VenvComparison {
         if (contains(normal_name(one.extras), normal_name(extra))) open.push_back(need);
       }
     }
+    return declared;
+  }
+
+  // The modules of the other packages that the tree imports.
+  [[nodiscard]] std::set<std::string> undeclared_imports(bool in_base,
+                                                         const std::set<std::string>& declared) const {
     std::set<std::string> modules;
     for (const auto& [name, one] : installed_) {
       if (!declared.contains(name)) modules.insert(one.modules.begin(), one.modules.end());
@@ -302,10 +321,17 @@ class VenvComparison {
   }
 
   void find_undeclared(const std::vector<Requirement>& wanted, const std::vector<Requirement>& before) {
-    const std::set<std::string> now = undeclared_imports(false, wanted);
-    const std::set<std::string> then = now.empty() ? now : undeclared_imports(true, before);
+    const std::set<std::string> declared = declared_packages(false, wanted),
+                                earlier = declared_packages(true, before);
+    const std::set<std::string> now = undeclared_imports(false, declared);
+    const std::set<std::string> then = now.empty() ? now : undeclared_imports(true, earlier);
     for (const std::string& module : now) {
       if (!then.contains(module)) say(PackageFit::kMisleading, module + " is imported, but not declared");
+    }
+    // Code may load it by its name, which no search for imports finds.
+    for (const std::string& name : earlier) {
+      if (!declared.contains(name) && installed_.contains(name))
+        say(PackageFit::kMisleading, name + " is installed, but no longer declared");
     }
   }
 

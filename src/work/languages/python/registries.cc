@@ -96,6 +96,11 @@ IndexSettings uv_settings(OwnRegistries& out) {
     IndexSetting one{std::string(index.string_or("url", "")), short_path(file)};
     (index.bool_or("default", false) ? settings.main : settings.extra.emplace_back()) = std::move(one);
   }
+  const Value& of_pip = member_at(document, "pip");
+  if (settings.main.url.empty()) settings.main.url = of_pip.string_or("index-url", "");
+  settings.add_extra(join_texts(texts_at(of_pip, "extra-index-url"), " "), short_path(file));
+  out.add(std::string(of_pip.string_or("index-url", "")),
+          contains(of_pip.string_or("index-url", ""), "@") ? short_path(file) : "");
   settings.read_variables("UV_INDEX_URL", "UV_EXTRA_INDEX_URL");
   settings.read_variables("UV_DEFAULT_INDEX", "UV_INDEX");
   for (IndexSetting& one : settings.extra) one.url = captured(one.url, R"(\A(?:[\w-]+=)?(.*))");

@@ -7,5 +7,6 @@ namespace ez::languages::rust {
 
 void add_registries(Ecosystem& out);
 void add_runners(Ecosystem& out);
+[[nodiscard]] std::filesystem::path cargo_home();
 
 }  // namespace ez::languages::rust

@@ -13,8 +13,6 @@ namespace {
 
 constexpr std::string_view kSparse = "sparse+";
 
-std::filesystem::path cargo_home() { return folder_named_by("CARGO_HOME", ".cargo"); }
-
 Value cargo_file(const std::string& name) {
   const std::string text = text_of_file(cargo_home() / (name + ".toml"));
   return parse_manifest(".toml", text.empty() ? text_of_file(cargo_home() / name) : text);
@@ -110,6 +108,8 @@ NamedTexts cargo_downloads(const Checkout& checkout) {
 }
 
 }  // namespace
+
+std::filesystem::path cargo_home() { return folder_named_by("CARGO_HOME", ".cargo"); }
 
 void add_registries(Ecosystem& out) {
   out.checkout.registries = read_cargo_registries;

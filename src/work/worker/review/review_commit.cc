@@ -20,6 +20,7 @@
 #include "worker/review/accepted_work.h"
 #include "worker/review/continued_review.h"
 #include "worker/review/failures.h"
+#include "worker/review/late_lending.h"
 #include "worker/steps/dependency_remarks.h"
 #include "workplace/environment/described_item.h"
 #include "workplace/job/task_kinds.h"
@@ -64,7 +65,9 @@ class CommitReview {
     const auto is_fixed = [this](const checks::TestResult& test) {
       return base_is_guessed_ || accepted_.has_fixed(test);
     };
-    EZ_ASSIGN(checked_, checks::judge_work(place_, rules_, base_, changes, is_fixed));
+    const auto judge = [&] { return checks::judge_work(place_, rules_, base_, changes, is_fixed); };
+    EZ_ASSIGN(checked_, judge());
+    EZ_TRY(judge_with_extras(place_, judge, checked_));
     return place_.item().is<protocol::ApplyTask>() ? decide_apply() : finish_review(changes);
   }
 

@@ -50,8 +50,8 @@ std::optional<bool> Consents::answer_to(const languages::OwnRegistry& registry) 
 std::vector<std::string> Consents::hosts() const {
   std::vector<std::string> allowed;
   for (const auto& [what, answer] : languages::entries_at(stored_, repository_)) {
-    if (what != kSettingsConsent && what != kPackagesConsent && answer == Value(true) &&
-        config::network_entry_problem(what).empty())
+    if (what != kSettingsConsent && what != kPackagesConsent && what != kExtrasConsent &&
+        answer == Value(true) && config::network_entry_problem(what).empty())
       allowed.push_back(what);
   }
   return allowed;

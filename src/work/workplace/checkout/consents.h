@@ -14,6 +14,7 @@ namespace ez::agents {
 
 inline constexpr std::string_view kRegistriesConsent = "registries";
 inline constexpr std::string_view kSettingsConsent = ".env";
+inline constexpr std::string_view kExtrasConsent = "extras";
 inline constexpr std::string_view kPackagesConsent = "packages";  // allowed unless it is denied
 
 class Consents {

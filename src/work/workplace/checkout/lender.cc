@@ -4,10 +4,13 @@
 
 #include "base/as_text.h"
 #include "base/authorities.h"
+#include "base/re2_text.h"
 #include "base/sha256.h"
 #include "environments/registry_proxy.h"
 #include "languages/installed/package_contents.h"
+#include "languages/text.h"
 #include "workplace/checkout/private_values.h"
+#include "workplace/job/secret_forms.h"
 
 namespace ez::agents {
 namespace {
@@ -19,11 +22,44 @@ std::string why_login_is_withheld(const Admission& login, const std::string& url
   return "your login for " + url + " is not used unasked; `ez env allow registries` allows it";
 }
 
+// No setting marks a token in a path, so its form has to: long, and mixed as no name is.
+bool looks_like_token(const std::string& segment) {
+  static const RE2 kLong(R"([\w.=-]{16,})");
+  static const RE2 kMixed(R"(\d[A-Za-z]+\d.*\d|[a-z][A-Z]{2}|(?:[a-z\d][A-Z].*){4}|\d[a-z]+[A-Z\d])");
+  return RE2::FullMatch(segment, kLong) && RE2::PartialMatch(segment, kMixed);
+}
+
+// A sandbox reads it there anyway, and installers compare the lock file with their settings.
+bool is_in_lock_file(const OwnCheckout& own, const std::string& text) {
+  static const auto names = languages::list_of_all(&languages::Ecosystem::lock_files);
+  return std::ranges::any_of(own.folders, [&](const std::string& folder) {
+    return std::ranges::any_of(names, [&](std::string_view name) {
+      return languages::contains(languages::Checkout{own.top, folder}.text(name), text);
+    });
+  });
+}
+
 }  // namespace
 
 Lender::Lender(OwnCheckout own)
     : own_(std::move(own)), registries_(own_.registries()), secrets_(*secrets_of_process()) {
   for (const languages::OwnRegistry& one : registries_.registries) secrets_.add_login(one.header);
+  for (const languages::OwnRegistry& one : registries_.registries) {
+    const std::string path = one.header.empty() ? languages::captured(one.url, "://[^/]*(.*)") : "";
+    for (const std::string_view part : languages::words_of(path, "/")) {
+      const std::string token(part);
+      if (!looks_like_token(token) || is_in_lock_file(own_, token)) continue;
+      std::string alias = std::string(kNotLent) + std::to_string(path_tokens_.size());
+      alias.resize(token.size(), 'x');
+      path_tokens_.emplace(token, std::move(alias));
+      secrets_.add(token);
+    }
+  }
+}
+
+std::string Lender::with_aliases(std::string text) const {
+  for (const auto& [token, alias] : path_tokens_) text = replace_all(text, token, alias);
+  return text;
 }
 
 Recipient Lender::recipient(Recipient if_own) const {
@@ -44,8 +80,12 @@ std::string Lender::admitted_text(const Offer& offer, const std::string& place, 
 RegistryAccess Lender::registries() {
   RegistryAccess out;
   environments::RegistryRules rules{{}, std::string(languages::kFirstIndexHost)};
-  const auto address = [this](const std::string& url) {
-    return admitted_text({LentKind::kRegistrySettings, url}, "a registry's address");
+  if (admit({LentKind::kInternalAddress}, recipient(), secrets_).is_lent()) rules.path_tokens = path_tokens_;
+  const auto address = [&](const std::string& url) {
+    std::string text =
+        admitted_text({LentKind::kRegistrySettings, with_aliases(url)}, "a registry's address");
+    for (const auto& [token, alias] : rules.path_tokens) text = replace_all(text, alias, token);
+    return text;
   };
   std::ranges::transform(registries_.indexes, std::back_inserter(rules.indexes), address);
   for (const languages::OwnRegistry& one : registries_.registries) {
@@ -58,7 +98,7 @@ RegistryAccess Lender::registries() {
     out.stamp += url + " " + withheld + "\n";
   }
   for (const auto& [path, text] : registries_.files) {
-    out.files[path] = admitted_text({LentKind::kRegistrySettings, text}, "~/" + path);
+    out.files[path] = admitted_text({LentKind::kRegistrySettings, with_aliases(text)}, "~/" + path);
     out.stamp += path + "\n" + out.files[path];
   }
   for (const auto& [name, value] : registries_.variables)
@@ -107,9 +147,17 @@ LentSettings Lender::settings(const Git& git, const std::string& base) {
   return out;
 }
 
-bool Lender::lends_packages() const {
-  return admit({LentKind::kPackages, {}, own_.consents.answer_to(kPackagesConsent)}, recipient(), secrets_)
-      .is_lent();
+bool Lender::lends(LentKind kind, Recipient if_own) const {
+  return admit({kind, {}, own_.consents.answer_to(kPackagesConsent)}, recipient(if_own), secrets_).is_lent();
+}
+
+Substitutes Lender::substitutes(const languages::Paths& files) const {
+  return substitutes_for(files, LentKind::kPackages, recipient(), secrets_);
+}
+
+Admission Lender::extra(std::string_view text, Recipient if_own) const {
+  return admit({LentKind::kExtra, text, own_.consents.answer_to(kExtrasConsent)}, recipient(if_own),
+               secrets_);
 }
 
 void Lender::admit_folder(languages::PackageFolder& folder, BorrowedPackages& out) {
@@ -119,8 +167,7 @@ void Lender::admit_folder(languages::PackageFolder& folder, BorrowedPackages& ou
     hidden.insert(path.lexically_relative(folder.source));
   for (languages::MovedFile& file : folder.moved)
     file.text = admitted_text({LentKind::kPackages, file.text}, folder.target + "/" + file.path);
-  for (const auto& [file, text] :
-       substitutes_for(contents.loose, LentKind::kPackages, recipient(), secrets_)) {
+  for (const auto& [file, text] : substitutes(contents.loose)) {
     const std::string path = file.lexically_relative(folder.source);
     note_secret_in(folder.target + "/" + path);
     hidden.insert(path);
@@ -140,13 +187,14 @@ BorrowedPackages Lender::packages(BorrowedPackages found) {
   return found;
 }
 
-void Lender::copy_downloads(const std::string& home) const {
+void Lender::copy_downloads(const std::string& home, const languages::FinishedWork& mounted) const {
   namespace fs = std::filesystem;
   std::error_code ignored;
   for (const auto& [from, path] : own_.downloads()) {
     const fs::path source = languages::real_path_of(from), to = home + "/" + path;
-    if (!fs::is_regular_file(source, ignored) ||
-        !substitutes_for({source}, LentKind::kPackages, recipient(), secrets_).empty())
+    const auto holds_it = [&](const auto& folder) { return languages::lies_within(source, folder.source); };
+    if (!fs::is_regular_file(source, ignored) || std::ranges::any_of(mounted.folders, holds_it) ||
+        !substitutes({source}).empty())
       continue;
     fs::create_directories(to.parent_path(), ignored);
     if (!fs::copy_file(source, to, fs::copy_options::overwrite_existing, ignored)) fs::remove(to, ignored);

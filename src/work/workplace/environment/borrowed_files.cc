@@ -27,7 +27,21 @@ Status write_moved_files(const languages::PackageFolder& packages, const std::st
   return {};
 }
 
-// One whiteout hides a whole cache at once. Where the kernel refuses it, remove_hidden() does the work.
+Status copy_own_files(const EnvironmentPlan& plan, const Workspace& workspace) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  if (plan.own) Lender(*plan.own).copy_downloads(workspace.home(), plan.finished);
+  for (const auto& [path, text] : plan.borrowed.generated) {
+    const fs::path to = workspace.tree() + "/" + path;
+    if (passes_link(workspace.tree(), path) || fs::exists(to, ignored)) continue;
+    EZ_TRY(make_folders(to.parent_path()));
+    EZ_TRY(write_file(to, text));
+  }
+  return plan.registries.write_into(workspace.home());
+}
+
+}  // namespace
+
 void add_whiteouts(const environments::BorrowedFolder& folder) {
   for (const std::string& path : folder.hidden) {
     const std::filesystem::path whiteout = folder.layer + "/" + path;
@@ -37,7 +51,6 @@ void add_whiteouts(const environments::BorrowedFolder& folder) {
   }
 }
 
-// `at` is an overlay, so the person's own files stay.
 Status remove_hidden(const environments::BorrowedFolder& folder, const std::string& at) {
   for (const std::string& path : folder.hidden) {
     if (passes_link(at, std::filesystem::path(path).parent_path())) continue;
@@ -50,21 +63,6 @@ Status remove_hidden(const environments::BorrowedFolder& folder, const std::stri
   }
   return {};
 }
-
-Status copy_own_files(const EnvironmentPlan& plan, const Workspace& workspace) {
-  namespace fs = std::filesystem;
-  std::error_code ignored;
-  if (plan.own) Lender(*plan.own).copy_downloads(workspace.home());
-  for (const auto& [path, text] : plan.borrowed.generated) {
-    const fs::path to = workspace.tree() + "/" + path;
-    if (passes_link(workspace.tree(), path) || fs::exists(to, ignored)) continue;
-    EZ_TRY(make_folders(to.parent_path()));
-    EZ_TRY(write_file(to, text));
-  }
-  return plan.registries.write_into(workspace.home());
-}
-
-}  // namespace
 
 Result<std::optional<environments::Place>> lay_out_borrowed(const EnvironmentPlan& plan,
                                                             const Workspace& workspace,

@@ -28,6 +28,7 @@
 #include "sandbox/tool_versions.h"
 #include "workplace/checkout/lender.h"
 #include "workplace/environment/described.h"
+#include "workplace/environment/finished_plan.h"
 #include "workplace/environment/project_tools.h"
 #include "workplace/job/task_kinds.h"
 
@@ -75,12 +76,6 @@ std::string commands_of(const protocol::WorkItem& item) {
   return text;
 }
 
-std::string search_path_in(const environments::Variables& variables) {
-  const auto last =
-      std::find_if(variables.rbegin(), variables.rend(), [](const auto& one) { return one.first == "PATH"; });
-  return last == variables.rend() ? "" : last->second;
-}
-
 // What is written down about an environment, at one commit.
 struct DeclaredEnvironment {
   orchestration::Environment wish;
@@ -106,9 +101,10 @@ class EnvironmentPlanner {
         !declared.wish.services.empty() || !declared.wish.env.empty() || !declared.wish.files.empty();
     EZ_TRY(take(std::move(declared)));
     EZ_TRY(fill_in_guess());
+    if (plan_.own && !plan_.image) plan_own_change(from_, *lender_, plan_);
     if (lender_ && !lender_->withheld().empty() && from_.report != nullptr)
       from_.report->add({"not_lent", line_safe("not lent: " + name_list(lender_->withheld())), {}});
-    has_needs = has_needs || tools_.is_unusual || !plan_.preparation.empty() ||
+    has_needs = has_needs || !plan_.lent_stamp.empty() || tools_.is_unusual || !plan_.preparation.empty() ||
                 !plan_.settings.for_checks.empty() || !plan_.wish.setup.empty();
     if (plan_.asked_by.empty() && has_needs) {
       plan_.asked_by = "the repository";
@@ -232,10 +228,11 @@ class EnvironmentPlanner {
       plan_.own.reset();
       return {};
     }
-    EZ_ASSIGN(base_, is_object_id(from_.item.workspace.base) ? Result<std::string>(from_.item.workspace.base)
-                                                             : from_.git.start_of(from_.item.workspace.base));
-    if (base_.empty()) base_ = from_.commit;
-    plan_.settings = lender_->settings(from_.git, base_);
+    EZ_ASSIGN(plan_.base, is_object_id(from_.item.workspace.base)
+                              ? Result<std::string>(from_.item.workspace.base)
+                              : from_.git.start_of(from_.item.workspace.base));
+    if (plan_.base.empty()) plan_.base = from_.commit;
+    plan_.settings = lender_->settings(from_.git, plan_.base);
     std::erase_if(wish.files, [this](const auto& file) {
       return std::ranges::count(plan_.settings.for_checks, file.first,
                                 &languages::NamedTexts::value_type::first) > 0;
@@ -253,7 +250,7 @@ class EnvironmentPlanner {
     return {};
   }
 
-  [[nodiscard]] bool may_borrow() const { return lender_ && lender_->lends_packages(); }
+  [[nodiscard]] bool may_borrow() const { return lender_ && lender_->lends(LentKind::kPackages); }
 
   [[nodiscard]] bool has_packages(const languages::Ecosystem& ecosystem, const std::string& folder) const {
     return may_borrow() && from_.borrowing != Borrowing::kNone && ecosystem.checkout.interpreter != nullptr &&
@@ -352,7 +349,7 @@ class EnvironmentPlanner {
       plan_.build = guess.build;
       const bool has_scripts = std::ranges::any_of(
           wish.services, [](const auto& one) { return !one.run.empty() || !one.setup.empty(); });
-      if (wish.key.empty() && !has_scripts && !plan_.image) renewal_ = guess.renewal;
+      if (wish.key.empty() && !has_scripts && !plan_.image && !has_downloads(plan_)) renewal_ = guess.renewal;
       plan_.build_leaves_programs = guess.build_leaves_programs;
     }
     if (wish.key.empty()) wish.key = guess.key;
@@ -377,9 +374,10 @@ class EnvironmentPlanner {
   project::Guess guess_with_checkout(project::GuessSources sources) {
     std::optional<Borrower> borrower;
     if (may_borrow()) {
-      borrower.emplace(*plan_.own, from_.git, from_.commit, base_, from_.borrowing);
+      borrower.emplace(*plan_.own, from_.git, from_.commit, plan_.base, from_.borrowing);
       sources.borrow = std::bind_front(&Borrower::borrow, &*borrower);
       sources.has_packages = std::bind_front(&EnvironmentPlanner::has_packages, this);
+      plan_finished_work(from_, sources, plan_);
     }
     if (learns_from_repository(from_.item) && !plan_.image) {
       sources.can_install = [this](const std::string& program) {
@@ -389,6 +387,7 @@ class EnvironmentPlanner {
     project::Guess guess = project::guess_setup(sources);
     if (from_.report != nullptr) from_.report->add_trouble(TroubleKind::kFailure, line_safe(guess.lack));
     if (!borrower) return guess;
+    std::ranges::copy(plan_.finished.generated, std::back_inserter(borrower->borrowed.generated));
     plan_.borrowed = lender_->packages(std::move(borrower->borrowed));
     for (const auto& [folder, paths] : plan_.borrowed.hidden) {
       if (!paths.empty())
@@ -443,7 +442,8 @@ class EnvironmentPlanner {
     parts.variables = wish.env;
     if (!wish.services.empty()) parts.services = to_json(orchestration::services_value(wish.services));
     for (const auto& [path, example] : wish.files) parts.services += "file " + path + "\n" + example + "\n";
-    parts.services += plan_.borrowed.stamp + plan_.borrowed.unmatched + plan_.registries.stamp;
+    parts.services +=
+        plan_.borrowed.stamp + plan_.borrowed.unmatched + plan_.registries.stamp + stamp_of_downloads(plan_);
     if (plan_.own) parts.services += join_texts(plan_.own->consents.hosts(), " ");
     // What a secret has fetched is not for workflows without it, or for other namespaces.
     const std::string& name_space = from_.item.namespace_name;
@@ -496,12 +496,21 @@ class EnvironmentPlanner {
   project::CiNeeds needs_;
   ProjectTools tools_;
   std::optional<Lender> lender_;
-  std::string base_;  // the commit with which the run began; only for a person's own work
   std::string used_programs_;
   EnvironmentPlan plan_;
 };
 
 }  // namespace
+
+std::string search_path_in(const environments::Variables& variables) {
+  const auto last =
+      std::find_if(variables.rbegin(), variables.rend(), [](const auto& one) { return one.first == "PATH"; });
+  return last == variables.rend() ? "" : last->second;
+}
+
+bool is_offline(const protocol::WorkItem& item) {
+  return !item.sandbox.network && item.sandbox.hosts.empty();
+}
 
 void EnvironmentPlan::apply(const Workspace& workspace, const std::vector<std::string>& shown,
                             SandboxSpec& spec) const {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "git/workspace/workspace.h"
+#include "languages/installed/finished_work.h"
 #include "orchestration/file/environment.h"
 #include "protocol/work_item.h"
 #include "sandbox/sandbox.h"
@@ -47,8 +48,14 @@ struct EnvironmentPlan {
   std::optional<OwnCheckout>
       own;  // nullopt: the work has nothing of a person's checkout, and the next are empty
   BorrowedPackages borrowed;
+  languages::FinishedWork finished;
+  std::string base;  // the commit with which the run began
   LentSettings settings;
-  RegistryAccess registries;                    // also for a stranger's work
+  // For the checks of the person's own change; either may be null.
+  std::shared_ptr<const ToolView> all_tools;
+  std::shared_ptr<const LentExtras> extras;
+  std::string lent_stamp;     // of what is lent and not part of `key`, since no setup depends on it
+  RegistryAccess registries;  // also for a stranger's work
   EnvironmentFit fit = EnvironmentFit::kHolds;  // of the variant that was chosen for the commit
 
   // Its variables and paths, for a command in that workspace. `shown`: Sandbox::read_only().
@@ -67,7 +74,11 @@ struct PlanSources {
   std::string person_data = "";  // the data directory of the person for whom the worker runs; empty: none
   Borrowing borrowing = Borrowing::kMatching;
   SetupReport* report = nullptr;  // may be null
+  bool has_layers = false;        // this machine can mount overlays
 };
+
+[[nodiscard]] std::string search_path_in(const languages::NamedTexts& variables);
+[[nodiscard]] bool is_offline(const protocol::WorkItem& item);
 
 // Nullopt: the item may have nothing of it.
 [[nodiscard]] std::optional<OwnCheckout> checkout_for(const protocol::WorkItem& item, const Git& git,

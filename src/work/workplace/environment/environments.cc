@@ -10,6 +10,8 @@
 #include "sandbox/files.h"
 #include "sandbox/timed_step.h"
 #include "workplace/environment/borrowed_files.h"
+#include "workplace/environment/finished_folders.h"
+#include "workplace/environment/finished_plan.h"
 #include "workplace/environment/kept_packages.h"
 #include "workplace/environment/project_limits.h"
 #include "workplace/environment/setup_scripts.h"
@@ -220,7 +222,7 @@ Result<std::optional<Environments::Try>> Environments::best_try(PlanSources sour
     return !one->held.ok() && one->held.error().code() == Code::EnvironmentFailed && one->lost_host.empty();
   };
   EZ_ASSIGN(std::optional<Try> best, try_plan(sources, cancel, need));
-  if (best && has_failed(best) && !best->plan.borrowed.folders.empty()) {
+  if (best && has_failed(best) && (!best->plan.borrowed.folders.empty() || has_downloads(best->plan))) {
     sources.log.note("the setup fails on your installed packages; it runs once more without them");
     sources.borrowing = Borrowing::kNone;
     EZ_ASSIGN(best, try_plan(sources, cancel, need));
@@ -262,7 +264,8 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
                             is_written_in,
                             person_data_,
                             Borrowing::kMatching,
-                            report};
+                            report,
+                            is_mounted(workspaces_.options().cloning)};
   EZ_ASSIGN(std::optional<Try> tried, best_try(sources, cancel, need == nullptr ? usual : *need));
   if (!tried) {
     request.start = start;  // a later commit might need an environment
@@ -291,7 +294,7 @@ Result<std::optional<Environments::Prepared>> Environments::of(const protocol::W
     log.note("environment " + held->key() + (held->is_new() ? "" : ", prepared earlier") + ", as " +
              plan->asked_by + " asks");
     request.commit = commit;  // the run's branch may have moved on to other lock files meanwhile
-    if (!item.sandbox.network && item.sandbox.hosts.empty())
+    if (is_offline(item))
       plan->wish.env.insert(plan->wish.env.begin(), plan->offline.begin(), plan->offline.end());
     plan->image.reset();  // the environment has its own copy
     return std::optional(Prepared{std::move(*held), std::move(*plan)});
@@ -344,6 +347,7 @@ Status Environments::install(const Search& search, const std::string& folder) {
             workspaces_.create(WorkspaceRequest{WorkspaceMode::kRead, item.run, item.task, item.attempt,
                                                 item.workspace.repository, "", "", "", search.commit}));
   auto borrowed = lay_out_borrowed(plan, place, folder, workspaces_.options().cloning);
+  std::optional<FinishedFolders> downloads;
   SetupWatch watch(place, plan);
   const auto make_spec = [&] {
     SandboxSpec spec;
@@ -356,6 +360,7 @@ Status Environments::install(const Search& search, const std::string& folder) {
       spec.place = (*borrowed)->door();
       spec.measured.push_back(folder + "/borrowed");
     }
+    if (downloads) downloads->show_in(spec);
     spec.image = {image, image};
     if (plan.image) spec.measured.push_back(image);
     spec.limits = item.sandbox;
@@ -378,9 +383,14 @@ Status Environments::install(const Search& search, const std::string& folder) {
   SetupScripts scripts{sandbox_,  item,       plan,   search.kept != nullptr, log, search.cancel,
                        make_spec, on_connect, trouble};
   Status ran = borrowed.ok() ? Status() : borrowed.error();
+  if (ran.ok() && has_downloads(plan)) {
+    downloads.emplace(plan, place, workspaces_.options().cloning);
+    ran = downloads->mount_for_setup(*borrowed ? (*borrowed)->door() : PlaceDoor(), folder);
+  }
   if (ran.ok() && secrets.get() != nullptr) ran = write_file(secret_mark(place), "");
   if (ran.ok() && search.kept != nullptr) ran = search.kept->copy_into(place, plan);
   if (ran.ok()) ran = scripts.run(watch, secrets, written, place);
+  downloads.reset();
   if (borrowed.ok()) borrowed->reset();
   SetupInputs inputs = watch.finish(log);
   if (ran.ok() && search.kept != nullptr) ran = search.kept->complete(inputs, place);

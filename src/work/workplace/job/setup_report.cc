@@ -22,6 +22,16 @@ std::string SetupReport::trouble(TroubleKind least) const {
   return troubles_.empty() || troubles_.begin()->first > least ? "" : troubles_.begin()->second;
 }
 
+void SetupReport::set_extras(std::shared_ptr<const LentExtras> extras) {
+  const std::lock_guard lock(mutex_);
+  extras_ = std::move(extras);
+}
+
+std::shared_ptr<const LentExtras> SetupReport::extras() const {
+  const std::lock_guard lock(mutex_);
+  return extras_;
+}
+
 void SetupReport::add_to(protocol::TaskResult& result) const {
   const std::string cure = trouble(TroubleKind::kOffer);
   const std::lock_guard lock(mutex_);

@@ -4,11 +4,14 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <mutex>
 
 #include "protocol/task_result.h"
 
 namespace ez::agents {
+
+struct LentExtras;
 
 // The most pressing first.
 enum class TroubleKind {
@@ -29,10 +32,15 @@ class SetupReport {
   // Tests that fail on the untouched tree may lack what a consent would give them.
   void add_to(protocol::TaskResult& result) const;
 
+  // What the job's later checks get (environment/own_change.h); null: nothing.
+  void set_extras(std::shared_ptr<const LentExtras> extras);
+  [[nodiscard]] std::shared_ptr<const LentExtras> extras() const;
+
  private:
   mutable std::mutex mutex_;
   std::vector<Remark> remarks_;
   std::map<TroubleKind, std::string> troubles_;
+  std::shared_ptr<const LentExtras> extras_;  // shared with the plans of those checks
 };
 
 }  // namespace ez::agents

@@ -6,7 +6,7 @@ const path = require('path');
 
 const folder = '/ez/tests/node-' + process.pid;
 const asked = new Map(fs.readFileSync(path.join(__dirname, 'lines.txt'), 'utf8').split('\n').filter((row) => /\.[cm]?[jt]sx?$/.test(row))
-  .map((row) => ['/workspace/' + row.slice(row.indexOf(' ') + 1), row.split(' ')[0].split(',').map(Number)]));
+  .map((row) => [fs.realpathSync('/workspace') + '/' + row.slice(row.indexOf(' ') + 1), row.split(' ')[0].split(',').map(Number)]));
 
 const record = (text) => fs.appendFileSync('/ez/tests/node.coverage', text);
 const settings = (names) => fs.readdirSync('.').filter((name) => names.test(name)).map((name) => fs.readFileSync(name, 'utf8')).join('\n');

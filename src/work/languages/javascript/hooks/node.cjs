@@ -4,6 +4,8 @@
 const fs = require('fs');
 const path = require('path');
 
+const tree = fs.existsSync('/workspace') ? fs.realpathSync('/workspace') : '/workspace';
+
 function write(records) {
   const cut = (part) => (part.length <= 4000 ? part : part.slice(0, 4000) + ' (' + part.length + ' characters)');
   const text = (part) => Buffer.from(cut(String(part))).toString();
@@ -62,7 +64,7 @@ function afterFirstCall(prototype, method, work) {
 function narrowSequencer(prototype, only, pathOf) {
   const sort = prototype.sort;
   prototype.sort = function (files) {
-    const asked = files.filter((file) => only.some((id) => id.startsWith(path.relative('/workspace', String(pathOf(file))) + '::')));
+    const asked = files.filter((file) => only.some((id) => id.startsWith(path.relative(tree, String(pathOf(file))) + '::')));
     return sort.call(this, asked.length ? asked : files.slice(0, 1));
   };
 }
@@ -85,7 +87,7 @@ function jestRecords(results) {
   for (const file of results.testResults) {
     if (file.testExecError) records.push(['broken']);
     for (const test of file.testResults) {
-      records.push([['passed', 'failed'].includes(test.status) ? test.status : 'skipped', path.relative('/workspace', file.testFilePath),
+      records.push([['passed', 'failed'].includes(test.status) ? test.status : 'skipped', path.relative(tree, file.testFilePath),
         test.ancestorTitles.concat(test.title).join(' > '), test.failureMessages.map((one) => String(one).split(/\n\s+at /)[0]).join('\n'),
         jestFailureKind(test)]);
     }
@@ -137,7 +139,7 @@ function hookVitest(folder, { only, excused }) {
     afterFirstCall(Object.getPrototypeOf(api.DefaultReporter.prototype), 'reportSummary', function (files, errors) {
       const records = errors.length ? [['broken']] : [];
       for (const file of files) {
-        addVitestRecords(records, path.relative('/workspace', file.filepath), file, file.projectName ? [file.projectName] : []);
+        addVitestRecords(records, path.relative(tree, file.filepath), file, file.projectName ? [file.projectName] : []);
       }
       const config = this.ctx.config;
       // Now, so that what fails later, such as a global teardown, still counts.
@@ -150,7 +152,7 @@ function hookMocha(folder, { only, excused }) {
   measure('inProcess');
   const { prototype } = require(folder).Runner;
   const run = prototype.run;
-  const fileOf = (one) => path.relative('/workspace', one.file || '/workspace');
+  const fileOf = (one) => path.relative(tree, one.file || tree);
   const isAsked = (one) => !only.length || only.some((id) => id.startsWith(fileOf(one) + '::'));
   prototype.run = function (done, ...more) {
     prototype.run = run;
@@ -179,7 +181,7 @@ function playwrightRecord(test) {
   // A failed beforeAll, or a failure in a serial group, takes the later tests with it.
   const isTakenAlong = status === 'skipped' && test.expectedStatus === 'passed';
   const outcome = test.outcome() === 'unexpected' || isTakenAlong ? 'failed' : test.outcome() === 'skipped' || test.expectedStatus !== 'passed' ? 'skipped' : 'passed';
-  return [outcome, path.relative('/workspace', file.location.file), (project ? [project] : []).concat(titles).join(' > '), message, kind];
+  return [outcome, path.relative(tree, file.location.file), (project ? [project] : []).concat(titles).join(' > '), message, kind];
 }
 
 // Playwright loads this file as one more reporter.

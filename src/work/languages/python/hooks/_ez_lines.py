@@ -151,7 +151,7 @@ def start(listing: str) -> None:
     with open(listing, encoding="utf-8", errors="surrogateescape") as file:
         for numbers, _, path in (row.rstrip("\n").partition(" ") for row in file):
             if path.endswith(".py"):
-                asked["/workspace/" + path] = set(map(int, numbers.split(",")))
+                asked[os.path.realpath("/workspace") + "/" + path] = set(map(int, numbers.split(",")))
     if not asked:
         return
     if MONITORING is None:

@@ -1,0 +1,105 @@
+// A person's local Maven repository. `target` is not used: Maven keeps the classes and resources of removed
+// sources there.
+#include <algorithm>
+#include "base/re2_text.h"
+#include "languages/installed/finished_work.h"
+#include "languages/text.h"
+
+namespace ez::languages {
+namespace {
+
+constexpr std::size_t kMaxMavenModules = 200;
+
+// The folder in a repository of what that POM builds.
+std::string maven_artifact_folder(std::string pom) {
+  static const RE2 kOthers(R"((?s)<!--.*?-->|<parent>.*?</parent>|<dependencies>.*?</dependencies>)"
+                           R"(|<build>.*?</build>|<reporting>.*?</reporting>)",
+                           RE2::Latin1);
+  const std::string inherited = captured(pom, R"((?s)<parent>.*?<groupId>\s*([\w.-]+))");
+  RE2::GlobalReplace(&pom, kOthers, "");
+  std::string group = captured(pom, R"(<groupId>\s*([\w.-]+))");
+  if (group.empty()) group = inherited;
+  std::ranges::replace(group, '.', '/');
+  return group + "/" + captured(pom, R"(<artifactId>\s*(\w[\w.-]*))");
+}
+
+// What `mvn install` has left of the project would stand in for a module of the checked tree.
+FolderContents maven_contents(const Checkout& checkout, const std::filesystem::path& repository,
+                              const FolderUse&) {
+  static const RE2 kModule(R"(<module>\s*([\w./-]+))"), kVersion(R"(<version>(\w[\w.+-]*)<)");
+  FolderContents out = only_folders(repository);
+  std::vector<std::string> modules{""};
+  for (std::size_t i = 0; i < modules.size() && i < kMaxMavenModules; ++i) {
+    const std::string pom = checkout.text(modules[i] + "pom.xml"), folder = maven_artifact_folder(pom);
+    re2::StringPiece rest(pom);
+    for (std::string name; RE2::FindAndConsume(&rest, kModule, &name);)
+      modules.push_back(modules[i] + name + "/");
+    if (folder.starts_with('/')) continue;
+    const std::string installed = text_of_file(repository / folder / "maven-metadata-local.xml");
+    rest = installed;
+    for (std::string version; RE2::FindAndConsume(&rest, kVersion, &version);)
+      out.hidden.insert(folder + "/" + version);
+  }
+  return out;
+}
+
+// Maven loads a plugin when it first runs it, so only an earlier run of these POMs shows that all is there.
+bool has_maven_run(const WorkSearch& search) {
+  if (has_match(search.commands, "mvn.* (-P|--activate-profiles)")) return false;  // may add plugins
+  const bool packages = has_match(search.commands, R"(mvn.* (package|verify|install)\b)");
+  auto edited = std::filesystem::file_time_type::min(), ran = edited;
+  bool has_packaged = false;
+  std::error_code failed;
+  for (const std::string& pom : search.tree.files("pom.xml", "pom.xml")) {
+    if (search.tree.text(pom) != search.checkout.text(pom)) return false;
+    const std::filesystem::path target = search.checkout.path(pom).parent_path() / "target";
+    edited = std::max(edited, std::filesystem::last_write_time(search.checkout.path(pom), failed));
+    has_packaged = has_packaged || is_present(target / "maven-archiver");
+    for (const std::filesystem::path& report : entries_of_folder(target / "surefire-reports"))
+      ran = std::max(ran, std::filesystem::last_write_time(report, failed));
+  }
+  return ran > edited && (has_packaged || !packages);
+}
+
+// Those that the commands call by a prefix, as in `checkstyle:check`.
+bool has_maven_plugins(const WorkSearch& search, const std::filesystem::path& repository) {
+  static const RE2 kGoal(R"( ([a-z][\w-]*):[a-z][\w-]*)");
+  const std::string pom = search.tree.text("pom.xml");
+  for (const std::string_view line : lines_of(search.commands)) {
+    re2::StringPiece rest = re2_text(line.substr(std::min(line.size(), line.find("mvn"))));
+    for (std::string prefix; RE2::FindAndConsume(&rest, kGoal, &prefix);) {
+      std::string group =
+          captured(pom, R"(<groupId>(\w[\w.-]*)</groupId>\s*<artifactId>)" + prefix + "-maven-plugin<");
+      std::ranges::replace(group, '.', '/');
+      if (!is_present(repository / group / (prefix + "-maven-plugin")) &&
+          !is_present(repository / "org/apache/maven/plugins" / ("maven-" + prefix + "-plugin")))
+        return false;
+    }
+  }
+  return true;
+}
+
+}  // namespace
+
+void find_maven_work(const WorkSearch& search, FinishedWork& out) {
+  if (!search.tree.has("pom.xml")) return;
+  const std::filesystem::path home = own_variable("HOME") + "/.m2", repository = home / "repository";
+  if (!out.add({FolderKind::kDownloads, repository, "/home/ez/.m2/repository",
+                std::bind_front(maven_contents, search.checkout)}))
+    return;
+  const bool has_wrapper =
+      out.add({FolderKind::kDownloads, home / "wrapper/dists", "/home/ez/.m2/wrapper/dists",
+               [](const std::filesystem::path& source, const FolderUse&) { return only_folders(source); }});
+  out.stamp += stamp_of_paths({repository, repository / "org/apache/maven/plugins"});
+  if ((!has_wrapper && contains(search.commands, "mvnw")) || !has_maven_run(search) ||
+      !has_maven_plugins(search, repository))
+    return;
+  out.shortcuts.emplace(search.checkout.folder, [](Installer& installer) {
+    if (installer.file != "pom.xml") return;
+    installer.setup = installer.with_packages;
+    installer.build.erase(0, installer.build.rfind('\n') + 1);  // the last line makes the `target` folders
+    installer.title = "your downloaded packages";
+  });
+}
+
+}  // namespace ez::languages
