@@ -20,7 +20,8 @@ An application counts for a rate only if it needs the thing, and is right only i
 
 This runs their code: a first `ez review` of the branch `real` in each checkout, and then one of `planted`, which adds
 a fault that a test notices. LIST has a JSON object on each line: `name`, `folder`, `activate` (what a person types
-first in a new terminal) and `test` (the command that passes there).
+first in a new terminal), `steps` (a script of CI's commands that pass there), `failing` (the test that the fault breaks)
+and `edits_tests` (whether `real` changes lines of existing tests).
 """
 
 import argparse

@@ -1,116 +1,118 @@
-"""Times a first `ez review` in checkouts whose tests pass, for `applications.py --run`."""
+"""Measures a first `ez review` in checkouts whose tests pass, for `applications.py --run`."""
 
 import json
 import os
 import re
+import statistics
 import subprocess
 import tempfile
-import time
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-ALLOWANCE_S = 10
-ALLOWANCE_MB = 50
-PATIENCE_S = 600
+from cpu_time import adopt_orphans, cpu_seconds
+
+ALLOWANCE_S = 2
+PATIENCE_S = 900
 
 
 @dataclass
 class Review:
     outcome: str
-    said: str
-    seconds: float
+    status: int = -1
+    cpu_s: float = 0
+    said: str = ""
+    log: str = ""
 
 
 class Checkout:
-    def __init__(self, ez: Path, entry: dict[str, str], data: Path) -> None:
+    def __init__(self, ez: Path, entry: dict[str, Any], data: str) -> None:
         self.ez, self.entry, self.data = ez, entry, data
 
-    def shell(self, script: str) -> tuple[str, float]:
-        began = time.monotonic()
+    def shell(self, script: str) -> tuple[subprocess.CompletedProcess[str], float]:
+        before = cpu_seconds(self.data)
         done = subprocess.run(
             ["bash", "-c", f"{self.entry['activate']}\n{script}"],
             cwd=self.entry["folder"],
-            env={**os.environ, "EZ_DATA": str(self.data), "EZ": str(self.ez)},
+            env={**os.environ, "EZ_DATA": self.data, "EZ": str(self.ez)},
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
+            errors="replace",
             timeout=PATIENCE_S,
             check=False,
         )
-        return done.stdout or done.stderr, time.monotonic() - began
+        return done, round(cpu_seconds(self.data) - before, 1)
 
     def review(self) -> Review:
         try:
-            printed, seconds = self.shell('"$EZ" review --no-review --json')
+            done, cpu_s = self.shell('"$EZ" review --no-review --fail-on fault --json')
         except subprocess.TimeoutExpired:
             self.shell('"$EZ" cancel; "$EZ" down')
-            return Review("too_slow", "", PATIENCE_S)
+            return Review("too_slow")
         try:
-            verdict = json.loads(printed)["verdict"]
-        except json.JSONDecodeError:
-            return Review("error", printed, seconds)
+            view = json.loads(done.stdout)
+            verdict = view["verdict"]
+        except (json.JSONDecodeError, KeyError):
+            return Review("error", done.returncode, cpu_s, done.stdout + done.stderr)
         texts = [verdict["headline"], *(one["text"] for one in verdict["findings"] + verdict["steps"])]
-        return Review(verdict["outcome"], "\n".join(texts), seconds)
+        return Review(verdict["outcome"], done.returncode, cpu_s, "\n".join(texts), self.shell(f'"$EZ" logs {view["run"]} change')[0].stdout)
 
     def switch_to(self, branch: str) -> None:
-        subprocess.run(["git", "checkout", "--quiet", "--detach", branch], cwd=self.entry["folder"], check=True)
-
-    def added_mb(self) -> float:
-        """Of its environments, without their copies of the tracked files."""
-        listed = json.loads(self.shell('"$EZ" env list --json')[0])["environments"]
-        tracked = self.shell('cd "$(git rev-parse --show-toplevel)" && git ls-files -z | du -ck --files0-from=-')[0]
-        tracked_bytes = int(tracked.splitlines()[-1].split()[0]) * 1024
-        return float(sum(max(0, one["bytes"] - tracked_bytes) for one in listed) / 1e6)
+        subprocess.run(["git", "checkout", "--quiet", branch], cwd=self.entry["folder"], check=True)
 
     def measure(self) -> dict[str, Any]:
         self.switch_to("real")
-        suite_s = self.shell(self.entry["test"])[1]
+        # Go would answer from its cache of test results.
+        own_s = self.shell('export GOFLAGS="$GOFLAGS -count=1"\n' + self.entry["steps"])[1]
         real = first = self.review()
         consent = re.search(r"`ez env allow ([\w./]+)`", first.said)
-        if consent and "cannot pass here" in first.said:
+        if consent and first.status != 0:
             self.shell(f'"$EZ" env allow {consent[1]}')
             real = self.review()
-        log = self.shell('"$EZ" logs r1 change')[0]
-        added_mb = self.added_mb()
         self.switch_to("planted")
         planted = self.review()
         self.switch_to("real")
         self.shell('"$EZ" down')
         return {
             "name": self.entry["name"],
-            "real": real.outcome,
-            "planted": planted.outcome,
+            "edits_tests": self.entry["edits_tests"],
+            "own_s": own_s,
             "consent": consent[1] if consent and real is not first else "",
-            "downloads": bool(re.search(r"(?m)^\s*(Downloading|go: downloading|added \d+ package|Collecting|Resolved \d+)", log)),
-            "suite_s": round(suite_s, 1),
-            "first_s": round(first.seconds, 1),
-            "added_mb": round(added_mb),
-            "said": [real.said, planted.said],
-            "log": log,
+            "downloads": bool(re.search(r"(?m)^\s*(Downloading|go: downloading|added \d+ package|Collecting|Resolved \d+)", real.log)),
+            "names_fault": self.entry["failing"] in planted.said + planted.log,
+            "real": asdict(real),
+            "planted": asdict(planted),
         }
 
 
+def is_right(row: dict[str, Any]) -> bool:
+    return bool(row["real"]["status"] == 0 and row["planted"]["status"] == 1 and row["names_fault"])
+
+
 def run_all(ez: Path, listing: Path, only: str, verbose: bool) -> None:
+    adopt_orphans()
     rows = []
     for entry in map(json.loads, listing.read_text().splitlines()):
         if only not in entry["name"]:
             continue
         with tempfile.TemporaryDirectory() as data:
-            rows.append(Checkout(ez, entry, Path(data)).measure())
-        print(json.dumps({key: value for key, value in rows[-1].items() if verbose or key not in ("said", "log")}), flush=True)
+            rows.append(Checkout(ez, entry, data).measure())
+        for side in () if verbose else ("real", "planted"):
+            del rows[-1][side]["said"], rows[-1][side]["log"]
+        print(json.dumps(rows[-1]), flush=True)
     measures = {
-        "real commit checked": lambda row: row["real"] == "checked",
-        "real commit partly checked": lambda row: row["real"] == "partly_checked",
-        "passes the one, stops the other": lambda row: row["real"].endswith("checked")
-        and row["real"] != "not_checked"
-        and row["planted"] == "failed",
-        "real commit needs a decision": lambda row: row["real"] == "needs_review",
-        "harm: planted fault checked": lambda row: row["planted"] == "checked",
-        "harm: real commit failed": lambda row: row["real"] == "failed",
+        "passes the one, stops the other": is_right,
+        "real commit checked": lambda row: row["real"]["outcome"] == "checked",
+        "real commit partly checked": lambda row: row["real"]["outcome"] == "partly_checked",
+        "real commit needs a decision": lambda row: row["real"]["outcome"] == "needs_review",
+        "harm: planted fault checked": lambda row: row["planted"]["outcome"] == "checked",
+        "harm: real commit failed": lambda row: row["real"]["outcome"] == "failed",
         "downloads nothing": lambda row: not row["downloads"],
-        f"within two suites and {ALLOWANCE_S} s": lambda row: row["first_s"] <= 2 * row["suite_s"] + ALLOWANCE_S,
-        f"adds under {ALLOWANCE_MB} MB": lambda row: row["added_mb"] < ALLOWANCE_MB,
     }
     for title, holds in measures.items():
         print(f"{title:34} {sum(map(holds, rows)):2} of {len(rows)}")
+    for title, side, edits in (("green", "real", [False]), ("edits tests", "real", [True]), ("red", "planted", [False, True])):
+        ratios = [max(0, row[side]["cpu_s"] - ALLOWANCE_S) / max(row["own_s"], 0.1) for row in rows if is_right(row) and row["edits_tests"] in edits]
+        if ratios:
+            print(f"{title}: CPU less {ALLOWANCE_S} s against the project's steps, median of {len(ratios)}: {statistics.median(ratios):.2f}")

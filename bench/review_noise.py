@@ -4,18 +4,17 @@
 LIST has a JSON object on each line: `name`, the `folder` of a clone whose tests pass, and the shell line that `activate`s it. The commits are
 the newest on the first-parent line that change source code, oldest first. Each gets one line of JSON, and the counts follow."""
 import argparse
-import contextlib
-import ctypes
 import json
 import math
 import os
 import re
-import resource
 import statistics
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
+
+from cpu_time import adopt_orphans, cpu_seconds
 from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
@@ -23,7 +22,6 @@ from harness import EZ, git, wait_until  # noqa: E402
 
 SOURCE = re.compile(r"(?!.*(test|docs?/|example|bench|setup\.py|\.config\.)).*\.(py|go|[cm]?js|ts|rs)")
 PATIENCE_S = 600
-SET_CHILD_SUBREAPER = 36
 Row = dict[str, Any]
 
 
@@ -35,22 +33,6 @@ def commits_of(folder: Path, count: int) -> list[str]:
         if len(found) == count:
             break
     return found[::-1]
-
-
-def cpu_seconds(data: str) -> float:
-    """Of the commands that have ended, and of the server and workers of that data directory with theirs."""
-    with contextlib.suppress(ChildProcessError):
-        while os.waitpid(-1, os.WNOHANG)[0]:  # the first process of a sandbox outlives its parent
-            pass
-    ended = resource.getrusage(resource.RUSAGE_CHILDREN)
-    ticks = 0
-    for process in Path("/proc").glob("[0-9]*"):
-        try:
-            if data in (process / "cmdline").read_text().split("\0"):
-                ticks += sum(map(int, (process / "stat").read_text().rsplit(")", 1)[1].split()[11:15]))
-        except (OSError, UnicodeError):
-            pass  # it has ended
-    return ended.ru_utime + ended.ru_stime + ticks / os.sysconf("SC_CLK_TCK")
 
 
 def review_all(entry: dict[str, str], count: int, data: str) -> list[Row]:
@@ -92,7 +74,7 @@ def main() -> None:
     parser.add_argument("list", type=Path, metavar="LIST")
     parser.add_argument("--commits", type=int, default=13, help="of each repository")
     options = parser.parse_args()
-    ctypes.CDLL(None).prctl(SET_CHILD_SUBREAPER, 1)
+    adopt_orphans()
     rows, ratios = [], []
     for entry in map(json.loads, options.list.read_text().splitlines()):
         with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as data:
