@@ -35,6 +35,11 @@ class CheckCommand(StepsCase):
                       "test ! -e a -o -e __pycache__ -o -e /tmp/own -o -e /ez/out/own", 1)
         self.assertRegex(log, "(?s)FAILED: this task's check\nstatus 1\n.*green\n.*VERIFY_FAILED")
 
+    def test_new_tests_that_do_not_load_without_the_work_run_there_once(self):
+        test = "import unittest\nfrom shop import RATE\nclass Rate(unittest.TestCase):\n    def test_one(self):\n        self.assertEqual(RATE, 1)"
+        log = self.do(f"echo RATE = 1 >> shop.py; echo '{test}' > test_rate.py; /ez/check", "python3 -m unittest discover")
+        self.assertEqual(log.count("without the work: the check fails"), 1, log)
+
     def test_a_run_that_hangs_gives_way_to_newer_files(self):
         log = self.do("git init -q inner; /ez/check || rm -rf inner; touch hang; timeout 1 /ez/check || mv hang a; /ez/check",
                       "test ! -e hang || tail -f /dev/null")
@@ -56,8 +61,9 @@ class WithModel(StepsCase):
         def script(call):
             if call.role != "reviewer":
                 return in_order(author=author)(call)
+            move = review(call)
             (shown / "asked").touch()
-            return review(call)
+            return move
         said = self.do(script, "--show", str(shown), "--verify",
                        f"if grep RATE shop.py; then until test -e {shown}/asked; do sleep 0.1; done; ! grep BAD shop.py\n"
                        "else timeout 1.6 tail -f /dev/null || true; fi")
@@ -72,6 +78,21 @@ class WithModel(StepsCase):
         def review(call):
             return Run(f"echo {call.turn}") if "+RATE = BAD" in call.first_text else in_order()(call)
         self.assertEqual(len(self.beside([Run("echo RATE = BAD >> shop.py"), Finish(), Run("sed -i s/BAD/1/ shop.py")], review)), 2)
+
+    def test_a_finished_review_of_a_red_tree_is_kept(self):
+        self.beside([Run("echo RATE = 1 '# BAD' >> shop.py"), Finish(), Run("sed -i s/BAD/good/ shop.py")], in_order())
+        self.assertEqual(self.ez("logs", "r1", "change").count("review, round"), 1)
+
+    def test_a_message_during_the_check_is_reviewed_even_if_it_changes_nothing(self):
+        prompts = []
+
+        def review(call):
+            if not prompts:
+                self.ez("do", "--run", "r1", "The rate is positive", "--detach", ANTHROPIC_API_KEY="made-up")
+            prompts.append(call.first_text)
+            return in_order()(call)
+        self.beside([Run("echo RATE = 1 >> shop.py")], review)
+        self.assertIn("The rate is positive", prompts[-1])
 
     def test_a_check_that_is_asked_for_during_the_baseline_counts(self):
         self.do(in_order(author=[Run("touch a.md; /ez/check")]), "--verify", "test -e a.md || timeout 1 tail -f /dev/null || true")

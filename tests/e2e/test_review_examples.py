@@ -1,4 +1,5 @@
 """A reviewer's named examples: in a job, after its fixes and follow-ups, and in `ez review`."""
+import hashlib
 import json
 import unittest
 
@@ -42,7 +43,7 @@ class ExamplesCase(ReviewCase):
 
     def job(self, author, critic, status=0):
         self.hire(author=author, critic=critic)
-        self.said = self.ez("do", REQUEST, "--agent", "author", "--reviewer", "critic", "--verify", "true", status=status)
+        self.said = self.ez("do", REQUEST, "--agent", "author", "--reviewer", "critic", "--verify", "test -e shop.py", status=status)
         return self.read("r1")
 
     def read(self, run):
@@ -65,6 +66,7 @@ class ExamplesTest(ExamplesCase):
         found = self.job(author, tries(NONE, FLOOR, REFUND, same_cause) + says(probes=[CLAIM], open_points=[{"question": "Cents?", "chosen": "kept"}]))
         self.assertEqual(found, [("probe_fixed", "fixed, without a test: None raises"),
                                  ("probe_fixed", "fixed, without a test: an example no longer holds: negative prices"),
+                                 ("review_note", "other examples that failed and now hold: no coupon on a free item"),
                                  ("open_point", "Cents? Chosen: kept")], self.log)
         self.assert_examples(4)
         self.assertEqual(self.log.count("review, round"), 1)
@@ -100,11 +102,50 @@ class MoreExamplesTest(ExamplesCase):
                          "as text.*quotes no words.*Refunds.*cannot be loaded.*None raises.*it passes")
         self.assertEqual([kind for kind, _ in found].count("open_point"), 3)
         self.assertEqual((self.evidence["claims"]["told"], self.evidence["findings"][0]["probe"]["dispute"]), (2, "Numbers only."))
-        self.assert_examples(2, 2, 1)
+        self.assert_examples(2, 2, 2)
+        self.assertEqual(self.verdict["outcome"], "checked")
         self.assertIn("2 examples fail", self.verdict["headline"])
         self.ez("do", "-c", "Is that all?")
         self.assertEqual([kind for kind, _ in self.read("r2")][:5], ["probe_refused"] * 2 + ["open_point"] * 3)
         self.assertNotIn("review, round", self.log)
+
+    def test_a_failed_fix_is_told_again_and_is_not_checked_even_without_a_quote(self):
+        self.job(builds(RIGHT) + "echo 'A = 1' >> more.py", tries(TEXT) + says())
+        self.assertEqual((self.verdict["outcome"], self.log.count("is started again")), ("partly_checked", 2))
+
+    def test_a_shared_name_loses_no_example(self):
+        def floor(call):
+            return FLOOR.replace("reduced(5, 10)", call)
+        found = self.job(builds(CRASHES), tries(floor("typo()"), floor("reduced(0, None)"), FLOOR) + tries(floor("reduced(1, 2)"))
+                         + says(withdrawn=[1]), status=1)
+        self.assertEqual(found, [("probe_unmet", "an example fails: It is never below zero")])
+        self.assertIn("unless you withdraw them: 1 2", self.log)
+        self.assert_examples(2, 1, 1)
+
+    def test_a_refused_example_that_has_held_counts_when_it_fails_again(self):
+        author = f"if grep -q int cart.py; then {builds(RIGHT)}elif [ -d /ez/review ]; then {builds('int(p) - c')}else {builds(CRASHES)}fi"
+        self.assertIn(("probe_unmet", "an example no longer holds: a price as text"), self.job(author, tries(TEXT, NONE) + says(), status=1))
+
+    def test_a_fix_is_read_with_the_next_new_code(self):
+        author = (f"case $EZ_RUN in r1) if [ -d /ez/review ]; then {builds(RIGHT)}else {builds(CRASHES)}fi;; "
+                  "r2) echo Notes > NOTES.md;; *) echo 'A = 1' > more.py;; esac")
+        self.job(author, tries(NONE) + says())
+        self.ez("do", "-c", "Add notes")
+        self.assertNotIn("review, round", self.ez("logs", "r2", "change"))
+        self.ez("do", "-c", "Add more")
+        self.read("r3")
+        self.assertIn(f"-    return {CRASHES}", self.log)
+        self.assertNotIn("+STEP", self.log)
+
+    def test_a_stored_dismissal_of_a_line_holds_for_its_fault(self):
+        self.commit({"cart.py": source(RIGHT)})
+        (self.repository / "cart.py").write_text(source("max(0, p - c)"))
+        folder = self.repository / ".git/ez/dismissed"
+        folder.mkdir(parents=True)
+        (folder / hashlib.sha256(b"probe\n\ncart.py\nreturn max(0, p - c)").hexdigest()[:16]).write_text("None raises\n")
+        self.hire(critic=tries(REFUND, NONE) + says(probes=[{**CLAIM, "claim": "Refunds vanish"}, {**CLAIM, "number": 2}]))
+        self.ez("review", "--reviewer", "critic", "--verify", "true", status=1)
+        self.assertEqual(self.read("r1"), [("probe_regression", "Refunds vanish")])
 
     def test_a_disputed_crash_waits_for_the_person(self):
         found = self.job(builds(CRASHES) + "echo No. > /ez/out/probe-1.dispute", tries(NONE) + says(), status=1)
@@ -113,7 +154,7 @@ class MoreExamplesTest(ExamplesCase):
     def test_more_failures_than_findings_all_reach_the_author(self):
         many = [NONE.replace("5", str(n)) for n in range(10)]
         found = self.job(f"if [ -e /ez/review/probe-10.sh ]; then {builds(RIGHT)}else {builds(CRASHES)}fi", tries(*many) + says(probes=[CLAIM]))
-        self.assertEqual(len(found), 1)
+        self.assertEqual((len(found), self.evidence["probes"]["fixed"], self.evidence["claims"]["fixed"]), (2, 1, 10))
         self.assert_examples(10)
 
     def test_a_dismissal_hides_no_other_fault_of_its_line(self):

@@ -189,7 +189,7 @@ class Deriver {
   // A review that nobody could be asked for leaves the outcome to the checks.
   void add_review(const ReviewStep& review) {
     out_.steps.push_back(review.step);
-    if (review.is_cut_short && out_.outcome == Outcome::kChecked) out_.outcome = Outcome::kPartlyChecked;
+    if (review.leaves_doubt && out_.outcome == Outcome::kChecked) out_.outcome = Outcome::kPartlyChecked;
     if (!review.reservation.empty() && !out_.summary.empty()) out_.summary += "; " + review.reservation;
   }
 

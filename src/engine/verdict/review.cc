@@ -11,11 +11,17 @@
 namespace ez::verdict {
 namespace {
 
+// It fails, and only the lack of a quote keeps it from stopping a person.
+bool is_unanswered_failure(const Finding& finding) {
+  return finding.kind == "probe_refused" && finding.severity == Severity::kWarning &&
+         (!finding.probe || finding.probe->dispute.empty());
+}
+
 struct ReviewTally {
   std::vector<std::string> tasks, unread;
   std::set<std::string> reviewers, reasons;
   bool is_whole = true, is_cut_short = false;
-  std::int64_t probes = 0, reproduced = 0, fixed = 0, open = 0;
+  std::int64_t probes = 0, reproduced = 0, fixed = 0, open = 0, unanswered = 0;
   ExampleCounts examples;
 
   void add(const std::string& task, const ReviewEvidence& review) {
@@ -55,11 +61,14 @@ std::optional<ReviewStep> review_step_of(const RunFacts& run) {
   ReviewTally all;
   for (const TaskFacts& task : run.tasks) {
     const std::optional<ReviewEvidence>& review = task.evidence.review;
-    if (review && (task.progress == Progress::kMerged || task.progress == Progress::kFlagged))
-      all.add(task.id, *review);
+    if (!review || (task.progress != Progress::kMerged && task.progress != Progress::kFlagged)) continue;
+    all.add(task.id, *review);
+    if (!task.only_reviews) all.unanswered += std::ranges::count_if(review->findings, is_unanswered_failure);
   }
   if (all.tasks.empty()) return std::nullopt;
-  ReviewStep out{{StepKind::kReview, StepResult::kNotTried, "review"}, "not reviewed", all.is_cut_short};
+  ReviewStep out{{StepKind::kReview, StepResult::kNotTried, "review"},
+                 "not reviewed",
+                 all.is_cut_short || all.unanswered > 0};
   // "Not reviewed" would be an odd end of a review for which nobody has asked an agent.
   const auto has_only_checks = [](const TaskFacts& task) {
     return task.only_reviews && task.evidence.review && task.evidence.review->agent_type.empty();
@@ -79,7 +88,7 @@ std::optional<ReviewStep> review_step_of(const RunFacts& run) {
   if (all.open > 0) {
     out.reservation = std::to_string(all.open) + (all.open == 1 ? " probe fails" : " probes fail") +
                       (all.is_whole ? "" : "; " + out.reservation);
-  } else if (const std::int64_t failed = all.examples.failed; failed > 0) {
+  } else if (const std::int64_t failed = std::max(all.examples.failed, all.unanswered); failed > 0) {
     out.reservation = join_present(
         {count_of(failed, "example") + (failed == 1 ? " fails" : " fail"), out.reservation}, "; ");
   }

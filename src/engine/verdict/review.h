@@ -7,8 +7,8 @@ namespace ez::verdict {
 
 struct ReviewStep {
   Step step;
-  std::string reservation;  // for the headline; empty: none
-  bool is_cut_short = false;
+  std::string reservation;    // for the headline; empty: none
+  bool leaves_doubt = false;  // it was cut short, or an author has neither fixed nor disputed a failure
 };
 
 // One for all tasks. Nothing where no review was asked for.

@@ -75,11 +75,12 @@ bool is_first_work_of_job(const protocol::WorkItem& item) {
 }  // namespace
 
 WorkJudge::WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer, Hear hear,
-                     std::function<void()> on_review)
+                     std::function<void()> on_review, std::function<bool()> has_message)
     : place_(place),
       ask_(std::move(ask)),
       hear_(std::move(hear)),
       on_review_(std::move(on_review)),
+      has_message_(std::move(has_message)),
       reviewer_(early_.watched(std::move(reviewer))),
       git_(*place.workspace().git()),
       rules_(orchestration::check_rules_of(place.item().checks)),
@@ -259,14 +260,18 @@ Result<checks::JudgedWork> WorkJudge::check_beside_review(const checks::WorkChan
   });
   Result<checks::JudgedWork> judged = checks::judge_work(place_, rules_, base_, changes);
   const bool passed = judged.ok() && !judged->failure;
-  if (passed && early_.has_asked() && on_review_) on_review_();
-  if (!passed && early_.has_asked())
-    place_.log().note("the check has not passed, so the reviewer is stopped");
-  early_.finish(passed, place_.cancel());
-  if (passed || !probes_->record) return judged;
+  const bool is_wanted = passed && !(has_message_ && has_message_());
+  if (is_wanted && early_.has_asked() && on_review_) on_review_();
+  early_.finish(is_wanted, place_.cancel());
+  // The next search goes on from a review that came to its end.
+  if (is_wanted || !probes_->record || (probes_->record->answered && !probes_->record->stopped_by))
+    return judged;
+  if (early_.has_asked())
+    place_.log().note(std::string(passed ? "a message waits" : "the check has not passed") +
+                      ", so the reviewer is stopped");
   dropped_review_microusd_ = probes_->record->cost_microusd;
   if (reviewer_.store) reviewer_.store->remove();
-  probes_.emplace(place_, reviewer_, *rules_.review, paths_, shares_);
+  probes_.emplace(place_, reviewer_, *rules_.review, paths_, shares_, probes_->transcripts());
   return judged;
 }
 

@@ -26,7 +26,7 @@ class WorkJudge {
   // The place outlives this; report() does not need its workspace. `on_review`: the check has passed, and a
   // reviewer is already at work.
   WorkJudge(Workplace& place, checks::AskColleague ask, checks::Reviewer reviewer, Hear hear = {},
-            std::function<void()> on_review = {});
+            std::function<void()> on_review = {}, std::function<bool()> has_message = {});
 
   // Before the work: a test that was written for it comes into the workspace.
   [[nodiscard]] Status begin();
@@ -83,6 +83,7 @@ class WorkJudge {
   const checks::AskColleague ask_;
   const Hear hear_;
   const std::function<void()> on_review_;
+  const std::function<bool()> has_message_;
   checks::EarlyReview early_;
   const checks::Reviewer reviewer_;
   std::string request_;  // by which the work is judged

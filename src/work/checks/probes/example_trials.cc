@@ -1,5 +1,6 @@
 // The part of ProbeTrials that runs many examples in one checkout.
 #include <algorithm>
+#include <map>
 
 #include "base/shortened.h"
 #include "checks/probes/probe_trials.h"
@@ -10,6 +11,26 @@ namespace {
 constexpr std::size_t kMaxTrials = 500;  // with the examples of earlier reviews
 constexpr std::size_t kMaxExampleOutput = 4 * 1024;
 
+// Several cases of one statement share its name. So failed ones give way only if each has a successor.
+void mark_replaced(std::span<ProbeTrial> earlier, const std::vector<ProbeTrial>& given) {
+  std::map<std::string, int> spare;  // by name: new bodies, less the failed ones that were not sent again
+  for (const ProbeTrial& one : given) {
+    bool is_new = true;
+    for (ProbeTrial& old : earlier) {
+      if (old.name != one.name || old.body() != one.body()) continue;
+      old.is_replaced = true;
+      is_new = false;
+    }
+    if (is_new) ++spare[one.name];
+  }
+  for (const ProbeTrial& old : earlier) {
+    if (!old.is_replaced && old.after.status != 0) --spare[old.name];
+  }
+  for (ProbeTrial& old : earlier) {
+    if (old.after.status != 0 && spare[old.name] >= 0) old.is_replaced = true;
+  }
+}
+
 }  // namespace
 
 Status ProbeTrials::run_together(const Job& job, std::vector<ProbeTrial*> left, const std::string& commit,
@@ -19,8 +40,7 @@ Status ProbeTrials::run_together(const Job& job, std::vector<ProbeTrial*> left, 
     const auto others =
         std::ranges::stable_partition(left, [&](const ProbeTrial* one) { return one->setup() == setup; });
     std::vector<std::string_view> bodies;
-    for (auto one = left.begin(); one != others.begin(); ++one)
-      bodies.push_back(std::string_view((*one)->script).substr(setup.size()));
+    for (auto one = left.begin(); one != others.begin(); ++one) bodies.push_back((*one)->body());
     const ExampleBatch batch(setup, bodies);
     EZ_ASSIGN(const ProbeRun ran, run(job, batch.script(), commit, SIZE_MAX));
     std::vector<ExampleBatch::Ended> ended = batch.read(ran.output);
@@ -83,11 +103,10 @@ std::vector<ProbeTrial> ProbeTrials::attempt(const ExampleScript& script, const 
     one.name = name;
     one.setup_bytes = script.setup.size();
   }
+  const std::size_t earlier = tried_.size();
   add_examples(given, cancel);
   if (cancel.cancelled()) return given;
-  for (ProbeTrial& one : tried_) {
-    if (std::ranges::count(given, one.name, &ProbeTrial::name) > 0) one.is_replaced = true;
-  }
+  mark_replaced(std::span(tried_).first(earlier), given);
   for (ProbeTrial& one : given) {
     ProbeTrial* tried = find(one.script);
     if (tried == nullptr) continue;

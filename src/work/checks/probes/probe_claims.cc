@@ -56,6 +56,17 @@ void ProbeReview::weigh(ReproducedProbe& finding, ProbeTrials& trials) {
   finding.take_outcome();
 }
 
+bool ProbeReview::reopen(ReproducedProbe& refused, const ProbeTrial& example, ProbeTrials& trials) {
+  ReproducedProbe again = finding_of_example(example);
+  again.trial.number = refused.trial.number;
+  again.claim.locations = refused.claim.locations;
+  again.is_asked = refused.is_asked || is_asked_for(example, "");
+  weigh(again, trials);
+  if (!again.is_confirmed()) return false;
+  refused = std::move(again);
+  return true;
+}
+
 void ProbeReview::take_answer(const Value& answer, const std::string& commit) {
   const Git& git = *place_.workspace().git();
   record->answered = true;
@@ -126,7 +137,7 @@ void ProbeReview::collect_examples() {
     const bool is_claimed = record->with_script(trial.script) != nullptr;
     if (!is_claimed && (trial.is_replaced || withdrawn_.contains(trial.number))) {
       if (!trial.fails()) continue;
-      if (!trial.is_replaced) ++record->withdrawn_examples;
+      ++record->withdrawn_examples;
       if (trial.has_held) record->outdated.push_back(trial.title());
     } else if (!trial.name.empty() ||
                ((trial.has_held || trial.after.status == 0) && ++plain <= kMaxKeptPlainProbes)) {

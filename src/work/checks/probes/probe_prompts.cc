@@ -69,7 +69,8 @@ std::string probe_report(const ProbeTrial& trial) {
          (differs ? ", but its two outputs differ\n" : "\n") + trial.outputs(kMaxTriedOutput);
 }
 
-std::string examples_report(const std::vector<ProbeTrial>& examples) {
+std::string examples_report(const std::vector<ProbeTrial>& examples,
+                            const std::vector<ProbeTrial>& all_tried) {
   const auto held =
       static_cast<std::size_t>(std::ranges::count(examples, ProbeOutcome::kPasses, &ProbeTrial::outcome));
   std::string out =
@@ -91,6 +92,15 @@ std::string examples_report(const std::vector<ProbeTrial>& examples) {
     for (const std::string_view line : lines_of(printed)) out.append("> ").append(line) += '\n';
     last = &one;
   }
+  std::string replaced, kept;
+  for (const ProbeTrial& old : all_tried) {
+    if (old.fails() && std::ranges::count(examples, old.name, &ProbeTrial::name) > 0 &&
+        std::ranges::count(examples, old.number, &ProbeTrial::number) == 0)
+      (old.is_replaced ? replaced : kept) += " " + std::to_string(old.number);
+  }
+  if (!replaced.empty())
+    out += "Earlier failures that are replaced, unless you hand them in:" + replaced + "\n";
+  if (!kept.empty()) out += "Earlier failures that still count, unless you withdraw them:" + kept + "\n";
   return out;
 }
 

@@ -22,6 +22,7 @@ struct SearchBrief {
 [[nodiscard]] std::string request_section(const Workplace& place);
 // What /ez/probe prints.
 [[nodiscard]] std::string probe_report(const ProbeTrial& trial);
-[[nodiscard]] std::string examples_report(const std::vector<ProbeTrial>& examples);
+[[nodiscard]] std::string examples_report(const std::vector<ProbeTrial>& examples,
+                                          const std::vector<ProbeTrial>& all_tried);
 
 }  // namespace ez::agents::checks

@@ -68,13 +68,14 @@ std::string dispute_in(const Workplace& place, const ReproducedProbe& finding) {
 }  // namespace
 
 ProbeReview::ProbeReview(Workplace& place, Reviewer reviewer, const orchestration::ReviewRules& rules,
-                         const ProtectedPaths& paths, protocol::TaskResult& shares)
+                         const ProtectedPaths& paths, protocol::TaskResult& shares, int transcripts)
     : place_(place),
       reviewer_(std::move(reviewer)),
       rules_(rules),
       paths_(paths),
       shares_(shares),
-      agent_(rules.agents.empty() ? reviewer_.own_type : rules.agents.front()) {
+      agent_(rules.agents.empty() ? reviewer_.own_type : rules.agents.front()),
+      transcripts_(transcripts) {
   const Result<std::string> kept =
       review_artifact(place.job(), std::string(place.item().conversation.string_or("review_record", "")),
                       kMaxRememberedBytes);
@@ -97,10 +98,10 @@ void ProbeReview::go_on_from(RememberedReview earlier, std::vector<Finding> dism
 RememberedReview::Reading ProbeReview::reading() const {
   if (!record || !record->answered || !record->reason.empty()) return {};
   const auto answers = flag_answers_.find(last_flags_);
-  return {record->commit,          reviewer_name(),
+  return {record->read_commit,     reviewer_name(),
           searched_request_,       record->summary,
           sha256_hex(last_flags_), answers == flag_answers_.end() ? Value() : answers->second,
-          record->open_points};
+          record->open_points,     record->commit};
 }
 
 std::string ProbeReview::request_as_read() const {
@@ -134,11 +135,15 @@ Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
   if (outdated) {
     earlier_ = memory();
     record->reason = "its code was changed after the review";
+    if (is_early_) calls_ = 0;
+    if (is_early_ && has_new_request_) earlier_.read.commit.clear();  // the message needs examples too
   }
+  is_early_ = judged.is_pending;
+  awaits_fix_ = false;
   if (!record || (outdated && calls_ < rules_.rounds)) {
     base_ = changes.base();
     begin_record(changes, judged.work);
-    record->commit = changes.work();
+    record->read_commit = record->commit = changes.work();
     has_news_ = true;
     trials_.emplace(place_, paths_, changes.base(), record->commit, judged.work.process.duration);
     load_progress(changes);
@@ -148,9 +153,9 @@ Status ProbeReview::judge(const WorkChanges& changes, JudgedWork& judged) {
     if (const Status searched = search(changes, judged); !searched.ok())
       record->reason = searched.error().message();
     collect_examples();
-    take_failed_examples(*trials_);
-    if (has_lost_examples_)
-      record->add_note(flag_at("review_note", "the examples of the last review are lost, and did not run"));
+    if (record->stopped_by != Code::TaskCancelled) take_failed_examples(*trials_);
+    if (has_lost_examples_ && !record->is_cut_short)
+      record->cut_short("the examples of the last review are lost, and did not run");
     save_progress();
     if (!record->answered) place_.log().note("not reviewed: " + record->reason);
   } else {
@@ -212,7 +217,7 @@ void ProbeReview::run_earlier(const Finding& finding, const std::string& base) {
   if (again.is_refused()) {
     again.claim.severity = finding.severity;
     again.dispute = finding.probe->dispute;
-    // The author gets another chance at a real failure that it has neither fixed nor disputed.
+    if (finding.severity == verdict::Severity::kWarning) trial.outcome = ProbeOutcome::kNotAsked;
     again.is_told = finding.severity == verdict::Severity::kNote || !again.dispute.empty();
     trial.after = trials_->repeat(trial.script, record->commit);
     if (trial.after.status == 0 || has_moved) return;
@@ -239,7 +244,8 @@ void ProbeReview::run_earlier(const Finding& finding, const std::string& base) {
 
 bool ProbeReview::is_outdated(const WorkChanges& changes) const {
   if (!record) return false;
-  if (!has_new_request_ && (!record->answered || !record->findings.empty() || has_told_notes_)) return false;
+  if (is_early_ && has_new_request_) return true;
+  if (!has_new_request_ && (!record->answered || awaits_fix_ || has_told_notes_)) return false;
   const auto since = WorkChanges::read(*place_.workspace().git(), paths_, record->commit, changes.work());
   return since.ok() && changes_behaviour(*place_.workspace().git(), *since);
 }
@@ -254,8 +260,9 @@ Result<ReviewerAnswer> ProbeReview::ask(const WorkChanges& changes, const std::s
   const auto try_probe = [this](const std::string& script, const Cancellation& cancel) {
     const Result<ExampleScript> split = split_examples(script);
     if (!split.ok()) return "Not tried: " + split.error().message();
-    std::string report = split->examples.empty() ? probe_report(trials_->attempt(script, cancel))
-                                                 : examples_report(trials_->attempt(*split, cancel));
+    std::string report = split->examples.empty()
+                             ? probe_report(trials_->attempt(script, cancel))
+                             : examples_report(trials_->attempt(*split, cancel), trials_->tried());
     save_progress();
     return report;
   };
@@ -286,7 +293,8 @@ Result<ReviewerAnswer> ProbeReview::ask(const WorkChanges& changes, const std::s
 
 bool ProbeReview::hand_to_author() {
   const auto is_unanswered = [](const ReproducedProbe& one) {
-    return one.is_left() && one.dispute.empty() && (one.is_open() || !one.is_told);
+    return one.is_left() && one.dispute.empty() &&
+           (one.is_open() || !one.is_told || one.trial.outcome == ProbeOutcome::kNotAsked);
   };
   if (!record || !std::exchange(has_news_, false) || hand_overs_ >= rules_.rounds ||
       place_.item().prompt.empty() || std::ranges::none_of(record->findings, is_unanswered))
@@ -299,6 +307,7 @@ bool ProbeReview::hand_to_author() {
   }
   for (ReproducedProbe& finding : record->findings) finding.is_told = finding.is_told || finding.is_left();
   ++hand_overs_;
+  awaits_fix_ = true;
   if (!std::exchange(shows_probes_, true)) place_.show({folder, "/ez/review", false});
   record->rounds = std::max<std::int64_t>(record->rounds, hand_overs_);
   return true;
@@ -334,10 +343,14 @@ void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
   later.run_examples(record->examples, place_.cancel());
   bool has_fixed_claim = false;
   for (ReproducedProbe& finding : record->findings) {
-    // That a flaky one passes says nothing.
-    if (finding.withdrawn || finding.trial.outcome == ProbeOutcome::kUnstable) continue;
+    if (finding.withdrawn) continue;
     const auto example = std::ranges::find(record->examples, finding.trial.script, &ProbeTrial::script);
     const bool is_example = example != record->examples.end();
+    const bool is_flaky = finding.trial.outcome == ProbeOutcome::kUnstable;
+    if (is_example && example->fails() && finding.is_refused() && (finding.fixed || is_flaky) &&
+        reopen(finding, *example, later))
+      continue;
+    if (is_flaky) continue;  // that it passes says nothing
     const ProbeRun ran = is_example && example->after.status == 0 && !finding.is_open()
                              ? example->after
                              : later.repeat(finding.trial.script, record->commit);
@@ -353,9 +366,9 @@ void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
     if (finding.fixed && !finding.trial.fails()) {
       finding.fixed = false;
       record->refuse(std::move(finding), "ez never saw it fail, and it passes now");
-    } else if (finding.fixed && finding.is_bare_example() && has_fixed_claim) {
-      --record->handed_in;  // one bug has failed several examples
     } else {
+      finding.is_folded =
+          finding.fixed && finding.is_bare_example() && (has_fixed_claim || finding.is_folded);
       if (finding.is_left() && finding.trial.outcome == ProbeOutcome::kFails && !record->stopped_by)
         weigh(finding, later);
       record->findings.push_back(std::move(finding));
@@ -428,6 +441,7 @@ Status ProbeReview::store_record() {
     return stored.sha256;
   };
   for (ReproducedProbe& finding : record->findings) {
+    if (finding.is_folded) continue;  // its script is in the record
     EZ_ASSIGN(finding.sha256, store(finding.name() + ".sh", runnable_probe(finding)));
     EZ_TRY(store(finding.name() + ".before.txt", finding.trial.before.output));
     EZ_TRY(store(finding.name() + ".after.txt", finding.trial.after.output));

@@ -17,8 +17,11 @@ namespace ez::agents::checks {
 class ProbeReview {
  public:
   // The place, the rules and the paths outlive it. What the reviewer costs and leaves is added to `shares`.
+  // `transcripts`: how many are there already.
   ProbeReview(Workplace& place, Reviewer reviewer, const orchestration::ReviewRules& rules,
-              const ProtectedPaths& paths, protocol::TaskResult& shares);
+              const ProtectedPaths& paths, protocol::TaskResult& shares, int transcripts = 0);
+
+  [[nodiscard]] int transcripts() const { return transcripts_; }
 
   // Before judge(): its probes run again, and the reviewer reads only what is new and leaves out `dismissed`.
   void go_on_from(RememberedReview earlier, std::vector<Finding> dismissed);
@@ -54,8 +57,9 @@ class ProbeReview {
   void run_earlier(const Finding& finding, const std::string& base);
   // Keeps the cost and the findings of the last search.
   void begin_record(const WorkChanges& changes, const CheckRun& check);
-  // Nullopt: all of the change has to be read.
-  [[nodiscard]] std::optional<WorkChanges> news_since_last_review(const WorkChanges& changes) const;
+  // Since a commit of the last reading. Nullopt: all of the change has to be read.
+  [[nodiscard]] std::optional<WorkChanges> news_since(const std::string& commit,
+                                                      const WorkChanges& changes) const;
   [[nodiscard]] std::string known_claims() const;
   [[nodiscard]] std::string reviewer_name() const;
   // Whether the code has changed since the search, and not to fix a finding.
@@ -67,6 +71,8 @@ class ProbeReview {
   [[nodiscard]] bool is_asked_for(const ProbeTrial& trial, std::string_view quote) const;
   // Decides whether it would stop a person.
   void weigh(ReproducedProbe& finding, ProbeTrials& trials);
+  // Weighs its example anew, which fails on later code. False: it stays refused.
+  [[nodiscard]] bool reopen(ReproducedProbe& refused, const ProbeTrial& example, ProbeTrials& trials);
   void collect_examples();
   // Those that no finding is about yet.
   void take_failed_examples(ProbeTrials& trials);
@@ -110,10 +116,12 @@ class ProbeReview {
   std::map<std::string, Value> flag_answers_;  // by the flags' section of the prompt
   std::uint32_t calls_ = 0;                    // the parts of the search count as one
   std::uint32_t hand_overs_ = 0;
+  bool awaits_fix_ = false;  // the next work answers a hand-over
+  bool is_early_ = false;    // the record was made beside the check, and has not been used yet
   bool has_told_notes_ = false;
   bool has_new_request_ = false;  // since the last search
   bool shows_probes_ = false;     // to the author
-  int transcripts_ = 0;
+  int transcripts_;
 };
 
 }  // namespace ez::agents::checks

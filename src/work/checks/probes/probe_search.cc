@@ -54,9 +54,10 @@ Result<std::int64_t> changed_line_count(const Git& git, const WorkChanges& chang
 }
 
 // What was read, on another base. What conflicts there counts as not read.
-Result<std::string> read_work_on(const Git& git, const RememberedReview& earlier, const std::string& base) {
-  if (earlier.base == base) return earlier.read.commit;
-  EZ_ASSIGN(const MergeProblem merged, merge_three_way(git, {earlier.base, base, earlier.read.commit}));
+Result<std::string> read_work_on(const Git& git, const RememberedReview& earlier, const std::string& commit,
+                                 const std::string& base) {
+  if (earlier.base == base) return commit;
+  EZ_ASSIGN(const MergeProblem merged, merge_three_way(git, {earlier.base, base, commit}));
   EZ_ASSIGN(const std::string tree, tree_with_conflicts(git, merged.tree, merged.files, ConflictsAre::kOurs));
   return write_scratch_commit(git, tree, {base}, "the reviewed work");
 }
@@ -107,7 +108,8 @@ void ProbeReview::save_progress() {
   reviewer_.store->save(progress_value(progress_));
 }
 
-std::optional<WorkChanges> ProbeReview::news_since_last_review(const WorkChanges& changes) const {
+std::optional<WorkChanges> ProbeReview::news_since(const std::string& commit,
+                                                   const WorkChanges& changes) const {
   const RememberedReview::Reading& read = earlier_.read;
   const std::string request = request_as_read();
   // The request of a job only grows, and its examples vouch for the work on a newer base.
@@ -116,7 +118,7 @@ std::optional<WorkChanges> ProbeReview::news_since_last_review(const WorkChanges
       (is_review && (earlier_.base != changes.base() || !contains(request, read.request))))
     return std::nullopt;
   const Git& git = *place_.workspace().git();
-  const Result<std::string> known = read_work_on(git, earlier_, changes.base());
+  const Result<std::string> known = read_work_on(git, earlier_, commit, changes.base());
   if (!known.ok()) return std::nullopt;
   Result<WorkChanges> news = WorkChanges::read(git, paths_, *known, changes.work());
   // Other words about the same code may ask for more.
@@ -151,17 +153,25 @@ Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged)
   if (calls_++ >= rules_.rounds) return Error(Code::WrongState, "its code was changed too late");
   const ReviewSize size = review_size_of(place_.item());
   const Git& git = *place_.workspace().git();
-  const std::optional<WorkChanges> news = news_since_last_review(changes);
+  const std::optional<WorkChanges> news = news_since(earlier_.read.commit, changes);
+  // Fixes alone are not worth a reviewer. They are read with the next new code.
+  const bool has_fixes =
+      !earlier_.read.with_fixes.empty() && earlier_.read.with_fixes != earlier_.read.commit;
+  const std::optional<WorkChanges> since_fixes =
+      has_fixes ? news_since(earlier_.read.with_fixes, changes) : news;
+  const bool has_same_code = since_fixes && !changes_behaviour(git, *since_fixes);
   for (const Finding& finding : earlier_.findings) {
-    if (news && finding.kind == "review_note") record->notes.push_back(finding);
+    if ((news || has_same_code) && finding.kind == "review_note") record->notes.push_back(finding);
   }
   // A follow-up may ask for a change of tests that was flagged before.
   const bool has_same_flags =
       sha256_hex(last_flags_) == earlier_.read.flags_sha256 &&
       (place_.item().is<protocol::ReviewTask>() || request_as_read() == earlier_.read.request);
-  if (news && !changes_behaviour(git, *news) && (last_flags_.empty() || has_same_flags)) {
+  if (has_same_code && (last_flags_.empty() || has_same_flags)) {
     record->open_points = earlier_.read.open_points;
-    place_.log().note("the code is as the reviewer last read it");
+    if (has_fixes) record->read_commit = news ? news->base() : changes.base();
+    place_.log().note(has_fixes ? "the code is as the last review left it"
+                                : "the code is as the reviewer last read it");
     record->answered = true;
     record->agent_type = agent_;
     record->summary = earlier_.read.summary;
@@ -254,7 +264,7 @@ std::string ProbeReview::earlier_sections(bool with_open_points) const {
     if (one.outcome != ProbeOutcome::kFails || one.is_known || one.number <= progress_.answered_probes)
       continue;
     failed += "Example " + std::to_string(one.number) + ": " + one.title() + "\n" +
-              shortened(one.script.substr(one.setup().size()), kMaxEarlierOutput) +
+              shortened(one.body(), kMaxEarlierOutput) +
               "\nIt prints: " + shortened(one.after.output, kMaxEarlierOutput) + "\n\n";
   }
   return quoted_section("Earlier examples that hold; do not write them again",

@@ -24,6 +24,7 @@ namespace {
 constexpr std::size_t kMaxRememberedReviews = 100;
 constexpr std::size_t kMaxDismissals = 10'000;
 constexpr std::size_t kFindingKeyDigits = 16;
+constexpr int kMaxFaultsOfLine = 8;
 
 std::string reviews_folder(const Git& git) { return git.common_dir() + "/ez/reviews"; }
 std::string dismissals_folder(const Git& git) { return git.common_dir() + "/ez/dismissed"; }
@@ -72,6 +73,56 @@ std::vector<std::string> remembered_files(const Git& git) {
   return paths;
 }
 
+bool is_about_lines(const Finding& finding) {
+  return verdict::quotes_reviewer(finding) || finding.kind == "lines_not_covered";
+}
+
+enum class KeyOf { kLine, kFault };
+
+std::string finding_key(const Git& git, const std::string& commit, const Finding& finding, KeyOf scope) {
+  const bool is_at_lines = is_about_lines(finding);
+  // A claim stays the same one when it is confirmed later.
+  std::string about = (finding.kind.starts_with("probe_") ? "probe" : finding.kind) + "\n" + finding.lines;
+  for (const std::string& test : finding.tests) about += "\n" + test;
+  if (scope == KeyOf::kLine) {
+    if (finding.place().line == 0) about += "\n" + finding.text;
+    if (finding.probe && finding.locations.empty()) about += finding.probe->script;
+  } else if (finding.probe) {
+    about += "\n" + finding.probe->script;
+  } else if (verdict::quotes_reviewer(finding) ||
+             (is_at_lines ? finding.place().line == 0 : finding.lines.empty())) {
+    about += "\n" + finding.text;
+  }
+  for (const verdict::Location& place : finding.locations) {
+    about += "\n" + place.file;
+    const std::string text = text_at_commit(git, commit, place.file);
+    if (!is_at_lines && finding.lines.empty() && finding.severity == verdict::Severity::kReview)
+      about += text;
+    const std::vector<std::string_view> lines = lines_of(text);
+    const std::int64_t last = std::min(std::max(place.line, place.end_line), std::ssize(lines));
+    if (scope == KeyOf::kFault && is_at_lines && place.line > 0 && place.line <= last) {
+      const ProgramText program(place.file, text);
+      const auto line = static_cast<std::size_t>(place.line);
+      if (const ProgramText::Block* function = program.block_around({line - 1, line}))
+        about += function->name;
+    }
+    for (std::int64_t at = place.line; is_at_lines && at <= last; ++at)
+      about.append("\n").append(line_in(lines, at));
+  }
+  return sha256_hex(about).substr(0, kFindingKeyDigits);
+}
+
+bool is_same_fault(const Git& git, const std::string& dismissed_key, const Finding& finding) {
+  const Result<std::string> words =
+      read_file(dismissals_folder(git) + "/" + dismissed_key, kMaxRememberedBytes);
+  if (words.ok() && *words == finding.text + "\n") return true;
+  const std::optional<RememberedReview> review = review_with_finding(git, dismissed_key);
+  if (!review) return false;
+  const Finding& known = review->findings.front();
+  return known.text == finding.text ||
+         (known.probe && finding.probe && known.probe->script == finding.probe->script);
+}
+
 }  // namespace
 
 Value remembered_value(const RememberedReview& review) {
@@ -86,6 +137,7 @@ Value remembered_value(const RememberedReview& review) {
       {"findings", std::move(findings)},
       {"examples", trials_value(review.examples)},
       {"read", Value::Map{{"commit", read.commit},
+                          {"with_fixes", read.with_fixes},
                           {"reviewer", read.reviewer},
                           {"request", read.request},
                           {"summary", read.summary},
@@ -108,39 +160,29 @@ RememberedReview remembered_in(const Value& stored) {
                  in(read, "summary"),
                  in(read, "flags_sha256"),
                  member_at(read, "flag_answers"),
-                 texts_at(read, "open_points")};
+                 texts_at(read, "open_points"),
+                 is_object_id(in(read, "with_fixes")) ? in(read, "with_fixes") : ""};
   review.examples = read_trials(list_at(stored, "examples"));
   return review;
 }
 
 std::string key_of_finding(const Git& git, const std::string& commit, const Finding& finding) {
-  const bool is_at_lines = verdict::quotes_reviewer(finding) || finding.kind == "lines_not_covered";
-  // A claim stays the same one when it is confirmed later.
-  std::string about = (finding.kind.starts_with("probe_") ? "probe" : finding.kind) + "\n" + finding.lines;
-  for (const std::string& test : finding.tests) about += "\n" + test;
-  if (finding.probe) {
-    about += "\n" + finding.probe->script;
-  } else if (verdict::quotes_reviewer(finding) ||
-             (is_at_lines ? finding.place().line == 0 : finding.lines.empty())) {
-    about += "\n" + finding.text;
+  return finding_key(git, commit, finding, KeyOf::kFault);
+}
+
+std::string next_finding_key(const std::string& key) { return sha256_hex(key).substr(0, key.size()); }
+
+std::string dismissed_line_key(const Git& git, const std::string& commit, const Finding& finding,
+                               std::string_view at_forge) {
+  if (!is_about_lines(finding) || (at_forge.empty() && list_files(dismissals_folder(git), 1).files.empty()))
+    return "";
+  std::string key = finding_key(git, commit, finding, KeyOf::kLine);
+  const auto is_gone = [&] { return is_dismissed(git, key) || contains(at_forge, key); };
+  if (!verdict::quotes_reviewer(finding) || finding.place().line == 0) return is_gone() ? key : "";
+  for (int i = 0; i < kMaxFaultsOfLine; ++i, key = next_finding_key(key)) {
+    if (is_gone() && is_same_fault(git, key, finding)) return key;
   }
-  for (const verdict::Location& place : finding.locations) {
-    about += "\n" + place.file;
-    const std::string text = text_at_commit(git, commit, place.file);
-    if (!is_at_lines && finding.lines.empty() && finding.severity == verdict::Severity::kReview)
-      about += text;
-    const std::vector<std::string_view> lines = lines_of(text);
-    const std::int64_t last = std::min(std::max(place.line, place.end_line), std::ssize(lines));
-    if (is_at_lines && place.line > 0 && place.line <= last) {
-      const ProgramText program(place.file, text);
-      const auto line = static_cast<std::size_t>(place.line);
-      if (const ProgramText::Block* function = program.block_around({line - 1, line}))
-        about += function->name;
-    }
-    for (std::int64_t at = place.line; is_at_lines && at <= last; ++at)
-      about.append("\n").append(line_in(lines, at));
-  }
-  return sha256_hex(about).substr(0, kFindingKeyDigits);
+  return "";
 }
 
 RememberedReview last_review_of(const Git& git, const std::string& change, const std::string& commit) {

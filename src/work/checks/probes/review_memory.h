@@ -28,6 +28,7 @@ struct RememberedReview {
     std::string flags_sha256{};  // of the flags that it was asked about
     Value flag_answers{};
     std::vector<std::string> open_points{};
+    std::string with_fixes{};  // that commit after its author has answered the findings
   } read{};
   std::vector<ProbeTrial> examples{};
 };
@@ -39,6 +40,13 @@ inline constexpr std::size_t kMaxRememberedBytes = 32 << 20;  // of one; above w
 // Equal in a later review while the lines that it is about are the same. Several faults may meet in
 // one line, so that of a reviewer's claim also depends on its probe, or else on its words.
 [[nodiscard]] std::string key_of_finding(const Git& git, const std::string& commit, const Finding& finding);
+
+// Stored dismissals may have a key that names only a line. Gives the one that is about the same fault, as far
+// as its words or its probe tell; empty: none. `at_forge`: further dismissed keys.
+[[nodiscard]] std::string dismissed_line_key(const Git& git, const std::string& commit,
+                                             const Finding& finding, std::string_view at_forge);
+// For a further finding with the same key.
+[[nodiscard]] std::string next_finding_key(const std::string& key);
 
 // The places of its findings are those in `commit`. A note whose line is gone is left out.
 [[nodiscard]] RememberedReview last_review_of(const Git& git, const std::string& change,

@@ -60,9 +60,17 @@ std::vector<Finding> review_findings(const ReviewRecord& record, std::size_t max
   std::vector<Finding> all;
   for (const bool open : {true, false}) {
     for (const ReproducedProbe& finding : record.findings) {
-      if (finding.is_open() == open) all.push_back(probe_finding(finding, record.fix_is_tested, max_text));
+      if (finding.is_open() == open && !finding.is_folded)
+        all.push_back(probe_finding(finding, record.fix_is_tested, max_text));
     }
   }
+  std::vector<std::string> folded;
+  for (const ReproducedProbe& finding : record.findings) {
+    if (finding.is_folded) folded.push_back(finding.trial.title());
+  }
+  if (!folded.empty())
+    all.push_back(as_review_note(
+        flag_at("review_note", "other examples that failed and now hold: " + name_list(folded))));
   for (const std::string& point : record.open_points)
     all.push_back(as_review_note(flag_at("open_point", point)));
   for (const ReproducedProbe& one : record.refused | std::views::take(kMaxShownRefusals))
@@ -189,8 +197,9 @@ verdict::ReviewEvidence ReviewRecord::evidence(std::size_t room) const {
   out.summary = shortened(summary, 600);
   out.unread = listed_names(unread);
   out.unread_count = std::ssize(unread);
-  out.probes = {tried, handed_in, out.claims.open + out.claims.fixed + out.claims.withdrawn,
-                out.claims.fixed};
+  const std::int64_t fixed_bugs =
+      out.claims.fixed - std::ranges::count_if(findings, &ReproducedProbe::is_folded);
+  out.probes = {tried, handed_in, out.claims.open + fixed_bugs + out.claims.withdrawn, fixed_bugs};
   const std::int64_t surplus =
       surplus_notes + std::max<std::int64_t>(std::ssize(refused) - kMaxShownRefusals, 0);
   const auto fits = [&] { return to_json(evidence_value(out)).size() <= room; };
@@ -201,7 +210,12 @@ verdict::ReviewEvidence ReviewRecord::evidence(std::size_t room) const {
   }
   // The words of every claim matter more than the outputs of those that stop nobody.
   for (Finding& finding : out.findings) {
-    if (finding.severity != verdict::Severity::kReview) finding.probe.reset();
+    if (finding.severity == verdict::Severity::kReview || !finding.probe) continue;
+    if (finding.probe->dispute.empty()) {
+      finding.probe.reset();
+    } else {  // the outcome depends on it
+      finding.probe->script = finding.probe->before.output = finding.probe->after.output = "";
+    }
   }
   if (fits()) return out;
   if (surplus == 0) out.findings.push_back(note_of_left_out(0));

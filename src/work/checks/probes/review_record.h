@@ -18,6 +18,7 @@ struct ReproducedProbe {
   std::string sha256 = "";  // of its script, once that is stored
   bool is_asked = false;    // the request asks for what it expects
   bool is_told = false;     // to the author
+  bool is_folded = false;   // an example that was fixed together with a claim, and may show the same bug
 
   [[nodiscard]] bool is_confirmed() const { return claim.kind != "probe_unconfirmed" && !is_refused(); }
   [[nodiscard]] bool is_refused() const { return claim.kind == "probe_refused"; }
@@ -40,6 +41,7 @@ struct ReproducedProbe {
 struct ReviewRecord {
   bool answered = false;
   std::string commit;              // that the findings and examples are about
+  std::string read_commit;         // the same without the fixes, which no reviewer has read
   std::string reason;              // why all or some of it was not reviewed
   bool is_cut_short = false;       // by a limit or a failure
   std::optional<Code> stopped_by;  // of its reviewer, which can go on

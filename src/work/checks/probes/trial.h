@@ -45,6 +45,7 @@ struct ProbeTrial {
 
   [[nodiscard]] bool fails() const { return after.status > 0; }
   [[nodiscard]] std::string_view setup() const { return std::string_view(script).substr(0, setup_bytes); }
+  [[nodiscard]] std::string_view body() const { return std::string_view(script).substr(setup().size()); }
   [[nodiscard]] std::string title() const { return name.empty() ? "probe " + std::to_string(number) : name; }
   // Both runs, for an agent.
   [[nodiscard]] std::string outputs(std::size_t max_bytes_each) const;

@@ -136,11 +136,20 @@ class RedTrial {
     }
   }
 
+  // A file that does not load fails without the names of its tests.
+  [[nodiscard]] bool is_red_by_others(const CheckRun& red, const std::vector<std::string>& test_files) const {
+    const bool is_broken = (red.tests && red.tests->broken) || red.did_not_build();
+    if (tests_.added.empty()) return blames_other_tests(red.text, test_files);
+    if (is_broken)
+      return blames_other_tests(red.text, test_files) && blames_other_tests(red.text, tests_.added);
+    const auto is_added = [this](const TestResult& test) { return is_among_titles(tests_.added, test); };
+    return std::ranges::none_of(out_.red_tests, is_added) && blames_other_tests(red.text, tests_.added);
+  }
+
   // Of a failure on `new_tests`. New tests are expected to fail there, and the check has passed with the
   // work.
   [[nodiscard]] int repeats_of_red(const CheckRun& red, const std::vector<std::string>& test_files) const {
-    const bool is_suspect = has_been_flaky(place_.job()) ||
-                            blames_other_tests(red.text, tests_.added.empty() ? test_files : tests_.added);
+    const bool is_suspect = has_been_flaky(place_.job()) || is_red_by_others(red, test_files);
     if (trees_.is_lean() && !is_suspect) return 0;
     return rules_.red_green || is_suspect ? kRepeats : kUsualRuns - static_cast<int>(trees_.listed().size());
   }

@@ -115,7 +115,11 @@ class Attempt {
     }
     check_.emplace(CheckRequest{
         *place_, std::bind_front(&Attempt::ask_judge, this), std::bind_front(&Attempt::fix, this), reviewer(),
-        std::bind_front(&Attempt::hear, this), [this] { enter(AuthorStage::kReviewing); }});
+        std::bind_front(&Attempt::hear, this), [this] { enter(AuthorStage::kReviewing); },
+        [this] {
+          const Result<bool> waits = runner_.has_message();
+          return waits.ok() && *waits;
+        }});
     if (check_->judge() != nullptr && !job_.item.goal->drafts)
       work.judge_draft = std::bind_front(&Attempt::judge_draft, this);
     work_.emplace(runner_, std::move(work));

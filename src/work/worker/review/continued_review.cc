@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/sha256.h"
 #include "checks/reading/check_text.h"
 #include "orchestration/review_job.h"
 #include "verdict/review.h"
@@ -53,10 +52,17 @@ bool ContinuedReview::take(checks::Finding& finding, std::optional<verdict::Prob
   if (finding.key.empty()) {
     checks::Finding known = finding;
     known.probe = probe;
-    finding.key = checks::key_of_finding(git_, now_.commit, known);
+    // A dismissed probe may come back with another line, or as an example without a claim.
+    const auto same = std::ranges::find_if(dismissed_, [&](const checks::Finding& one) {
+      return probe && one.probe && one.probe->script == probe->script;
+    });
+    finding.key = same != dismissed_.end()
+                      ? same->key
+                      : checks::dismissed_line_key(git_, now_.commit, known, dismissed_at_forge_);
+    if (finding.key.empty()) finding.key = checks::key_of_finding(git_, now_.commit, known);
   }
   while (std::ranges::count(now_.findings, finding.key, &checks::Finding::key) > 0)  // two faults of one line
-    finding.key = sha256_hex(finding.key).substr(0, finding.key.size());
+    finding.key = checks::next_finding_key(finding.key);
   now_.findings.emplace_back(finding).probe = std::move(probe);
   if (is_dismissed(finding)) left_out_.insert(finding.key);
   return !left_out_.contains(finding.key);

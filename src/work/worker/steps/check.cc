@@ -12,7 +12,7 @@ CheckStep::CheckStep(CheckRequest request) : job_(request.place.job()), fix_(std
   } else if (!job_.item.checks.is_null() &&
              request.place.workspace().request().mode == WorkspaceMode::kWrite) {
     judge_.emplace(request.place, std::move(request.ask), std::move(request.reviewer),
-                   std::move(request.hear), std::move(request.on_review));
+                   std::move(request.hear), std::move(request.on_review), std::move(request.has_message));
   } else {
     plain_.emplace(request.place);
   }

@@ -18,6 +18,7 @@ struct CheckRequest {
   checks::Reviewer reviewer;  // with probes
   WorkJudge::Hear hear = {};
   std::function<void()> on_review = {};  // as in WorkJudge
+  std::function<bool()> has_message = {};
 };
 
 class CheckStep {
