@@ -18,6 +18,7 @@
 #include "sandbox/sandbox_image.h"
 #include "workplace/agent_network.h"
 #include "workplace/environment/described.h"
+#include "workplace/environment/environment_plan.h"
 #include "workplace/job/task_kinds.h"
 #include "workplace/product/product_use.h"
 
@@ -197,7 +198,11 @@ Result<Equipment> equip_agent(Workplace& place) {
   // A recording cannot repeat what depends on the machine, or on the order of merges.
   const bool is_recorded = place.item().conversation.bool_or("recorded", false);
   Equipment out;
-  out.is_prepared = place.workspace().ground() != nullptr && !place.item().goal->skeleton;
+  const EnvironmentPlan* plan = place.plan();
+  const bool has_packages =
+      plan != nullptr && (plan->image || !plan->wish.setup.empty() || !plan->borrowed.folders.empty() ||
+                          !plan->finished.folders.empty());
+  out.is_prepared = has_packages && place.workspace().ground() != nullptr && !place.item().goal->skeleton;
   out.design = design_context(place);
   if (!is_recorded) describe_repository(place, out);
   if (place.agent_network() != nullptr) out.hosts = place.agent_network()->hosts();
