@@ -114,7 +114,7 @@ class SlowSuiteTest(TrialsCase):
         self.begin({"test_slow.py": self.BURN})
         self.judge(TESTED)
         self.assertEqual(self.verdict["outcome"], "checked")
-        self.assertIn("take too long by themselves", json.dumps(self.verdict["steps"]))
+        self.assertIn("alone did not end in time", json.dumps(self.verdict["steps"]))
 
 
 if __name__ == "__main__":

@@ -58,6 +58,11 @@ bool is_bug(const Finding& finding) {
   return finding.severity == Severity::kReview && (finding.probe || finding.kind.ends_with("_failed"));
 }
 
+bool wants_look(const Finding& finding) {
+  return finding.severity == Severity::kReview ||
+         (finding.kind == "probe_refused" && finding.severity == Severity::kWarning);
+}
+
 std::string FindingTally::text() const {
   return join_present({bugs > 0 ? count_of(bugs, "bug") : "",
                        others > 0 ? count_of(others, bugs > 0 ? "other finding" : "finding") : "",

@@ -14,6 +14,8 @@ namespace ez::verdict {
 
 // ez has seen it fail, so it is no matter of opinion.
 [[nodiscard]] bool is_bug(const Finding& finding);
+// It needs a decision, or is an example that fails without stopping the change.
+[[nodiscard]] bool wants_look(const Finding& finding);
 
 struct FindingTally {
   std::int64_t bugs = 0, others = 0, fixed = 0, dismissed = 0;

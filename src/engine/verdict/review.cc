@@ -63,7 +63,7 @@ std::optional<ReviewStep> review_step_of(const RunFacts& run) {
     const std::optional<ReviewEvidence>& review = task.evidence.review;
     if (!review || (task.progress != Progress::kMerged && task.progress != Progress::kFlagged)) continue;
     all.add(task.id, *review);
-    if (!task.only_reviews) all.unanswered += std::ranges::count_if(review->findings, is_unanswered_failure);
+    all.unanswered += std::ranges::count_if(review->findings, is_unanswered_failure);
   }
   if (all.tasks.empty()) return std::nullopt;
   ReviewStep out{{StepKind::kReview, StepResult::kNotTried, "review"},

@@ -139,7 +139,7 @@ std::string heading_of(const Value& review, const Value& job, const verdict::Ver
   verdict::FindingTally tally;
   const std::vector<std::string> dismissed = texts_at(review, "dismissed");
   for (const verdict::Finding& finding : said.findings) {
-    if (finding.severity != verdict::Severity::kReview || review.string_or("kind", "") != "review") continue;
+    if (!verdict::wants_look(finding) || review.string_or("kind", "") != "review") continue;
     ++(std::ranges::count(dismissed, finding.key) > 0 ? tally.dismissed
        : verdict::is_bug(finding)                     ? tally.bugs
                                                       : tally.others);

@@ -149,7 +149,7 @@ Status answer_from_repository(
 
 Status show_review(Context& context, const std::shared_ptr<const Actions>& actions, Request& request,
                    const DeferredPtr& answer) {
-  EZ_TRY(request.query.only({"namespace", "since", "path", "markdown"}));
+  EZ_TRY(request.query.only({"namespace", "since", "path", "markdown", "product"}));
   ReviewQuery query;
   if (const std::string* markdown = request.query.find("markdown")) query.with_markdown = *markdown == "true";
   if (const std::string* product = request.query.find("product")) query.with_product = *product == "true";

@@ -42,6 +42,7 @@ export function MessageBox({ job, offered, choices, sent }: { job: Job; offered:
         {choices.length > 0 && (
           <div class="decide">{choices.map((choice) => <Button key={choice} title={choice} onClick={() => { seen.current = job.question; setText(choice); }}>{line(choice, 40)}</Button>)}</div>
         )}
+        {choices.includes(text) && <p class="soft">Add to it if you like, and press Send.</p>}
         <textarea id={MESSAGE_BOX} aria-label="Message to the author" placeholder="Message to the author" rows={1} required value={text}
                   onInput={(event) => setText(event.currentTarget.value)} onKeyDown={submitOnCtrlEnter} />
       </Form>

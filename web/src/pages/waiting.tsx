@@ -2,6 +2,7 @@
 import { useEffect } from "preact/hooks";
 import { currentNamespace, get, path } from "../api/client";
 import type { Awaited, Page } from "../api/types";
+import { JobList } from "../job/list";
 import { useFollowed } from "../lib/followed";
 import type { Live } from "../lib/live";
 import { line, person, plain } from "../lib/text";
@@ -9,7 +10,7 @@ import { useTitle } from "../lib/title";
 import { Conflict } from "../review/conflict";
 import { conflictKind } from "../review/conflict-kind";
 import { decisions, perform, speak } from "../run/actions";
-import { isOfJob } from "../run/jobs";
+import { isOfJob, useJobs } from "../run/jobs";
 import { addressOf, titleOf } from "../run/standing";
 import { Button, Command, Empty, Time, Trouble } from "../ui/basics";
 import { ask } from "../ui/dialog";
@@ -101,12 +102,14 @@ export function Decision({ item }: { item: Awaited }) {
 export function Waiting({ waiting }: { waiting: Waits }) {
   useTitle("Waiting");
   useFresh(waiting);
+  const jobs = useJobs(true).data?.filter((job) => job.status === "needs_you" && !waiting.data?.items.some((item) => item.run === job.run)) ?? [];
   return (
     <>
       <header class="of-page"><h1>Waits for a decision</h1><span class="grow" /><NotifyButton /><Command text="ez approvals" /></header>
       <Trouble problem={waiting.problem} />
       <div class="decisions">{waiting.data?.items.map((item) => <Decision key={`${item.run}/${item.task}`} item={item} />)}</div>
-      {waiting.data?.items.length === 0 && <Empty>Nothing waits for a decision of yours. Questions of agents, approvals, work to review, merges that do not fit and tasks that used up their attempts come here.</Empty>}
+      {waiting.data && jobs.length > 0 && <JobList jobs={jobs} />}
+      {waiting.data?.items.length === 0 && jobs.length === 0 && <Empty>Nothing waits for a decision of yours. Questions of agents, approvals, work to review, merges that do not fit and tasks that used up their attempts come here.</Empty>}
       <InReview most={200} />
     </>
   );

@@ -179,7 +179,7 @@ class RedTrial {
       if (std::ranges::count(only, TestOutcome::kSkipped, &TestResult::outcome) > 0)
         out_.remarks.push_back(
             {"tests_not_compared", "whether the skipped tests ran before is not known", {}});
-      return tests_.added.empty() ? Status() : skip("the new tests take too long by themselves");
+      return tests_.added.empty() ? Status() : skip("the new tests alone did not end in time");
     }
     // A selection may also fail for its low coverage.
     red_ = !out_.without_work->passed() && take_red_tests(*out_.without_work) &&
