@@ -1,5 +1,7 @@
 """The blocks of a project's CI run as they are written, and a guess is called a guess."""
 import json
+import os
+import re
 import unittest
 
 from checkout_case import CheckoutCase
@@ -29,6 +31,43 @@ class BlocksTest(CheckoutCase):
         self.assertIn("(a guess)", self.review("partly_checked"))
         self.write({"shop.py": "TOTAL = 2\n"})
         self.review("failed", 1)
+
+    def test_a_gate_on_what_the_tests_leave_is_not_taken_for_an_old_failure(self):
+        test = (self.repository / "test_shop.py").read_text() + "\nopen('report', 'w').write(open('shop.py').read())\n"
+        self.commit({"test_shop.py": test, **ci(TEST, "grep -x 'TOTAL = 1' report")})
+        self.write({"shop.py": "TOTAL = 1  # one\n"})
+        self.review("failed", 1)
+
+    def test_a_long_step_is_named_by_its_last_block(self):
+        self.commit(ci("sed -i s/nothing/something/ shop.py\nmkdir -p a-folder-for-the-reports-of-all-the-tests", TEST))
+        self.write({"shop.py": "TOTAL = 1  # one\n"})
+        self.assertIn(f"Checked: `… {TEST}` passes", self.review("checked"))
+
+    def test_gates_and_jobs_run_or_are_named(self):
+        def job(*steps, **more):
+            return {"steps": [{"uses": "actions/checkout@v4"}, *({"run": one} if isinstance(one, str) else one for one in steps)], **more}
+
+        compare = "git add -A && git diff --cached --exit-code"
+        running = ["uv run --frozen pytest -p no:x", "coverage report", "gcovr --fail-under-line 90", "cargo +stable test", compare]
+        named = ["python -m build", "sudo ./system-tests", "go mod vendor && git diff --exit-code"]
+        jobs = {"tests": job({"uses": "github/codeql-action/init@v3"}, *running, "./generate", compare, *named),
+                "style": job({"uses": "someone/format-action@v1"}), "documents": job("cargo doc")}
+        self.commit({".coveragerc": "[report]\nfail_under = 90\n", "system-tests": "", ".github/workflows/ci.yml": json.dumps({"on": "push", "jobs": jobs})})
+        steps, not_run = self.ez("env", "show", PATH=os.environ["PATH"]).split("not_run:")
+        for command in (*running, "cargo doc"):
+            self.assertRegex(steps + "\n".join(line for line in not_run.splitlines() if "is not installed" in line), re.escape(command))
+        for command in (*named, "someone/format-action"):
+            self.assertIn(command, not_run)
+
+    def test_a_row_with_another_compiler_lowers_the_verdict(self):
+        job = {"strategy": {"matrix": {"cc": ["gcc", "clang"]}}, "env": {"CC": "${{ matrix.cc }}"}, "steps": [{"run": TEST}]}
+        self.commit({".github/workflows/ci.yml": json.dumps({"on": "push", "jobs": {"a": job}})})
+        self.write({"shop.py": "TOTAL = 1  # one\n"})
+        self.assertIn("matrix row", self.review("partly_checked"))
+
+    def test_do_tells_of_a_guess(self):
+        self.commit(ci("docker compose run tests"))
+        self.assertIn("a guess: no CI job", self.ez("do", "Add tax by: echo TAX = 2 >> shop.py", "--no-review", PATH=os.environ["PATH"]))
 
     def test_a_hook_keeps_only_what_no_step_runs(self):
         self.commit({".husky/pre-commit": f"{TEST}\n! grep draft shop.py\n", **ci(TEST)})

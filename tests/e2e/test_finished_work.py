@@ -155,8 +155,11 @@ class MavenTest(FinishedCase):
 class PythonToolsTest(FinishedCase):
     TEST = "import unittest, shop\nclass T(unittest.TestCase):\n    def test_total(self):\n        self.assertEqual(shop.TOTAL, 1)\n"
 
+    def tox_tools(self):
+        return installed("tox-4-flit", ["python3", "-m", "venv", "."], ["bin/pip", "install", "tox>=4,<5"], ["bin/pip", "download", "-d", "wheels", "flit_core<4"])
+
     def test_tox_tests_the_checked_tree_in_its_own_environment(self):
-        tools = installed("tox-4-flit", ["python3", "-m", "venv", "."], ["bin/pip", "install", "tox>=4,<5"], ["bin/pip", "download", "-d", "wheels", "flit_core<4"])
+        tools = self.tox_tools()
         self.use(tools / "bin")
         self.start("tox -e py", {"src/shop.py": "TOTAL = 1\n", "test_shop.py": self.TEST, "tox.ini": "[testenv]\ncommands = python -m unittest\n",
                                  "pyproject.toml": '[build-system]\nrequires = ["flit_core"]\nbuild-backend = "flit_core.buildapi"\n'
@@ -165,6 +168,19 @@ class PythonToolsTest(FinishedCase):
         self.write({"src/shop.py": "TOTAL = 2\n"})
         self.assertIn("test_total fails", self.review("failed", 1))
         self.assertEqual(self.asked, [])
+
+    def test_the_tox_line_of_ci_runs_in_the_environments_that_the_person_has(self):
+        self.use(self.tox_tools() / "bin")
+        settings = "[tox]\nenvlist = unit-{a,b}\n[testenv]\nskip_install = true\ncommands = python -m unittest\n"
+        self.start_with({".gitignore": ".tox\n__pycache__\n", "shop.py": "TOTAL = 1\n", "test_shop.py": self.TEST, "tox.ini": settings,
+                         ".github/workflows/ci.yml": "{on: push, jobs: {a: {steps: [{run: tox}]}}}"})
+        self.shell("tox -e unit-a")
+        self.write({"shop.py": "TOTAL = 1  # one\n"})
+        self.assertRegex(self.review("partly_checked"), "TOXENV=unit-a && tox` passes, but `tox -e unit-b` did not run")
+        self.shell("tox -e unit-b")
+        self.assertIn("`tox` passes", self.review("checked"))
+        self.write({"tox.ini": settings + "deps = six\n"})
+        self.assertIn("(a guess)", self.review("partly_checked"))
 
     def test_uv_finds_a_package_in_its_cache(self):
         self.use(python_tools())

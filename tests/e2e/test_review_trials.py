@@ -40,6 +40,12 @@ class FewTreesTest(TrialsCase):
         self.ez("do", "Add tax by: echo TAX = 2 >> shop.py", "--no-review")
         self.assertEqual(self.trees("ez/r1"), [BASE])
 
+    def test_a_turn_of_an_agent_keeps_all_trials(self):
+        self.begin({})
+        self.commit(TAXED)
+        git(self.repository, "commit", "-q", "--amend", "-m", "One turn\n\nEz-Turn: stop hook")
+        self.assertEqual(self.trees("HEAD"), [BASE])
+
     def test_the_first_result_is_shown_before_another_tree_runs(self):
         self.begin({})
         self.commit({"shop.py": "TOTAL = 2\n"})

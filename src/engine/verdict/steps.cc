@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/name_list.h"
+#include "base/script_summary.h"
 
 namespace ez::verdict {
 namespace {
@@ -64,7 +65,7 @@ bool is_check(std::string_view script) {
 }
 
 std::string name_of(const CheckFacts& check) {
-  return check.name.empty() ? "`" + clipped(printable(check.command), kMaxNameCharacters) + "`" : check.name;
+  return check.name.empty() ? "`" + script_title(check.command, kMaxNameCharacters) + "`" : check.name;
 }
 
 std::string first_names(std::vector<std::string> names) {
@@ -82,6 +83,8 @@ Step step_on(const std::string& commit, const CheckFacts& check, const Evidence&
   if (step.reason.empty()) {
     step.result = ran.passed.value_or(false) ? StepResult::kPassed : StepResult::kFailed;
     step.reason = reservation_about(ran, evidence);
+    if (step.reason.empty() && step.result == StepResult::kPassed && check.name.ends_with(kGuessMark))
+      step.reason = "CI's own command could not start";
     step.text += (ran.clean.value_or(false) ? " on a clean checkout of " : " on ") +
                  commit.substr(0, kCommitDigits) + counts_text(step.tests);
   }

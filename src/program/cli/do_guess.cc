@@ -4,15 +4,17 @@
 #include "cli/prompt.h"
 #include "cli/text.h"
 #include "languages/text.h"
+#include "project/ci/jobs.h"
 #include "project/own_description.h"
 #include "project/runnable.h"
 
 namespace ez::cli {
 
-Result<bool> settle_guess(std::ostream& out, const std::string& top, const std::string& commit,
-                          bool may_ask) {
+Result<bool> settle_guess(std::ostream& out, const std::string& top, const std::string& commit, bool may_ask,
+                          bool only_with_ci) {
   EZ_ASSIGN(const agents::Git git, agents::Git::open(top));
   EZ_ASSIGN(const project::FileTree tree, project::described_tree(git, commit));
+  if (only_with_ci && project::read_ci(tree).empty()) return false;
   EZ_ASSIGN(const std::string guess, project::guessed_tests(tree));
   project::OwnDescription own = project::OwnDescription::of(git);
   if (guess.empty() || guess == own.confirmed_guess) return false;

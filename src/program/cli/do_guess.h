@@ -7,6 +7,6 @@ namespace ez::cli {
 
 // About the tests of that commit. True: the person has named another command. IO_FAILED, CALL_CANCELLED.
 [[nodiscard]] Result<bool> settle_guess(std::ostream& out, const std::string& top, const std::string& commit,
-                                        bool may_ask);
+                                        bool may_ask, bool only_with_ci = false);
 
 }  // namespace ez::cli

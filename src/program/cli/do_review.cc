@@ -5,6 +5,7 @@
 #include <sstream>
 #include <utility>
 
+#include "base/script_summary.h"
 #include "base/shortened.h"
 #include "base/split.h"
 #include "base/value_members.h"
@@ -63,7 +64,8 @@ class ChangeReview {
     if (target.is_empty) return kExitOk;
     EZ_TRY(target.repository.described);
     const std::string check = jobs::check_of(request, target.repository);
-    say("check", check.empty() ? "no tests were found before the change; --verify names a command" : check);
+    say("check", check.empty() ? "no tests were found before the change; --verify names a command"
+                               : script_summary(check));
     if (!request.verify) {
       EZ_ASSIGN(const bool is_replaced,
                 settle_guess(session_.out, top_, target.review.base, may_ask_person(given_)));

@@ -102,7 +102,7 @@ Result<std::optional<TurnChange>> end_hook_turn(const std::string& top, const st
   EZ_ASSIGN(const std::string after, git.text({"rev-parse", now + "^{tree}"}));
   if (before == after) return std::optional<TurnChange>();
   EZ_ASSIGN(const std::string commit,
-            git.text({"commit-tree", after, "-p", base, "-m", "One turn of an agent"}));
+            git.text({"commit-tree", after, "-p", base, "-m", "One turn of an agent\n\nEz-Turn: stop hook"}));
   return std::optional(TurnChange{commit, std::string(turn.string_or("request", ""))});
 }
 

@@ -1,7 +1,9 @@
 #include "project/ci_blocks.h"
 #include <algorithm>
+#include <array>
 #include "base/ascii.h"
 #include "base/re2_text.h"
+#include "languages/python/sessions.h"
 #include "languages/text.h"
 #include "project/needs/migrations.h"
 
@@ -43,6 +45,7 @@ class BlockReader {
   BlockReader(const languages::FileTree& tree, CommandTracer& tracer, const CiJob& job,
               const CiCommand& command)
       : tree_(tree),
+        tracer_(tracer),
         job_(job),
         script_(strip(command.script)),
         out_{&command, languages::folder_after("", command.folder)} {
@@ -52,6 +55,7 @@ class BlockReader {
     for (const std::string& name : command.secrets) variables.emplace_back(name, kCiSecret);
     calls_ = tracer.trace(script_, out_.folder, variables);
     lines_ = tracer.lines();
+    tox_variable_ = Value(variables).string_or("TOXENV", "");
   }
 
   CiBlock read() {
@@ -101,6 +105,49 @@ class BlockReader {
     return identify_tool(line).role;
   }
 
+  // kLeftOut: there is no sudo, or it only prepares the machine.
+  ToolRole role_under_sudo(std::string_view pipeline) {
+    if (!pipeline.starts_with("sudo ")) return ToolRole::kLeftOut;
+    const std::string command = languages::captured(pipeline, R"(sudo(?: -\S+)* (.*))");
+    const TracedCalls calls = tracer_.trace(command, out_.folder, {});
+    if (role_by_name(command) == ToolRole::kTest || has_role(calls, ToolRole::kTest)) return ToolRole::kTest;
+    const auto is_own = [](const TracedCall& one) { return one.is_own && one.role == ToolRole::kUnknown; };
+    return std::ranges::any_of(calls, is_own) ? ToolRole::kUnknown : ToolRole::kLeftOut;
+  }
+
+  // coverage.py takes its limit from its settings too.
+  [[nodiscard]] bool serves_coverage_limit(const TracedCall& call) const {
+    const std::string action =
+        languages::captured(call.command, R"(\bcoverage (combine|report|xml|html|json)\b)");
+    if (action.empty()) return false;
+    const auto names_limit = [](const CiCommand& one) { return contains(one.script, "--fail-under"); };
+    return (action == "combine" && std::ranges::any_of(job_.commands, names_limit)) ||
+           std::ranges::any_of(
+               std::array{".coveragerc", "pyproject.toml", "setup.cfg", "tox.ini"},
+               [&](const char* file) { return tree_.says(call.folder + file, R"(^\s*fail_under\b)"); });
+  }
+
+  [[nodiscard]] std::optional<languages::python::ToxRun> tox_run_of(const TracedLine& line) const {
+    return languages::python::offline_tox_run(tree_.in(line.folder), line.exported + line.text,
+                                              tox_variable_);
+  }
+
+  // A tox that names no environments runs those that the person has. The others are named.
+  void select_tox_environments(const TracedLine& line, TracedCalls& calls) {
+    const std::string need(need_of_line(line.text));
+    const auto run = need.empty() ? std::nullopt : tox_run_of(line);
+    if (!run || run->is_named) return;
+    if (!run->missing.empty() || !tox_variable_.empty()) out_.tox_environments = run->made;
+    if (!contains(line.text, " -- ")) calls = tracer_.trace("tox -e " + run->made, line.folder, {});
+    const std::string others = "tox -e " + run->missing;
+    if (!run->missing.empty()) omit(others, need, tracer_.trace(others, line.folder, {}));
+  }
+
+  [[nodiscard]] bool has_own_environment(const TracedLine& line) const {
+    const auto run = tox_run_of(line);
+    return run && (run->missing.empty() || run->made == out_.tox_environments);
+  }
+
   bool is_left_out(std::string_view pipeline) {
     TracedCalls calls = within(calls_, pipeline);
     const std::vector<TracedLine> lines = within(lines_, pipeline);
@@ -108,18 +155,24 @@ class BlockReader {
     // A task in which nothing was found may still do anything.
     if (calls.empty() && !lines.empty() && !languages::has_match(pipeline, kFindsNothing))
       calls.push_back({ToolRole::kUnknown, any_ecosystem(), lines[0].folder, lines[0].text});
+    if (!lines.empty()) select_tox_environments(lines[0], calls);
     const bool migrates = std::ranges::any_of(lines, is_migration);
     for (TracedCall& call : calls) {
       if (call.role == ToolRole::kSubset || (call.role == ToolRole::kUnknown && named == ToolRole::kTest))
         call.role = ToolRole::kTest;
+      if (call.role == ToolRole::kLeftOut && serves_coverage_limit(call)) call.role = ToolRole::kUnknown;
       if (migrates && call.role >= ToolRole::kLeftOut && !goes_online(call))  // a service runs its own
         call.role = job_.services.empty() && !contains(call.command, "psql") ? ToolRole::kGenerate
                                                                              : ToolRole::kLeftOut;
     }
     out_.publishes = out_.publishes || has_role(calls, ToolRole::kPublish);
-    if (pipeline.starts_with("sudo ") &&
-        role_by_name(languages::captured(pipeline, R"(sudo(?: -\S+)* (.*))")) == ToolRole::kTest) {
-      out_.omissions.push_back({std::string(pipeline), "needs root", true});
+    static const RE2 kPackages(
+        R"((?:^|-m |run |uvx )(?:(?:uv |poetry |pdm )?build|twine check|dotnet pack)(?: |$))");
+    if (const ToolRole of_root = role_under_sudo(pipeline); of_root != ToolRole::kLeftOut) {
+      out_.omissions.push_back({std::string(pipeline), "needs root", of_root == ToolRole::kTest});
+    } else if (named == ToolRole::kLeftOut && RE2::PartialMatch(re2_text(pipeline), kPackages) &&
+               is_provided(pipeline, named, calls)) {
+      out_.omissions.push_back({std::string(pipeline), "packaging needs the network"});
     } else if (is_provided(pipeline, named, calls)) {
       static const RE2 kDownloads(R"(^(?:curl|wget|git clone) [^|]*$)");
       downloads_ = downloads_ || RE2::PartialMatch(re2_text(pipeline), kDownloads);
@@ -159,14 +212,15 @@ class BlockReader {
            });
   }
 
-  static std::string obstacle_to(std::string_view pipeline, const TracedCalls& calls,
-                                 const std::vector<TracedLine>& lines) {
+  [[nodiscard]] std::string obstacle_to(std::string_view pipeline, const TracedCalls& calls,
+                                        const std::vector<TracedLine>& lines) const {
     for (const TracedCall& call : calls) {
       if (call.has_secret) return "needs a secret";
       if (const std::string_view need = need_of(call.role); !need.empty()) return std::string(need);
     }
     for (const TracedLine& line : lines) {
-      if (const std::string_view need = need_of_line(line.text); !need.empty()) return std::string(need);
+      if (const std::string_view need = need_of_line(line.text); !need.empty() && !has_own_environment(line))
+        return std::string(need);
     }
     if (has_role(calls, ToolRole::kPublish)) return "also publishes";
     if (std::ranges::any_of(calls, goes_online)) return "needs the network";
@@ -211,8 +265,17 @@ class BlockReader {
     out_.serves = std::ranges::any_of(out_.calls, &TracedCall::in_background);
     out_.passes_on = out_.passes_on || RE2::PartialMatch(out_.text, kPassesOn) || is_output_used();
     if (out_.passes_on || RE2::PartialMatch(out_.text, kWrites)) out_.use = std::max(out_.use, kPrepares);
-    if (out_.use <= kPrepares && !is_shortened_ && !out_.passes_on && RE2::PartialMatch(out_.text, kAsserts))
-      out_.use = kUnknown;
+    if (out_.use <= kPrepares && !out_.passes_on && !out_.publishes &&
+        RE2::PartialMatch(out_.text, kAsserts)) {
+      const bool compares = languages::has_match(out_.text, R"(\b(?:diff|git status)\b)");
+      const bool writes =
+          has_role(out_.calls, ToolRole::kRewrite) || has_role(out_.calls, ToolRole::kGenerate);
+      if (!is_shortened_ || (compares && writes)) {
+        out_.use = kUnknown;
+      } else if (compares && out_.omissions.empty()) {
+        out_.omissions.push_back({script_, "compares what an installation writes"});
+      }
+    }
     out_.only_writes = out_.use == kPrepares && !out_.serves && !RE2::PartialMatch(out_.text, kEdits) &&
                        std::ranges::all_of(out_.calls, [](const TracedCall& one) {
                          return one.role == ToolRole::kHarmless || one.command.starts_with("mkdir ") ||
@@ -221,8 +284,10 @@ class BlockReader {
   }
 
   const languages::FileTree& tree_;
+  CommandTracer& tracer_;
   const CiJob& job_;
   std::string script_;
+  std::string tox_variable_;
   CiBlock out_;
   TracedCalls calls_;
   std::vector<TracedLine> lines_;

@@ -29,6 +29,7 @@ struct CiBlock {
   TracedCalls calls{};                // of `text`
   TracedCalls guesses{};              // the checks inside commands that cannot run as they are
   std::vector<Omission> omissions{};  // without what installs, publishes or reports
+  std::string tox_environments{};     // for a tox that names none
   bool publishes = false;
   bool serves = false;       // it leaves a process in the background
   bool passes_on = false;    // it writes variables for later blocks

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <span>
 #include "base/re2_text.h"
+#include "base/script_summary.h"
 #include "languages/text.h"
 #include "project/ci_job_script.h"
 #include "project/needs/servers.h"
@@ -75,10 +76,16 @@ class JobChooser {
   JobChooser(const languages::FileTree& tree, const std::vector<CiJob>& jobs) : tree_(tree), tracer_(tree) {
     const auto scans = [](const CiAction& one) { return one.name == "github/codeql-action/init"; };
     for (const CiJob& job : jobs) {
-      if (std::ranges::any_of(job.actions, scans)) continue;  // it builds for a report
       ReadJob& read = jobs_.emplace_back(ReadJob{&job, blocks_of(tree, tracer_, job)});
       read.demands = demands_of(read);
     }
+    // A job with a scanner builds for a report, unless no other job has tests.
+    const auto is_scan = [&](const ReadJob& one) { return std::ranges::any_of(one.job->actions, scans); };
+    const bool others_test = std::ranges::any_of(
+        jobs_, [&](const ReadJob& one) { return !is_scan(one) && one.has(BlockUse::kTests); });
+    std::erase_if(jobs_, [&](const ReadJob& one) {
+      return is_scan(one) && (others_test || !one.has(BlockUse::kTests));
+    });
     if (std::ranges::none_of(jobs_, [](const auto& one) { return one.has(BlockUse::kTests); })) {
       for (ReadJob& job : jobs_) take_own_programs_for_tests(job);
     }
@@ -141,13 +148,18 @@ class JobChooser {
   }
 
   // Equal for blocks that can only give the same result here.
-  static std::string form_of(const CiJob& job, const CiBlock& block) {
+  static std::string form_of(const ReadJob& job, const CiBlock& block) {
+    static const RE2 kOfBuild(R"(CC|CXX|GOOS|GOARCH|TOXENV|\w*FLAGS|CARGO_(?:BUILD_TARGET|PROFILE_\w+))");
+    const bool inspects = block.use == BlockUse::kInspects;
     std::string form = block.folder + "\n" + block.text;
-    for (const CiVariables* variables : {&job.env, &block.source->env}) {
+    for (const CiVariables* variables : {&job.job->env, &block.source->env}) {
       for (const auto& [name, value] : *variables) {
-        if (block.use != BlockUse::kInspects && is_project_variable(name, value))
+        if (RE2::FullMatch(name, kOfBuild) || (!inspects && is_project_variable(name, value)))
           form += "\n" + name + "=" + value;
       }
+    }
+    for (const CiBlock& earlier : std::span(job.blocks.data(), &block)) {
+      if (!inspects && earlier.use == BlockUse::kPrepares) form += "\n" + earlier.text;
     }
     return form;
   }
@@ -156,7 +168,7 @@ class JobChooser {
     return !std::ranges::includes(subjects_, subjects_of(block));
   }
 
-  // For a job without tests. One that compiles again, for another target or a release, adds little.
+  // For a job without tests. One that compiles again, with another toolchain, is only named.
   [[nodiscard]] bool is_worth_running(const ReadJob& job) const {
     if (job.omits_tests()) return false;
     bool has_news = false;
@@ -166,7 +178,8 @@ class JobChooser {
       const auto compiles = [](const TracedCall& one) {
         return (one.role == ToolRole::kBuild || one.role == ToolRole::kCompile) && is_compiled(one);
       };
-      if (has_compiled_ && !job.has(BlockUse::kInspects) && std::ranges::any_of(block.calls, compiles))
+      if (has_compiled_ && job.demands > 0 && !job.has(BlockUse::kInspects) &&
+          std::ranges::any_of(block.calls, compiles))
         return false;
       has_news = has_news || is_new(block);
     }
@@ -201,21 +214,27 @@ class JobChooser {
         if (publishes && !is_chosen && !one.tests) continue;
         const bool hides_tests = !out_.has_tests && !languages::contains(one.command, " build");
         name(block, one.command, one.reason,
-             one.decides && (is_chosen || one.tests || hides_tests || !block.guesses.empty()));
+             one.decides &&
+                 (is_chosen || one.tests || hides_tests || !block.guesses.empty() || reads_project(job)));
       }
       if (block.use < BlockUse::kBuilds) continue;
-      const bool has_run = forms_.contains(form_of(*job.job, block));
+      const bool has_run = forms_.contains(form_of(job, block));
       if (block.use == BlockUse::kInspects ? !has_run && (is_chosen || is_new(block)) : is_chosen) {
         take(job, block);
       } else if (!has_run && (tests || (!publishes && !job.omits_tests() && reads_project(job)))) {
         name(block, block.text, "another job or matrix row runs in place of " + job.job->name, true);
+      } else if (!has_run && publishes && block.use == BlockUse::kBuilds) {
+        name(block, block.text, "its job publishes", false);
       }
     }
     for (const CiAction& action : job.job->actions) {
       const bool is_workflow = languages::contains(action.name, "/workflows/");
-      if (is_workflow || (is_chosen && !only_provides(action)))
+      const bool may_check =
+          is_workflow ? !only_provides({std::string(languages::file_name(action.name))})
+                      : !only_provides(action) && (is_chosen || (!publishes && reads_project(job)));
+      if (is_workflow || may_check)
         out_.skip({ToolRole::kUnknown, any_ecosystem(), "", action.name}, "is in another repository",
-                  is_chosen || !out_.has_tests);
+                  may_check || !out_.has_tests);
     }
   }
 
@@ -267,7 +286,7 @@ class JobChooser {
 
   void take(const ReadJob& job, const CiBlock& block) {
     subjects_.merge(subjects_of(block));
-    forms_.insert(form_of(*job.job, block));
+    forms_.insert(form_of(job, block));
     const std::span<const CiBlock> before(job.blocks.data(), &block);
     const auto rest = std::span(job.blocks).subspan(before.size());
     const auto has_later = [&](BlockUse use) { return std::ranges::count(rest, use, &CiBlock::use) > 0; };

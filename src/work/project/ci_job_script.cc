@@ -34,7 +34,7 @@ std::string exports_of_block(const CiJob& job, const CiBlock& block, bool is_mai
             : is_named || is_project_variable(name, "") || RE2::FullMatch(name, kOfBuild))
       text += " " + name + "=" + word_with_outputs(value);
   }
-  return text;
+  return block.tox_environments.empty() ? text : text + " TOXENV=" + block.tox_environments;
 }
 
 std::vector<std::string> lines_of_block(const JobScript& script, const CiBlock& block, bool is_main) {
@@ -88,19 +88,6 @@ std::string JobScript::of(const std::vector<const CiBlock*>& blocks) const {
     if (passes_on) pieces.push_back("ci_step_done " + (id.empty() ? "''" : output_variable(id, "")));
   }
   return join_texts(pieces, separator);
-}
-
-std::string script_summary(std::string_view script) {
-  static const RE2 kScaffolding(R"([():]?|#.*|\. /ez/ci\.sh .*|ci_step_done .*|set [-+].*)"),
-      kContinued(R"(\s*\\\n\s*)");
-  std::string text(strip(script));
-  if (!contains(text, "\n")) return text;
-  RE2::GlobalReplace(&text, kContinued, " ");
-  std::vector<std::string> lines;
-  for (const std::string_view line : languages::lines_of(text)) {
-    if (!RE2::FullMatch(re2_text(strip(line)), kScaffolding)) lines.emplace_back(strip(line));
-  }
-  return join_texts(lines, "; ");
 }
 
 }  // namespace ez::project

@@ -18,7 +18,4 @@ struct JobScript {
   [[nodiscard]] std::string of(const std::vector<const CiBlock*>& blocks) const;
 };
 
-// Such a script on one line and without its scaffolding, for people.
-[[nodiscard]] std::string script_summary(std::string_view script);
-
 }  // namespace ez::project

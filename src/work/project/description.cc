@@ -89,6 +89,11 @@ std::string chained_step(const orchestration::ProjectPart& part, const orchestra
   return "(" + script + (is_list ? "bash -eo pipefail -c " + as_shell_word(command) : command) + ")";
 }
 
+// Such as `git diff --exit-code`, whose result depends on the steps before it.
+bool only_reads_files(const orchestration::PartStep& step) {
+  return languages::has_match(step.command, R"(\A(?:git|diff|cmp|grep) )");
+}
+
 }  // namespace
 
 Result<Value> written_description(std::string_view file, const Value& given) {
@@ -156,7 +161,8 @@ std::vector<Suite> suites_of(const orchestration::Environment& environment) {
   std::set<std::string> scripts;
   for (const orchestration::ProjectPart& part : *environment.parts) {
     for (const orchestration::PartStep& step : part.steps) {
-      if (step.kind == orchestration::StepKind::kTest && scripts.insert(step_script(part, step)).second)
+      if (step.kind == orchestration::StepKind::kTest &&
+          (scripts.insert(step_script(part, step)).second || only_reads_files(step)))
         suites.push_back({{part.name, part.folder, part.paths, part.env}, step});
     }
   }

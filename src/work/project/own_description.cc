@@ -6,6 +6,7 @@
 #include "base/sha256.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "languages/python/sessions.h"
 #include "project/commit_tree.h"
 #include "project/description.h"
 #include "sandbox/files.h"
@@ -21,10 +22,10 @@ std::string own_description_path(const agents::Git& git) { return git.common_dir
 
 OwnDescription OwnDescription::of(const agents::Git& git) {
   const Result<std::string> text = agents::read_file(own_description_path(git), kMaxOwnDescriptionBytes);
-  if (!text.ok()) return {};
-  const Value stored = parsed_or_null(*text);
+  const Value stored = text.ok() ? parsed_or_null(*text) : Value();
   return {std::string(stored.string_or("text", "")), texts_at(stored, "replaces"),
-          texts_at(stored, "left_to_ci"), std::string(stored.string_or("confirmed_guess", ""))};
+          texts_at(stored, "left_to_ci"), std::string(stored.string_or("confirmed_guess", "")),
+          git.top().empty() ? "" : languages::python::made_tox_environments(git.top())};
 }
 
 std::string OwnDescription::stamp() const {
@@ -64,7 +65,10 @@ std::string OwnDescription::file_for(const std::string& committed) const {
   return to_json(*document) + "\n";
 }
 
-FileTree OwnDescription::applied_to(const FileTree& tree) const {
+FileTree OwnDescription::applied_to(const FileTree& committed) const {
+  FileTree tree = tox_environments.empty()
+                      ? committed
+                      : committed.with_file(languages::python::kMadeToxEnvironments, tox_environments);
   if (text.empty() && left_to_ci.empty()) return tree;
   return tree.with_file(std::string(orchestration::kEnvironmentFile),
                         file_for(tree.text(orchestration::kEnvironmentFile)));

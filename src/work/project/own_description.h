@@ -13,7 +13,8 @@ struct OwnDescription {
   std::string text;                   // of the accepted .ez/environment.yaml; empty: there is none
   std::vector<std::string> replaces;  // digests of the earlier versions of that file
   std::vector<std::string> left_to_ci;
-  std::string confirmed_guess = "";  // a guessed test command that is not asked about again
+  std::string confirmed_guess = "";   // a guessed test command that is not asked about again
+  std::string tox_environments = "";  // found in the checkout, and not saved
 
   // Empty where it cannot be read.
   [[nodiscard]] static OwnDescription of(const agents::Git& git);
@@ -24,7 +25,7 @@ struct OwnDescription {
 
   // What counts for a commit that has this file; either may be empty.
   [[nodiscard]] std::string file_for(const std::string& committed) const;
-  [[nodiscard]] FileTree applied_to(const FileTree& tree) const;
+  [[nodiscard]] FileTree applied_to(const FileTree& committed) const;
   [[nodiscard]] std::string stamp() const;
 };
 

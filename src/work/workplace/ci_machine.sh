@@ -7,6 +7,12 @@ ez_program() {
   chmod +x "/tmp/.ez-ci/bin/$1"
   PATH=/tmp/.ez-ci/bin:${PATH#/tmp/.ez-ci/bin:}
 }
+# tox would keep the hooks that report results from the test runner.
+if [ -d .tox ] && [ "${PYTHONPATH:-}" = /ez/hooks ]; then
+  for ez_table in testenv env_run_base tool.tox.env_run_base; do
+    export TOX_OVERRIDE="${TOX_OVERRIDE:+$TOX_OVERRIDE;}$ez_table.pass_env+=PYTHONPATH"
+  done
+fi
 if [ -d .github/workflows ] || [ -f .gitlab-ci.yml ] || [ -d .gitea/workflows ] || [ -d .forgejo/workflows ]; then
   export GITHUB_WORKSPACE="$PWD" CI_PROJECT_DIR="$PWD" RUNNER_TEMP=/tmp RUNNER_WORKSPACE=/tmp RUNNER_OS=Linux
   export GITHUB_STEP_SUMMARY=/dev/null GITHUB_OUTPUT=/dev/null GITHUB_ENV=/dev/null GITHUB_PATH=/dev/null

@@ -2,10 +2,12 @@
 #include <filesystem>
 
 #include "base/name_list.h"
+#include "base/script_summary.h"
 #include "cli/budget_question.h"
 #include "cli/commands/commands.h"
 #include "cli/do_apply.h"
 #include "cli/do_follow_up.h"
+#include "cli/do_guess.h"
 #include "cli/do_job.h"
 #include "cli/do_message.h"
 #include "cli/do_roles.h"
@@ -149,13 +151,18 @@ Result<int> run_do(Session& session, const Arguments& given) {
                    "Name one with --verify; `--verify true` applies the work unchecked.");
     }
     if (earlier) return {};
-    say("check", !about.check.empty() ? about.check
+    say("check", !about.check.empty() ? script_summary(about.check)
                  : about.repository.has_only_steps
                      ? "the steps that `ez env show` lists; no tests were found"
                      : "none: no tests were found; --verify or `ez env setup` gives one");
     return {};
   };
   EZ_TRY(find_check());
+  if (!earlier && !about.request.verify && !given.has("json")) {
+    EZ_ASSIGN(const bool is_replaced,
+              settle_guess(session.out, top, "HEAD", may_ask_person(given), /*only_with_ci=*/true));
+    if (is_replaced) EZ_TRY(find_check());
+  }
   if (!earlier) say("project", project_line(about.repository, top));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
   if (about.request.pull_request) EZ_TRY(prepare_pull_request(session, top, server.get(), data));

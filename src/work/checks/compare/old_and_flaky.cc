@@ -6,6 +6,7 @@
 #include "checks/compare/added_tests.h"
 #include "checks/compare/new_failures.h"
 #include "checks/compare/regression.h"
+#include "checks/compare/suite_kinds.h"
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
 
@@ -349,6 +350,22 @@ RunTests runs_of_suite(const RunTests& run, std::size_t step, bool shares,
   };
 }
 
+// A CI's unknown command that passes cannot stand for the tests of its part.
+bool has_deciding_suite(Runs& runs, const std::vector<CheckRun>& suites) {
+  if (std::ranges::none_of(suites, &CheckRun::failed_before)) return true;
+  const Result<StepPlan> plan = runs.plan();
+  const std::vector<ProjectStep> learned =
+      plan.ok() && plan->project.parts_learned ? plan_suites(plan->project) : std::vector<ProjectStep>();
+  return std::ranges::any_of(suites, [&](const CheckRun& one) {
+    const auto has_its_tests = [&](const CheckRun& other) {
+      return other.failed_before && std::max(one.step, other.step) < learned.size() &&
+             learned[one.step].part.name == learned[other.step].part.name && runs_tests(other);
+    };
+    return !one.failed_before &&
+           (!one.passed() || runs_tests(one) || std::ranges::none_of(suites, has_its_tests));
+  });
+}
+
 bool may_be_left_out(const CheckRun& suite, const Excuses& excuses) {
   if (suite.passed()) return false;
   if (std::ranges::count(excuses.agreed.left_out, static_cast<std::int64_t>(suite.step)) > 0)
@@ -369,14 +386,19 @@ CheckRun settle_tests(Runs& runs, CheckRun first, const Excuses& excuses, RunTes
   if (!first.ran.ok() || first.process.stopped) return first;
   std::optional<Result<CheckRun>> plain_base;
   const bool shares = !excuses.of_person || std::ranges::count(first.suites, false, &CheckRun::passed) > 1;
+  const bool has_guess = std::ranges::any_of(first.suites, is_guess);
   for (CheckRun& suite : first.suites) {
-    CheckRun settled =
-        Settler(runs, runs_of_suite(timed, suite.step, shares, plain_base), suite, excuses).settle(true);
+    if (has_guess && could_not_install(suite)) {  // a new dependency is no fault
+      suite.failed_before = true;
+      continue;
+    }
+    CheckRun settled = Settler(runs, runs_of_suite(timed, suite.step, shares && !is_guess(suite), plain_base),
+                               suite, excuses)
+                           .settle(true);
     std::tie(settled.step, settled.name, settled.script) = std::tie(suite.step, suite.name, suite.script);
     suite = std::move(settled);
   }
-  const bool others_decide =
-      std::ranges::any_of(first.suites, [](const CheckRun& one) { return !one.failed_before; });
+  const bool others_decide = has_deciding_suite(runs, first.suites);
   for (CheckRun& suite : first.suites) {
     suite.left_out = others_decide && may_be_left_out(suite, excuses);
     if (suite.left_out) runs.note(suite.name + " fails without the change, too; the other suites decide");

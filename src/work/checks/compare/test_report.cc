@@ -3,8 +3,10 @@
 #include <algorithm>
 #include "base/ascii.h"
 #include "base/name_list.h"
+#include "base/script_summary.h"
 #include "base/shortened.h"
 #include "checks/compare/diagnostics.h"
+#include "checks/compare/suite_kinds.h"
 #include "checks/reading/check_text.h"
 #include "project/ci/checks.h"
 
@@ -37,7 +39,7 @@ bool has_result_of_all_runners(const CheckRun& run) {
   project::CommandTracer tracer(languages::FileTree({}, {}));
   std::ptrdiff_t missing = 0;
   for (const CheckRun& suite : run.suites) {
-    if (suite.passed() && suite.name.ends_with(project::kGuessMark)) --missing;
+    if (suite.passed() && is_guess(suite)) --missing;
     if (!suite.left_out) continue;
     const project::TracedCalls calls = tracer.trace(suite.script, "", {});
     if (suite.tests || obstacle_in(suite.text, suite.process.exit_code).empty() ||
@@ -64,10 +66,15 @@ verdict::CheckRecord check_record(const CheckRun& run, const std::vector<CheckRu
   if (run.suites.empty() && (!more.empty() || !run.script.empty()))
     suites.push_back(suite_record(run, false));
   for (const std::vector<CheckRun>* list : {&run.suites, &more}) {
-    for (const CheckRun& suite : *list) suites.push_back(suite_record(suite, has_tests));
+    for (const CheckRun& suite : *list) {
+      // It has no result, and its guess lowers the verdict.
+      if (!suite.left_out || !could_not_install(suite) || std::ranges::none_of(*list, is_guess))
+        suites.push_back(suite_record(suite, has_tests));
+    }
   }
   std::ranges::stable_sort(suites, {}, [](const verdict::SuiteRecord& one) {
-    return std::tuple(one.passed, one.failed_before, !one.tests || one.tests->failed == 0);
+    return std::tuple(one.passed, one.failed_before, one.passed && !one.name.ends_with(kGuessMark),
+                      !one.tests || one.tests->failed == 0);
   });
   suites.resize(run.refused ? 0 : std::min(suites.size(), kMaxRecordedSuites));
   if (run.tests || !suites.empty())

@@ -4,7 +4,7 @@
 
 #include <map>
 #include "base/ascii.h"
-#include "base/display_text.h"
+#include "base/script_summary.h"
 #include "base/shell_word.h"
 #include "checks/plan/commit_files.h"
 #include "checks/plan/git_hooks.h"
@@ -15,7 +15,6 @@
 #include "languages/syntax/syntax.h"
 #include "languages/text.h"
 #include "project/ci/checks.h"
-#include "project/ci_job_script.h"
 #include "project/commit_tree.h"
 #include "project/description.h"
 #include "project/runnable.h"
@@ -52,12 +51,12 @@ bool checks_code(const orchestration::ProjectPart& part) {
 
 ProjectStep step_of_part(const orchestration::ProjectPart& part, const orchestration::PartStep& step) {
   constexpr std::size_t kMaxShown = 60;
-  return {step.kind,
-          "`" + clipped(printable(project::script_summary(step.command)), kMaxShown) + "`" +
-              (part.folder.empty() ? "" : " in " + part.folder),
-          step.command,
-          project::step_script(part, step),
-          {part.name, part.folder, part.paths, part.env}};
+  return {
+      step.kind,
+      "`" + script_title(step.command, kMaxShown) + "`" + (part.folder.empty() ? "" : " in " + part.folder),
+      step.command,
+      project::step_script(part, step),
+      {part.name, part.folder, part.paths, part.env}};
 }
 
 // CI installs packages outside the tree, so its linters need not exclude them. They pass over a folder that
@@ -189,7 +188,7 @@ std::optional<ProjectStep> plan_guess(const protocol::WorkItem& item, const Git&
   const std::string guess = tree.ok() ? project::guess_in_place_of(*tree, suite.part, suite.command) : "";
   if (guess.empty()) return std::nullopt;
   ProjectStep step = step_of_part(suite.part, {orchestration::StepKind::kTest, guess});
-  step.name += project::kGuessMark;
+  step.name += kGuessMark;
   return step;
 }
 

@@ -8,6 +8,7 @@
 #include "base/re2_text.h"
 #include "base/sha256.h"
 #include "checks/compare/diagnostics.h"
+#include "checks/compare/suite_kinds.h"
 #include "checks/plan/check_time.h"
 #include "checks/plan/step_plan.h"
 #include "checks/run/build_cache.h"
@@ -155,7 +156,8 @@ bool could_not_start(const CheckRun& run) {
       "unable to find a build program|Does not match the generator|could not be resolved|requires cgo|"
       "only accepted on the nightly|target may not be installed|npx canceled|: No such file or directory");
   return run.failed_with && run.failures().empty() &&
-         (!obstacle_in(run.text, run.process.exit_code).empty() || RE2::PartialMatch(run.text, kLacks));
+         (!obstacle_in(run.text, run.process.exit_code).empty() || could_not_install(run) ||
+          RE2::PartialMatch(run.text, kLacks));
 }
 
 // In one workspace, each whatever the others have said. One may need what earlier ones of its part have
@@ -171,8 +173,12 @@ CheckRun run_suites(Workplace& place, const CheckCommand& command, const std::ve
   for (std::size_t step = 0; step < 2 * count; ++step) {
     std::optional<ProjectStep> suite = suites[step % count];
     bool is_wanted = is_named(step) || (is_whole && step < count), prepares = false;
-    for (std::size_t later = step + 1; later < count && !is_wanted && !prepares; ++later)
-      prepares = is_named(later) && suites[later].part.name == suite->part.name && may_prepare(*suite);
+    for (std::size_t later = step + 1; later < 2 * count && !is_wanted && !prepares; ++later) {
+      const ProjectStep& named = suites[later % count];
+      // A command that is no plain runner may read what a runner has left, such as its coverage.
+      prepares = later % count > step && is_named(later) && named.part.name == suite->part.name &&
+                 (may_prepare(*suite) || (command.only.empty() && may_prepare(named)));
+    }
     if (step >= count) {
       is_wanted = is_wanted || (is_whole && could_not_start(all.suites[step - count]));
       suite = is_wanted ? plan_guess(place.item(), *place.workspace().git(), *suite) : std::nullopt;

@@ -17,7 +17,8 @@ bool is_own_change(const Workplace& place, const WorkChanges& changes) {
       place.item().conversation.find("follow_up") != nullptr)
     return false;
   const Result<std::string> of_agent = place.workspace().git()->text(
-      {"rev-list", "--max-count=1", "--grep=^Ez-Task: ", changes.base() + ".." + changes.work(), "--"});
+      {"rev-list", "--max-count=1",
+       "--grep=^Ez-Task: ", "--grep=^Ez-Turn: ", changes.base() + ".." + changes.work(), "--"});
   return of_agent.ok() && of_agent->empty();
 }
 

@@ -13,6 +13,7 @@
 #include "checks/trials/own_change.h"
 #include "git/workspace/changes.h"
 #include "languages/syntax/syntax.h"
+#include "languages/text.h"
 #include "prompts/attached.h"
 
 namespace ez::agents::checks {
@@ -140,6 +141,10 @@ class ProtectedTree {
         !out_.work.lists_all_tests() || earlier.did_not_build() ||
         !std::ranges::all_of(earlier.suites, is_accounted_for))
       return false;
+    // Of coverage.py, pytest-cov, Jest, Vitest, nyc, c8, SimpleCov and JaCoCo.
+    constexpr std::string_view kMissedLimit =
+        "(?i)coverage.*(?:fail-under|not reached|threshold|below the expected|not been met)";
+    if (!trees_.is_own() && !languages::has_match(earlier.text, kMissedLimit)) return false;
     // The failure may have kept a later runner from starting.
     std::set<std::string_view> reached;
     for (const TestResult& test : earlier.tests->tests) reached.insert(test.suite);

@@ -50,7 +50,7 @@ CommandRules command_rules() {
       {kPublish, "twine upload|(?:uv|poetry|hatch|flit|pdm) publish"},
       {kNeedsNetwork, "pip-audit|safety"},
       {kNeedsBrowser, R"(py\.?test.* --(?:driver|browser|headed|splinter-webdriver)(?:=\S+)?)"},
-      {kUnknown, R"(coverage.* --fail-under\S*|alembic check)"},
+      {kUnknown, "alembic check"},
       {kMeasures, R"(py\.?test.* --(?:codspeed|benchmark-only))"},
       {kBuild, "sphinx-build|mkdocs build"},
       {kCompile, R"(setup\.py build\w*)"},
@@ -83,9 +83,11 @@ CommandRules command_rules() {
                  {"py-actions/flake8", "flake8 ${{ inputs.args }} ${{ inputs.path }}"},
                  {"jakebailey/pyright-action", "pyright"},
                  {"pypa/gh-action-pypi-publish", "twine upload"}};
-  out.needs = {{R"((?:^|-m |/|run .*?|^\w+=\S* )\b(?:tox|nox|hatch|uvx|uv tool run|pipx run)(?: |$))"
-                R"(|\buv run(?: -\S+(?: [^- ]\S*)?)* (?:--with|--isolated|--python|-p )|^python3\.\d+ )",
-                "needs an environment of its own"}};
+  out.needs = {
+      {R"((?:^|-m |/|run .*?|^\w+=\S* )\b(?:tox|nox|hatch|uvx|uv tool run|pipx run)(?: |$))"
+       R"(|\buv run(?: --(?:(?:only-|no-)?group|extra|package|project|directory|env-file) \S+| -\S+)*)"
+       R"( (?:--with|--isolated|--python|-p )|^python3\.\d+ )",
+       "needs an environment of its own"}};
   out.program_folder = python_program_folder;
   out.runners = session_runners();
   out.with_packages = with_python_packages;

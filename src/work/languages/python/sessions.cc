@@ -3,11 +3,13 @@
 #include "base/ascii.h"
 #include "base/re2_text.h"
 #include "base/shell_word.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "languages/foreign_yaml.h"
 #include "languages/manifests.h"
 #include "languages/python/packages.h"
 #include "languages/text.h"
+#include "languages/toolchain.h"
 
 namespace ez::languages::python {
 namespace {
@@ -95,18 +97,53 @@ TaskScript tox_toml_script(const Value& settings, const std::string& name, const
   return out;
 }
 
-std::optional<Expansion> tox_commands(Invocation call) {
-  const FileTree files = call.files();
+// In TOML and as INI text.
+std::pair<Value, std::string> tox_settings(const FileTree& files) {
   const Value toml = files.has("tox.toml") ? files.document("tox.toml")
                                            : setting_at(files.document("pyproject.toml"), "tool.tox");
-  const std::string ini(toml.string_or("legacy_tox_ini", files.text(files.first("tox.ini setup.cfg"))));
-  const std::string arguments = call.take_passed_on();
-  Expansion out{.replaces = true};
-  if (call.take_flag("--notest")) return out;
+  return {toml, std::string(toml.string_or("legacy_tox_ini", files.text(files.first("tox.ini setup.cfg"))))};
+}
+
+// Those of a list such as "lint, py{311,312}-unit". None if they are too many.
+std::vector<std::string> tox_names(std::string list) {
+  constexpr std::size_t kMaxNames = 1000;
+  static const RE2 kComment("#.*"), kEntry(R"(((?:[^\s,={]|\{[^}]*\})+))"),
+      kChoice(R"((.*?)\{([^}]*)\}(.*))");
+  RE2::GlobalReplace(&list, kComment, "");
+  std::vector<std::string> open, names;
+  re2::StringPiece rest = re2_text(list);
+  for (std::string entry; RE2::FindAndConsume(&rest, kEntry, &entry);) open.push_back(entry);
+  std::ranges::reverse(open);
+  while (!open.empty()) {
+    std::string entry = std::move(open.back()), before, choices, after;
+    open.pop_back();
+    if (open.size() + names.size() + entry.size() > kMaxNames) return {};
+    if (!RE2::FullMatch(entry, kChoice, &before, &choices, &after)) {
+      names.push_back(entry);
+      continue;
+    }
+    const std::vector<std::string> all = split_between(choices, ',');
+    for (auto one = all.rbegin(); one != all.rend(); ++one)
+      open.push_back(before + std::string(strip(*one)) + after);
+  }
+  return names;
+}
+
+std::vector<std::string> take_tox_lists(Invocation& call) {
   std::vector<std::string> lists = call.take_values("-e -f");
   for (const std::string& word : call.words) {
     if (word.starts_with("-e")) lists.push_back(word.substr(2));
   }
+  return lists;
+}
+
+std::optional<Expansion> tox_commands(Invocation call) {
+  const FileTree files = call.files();
+  const auto [toml, ini] = tox_settings(files);
+  const std::string arguments = call.take_passed_on();
+  Expansion out{.replaces = true};
+  if (call.take_flag("--notest")) return out;
+  std::vector<std::string> lists = take_tox_lists(call);
   if (lists.empty()) {
     lists = texts_at(toml, "env_list");
     static const RE2 kVersionKey(R"(\S+:)");
@@ -212,6 +249,40 @@ std::vector<std::string> default_sessions(const FileTree& folder) {
 }
 
 }  // namespace
+
+std::string made_tox_environments(const std::filesystem::path& top) {
+  std::vector<std::string> names;
+  for (const std::filesystem::path& folder : entries_of_folder(top / ".tox")) {
+    const std::string name = folder.filename();
+    if (is_alphanumeric_or(name, "._-") && is_present(folder / "pyvenv.cfg")) names.push_back(name);
+  }
+  std::ranges::sort(names);
+  return join_texts(names, " ");
+}
+
+std::optional<ToxRun> offline_tox_run(const FileTree& folder, const std::string& line,
+                                      const std::string& variable) {
+  const std::string made = folder.text(kMadeToxEnvironments);
+  if (made.empty()) return std::nullopt;
+  Invocation call{folder, "", command_words(captured(line, R"(^(?:.*[ /])?(tox(?: .*)?)$)"))};
+  if (call.words.empty()) return std::nullopt;
+  call.take_passed_on();
+  if (call.take_flag("-f -m -c -r --conf --recreate --workdir --installpkg")) return std::nullopt;
+  std::string list = join_texts(take_tox_lists(call), ",");
+  if (list.empty()) list = without_quotes(captured(line, R"(\bTOXENV=(\S+))"));
+  ToxRun run{"", "", !list.empty()};
+  const auto [toml, ini] = tox_settings(folder);
+  for (const std::string& other : {variable, ini_value(ini, "tox", "env_?list"),
+                                   join_texts(texts_at(toml, "env_list"), ","), std::string("py")}) {
+    if (list.empty()) list = other;
+  }
+  for (const std::string& name : tox_names(list)) {
+    std::string& names = is_listed(made, name) ? run.made : run.missing;
+    names += (names.empty() ? "" : ",") + name;
+  }
+  if (run.made.empty() || (run.is_named && !run.missing.empty())) return std::nullopt;
+  return run;
+}
 
 std::vector<TaskRunner> session_runners() {
   return {

@@ -43,7 +43,7 @@ CommandRules command_rules() {
                  {"actions-rs/clippy-check clechasseur/rs-clippy-check", "cargo clippy ${{ inputs.args }}"},
                  {"actions-rust-lang/rustfmt", "cargo fmt --all --check"},
                  {"embarkstudios/cargo-deny-action", "cargo deny check"}};
-  out.needs = {{R"(\bcargo (?:\+|miri |.* -Z))", "needs another toolchain"}};
+  out.needs = {{R"(\bcargo (?:\+(?:[^s]|stable-)|miri |.* -Z))", "needs another toolchain"}};
   out.with_packages = with_fetched_crates;
   return out;
 }

@@ -33,7 +33,7 @@ CommandRules command_rules() {
       {kHarmless, "git config --global"},
       {kLeftOut,
        "sudo|apt|apt-get|apk|yum|dnf|pacman|brew|curl|wget|docker|docker-compose|podman"
-       "|gh|git (?:clone|fetch|pull|submodule|config|checkout|add)|pre-commit|prek"
+       "|gh|git (?:clone|fetch|pull|submodule|config|checkout)|pre-commit|prek"
        R"(|lefthook|codecov\S*|coveralls|mise install|systemctl|service|psql|mysql|mariadb)"
        "|createdb|createuser|add-apt-repository|dpkg|bash <.curl.*|cc-test-reporter|dropdb|open|xdg-open"},
       {kGenerate, R"((?:mkdir -p|touch)(?: (?:\./)?\w[\w./-]*)+$)"},

@@ -9,8 +9,6 @@ namespace ez::project {
 
 // Ends the reason of a command that is not run.
 inline constexpr std::string_view kGuessRuns = ", so a guess runs in its place";
-// Ends the name of a suite that runs for one that could not start.
-inline constexpr std::string_view kGuessMark = " (a guess)";
 
 struct ChosenChecks {
   TracedCalls taken;

@@ -129,6 +129,8 @@ KnownTool identify_tool(ToolLine& line) {
       if (!RE2::PartialMatch(name, table_pattern(rule.pattern, "^(?:", ")(?: |$)"))) continue;
       if (rule.role == ToolRole::kHarmless && (name != line.tool || contains(line.path, "/")))
         continue;  // ./test
+      if (rule.role == ToolRole::kLeftOut && contains(name, " --fail-under"))
+        return {ToolRole::kUnknown, &ecosystem};
       if (is_check(rule.role)) apply_changes(ecosystem, line);
       return {rule.role, &ecosystem};
     }

@@ -64,7 +64,7 @@ Result<std::shared_ptr<const Description>> whole_description_at(const Git& git, 
                                                                 const Value& given) {
   static KeptDescriptions kept;
   const project::OwnDescription own = project::OwnDescription::of(git);
-  const std::string key = commit + to_json(given) + own.stamp();
+  const std::string key = commit + to_json(given) + own.stamp() + own.tox_environments;
   if (auto known = kept.find(key)) return known;
   EZ_ASSIGN(Description read, read_description(git, commit, given, own));
   auto shared = std::make_shared<const Description>(std::move(read));
