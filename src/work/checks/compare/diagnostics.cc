@@ -39,6 +39,12 @@ class DiagnosticReader {
           {header_, diagnostic_key(std::string(line)), header_ + ":" + std::string(strip(line))});
       return;
     }
+    // Linters print GitHub's annotations in CI.
+    static const RE2 kAnnotation(R"(::\w+ (?:.*?,)?file=([^,:]+)(?:,line=(\d+))?.*?::(.*))");
+    if (std::string file, number, message;
+        RE2::FullMatch(re2_text(line), kAnnotation, &file, &number, &message) &&
+        read_with_file(file + ":" + (number.empty() ? "" : number + ":") + " " + message))
+      return;
     if (read_with_file(line)) return;
     previous_ = line;
     if (shows_pattern(line, kSummary)) {
