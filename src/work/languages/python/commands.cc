@@ -51,6 +51,7 @@ CommandRules command_rules() {
       {kNeedsNetwork, "pip-audit|safety"},
       {kNeedsBrowser, R"(py\.?test.* --(?:driver|browser|headed|splinter-webdriver)(?:=\S+)?)"},
       {kUnknown, "alembic check"},
+      {kHarmless, "(?:python3? )?-VV?$|site$"},
       {kMeasures, R"(py\.?test.* --(?:codspeed|benchmark-only))"},
       {kBuild, "sphinx-build|mkdocs build"},
       {kCompile, R"(setup\.py build\w*)"},
