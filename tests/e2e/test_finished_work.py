@@ -2,6 +2,7 @@
 import glob
 import hashlib
 import json
+import re
 import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -12,6 +13,7 @@ from fronts import program
 from harness import git, wait_until
 from real_registries import PASSWORD, Nginx, installed, python_tools, tarball, wheel, zipped
 from test_lent_secrets import KEY, CanaryCase
+from test_review_examples import ExamplesCase, says, tries
 
 # Fails if a sandbox can read a canary.
 NO_CANARY = "test -z \"$(grep -rasl 'canar[y]-' . ~ /ez/built {})\""
@@ -72,6 +74,44 @@ class CmakeTest(FinishedCase):
         self.write({"CMakeLists.txt": self.RULES.replace("OFF", "ON")})
         self.shell(self.BUILD)
         self.review("failed", 1)
+
+    def test_a_header_that_is_configured_again_keeps_its_objects(self):
+        self.commit({"CMakeLists.txt": self.RULES + "configure_file(one.in one.h)\n", "one.in": "#define ONE 1\n",
+                     "total.c": '#include "build/one.h"\nint total(void) { return ONE; }\n'})
+        self.shell(f"({self.BUILD}); echo >> main.c")
+        self.review("checked")
+        self.assertNotIn("total.c.o", self.log())
+        self.write({"one.in": "#define ONE 2\n"})
+        self.review("failed", 1)
+
+    def test_a_header_that_is_no_longer_generated_is_missed(self):
+        self.commit({"CMakeLists.txt": self.RULES + "execute_process(COMMAND sh ../make.sh)\n", "make.sh": "touch one.h\n",
+                     "total.c": '#include "build/one.h"\nint total(void) { return 1; }\n'})
+        self.shell(f"({self.BUILD}); echo true > make.sh; {self.BUILD}")
+        self.review("failed", 1)
+
+    def test_the_output_of_a_custom_command_serves_until_its_input_changes(self):
+        rule = "add_custom_command(OUTPUT one.h COMMAND sh ../make.sh DEPENDS make.sh)\ntarget_sources(shop PRIVATE one.h)\n"
+        self.commit({"CMakeLists.txt": self.RULES + rule, "make.sh": "echo > one.h\n", "total.c": '#include "build/one.h"\nint total(void) { return 1; }\n'})
+        self.shell(f"({self.BUILD}); echo >> main.c")
+        self.review("checked")
+        self.assertNotIn("Generating one.h", self.log())
+        self.shell(f"echo true > make.sh; {self.BUILD}")
+        self.review("failed", 1)
+        self.commit({"make.sh": "echo | tee one.h > undeclared.h\n", "total.c": '#include "build/undeclared.h"\nint total(void) { return 1; }\n'})
+        self.shell(f"({self.BUILD}); echo >> main.c")
+        self.review("checked")
+
+    def test_a_link_to_another_old_file_is_compiled(self):
+        self.shell("mv total.c a.c; sed s/1/2/ a.c > b.c; ln -s a.c total.c; touch a.c")
+        self.commit({})
+        self.shell(f"({self.BUILD}); ln -sf b.c total.c; {self.BUILD}")
+        self.review("failed", 1)
+
+    def test_no_object_is_used_where_the_path_of_the_checkout_is_taken(self):
+        self.commit(steps("find /ez/built -name '*.o' | grep . && exit 1; mkdir build && " + self.BUILD))
+        self.shell("echo >> total.c; mkdir build/cache")
+        self.review("checked", CCACHE_DIR=f"{self.repository}/build/cache")
 
     def test_a_folder_with_a_key_is_not_used(self):
         self.write({"build/config.h": f'#define KEY "{KEY}"\n', "total.c": "int total(void) { return 2 - 1; }\n"})
@@ -152,6 +192,27 @@ class MavenTest(FinishedCase):
         self.assertEqual((self.log().count("BUILD SUCCESS"), self.asked), (1, []))
 
 
+class InstalledArtifactsTest(FinishedCase):
+    def test_a_removed_module_is_hidden_and_a_sibling_library_is_an_input(self):
+        def pom(name, more=""):
+            return f"<project><groupId>shop</groupId><artifactId>{name}</artifactId>{more}</project>"
+
+        def install(name, text):
+            self.write({f"~/.m2/repository/shop/{name}/maven-metadata-local.xml": "<version>1</version>", f"~/.m2/repository/shop/{name}/1/a.jar": text})
+
+        self.use(Path(program("mvn")).parent)
+        needs = "<dependencies><dependency><groupId>shop</groupId><artifactId>words</artifactId></dependency></dependencies>"
+        self.start("grep good ~/.m2/repository/shop/words/1/a.jar", {"pom.xml": pom("all", needs + "<module>core</module>"), "core/pom.xml": pom("core")})
+        install("core", "canary-installed")
+        install("words", "good")
+        self.write({"pom.xml": pom("all", needs)})
+        self.shell("rm -r core; mkdir -p target/surefire-reports; touch -d tomorrow target/surefire-reports/a.txt")
+        self.review("checked")
+        install("words", "good again")
+        self.review("checked")
+        self.assertIn("it differs in the environment", self.log("r2"))
+
+
 class PythonToolsTest(FinishedCase):
     TEST = "import unittest, shop\nclass T(unittest.TestCase):\n    def test_total(self):\n        self.assertEqual(shop.TOTAL, 1)\n"
 
@@ -193,6 +254,18 @@ class PythonToolsTest(FinishedCase):
         self.review("checked")
 
 
+class ReviewerTest(FinishedCase):
+    hire = ExamplesCase.hire
+
+    def test_its_examples_get_no_cache_of_a_compiler(self):
+        entry = self.home / ".cache/ccache/0/entry"
+        self.commit({"shop.c": "", **steps(f"test -e {entry} && python3 -m unittest")})
+        self.write({"shop.c": "int a(void) { return 1; }\n", str(entry): "canary-object"})
+        self.hire(critic=tries(f"@example the cache\ncat {entry} || echo absent-$((6 * 7)); false\n", setup="") + says())
+        self.assertIn(" passes", self.ez("review", "--reviewer", "critic", "--fail-on", "fault"))
+        self.assertIn("absent-42", self.log())
+
+
 class OwnChangeTest(FinishedCase):
     def setUp(self):
         super().setUp()
@@ -219,6 +292,32 @@ class OwnChangeTest(FinishedCase):
         self.review("not_checked", 3, SHOP_FACTOR="none")
         self.shell("git add notes.py; git commit -qm Notes -m 'Ez-Run: r1'")
         self.assertNotIn("extras", self.review("not_checked", 3))
+
+    def test_passwords_of_lent_files_are_masked_and_other_authors_get_none(self):
+        self.ez("env", "allow", "extras")
+        self.commit({"shop.py": "import rates\nprint('lent:', rates.DB, open('dist/a.yml').read())\nTOTAL = 1\n"})
+        self.write({"rates.py": "DB = {'PASSWORD': 'canary-one', 'url': 'pg://a:canary-two@b'}\n", "dist/a.yml": "db:\n  secret: canary-three\n", "notes.py": ""})
+        self.shell("git checkout -qb notes; git add notes.py; git commit -qm Notes")
+        self.review("partly_checked")
+        self.assertIn("lent: {", self.log())
+        self.assertNotIn("canary-", self.log())
+        self.shell("git commit -q --amend --no-edit --author 'Bob <bob@example.org>'")
+        self.review("not_checked", 3)
+
+    def test_a_branch_that_looks_like_a_snapshot_gets_no_programs(self):
+        self.write({"~/bin/total": "#!/bin/sh\n", "shop.py": "import os\nTOTAL = 1 + os.system('total')\n"})
+        (self.home / "bin/total").chmod(0o755)
+        self.use(self.home / "bin")
+        snapshot = re.search(r"checkout of (\w+)", self.review("checked"))[1]
+        self.shell(f"git checkout shop.py; git branch other {snapshot}")
+        self.assertIn("Failed: ", self.ez("review", "other", "--no-review", status=1))
+
+    def test_a_coverage_report_may_name_the_path_of_the_checkout(self):
+        report = f'test "$(pwd -P)" = {self.repository} && printf "SF:%s/tax.py\\nDA:1,1\\nDA:2,0\\n" "$(pwd -P)" > lcov.info'
+        self.commit({"shop.c": "", **steps(report + " && python3 -m unittest")})
+        self.write({"tax.py": "def tax():\n    return 2\n", "~/.cache/ccache/0/stats": ""})
+        self.review("checked")
+        self.assertEqual(json.loads(self.ez("show", "r1", "--json"))["tasks"][-1]["evidence"]["coverage"]["gaps"], ["tax.py:2"])
 
     def test_a_new_source_that_git_ignores_is_a_fault(self):
         self.ez("env", "allow", "extras")

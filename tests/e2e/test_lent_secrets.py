@@ -95,9 +95,13 @@ class FilesTest(CanaryCase):
         self.shell("chmod 700 ~/bin/wrapped ~/forge")
         (self.box.data / "forges.yaml").write_text(json.dumps({"forges": {"shop": {"type": "gitea", "url": self.registry, "token_file": f"{self.home}/forge"}}}))
         self.variables["PATH"] = f"{self.home}/bin:/usr/bin:/bin"
-        self.addCleanup(Server(self.box.data, 2, ["env", *map("=".join, self.variables.items())], ["--agent-types", "exec,mine"]).start().stop)
+        server = Server(self.box.data, 2, ["env", *map("=".join, self.variables.items())], ["--agent-types", "exec,mine"]).start()
+        self.addCleanup(server.stop)
         self.shell(f"printf canary-stored-secret | EZ_DATA={self.box.data} {EZ} secrets set deploy")
         self.assert_agent_finds_none("wrapped", ["not-lent-by-ez not-lent-by-ez"])
+        self.ez("account", "add", "fleet", "--service", "--role", "agent")
+        key = json.JSONDecoder().raw_decode(self.ez("key", "create", "fleet", "--json"))[0]["key"]
+        self.assertEqual(server.call("GET", "/v1/work/fingerprints", headers={"Authorization": "Bearer " + key}), {"fingerprints": ""})
 
     def test_a_token_in_the_path_of_a_registry(self):
         token, files = "canary-x7Kq2mZp9Tb4", self.box.root / "registry"

@@ -43,6 +43,27 @@ class ResultStoreTest(JudgementCase):
         self.assertEqual(self.ran("r2"), ["work"])
         self.assertNotIn("Ran 1 test", self.ez("logs", "r2", "baseline"))
 
+    def test_a_command_does_not_serve_the_same_one_with_the_variables_of_ci(self):
+        self.commit({**steps(), ".github/workflows/README": "", "test_ci.py": suite("self.assertFalse(os.getenv('CI') and hasattr(shop, 'tax'))", head="import os, shop")})
+        self.edit()
+        self.commit({})
+        base, head = git(self.repository, "rev-parse", "HEAD~", "HEAD").split()
+        for run, found, outcome in [("r1", {}, "passes"), ("r2", {"found_check": TEST}, "fail")]:
+            (path := self.box.root / "review.yaml").write_text(json.dumps({
+                "name": "pull", "repository": str(self.repository), "base": base, "environment": {"from": "repository", **found},
+                "tasks": [{"id": "change", "agent": {"type": "mine"}, "prompt": "Nothing.", "verify": TEST, "env": {"REVIEW_JOB_COMMIT": head}}]}))
+            self.ez("run", str(path), "--follow")
+            self.assertRegex(self.ez("logs", run, "change"), "first result: .*" + outcome)
+
+    def test_a_job_of_ci_that_shares_variables_is_reused(self):
+        job = {"runs-on": "ubuntu-latest", "steps": [{"run": 'echo A=1 >> "$GITHUB_ENV"'}, {"run": TEST}]}
+        self.commit({".github/workflows/ci.yml": json.dumps({"on": "push", "jobs": {"test": job}})})
+        self.edit()
+        for _ in range(2):
+            self.ez("review", "--no-review")
+        self.assertIn("/ez/ci.sh", self.ez("logs", "r1", "change"))
+        self.assertEqual(self.ran("r2"), [])
+
     def test_a_miss_names_its_cause(self):
         (shown := self.box.root / "shown").mkdir()
         self.edit()

@@ -8,6 +8,7 @@
 #include "base/fields.h"
 #include "base/future.h"
 #include "forge/connection.h"
+#include "identity/records.h"
 #include "orchestration/file/environment.h"
 #include "sandbox/known_secrets.h"
 #include "security/crypto/primitives.h"
@@ -153,11 +154,13 @@ Status deliver_secrets(Context& context, Request& request, const DeferredPtr& an
   });
 }
 
-// For what a worker lends to sandboxes (ADR 288).
+// For what a worker lends to sandboxes (ADR 288). A fingerprint confirms a guess, so only the holder of the
+// data directory's token gets any.
 Status list_fingerprints(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_TRY(request.query.only({"namespace"}));
   const std::string name_space(request.name_space());
-  return with_secrets(context, answer, [&context, name_space](Secrets& store) -> Result<Value> {
+  return with_secrets(context, answer, [&context, answer, name_space](Secrets& store) -> Result<Value> {
+    if (answer->principal() != identity::kTokenFilePrincipal) return Value(Value::Map{{"fingerprints", ""}});
     agents::KnownSecrets known;
     known.add_fingerprints(environment_text(agents::kFingerprintsVariable));
     if (context.services.teamwork != nullptr) {

@@ -17,7 +17,7 @@ Status Workplace::take_lent() {
       !options_.is_check && (!item().prompt.empty() || workspace_.request().mode == WorkspaceMode::kWrite);
   finished_ = std::make_unique<FinishedFolders>(*plan(), workspace_, job_.host.workspaces.options().cloning);
   return finished_->mount(!has_agent && is_offline(item()) ? Recipient::kClosedCheck : Recipient::kOwnWork,
-                          log());
+                          job_.host.sandbox, log());
 }
 
 void Workplace::show_lent(SandboxSpec& spec) const {

@@ -84,6 +84,7 @@ Result<bool> Workplace::base_migrates(const std::string& service) const {
   if (base.empty() || base == workspace_.start()) return false;
   VisitRequest request{view_of(item(), base)};
   request.quiet = true;
+  request.is_check = options_.is_check;
   bool migrates = false;
   const VisitResponse visit = visit_tree(job_, std::move(request), [&](const Workplace& place) {
     migrates = !place.services_.lacks(service);

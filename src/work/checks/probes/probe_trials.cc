@@ -10,6 +10,7 @@
 #include "checks/probes/control_trees.h"
 #include "checks/reading/check_text.h"
 #include "checks/run/build_cache.h"
+#include "workplace/environment/finished_plan.h"
 #include "workplace/visit.h"
 
 namespace ez::agents::checks {
@@ -98,7 +99,7 @@ protocol::WorkItem item_without_secrets(const Job& job) {
   std::erase_if(item.env,
                 [&](const auto& variable) { return job.secrets.masked(variable.second) != variable.second; });
   // The commands in an item's variables decide what is installed, like its check.
-  item.env.emplace_back("EZ_CHECK", shortened(job.secrets.masked(job.item.verify), kMaxProbeBytes));
+  item.env.emplace_back(kCheckOfProbes, shortened(job.secrets.masked(job.item.verify), kMaxProbeBytes));
   return item;
 }
 

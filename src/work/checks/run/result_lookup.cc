@@ -77,6 +77,8 @@ ResultLookup::ResultLookup(const Job& job, const CheckedTree& tree, const std::o
                      system_clock().now_ms()};
   if (has_been_flaky(job)) request_.scope = std::min(request_.scope, ResultScope::kRun);
   if (!key->is_complete) narrow(ResultScope::kNobody, "it has a network, secrets or other outside inputs");
+  if (tree.plan != nullptr && tree.plan->extras)
+    narrow(ResultScope::kNobody, "it had your ignored files and variables");
   choose_key(tree, *key);
   const ResultStore& store = job.host.memory->results;
   Result<FileLock> lock = store.lock(key_, {}, job.cancel);

@@ -6,6 +6,7 @@
 
 #include "base/plain_output.h"
 #include "base/re2_text.h"
+#include "base/script_summary.h"
 #include "base/sha256.h"
 #include "checks/compare/diagnostics.h"
 #include "checks/compare/suite_kinds.h"
@@ -19,6 +20,7 @@
 #include "orchestration/goal/check_sequence.h"
 #include "sandbox/files.h"
 #include "sandbox/timed_step.h"
+#include "workplace/checkout/own_path.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/product/product_use.h"
 
@@ -64,6 +66,17 @@ CheckRun run_with_reports(Workplace& place, const RunInPlace& check) {
     const auto file = open_beneath(tree, name);
     if (!file.ok()) continue;
     if (auto text = read_all(file->get(), kMaxCoverageBytes); text.ok()) run.coverage += *text + "\n";
+  }
+  if (const EnvironmentPlan* plan = place.plan(); plan != nullptr && plan->own) {
+    const auto in_workspace = [&](std::string& text) {
+      OwnPathFilter filter(plan->own->top);
+      text = filter.feed(text);
+      text += filter.flush();
+    };
+    in_workspace(run.coverage);
+    for (MutationReport& report : run.mutation_reports) {
+      if (report.text.ok()) in_workspace(*report.text);
+    }
   }
   return run;
 }
@@ -282,6 +295,8 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
     run = orchestration::goals::is_check_sequence(command.script)
               ? run_sequence(job.of(item), command.script, run_in_new_place)
               : run_in_new_place(job.of(item));
+    if (std::ranges::any_of(run.suites, [](const CheckRun& one) { return one.name.ends_with(kGuessMark); }))
+      lookup.narrow(ResultScope::kRun, "it has a guess, which depends on the base");
     lookup.keep(run);
   }
   run.provisional = provisional;

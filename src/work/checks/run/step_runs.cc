@@ -104,7 +104,8 @@ class StepRunner {
       const bool is_hook = step.kind == orchestration::StepKind::kHooks;
       std::optional<VerdictKey> key = of_plan;
       if (key) {
-        key->subject = sha256_hex(key->subject + step.script);
+        key->subject =
+            sha256_hex(key->subject + std::to_string(index) + " " + step.hook_file + " " + step.script);
         key->parts[is_hook ? "the staged files" : "the steps before it"] =
             sha256_hex(is_hook ? plan_.base + tree_.staged_from + entries_ : before);
       }

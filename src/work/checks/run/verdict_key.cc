@@ -14,9 +14,11 @@
 #include "orchestration/each_job.h"
 #include "orchestration/goal/check_sequence.h"
 #include "orchestration/review_job.h"
+#include "project/ci_job_script.h"
 #include "sandbox/sandbox_image.h"
 #include "sandbox/tool_chains.h"
 #include "workplace/environment/described.h"
+#include "workplace/job/secret_forms.h"
 #include "workplace/job/task_kinds.h"
 #include "workplace/product/product_use.h"
 
@@ -57,12 +59,12 @@ std::string words_of_check(const protocol::WorkItem& item, std::string_view scri
   return text;
 }
 
-// The product's address is the same for every task.
+// The product's address and the helper of CI jobs are the same for every task.
 bool may_name_task(std::string_view words) {
   for (std::size_t at = words.find("EZ_"); at != std::string_view::npos; at = words.find("EZ_", at + 1)) {
     if (!words.substr(at).starts_with(kProductVariable)) return true;
   }
-  return contains(words, "/ez/");
+  return contains(replace_all(words, project::kCiJobFile, ""), "/ez/");
 }
 
 // The paths in folders of --show that the text names, without those that it only redirects output to.
@@ -117,6 +119,7 @@ void add_machine(KeyDigests& parts, const Job& job, const CheckedTree& tree, con
 void add_item(KeyDigests& parts, const protocol::WorkItem& item, const Git& git) {
   const protocol::SandboxLimits& limits = item.sandbox;
   parts["limits"].add(limits.memory_mb, limits.processes, limits.output_mb, limits.disk_mb, limits.cpu_s);
+  parts["CI's variables"].add(learns_from_repository(item), item.environment.find("found_check") != nullptr);
   if (const auto described = described_for(item, git); described.ok())
     parts["limits"].add(described->limits.check_timeout_ms);
   for (const auto& [name, value] : item.env) {
@@ -175,9 +178,8 @@ std::optional<VerdictKey> verdict_key(const Job& job, const CheckedTree& tree, c
   for (const TestResult& test : command.only) key.add("only", test.step, test.id());
   for (const TestResult& test : command.excused) key.add("excused", test.step, test.id());
   if (command.suite) key.add("suite", *command.suite);
-  if (const auto suites = plan_suites(item, tree.git, command.script); suites.size() > 1) {
-    for (const ProjectStep& suite : suites) key.add("after", suite.part.name, suite.name, suite.script);
-  }
+  for (const ProjectStep& suite : plan_suites(item, tree.git, command.script))
+    key.add("after", suite.part.name, suite.name, suite.script);
   VerdictKey out{key.finish(), {}, task_digest(job, results.value_or("")), outside && results};
   KeyDigests parts;
   add_machine(parts, job, tree, *tools_of_tree(job, tree, *top));

@@ -91,11 +91,11 @@ class HunkTrials {
     Status status;
     // Only results by test tell a failing test from a script that trips over what its last run left.
     if (trial && !request_.exact && work_.tests) {
-      protocol::WorkItem item = side_item(job_.item);
+      protocol::WorkItem item = without_job_variables(side_item(job_.item));
       item.run_command = job_.item.run_command;
       item.verify = job_.item.verify;
       VisitRequest tree{workspace_of(item, request_.changes.work())};
-      tree.quiet = true;
+      tree.quiet = tree.is_check = true;
       const auto look = [&](Workplace& place) -> Status {
         const EnvironmentPlan* plan = place.plan();
         if (plan != nullptr && (!plan->start.empty() || !plan->wish.services.empty())) return {};

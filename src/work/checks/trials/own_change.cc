@@ -8,18 +8,12 @@
 #include "checks/trials/concerned_tests.h"
 #include "languages/syntax/line_edits.h"
 #include "languages/syntax/syntax.h"
+#include "workplace/environment/own_change.h"
 
 namespace ez::agents::checks {
 
 bool is_own_change(const Workplace& place, const WorkChanges& changes) {
-  const auto* review = std::get_if<protocol::ReviewTask>(&place.item().task_kind);
-  if (review == nullptr || review->of_stranger || !review->list_command.empty() ||
-      place.item().conversation.find("follow_up") != nullptr)
-    return false;
-  const Result<std::string> of_agent = place.workspace().git()->text(
-      {"rev-list", "--max-count=1",
-       "--grep=^Ez-Task: ", "--grep=^Ez-Turn: ", changes.base() + ".." + changes.work(), "--"});
-  return of_agent.ok() && of_agent->empty();
+  return reviews_human_work(place.item(), *place.workspace().git(), changes.base(), changes.work());
 }
 
 Result<bool> may_affect_earlier_tests(const Git& git, const WorkChanges& changes, const EditedTests& edited,

@@ -9,6 +9,7 @@ namespace ez::languages {
 namespace {
 
 constexpr std::size_t kMaxMavenModules = 200;
+constexpr const char* kInstalledVersions = "maven-metadata-local.xml";
 
 // The folder in a repository of what that POM builds.
 std::string maven_artifact_folder(std::string pom) {
@@ -23,20 +24,46 @@ std::string maven_artifact_folder(std::string pom) {
   return group + "/" + captured(pom, R"(<artifactId>\s*(\w[\w.-]*))");
 }
 
-// What `mvn install` has left of the project would stand in for a module of the checked tree.
-FolderContents maven_contents(const Checkout& checkout, const std::filesystem::path& repository,
-                              const FolderUse&) {
-  static const RE2 kModule(R"(<module>\s*([\w./-]+))"), kVersion(R"(<version>(\w[\w.+-]*)<)");
-  FolderContents out = only_folders(repository);
-  std::vector<std::string> modules{""};
+// The POMs of a project's modules, by their artifacts' folders.
+using MavenModules = std::map<std::string, std::string>;
+
+MavenModules maven_modules(const auto& files) {
+  static const RE2 kModule(R"(<module>\s*([\w./-]+))");
+  MavenModules out;
+  std::vector<std::filesystem::path> modules(1);
   for (std::size_t i = 0; i < modules.size() && i < kMaxMavenModules; ++i) {
-    const std::string pom = checkout.text(modules[i] + "pom.xml"), folder = maven_artifact_folder(pom);
+    const std::string pom = files.text((modules[i] / "pom.xml").lexically_normal().string());
     re2::StringPiece rest(pom);
-    for (std::string name; RE2::FindAndConsume(&rest, kModule, &name);)
-      modules.push_back(modules[i] + name + "/");
-    if (folder.starts_with('/')) continue;
-    const std::string installed = text_of_file(repository / folder / "maven-metadata-local.xml");
-    rest = installed;
+    for (std::string name; RE2::FindAndConsume(&rest, kModule, &name);) modules.push_back(modules[i] / name);
+    if (const std::string folder = maven_artifact_folder(pom); !folder.starts_with('/')) out[folder] = pom;
+  }
+  return out;
+}
+
+// Changes with each `mvn install` of another project that these POMs name.
+std::string stamp_of_installed(const MavenModules& modules, const std::filesystem::path& repository) {
+  static const RE2 kNamed(R"(<groupId>\s*([\w$][\w.{}-]*)\s*</groupId>\s*<artifactId>\s*(\w[\w.-]*))");
+  std::set<std::filesystem::path> records;
+  for (const auto& [folder, pom] : modules) {
+    re2::StringPiece rest(pom);
+    for (std::string group, name; RE2::FindAndConsume(&rest, kNamed, &group, &name);) {
+      std::ranges::replace(group, '.', '/');
+      if (group.starts_with('$')) group = folder.substr(0, folder.rfind('/'));
+      if (!modules.contains(group + "/" + name))
+        records.insert(repository / group / name / kInstalledVersions);
+    }
+  }
+  return stamp_of_paths(Paths(records.begin(), records.end()));
+}
+
+// What `mvn install` has left of the project would stand in for a module of the checked tree.
+FolderContents maven_contents(const MavenModules& modules, const std::filesystem::path& repository,
+                              const FolderUse&) {
+  static const RE2 kVersion(R"(<version>(\w[\w.+-]*)<)");
+  FolderContents out = only_folders(repository);
+  for (const auto& [folder, pom] : modules) {
+    const std::string installed = text_of_file(repository / folder / kInstalledVersions);
+    re2::StringPiece rest(installed);
     for (std::string version; RE2::FindAndConsume(&rest, kVersion, &version);)
       out.hidden.insert(folder + "/" + version);
   }
@@ -84,13 +111,17 @@ bool has_maven_plugins(const WorkSearch& search, const std::filesystem::path& re
 void find_maven_work(const WorkSearch& search, FinishedWork& out) {
   if (!search.tree.has("pom.xml")) return;
   const std::filesystem::path home = own_variable("HOME") + "/.m2", repository = home / "repository";
+  MavenModules modules = maven_modules(search.tree);
+  modules.merge(maven_modules(search.base()));  // the change may remove one that others still need
+  modules.merge(maven_modules(search.checkout));
   if (!out.add({FolderKind::kDownloads, repository, "/home/ez/.m2/repository",
-                std::bind_front(maven_contents, search.checkout)}))
+                std::bind_front(maven_contents, modules)}))
     return;
   const bool has_wrapper =
       out.add({FolderKind::kDownloads, home / "wrapper/dists", "/home/ez/.m2/wrapper/dists",
                [](const std::filesystem::path& source, const FolderUse&) { return only_folders(source); }});
   out.stamp += stamp_of_paths({repository, repository / "org/apache/maven/plugins"});
+  out.stamp += stamp_of_installed(modules, repository);
   if ((!has_wrapper && contains(search.commands, "mvnw")) || !has_maven_run(search) ||
       !has_maven_plugins(search, repository))
     return;

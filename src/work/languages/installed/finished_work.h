@@ -61,9 +61,10 @@ struct FinishedWork {
 
 struct WorkSearch {
   Checkout checkout;
-  FileTree tree;         // the same folder of the checked tree
-  std::string commands;  // that will run
-  bool is_closed;        // they run without an agent and without a network
+  FileTree tree;                   // the same folder of the checked tree
+  std::string commands;            // that will run
+  bool is_closed;                  // they run without an agent and without a network
+  std::function<FileTree()> base;  // reads that folder before the change
 
   // A real folder of the checkout that the tree does not have.
   [[nodiscard]] bool has_own_folder(const std::string& name) const;

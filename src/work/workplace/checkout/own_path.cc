@@ -17,6 +17,10 @@ namespace {
 constexpr std::string_view kPathsOfSandbox[] = {"/workspace", "/git", "/ez",      "/proc",
                                                 "/dev",       "/etc", "/var/tmp", "/home/ez"};
 
+bool paths_overlap(std::string_view a, std::string_view b) {
+  return is_in_folder(a, b) || is_in_folder(b, a);
+}
+
 // Tools in the checkout's package folders are replaced by the tree's. Null: it has others.
 std::shared_ptr<const ToolView> tools_outside(const ToolView& tools, const std::string& top) {
   auto view = std::make_shared<ToolView>(tools);
@@ -42,17 +46,18 @@ bool is_behind_link(const Workspace& workspace, const std::string& target) {
          });
 }
 
+bool is_own_path_free(const Workspace& workspace, const std::string& top,
+                      const std::vector<std::string>& shown, const SandboxSpec& spec) {
+  const auto overlaps = [&](std::string_view path) { return paths_overlap(top, path); };
+  const auto is_inside = [&](const SandboxMount& mount) { return is_in_folder(mount.target, top); };
+  return tools_outside(*spec.tools, top) && std::ranges::none_of(kPathsOfSandbox, overlaps) &&
+         std::ranges::none_of(shown, overlaps) && std::ranges::none_of(spec.mounts, is_inside) &&
+         !is_behind_link(workspace, std::filesystem::path(top).parent_path());
+}
+
 bool move_to_own_path(const Workspace& workspace, const std::string& top,
                       const std::vector<std::string>& shown, SandboxSpec& spec) {
-  const auto overlaps = [&](std::string_view path) {
-    return is_in_folder(top, path) || is_in_folder(path, top);
-  };
-  const auto is_inside = [&](const SandboxMount& mount) { return is_in_folder(mount.target, top); };
-  std::shared_ptr<const ToolView> tools = tools_outside(*spec.tools, top);
-  if (!tools || std::ranges::any_of(kPathsOfSandbox, overlaps) || std::ranges::any_of(shown, overlaps) ||
-      std::ranges::any_of(spec.mounts, is_inside) ||
-      is_behind_link(workspace, std::filesystem::path(top).parent_path()))
-    return false;
+  if (!is_own_path_free(workspace, top, shown, spec)) return false;
   if (constexpr std::string_view kTmp = "/tmp"; is_in_folder(top, kTmp))
     ::unlink((workspace.tmp() + top.substr(kTmp.size())).c_str());  // of link_repository_path()
   if (is_behind_link(workspace, top)) return false;
@@ -60,12 +65,13 @@ bool move_to_own_path(const Workspace& workspace, const std::string& top,
     if (is_in_folder(path, languages::kTopInSandbox)) path.replace(0, languages::kTopInSandbox.size(), top);
   };
   for (SandboxMount& mount : spec.mounts) move(mount.target);
-  std::ranges::stable_partition(spec.mounts, std::not_fn(is_inside));
+  std::ranges::stable_partition(spec.mounts,
+                                [&](const SandboxMount& mount) { return !is_in_folder(mount.target, top); });
   for (auto& file : spec.files) move(file.first);
   move(spec.directory);
-  std::erase_if(spec.links, [&](const auto& link) { return overlaps(link.second); });
+  std::erase_if(spec.links, [&](const auto& link) { return paths_overlap(top, link.second); });
   spec.links.emplace_back(top, languages::kTopInSandbox);
-  spec.tools = std::move(tools);
+  spec.tools = tools_outside(*spec.tools, top);
   return true;
 }
 

@@ -8,7 +8,10 @@ namespace ez::agents {
 // Whether a mount at that path of the sandbox would follow a link that a command or the tree has made.
 [[nodiscard]] bool is_behind_link(const Workspace& workspace, const std::string& target);
 
-// /workspace becomes a link to `top`. False: the sandbox needs that path, and `spec` is unchanged.
+// False: the sandbox needs the path `top` for something else.
+[[nodiscard]] bool is_own_path_free(const Workspace& workspace, const std::string& top,
+                                    const std::vector<std::string>& shown, const SandboxSpec& spec);
+// /workspace becomes a link to `top`. False: that path is not free, and `spec` is unchanged.
 bool move_to_own_path(const Workspace& workspace, const std::string& top,
                       const std::vector<std::string>& shown, SandboxSpec& spec);
 

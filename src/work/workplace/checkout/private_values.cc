@@ -12,6 +12,8 @@
 namespace ez::agents {
 namespace {
 
+constexpr std::size_t kMaxSearchedSettingsBytes = 64 << 10;
+
 // A masked value cannot be committed, so nothing is masked that any program might contain.
 bool is_too_common_to_mask(std::string value) {
   static const RE2 kReference(R"(\$\{\w+\})");
@@ -57,6 +59,25 @@ bool may_be_short_password(const project::DotenvEntry& entry) {
 }
 
 }  // namespace
+
+std::vector<project::DotenvEntry> possible_secrets_in(std::string_view path, std::string_view text) {
+  static const RE2 kSetting(
+      R"re((?m)([\w.-]+)["'\]]*[ \t]*(?:=>|[:=])[ \t]*)re"
+      R"re((?:"((?:\\.|[^"\n])*)"|'([^'\n]*)'|([^\s"'{[]\S*)(?:[ \t]+#.*|[ \t\r]*)$))re",
+      RE2::Latin1);
+  if (text.size() > kMaxSearchedSettingsBytes || text.find('\0') != std::string_view::npos) return {};
+  if (path.ends_with(".env")) return project::parse_dotenv(text).entries;
+  if (text.starts_with("-----BEGIN") && languages::contains(text, "PRIVATE KEY"))
+    return {{"", "", "'", std::string(text)}};
+  std::vector<project::DotenvEntry> entries;
+  re2::StringPiece rest = re2_text(text);
+  for (std::string name, in_double, in_single, bare;
+       RE2::FindAndConsume(&rest, kSetting, &name, &in_double, &in_single, &bare);) {
+    project::DotenvEntry entry{name, "", "'", in_double + in_single + bare};
+    if (may_be_short_password(entry)) entries.push_back(std::move(entry));
+  }
+  return entries;
+}
 
 std::vector<ClassifiedSetting> classify_settings(const std::vector<project::DotenvEntry>& entries,
                                                  const Git& git, const std::string& commit) {

@@ -23,10 +23,10 @@ using languages::FolderKind;
 
 constexpr std::size_t kMaxCopiedOutputBytes = 512 << 20;  // for one workspace; the rest is built again
 constexpr const char* kWrapperFolder = "/ez/wrappers";
-// Starts the next program of that name on PATH.
+// Starts the next program of that name on PATH. Without exec, since a wrapper may have set a trap.
 constexpr const char* kEndOfWrapper = R"sh(
 ez_rest=${PATH##*/ez/wrappers:}
-exec "$(PATH=$ez_rest; command -v "${0##*/}")" "$@"
+"$(PATH=$ez_rest; command -v "${0##*/}")" "$@"
 )sh";
 
 std::string layer_of_downloads(const std::string& environment, const FinishedFolder& folder) {
@@ -66,21 +66,36 @@ Status FinishedFolders::mount_for_setup(const PlaceDoor& door, const std::string
 }
 
 void FinishedFolders::compare_with_checkout() {
-  const std::optional<std::vector<std::string>> changed = take_file_times(workspace_, plan_.own->top);
   const Result<std::string> of_change =
       workspace_.git()->text({"diff-tree", "-r", "-z", "--name-only", plan_.base, workspace_.start()});
-  use_.has_times = changed && of_change.ok();
-  if (!use_.has_times) return;
+  // A link that now leads to another old file starts no build, in the checkout either.
+  const auto is_link = [&](const std::string& path) {
+    std::error_code failed;
+    return std::filesystem::is_symlink(workspace_.tree() + "/" + path, failed);
+  };
+  if (!of_change.ok()) return;
   use_.changed = split_zero(*of_change);
-  use_.changed.insert(use_.changed.end(), changed->begin(), changed->end());
+  if (std::ranges::any_of(use_.changed, is_link)) return;
+  const std::optional<std::vector<std::string>> changed = take_file_times(workspace_, plan_.own->top);
+  use_.has_times = changed.has_value();
+  if (changed) use_.changed.insert(use_.changed.end(), changed->begin(), changed->end());
 }
 
-Status FinishedFolders::mount(Recipient recipient, LogSpool& log) {
+bool FinishedFolders::can_have_own_path(const Sandbox& sandbox) const {
+  SandboxSpec spec;
+  spec.tools = plan_.all_tools ? plan_.all_tools : plan_.tools;
+  for (const FinishedFolder& folder : plan_.finished.folders)
+    spec.mounts.push_back({"", folder.target, false});
+  return is_own_path_free(workspace_, plan_.own->top, sandbox.read_only(), spec);
+}
+
+Status FinishedFolders::mount(Recipient recipient, const Sandbox& sandbox, LogSpool& log) {
   const languages::FinishedWork& work = plan_.finished;
   EZ_TRY(open(workspace_.git_call().place));
   const bool gets_outputs = lender_.lends(LentKind::kBuildOutput, recipient);
-  wants_own_path_ = gets_outputs && work.needs_own_path;
-  if (gets_outputs && std::ranges::any_of(work.folders, &FinishedFolder::goes_by_times))
+  // At any other path, the paths in the project's objects would not lead to the checked tree.
+  wants_own_path_ = gets_outputs && work.needs_own_path && can_have_own_path(sandbox);
+  if (wants_own_path_ && std::ranges::any_of(work.folders, &FinishedFolder::goes_by_times))
     compare_with_checkout();
   for (const FinishedFolder& folder : work.folders) {
     if (folder.kind == FolderKind::kDownloads) {

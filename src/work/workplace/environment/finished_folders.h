@@ -19,7 +19,7 @@ class FinishedFolders {
   // closed. ENVIRONMENT_FAILED, IO_FAILED, DISK_FULL.
   [[nodiscard]] Status mount_for_setup(const PlaceDoor& door, const std::string& environment);
   // A build folder or compiler's cache that cannot be mounted costs only time, and is named in the log.
-  [[nodiscard]] Status mount(Recipient recipient, LogSpool& log);
+  [[nodiscard]] Status mount(Recipient recipient, const Sandbox& sandbox, LogSpool& log);
 
   void show_in(SandboxSpec& spec) const;
   [[nodiscard]] bool wants_own_path() const { return wants_own_path_; }
@@ -27,6 +27,7 @@ class FinishedFolders {
  private:
   [[nodiscard]] Status open(const PlaceDoor& door);
   void compare_with_checkout();
+  [[nodiscard]] bool can_have_own_path(const Sandbox& sandbox) const;
   // `kept`: the layer with what the setup adds; empty: none.
   [[nodiscard]] Status add(const languages::FinishedFolder& folder, const std::string& kept, bool is_setup);
   [[nodiscard]] languages::FolderContents admitted_contents(const languages::FinishedFolder& folder);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "project/commit_tree.h"
 #include "sandbox/tool_files.h"
 #include "workplace/environment/own_change.h"
 
@@ -14,10 +15,17 @@ void plan_finished_work(const PlanSources& from, project::GuessSources& guess, E
     for (const orchestration::PartStep& step : part.steps) commands += "\n" + step.command;
   }
   languages::FinishedWork& work = plan.finished;
-  const bool is_closed = !from.is_written_in && is_offline(from.item);
-  for (const std::string& folder : plan.own->folders)
-    languages::find_finished_work({{plan.own->top, folder}, guess.tree.in(folder), commands, is_closed},
+  const bool is_probe =
+      std::ranges::any_of(from.item.env, [](const auto& one) { return one.first == kCheckOfProbes; });
+  const bool is_closed = !from.is_written_in && !is_probe && is_offline(from.item);
+  for (const std::string& folder : plan.own->folders) {
+    const auto base = [&] {
+      const auto tree = project::commit_tree(from.git, plan.base);
+      return tree.ok() ? tree->in(folder) : guess.tree.in(folder);
+    };
+    languages::find_finished_work({{plan.own->top, folder}, guess.tree.in(folder), commands, is_closed, base},
                                   work);
+  }
   guess.shorten = [&work](const std::string& folder, languages::Installer& installer) {
     for (auto [at, end] = work.shortcuts.equal_range(folder); at != end; ++at) at->second(installer);
   };

@@ -8,6 +8,9 @@
 
 namespace ez::agents {
 
+// The check's command, in an item that runs a reviewer's scripts. Like an agent, it gets no compiler's cache.
+inline constexpr const char* kCheckOfProbes = "EZ_CHECK";
+
 // The plan has a checkout, and outlives `guess`, whose installers are shortened.
 void plan_finished_work(const PlanSources& from, project::GuessSources& guess, EnvironmentPlan& plan);
 // Likewise, what only the person's own change gets.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "base/name_list.h"
 #include "base/re2_text.h"
 #include "base/sha256.h"
@@ -27,6 +28,7 @@ namespace {
 constexpr std::size_t kMaxOtherPrograms = 128;  // each may cost a mount
 constexpr std::size_t kMaxExtraFiles = 5'000;
 constexpr std::size_t kMaxExtraBytes = 64 << 20;
+constexpr std::size_t kMaxMaskedExtraBytes = 32 << 10;
 
 // Packages, caches, marked build folders and settings have their own rules.
 bool is_no_extra(const std::filesystem::path& path) {
@@ -106,21 +108,59 @@ void add_named_variables(const Git& git, const std::string& top, const std::stri
   }
 }
 
+bool is_commit_of_head(const Git& git, const std::string& commit) {
+  const Result<std::string> head = git.commit_of("HEAD");
+  if (!head.ok() || *head == commit) return head.ok();
+  const Result<bool> is_older = git.is_ancestor(commit, *head);
+  return is_older.ok() && *is_older;
+}
+
+// Anyone can give a commit the marks of a snapshot, but it then arrives by a fetch, or on a branch.
+bool is_of_working_tree(const Git& git, const std::string& commit) {
+  if (const Result<bool> marked = is_snapshot(git, commit); !marked.ok() || !*marked) return false;
+  const Result<std::string> parent = git.commit_of(commit + "^");
+  const Result<std::string> unnamed = git.text(
+      {"rev-list", "-1", commit, "--not", "--exclude=ez/*", "--branches", "--remotes", "--tags", "--"});
+  return unnamed.ok() && !unnamed->empty() && parent.ok() && is_commit_of_head(git, *parent) &&
+         !languages::contains(languages::text_of_file(git.own_dir() + "/FETCH_HEAD"), commit);
+}
+
+bool has_other_author(const Git& git, const std::string& base, const std::string& commit) {
+  for (const char* name : {"/MERGE_HEAD", "/SQUASH_MSG", "/CHERRY_PICK_HEAD"}) {
+    if (languages::is_present(git.own_dir() + name)) return true;
+  }
+  GitCall call;
+  call.arguments = {"config", "user.email"};
+  call.git_dir = git.own_dir();
+  call.as_owner = true;
+  const Result<std::string> person = git.text(call);
+  const Result<std::string> authors = git.text(
+      {"log", "--format=<%ae>", is_commit_of_head(git, commit) ? commit : commit + "^@", "^" + base, "--"});
+  return !authors.ok() ||
+         std::ranges::any_of(languages::words_of(*authors, "\n"), [&](std::string_view author) {
+           return !person.ok() || !contains_ignoring_case(author, "<" + *person + ">");
+         });
+}
+
 }  // namespace
+
+bool reviews_human_work(const protocol::WorkItem& item, const Git& git, const std::string& base,
+                        const std::string& commit) {
+  const auto* review = std::get_if<protocol::ReviewTask>(&item.task_kind);
+  if (review == nullptr || review->of_stranger || !review->list_command.empty() ||
+      item.conversation.find("follow_up") != nullptr)
+    return false;
+  const Result<std::string> of_agent =
+      git.text({"rev-list", "-1", "--grep=^Ez-Run: ", "--grep=^Ez-Task: ", "--grep=^Ez-Turn: ", commit,
+                "^" + base, "--"});
+  return of_agent.ok() && of_agent->empty();
+}
 
 bool is_written_by_person(const protocol::WorkItem& item, const Git& git, const std::string& base) {
   const auto* review = std::get_if<protocol::ReviewTask>(&item.task_kind);
-  if (review == nullptr || review->of_stranger || !review->list_command.empty() ||
-      !is_object_id(review->commit) ||
-      (item.conversation.is_map() && item.conversation.find("follow_up") != nullptr))
-    return false;
-  const Result<std::string> head = git.commit_of("HEAD");
-  const Result<std::string> of_agent =
-      git.text({"rev-list", "-1", "--grep=^Ez-Run: ", review->commit, "^" + base, "--"});
-  if (!head.ok() || !of_agent.ok() || !of_agent->empty()) return false;
-  const auto holds = [](const Result<bool>& answer) { return answer.ok() && *answer; };
-  return *head == review->commit || holds(is_snapshot(git, review->commit)) ||
-         holds(git.is_ancestor(review->commit, *head));
+  return review != nullptr && is_object_id(review->commit) &&
+         reviews_human_work(item, git, base, review->commit) &&
+         (is_of_working_tree(git, review->commit) || is_commit_of_head(git, review->commit));
 }
 
 std::shared_ptr<const ToolView> with_other_programs(const ToolChains& tools, const ToolView& view,
@@ -168,6 +208,7 @@ std::shared_ptr<const LentExtras> find_extras(const Job& job, const Git& git, co
   const Admission any = lender.extra({}, recipient);
   if (!any.is_lent() && any.outcome != Admitted::kUnasked) return nullptr;
   const std::string& commit = std::get<protocol::ReviewTask>(job.item.task_kind).commit;
+  if (has_other_author(git, base, commit)) return nullptr;
   auto extras = std::make_shared<LentExtras>();
   add_named_variables(git, own->top, commit, output, *extras);
   add_ignored_files(git, own->top, data, *extras);
@@ -185,12 +226,19 @@ std::shared_ptr<const LentExtras> find_extras(const Job& job, const Git& git, co
     extras->stamp += name + " " + sha256_hex(value) + "\n";
     if (!value.starts_with(own->top)) values.push_back({name, "", "'", value});
   }
-  for (const ClassifiedSetting& one : classify_settings(values, git, commit))
-    extras->secrets.insert(extras->secrets.end(), one.masked.begin(), one.masked.end());
+  std::size_t masked_bytes = 0;
   for (LentExtras::File& file : extras->files) {
     file.bytes = lender.extra(file.bytes, recipient).text;
     extras->stamp += file.path + " " + sha256_hex(file.bytes) + "\n";
+    for (project::DotenvEntry& entry : possible_secrets_in(file.path, file.bytes)) {
+      masked_bytes += entry.value.size();
+      if (masked_bytes <= kMaxMaskedExtraBytes) values.push_back(std::move(entry));
+    }
   }
+  if (masked_bytes > kMaxMaskedExtraBytes)
+    job.log.note("your ignored files have more possible secrets than can be masked");
+  for (const ClassifiedSetting& one : classify_settings(values, git, commit))
+    extras->secrets.insert(extras->secrets.end(), one.masked.begin(), one.masked.end());
   return extras;
 }
 

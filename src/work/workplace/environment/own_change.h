@@ -12,7 +12,10 @@ namespace ez::agents {
 
 inline constexpr std::string_view kOtherPrograms = "/ez/programs";  // in a sandbox
 
-// A review of the working tree or of commits of HEAD, none of which an agent of ez has made.
+// A review of commits that come neither from a fork's pull request nor from an agent of ez.
+[[nodiscard]] bool reviews_human_work(const protocol::WorkItem& item, const Git& git, const std::string& base,
+                                      const std::string& commit);
+// Such a review of the working tree or of commits of HEAD.
 [[nodiscard]] bool is_written_by_person(const protocol::WorkItem& item, const Git& git,
                                         const std::string& base);
 
@@ -36,8 +39,8 @@ struct LentExtras {
   [[nodiscard]] Status write_into(const std::string& tree) const;
 };
 
-// For a job whose tests fail on both trees with that output. Null: there is nothing to lend, or no consent.
-// If the person has not been asked, the job's report offers it.
+// For a job whose tests fail on both trees with that output. Null: there is nothing to lend, or no consent,
+// or the change has another author. If the person has not been asked, the job's report offers it.
 [[nodiscard]] std::shared_ptr<const LentExtras> find_extras(const Job& job, const Git& git,
                                                             const std::string& base, std::string_view output);
 
