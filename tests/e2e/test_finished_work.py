@@ -232,12 +232,12 @@ class PythonToolsTest(FinishedCase):
 
     def test_the_tox_line_of_ci_runs_in_the_environments_that_the_person_has(self):
         self.use(self.tox_tools() / "bin")
-        settings = "[tox]\nenvlist = unit-{a,b}\n[testenv]\nskip_install = true\ncommands = python -m unittest\n"
+        settings = "[tox]\nenvlist = unit-{a,b,c}\n[testenv]\nskip_install = true\ncommands = python -m unittest\n"
         self.start_with({".gitignore": ".tox\n__pycache__\n", "shop.py": "TOTAL = 1\n", "test_shop.py": self.TEST, "tox.ini": settings,
                          ".github/workflows/ci.yml": "{on: push, jobs: {a: {steps: [{run: tox}]}}}"})
-        self.shell("tox -e unit-a")
+        self.shell("tox -e unit-a,unit-c")
         self.write({"shop.py": "TOTAL = 1  # one\n"})
-        self.assertRegex(self.review("partly_checked"), "TOXENV=unit-a && tox` passes, but `tox -e unit-b` did not run")
+        self.assertRegex(self.review("partly_checked"), "unit-a .* and .*unit-c .* pass, but `tox -e unit-b` did not run")
         self.shell("tox -e unit-b")
         self.assertIn("`tox` passes", self.review("checked"))
         self.write({"tox.ini": settings + "deps = six\n"})

@@ -300,8 +300,16 @@ class BlockReader {
 std::vector<CiBlock> blocks_of(const languages::FileTree& tree, CommandTracer& tracer, const CiJob& job) {
   std::vector<CiBlock> blocks;
   for (const CiCommand& command : job.commands) {
-    if (!command.may_fail && !tracer.is_exhausted())
-      blocks.push_back(BlockReader(tree, tracer, job, command).read());
+    if (command.may_fail || tracer.is_exhausted()) continue;
+    const CiBlock block = BlockReader(tree, tracer, job, command).read();
+    if (block.tox_environments.empty() || block.use != CiBlock::Use::kTests ||
+        block.text.find_first_of("\n;&") != std::string::npos) {
+      blocks.push_back(block);
+      continue;
+    }
+    // As suites of their own, environments that fail on the base too hide no others.
+    for (const std::string_view name : languages::words_of(block.tox_environments, ","))
+      blocks.emplace_back(block).tox_environments = name;
   }
   return blocks;
 }

@@ -193,6 +193,7 @@ std::optional<ProjectStep> plan_guess(const protocol::WorkItem& item, const Git&
 }
 
 bool may_prepare(const ProjectStep& suite) {
+  if (languages::has_match(suite.command, R"(\Aexport TOXENV=\S+ && [^;&\n]*\z)")) return false;
   const project::TracedCalls calls =
       project::CommandTracer(project::FileTree({}, {})).trace(suite.command, "", {});
   return calls.size() != 1 || suite.command.starts_with("make ") ||
