@@ -165,9 +165,19 @@ TEST_F(ApplyTest, TheWorkReplacesItsDraftWhateverHasBecomeOfThat) {
   }
 }
 
+TEST_F(ApplyTest, AnUndoKeepsStagedAndUnstagedLinesRightBesideTheWork) {
+  const Offer offer = repository.job("echo '- job' >> NEWS.md");
+  shell("echo '- staged' >> NEWS.md; git add NEWS.md; echo '- unstaged' >> NEWS.md");
+  const std::string before = shell("git diff --cached; git diff");
+  EXPECT_EQ(apply(offer).fate, Fate::kCommitted);
+  undo();
+  EXPECT_EQ(shell("git diff --cached; git diff"), before);
+}
+
 TEST_F(ApplyTest, AnEditedDraftOutlastsAnUndoAndIsReplacedAgain) {
-  const Offer offer = tried_job("sed -i 's/^3$/three/; s/^20$/twenty/' a; seq 9 > b; echo 1 > c",
-                                "sed -i 's/^3$/three/; s/^20$/twenty/' a; seq 0 9 > b; echo 2 > c");
+  const Offer offer =
+      tried_job("sed -i 's/^3$/three/; s/^20$/twenty/' a; seq 9 > b; echo 1 > c",
+                "sed -i 's/^3$/three/; s/^10$/ten/; s/^20$/twenty/' a; seq 0 9 > b; echo 2 > c");
   shell("echo mine | tee -a a b");
   for (int round = 0; round < 2; ++round) {
     EXPECT_EQ(apply(offer).fate, Fate::kCommitted);

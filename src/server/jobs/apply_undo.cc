@@ -9,24 +9,10 @@
 #include "jobs/apply.h"
 #include "jobs/apply_draft.h"
 #include "jobs/checkout_update.h"
-#include "worker/merge/rules/text_merge.h"
+#include "jobs/line_merge.h"
 
 namespace ez::jobs {
 namespace {
-
-// Takes the edits of both sides, however close they are. Empty: they edit the same line, or it is no text.
-Result<std::string> blob_merged_by_line(const agents::Git& git, const agents::MergeFile& file) {
-  std::array<std::string, 3> texts;
-  for (std::size_t i = 0; i < texts.size(); ++i) {
-    const agents::MergeSide& side = file.sides[i];
-    EZ_ASSIGN(texts[i], agents::checks::blob_text(git, side.mode, side.blob));
-    if (!agents::is_file_mode(side.mode) || texts[i] == side.blob || texts[i].find('\0') != std::string::npos)
-      return std::string();
-  }
-  agents::rules::TextMerge merged =
-      agents::rules::merge_text(file.path, {texts[0], texts[1], texts[2]}, true);
-  return merged.problem.empty() ? agents::checks::stored_blob(git, std::move(merged.text)) : std::string();
-}
 
 Result<std::vector<std::string>> differing_paths(const agents::Git& git, const TreeChange& trees) {
   EZ_ASSIGN(const std::vector<agents::Change> changes, agents::diff_trees(git, trees.from, trees.to));

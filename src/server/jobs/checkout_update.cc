@@ -10,6 +10,7 @@
 #include "git/workspace/git_changes.h"
 #include "git/workspace/git_diff.h"
 #include "jobs/apply_draft.h"
+#include "jobs/line_merge.h"
 #include "jobs/own_git.h"
 #include "jobs/own_index.h"
 #include "jobs/work.h"
@@ -161,6 +162,9 @@ class Update {
     if (!merged.conflicts.empty() && update_.files) {
       EZ_ASSIGN(merged, merge_work(git_, {update_.files->from, staged_, update_.files->to}));
     }
+    // The apply may have joined its lines to staged ones.
+    if (!merged.conflicts.empty() && !update_.records.empty() && update_.records[0].undoes)
+      EZ_TRY(settle_by_line(git_, update_.at.commit, merged));
     if (!merged.conflicts.empty()) return uncommitted_conflict("staged", merged);
     return move_index_with_flags(git_, next_index_, std::exchange(staged_, merged.tree), merged.tree);
   }
