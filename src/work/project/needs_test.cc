@@ -50,7 +50,7 @@ TEST(NeedsTest, VariablesAreThoseOfTheTestsWithoutSecrets) {
       "env: {A: b, PATH: /x, UV_PYTHON: '3.9', NOW: $(date)}, steps: [{run: mypy ., env: {L: m}}, "
       "run: echo C=d >> $GITHUB_ENV, {run: pytest, env: {E: f, KEY: '${{ secrets.KEY }}'}}]";
   EXPECT_EQ(learned_need("env", job), "{A:b,C:d,E:f}");
-  EXPECT_THAT(learned_need("parts", job), testing::HasSubstr("export L=m && mypy"));
+  EXPECT_THAT(learned_need("parts", job), testing::HasSubstr("export L=m && export NOW='$(date)' && mypy"));
 }
 
 TEST(NeedsTest, CopiesStayInTheTree) {

@@ -31,7 +31,8 @@ TEST(StepDiagnostics, LinesCountsTimesOrderAndRenamesDoNotMatter) {
 
 TEST(StepDiagnostics, AnotherOneIsNewEvenWithTheSameTextOrCount) {
   EXPECT_EQ(change_in_output("a.x:1: bad", "a.x:1: bad\na.x:2: bad"), "web/a.x");
-  EXPECT_EQ(change_in_output("::error file=a.x,line=1::bad", "::error title=E,file=b.x,line=2,col=1::bad"),
+  EXPECT_EQ(change_in_output("::error file=a.x,line=1::bad",
+                             "::error file=a.x,line=3::bad\n::error title=E,file=b.x,line=2,col=1::bad"),
             "web/b.x");
   EXPECT_EQ(change_in_output("a.x:1: E1 bad", "a.x:1: E2 bad"), "web/a.x");
   EXPECT_EQ(change_in_output("a.x\n  1:2  bad\n1 problem (1 error)", "b.x\n  1:2  bad\n1 problem (1 error)"),

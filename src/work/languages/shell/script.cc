@@ -275,6 +275,10 @@ std::optional<std::string> without_pipelines(std::string_view script,
     out.append(script.substr(copied, begin - copied)) += ':';
     if (std::string opener; RE2::Extract(re2_text(pipeline), kDocument, R"(\0)", &opener)) out += opener;
     copied = begin + pipeline.size();
+    // Left by itself, its redirection would empty the file.
+    static const RE2 kOutput(R"(\A([ \t]*>[ \t]*(?:[\w./$~-]+|"[\w./${}-]+"))[ \t]*(?:\n|;|&&|\z))");
+    if (std::string output; RE2::PartialMatch(re2_text(script.substr(copied)), kOutput, &output))
+      copied += output.size();
   }
   out.append(script.substr(copied));
   if (copied == 0 || !is_flat || RE2::PartialMatch(out, kJoined)) return out;
