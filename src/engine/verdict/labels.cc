@@ -87,6 +87,8 @@ std::string subject_of(const Finding& finding) {
 
 void label_finding(Finding& finding) {
   finding.label = label_of_kind(finding.kind);
+  if (finding.kind == "probe_refused" && finding.severity == Severity::kWarning)
+    finding.label = "example fails";
   finding.subject = clipped(printable(subject_of(finding)), kMaxSubjectCharacters);
 }
 

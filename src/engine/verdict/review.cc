@@ -81,7 +81,7 @@ std::optional<ReviewStep> review_step_of(const RunFacts& run) {
   if (!all.unread.empty())
     step.reason += (step.reason.empty() ? "not read: " : "; not read: ") + first_names(all.unread);
   if (!all.reviewers.empty()) {
-    step.result = all.open > 0 ? StepResult::kFailed : StepResult::kPassed;
+    step.result = all.open + all.unanswered > 0 ? StepResult::kFailed : StepResult::kPassed;
     step.text += " by " + first_names({all.reviewers.begin(), all.reviewers.end()}) + " (" + all.text() + ")";
     out.reservation = all.is_whole ? "" : "partly reviewed";
   }

@@ -12,7 +12,9 @@ namespace ez::cli {
 
 Result<bool> settle_guess(std::ostream& out, const std::string& top, const std::string& commit, bool may_ask,
                           bool only_with_ci) {
-  EZ_ASSIGN(const agents::Git git, agents::Git::open(top));
+  const Result<agents::Git> opened = agents::Git::open(top);
+  if (!opened.ok()) return false;  // the start of the run tells what is wrong with it
+  const agents::Git& git = *opened;
   EZ_ASSIGN(const project::FileTree tree, project::described_tree(git, commit));
   if (only_with_ci && project::read_ci(tree).empty()) return false;
   EZ_ASSIGN(const std::string guess, project::guessed_tests(tree));

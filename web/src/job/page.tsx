@@ -102,7 +102,7 @@ export function JobPage({ job, named, pinned, waiting }: { job: Job; named: Full
         {!current && <p>This is the work of an earlier run. <a href={path`/runs/${named.id}`}>See the newest</a></p>}
         {job.review && named.job?.kind !== "review" && <p>This fixes a finding of <a href={path`/runs/${job.id}`}>the review</a>.</p>}
         {steps.length > 0 ? <Steps steps={steps} /> : run && review && <Outcome run={run} review={review} />}
-        {review && <><FindingList findings={review.findings} show={(id) => setJump({ id })} /><Summary by="Author" text={review.summary} whole /></>}
+        {review && <><FindingList findings={review.findings} show={(id) => setJump({ id })} /><Summary by="Summary" text={review.summary} whole /></>}
         {newest !== job.run && <p class="lead">{job.status !== "applied" && <b class="outcome">{line(job.note)}</b>} <Size job={job} /> <a href={path`/runs/${job.run}`}>See the fix</a></p>}
         {current && job.work && job.work !== job.run && <p><a href={path`/runs/${job.work}/changes`}>The earlier work</a> is still ready.</p>}
         <Messages job={job} review={review} />

@@ -160,7 +160,8 @@ Result<int> run_do(Session& session, const Arguments& given) {
   EZ_TRY(find_check());
   if (!earlier && !about.request.verify && !given.has("json")) {
     EZ_ASSIGN(const bool is_replaced,
-              settle_guess(session.out, top, "HEAD", may_ask_person(given), /*only_with_ci=*/true));
+              settle_guess(session.out, top, "HEAD", may_ask_person(given) && !given.has("detach"),
+                           /*only_with_ci=*/true));
     if (is_replaced) EZ_TRY(find_check());
   }
   if (!earlier) say("project", project_line(about.repository, top));
