@@ -297,7 +297,7 @@ class OwnChangeTest(FinishedCase):
         self.ez("env", "allow", "extras")
         self.commit({"shop.py": "import rates\nprint('lent:', rates.DB, open('dist/a.yml').read())\nTOTAL = 1\n"})
         self.write({"rates.py": "DB = {'PASSWORD': 'canary-one', 'url': 'pg://a:canary-two@b'}\n", "dist/a.yml": "db:\n  secret: canary-three\n", "notes.py": ""})
-        self.shell("git checkout -qb notes; git add notes.py; git commit -qm Notes")
+        self.shell("git checkout -qb notes; git add notes.py; git -c user.email=ada@work.example commit -qm Notes")
         self.review("partly_checked")
         self.assertIn("lent: {", self.log())
         self.assertNotIn("canary-", self.log())

@@ -134,10 +134,17 @@ bool has_other_author(const Git& git, const std::string& base, const std::string
   call.git_dir = git.own_dir();
   call.as_owner = true;
   const Result<std::string> person = git.text(call);
-  const Result<std::string> authors = git.text(
-      {"log", "--format=<%ae>", is_commit_of_head(git, commit) ? commit : commit + "^@", "^" + base, "--"});
+  // A person may commit under another address. The reflog tells what `git commit` has made in this clone.
+  call.as_owner = false;
+  call.arguments = {"log", "-g", "-1000", "--format=%H", "--grep-reflog=^commit: ", "HEAD", "--"};
+  const Result<std::string> made_here = git.text(call);
+  const Result<std::string> authors =
+      git.text({"log", "--format=%H <%ae>", is_commit_of_head(git, commit) ? commit : commit + "^@",
+                "^" + base, "--"});
   return !authors.ok() ||
          std::ranges::any_of(languages::words_of(*authors, "\n"), [&](std::string_view author) {
+           if (made_here.ok() && languages::contains(*made_here, author.substr(0, author.find(' '))))
+             return false;
            return !person.ok() || !contains_ignoring_case(author, "<" + *person + ">");
          });
 }
