@@ -142,7 +142,8 @@ class Thirteen(unittest.TestCase):
         self.assertEqual(git(self.repository, "status", "--porcelain"), "")
         self.assertEqual([str(path) for path in (self.repository / ".git").rglob("*.lock")
                           if path.name != "ez.lock"], [])
-        self.assertEqual(sum(size_of(self.box.root / f"workspaces-{n}") for n in range(2)), 0)
+        stored = sum(map(size_of, self.box.root.glob("workspaces-*/*environments/results")))  # they outlast a worker
+        self.assertEqual(sum(size_of(self.box.root / f"workspaces-{n}") for n in range(2)), stored)
         fsck = subprocess.run(["git", "-C", str(self.repository), "fsck", "--full"], capture_output=True, text=True)
         self.assertEqual((fsck.returncode, [line for line in fsck.stderr.splitlines() if "error" in line]), (0, []))
         # Without the branches of the runs (and of what killed attempts had not finished) nothing is left.
