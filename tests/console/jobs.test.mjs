@@ -99,7 +99,8 @@ test("a row takes a reply, and all ready jobs are applied together", async () =>
   await press("Reply", row("Ready", id));
   await send("DO[seq 3 > limit.txt]", dialog);
   await see("+3", row("Ready", id));
-  await press("Apply all");
+  await see(/^2$/, page.getByRole("link", { name: "Waiting" }));
+  await confirm("Apply all", "Apply them");
   for (const one of ["r1", id]) await see("Applied to main", row("Applied", one));
   await see("nothing to decide");
   await checkAccess("applied");

@@ -54,7 +54,7 @@ class ApplyRoutes(ApplyCase):
         answer = self.server.call("POST", "/v1/applies", {"repository": str(self.repository), "branch": "main"})
         self.assertEqual([(item["job"], item["apply"]["phase"]) for item in answer["items"]], [("r1", "resolving")])
         self.assertIn("r2 (other)", answer["notes"][0])
-        self.assertEqual(self.reached("r3", "needs_consent")["dropped"], ["shop.py:1: TOTAL = 1 + 0"])
+        self.assertEqual(self.reached("r3", "needs_consent")["dropped"], ["shop.py:1: TOTAL = 1 + 0\n    now: TOTAL = 1 * 1"])
         self.assertRaisesRegex(Problem, "drops lines", self.apply, "r1")
         self.assertEqual(self.apply("r1", drop_lines=True)["commit"] + "\n", self.git("rev-parse", "HEAD"))
 

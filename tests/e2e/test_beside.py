@@ -24,11 +24,12 @@ class CheckCommand(StepsCase):
         self.assertEqual(len({line for line in log.splitlines() if line.startswith("run-")}), 1, log)
 
     def test_a_later_change_is_checked_and_an_author_that_leaves_it_is_told_once(self):
-        log = self.do('if grep "beyond your reach" "$0"; then exit; fi; touch a; /ez/check; touch bad', "test ! -e bad", 1)
+        log = self.do('if grep "beyond your reach" "$0"; then echo It has to be bad; exit; fi; touch a; /ez/check; touch bad', "test ! -e bad", 1)
         assert_paragraph(self, "feedback/may-block", log)
         self.assertIn("is not asked again", log)
         task = json.loads(self.ez("show", "r1", "--json"))["tasks"][1]
         self.assertEqual((task["attempt"], task["error"]["code"]), (1, "VERIFY_FAILED"))
+        self.assertRegex(self.ez("review", "r1", status=1), r"(?s)the check failed with status 1.*Author: .*It has to be bad")
 
     def test_it_sees_nothing_of_the_sandbox_and_no_output_that_is_gone_counts(self):
         log = self.do("touch a __pycache__ /tmp/own; /ez/check || echo status $?; touch /ez/out/own; /ez/check; echo green; rm /ez/out/own",

@@ -29,7 +29,7 @@ import { StartForm, Workflows } from "./pages/start";
 import { StartGoal } from "./pages/start-goal";
 import { TerminalPage } from "./pages/terminal";
 import { Triggers } from "./pages/triggers";
-import { useWaiting, Waiting, type Waits } from "./pages/waiting";
+import { useWaiting, useWaitingJobs, Waiting, type Waits } from "./pages/waiting";
 import { Empty } from "./ui/basics";
 import { Dialogs } from "./ui/dialog";
 import { Icon } from "./ui/icons";
@@ -62,7 +62,7 @@ function View({ place, waiting }: { place: Place; waiting: Waits }) {
 }
 
 function Rail({ first, waiting }: { first: string; waiting: Waits }) {
-  const asked = waiting.data?.items.length ?? 0;
+  const asked = (waiting.data?.items.length ?? 0) + useWaitingJobs(waiting).length;
   const places = usePlaces();
   const caller = useContext(CallerContext);
   useNotices(waiting.data?.items);

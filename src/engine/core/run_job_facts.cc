@@ -12,6 +12,7 @@
 #include "core/unread_messages.h"
 #include "core/verdict_view.h"
 #include "orchestration/applied_check.h"
+#include "orchestration/job_stops.h"
 #include "orchestration/job_workflow.h"
 #include "orchestration/own_workflows.h"
 #include "orchestration/review_job.h"
@@ -70,7 +71,8 @@ void add_why_it_stopped(const Run& run, orchestration::JobFacts& facts) {
     } else if (task.get().error.code == "AGENT_BLOCKED" && task.instance == kNoInstance) {
       facts.question = job_line_of(task.get().error.message);
     } else if (facts.reason.empty()) {
-      facts.reason = job_line_of(task.get().error.message);
+      const std::string& why = task.get().error.message;
+      facts.reason = job_line_of(why.substr(0, why.find(orchestration::kLastWordsLead)));
     }
   }
 }

@@ -12,6 +12,8 @@ inline constexpr std::string_view kReviewStoppedRemark = "review_stopped";
 inline constexpr std::string_view kFixStoppedRemark = "fix_stopped";
 // In the command that goes on, if the budget was the cause.
 inline constexpr std::string_view kMoreBudgetOption = " --budget USD";
+// In the error of a failed check, before what its author has said about it.
+inline constexpr std::string_view kLastWordsLead = "\nIts author says: ";
 
 // Whether a task's error says nothing against its work.
 [[nodiscard]] inline bool is_interruption(std::string_view code) {

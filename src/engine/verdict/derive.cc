@@ -42,6 +42,16 @@ bool failed_untouched(const TaskFacts& task, const std::string& command) {
   return task.evidence.red_before && std::ranges::any_of(task.evidence.runs, is_red);
 }
 
+// For the end of a check's step.
+std::string borrowed_packages(const RunFacts& run) {
+  for (const TaskFacts& task : run.tasks) {
+    const auto remark = std::ranges::find(task.remarks, kBorrowedRemark, &Finding::kind);
+    if (task.progress == Progress::kMerged && remark != task.remarks.end())
+      return ", " + remark->text.substr(remark->text.find(' ') + 1);
+  }
+  return "";
+}
+
 class Deriver {
  public:
   explicit Deriver(const RunFacts& run) : run_(run), project_(project_steps_of(run)) {}
@@ -63,9 +73,9 @@ class Deriver {
       if (!task.item.empty())
         out_.findings.push_back({"item_left", Severity::kWarning, task.id, task.item + " is left"});
     }
+    const std::string packages = borrowed_packages(run_);
     for (NamedStep& check : checks_) {
-      if (has_remark(run_, kBorrowedRemark)) check.step.text += ", with your installed packages";
-      check.step.text += std::exchange(limits_, "");
+      check.step.text += packages + std::exchange(limits_, "");
       out_.steps.push_back(std::move(check.step));
     }
     out_.steps.insert(out_.steps.end(), project_.steps.begin(), project_.steps.end());

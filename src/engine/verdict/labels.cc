@@ -76,14 +76,24 @@ std::string subject_of(const Finding& finding) {
   if (!finding.tests.empty()) return after_last(finding.tests[0], "::") + others(finding.tests.size());
   if (finding.locations.empty() || finding.kind.starts_with("dependencies_") ||
       finding.kind == "signature_changed")
-    return finding.text;
+    return text_after_label(finding);
   const Location& first = finding.locations[0];
   const std::string place =
       after_last(first.file, "/") + (first.line > 0 ? ":" + std::to_string(first.line) : "");
-  return place + (quotes_reviewer(finding) ? " " + finding.text : others(finding.locations.size()));
+  return place +
+         (quotes_reviewer(finding) ? " " + text_after_label(finding) : others(finding.locations.size()));
 }
 
 }  // namespace
+
+std::string text_after_label(const Finding& finding) {
+  constexpr std::string_view kFixed = "fixed, ";
+  const std::string& text = finding.text;
+  const std::size_t end = text.find(": ");
+  if (finding.kind != "probe_fixed" || !text.starts_with("fixed") || end == text.npos) return text;
+  return text.substr(end + 2) +
+         (text.starts_with(kFixed) ? " (" + text.substr(kFixed.size(), end - kFixed.size()) + ")" : "");
+}
 
 void label_finding(Finding& finding) {
   finding.label = label_of_kind(finding.kind);

@@ -113,6 +113,8 @@ void Dialogue::send(Effects& effects) {
     if (!text.empty()) effects.notes.push_back("Not sent, the run is over: " + printable(text));
   } else if (text == "/cancel") {
     effects.replies.push_back({run_target(run_.id, "/cancel"), Value::Map{}, "Cancelling the run."});
+  } else if (run_.takes_replies() && (text == "/diff" || text == "/try")) {
+    effects.wish = text == "/diff" ? Wish::kDiff : Wish::kTry;
   } else if (!draft_address_.is_reply) {
     if (!text.empty()) tell(draft_address_.tasks, text, effects);
   } else if (!is_asking()) {

@@ -130,6 +130,7 @@ Message to the author:
 )");
   EXPECT_EQ(dialogue_.type("\x0f").wish, Dialogue::Wish::kDiff);
   EXPECT_EQ(dialogue_.type("\x14").wish, Dialogue::Wish::kTry);
+  EXPECT_EQ(dialogue_.type("/try\r").wish, Dialogue::Wish::kTry);
   EXPECT_EQ(dialogue_.type("\x1b").wish, Dialogue::Wish::kNone);
   EXPECT_EQ(dialogue_.type("").wish, Dialogue::Wish::kLeave);
   run_.state = "succeeded";

@@ -112,11 +112,10 @@ class ChangeReview {
     Value body = jobs::job_body(request_, top_, target.repository);
     Value found = member_at(body, "found");
     const std::string description = given_.has("message") ? "" : shortened(review.asked, SIZE_MAX);
-    Value change = Value::Map{{"base", review.base},
-                              {"commit", review.commit},
-                              {"name", review.name},
-                              {"untrusted", review.untrusted},
-                              {"description", shortened(description, kMaxSentDescription)}};
+    Value change = Value::Map{
+        {"base", review.base},           {"commit", review.commit},
+        {"name", review.name},           {"title", clipped(printable(review.title), 200)},
+        {"untrusted", review.untrusted}, {"description", shortened(description, kMaxSentDescription)}};
     if (review.base_is_guessed) change.set("guessed_base", true);
     found.set("change", std::move(change));
     body.set("found", std::move(found));

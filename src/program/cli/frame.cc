@@ -472,7 +472,7 @@ std::string remarks_text(const RunPicture& run) {
   std::set<std::string_view> of_repository;  // every task has the same
   for (const TaskPicture& task : run.tasks) {
     for (const auto& [kind, remark] : task.remarks) {
-      if (task.has_verdict && verdict::covers_remark(kind)) continue;
+      if ((task.has_verdict && verdict::covers_remark(kind)) || kind == verdict::kBorrowedRemark) continue;
       if (orchestration::goals::is_unapproved_change(kind)) continue;  // the goal's ending has it
       if ((kind == "not_given" || kind == "price_assumed" || kind == "model_substituted") &&
           !of_repository.insert(remark).second)
@@ -537,7 +537,7 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
     out += ", cost " + money_text(run.cost_microusd) + run.cost_note;
   out += "\n" + replayed_line(run);
   const std::string going_on = going_on_text(run);
-  if (!run.error.empty() && (going_on.empty() || counts.failed == 0))
+  if (!run.error.empty() && ((going_on.empty() && !run.is_change_job()) || counts.failed == 0))
     out += "  " + printable(run.error) + "\n";
   constexpr std::size_t kShown = 10;
   std::size_t failed = 0;
@@ -569,7 +569,7 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
   if (artifacts > kShown) out += "  and " + std::to_string(artifacts - kShown) + " more artifacts\n";
   if (artifacts > 0) out += "  ez artifacts " + run.id + " --get NAME --out FILE\n";
   out += "  ez show " + run.id + "   ez logs " + run.id + " TASK\n";
-  if (run.job.is_review() && run.state == "succeeded")
+  if (run.job.is_review() ? run.state == "succeeded" : run.is_change_job() && run.state == "failed")
     out += "  ez review " + run.id + "   shows the findings and the changes\n";
   return out + going_on;
 }

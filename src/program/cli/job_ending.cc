@@ -21,6 +21,7 @@
 #include "orchestration/baseline.h"
 #include "orchestration/job_stops.h"
 #include "orchestration/publishing.h"
+#include "verdict/labels.h"
 
 namespace ez::cli {
 namespace {
@@ -127,7 +128,8 @@ std::string finished_text(const ReviewContent& review, const RunPicture& run, co
                           bool says_merge) {
   std::string words;
   for (const std::string& line : review.brief) words += printable(line) + "\n";
-  for (const verdict::Finding& one : review.findings) words += printable(one.label + ": " + one.text) + "\n";
+  for (const verdict::Finding& one : review.findings)
+    words += printable(one.label + ": " + verdict::text_after_label(one)) + "\n";
   words += remarks_text(run) +
            rows_text(story_rows(review, review.files.empty() ? SIZE_MAX : kMaxEndingLines), {.color = false});
   std::string out = "\n" + outcome_mark(review.verdict.outcome, limits) + " " +

@@ -9,6 +9,7 @@
 #include "cli/review_lines.h"
 #include "cli/text.h"
 #include "verdict/brief.h"
+#include "verdict/labels.h"
 
 namespace ez::cli {
 namespace {
@@ -200,6 +201,8 @@ ReviewRows summary_rows(const ReviewContent& review, std::size_t most) {
                                  : review.heading),
                    "1"}};
   for (const std::string& line : review.verdict.lines()) rows.push_back({"  " + printable(line)});
+  if (review.job.status == "failed" && review.job.run == review.run)
+    rows.push_back({"  " + printable(review.job.note)});
   std::ranges::move(story_rows(review, most), std::back_inserter(rows));
   add_text_rows(rows, {"The reviewer says:", "1"}, review.review_summary, most);
   return rows;
@@ -211,7 +214,8 @@ ReviewRows finding_rows(const ReviewContent& review, std::size_t index, std::siz
   // A subject that is the beginning of the text gives way to it.
   if (finding.subject.ends_with("…"))
     rows[0].text.resize(rows[0].text.size() - printable(finding.subject).size());
-  if (!finding.subject.ends_with(finding.text)) rows.push_back({"   " + printable(finding.text)});
+  if (!finding.subject.ends_with(verdict::text_after_label(finding)))
+    rows.push_back({"   " + printable(finding.text)});
   const ReviewRows below = finding.probe
                                ? add_probe_rows(rows, *finding.probe, finding.kind == "probe_fixed", most)
                                : ReviewRows();

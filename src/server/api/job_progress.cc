@@ -86,7 +86,7 @@ TaskProgress progress_of_attempt(const AuthorReports::Record& record) {
     case AuthorStage::kFixingFlags:
       return writing(kFixing, "fixing what the checks flagged");
     case AuthorStage::kFixingFindings:
-      return writing(kFixing, "fixing what the review found", {}, {"done", "sent it back"});
+      return writing(kFixing, "fixing what the review found", {}, {"failed", "sent it back"});
     case AuthorStage::kTesting:
       return {kTesting, "testing" + ready, written,
               running(last_s == 0 ? "" : "last time " + std::to_string(last_s) + "s")};

@@ -15,6 +15,7 @@
 #include "core/verdict_view.h"
 #include "engine/follow_up.h"
 #include "engine/found_run.h"
+#include "orchestration/job_stops.h"
 #include "prompts/prompts.h"
 #include "verdict/brief.h"
 
@@ -54,7 +55,12 @@ struct Story {
         add_message(kind == "question" ? "author" : "person", said.string_or("text", ""));
     }
     if (task.attempt == 0) return;
-    if (task.get().error.code == "AGENT_BLOCKED") add_message("author", task.get().error.message);
+    const std::string& error = task.get().error.message;
+    if (task.get().error.code == "AGENT_BLOCKED") {
+      add_message("author", error);
+    } else if (const std::size_t at = error.find(orchestration::kLastWordsLead); at != error.npos) {
+      add_message("author", error.substr(at + orchestration::kLastWordsLead.size()));
+    }
     const Value output = parsed_or_null(task.get().output);
     add_message("author", output.string_or("reply", ""));
     if (!only_resolves) add_once(summaries, output.string_or("summary", ""));
@@ -151,6 +157,8 @@ std::string heading_of(const Value& review, const Value& job, const verdict::Ver
     return is_newest || (status == "applied" && job.string_or("review", "") == run) ? note : tally.text();
   if (is_newest && job.find("question") != nullptr) return "needs your answer";
   if (is_newest && said.outcome == verdict::Outcome::kPending) return note;
+  if (is_newest && member_at(job, "apply").string_or("phase", "") == "needs_consent")
+    return lower(title_of(said.outcome)) + ", but it changes lines of yours";
   const bool has_news = is_newest && (status == "discarded" || job.find("conflicts") != nullptr ||
                                       (status == "needs_you" && job.string_or("work", "") == run));
   return verdict::join_present({lower(title_of(said.outcome)), review.bool_or("applied", false) ? "applied"

@@ -38,6 +38,7 @@ Status read_found_change(const Value& change, jobs::Review& review) {
   review.base = commit("base");
   review.commit = commit("commit");
   review.name = fields.text("name", kMaxJobPathBytes);
+  review.title = fields.text("title", kMaxJobPathBytes);
   review.untrusted = fields.flag("untrusted", false);
   review.base_is_guessed = fields.flag("guessed_base", false);
   const std::string description = fields.text("description", kMaxJobBody);

@@ -120,8 +120,11 @@ Value apply_state(const ApplyProgress& progress, std::size_t index, std::int64_t
   std::vector<std::string> notes = notes_of_apply(progress, index);
   if (phase == "refused") notes.emplace_back(answer.refusal.error().hint());
   Value::List dropped;
-  for (std::size_t i = 0; i < std::min(answer.dropped.size(), kMaxShownDroppedLines); ++i)
-    dropped.emplace_back(shown_line(answer.dropped[i]));
+  for (std::size_t i = 0; i < std::min(answer.dropped.size(), kMaxShownDroppedLines); ++i) {
+    std::string shown = shown_line(answer.dropped[i]);
+    for (const std::string& line : answer.dropped[i].instead) shown += "\n    now: " + line;
+    dropped.emplace_back(std::move(shown));
+  }
   if (answer.dropped.size() > dropped.size())
     dropped.emplace_back("and " + std::to_string(answer.dropped.size() - dropped.size()) + " more");
   const auto or_null = [](const std::string& word) { return word.empty() ? Value() : Value(word); };

@@ -15,6 +15,7 @@ namespace ez::jobs {
 namespace {
 
 constexpr std::size_t kMaxShownLineLength = 160;
+constexpr std::size_t kMaxLinesInstead = 5;
 
 using VersionsByPath = std::map<std::string, agents::Change>;
 
@@ -43,11 +44,15 @@ std::vector<std::string_view> stripped_lines(std::string_view text) {
   return lines;
 }
 
-// For each line of `own`. Lines are compared by position, since a `return` elsewhere replaces none here.
+// Lines are compared by position, since a `return` elsewhere replaces none here.
+agents::rules::Edits line_edits(agents::rules::Sequence own, agents::rules::Sequence other) {
+  return agents::rules::diff_sequences(own, other, [](const auto&) { return 0; });
+}
+
+// For each line of `own`.
 std::vector<bool> absent_from(agents::rules::Sequence own, agents::rules::Sequence other) {
   std::vector<bool> absent(own.size());
-  for (const agents::rules::Edit& edit :
-       agents::rules::diff_sequences(own, other, [](const auto&) { return 0; })) {
+  for (const agents::rules::Edit& edit : line_edits(own, other)) {
     for (std::size_t i = edit.begin; i < edit.end; ++i) absent[i] = true;
   }
   return absent;
@@ -64,15 +69,22 @@ Status add_dropped_of_file(const agents::Git& git, const agents::Change& to_base
   EZ_ASSIGN(const std::string base, blob_text(git, to_base.new_mode, to_base.new_blob));
   EZ_ASSIGN(const std::string result, blob_text(git, to_result.new_mode, to_result.new_blob));
   const std::vector<std::string_view> lines = stripped_lines(own), left = stripped_lines(result);
-  const std::vector<bool> is_new = absent_from(lines, stripped_lines(base)),
-                          is_gone = absent_from(lines, left);
+  const std::vector<bool> is_new = absent_from(lines, stripped_lines(base));
   std::unordered_map<std::string_view, int> before, after;
   for (const std::string_view line : lines) ++before[line];
   for (const std::string_view line : left) ++after[line];
-  for (std::size_t i = 0; i < lines.size(); ++i) {
-    const bool has_moved = before[lines[i]] == 1 && after[lines[i]] == 1;
-    if (is_new[i] && is_gone[i] && !has_moved && !lines[i].empty())
-      dropped.push_back({to_base.path, i + 1, std::string(lines[i])});
+  for (const agents::rules::Edit& edit : line_edits(lines, left)) {
+    const std::size_t known = dropped.size();
+    for (std::size_t i = edit.begin; i < edit.end; ++i) {
+      const bool has_moved = before[lines[i]] == 1 && after[lines[i]] == 1;
+      if (is_new[i] && !has_moved && !lines[i].empty())
+        dropped.push_back({to_base.path, i + 1, std::string(lines[i])});
+    }
+    if (dropped.size() == known) continue;
+    const std::size_t end = std::min(edit.side_end, edit.side_begin + kMaxLinesInstead);
+    for (std::size_t i = edit.side_begin; i < end; ++i)
+      dropped.back().instead.push_back(clipped(printable(left[i]), kMaxShownLineLength));
+    if (end < edit.side_end) dropped.back().instead.emplace_back("…");
   }
   return {};
 }

@@ -9,11 +9,13 @@ struct DroppedLine {
   std::string path;
   std::size_t number = 0;  // in the person's version; 0: the file is not compared by lines
   std::string text = "";
+  std::vector<std::string> instead = {};  // the first lines in its place; given at the last of adjacent ones
 
   static void fields(auto& io, auto& it) {
     io("path", it.path);
     io("number", it.number);
     io("text", it.text);
+    io("instead", it.instead);
   }
 };
 

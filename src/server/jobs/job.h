@@ -64,6 +64,7 @@ struct Review {
   std::string name{};               // the same in each review of the change; empty: it has none
   bool reads_again = false;         // also what the reviewer has read in the last one
   bool base_is_guessed = false;     // the branch may have begun earlier, so no failure counts as old
+  std::string title{};              // empty: the first line of `asked`
 };
 
 struct Goal {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "base/split.h"
 #include "checks/probes/review_memory.h"
@@ -26,13 +27,28 @@ Result<std::set<std::string>> listed_by_git(const agents::Git& git, std::vector<
   return std::set<std::string>(lines.begin(), lines.end());
 }
 
+// Those of HEAD, without the history of the oldest work, which cannot contain later work. So git reads the
+// person's commits, and not those of every job.
+Result<std::set<std::string>> commits_since_oldest(const agents::Git& git, std::vector<JobRun*> runs) {
+  std::ranges::stable_sort(runs, {}, &JobRun::created_ms);
+  for (std::size_t from = 0, to = 1; from < runs.size(); from = std::exchange(to, runs.size())) {
+    std::string heads;
+    for (std::size_t i = from; i < to; ++i) heads += runs[i]->facts.head + "\n";
+    EZ_ASSIGN(const auto present, listed_by_git(git, {"cat-file", "--batch-check=%(objectname)"}, heads));
+    for (std::size_t i = from; i < to; ++i) {
+      if (const std::string& head = runs[i]->facts.head; present.contains(head))
+        return listed_by_git(git, {"rev-list", "--ignore-missing", "HEAD", "--not", head + "^@", "--"});
+    }
+  }
+  return std::set<std::string>();
+}
+
 }  // namespace
 
 Status find_places(const agents::Git& git, const std::vector<JobRun*>& runs) {
   EZ_ASSIGN(const auto refs, listed_by_git(git, {"for-each-ref", "--format=%(refname)", "refs/heads/",
                                                  std::string(kAppliedRefs)}));
   std::vector<JobRun*> unrecorded;
-  std::string heads;
   const std::set<std::string> discards = read_discards(git);
   std::vector<ApplyRecord> latest;
   if (const auto first = refs.lower_bound(std::string(kAppliedRefs));
@@ -53,14 +69,11 @@ Status find_places(const agents::Git& git, const std::vector<JobRun*>& runs) {
       run->is_recorded = true;
     } else if (agents::is_object_id(run->facts.head)) {
       unrecorded.push_back(run);
-      heads += run->facts.head + "\n";
     }
   }
   if (unrecorded.empty()) return {};
   // The person may have merged it themselves.
-  EZ_ASSIGN(const auto present, listed_by_git(git, {"cat-file", "--batch-check=%(objectname)"}, heads));
-  EZ_ASSIGN(const auto unmerged,
-            listed_by_git(git, {"rev-list", "--ignore-missing", "--stdin"}, heads + "^HEAD\n"));
+  EZ_ASSIGN(const auto merged, commits_since_oldest(git, unrecorded));
   agents::GitCall call;
   call.git_dir = git.own_dir();
   call.arguments = {"branch", "--show-current"};
@@ -68,7 +81,7 @@ Status find_places(const agents::Git& git, const std::vector<JobRun*>& runs) {
   for (JobRun* run : unrecorded) {
     const orchestration::JobFacts& facts = run->facts;
     const bool only_looks = current == facts.branch && facts.kind != "goal";
-    if (present.contains(facts.head) && !unmerged.contains(facts.head) && !only_looks) {
+    if (merged.contains(facts.head) && !only_looks) {
       run->place = Place::kApplied;
     } else {
       run->place = refs.contains("refs/heads/" + facts.branch) ? Place::kWaits : Place::kGone;

@@ -65,6 +65,7 @@ class TargetFinder {
     if (Result<ReviewTarget> whole = branch(ref, head); whole.ok() && (has_commits || is_stray)) {
       whole->review.commit = changes.review.commit;
       EZ_ASSIGN(ReviewTarget target, described(whole->review, whole->text + ", and the uncommitted changes"));
+      target.review.title = target.text;
       if (!whole->is_empty) target.repository = whole->repository;
       return target;
     }
@@ -166,8 +167,10 @@ class TargetFinder {
                                              const std::string& text) const {
     const std::string commits = base + ".." + commit;
     const std::string count = ask({"rev-list", "--count", commits, "--"});
-    return described({base, commit, messages(commits)},
-                     text + " (" + count + (count == "1" ? " commit)" : " commits)"));
+    const std::string counted = text + " (" + count + (count == "1" ? " commit)" : " commits)");
+    Review review{base, commit, messages(commits)};
+    if (count != "1") review.title = counted;
+    return described(std::move(review), counted);
   }
 
   // What A has gained meanwhile is no part of the change. Without a common commit, A..B compares the two.

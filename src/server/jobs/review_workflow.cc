@@ -39,6 +39,8 @@ void add_review_of_commit(Value& workflow, const Request& request, const Review&
   // Control characters grow when they are replaced, so that comes before the cut.
   add_input("request", shortened(shortened(review.asked, SIZE_MAX), orchestration::kMaxRequestBytes));
   add_input(orchestration::kChangeName, review.name);
+  if (!review.title.empty() && !review.is_asked_by_caller)
+    add_input("title", shortened(review.title, SIZE_MAX));
   const Value yes = Value::Map{{"type", "bool"}, {"default", true}};
   if (review.reads_again) set_within(workflow, "inputs", orchestration::kReadsAgain, yes);
   if (review.base_is_guessed) set_within(workflow, "inputs", orchestration::kGuessedBase, yes);

@@ -233,7 +233,7 @@ class JobChooser {
           is_workflow ? !only_provides({std::string(languages::file_name(action.name))})
                       : !only_provides(action) && (is_chosen || (!publishes && reads_project(job)));
       if (is_workflow || may_check)
-        out_.skip({ToolRole::kUnknown, any_ecosystem(), "", action.name}, "is in another repository",
+        out_.skip({ToolRole::kUnknown, any_ecosystem(), "", action.name}, "its code is in another repository",
                   may_check || !out_.has_tests);
     }
   }

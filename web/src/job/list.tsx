@@ -8,6 +8,7 @@ import { Words } from "../review/verdict";
 import { perform } from "../run/actions";
 import { lookOfJob } from "../run/jobs";
 import { Button, Section, Spent } from "../ui/basics";
+import { ask, type Question } from "../ui/dialog";
 import { Marked } from "../ui/state";
 import { jobActions, useSend } from "./actions";
 import { applyAll } from "./apply";
@@ -49,11 +50,15 @@ function Row({ job, mixed }: { job: Job; mixed: boolean }) {
 
 // One button for each repository that has several ready jobs.
 function ApplyAll({ ready, mixed, tell }: { ready: Job[]; mixed: boolean; tell: (notes: string[]) => void }) {
-  const { busy, send } = useSend();
+  const question = (job: Job): Question => ({
+    title: "Apply these jobs?", confirm: "Apply them",
+    text: ready.filter((one) => one.repository === job.repository).map((one) => `${one.id} ${line(one.title ?? "", 40)}`).join("; "),
+    act: () => applyAll(job).then(tell).then(() => ""),
+  });
   const seconds = [...new Set(ready.map((job) => job.repository))].flatMap((repository) => ready.filter((job) => job.repository === repository)[1] ?? []);
   return (
     <div class="offers">
-      {seconds.map((job) => <Button key={job.repository} disabled={busy} onClick={() => send(() => applyAll(job).then(tell))}>Apply all{mixed && ` in ${folderOf(job)}`}</Button>)}
+      {seconds.map((job) => <Button key={job.repository} onClick={() => ask(question(job))}>Apply all{mixed && ` in ${folderOf(job)}`}</Button>)}
     </div>
   );
 }

@@ -1,6 +1,7 @@
 // What waits for a person, and the decision where it is read.
 import { useEffect } from "preact/hooks";
 import { currentNamespace, get, path } from "../api/client";
+import type { Job } from "../api/job";
 import type { Awaited, Page } from "../api/types";
 import { JobList } from "../job/list";
 import { useFollowed } from "../lib/followed";
@@ -10,7 +11,7 @@ import { useTitle } from "../lib/title";
 import { Conflict } from "../review/conflict";
 import { conflictKind } from "../review/conflict-kind";
 import { decisions, perform, speak } from "../run/actions";
-import { isOfJob, useJobs } from "../run/jobs";
+import { isOfJob, useOpenJobs } from "../run/jobs";
 import { addressOf, titleOf } from "../run/standing";
 import { Button, Command, Empty, Time, Trouble } from "../ui/basics";
 import { ask } from "../ui/dialog";
@@ -27,6 +28,11 @@ export type Waits = Live<Page<Awaited>>;
 // What the person may decide, in all their namespaces. The stream of runs tells of one only, so this is polled.
 export function useWaiting(): Waits {
   return useFollowed("waiting", (signal) => get<Page<Awaited>>("/v1/waiting", { limit: 200 }, signal), () => true, notifies());
+}
+
+// The jobs that wait for the person, without those that `waiting` has.
+export function useWaitingJobs(waiting: Waits): Job[] {
+  return useOpenJobs().data?.filter((job) => job.status !== "working" && !waiting.data?.items.some((item) => item.run === job.run)) ?? [];
 }
 
 // For a page that shows the list: the frame's may be some seconds old.
@@ -102,7 +108,7 @@ export function Decision({ item }: { item: Awaited }) {
 export function Waiting({ waiting }: { waiting: Waits }) {
   useTitle("Waiting");
   useFresh(waiting);
-  const jobs = useJobs(true).data?.filter((job) => job.status === "needs_you" && !waiting.data?.items.some((item) => item.run === job.run)) ?? [];
+  const jobs = useWaitingJobs(waiting);
   return (
     <>
       <header class="of-page"><h1>Waits for a decision</h1><span class="grow" /><NotifyButton /><Command text="ez approvals" /></header>

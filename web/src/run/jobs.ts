@@ -46,6 +46,8 @@ const anyMoves = (jobs: Job[]): boolean => jobs.some(({ status, apply }) => stat
 
 export const useJobs = (wanted: boolean): Live<Job[]> => useFollowed(wanted ? "jobs" : null, (signal) => read({ limit: MOST }, signal), anyMoves, false, AT_WORK_MS);
 
+export const useOpenJobs = (): Live<Job[]> => useFollowed("open jobs", (signal) => read({ status: "open", limit: MOST }, signal), anyMoves);
+
 export function useJobOf(run: Run | undefined): Live<Job[]> {
   const found = useFollowed(run && isOfJob(run) ? `job ${run.id}` : null, (signal) => read({ run: run?.id ?? "" }, signal), anyMoves, false, AT_WORK_MS);
   useEffect(() => { if (found.data) found.again(); }, [run?.state, run?.waiting_for_person]);

@@ -61,7 +61,7 @@ function Asked({ question, close }: { question: Question; close: () => void }) {
     try {
       const said = await question.act(comment.trim(), chosen, left.signal, fields);
       close();
-      say(said);
+      if (said !== "") say(said);
       refresh();
     } catch (error) {
       setProblem(asProblem(error));

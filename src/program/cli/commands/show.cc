@@ -27,7 +27,7 @@ void print_subject(Session& session, const Value& view) {
     if (!text.empty()) session.out << padded(name, 7) << printable(text) << "\n";
   };
   print("title", view.string_or("title", ""));
-  print("by", view.string_or("started_by", ""));
+  if (view.string_or("started_by", "") != "token:local") print("by", view.string_or("started_by", ""));
   if (const Value* issue = view.find("issue")) print("issue", issue->string_or("url", ""));
   for (const Value& request : list_at(view, "pull_requests")) {
     std::string state(request.string_or("state", ""));

@@ -61,8 +61,6 @@ std::string_view refusal_of(ProbeOutcome outcome) {
       return "it is flaky or too slow, or depends on comments in the source or on git";
     case ProbeOutcome::kRunsNoCode:
       return "it ends the same way when the project's code cannot be loaded";
-    case ProbeOutcome::kNotAsked:
-      return "it is no regression, and quotes no words of the request";
     default:
       return "";
   }
@@ -74,6 +72,8 @@ std::string explanation_of(ProbeOutcome outcome) {
       return "reproduced: it passes before the change and fails after it";
     case ProbeOutcome::kUnmet:
       return "reproduced: it fails on both trees; quote the request if that asks for it";
+    case ProbeOutcome::kNotAsked:
+      return "it fails before and after the change, and quotes no words of the request";
     case ProbeOutcome::kFails:
       return "it fails after the change";
     case ProbeOutcome::kUntried:

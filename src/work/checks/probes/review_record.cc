@@ -16,11 +16,16 @@ constexpr std::size_t kLongestProbeText = 1'600;
 constexpr std::size_t kShortestProbeText = 100;
 constexpr std::string_view kFailedExample = "an example fails: ";
 constexpr std::string_view kRefusalLead = " (not counted: ";
+constexpr std::string_view kNotAskedNote = " (no regression, and not quoted from the request)";
 
-void mark_refused(Finding& claim, std::string_view why, verdict::Severity severity) {
+void mark_refused(Finding& claim, std::string_view why) {
   claim.kind = "probe_refused";
-  claim.severity = severity;
+  claim.severity = verdict::Severity::kNote;
   claim.text.append(kRefusalLead).append(why) += ')';
+}
+
+std::string without_refusal(const std::string& claim) {
+  return claim.substr(0, std::min(claim.rfind(kRefusalLead), claim.rfind(kNotAskedNote)));
 }
 
 std::pair<const char*, std::int64_t verdict::ClaimCounts::*> fate_of(const ReproducedProbe& one) {
@@ -41,7 +46,7 @@ Finding as_review_note(const Finding& finding) {
 Finding probe_finding(const ReproducedProbe& finding, std::optional<bool> is_tested, std::size_t max_text) {
   Finding shown = finding.claim;
   if (finding.fixed) {
-    if (finding.is_refused()) shown.text = shown.text.substr(0, shown.text.rfind(kRefusalLead));
+    if (finding.is_refused()) shown.text = without_refusal(shown.text);
     shown.kind = "probe_fixed";
     shown.text.insert(0, !is_tested   ? "fixed: "
                          : *is_tested ? "fixed, with a test: "
@@ -111,10 +116,12 @@ void ReproducedProbe::take_outcome() {
   if (trial.outcome == ProbeOutcome::kRegression || trial.outcome == ProbeOutcome::kUnmet) {
     claim.kind = trial.outcome == ProbeOutcome::kUnmet ? "probe_unmet" : "probe_regression";
     claim.severity = verdict::Severity::kReview;
+  } else if (trial.outcome == ProbeOutcome::kNotAsked) {
+    claim.kind = "probe_refused";
+    claim.severity = verdict::Severity::kWarning;
+    claim.text += kNotAskedNote;
   } else if (const std::string_view why = refusal_of(trial.outcome); !why.empty()) {
-    mark_refused(
-        claim, why,
-        trial.outcome == ProbeOutcome::kNotAsked ? verdict::Severity::kWarning : verdict::Severity::kNote);
+    mark_refused(claim, why);
   } else {
     claim = as_unconfirmed(std::move(claim));
   }
@@ -132,9 +139,8 @@ std::string ReproducedProbe::text(std::size_t max_bytes) const {
   const std::string place =
       claim.place().file.empty() ? "" : claim.place().file + ":" + std::to_string(claim.place().line) + ": ";
   // That the request does not spell it out is no reason to leave a fault.
-  const std::string said = trial.outcome == ProbeOutcome::kNotAsked
-                               ? claim.text.substr(0, claim.text.rfind(kRefusalLead))
-                               : claim.text;
+  const std::string said =
+      trial.outcome == ProbeOutcome::kNotAsked ? without_refusal(claim.text) : claim.text;
   return quoted_section("Probe " + std::to_string(trial.number) +
                             (trial.fails() ? "" : ", which ez had no time to confirm"),
                         place + said + "\n\n" + shortened(trial.script, max_bytes / 2)) +
@@ -148,7 +154,7 @@ const ReproducedProbe* ReviewRecord::with_script(const std::string& script) cons
 }
 
 void ReviewRecord::refuse(ReproducedProbe claim, std::string_view why) {
-  mark_refused(claim.claim, why, verdict::Severity::kNote);
+  mark_refused(claim.claim, why);
   refused.push_back(std::move(claim));
 }
 

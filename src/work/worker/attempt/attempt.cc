@@ -9,6 +9,7 @@
 #include "checks/run/running_baselines.h"
 #include "orchestration/file/shell_place.h"
 #include "orchestration/goal/waves.h"
+#include "orchestration/job_stops.h"
 #include "prompts/prompts.h"
 #include "worker/attempt/author_progress.h"
 #include "worker/attempt/colleagues.h"
@@ -33,6 +34,8 @@
 
 namespace ez::agents {
 namespace {
+
+constexpr std::size_t kMaxLastWordsBytes = 600;
 
 using protocol::AuthorStage;
 
@@ -84,6 +87,8 @@ class Attempt {
     }
     result_.final = result_.final || !broken.ok() || (is_stuck_ && result_.error_code == "VERIFY_FAILED");
     if (result_.outcome == protocol::Outcome::kFailed) findings();
+    if (result_.error_code == "VERIFY_FAILED" && !last_words_.empty())
+      result_.error_message.append(orchestration::kLastWordsLead) += last_words_;
     return std::move(result_);
   }
 
@@ -312,6 +317,10 @@ class Attempt {
     EZ_ASSIGN(const bool again, work_on(failure, may_give_up ? std::string(strip(text)) + "\n\n" +
                                                                    prompts::text("feedback/may-block")
                                                              : text));
+    if (may_give_up && again) {
+      const Value said = summary_output(*place_, work_->response);
+      last_words_ = shortened(job_.secrets.masked(strip(said.string_or("summary", ""))), kMaxLastWordsBytes);
+    }
     keep_summary(*place_, earlier, work_->response);
     if (again && work_->response.output) EZ_TRY(output());
     return again;
@@ -428,6 +437,7 @@ class Attempt {
   std::optional<WorkStep> work_;
   std::optional<CheckStep> check_;
   std::string failed_state_;  // the tree and the number of messages when the author last got a failure
+  std::string last_words_;    // its answer to that failure
   bool is_stuck_ = false;     // it has failed in that state again, so another attempt would too
   OutputResponse output_;
   ArtifactsResponse artifacts_;

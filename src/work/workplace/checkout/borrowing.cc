@@ -100,13 +100,17 @@ project::Lent Borrower::borrow(const languages::Ecosystem& ecosystem, const std:
     if (taken == borrowed.folders.end()) {
       borrowed.folders.push_back(one);
     } else if (taken->source != one.source) {
+      borrowed.lacks_some = true;
       return project::Lent::kSome;  // parts share one folder here, and had one each there
     }
   }
   std::ranges::copy(packages.generated, std::back_inserter(borrowed.generated));
   borrowed.stamp += packages.stamp;
   if (match.fit == kMatches) return project::Lent::kAll;
-  if (mode_ == Borrowing::kMatching) return project::Lent::kSome;
+  if (mode_ == Borrowing::kMatching) {
+    borrowed.lacks_some = true;
+    return project::Lent::kSome;
+  }
   if (borrowed.unmatched.empty()) borrowed.unmatched = folder + installer.file + ": " + match.why;
   return project::Lent::kAll;
 }

@@ -25,6 +25,7 @@ struct BorrowedPackages {
   std::string unmatched;            // how they differ from what the tree asks for; empty: they do not
   std::vector<std::string> others;  // the files of installers for which kUnmatched would have packages
   bool others_fit_base = false;     // all of those match the tree with which the run began
+  bool lacks_some = false;          // the setup installs the rest
 };
 
 class Borrower {

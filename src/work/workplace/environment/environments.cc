@@ -49,7 +49,8 @@ void report_on(const EnvironmentPlan& plan, const std::string& trouble, bool is_
   const bool is_pressing = !is_prepared || languages::contains(trouble, "`ez env allow ");
   report.add_trouble(is_pressing ? TroubleKind::kFailure : TroubleKind::kGap, trouble);
   if (!is_prepared || is_written_in || plan.borrowed.folders.empty()) return;
-  report.add({"packages_borrowed", "checked with your installed packages", {}});
+  const std::string more = plan.borrowed.lacks_some ? " and others that ez added to a copy" : "";
+  report.add({"packages_borrowed", "checked with your installed packages" + more, {}});
   if (plan.borrowed.unmatched.empty()) return;
   report.add({"packages_unmatched",
               "your installed packages do not match " + line_safe(plan.borrowed.unmatched) +
