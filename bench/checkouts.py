@@ -61,10 +61,14 @@ class Checkout:
     def switch_to(self, branch: str) -> None:
         subprocess.run(["git", "checkout", "--quiet", branch], cwd=self.entry["folder"], check=True)
 
+    def own_steps(self) -> float:
+        # Go would answer from its cache of test results.
+        return self.shell('export GOFLAGS="$GOFLAGS -count=1"\n' + self.entry["steps"])[1]
+
     def measure(self) -> dict[str, Any]:
         self.switch_to("real")
-        # Go would answer from its cache of test results.
-        own_s = self.shell('export GOFLAGS="$GOFLAGS -count=1"\n' + self.entry["steps"])[1]
+        self.own_steps()  # leaves everything built
+        own_s = self.own_steps()
         real = first = self.review()
         consent = re.search(r"`ez env allow ([\w./]+)`", first.said)
         if consent and first.status != 0:
@@ -72,22 +76,24 @@ class Checkout:
             real = self.review()
         self.switch_to("planted")
         planted = self.review()
+        own_planted_s = max(own_s, self.own_steps())  # they compile the fault, but stop at the first failure
         self.switch_to("real")
         self.shell('"$EZ" down')
         return {
             "name": self.entry["name"],
             "edits_tests": self.entry["edits_tests"],
-            "own_s": own_s,
+            "own_s": {"real": own_s, "planted": own_planted_s},
             "consent": consent[1] if consent and real is not first else "",
             "downloads": bool(re.search(r"(?m)^\s*(Downloading|go: downloading|added \d+ package|Collecting|Resolved \d+)", real.log)),
-            "names_fault": self.entry["failing"] in planted.said + planted.log,
+            "names_fault": self.entry["failing"] in planted.said,
+            "runs_failing_test": self.entry["failing"] in planted.said + planted.log,
             "real": asdict(real),
             "planted": asdict(planted),
         }
 
 
 def is_right(row: dict[str, Any]) -> bool:
-    return bool(row["real"]["status"] == 0 and row["planted"]["status"] == 1 and row["names_fault"])
+    return bool(row["real"]["status"] == 0 and row["planted"]["status"] == 1 and row["runs_failing_test"])
 
 
 def run_all(ez: Path, listing: Path, only: str, verbose: bool) -> None:
@@ -103,6 +109,7 @@ def run_all(ez: Path, listing: Path, only: str, verbose: bool) -> None:
         print(json.dumps(rows[-1]), flush=True)
     measures = {
         "passes the one, stops the other": is_right,
+        "the verdict names the test": lambda row: row["names_fault"],
         "real commit checked": lambda row: row["real"]["outcome"] == "checked",
         "real commit partly checked": lambda row: row["real"]["outcome"] == "partly_checked",
         "real commit needs a decision": lambda row: row["real"]["outcome"] == "needs_review",
@@ -113,6 +120,6 @@ def run_all(ez: Path, listing: Path, only: str, verbose: bool) -> None:
     for title, holds in measures.items():
         print(f"{title:34} {sum(map(holds, rows)):2} of {len(rows)}")
     for title, side, edits in (("green", "real", [False]), ("edits tests", "real", [True]), ("red", "planted", [False, True])):
-        ratios = [max(0, row[side]["cpu_s"] - ALLOWANCE_S) / max(row["own_s"], 0.1) for row in rows if is_right(row) and row["edits_tests"] in edits]
+        ratios = [max(0, row[side]["cpu_s"] - ALLOWANCE_S) / max(row["own_s"][side], 0.1) for row in rows if is_right(row) and row["edits_tests"] in edits]
         if ratios:
             print(f"{title}: CPU less {ALLOWANCE_S} s against the project's steps, median of {len(ratios)}: {statistics.median(ratios):.2f}")

@@ -172,7 +172,7 @@ class CiTest(CheckoutCase):
     def test_a_ci_file_that_does_not_parse_is_named(self):
         self.commit({".github/workflows/ci.yml": "on: [push\njobs: {}\n"})
         self.write({"shop.py": "TOTAL = 1  # one\n"})
-        self.assertRegex(self.review("checked"), r"ci\.yml`; it is no YAML")
+        self.assertRegex(self.review("partly_checked"), r"ci\.yml`; it is no YAML")
 
 
 class InstalledToolsTest(CheckoutCase):

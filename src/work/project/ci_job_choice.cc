@@ -98,7 +98,8 @@ class JobChooser {
     for (const ReadJob& job : jobs_) {
       for (const CiBlock& block : job.blocks) add_guesses(block);
     }
-    if (tracer_.is_exhausted())
+    for (const ReadJob& job : jobs_) name_withheld_tests(*job.job);
+    if (tracer_.is_exhausted() || std::ranges::any_of(jobs_, &CiJob::is_unread, &ReadJob::job))
       out_.not_run.push_back({"the rest of the CI", "it is too large to read", true});
     return std::move(out_);
   }
@@ -229,12 +230,25 @@ class JobChooser {
     }
     for (const CiAction& action : job.job->actions) {
       const bool is_workflow = languages::contains(action.name, "/workflows/");
-      const bool may_check =
-          is_workflow ? !only_provides({std::string(languages::file_name(action.name))})
-                      : !only_provides(action) && (is_chosen || (!publishes && reads_project(job)));
+      // An action can check the project out by itself.
+      const bool may_read = reads_project(job) || !out_.has_tests || !job.job->services.empty() ||
+                            languages::contains(action.name, "/actions/");
+      const bool may_check = is_workflow ? !only_provides({std::string(languages::file_name(action.name))})
+                                         : !only_provides(action) && (is_chosen || (!publishes && may_read));
       if (is_workflow || may_check)
         out_.skip({ToolRole::kUnknown, any_ecosystem(), "", action.name}, "its code is in another repository",
                   may_check || !out_.has_tests);
+    }
+  }
+
+  void name_withheld_tests(const CiJob& job) {
+    const CiJob whole{.file = job.file, .name = job.name, .commands = job.withheld};
+    for (const CiBlock& block : blocks_of(tree_, tracer_, whole)) {
+      if (block.use == BlockUse::kTests && is_new(block))
+        name(block, block.text, "its job has a deployment environment", true);
+      for (const CiBlock::Omission& one : block.omissions) {
+        if (one.tests) name(block, one.command, one.reason, true);
+      }
     }
   }
 

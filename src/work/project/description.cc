@@ -63,7 +63,8 @@ void name_unreadable_files(const FileTree& tree, orchestration::Environment& out
       continue;
     const std::string text = tree.text(path);
     if (languages::has_match(text, R"(^\s*\w+:)") && languages::parse_foreign_yaml(text).is_null())
-      out.not_run.push_back({path, "it is no YAML that ez can read, so nothing was learned from it"});
+      out.not_run.push_back(
+          {path, "it is no YAML that ez can read, so nothing was learned from it", path.starts_with('.')});
   }
 }
 

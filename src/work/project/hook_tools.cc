@@ -6,6 +6,7 @@
 #include "base/value_members.h"
 #include "languages/foreign_yaml.h"
 #include "languages/text.h"
+#include "project/tool_installs.h"
 
 namespace ez::project {
 namespace {
@@ -127,9 +128,9 @@ HookTool installed_hook(const KnownHook& known, const Value& hook, const std::st
   const bool is_taken = std::ranges::any_of(
       earlier, [&](const HookTool& one) { return one.name == out.name && !one.install.ends_with(packages); });
   const std::string folder = "~/hooks/" + out.name + (is_taken ? std::to_string(earlier.size()) : "");
-  out.install = (by_npm ? "npm install -g --no-audit --no-fund --prefix " + folder
-                        : "python3 -I -m venv " + folder + " && " + folder + "/bin/pip install") +
-                packages;
+  out.install =
+      (by_npm ? "npm install -g --no-audit --no-fund --prefix " + folder : pip_install_into(folder)) +
+      packages;
   out.program = folder + "/bin/" + out.name;
   if (by_npm && !more.empty()) out.command = "NODE_PATH=" + folder + "/lib/node_modules ";
   return out;

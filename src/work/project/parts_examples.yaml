@@ -45,6 +45,7 @@ triggers, conditions, shards and secrets:
     web test: npx prisma generate && npm test -- --shard=2/2
     needs a secret: (cd web && npm run live)
     needs a browser: (cd web && npm run e2e)
+    its job has a deployment environment: (cd web && npx ava)
 reusable workflows and actions:
   files:
     api/go.mod:

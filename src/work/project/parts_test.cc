@@ -91,6 +91,21 @@ jobs:
   EXPECT_TRUE(learned.not_run[0].decides);
 }
 
+TEST(LearnedParts, WhatMayHoldOtherTestsLowersTheVerdict) {
+  std::string rows = "0";
+  for (int i = 1; i < 300; ++i) rows += ", " + std::to_string(i);
+  for (const std::string& job :
+       {std::string("{environment: staging, steps: [{run: pytest smoke}, {run: ./deploy}]}"),
+        std::string("{steps: [{uses: team/shared/.github/actions/go@main}]}"),
+        "{strategy: {matrix: {n: [" + rows + "]}}, steps: [{run: go test}]}"}) {
+    const auto learned = parts_learned_from(
+        {{kExampleWorkflow, "on: push\njobs:\n  a: {steps: [{run: go test}]}\n  b: " + job}, {"go.mod", ""}});
+    ASSERT_EQ(learned.not_run.size(), 1U) << job;
+    EXPECT_TRUE(learned.not_run[0].decides);
+    EXPECT_EQ(learned.parts->at(0).steps.size(), 1U);
+  }
+}
+
 TEST(LearnedParts, TablesCompile) {
   for (const languages::Ecosystem& one : languages::all_ecosystems()) {
     std::vector<std::string_view> patterns{one.commands.launchers};

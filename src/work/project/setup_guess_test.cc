@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "project/tool_installs.h"
 #include "project/tree_test_support.h"
 
 namespace ez::project {
@@ -111,7 +112,7 @@ TEST(GuessTest, TheToolsOfHooksAreInstalled) {
 - {repo: "https://github.com/pycqa/flake8", rev: 6.1.0, hooks: [{id: flake8, additional_dependencies: [b]}]}
 - {repo: local, hooks: [{id: a, entry: pylint}]})"}};
   const std::string setup = guess_for_step(files, "~/hooks/flake8/bin/flake8").setup;
-  EXPECT_THAT(setup, HasSubstr("~/hooks/flake8/bin/pip install flake8==6.1.0 b ||"));
+  EXPECT_THAT(setup, HasSubstr(pip_install_into("~/hooks/flake8") + " flake8==6.1.0 b ||"));
   EXPECT_THAT(setup, HasSubstr("installed.txt pylint"));
   EXPECT_THAT(guess_of(files).setup, Not(HasSubstr("flake8")));
 }

@@ -11,9 +11,8 @@ constexpr std::string_view kToolsOfPypi = "uv poetry pdm pipenv hatch pre-commit
 constexpr std::string_view kToolsOfNpm = "pnpm yarn";
 constexpr std::string_view kToolsOfConda = "shfmt shellcheck golangci-lint actionlint hadolint just";
 
-// Each has packages of its own, as with pipx.
 std::string from_pypi(const std::string& folder, const std::string& package) {
-  return "python3 -I -m venv " + folder + " && " + folder + "/bin/pip install -q --no-cache-dir " + package;
+  return pip_install_into(folder) + " -q --no-cache-dir " + package;
 }
 
 // py-rattler reads only the parts of the channel's index that it needs.
@@ -35,6 +34,14 @@ std::string linked(const std::string& file) {
 }
 
 }  // namespace
+
+// A pip of its own takes longer than most tools, and is needed only if the machine's lacks `--python`.
+std::string pip_install_into(const std::string& folder) {
+  return "ez_venv=" + folder +
+         R"( && if python3 -I -c 'import pip; assert int(pip.__version__.split(".")[0]) > 22' 2> /dev/null; )"
+         R"(then python3 -I -m venv --without-pip $ez_venv && ez_pip="python3 -I -m pip --python $ez_venv"; )"
+         R"(else python3 -I -m venv $ez_venv && ez_pip=$ez_venv/bin/pip; fi && $ez_pip install)";
+}
 
 std::optional<ToolInstall> install_of_program(const std::string& program, const CiNeeds& needs) {
   const std::string folder = "~/.tools/" + program;

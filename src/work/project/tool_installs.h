@@ -15,6 +15,8 @@ struct ToolInstall {
   std::string folder = "/home/ez/.tools/bin";  // for PATH
 };
 
+// Makes a virtual environment for one tool, as pipx does. The packages follow.
+[[nodiscard]] std::string pip_install_into(const std::string& folder);
 // Nullopt: ez knows no way.
 [[nodiscard]] std::optional<ToolInstall> install_of_program(const std::string& program, const CiNeeds& needs);
 [[nodiscard]] std::optional<ToolInstall> install_of_interpreter(const std::string& program,

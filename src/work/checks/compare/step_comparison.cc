@@ -43,9 +43,12 @@ class StepComparison {
       if (result.reason.empty() && !result.text.empty()) red.insert(index);
     }
     if (red.empty()) return results;
+    EZ_TRY(read_trees());
+    std::erase_if(
+        red, [&](std::size_t index) { return cannot_start(plan_.steps[index], now[index], results[index]); });
+    if (red.empty()) return results;
     if (commits_.before != commits_.staged_from) changes.clear();
     EZ_ASSIGN(StepRuns then, runs_.run_steps(plan_, red, {commits_.before, commits_.staged_from, changes}));
-    EZ_TRY(read_trees());
     for (const std::size_t index : red) judge(plan_.steps[index], then[index], now[index], results[index]);
     return results;
   }
@@ -84,6 +87,22 @@ class StepComparison {
     return out;
   }
 
+  // Whatever the step did before the change. A hook may have had no file then for which to start its program,
+  // and a lock file that fits its manifest is checked without the network.
+  static bool is_excused(const ProjectStep& step, const std::string& obstacle) {
+    if (step.checks_lock) return false;
+    return step.kind == orchestration::StepKind::kHooks ? !obstacle.empty() : obstacle == kNeedsNetwork;
+  }
+
+  // The earlier tree, which may need an installation of its own, could decide nothing.
+  bool cannot_start(const ProjectStep& step, const StepRun& now, StepResult& result) const {
+    const std::string obstacle = now.status == 0 ? "" : obstacle_in(now.output, now.status);
+    if (!is_excused(step, obstacle) || !read(step, now, *paths_after_).found.empty()) return false;
+    result.state = StepState::kNotTried;
+    result.reason = obstacle;
+    return true;
+  }
+
   void judge(const ProjectStep& step, const StepRun& then, const StepRun& now, StepResult& result) const {
     const auto conclude = [&](StepState state, std::string_view reason = "") {
       result.state = state;
@@ -106,12 +125,7 @@ class StepComparison {
       result.text = "It failed before your change, too. Fix only what is new:\n";
       for (const Diagnostic& one : change.added) result.text += one.text + "\n";
     }
-    // Before the change, a hook may have had no file for which to start its program.
-    const bool is_excused =
-        step.kind == orchestration::StepKind::kHooks ? !obstacle.empty() : obstacle == kNeedsNetwork;
-    // A lock file that fits its manifest is checked without the network.
-    if (result.names_files || (was_green && (!is_excused || step.checks_lock)))
-      return conclude(StepState::kWorse);
+    if (result.names_files || (was_green && !is_excused(step, obstacle))) return conclude(StepState::kWorse);
     if (!obstacle.empty()) return conclude(StepState::kNotTried, obstacle);
     if (change.is_certain) return conclude(StepState::kAsBefore);
     conclude(StepState::kUndecided, "it also fails without the change, which may hide new failures");

@@ -145,6 +145,7 @@ class ActionsReader {
         }
       }
     }
+    if (steps_ >= kMaxCiSteps || files_.size() > kMaxCiFiles) add_unread_jobs(jobs_);
     return std::move(jobs_);
   }
 
@@ -181,14 +182,11 @@ class ActionsReader {
     contexts.set("env", resolve_expressions(member_at(workflow.document, "env"), contexts));
     std::multimap<std::size_t, std::pair<std::string, Value>> in_order;
     for (const auto& job : entries_at(workflow.document, "jobs")) {
-      if (in_order.size() < kMaxCiJobs && ++steps_ < kMaxCiSteps)
-        in_order.emplace(workflow.text.find("\n  " + job.first + ":"), job);
+      if (++steps_ < kMaxCiSteps) in_order.emplace(workflow.text.find("\n  " + job.first + ":"), job);
     }
     for (const auto& entry : in_order) {
       const Value& job = entry.second.second;
-      if (!runs_for_change(member_at(job, "if"), workflow.document, contexts) ||
-          job.find("environment") != nullptr)
-        continue;
+      if (!runs_for_change(member_at(job, "if"), workflow.document, contexts)) continue;
       std::size_t rows = 0;
       for (const Value& row :
            actions_matrix(resolve_expressions(setting_at(job, "strategy.matrix"), contexts))) {
@@ -196,7 +194,10 @@ class ActionsReader {
         own.set("matrix", row);
         if (RE2::PartialMatch(to_json(resolve_expressions(member_at(job, "runs-on"), own)), kOtherSystem))
           continue;
-        if (++rows > kMaxMatrixRows || ++steps_ > kMaxCiSteps) break;
+        if (++rows > kMaxMatrixRows || ++steps_ > kMaxCiSteps) {
+          add_unread_jobs(jobs_);
+          break;
+        }
         const std::string called(job.string_or("uses", ""));
         if (called.empty()) read_job(workflow.document, job, own, {path, entry.second.first});
         if (contains(called, "@"))
@@ -237,7 +238,7 @@ class ActionsReader {
     around.shell = defaults.string_or("shell", "");
     around.may_fail = resolved(job, "continue-on-error") == Value(true);
     read_steps(list_at(job, "steps"), around, out);
-    if (place_checkout(out)) add_ci_job(jobs_, std::move(out));
+    if (place_checkout(out)) add_ci_job(jobs_, unless_deployed(job, std::move(out)));
   }
 
   // Makes the folders relative to this repository. False: the job works on another one.

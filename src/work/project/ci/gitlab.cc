@@ -70,6 +70,7 @@ class GitlabReader {
         for (const Value& row : matrix_product(axes.as_map())) add_ci_job(jobs, job_of(name, job, row));
       }
     }
+    if (steps_ > kMaxCiSteps || read_.size() >= kMaxCiFiles) add_unread_jobs(jobs);
     return jobs;
   }
 
@@ -119,8 +120,7 @@ class GitlabReader {
 
   bool checks_changes(const Value& job) {
     static const RE2 kOtherSystem("(?i)windows|macos");
-    if (job.find("environment") != nullptr || job.find("release") != nullptr || !starts_by_itself(job) ||
-        job.string_or("stage", "") == "deploy" ||
+    if (job.find("release") != nullptr || !starts_by_itself(job) || job.string_or("stage", "") == "deploy" ||
         RE2::PartialMatch(to_json(member_at(job, "tags")), kOtherSystem))
       return false;
     const Value& only = member_at(job, "only");
@@ -185,7 +185,7 @@ class GitlabReader {
       if (member_at(variables, own.first) == Value(kCiSecret)) command.secrets.push_back(own.first);
     }
     command.may_fail = job.bool_or("allow_failure", false);
-    return out;
+    return unless_deployed(job, std::move(out));
   }
 
   const languages::FileTree& tree_;

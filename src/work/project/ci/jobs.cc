@@ -52,7 +52,18 @@ void add_ci_job(std::vector<CiJob>& jobs, CiJob job) {
                     a.may_fail == b.may_fail;
            });
   };
-  if (jobs.size() < kMaxCiJobs && std::ranges::none_of(jobs, is_same)) jobs.push_back(std::move(job));
+  if (std::ranges::any_of(jobs, is_same)) return;
+  if (jobs.size() >= kMaxCiJobs) return add_unread_jobs(jobs);
+  jobs.push_back(std::move(job));
+}
+
+void add_unread_jobs(std::vector<CiJob>& jobs) {
+  if (std::ranges::none_of(jobs, &CiJob::is_unread)) jobs.emplace_back().is_unread = true;
+}
+
+CiJob unless_deployed(const Value& written, CiJob job) {
+  if (written.find("environment") == nullptr) return job;
+  return {.file = job.file, .name = job.name, .withheld = std::move(job.commands)};
 }
 
 std::string output_variable(const std::string& step, const std::string& name) {

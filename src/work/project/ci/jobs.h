@@ -49,14 +49,15 @@ struct CiJob {
   std::vector<CiService> services = {};
   std::vector<CiAction> actions = {};
   std::vector<CiCommand> commands = {};  // all in their order, also those that install or deploy
+  std::vector<CiCommand> withheld = {};  // in their place, where the job has a deployment environment
+  bool is_unread = false;                // it stands for jobs or matrix rows beyond a limit
 };
 
 // The variable that holds an output of the step with that id.
 [[nodiscard]] std::string output_variable(const std::string& step, const std::string& name);
 
-// The jobs that run on Linux for a pull request or a push to a branch, without those that deploy to an
-// environment. A matrix gives one job for each different list of commands and variables. Files that cannot be
-// read are left out.
+// The jobs that run on Linux for a pull request or a push to a branch. A matrix gives one job for each
+// different list of commands and variables. Files that cannot be read are left out.
 [[nodiscard]] std::vector<CiJob> read_ci(const languages::FileTree& tree);
 
 }  // namespace ez::project

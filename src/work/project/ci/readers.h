@@ -8,7 +8,7 @@ namespace ez::project {
 inline constexpr std::size_t kMaxCiFiles = 100;
 inline constexpr std::size_t kMaxCiJobs = 200;
 inline constexpr std::size_t kMaxCiSteps = 10'000;  // that are looked at, in all
-inline constexpr std::size_t kMaxMatrixRows = 32;
+inline constexpr std::size_t kMaxMatrixRows = 256;  // as at GitHub
 inline constexpr int kMaxCiNesting = 5;
 
 [[nodiscard]] std::vector<CiJob> read_github_actions(const languages::FileTree& tree);
@@ -21,5 +21,9 @@ inline constexpr int kMaxCiNesting = 5;
 [[nodiscard]] Value::List matrix_product(const Value::Map& axes);
 // Unless another row of its matrix has the same commands.
 void add_ci_job(std::vector<CiJob>& jobs, CiJob job);
+// Says that a limit was reached.
+void add_unread_jobs(std::vector<CiJob>& jobs);
+// A job with a deployment environment keeps only what tells whether it has tests.
+[[nodiscard]] CiJob unless_deployed(const Value& written, CiJob job);
 
 }  // namespace ez::project
