@@ -44,6 +44,18 @@ class MainPath(SteeredJob):
         self.assertEqual(len(self.reviews), 1)
         self.assertFalse(self.server.call("GET", "/v1/runs/r1/review")["draft"])
 
+    def test_an_open_diff_gets_the_verdict(self):
+        self.serve()
+        self.hold.touch()
+        self.start_job()
+        self.reach("testing; diff ready")
+        terminal = self.open([EZ, "follow", "r1"])
+        terminal.wait_for("^O diff")
+        terminal.press("\x0f")
+        self.assertNotIn("[a]pply", terminal.wait_for("[q]uit"))
+        self.finish("r1", "one.py")
+        self.assertNotIn("diff ready", terminal.wait_for("[a]pply"))
+
     def test_during_the_merge_and_its_follower_goes_along(self):
         self.serve()
         self.may_review.clear()

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/display_text.h"
 #include "base/job_record.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "core/conversation.h"
 #include "core/held_work.h"
@@ -67,7 +68,10 @@ void add_why_it_stopped(const Run& run, orchestration::JobFacts& facts) {
         !has_open_question(task))
       continue;
     if (has_open_question(task)) {
-      facts.question = job_line_of(question_view(task).string_or("text", ""));
+      const Value asked = question_view(task);
+      const std::string choices = join_texts(texts_at(asked, "choices"), " / ");
+      facts.question = job_line_of(std::string(asked.string_or("text", "")) +
+                                   (choices.empty() ? "" : " (" + choices + ")"));
     } else if (task.get().error.code == "AGENT_BLOCKED" && task.instance == kNoInstance) {
       facts.question = job_line_of(task.get().error.message);
     } else if (facts.reason.empty()) {

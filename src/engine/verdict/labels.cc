@@ -20,7 +20,7 @@ constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"open_point", "left open"},
     {"behaviour_changed", "behaviour changed"},
     {"signature_changed", "public signature"},
-    {"lines_not_covered", "never ran"},
+    {"lines_not_covered", "no test runs it"},
     {"test_passes_before", "passes without it"},
     {"review_note", "opinion"},
     {"review_objection", "objection"},

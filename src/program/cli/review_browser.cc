@@ -51,7 +51,10 @@ std::vector<std::string> ReviewBrowser::footer() const {
     rows = editor_.rows(commented_->empty() ? "Reply: " : "Comment: ", limits_.width, limits_.color);
     hints = {commented_->empty() ? "Enter sends it with your comments" : "Enter keeps it", "Esc cancels"};
   } else if (asks_to_discard_) {
-    hints = {"Cancel the whole run?", "[y]es", "[n]o"};
+    hints = {is_over(review_.state)
+                 ? (review_.job.run == review_.run ? "Discard the whole review?" : "Discard the fix?")
+                 : "Cancel the whole run?",
+             "[y]es", "[n]o"};
   } else if (page_.kind == Target::kOverview) {
     if (review_.offers("apply"))
       hints.emplace_back(review_.kind == "review"  ? "[a]pply fix"
@@ -140,7 +143,7 @@ void ReviewBrowser::lay_out_findings() {
   for (std::size_t i = 0; i < review_.findings.size(); ++i) {
     add_line(with_dismissal(finding_row(review_, i), i), {Target::kFinding, i});
     if (!shows_values || marks_.dismissed.contains(review_.findings[i].key)) continue;
-    for (ReviewRow& row : value_rows(review_.findings[i])) add_line(std::move(row), {});
+    for (ReviewRow& row : value_rows(review_.findings[i])) add_line(std::move(row), {Target::kFinding, i});
   }
   for (const ReviewRow& row : story_rows(review_, review_.files.empty() ? SIZE_MAX : kMaxOverviewTextRows))
     add_wrapped(row);
@@ -179,6 +182,7 @@ void ReviewBrowser::lay_out_files() {
 
 void ReviewBrowser::lay_out() {
   lines_.clear();
+  only_news_ = only_news_ && review_.news;
   if (page_.kind == Target::kOverview) {
     lay_out_findings();
     lay_out_files();
@@ -335,8 +339,8 @@ std::optional<ReviewChoice> ReviewBrowser::decide(char key) {
   if (key == 'u' && review_.offers("undo")) return ReviewChoice::kUndo;
   if ((key != 'd' && (key != 'x' || review_.kind == "review")) || !review_.offers("discard"))
     return std::nullopt;
-  // Such a run has more under way than the work that is shown.
-  asks_to_discard_ = review_.kind != "job" && !is_over(review_.state);
+  // Such a run has more under way than the work that is shown. In a review, `d` may be meant as "dismiss".
+  asks_to_discard_ = review_.kind == "review" || (review_.kind != "job" && !is_over(review_.state));
   return asks_to_discard_ ? std::nullopt : std::optional(ReviewChoice::kDiscard);
 }
 

@@ -22,6 +22,10 @@ class ReviewBrowser {
   [[nodiscard]] std::optional<ReviewChoice> press(const std::vector<KeyPress>& keys);
   // The one that is open, or at the cursor; null: none. After kFix, that is to be fixed.
   [[nodiscard]] const verdict::Finding* finding() const;
+  // Whether the review may be replaced before lay_out().
+  [[nodiscard]] bool takes_news() const {
+    return page_.kind <= Target::kSummary && !commented_ && !asks_to_discard_;
+  }
 
  private:
   struct Target {

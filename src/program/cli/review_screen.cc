@@ -14,7 +14,7 @@
 namespace ez::cli {
 namespace {
 
-constexpr std::chrono::minutes kReviewIdleTime{1};
+constexpr std::chrono::seconds kReviewIdleTime{1};
 
 // Where the server cannot tell, the whole change is shown.
 void load_review_news(Api& api, const std::string& last_head, ReviewContent& review) {
@@ -24,8 +24,19 @@ void load_review_news(Api& api, const std::string& last_head, ReviewContent& rev
   if (auto files = read_review(*view).files; !files.empty()) review.news = std::move(files);
 }
 
+// False: the job stands as it is shown.
+bool follow_job(Api& api, ReviewContent& review) {
+  if (!review.job.is_open()) return false;
+  const JobRow job = job_row_of(api, review.run);
+  const bool has_just_ended = job.run == review.run && !job.offers("cancel") && !is_over(review.state);
+  if (!has_just_ended && job.status == review.job.status && job.note == review.job.note) return false;
+  Result<ReviewContent> now = load_review(api, review.run);
+  if (now.ok()) review = std::move(*now);
+  return now.ok();
+}
+
 // `fixed`: the finding that is chosen with kFix.
-Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& marks,
+Result<ReviewChoice> browse_review(Api& api, ReviewContent& review, ReviewMarks& marks,
                                    const std::function<Status()>& dismiss, const verdict::Finding*& fixed) {
   StopSignals signals;
   EZ_ASSIGN(const std::unique_ptr<FullScreen> screen, FullScreen::enter());
@@ -36,6 +47,10 @@ Result<ReviewChoice> browse_review(const ReviewContent& review, ReviewMarks& mar
     screen->draw(browser.draw());
     const auto keys = screen->wait_for_keys(signals, kReviewIdleTime);
     if (!keys) return ReviewChoice::kInterrupted;
+    if (keys->empty() && browser.takes_news() && follow_job(api, review)) {
+      marks.dismissed = review.dismissed;
+      browser.lay_out();
+    }
     const auto choice = browser.press(*keys);
     if (marks.dismissed != review.dismissed) {
       EZ_TRY(dismiss());
@@ -107,7 +122,7 @@ Result<int> show_review(Session& session, const Arguments& arguments, const std:
     if (const auto now = load_review(*api, run); now.ok()) review.heading = now->heading;
     return {};
   };
-  EZ_ASSIGN(const ReviewChoice choice, browse_review(review, marks, dismiss, fixed));
+  EZ_ASSIGN(const ReviewChoice choice, browse_review(*api, review, marks, dismiss, fixed));
   save();
   if (choice != ReviewChoice::kInterrupted)
     session.out << review_title(review) << "\n" << dismissals.str() << std::flush;

@@ -13,6 +13,7 @@
 #include "core/run_digest.h"
 #include "core/run_job_facts.h"
 #include "engine/found_run.h"
+#include "jobs/apply_draft.h"
 #include "jobs/apply_states.h"
 #include "jobs/places.h"
 #include "jobs/ready_work.h"
@@ -166,6 +167,9 @@ class JobList {
     if (one.facts.continues.empty() && agents::is_object_id(one.facts.base)) return one.facts.base;
     const auto run =
         engine::wait_for_run(services_.engine, parse_run_id(one.id).value_or(RunId()), kJobRunPatience);
+    // An older digest lacks it.
+    if (run.ok() && one.facts.continues.empty() && agents::is_object_id((*run)->start_commit))
+      return (*run)->start_commit;
     const Result<CommitRange> range = run.ok() ? range_of_run(services_, git, **run) : run.error();
     return range.ok() ? range->from : "";
   }
@@ -190,8 +194,9 @@ class JobList {
       shown[i]->set("removed", work.removed);
       if (work.conflicts.empty() || shown[i]->string_or("status", "") != "ready") continue;
       shown[i]->set("conflicts", Value::List(work.conflicts.begin(), work.conflicts.end()));
-      shown[i]->set("note",
-                    "conflicts with " + (work.conflicts_with.empty() ? "your branch" : work.conflicts_with));
+      shown[i]->set("note", "conflicts with " +
+                                (work.conflicts_with.empty() ? "your branch" : work.conflicts_with) +
+                                std::string(shown[i]->bool_or("tried", false) ? jobs::kDraftNote : ""));
     }
   }
 
@@ -223,9 +228,13 @@ class JobList {
     for (const auto& [repository, runs] : by_repository) {
       if (const auto& git = open(repository); git.ok()) add_ready_work(*git, runs, with_work);
     }
-    for (std::size_t i = 0; i < std::min(views.size(), kMaxApplyStates); ++i)
-      jobs::add_apply_state(
-          views[i], jobs::read_apply_state(services_.data_dir, std::string(views[i].string_or("run", ""))));
+    const bool has_draft = std::ranges::any_of(all, &jobs::JobRun::is_tried);
+    for (std::size_t i = 0; i < std::min(views.size(), kMaxApplyStates); ++i) {
+      const Value apply =
+          jobs::read_apply_state(services_.data_dir, std::string(views[i].string_or("run", "")));
+      if (has_draft || apply.string_or("text", "").find(jobs::kDraftInTheWay) == std::string_view::npos)
+        jobs::add_apply_state(views[i], apply);
+    }
     return views;
   }
 

@@ -104,7 +104,7 @@ Status refuse_other_drafts(const agents::Git& git, const Offer& offer) {
     for (const agents::Change& change : changes) {
       if (held.contains(change.path))
         return Error(
-            Code::WrongState, "the draft of " + record.name() + " is in your " + change.path,
+            Code::WrongState, std::string(kDraftInTheWay) + record.name() + " is in your " + change.path,
             "Apply " + record.name() + " first, or take its draft out with `ez undo " + record.name() + "`.");
     }
   }

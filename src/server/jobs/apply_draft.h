@@ -16,6 +16,8 @@ namespace ez::jobs {
 // The files in which the person's working tree has the draft, and their last commit has not.
 [[nodiscard]] Result<std::set<std::string>> uncommitted_draft_files(const agents::Git& git,
                                                                     const std::string& draft);
+// Before the job's name, in the following refusal.
+inline constexpr std::string_view kDraftInTheWay = "the draft of ";
 // WRONG_STATE where the offer changes such a file of another job's draft, which could then not be taken out.
 [[nodiscard]] Status refuse_other_drafts(const agents::Git& git, const Offer& offer);
 // `base` with the part of the draft that the commit `head` has, or the snapshot `files` on top of it.

@@ -325,6 +325,14 @@ Status queue_offers(const agents::Git& git, Landing& landing, const std::vector<
     EZ_ASSIGN(const bool is_uncommitted, ends_uncommitted(git, landing.applying, landing.offers[index]));
     (landing.offers[index].is_job && !is_uncommitted ? together : alone).push_back(index);
   }
+  // A draft in the person's files keeps other jobs out of them until its own has landed.
+  if (together.size() > 1) {
+    EZ_ASSIGN(const std::vector<ApplyRecord> records, list_applies(git));
+    std::ranges::stable_partition(together, [&](std::size_t index) {
+      const std::string& origin = landing.offers[index].origin;
+      return !origin.empty() && std::ranges::count(records, origin, &ApplyRecord::draft_of) > 0;
+    });
+  }
   if (!together.empty()) landing.groups.push_back(std::move(together));
   for (const std::size_t index : alone) landing.groups.push_back({index});
   return {};

@@ -199,6 +199,14 @@ TEST_F(ApplyTest, NoOtherWorkGoesIntoTheFilesOfADraft) {
   EXPECT_TRUE(apply(other).refusal.ok());
 }
 
+TEST_F(ApplyTest, AJobWhoseDraftIsInTheWayGoesFirst) {
+  Offer other = repository.job("sed -i s/^1$/one/ a");
+  other.origin = other.run;
+  const Offer tried = tried_job("sed -i s/^10$/tan/ a", "sed -i s/^10$/ten/ a");
+  for (const Applied& one : apply_all({other, tried})) EXPECT_EQ(one.fate, Fate::kCommitted);
+  EXPECT_EQ(shell("git status --short; grep '[a-z]' a"), "one\nten");
+}
+
 TEST_F(ApplyTest, AnEditOfADraftsLineThatTheWorkChangesTooIsKept) {
   const Offer offer = tried_job("sed -i s/^10$/tan/ a", "sed -i s/^10$/ten/ a");
   shell("sed -i s/tan/mine/ a");

@@ -186,7 +186,7 @@ Value job_view(const RunsOfJob& job, const JobViewing& viewing) {
                            : standing_of_work(job.strands.front(), job.checks, viewing.named);
   const bool is_tried = std::ranges::any_of(job.all, &JobRun::is_tried);
   if (is_tried) {
-    now.note += "; a draft is in your files";
+    now.note += kDraftNote;
     now.can_undo = true;
   }
   Value::List runs, checks;

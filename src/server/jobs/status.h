@@ -33,6 +33,8 @@ struct JobRun {
   std::vector<std::string> dismissed{};  // keys of a review's findings
 };
 
+inline constexpr std::string_view kDraftNote = "; a draft is in your files";
+
 struct JobViewing {
   std::string
       named{};  // only the job of this run. If that fixes a review's finding, the job stands as it does

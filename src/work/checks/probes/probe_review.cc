@@ -281,7 +281,7 @@ Result<ReviewerAnswer> ProbeReview::ask(const WorkChanges& changes, const std::s
     item.output_schema.set("required", Value::List{});
     item.output_schema.set("properties", std::move(properties));
   }
-  place_.log().note("review, round " + std::to_string(calls_) + " of " + std::to_string(rules_.rounds));
+  place_.log().note("review, round " + std::to_string(transcripts_ + 1));
   ReviewerAnswer answer = reviewer_.ask(call);
   add_share(shares_, answer.result, "review/" + std::to_string(++transcripts_) + "/" + item.agent_type + "/");
   record->agent_type = item.agent_type;
