@@ -45,7 +45,7 @@ test("a finding is one click from its lines, also in a viewed file and outside o
 test("a probe has both outputs, and the reviewer's text stays text", async () => {
   const [before, after] = await file("shop.py").locator("figure").allInnerTexts();
   assert.match(before, /passes\s+got 0/);
-  assert.match(after, /Now: fails[^]*ZeroDivisionError/);
+  assert.match(after, /With the change: fails[^]*ZeroDivisionError/);
   await see("**Bold** <img");
   assert.equal(await page.locator("main :is(img, script)").count(), 0);
 });

@@ -11,8 +11,9 @@ from prompt_snapshots import assert_paragraph
 from terminal import Terminal
 from test_do_follow_up import SCRIPT, JobCase
 
-# It keeps both sides of a conflict (only its own if there is a file `careless`), and otherwise does what follows "by: ".
+# It keeps both sides of a conflict (only its own with a file `careless`, the other with `yielding`), and otherwise does what follows "by: ".
 RESOLVER = """if grep -qs '^<<<<<<<' shop.py; then [ ! -e careless ] || sed -i '/^</,/^=/d' shop.py
+  [ ! -e yielding ] || sed -i '/^=/,/^>/d' shop.py
   sed -i '/^[<=>]/d' shop.py; cp "$0" /ez/artifacts/prompt
   [ ! -e also ] || echo more >> also; echo 'Keep both sides'; exit; fi\n""" + SCRIPT
 
@@ -96,6 +97,25 @@ class Applying(ApplyCase):
             self.assertIn(b"shop.py:2: LOGIN = True", terminal.raw)
             terminal.press(answer)
             self.assertEqual((terminal.wait(), "LOGIN" in self.git("show", "HEAD:shop.py")), (status, status != 0))
+
+    def test_the_commit_says_what_a_conflict_has_left_out(self):
+        self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py; touch a")
+        self.commit({"shop.py": "TOTAL = 1 + 0\n", "yielding": ""})
+        self.ez("apply")
+        self.assertIn("Left out after a conflict: the change to shop.py", self.git("log", "-1", "--format=%B"))
+
+    def test_a_sentence_that_was_given_up_stays_so_through_a_conflict(self):
+        self.addCleanup(self.ez, "down")
+        self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py", "A badge by: echo EZ-OUTCOME: blocked; exit", status=1)
+        self.ez("reject", "r1", "change2")
+        wait_until(lambda: self.statuses() == {"r1": "ready"}, "the last check", 60)
+        self.commit({"shop.py": "TOTAL = 1 + 0\n"})
+        self.assertIn("Applied to main", self.ez("apply", "r1"))
+        self.assertRegex(self.ez("show", "r2"), 'Partly checked.*"A badge.*was cancelled')
+        self.ez("artifacts", "r2", "--get", "change2/prompt", "--out", str(self.box.root / "prompt"))
+        prompt = (self.box.root / "prompt").read_text()
+        assert_paragraph(self, "follow-up/of-others", prompt)
+        self.assertEqual(("One by" in prompt, "badge" in prompt), (True, False))
 
     def test_a_suite_that_the_branch_has_gained_checks_the_job(self):
         self.ez("do", "One by: touch a")

@@ -38,6 +38,19 @@ class BlocksTest(CheckoutCase):
         self.write({"shop.py": "TOTAL = 1  # one\n"})
         self.review("failed", 1)
 
+    def test_a_change_of_the_ci_runs_only_its_new_step_again(self):
+        def workflow(*more):
+            jobs = {"tests": {"steps": [{"run": "npm --prefix bench install"}, {"run": TEST}]},
+                    "more": {"steps": [{"uses": "actions/checkout@v4"}, *({"run": one} for one in ("./flake8 shop.py", *more))]}}
+            return {".github/workflows/ci.yml": json.dumps({"on": "push", "jobs": jobs})}
+
+        self.write({"flake8": "#!/bin/sh\n"})
+        (self.repository / "flake8").chmod(0o755)
+        self.commit(workflow())
+        self.write({"shop.py": "TOTAL = 1  # one\n", **workflow("! grep one shop.py")})
+        self.assertNotIn("npm", self.review("failed", 1))
+        self.assertEqual(self.ez("logs", "r1", "change").count("checking lint:"), 1)
+
     def test_a_long_step_is_named_by_its_last_block(self):
         self.commit(ci("sed -i s/nothing/something/ shop.py\nmkdir -p a-folder-for-the-reports-of-all-the-tests", TEST))
         self.write({"shop.py": "TOTAL = 1  # one\n"})

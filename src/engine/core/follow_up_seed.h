@@ -3,6 +3,7 @@
 // files.
 #pragma once
 
+#include "base/json.h"
 #include "core/run.h"
 
 namespace ez::core {
@@ -13,6 +14,12 @@ namespace ez::core {
   const auto found = run.seeds->find(run.key_of(task));
   if (found == run.seeds->end()) return nullptr;
   return found->second.comment.empty() || found->second.output.empty() ? nullptr : &found->second;
+}
+
+// Its own sentence of the job was given up, and it only looks after the work of the others.
+[[nodiscard]] inline bool is_given_up(const Run& run, const Task& task) {
+  const Seed* seed = follow_up_seed(run, task);
+  return seed != nullptr && parsed_or_null(seed->output).bool_or("given_up", false);
 }
 
 }  // namespace ez::core

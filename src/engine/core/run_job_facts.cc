@@ -85,6 +85,7 @@ void add_job_findings(const Value& verdict, orchestration::JobFacts& facts) {
   for (const Value& one : list_at(verdict, "findings")) {
     const verdict::Finding finding = verdict::read_finding(one);
     if (finding.kind == "probe_fixed") ++facts.bugs_fixed;
+    if (finding.key == facts.fixed_key) facts.fixed_key.clear();  // its probe still fails
     if (facts.kind == "review" && verdict::wants_look(finding))
       (verdict::is_bug(finding) ? facts.bugs : facts.doubts) +=
           (finding.key.empty() ? "-" : finding.key) + " ";

@@ -12,6 +12,7 @@
 #include "base/value_members.h"
 #include "core/each_view.h"
 #include "core/final_check.h"
+#include "core/follow_up_seed.h"
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_view.h"
@@ -125,12 +126,28 @@ bool keeps_other_sentences(const Run& run) {
          (run.error.code == "REJECTED" || run.error.code == "TASK_CANCELLED");
 }
 
+// Empty: it has none.
+std::string quoted_sentence(const Run& run, const Task& task) {
+  const std::optional<Template>& prompt = run.definition_of(task).prompt;
+  if (!prompt || prompt->pieces().empty()) return "";
+  return '"' + clipped(printable(headline_of(prompt->pieces().front())), kMaxShownItemWidth) + '"';
+}
+
 void name_given_up_sentences(const Run& run, verdict::RunFacts& facts) {
   for (verdict::TaskFacts& task : facts.tasks) {
-    const std::optional<Template>& prompt = run.definition_of(run.tasks[run.find(task.id)]).prompt;
-    if (task.progress >= verdict::Progress::kAnswered || !prompt || prompt->pieces().empty()) continue;
-    task.item = '"' + clipped(printable(headline_of(prompt->pieces().front())), kMaxShownItemWidth) + '"';
+    const std::string sentence = quoted_sentence(run, run.tasks[run.find(task.id)]);
+    if (task.progress >= verdict::Progress::kAnswered || sentence.empty()) continue;
+    task.item = sentence;
     facts.failure.clear();
+  }
+}
+
+void add_sentences_given_up_earlier(const Run& run, verdict::RunFacts& facts) {
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    if (!is_given_up(run, run.tasks[i])) continue;
+    verdict::TaskFacts& left = facts.tasks.emplace_back();
+    left.id = quoted_sentence(run, run.tasks[i]);
+    left.progress = verdict::Progress::kCancelled;
   }
 }
 
@@ -296,6 +313,7 @@ Value Verdicts::of_run() const {
   if (run_.state == RunState::kFailed) facts.failure = run_.error.code;
   if (facts.tasks.size() == 1) facts.tasks[0].is_whole_job = run_.definition().job.kind != JobKind::kNone;
   if (keeps_other_sentences(run_)) name_given_up_sentences(run_, facts);
+  if (run_.definition().job.is_change()) add_sentences_given_up_earlier(run_, facts);
   return derived_value(std::move(facts));
 }
 

@@ -66,6 +66,15 @@ const core::Artifact* session_to_continue(const core::Run& run, const core::Task
 
 bool is_go_on(const std::string& text) { return text == prompts::text("follow-up/go-on"); }
 
+// The person has given up this sentence of a job. Its task runs again with the job, but only a message of
+// theirs brings the sentence back.
+bool stays_given_up(const core::Run& run, const core::Task& task, const std::string& text) {
+  if (!is_job(run) || (!is_go_on(text) && text != prompts::text("follow-up/only-resolve"))) return false;
+  const bool is_cancelled = task.state == core::TaskState::kCancelled && !is_go_on(text);
+  return core::is_given_up(run, task) ||
+         (!run.head.empty() && (task.get().error.code == "REJECTED" || is_cancelled));
+}
+
 bool was_interrupted(const core::Task& task) {
   return task.attempt > 0 && task.state != core::TaskState::kSucceeded &&
          (task.state == core::TaskState::kCancelled || orchestration::is_interruption(task.get().error.code));
@@ -144,7 +153,9 @@ EarlierRounds earlier_rounds(const core::Run& run, const core::Task& task) {
   EarlierRounds rounds;
   for (std::uint32_t i = 0; i < run.tasks.size() && is_job(run) && !core::is_each_job(run); ++i) {
     const core::Task& other = run.tasks[i];
-    if (&other == &task || other.state != core::TaskState::kSucceeded || !can_follow_up(run, other)) continue;
+    if (&other == &task || other.state != core::TaskState::kSucceeded || !can_follow_up(run, other) ||
+        core::is_given_up(run, other))
+      continue;
     const auto prompt =
         core::render(run, &other, *run.definition_of(other).prompt, Template::Quoting::kPlain);
     if (prompt.ok()) rounds.add_request(*prompt);
@@ -263,9 +274,12 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
                    const FollowUp& follow_up, const EarlierWork& work) {
   EarlierRounds rounds = earlier_rounds(run, task);
   for (const core::Artifact& file : follow_up.files) rounds.add_file(file);
-  if (const core::Artifact* session = session_to_continue(run, task)) rounds.files.push_back(*session);
+  const bool given_up = stays_given_up(run, task, follow_up.text);
+  if (const core::Artifact* session = session_to_continue(run, task);
+      session != nullptr && given_up == core::is_given_up(run, task))
+    rounds.files.push_back(*session);
   const bool has_finding =
-      task.state != core::TaskState::kSucceeded && task.get().error.code != "AGENT_BLOCKED";
+      !given_up && task.state != core::TaskState::kSucceeded && task.get().error.code != "AGENT_BLOCKED";
   Value allowed;
   set_agent_network(allowed, run, task);
   add_network_entries(allowed, follow_up.network);
@@ -291,7 +305,8 @@ void add_follow_up(core::pb::StartRun& command, const core::Run& run, const core
                                {"conflicts", Value::List(work.conflicts.begin(), work.conflicts.end())},
                                {"original", work.original},
                                {"goes_on", is_go_on(follow_up.text)},
-                               {"stopped", stopped_attempt(run, task)},
+                               {"given_up", given_up},
+                               {"stopped", given_up ? Value() : stopped_attempt(run, task)},
                                {"job", job_name_of(run, task)},
                                {"findings", (has_finding ? findings_to_tell(task.get()) : "") + unheard},
                                {"open_probes", open_probes_of(run, task)},
@@ -316,6 +331,7 @@ void add_messages(protocol::WorkItem& item, const core::Run& run, const core::Ta
   };
   const core::Seed* seed = core::follow_up_seed(run, task);
   if (seed == nullptr) return add(task.get().comment);
+  if (core::is_given_up(run, task)) item.prompt = prompts::text("follow-up/of-others");
   for (const std::string& text : texts_at(parsed_or_null(seed->output), "requests"))
     item.prompt += "\n\n" + prompts::text("follow-up/asked-earlier", {{"request", text}});
   add(seed->comment);

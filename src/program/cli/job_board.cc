@@ -153,7 +153,9 @@ std::optional<JobWish> JobBoard::press_control(char letter) {
   const JobRow* job = selected();
   if (job == nullptr) return std::nullopt;
   asked_about_ = *job;
-  if (letter == 'a' && job->offers("apply")) return JobWish{JobWish::Kind::kApply, *job};
+  // Work that nothing has checked is read first.
+  if (letter == 'a' && job->offers("apply"))
+    return JobWish{job->outcome == "not_checked" ? JobWish::Kind::kOpen : JobWish::Kind::kApply, *job};
   if (letter == 'a') message_ = job->id + " has nothing to apply now. Enter opens it.";
   if (letter == 'r' && job->offers("reply")) asking_ = Asking::kMessage;
   if (letter == 'x' && job->offers("discard")) return JobWish{JobWish::Kind::kDiscard, *job};

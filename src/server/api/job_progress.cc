@@ -161,7 +161,8 @@ Value::List progress_steps(const orchestration::Task& definition, TaskProgress p
                       {"since", step.since_ms == 0 ? Value() : Value(format_time(step.since_ms))}};
   };
   if (!definition.verify || definition.verify->pieces() == std::vector<std::string>{"true"})
-    progress.tests.text = "none found";
+    progress.tests = {progress.tests.state == "done" ? "waiting" : progress.tests.state,
+                      "none were found when the job began"};
   Value::List steps{view("Written", progress.written), view("Tests", progress.tests)};
   if (orchestration::check_rules_of(definition.checks).review)
     steps.push_back(view("Reviewer", progress.reviewer));

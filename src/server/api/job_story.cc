@@ -63,7 +63,8 @@ struct Story {
     }
     const Value output = parsed_or_null(task.get().output);
     add_message("author", output.string_or("reply", ""));
-    if (!only_resolves) add_once(summaries, output.string_or("summary", ""));
+    const std::string summary(output.string_or("summary", ""));
+    add_once(summaries, only_resolves && !summary.empty() ? "After a conflict: " + summary : summary);
   }
 
   void add_round(const core::Run& run, bool is_earlier) {
@@ -192,6 +193,7 @@ Status add_job_story(Context& context, const Deferred& caller, const core::Run& 
     const orchestration::JobFacts facts = core::job_facts(run);
     if (!(facts.reason + facts.question).empty()) said.summary = strip(facts.reason, " .");
   }
+  if (job.is_map() && said.summary == "there is no check") said.summary = "no tests were found when it began";
   std::vector<std::string> brief = verdict::brief_of(said, new_tests_of(run));
   const std::vector<std::string> fixed =
       run.definition().job.is_review() ? texts_at(job, "fixed") : std::vector<std::string>();

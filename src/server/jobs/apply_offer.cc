@@ -20,7 +20,7 @@ Status refuse_unchecked(const Applying& applying, const Value& run) {
     return Error(Code::VerifyFailed,
                  "some tests failed before their assertions, so they did not check the change", anyway);
   if (!applying.allows_unchecked && member_at(run, "verdict").string_or("outcome", "") == "not_checked")
-    return Error(Code::VerifyFailed, "there are no tests, and no other step has checked the change", anyway);
+    return Error(Code::VerifyFailed, "no test or other step has checked the change", anyway);
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/display_text.h"
 #include "base/name_list.h"
+#include "verdict/steps.h"
 
 namespace ez::jobs {
 namespace {
@@ -109,6 +110,8 @@ std::string apply_wait_text(const ApplyProgress& progress) {
   if (!landing.plan) return "Another apply is under way here, so this one waits for it.";
   std::vector<std::string> names;
   for (const PlanStep& step : landing.plan->steps) names.push_back(landing.offers[step.offer].name());
+  if (!verdict::is_check(progress.verify))
+    return "Any checks that your branch has now run with " + name_list(names) + ".";
   return names.size() == 1 ? "Your code has changed, so " + names[0] + " is checked together with it."
                            : name_list(names) + " are checked together with your code.";
 }

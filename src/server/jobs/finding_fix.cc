@@ -5,6 +5,7 @@
 #include "checks/probes/review_memory.h"
 #include "checks/reading/check_text.h"
 #include "prompts/prompts.h"
+#include "verdict/brief.h"
 
 namespace ez::jobs {
 namespace {
@@ -49,7 +50,7 @@ Result<FindingFix> fix_of_finding(const std::string& folder, const std::string& 
   const verdict::Finding& finding = review->findings.front();
   FindingFix fix{{}, !is_committed};
   fix.change.sentence = sentence_of_fix(finding);
-  if (finding.probe && finding.severity == verdict::Severity::kReview) fix.change.fixes = key;
+  if (finding.probe && verdict::wants_look(finding)) fix.change.fixes = key;
   return fix;
 }
 

@@ -129,7 +129,7 @@ Standing standing_of_review(const RunsOfJob& job, const std::string& named, std:
     if (std::ranges::count(*strand, named, &JobRun::id) > 0) return fix;
     const bool is_of_newest = strand->front()->facts.fixes == review.id;
     if (fix.status == "applied" && is_of_newest) {
-      fixed.push_back(strand->front()->facts.fixed_key);
+      fixed.push_back(fix.run->facts.fixed_key);
       applied_fix = fix;
     }
     const bool calls = is_open_status(fix.status) ||

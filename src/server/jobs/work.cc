@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <unordered_set>
 
 #include "base/ascii.h"
+#include "base/name_list.h"
 #include "base/split.h"
 #include "checks/reading/test_reader.h"
 #include "git/workspace/git_diff.h"
@@ -144,9 +146,19 @@ Result<std::string> message_of_work(const agents::Git& git, const Work& work) {
       "log",          "--no-merges", "--topo-order", "--max-count=" + std::to_string(kMaxJoinedMessages),
       "--reverse",    "-z",          "--format=%B",  work.tip,
       "^" + work.base};
+  std::set<std::string> left_out;  // files that the earlier messages tell of
   for (const EarlierRound& round : work.earlier) {
     EZ_ASSIGN(const auto record, find_apply(git, round.head));
-    if (record && record->head != work.head) call.arguments.push_back("^" + round.head);
+    if (record && record->head != work.head) {
+      call.arguments.push_back("^" + round.head);
+    } else if (const auto files = agents::diff_trees(git, round.base, round.head);
+               files.ok() && !work.conflict_base.empty()) {
+      for (const agents::Change& file : *files) left_out.insert(file.path);
+    }
+  }
+  if (!left_out.empty()) {
+    EZ_ASSIGN(const std::vector<agents::Change> kept, agents::diff_trees(git, work.base, work.tip));
+    for (const agents::Change& file : kept) left_out.erase(file.path);
   }
   call.arguments.emplace_back("--");
   EZ_ASSIGN(const std::string all, git.text(call));
@@ -163,6 +175,9 @@ Result<std::string> message_of_work(const agents::Git& git, const Work& work) {
       continue;
     if (std::ranges::count(messages, message) == 0) messages.push_back(std::move(message));
   }
+  if (!left_out.empty() && !messages.empty())
+    messages.push_back("Left out after a conflict: the change to " +
+                       name_list({left_out.begin(), left_out.end()}));
   const std::string joined = join_texts(messages, "\n\n");
   return joined.empty() ? "Apply the work of " + work.tip.substr(0, 12) : joined;
 }

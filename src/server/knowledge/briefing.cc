@@ -31,7 +31,7 @@ BriefingLine solution_line(const Node& task, const Node& solution) {
           {{"task", single_line(task.text("text"), kShownTaskBytes)},
            {"changed", single_line(solution.text("outline"), kShownDetailBytes)},
            {"commit", solution.text("commit").substr(0, 12)},
-           {"checked", !solution.text("check").empty()}}};
+           {"checked", !solution.text("check").empty() && solution.text("check") != "true"}}};
 }
 
 BriefingLine refusal_line(const Node& task) {

@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "base/value_members.h"
 #include "core/blame.h"
+#include "core/follow_up_seed.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
 #include "core/variables.h"
@@ -126,7 +127,8 @@ std::optional<TaskFacts> facts_of(const core::Run& run, std::uint32_t index) {
   if (index >= run.tasks.size()) return std::nullopt;
   const core::Task& task = run.tasks[index];
   const orchestration::Task& definition = run.definition_of(task);
-  if (task.attempt == 0 || task.seeded || !uses_knowledge(definition)) return std::nullopt;
+  if (task.attempt == 0 || task.seeded || !uses_knowledge(definition) || core::is_given_up(run, task))
+    return std::nullopt;
   const auto rendered = [&](const std::optional<Template>& text) {
     if (!text) return std::string();
     const Result<std::string> made = core::render(run, &task, *text, Template::Quoting::kPlain);

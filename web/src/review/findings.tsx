@@ -45,7 +45,7 @@ export function FindingCard({ pin: { id, number, finding, place }, apart = false
       {excerpt && <pre>{excerpt.text.trimEnd().split("\n").map((text, at) => <span key={at} class={excerpt.line + at === place?.line ? "meant" : undefined}>{`${excerpt.line + at}`.padStart(4)}{"  "}{plain(text)}</span>)}</pre>}
       {probe && (
         <>
-          <div class="outputs"><Output name="Before the change" ran={probe.before} /><Output name={finding.kind === "probe_fixed" ? "Before the fix" : "Now"} ran={probe.after} /></div>
+          <div class="outputs"><Output name="Before the change" ran={probe.before} /><Output name={finding.kind === "probe_fixed" ? "Before the fix" : "With the change"} ran={probe.after} /></div>
           {probe.dispute && <p><b>The author disputes it:</b> {plain(probe.dispute)}</p>}
           <details><summary>The script</summary><pre>{plain(probe.script)}</pre>{probe.artifact && <p class="soft">Files has all of <code>{plain(probe.artifact)}</code> and its outputs.</p>}</details>
         </>

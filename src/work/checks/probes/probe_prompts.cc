@@ -7,6 +7,7 @@
 #include "checks/plan/request.h"
 #include "checks/reading/check_text.h"
 #include "checks/run/skeleton_check.h"
+#include "checks/trials/tree_runs.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/check_sequence.h"
 #include "orchestration/request_size.h"
@@ -124,6 +125,7 @@ std::string search_prompt(const Workplace& place, const SearchBrief& brief) {
         "found the same commands in the CI. There is no need to run these again.\n";
     if (own.empty()) return out;
   }
+  if (!has_check(item)) return out + "\nez has found no tests to run.\n";
   return out + quoted_section("The check that ez ran",
                               shortened(place.job().secrets.masked(bare_checks(own)), 600));
 }

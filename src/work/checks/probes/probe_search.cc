@@ -12,6 +12,7 @@
 #include "checks/probes/probe_prompts.h"
 #include "checks/probes/probe_review.h"
 #include "checks/reading/check_text.h"
+#include "checks/trials/tree_runs.h"
 #include "git/workspace/changes.h"
 #include "git/workspace/three_way.h"
 #include "verdict/review.h"
@@ -178,7 +179,8 @@ Status ProbeReview::search(const WorkChanges& changes, const JudgedWork& judged)
     flag_answers_[last_flags_] = earlier_.read.flag_answers;
     return {};
   }
-  if (!judged.is_pending) place_.log().note("the checks are done: " + result_of_checks(judged));
+  if (!judged.is_pending && has_check(place_.item()))
+    place_.log().note("the checks are done: " + result_of_checks(judged));
   EZ_ASSIGN(const ReviewParts all, review_parts(git, paths_, news ? *news : changes, size));
   const std::string known = known_claims();
   record->rounds = calls_;

@@ -76,6 +76,36 @@ Value settings_of_runs(orchestration::Environment project) {
   return orchestration::environment_value(project);
 }
 
+// What a step finds when it runs.
+Value settings_around_steps(orchestration::Environment project) {
+  project.parts.reset();
+  project.not_run.clear();
+  return orchestration::environment_value(project);
+}
+
+// With settings that differ from those of `usual` only in steps. The first steps, which both have, go to
+// `usual`, whose results are stored.
+class RunsOfOtherSteps : public SandboxRuns {
+ public:
+  RunsOfOtherSteps(const Job& job, std::string script, RunTests run_tests, SandboxRuns& usual)
+      : SandboxRuns(job, std::move(script), std::move(run_tests)), usual_(usual) {}
+
+  Result<StepRuns> run_steps(const StepPlan& plan, const std::set<std::size_t>& wanted,
+                             const StepTree& tree) override {
+    EZ_ASSIGN(const StepPlan known, usual_.plan());
+    const auto other =
+        std::ranges::mismatch(plan.steps, known.steps, {}, &ProjectStep::script, &ProjectStep::script).in1;
+    const auto rest = wanted.lower_bound(static_cast<std::size_t>(other - plan.steps.begin()));
+    EZ_ASSIGN(StepRuns same, usual_.run_steps(known, {wanted.begin(), rest}, tree));
+    EZ_ASSIGN(StepRuns runs, SandboxRuns::run_steps(plan, {rest, wanted.end()}, tree));
+    runs.merge(same);
+    return runs;
+  }
+
+ private:
+  SandboxRuns& usual_;
+};
+
 }  // namespace
 
 Result<StepPlan> SandboxRuns::plan() {
@@ -123,7 +153,9 @@ Result<std::unique_ptr<Runs>> SandboxRuns::with_own_settings(const std::string& 
     EZ_TRY(ran.ran);
     return ran;
   };
-  runs = std::make_unique<SandboxRuns>(job, script, run);
+  runs = settings_around_steps(before) == settings_around_steps(*after)
+             ? std::make_unique<RunsOfOtherSteps>(job, script, run, *this)
+             : std::make_unique<SandboxRuns>(job, script, run);
   return runs;
 }
 

@@ -40,60 +40,60 @@ CommandRules command_rules() {
       R"(|node(?: -\S+)* \S*node_modules/\S*/|(?:dotenv|dotenvx run)(?: \S+)*? -- )"
       R"(|(?:dotenv(?: -[ef] \S+)*(?: run)?|env-cmd(?: -f \S+)?) |(?:nyc|c8)(?: (?:--exclude|--include)"
       R"(|--reporter|-r|-x) \S+| -\S+)* )";
-  out.tools = {
-      {kPublish,
-       "(?:npm|pnpm|yarn|bun|lerna|changeset|jsr|deno|vsce|pkg-pr-new)(?: npm"
-       R"(| -\S+)* publish|semantic-release|release-it|np|vercel|netlify|gh-pages|chromatic)"
-       R"(|eas|(?:wrangler|firebase|serverless|sls|sst|cdk|convex)(?: \w+)? (?:deploy)"
-       "|publish)"},
-      {kNeedsBrowser,
-       "playwright test|cypress run|karma|ng (?:test|e2e)|ember (?:test|exam)|testem|wdio"
-       "|nightwatch|testcafe|test-storybook|web-test-runner|wtr|lhci"
-       R"(|start-server-and-test|start-test|vitest.* --(?:browser\S*|project[ =](?:browser)"
-       "|storybook))"},
-      {kNeedsNetwork,
-       "(?:npm|pnpm|yarn|bun)(?: npm)? (?:audit|outdated|dedupe)|audit-ci|(?:pnpm"
-       "|yarn) dlx"},
-      {kLeftOut, R"((?:npm|pnpm|yarn|bun)(?: -\S+)* (?:ci|i|rm|install|add|update|config|cache|store)"
-                 R"(|link|rebuild|version|pack|workspaces focus)|yarn(?: -\S+)*$|corepack|ni|husky)"
-                 R"(|commitlint|lint-staged|(?:playwright|cypress) \S+|vitest (?:bench|watch|dev))"
-                 R"(|vitest.* --(?:ui|merge-reports\S*)|(?:jest|vitest).* (?:-u|--update\w*))"
-                 "|prisma (?:migrate|db)|drizzle-kit|(?:next|nuxt|vite|astro) (?:dev|start|preview)"
-                 "|nodemon|tsc.* -w"},
-      {kTest,
-       "jest|vitest|mocha|_mocha|ava|tap|tape|uvu|jasmine|qunit|borp|(?:node"
-       "|tsx)(?: .*)? --test|(?:bun|deno|vp|react-scripts|craco|react-app-rewired|hardhat"
-       "|node ace) test|vue-cli-service test:unit"},
-      {kTypes,
-       "(?:tsc|tsgo).* --no[eE]mit|vue-tsc|svelte-check|(?:astro|deno) check"
-       "|nux[it] typecheck|flow(?: check|$)|tsd|glint|node (?:--check|-c)"},
-      {kCompile,
-       "tsc|tsgo|tsup|tsdown|unbuild|zshy|rollup|babel|swc|microbundle|bunchee|pkgroll"
-       "|svelte-package"},
-      {kFormat,
-       "(?:prettier|oxfmt).* (?:--check|-c|-l|--list-different)|dprint check"
-       "|deno fmt.* --check"},
-      {kRewrite, "prettier|oxfmt|(?:dprint|deno) fmt|biome format.* --(?:write|fix)"},
-      {kFormat, "biome format"},
-      {kLint,
-       "eslint|oxlint|tslint|jshint|standard|semistandard|xo|stylelint|knip|depcheck"
-       "|depcruise|madge|sherif|publint|cspell|markdownlint(?:-cli2?)?"
-       "|ember-template-lint|(?:biome|@biomejs/biome|ultracite|vp) (?:check|ci|lint)"
-       "|(?:next|ng|expo|deno|vue-cli-service|syncpack) lint|manypkg check|prisma validate"},
-      {kGenerate,
-       "(?:prisma|zenstack|tsr) generate|(?:svelte-kit|astro) sync|(?:nux[it]"
-       "|wxt) prepare|(?:next|react-router) typegen|graphql-codegen|relay-compiler"
-       "|(?:lingui|paraglide-js) compile|panda codegen|wrangler types"},
-      {kBuild,
-       "(?:next|nux[it]|vite|astro|nest|ng|remix|react-router|react-scripts|craco"
-       "|vue-cli-service|parcel|rsbuild|bun|ember|vitepress) build|remix vite:build|webpack|rspack"
-       "|esbuild"},
-      // The targets that the plugins of Nx define.
-      {kTest, "nx (?:.*[ :=])?test"},
-      {kLint, "nx (?:.*[ :=])?lint"},
-      {kTypes, "nx (?:.*[ :=])?typecheck"},
-      {kNeedsBrowser, "nx (?:.*[ :=])?e2e(?:-ci)?"},
-      {kHarmless, "rimraf|shx|del-cli|mkdirp|report|(?:node|npm|pnpm|yarn) -v|npm(?: -\\S+)* ls"}};
+  out.tools = {{kPublish,
+                "(?:npm|pnpm|yarn|bun|lerna|changeset|jsr|deno|vsce|pkg-pr-new)(?: npm"
+                R"(| -\S+)* publish|semantic-release|release-it|np|vercel|netlify|gh-pages|chromatic)"
+                R"(|eas|(?:wrangler|firebase|serverless|sls|sst|cdk|convex)(?: \w+)? (?:deploy)"
+                "|publish)"},
+               {kNeedsBrowser,
+                "playwright test|cypress run|karma|ng (?:test|e2e)|ember (?:test|exam)|testem|wdio"
+                "|nightwatch|testcafe|test-storybook|web-test-runner|wtr|lhci"
+                R"(|start-server-and-test|start-test|vitest.* --(?:browser\S*|project[ =](?:browser)"
+                "|storybook))"},
+               {kNeedsNetwork,
+                "(?:npm|pnpm|yarn|bun)(?: npm)? (?:audit|outdated|dedupe)|audit-ci|(?:pnpm"
+                "|yarn) dlx"},
+               {kLeftOut, R"((?:npm|pnpm|yarn|bun)(?: (?:--prefix|--dir|--cwd|-C) \S+| -\S+)*)"
+                          R"( (?:ci|i|rm|install|add|update|config|cache|store)"
+                          R"(|link|rebuild|version|pack|workspaces focus)|yarn(?: -\S+)*$|corepack|ni|husky)"
+                          R"(|commitlint|lint-staged|(?:playwright|cypress) \S+|vitest (?:bench|watch|dev))"
+                          R"(|vitest.* --(?:ui|merge-reports\S*)|(?:jest|vitest).* (?:-u|--update\w*))"
+                          "|prisma (?:migrate|db)|drizzle-kit|(?:next|nuxt|vite|astro) (?:dev|start|preview)"
+                          "|nodemon|tsc.* -w"},
+               {kTest,
+                "jest|vitest|mocha|_mocha|ava|tap|tape|uvu|jasmine|qunit|borp|(?:node"
+                "|tsx)(?: .*)? --test|(?:bun|deno|vp|react-scripts|craco|react-app-rewired|hardhat"
+                "|node ace) test|vue-cli-service test:unit"},
+               {kTypes,
+                "(?:tsc|tsgo).* --no[eE]mit|vue-tsc|svelte-check|(?:astro|deno) check"
+                "|nux[it] typecheck|flow(?: check|$)|tsd|glint|node (?:--check|-c)"},
+               {kCompile,
+                "tsc|tsgo|tsup|tsdown|unbuild|zshy|rollup|babel|swc|microbundle|bunchee|pkgroll"
+                "|svelte-package"},
+               {kFormat,
+                "(?:prettier|oxfmt).* (?:--check|-c|-l|--list-different)|dprint check"
+                "|deno fmt.* --check"},
+               {kRewrite, "prettier|oxfmt|(?:dprint|deno) fmt|biome format.* --(?:write|fix)"},
+               {kFormat, "biome format"},
+               {kLint,
+                "eslint|oxlint|tslint|jshint|standard|semistandard|xo|stylelint|knip|depcheck"
+                "|depcruise|madge|sherif|publint|cspell|markdownlint(?:-cli2?)?"
+                "|ember-template-lint|(?:biome|@biomejs/biome|ultracite|vp) (?:check|ci|lint)"
+                "|(?:next|ng|expo|deno|vue-cli-service|syncpack) lint|manypkg check|prisma validate"},
+               {kGenerate,
+                "(?:prisma|zenstack|tsr) generate|(?:svelte-kit|astro) sync|(?:nux[it]"
+                "|wxt) prepare|(?:next|react-router) typegen|graphql-codegen|relay-compiler"
+                "|(?:lingui|paraglide-js) compile|panda codegen|wrangler types"},
+               {kBuild,
+                "(?:next|nux[it]|vite|astro|nest|ng|remix|react-router|react-scripts|craco"
+                "|vue-cli-service|parcel|rsbuild|bun|ember|vitepress) build|remix vite:build|webpack|rspack"
+                "|esbuild"},
+               // The targets that the plugins of Nx define.
+               {kTest, "nx (?:.*[ :=])?test"},
+               {kLint, "nx (?:.*[ :=])?lint"},
+               {kTypes, "nx (?:.*[ :=])?typecheck"},
+               {kNeedsBrowser, "nx (?:.*[ :=])?e2e(?:-ci)?"},
+               {kHarmless, "rimraf|shx|del-cli|mkdirp|report|(?:node|npm|pnpm|yarn) -v|npm(?: -\\S+)* ls"}};
   out.changes = {{"(?: --(?:fix|write|apply|unsafe))+( |$)", R"(\1)"},
                  {R"( --(?:changed|onlyChanged|changedSince)(?:[ =][^- ]\S*)?( |$))", R"(\1)"},
                  {" --reporter[ =]blob", ""}};

@@ -31,6 +31,9 @@ a server with only a script for development:
 the results of Bun:
   output: "bun test v1.5.0\na.test.ts:\n(pass) g > a [0.04ms]\n(fail) b\n(todo) c\nb.test.ts:\n1 tests failed:\n(fail) b\n 1 pass\n"
   expect: {passed: "a.test.ts::g > a", failed: "a.test.ts::b", skipped: "a.test.ts::c"}
+the failures of AVA:
+  output: "  ✔ a (1.2s)\n  ✘ [fail]: b c Error thrown in test\n  ─\n\n  b c\n\n  test.js:1\n  ─\n\n  1 test failed\n"
+  expect: {passed: a, failed: b c}
 fonts that a build would download:
   files: {package.json: '{"scripts": {"start": "next start"}}', app/layout.tsx: next/font/google}
   expect: {starts: npx --no-install next dev}

@@ -1,6 +1,8 @@
-// Jest, Vitest and node:test. The reader of TAP knows the details of node:test, and serves any runner.
+// Jest, Vitest, Bun, AVA and node:test. The reader of TAP knows the details of node:test, and serves any
+// runner.
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 #include "base/ascii.h"
 #include "base/re2_text.h"
@@ -259,6 +261,42 @@ void BunLines::read(std::string_view line) {
   }
 }
 
+// AVA puts a file's name before a title only if several files run, so its lists cannot show that a test is
+// gone. They are taken from runs that fail, to tell new failures from old ones.
+class AvaLines final : public ResultLines {
+ public:
+  using ResultLines::ResultLines;
+  void read(std::string_view line) override;
+
+ private:
+  TestCollector run_;
+  std::set<std::string, std::less<>> failed_;  // each title, and perhaps a message
+  bool follows_empty_line_ = false;
+};
+
+void AvaLines::read(std::string_view line) {
+  static const RE2 kResult(R"(  (✔|✘ \[fail\]:) (.+?)(?: \((?:[\d.]+[hms]+ ?)+\))?)"),
+      kSummary(R"(  (\d+) tests? (failed|passed))");
+  const bool may_be_title = std::exchange(follows_empty_line_, line.empty());
+  if (!line.starts_with("  ") || line.size() == 2 || run_.is_full()) return;
+  const std::string title(line.substr(2));
+  std::string mark, text;
+  if (std::size_t count = 0; RE2::FullMatch(re2_text(line), kSummary, &count, &mark)) {
+    run_.reported = run_.results.partial = true;
+    if (mark == "failed" && count == run_.failures) out_.take(run_);
+    run_ = TestCollector();
+    failed_.clear();
+  } else if (RE2::FullMatch(re2_text(line), kResult, &mark, &text)) {
+    if (mark == "✔") return run_.add("", text, TestOutcome::kPassed);
+    run_.results.bytes += sizeof(TestResult) + text.size();
+    failed_.insert(text + " ");
+  } else if (const auto found = failed_.lower_bound(title + " ");
+             may_be_title && found != failed_.end() && found->starts_with(title + " ")) {
+    run_.add("", title, TestOutcome::kFailed, strip(std::string_view(*found).substr(title.size())));
+    failed_.erase(found);
+  }
+}
+
 }  // namespace
 
 void add_runners(Ecosystem& out) {
@@ -268,7 +306,8 @@ void add_runners(Ecosystem& out) {
               .value = "--require=/ez/hooks/node.cjs",
               .wanted_by = R"(jest|vitest|mocha|playwright|react-scripts|\s--test\b)",
               .prevented_by = "NODE_OPTIONS|node-options|-permission"};
-  out.result_lines = {make_lines<TapLines>, make_lines<NodeSpecLines>, make_lines<BunLines>};
+  out.result_lines = {make_lines<TapLines>, make_lines<NodeSpecLines>, make_lines<BunLines>,
+                      make_lines<AvaLines>};
   out.shared_state =
       R"((?:\b(?:global|globalThis|process\.env|prototype)|\brequire\(.*\))\.\w+ *=[^=]|require\.cache)";
   out.runs_no_tests =

@@ -67,10 +67,25 @@ void with_pip(const FileTree& folder, Project& out, bool pytest, const PythonPac
   if (declared.empty()) out.setup = out.test;  // a worker installs what is declared
 }
 
+// Its pattern is test*.py.
+std::vector<std::string> other_unittest_files(const FileTree& folder) {
+  if (folder.has_any("test.py tests.py") || !folder.files("manage.py", "manage.py").empty() ||
+      !folder.files("", "_test.py").empty() || python_packages(folder).names_pytest)
+    return {};
+  std::vector<std::string> files = folder.files("test", ".py");
+  files.resize(std::min(files.size(), kMaxReadDjangoTests));
+  std::erase_if(files, [&](const std::string& file) {
+    return !discovered(folder, file, "") || !folder.says(file, R"(\(unittest\.TestCase\))") ||
+           !folder.says(file, R"(^[ \t]+def test)");
+  });
+  return files;
+}
+
 std::optional<Project> detect_python(const FileTree& folder) {
   const std::string known_by =
       folder.first("pyproject.toml setup.py setup.cfg requirements.txt tox.ini manage.py");
-  const std::vector<std::string> tests = folder.files("test_", ".py");
+  std::vector<std::string> tests = folder.files("test_", ".py");
+  if (tests.empty() && !known_by.empty()) tests = other_unittest_files(folder);
   if (known_by.empty() && tests.empty()) return std::nullopt;
   const PythonPackages packages = python_packages(folder);
   Project out;

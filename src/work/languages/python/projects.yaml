@@ -16,6 +16,9 @@ a go.mod for the theme of its site:
 a Gemfile for its site is no test suite:
   files: {pyproject.toml: "[project]\n", Gemfile: ""}
   expect: {language: Python, check: ""}
+unittest's files without an underscore:
+  files: {setup.py: "setup()", a/__init__.py: "", a/testparse.py: "class A(unittest.TestCase):\n  def test_a(self): pass\n"}
+  expect: {check: python3 -m unittest discover}
 summaries:
   output: "FAILED test_a.py::test_b - assert 1\n"
   expect: {failed: "test_a.py::test_b"}
