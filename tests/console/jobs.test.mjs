@@ -114,7 +114,7 @@ test("lines of the person are dropped only with their consent", async () => {
   await see("tax.txt:1: nine percent", page.locator("pre"));
   assert.equal(typed("cat tax.txt"), "nine percent\n");
   await checkAccess("consent");
-  await press("Apply and drop these lines");
+  await press("Apply and change these lines");
   await row("Applied", id).waitFor();
   assert.equal(typed("cat tax.txt"), "5\n");
 });

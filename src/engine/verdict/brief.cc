@@ -11,7 +11,7 @@ namespace ez::verdict {
 namespace {
 
 std::string as_sentence(const std::string& text) {
-  return text.empty() ? "" : upper(text.substr(0, 1)) + text.substr(1) + ".";
+  return text.empty() ? "" : upper(text.substr(0, 1)) + text.substr(1) + (text.ends_with('.') ? "" : ".");
 }
 
 std::string brief_name_of(const Step& step) {
@@ -100,7 +100,7 @@ std::vector<std::string> brief_of(const Verdict& verdict, std::int64_t new_tests
                             std::ranges::count(verdict.findings, Severity::kReview, &Finding::severity) == 0;
   std::vector<std::string> lines{needs_reason ? as_sentence(verdict.summary) : "", join_texts(results, " "),
                                  review,
-                                 not_run.empty() ? "" : "Not run: " + join_texts(not_run, "; ") + "."};
+                                 not_run.empty() ? "" : "No result: " + join_texts(not_run, "; ") + "."};
   std::erase(lines, "");
   return lines;
 }

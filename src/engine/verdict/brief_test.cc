@@ -14,7 +14,7 @@ TEST(Brief, SaysEachFactOnceAndLeavesNoStepOut) {
       {StepKind::kReview, StepResult::kPassed}};
   EXPECT_THAT(brief_of(verdict, 2),
               testing::ElementsAre("342 tests pass; 2 are new. Passed: ruff (lint).",
-                                   "The reviewer found no bug.", "Not run: pre-commit (not installed)."));
+                                   "The reviewer found no bug.", "No result: pre-commit (not installed)."));
   verdict.findings = {{"probe_fixed"}};
   EXPECT_EQ(brief_of(verdict, 2).size(), 2U);
 }

@@ -56,7 +56,7 @@ void add_remedy(const StepsEvidence& steps, const std::set<std::string>& decidin
                                                                      : "";
   out.findings.push_back(
       {"steps_not_tried", Severity::kNote, "",
-       name_of({first.command}) + " did not run: " + first.reason + ". " + cure +
+       name_of({first.command}) + " has no result: " + first.reason + ". " + cure +
            skip_command_for(first.command) + " leaves the step to CI" +
            (untried.size() > 1 ? " (" + std::to_string(untried.size() - 1) + " more)" : "")});
 }

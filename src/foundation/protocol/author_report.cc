@@ -31,7 +31,9 @@ Value author_report_value(const AuthorReport& report) {
                     {"files", report.draft.files},
                     {"added", report.draft.added},
                     {"removed", report.draft.removed},
-                    {"probes", report.probes}};
+                    {"probes", report.probes},
+                    {"early_asked", report.early_asked},
+                    {"early_answered", report.early_answered}};
 }
 
 AuthorReport read_author_report(Fields& fields) {
@@ -49,6 +51,8 @@ AuthorReport read_author_report(Fields& fields) {
                   count("added"), count("removed")};
   if (!report.draft.head.empty() && report.draft.base.empty()) fields.fail("base", "is required with `head`");
   report.probes = count("probes");
+  report.early_asked = count("early_asked");
+  report.early_answered = count("early_answered");
   return report;
 }
 

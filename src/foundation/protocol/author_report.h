@@ -34,6 +34,8 @@ struct AuthorReport {
   ToolUse tool;            // the latest of this stage
   Draft draft;
   std::int64_t probes = 0;  // that the reviewer has tried
+  // Of reviewers that began beside the tests of this stage.
+  std::int64_t early_asked = 0, early_answered = 0;
 };
 
 [[nodiscard]] Value author_report_value(const AuthorReport& report);

@@ -133,7 +133,8 @@ bool agrees_to_drop(Session& session, const Arguments& given, const jobs::ApplyP
   const jobs::Offer& offer = progress.landing.offers[job];
   const bool asks = !given.has("unattended") && !given.has("json") && has_keyboard();
   std::ostream& out = asks ? session.out : session.err;
-  out << "\n" << offer.name() << " has resolved a conflict, and changes or drops these lines of yours:\n";
+  out << "\n"
+      << offer.name() << " has resolved a conflict, and changes or drops these lines of your branch:\n";
   for (const std::string& line : texts_at(jobs::apply_state(progress, job, 0), "dropped"))
     out << "  " << line << "\n";
   out << "`ez review " << offer.run << "` shows the whole change.\n";
@@ -184,7 +185,8 @@ Result<AppliedRuns> apply_runs(Session& session, const Arguments& given, const j
     item.set("draft", offer.is_draft);
   }
   result.text = jobs::apply_report(progress);
-  if (landing.landed.size() == 1 && !given.has("unattended")) result.text += "`ez undo` takes it back.\n";
+  if (landing.landed.size() == 1 && !given.has("unattended"))
+    result.text += "`ez undo " + printable(landing.offers[landing.landed[0]].name()) + "` takes it back.\n";
   return result;
 }
 
@@ -202,7 +204,8 @@ Result<int> undo_applied(Session& session, const Arguments& given, const jobs::A
   EZ_ASSIGN(const jobs::UndoneApply undone, jobs::undo_latest_apply(applying, runs));
   if (const std::string data = data_of_own_server(given); !data.empty())
     jobs::forget_apply_state(data, undone.run);
-  const std::string again = given.has("unattended") ? "" : " `ez apply " + undone.job + "` applies it again.";
+  const std::string again =
+      given.has("unattended") || undone.is_draft ? "" : " `ez apply " + undone.job + "` applies it again.";
   const Value item = Value::Map{{"job", undone.job}, {"run", undone.run}, {"undone", true}};
   return session.print_answer(given, item, printable(undone.text + again) + "\n");
 }

@@ -433,7 +433,8 @@ class RunFollower {
   // --- the end
 
   void say_goodbye() {
-    if (choice_.show == FollowChoice::Show::kNothing || !choice_.outlives) return;
+    if (choice_.show == FollowChoice::Show::kNothing || !choice_.outlives || choice_.server.has("from-list"))
+      return;
     session_.out << "Stopped following; run " << state_.run << " goes on. `ez follow " << state_.run
                  << "` follows it again, `ez cancel " << state_.run << "` cancels it.\n";
   }

@@ -490,6 +490,7 @@ std::string remarks_text(const RunPicture& run) {
 std::string taking_over_text(const RunPicture& run) {
   if (run.head.empty()) return "";
   if (run.is_applied) return "  This work is applied.\n";
+  if (run.status == "discarded" && run.state == "succeeded") return "  This work is discarded.\n";
   const std::string review = "  ez review " + run.id + "   shows the findings and the changes\n";
   const bool is_part = run.is_change_job() && run.state == "failed" && run.verdict &&
                        run.verdict->outcome == verdict::Outcome::kPartlyChecked;

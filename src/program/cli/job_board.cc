@@ -100,7 +100,7 @@ const JobRow* JobBoard::selected() const {
 
 std::size_t JobBoard::count_ready() const {
   return static_cast<std::size_t>(std::ranges::count_if(
-      jobs_, [](const JobRow& job) { return job.status == "ready" && job.kind == "change"; }));
+      jobs_, [](const JobRow& job) { return job.status == "ready" && job.kind != "goal"; }));
 }
 
 void JobBoard::move(std::ptrdiff_t rows) {
@@ -174,7 +174,8 @@ std::vector<std::string> JobBoard::key_hints() const {
     hints.emplace_back("Enter open");
     for (const std::string hint :
          {"^A apply", "^R reply", "^X discard", "^X cancel", "^U undo", "^U restore"}) {
-      if (job->offers(hint.substr(3))) hints.push_back(hint);
+      if (job->offers(hint.substr(3)) && (hint != "^U restore" || !job->offers("undo")))
+        hints.push_back(hint);
     }
   }
   if (count_ready() > 1) hints.emplace_back("^E apply all");

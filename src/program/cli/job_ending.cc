@@ -8,7 +8,6 @@
 #include "base/name_list.h"
 #include "base/value_members.h"
 #include "cli/frame.h"
-#include "cli/latest_run.h"
 #include "cli/person_request.h"
 #include "cli/review_rows.h"
 #include "cli/review_screen.h"
@@ -215,15 +214,12 @@ Result<std::string> do_ending_text(Api& api, const Value& view, const std::strin
   if (is_live_terminal()) out = word_wrapped(out, terminal_size().columns);
   run.is_applied = says_merge && jobs::is_applied(run.repository, run.head);
   const std::string going_on = agents > 0 ? going_on_text(run) : "";
-  const Result<Value> latest = latest_run(api);
-  const bool is_latest = latest.ok() && latest->string_or("id", "") == run.id;
   if (const JobRow job = job_row_of(api, run.id);
       job.kind == "change" && run.state == "succeeded" && !run.items.is_map())
     run.id = printable(job.id);
   endings.commands += (says_merge ? taking_over_text(run) : "") + going_on;
   if (agents > 0 && is_over(run.state)) {
-    endings.commands += "  ez do --continue " + (is_latest ? "" : "--run " + run.id + " ") +
-                        "\"TEXT\"   goes on with the agent\n";
+    endings.commands += "  ez do --continue --run " + run.id + " " + "\"TEXT\"   goes on with the agent\n";
   }
   return endings.commands.empty() ? out : out + "\n" + endings.commands;
 }

@@ -70,6 +70,9 @@ Result<std::string> discard_job(Api& api, const JobRow& job) {
   const std::string back = job.actions.empty()
                                ? "git branch NAME " + printable(gone.string_or("commit", "").substr(0, 12))
                                : "ez undo " + printable(gone.string_or("run", ""));
+  if (job.offers("undo"))
+    return "Discarded. `" + back +
+           "` takes its draft out of your files, and a second one brings the job back.\n";
   return "Discarded. `" + back + "` brings it back.\n";
 }
 

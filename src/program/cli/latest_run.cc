@@ -86,7 +86,8 @@ void heed_job_name(const Session& session, std::string_view command, Arguments& 
   const bool acts = std::ranges::count(kActing, command) > 0;
   if (arguments.has("json") || (!acts && std::ranges::count(kOfOneRun, command) == 0)) return;
   const JobRow job = job_row_of(**api, name);
-  if (job.kind != "change" || job.id != name || job.run == name) return;
+  const bool is_fixing = job.kind == "review" && job.offers("cancel");
+  if ((job.kind != "change" && !is_fixing) || job.id != name || job.run == name) return;
   if (acts) arguments.add("RUN", job.run);
   if (command != "follow")
     session.err << "note: the newest run of this job is " << printable(job.run) << "\n";

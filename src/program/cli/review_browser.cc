@@ -62,7 +62,10 @@ std::vector<std::string> ReviewBrowser::footer() const {
                                                    : "[a]ccept and apply");
     if (review_.offers("pull_request")) hints.emplace_back("[p]ull request");
     if (review_.offers("send_back")) hints.emplace_back("[r]eply");
-    if (review_.offers("discard")) hints.emplace_back(review_.kind == "review" ? "[d]iscard" : "[x] discard");
+    if (review_.offers("discard"))
+      hints.emplace_back(review_.kind == "review"                                     ? "[d]iscard"
+                         : review_.job.status == "working" && !is_over(review_.state) ? "[x] cancel"
+                                                                                      : "[x] discard");
     if (review_.offers("undo")) hints.emplace_back("[u]ndo");
     add_key_hints(rows, hints, limits_.width);
     hints = {review_.findings.empty() ? "Enter opens" : "Number or Enter opens", "[s] evidence", "[v]iewed",
@@ -340,7 +343,8 @@ std::optional<ReviewChoice> ReviewBrowser::decide(char key) {
   if ((key != 'd' && (key != 'x' || review_.kind == "review")) || !review_.offers("discard"))
     return std::nullopt;
   // Such a run has more under way than the work that is shown. In a review, `d` may be meant as "dismiss".
-  asks_to_discard_ = review_.kind == "review" || (review_.kind != "job" && !is_over(review_.state));
+  asks_to_discard_ = review_.kind == "review" ||
+                     ((review_.kind != "job" || review_.job.status == "working") && !is_over(review_.state));
   return asks_to_discard_ ? std::nullopt : std::optional(ReviewChoice::kDiscard);
 }
 

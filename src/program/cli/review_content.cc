@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/value_members.h"
+#include "cli/run_picture.h"
 #include "orchestration/each_job.h"
 #include "verdict/review.h"
 
@@ -70,7 +71,9 @@ ReviewContent read_review(const Value& view) {
   review.actions = texts_at(view, "actions");
   const Value& job = member_at(view, "job");
   review.job = read_job_row(job.is_map() ? job : Value::Map{{"id", review.run}, {"run", review.run}});
-  if (review.run != review.job.run && review.run != review.job.work) std::erase(review.actions, "apply");
+  if ((review.job.status == "working" && is_over(review.state)) ||
+      (review.run != review.job.run && review.run != review.job.work))
+    std::erase(review.actions, "apply");
   for (const std::string& action : review.job.actions) {
     if (review.run != review.job.run && (review.run != review.job.review || action == "reply")) continue;
     review.actions.push_back(action == "reply" ? "send_back" : action == "restore" ? "undo" : action);

@@ -148,7 +148,7 @@ std::string review_commands_text(const ReviewContent& review) {
   if (review.offers("send_back") && review.held_work().empty() &&
       (review.kind == "job" || !review.authors.empty())) {
     add(review.kind == "goal"  ? "ez goal change " + run + " TEXT"
-        : review.kind == "job" ? "ez do --run " + job + " TEXT"
+        : review.kind == "job" ? "ez do --run " + (review.job.kind == "review" ? run : job) + " TEXT"
                                : "ez retry " + run + " " + review.authors[0] + " --redo -m TEXT",
         "sends it back");
   }
@@ -196,10 +196,12 @@ std::string group_title(const std::vector<ReviewFile>& files, const std::string&
 }
 
 ReviewRows summary_rows(const ReviewContent& review, std::size_t most) {
-  ReviewRows rows{{printable(review.dismissed.empty() && review.verdict.outcome != verdict::Outcome::kPending
-                                 ? review.verdict.headline()
-                                 : review.heading),
-                   "1"}};
+  ReviewRows rows{
+      {printable(review.dismissed.empty() && (review.kind != "review" || review.job.status != "applied") &&
+                         review.verdict.outcome != verdict::Outcome::kPending
+                     ? review.verdict.headline()
+                     : review.heading),
+       "1"}};
   for (const std::string& line : review.verdict.lines()) rows.push_back({"  " + printable(line)});
   if (review.job.status == "failed" && review.job.run == review.run)
     rows.push_back({"  " + printable(review.job.note)});

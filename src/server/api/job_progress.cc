@@ -75,6 +75,10 @@ TaskProgress progress_of_attempt(const AuthorReports::Record& record) {
   };
   const ProgressStep written{"done", draft_size(report.draft)};
   const std::string ready = report.draft.head.empty() ? "" : "; diff ready";
+  const ProgressStep early = report.early_asked == 0 ? ProgressStep()
+                             : report.early_answered < report.early_asked
+                                 ? ProgressStep{"running", "beside the tests"}
+                                 : ProgressStep{"waiting", "has ended; waits for the tests"};
   const std::int64_t last_s = record.last_tests_ms / 1'000;
   switch (report.stage) {
     case AuthorStage::kPreparing:
@@ -89,7 +93,7 @@ TaskProgress progress_of_attempt(const AuthorReports::Record& record) {
       return writing(kFixing, "fixing what the review found", {}, {"failed", "sent it back"});
     case AuthorStage::kTesting:
       return {kTesting, "testing" + ready, written,
-              running(last_s == 0 ? "" : "last time " + std::to_string(last_s) + "s")};
+              running(last_s == 0 ? "" : "last time " + std::to_string(last_s) + "s"), early};
     case AuthorStage::kReviewing:
       return {kReviewing,
               "in review" + ready,

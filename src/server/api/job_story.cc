@@ -30,6 +30,7 @@ constexpr std::chrono::seconds kStoryPatience{10};
 struct Story {
   std::vector<std::string> requests, summaries;
   Value::List messages, caught;
+  std::string last_seed;  // a retry has it again
 
   static void add_once(std::vector<std::string>& texts, std::string_view text) {
     if (!strip(text).empty() && std::ranges::count(texts, strip(text)) == 0) texts.emplace_back(strip(text));
@@ -47,7 +48,8 @@ struct Story {
       add_once(requests, prompt->pieces().front());
     const core::Seed* seed = core::follow_up_seed(run, task);
     const bool only_resolves = seed != nullptr && seed->comment == prompts::text("follow-up/only-resolve");
-    if (seed != nullptr && !only_resolves && !parsed_or_null(seed->output).bool_or("goes_on", false))
+    if (seed != nullptr && !only_resolves && !parsed_or_null(seed->output).bool_or("goes_on", false) &&
+        std::exchange(last_seed, seed->output) != seed->output)
       add_message("person", seed->comment);
     for (const Value& said : core::said_view(task, 0)) {
       const std::string_view kind = said.string_or("kind", "");
@@ -144,12 +146,13 @@ void update_findings(const std::vector<std::string>& fixed, Value& review) {
 // Of the person's own change, it counts what is open now.
 std::string heading_of(const Value& review, const Value& job, const verdict::Verdict& said) {
   verdict::FindingTally tally;
-  const std::vector<std::string> dismissed = texts_at(review, "dismissed");
+  const std::vector<std::string> dismissed = texts_at(review, "dismissed"), fixed = texts_at(job, "fixed");
   for (const verdict::Finding& finding : said.findings) {
     if (!verdict::wants_look(finding) || review.string_or("kind", "") != "review") continue;
-    ++(std::ranges::count(dismissed, finding.key) > 0 ? tally.dismissed
-       : verdict::is_bug(finding)                     ? tally.bugs
-                                                      : tally.others);
+    ++(std::ranges::count(dismissed, finding.key) > 0                       ? tally.dismissed
+       : std::ranges::count(fixed, finding.key) > 0 && !finding.key.empty() ? tally.fixed
+       : verdict::is_bug(finding)                                           ? tally.bugs
+                                                                            : tally.others);
   }
   const std::string_view run = review.string_or("run", ""), status = job.string_or("status", "");
   const bool is_newest = job.string_or("run", "") == run;
@@ -159,9 +162,10 @@ std::string heading_of(const Value& review, const Value& job, const verdict::Ver
   if (is_newest && job.find("question") != nullptr) return "needs your answer";
   if (is_newest && said.outcome == verdict::Outcome::kPending) return note;
   if (is_newest && member_at(job, "apply").string_or("phase", "") == "needs_consent")
-    return lower(title_of(said.outcome)) + ", but it changes lines of yours";
-  const bool has_news = is_newest && (status == "discarded" || job.find("conflicts") != nullptr ||
-                                      (status == "needs_you" && job.string_or("work", "") == run));
+    return lower(title_of(said.outcome)) + ", but it changes newer lines of your branch";
+  const bool has_news =
+      is_newest && (status == "discarded" || status == "working" || job.find("conflicts") != nullptr ||
+                    (status == "needs_you" && job.string_or("work", "") == run));
   return verdict::join_present({lower(title_of(said.outcome)), review.bool_or("applied", false) ? "applied"
                                                                : has_news                       ? note
                                                                                                 : ""},
@@ -201,7 +205,7 @@ Status add_job_story(Context& context, const Deferred& caller, const core::Run& 
   if (is_fix)
     brief.push_back("`ez review " + std::string(job.string_or("review", "")) + "` shows all findings.");
   if (job.bool_or("tried", false))
-    brief.emplace_back("A draft is in your files. An apply replaces it, and an undo takes it out.");
+    brief.emplace_back("You have tried a draft in your files. An undo takes out what is left of it.");
   if (job.is_map()) update_findings(fixed, review);
   review.set("brief", Value::List(brief.begin(), brief.end()));
   return {};

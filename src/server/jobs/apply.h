@@ -99,6 +99,7 @@ struct Applied {
 struct UndoneApply {
   std::string run, job;
   std::string text;
+  bool is_draft = false;
 };
 // The latest apply of one of those runs; without any, of all. WRONG_STATE if there is none.
 [[nodiscard]] Result<UndoneApply> undo_latest_apply(const Applying& applying,

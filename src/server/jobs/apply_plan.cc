@@ -130,7 +130,8 @@ class Applier {
                       : applying_.squash  ? " --squash"
                       : applying_.commits ? ""
                                           : " --no-commit";
-    return Error(Code::RepositoryInvalid, "the resolved conflict changes or drops lines of yours: " + lines,
+    return Error(Code::RepositoryInvalid,
+                 "the resolved conflict changes or drops lines of your branch: " + lines,
                  "`ez apply " + offer.name() + how + " --drop-lines` accepts that; `ez do --run " +
                      offer.name() + " TEXT` sends it back to the agent.");
   }
@@ -200,7 +201,7 @@ class Applier {
                   .dropped = std::move(dropped)};
         return {};
       }
-      answer.notes.push_back("It has changed or dropped lines of yours: " + lines);
+      answer.notes.push_back("It has changed or dropped lines of your branch: " + lines);
     }
     if (!merged.settled.empty())
       answer.notes.push_back("Kept the lines of both sides in " + name_list(merged.settled) + ".");

@@ -71,8 +71,8 @@ std::pair<std::string_view, std::string> phase_of_apply(const ApplyProgress& pro
                                     : "refused",
             apply_outcome(progress, index)};
   if (job.stage == JobToApply::Stage::kAwaited && !job.resolved.empty())
-    return {"resolving",
-            "Its agent is resolving a conflict with " + branch + " in " + name_list(job.resolved) + "."};
+    return {"resolving", "It went back to its agent for a conflict with " + branch + " in " +
+                             name_list(job.resolved) + ". The apply goes on once that has passed."};
   if (job.stage == JobToApply::Stage::kAwaited)
     return {"checking", "It will be applied to " + branch + " when its work has passed."};
   if (progress.next == ApplyProgress::Next::kAwaitCheck && job.check == progress.run)

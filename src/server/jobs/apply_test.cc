@@ -448,7 +448,7 @@ TEST_F(ApplyTest, AResolutionIsHeldForALineThatThePersonCommittedOnTheJobsBranch
   Offer second = repository.job("echo resolved >> a");
   second.work.earlier = {{first.base, first.head, commit_on("ez/r1", "echo mine >> a")}};
   second.work.conflict_base = first.base;
-  expect_refusal(second, "drops lines of yours: a:22: mine");
+  expect_refusal(second, "drops lines of your branch: a:22: mine");
   applying.allows_dropped_lines = true;
   EXPECT_THAT(apply(second).notes, ElementsAre(HasSubstr("a:22: mine")));
 }

@@ -215,7 +215,8 @@ Result<UndoneApply> undo_latest_apply(const Applying& applying, const std::vecto
   EZ_ASSIGN(std::string done, undo_apply(applying, *record));
   if (!later.empty())
     done += " What was applied later may need it, and is unchecked without it: " + name_list(later) + ".";
-  return UndoneApply{record->run, record->name(), join_texts({recovered, done}, " ")};
+  return UndoneApply{record->run, record->name(), join_texts({recovered, done}, " "),
+                     !record->draft_of.empty()};
 }
 
 }  // namespace ez::jobs

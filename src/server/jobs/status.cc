@@ -306,7 +306,7 @@ void add_apply_state(Value& job, const Value& apply) {
   }
   if (phase == "needs_consent") job.set("status", "needs_you");
   if (phase == "resolving" && job.string_or("status", "") == "working")
-    job.set("note", "resolving a conflict; " + std::string(job.string_or("note", "")));
+    job.set("note", "after a conflict: " + std::string(job.string_or("note", "")));
 }
 
 bool is_open_status(std::string_view status) {

@@ -33,7 +33,7 @@ struct JobRun {
   std::vector<std::string> dismissed{};  // keys of a review's findings
 };
 
-inline constexpr std::string_view kDraftNote = "; a draft is in your files";
+inline constexpr std::string_view kDraftNote = "; you tried its draft";
 
 struct JobViewing {
   std::string

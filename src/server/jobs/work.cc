@@ -10,6 +10,7 @@
 #include "base/split.h"
 #include "checks/reading/test_reader.h"
 #include "git/workspace/git_diff.h"
+#include "orchestration/summary_parts.h"
 #include "prompts/prompts.h"
 #include "worker/merge/settle_by_rules.h"
 
@@ -63,6 +64,18 @@ Result<std::string> without_other_applies(const agents::Git& git, const Checkout
     EZ_ASSIGN(tree, merge_preferring_ours(git, {record.id, tree, record.before}));
   }
   return tree;
+}
+
+// How the work came about is no part of what it does, but what the person has asked for meanwhile is.
+std::string without_feedback(std::string_view summary) {
+  std::string kept;
+  while (true) {
+    const std::size_t next = summary.find(orchestration::kAfterMessage);
+    kept += strip(summary.substr(0, std::min(next, summary.find(orchestration::kAfterFeedback))));
+    if (next == summary.npos) return kept;
+    kept += "\n\n";
+    summary.remove_prefix(next + orchestration::kAfterMessage.size());
+  }
 }
 
 }  // namespace
@@ -168,8 +181,7 @@ Result<std::string> message_of_work(const agents::Git& git, const Work& work) {
     for (const std::string& line : split_between(one, '\n')) {
       if (!line.starts_with("Ez-")) message += line + "\n";
     }
-    // How the work came about is no part of what it does.
-    message = std::string(strip(message.substr(0, message.find("\n\nAfter feedback: "))));
+    message = without_feedback(message);
     const auto ends_with = [&](const std::string& fixed) { return lower(message).ends_with(lower(fixed)); };
     if (ends_with(prompts::text("follow-up/resolved")) || ends_with(prompts::text("each/more-items")))
       continue;

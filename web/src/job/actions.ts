@@ -1,6 +1,6 @@
 // One action for each that the server lists for a job. Those that can be taken back ask no question.
 import { useRef, useState } from "preact/hooks";
-import { asProblem, path, post } from "../api/client";
+import { asProblem, get, path, post } from "../api/client";
 import type { Job } from "../api/job";
 import { refresh } from "../lib/refresh";
 import type { Action } from "../run/actions";
@@ -48,10 +48,15 @@ export function jobActions(job: Job, send: Send): Action[] {
   const fix = job.review !== undefined && job.review !== job.run ? " fix" : "";
   const drops = job.apply?.phase === "needs_consent";
   const discard = (body: object, result: string) => () =>
-    send(() => post(path`/v1/runs/${job.run}/discard`, body).then(() => say(`${fix && "The fix of "}${job.id} is ${result}`)));
+    send(async () => {
+      const { run } = await post<{ run: string }>(path`/v1/runs/${job.run}/discard`, body);
+      const after = (await get<{ items: Job[] }>("/v1/jobs", { run: job.id })).items[0];
+      const part = fix ? "The fix of " : result === "discarded" && after?.status !== result ? "The follow-up of " : "";
+      say(`${part}${job.id} is ${result}${part && result === "discarded" ? `; ez undo ${run} brings it back` : ""}`);
+    });
   const known: Record<string, Action> = {
     apply: drops
-      ? { name: "Apply and drop these lines", needs: "discard", icon: "check", kind: "danger", open: () => send(() => applyJob(job, { drop_lines: true })) }
+      ? { name: "Apply and change these lines", needs: "discard", icon: "check", kind: "danger", open: () => send(() => applyJob(job, { drop_lines: true })) }
       : { name: job.work === job.run ? `Apply${fix}` : "Apply earlier work", key: "a", needs: "discard", icon: "check", kind: "main", open: () => send(() => applyJob(job)) },
     reply: {
       name: "Reply", key: "r", needs: "retry", icon: "comment", kind: job.question ? "main" : "plain",

@@ -33,7 +33,7 @@ export async function applyJob(job: Job, terms: Terms = {}): Promise<void> {
   }
   try {
     const result = await applyRun(run, branch, terms);
-    if (terms.commit === false) say(result); // otherwise the job shows it
+    if (terms.commit === false || location.pathname === "/waiting") say(result); // otherwise the job shows it
   } catch (error) {
     const { message, hint } = asProblem(error);
     // Every refusal has the same code; its hint names the option that overrides it.

@@ -8,11 +8,12 @@ import { conflictKind } from "../review/conflict-kind";
 import { acceptances } from "../review/decisions";
 import { decisions, perform, runActions, type Action } from "../run/actions";
 import { isMirrored } from "../run/branches";
+import { failedItsCheck } from "../run/headline";
 import { PreviewButton } from "../run/preview";
 import { Button } from "../ui/basics";
 import { Outside } from "../ui/markdown";
 import { useOffer } from "../ui/offers";
-import { jobActions, useSend } from "./actions";
+import { jobActions, replying, useSend } from "./actions";
 import { applyJob } from "./apply";
 import { MESSAGE_BOX } from "./conversation";
 
@@ -23,6 +24,11 @@ function waysToContinue(job: Job, run: FullRun, review: Review, awaited: Awaited
   const [item] = awaited;
   if (item && item.kind !== "question") {
     return decisions(item.run, item.task, item.kind === "conflict" ? conflictKind(item.error) : item.kind, item.message).filter(({ needs }) => item.actions.includes(needs));
+  }
+  // A retry would begin without the author's edits.
+  if (stopped && job.actions.includes("reply") && run.tasks.some(failedItsCheck)) {
+    const question = { ...replying(job, { answers: false }), text: "The author keeps its edits, and is told what has failed.", given: "Try again." };
+    return may("retry") ? [{ name: "Retry", needs: "retry", icon: "again", kind: "main", question }] : [];
   }
   return stopped ? runActions(run).filter(({ needs }) => needs !== "cancel" && needs !== "start" && may(needs)) : [];
 }

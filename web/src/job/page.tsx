@@ -105,10 +105,13 @@ export function JobPage({ job, named, pinned, waiting }: { job: Job; named: Full
         {review && <><FindingList findings={review.findings} show={(id) => setJump({ id })} /><Summary by="Summary" text={review.summary} whole /></>}
         {newest !== job.run && <p class="lead">{job.status !== "applied" && <b class="outcome">{line(job.note)}</b>} <Size job={job} /> <a href={path`/runs/${job.run}`}>See the fix</a></p>}
         {current && job.work && job.work !== job.run && <p><a href={path`/runs/${job.work}/changes`}>The earlier work</a> is still ready.</p>}
+        {current && job.kind === "change" && job.status !== "discarded" && job.runs.at(-1) !== job.run && (
+          <p>This is the work without <a href={path`/runs/${job.runs.at(-1) ?? ""}/changes`}>its last follow-up</a>, which was cancelled or discarded.</p>
+        )}
         <Messages job={job} review={review} />
         {question?.default && <p class="soft">Without an answer, the author takes: {line(question.default)}</p>}
         <MessageBox job={job} offered={job.actions.includes("reply") && (may("retry") || question !== undefined)} choices={question?.choices ?? []}
-                    sent={() => go(path`/runs/${named.id}`, { replace: true })} />
+                    sent={() => go(path`/runs/${newest === job.run ? named.id : job.run}`, { replace: true })} />
         {job.apply && <ApplyResult apply={job.apply} />}
         {current && run && review && <JobButtons job={job} run={run} review={review} awaited={awaited} may={may} />}
         {run && <Evidence job={job} run={run} review={review} />}

@@ -14,7 +14,7 @@ export function ApplyResult({ apply }: { apply: ApplyState }) {
   return (
     <div class={`apply-result ${apply.phase}`}>
       <p>
-        <Words text={apply.text} /> {apply.commit && <code>{apply.commit.slice(0, 7)}</code>}
+        {apply.phase === "refused" && "Last try: "}<Words text={apply.text} /> {apply.commit && <code>{apply.commit.slice(0, 7)}</code>}
         {apply.check && apply.phase === "refused" && <a href={path`/runs/${apply.check}/changes`}>See the check</a>}
       </p>
       {apply.notes.map((note) => <p key={note} class="soft"><Words text={note} /></p>)}

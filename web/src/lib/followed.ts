@@ -10,7 +10,8 @@ const SHARE = 8; // at most an eighth of the time is spent on fetching
 
 // The stream tells of runs, not of their tasks and money. While `moves` says that these may change, and where the
 // stream is not heard, the data is asked for every few seconds. `key` and `unseen` are those of useLive.
-export function useFollowed<T>(key: string | null, load: (signal: AbortSignal) => Promise<T>, moves: (data: T) => boolean = () => false, unseen = false, movingMs = POLL_MS): Live<T> {
+export function useFollowed<T>(key: string | null, load: (signal: AbortSignal) => Promise<T>, moves: (data: T) => boolean = () => false, unseen = false,
+                               movingMs = POLL_MS, quietMs = QUIET_MS): Live<T> {
   const last = useRef({ began: 0, pause: LEAST_PAUSE_MS, moves: true }).current;
   const live = useLive(key, async (signal) => {
     last.began = performance.now();
@@ -18,7 +19,7 @@ export function useFollowed<T>(key: string | null, load: (signal: AbortSignal) =
     last.pause = Math.min(MOST_PAUSE_MS, Math.max(LEAST_PAUSE_MS, (performance.now() - last.began) * SHARE));
     last.moves = moves(data);
     return data;
-  }, () => (hearsOfRuns() && !last.moves ? QUIET_MS : Math.max(last.moves ? movingMs : POLL_MS, last.pause)), unseen);
+  }, () => (hearsOfRuns() && !last.moves ? Math.max(quietMs, last.pause) : Math.max(last.moves ? movingMs : POLL_MS, last.pause)), unseen);
 
   useLayoutEffect(() => {
     const stop = new AbortController();

@@ -53,7 +53,7 @@ function continueGoal(run: Run): Action {
 async function takeUp(run: string, terms: object = {}): Promise<string> {
   const started = await post<{ run: string }>(path`/v1/runs/${run}/retry`, terms);
   go(path`/runs/${started.run}`);
-  return `${started.run} goes on where ${run} ended`;
+  return `${started.run} takes up ${run}`;
 }
 
 function addTime(run: string): Action {

@@ -42,14 +42,16 @@ export function lookInJob(run: Run, jobs: Job[] | undefined): Look | undefined {
 
 const read = async (query: Record<string, string | number>, signal: AbortSignal): Promise<Job[]> => (await get<{ items: Job[] }>("/v1/jobs", query, signal)).items;
 
+// An undo, a discard or a commit changes a job and no run, so the stream does not tell of it.
+const AT_REST_MS = 4000;
 const anyMoves = (jobs: Job[]): boolean => jobs.some(({ status, apply }) => status === "working" || apply?.phase === "checking" || apply?.phase === "resolving");
 
-export const useJobs = (wanted: boolean): Live<Job[]> => useFollowed(wanted ? "jobs" : null, (signal) => read({ limit: MOST }, signal), anyMoves, false, AT_WORK_MS);
+export const useJobs = (wanted: boolean): Live<Job[]> => useFollowed(wanted ? "jobs" : null, (signal) => read({ limit: MOST }, signal), anyMoves, false, AT_WORK_MS, AT_REST_MS);
 
-export const useOpenJobs = (): Live<Job[]> => useFollowed("open jobs", (signal) => read({ status: "open", limit: MOST }, signal), anyMoves);
+export const useOpenJobs = (): Live<Job[]> => useFollowed("open jobs", (signal) => read({ status: "open", limit: MOST }, signal), anyMoves, false, AT_WORK_MS, AT_REST_MS);
 
 export function useJobOf(run: Run | undefined): Live<Job[]> {
-  const found = useFollowed(run && isOfJob(run) ? `job ${run.id}` : null, (signal) => read({ run: run?.id ?? "" }, signal), anyMoves, false, AT_WORK_MS);
+  const found = useFollowed(run && isOfJob(run) ? `job ${run.id}` : null, (signal) => read({ run: run?.id ?? "" }, signal), anyMoves, false, AT_WORK_MS, AT_REST_MS);
   useEffect(() => { if (found.data) found.again(); }, [run?.state, run?.waiting_for_person]);
   return found;
 }

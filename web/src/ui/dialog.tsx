@@ -126,7 +126,7 @@ export function Dialogs() {
   }, []);
   return (
     <>
-      {question && <Asked key={question.title} question={question} close={() => setQuestion(undefined)} />}
+      {question && <Asked key={question.title} question={question} close={() => setQuestion((now) => (now === question ? undefined : now))} />}
       <div class="said" role="status">{said && <p class={said.bad ? "bad" : undefined}>{plain(said.text)}</p>}</div>
     </>
   );

@@ -192,16 +192,17 @@ class JobScreen {
     return message;
   }
 
-  Result<std::string> open(Session& acting, const JobRow& job) {
+  Result<std::string> open(Session& acting, JobRow job) {
     leave_screen();
     Arguments arguments = given_;
     arguments.add("RUN", job.run);
     arguments.add("from-list", "");
     if (job.offers("cancel") && job.is_open() && job.detail != "needs review") {
+      session_.out << "\n" << printable(job.id) << ", from its start:" << std::endl;
       EZ_TRY(follow_command().run(acting, arguments));
       // Once it has ended, its result comes before the list.
       EZ_ASSIGN(const auto api, acting.connect(given_));
-      if (job_row_of(*api, job.run).offers("cancel")) return std::string();
+      if (job = job_row_of(*api, job.run); job.offers("cancel")) return std::string();
     }
     std::string said;
     EZ_TRY(

@@ -142,7 +142,7 @@ Result<int> run_review(Session& session, const Arguments& given) {
     if (job.id == name && newest != name && !given.has("json") && !given.has("sarif") &&
         !given.has("report") && (job.kind == "change" || has_keyboard())) {
       EZ_TRY(load(*api, newest));
-    } else if (!newest.empty() && newest != name && !given.has("json")) {
+    } else if (!newest.empty() && newest != name && job.run != name && !given.has("json")) {
       session.err << "note: `ez review " << printable(newest) << "` shows the newest run of this job\n";
     }
   } else {

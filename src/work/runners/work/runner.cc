@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/shortened.h"
+#include "orchestration/summary_parts.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
@@ -34,7 +35,7 @@ Value summary_output(const Workplace& place, const RunnerResponse& response) {
   return response.output && !is_agents_own ? *response.output : Value();
 }
 
-void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& response) {
+void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& response, bool had_message) {
   constexpr std::size_t kMaxSummaryBytes = 12 * 1024;
   const Value now = summary_output(place, response);
   std::string summary(strip(earlier.string_or("summary", "")));
@@ -43,7 +44,7 @@ void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& 
   if (reply.starts_with(summary)) {
     summary = reply;
   } else if (summary.find(reply) == std::string::npos) {
-    summary.append("\n\nAfter feedback: ") += reply;
+    summary.append(had_message ? orchestration::kAfterMessage : orchestration::kAfterFeedback) += reply;
   }
   Value::Map members = now.as_map();
   // Work that was done does not become an answer because the feedback needed no change.

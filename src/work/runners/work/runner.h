@@ -109,7 +109,8 @@ struct RunnerPorts {
 // The response's output where ez has made it from the agent's last words; otherwise null.
 [[nodiscard]] Value summary_output(const Workplace& place, const RunnerResponse& response);
 // The agent has replied to feedback on the work of which `earlier` was that output: its reply is added to it.
-void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& response);
+void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& response,
+                  bool had_message = false);
 
 // The end of an agent's prompt; empty when the knowledge graph gives it nothing.
 [[nodiscard]] std::string briefing_section(const Job& job);

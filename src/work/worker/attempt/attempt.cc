@@ -154,12 +154,17 @@ class Attempt {
     checks::Reviewer made = reviewer_of(request_);
     if (!progress_) return made;
     made.ask = [this, ask = made.ask](checks::ReviewerCall& call) {
-      if (!call.is_beside_check) enter(AuthorStage::kReviewing);
+      if (call.is_beside_check)
+        progress_->note_early_review(false);
+      else
+        enter(AuthorStage::kReviewing);
       call.try_probe = [this, run = call.try_probe](const std::string& script, const Cancellation& cancel) {
         progress_->note_probe();
         return run(script, cancel);
       };
-      return ask(call);
+      checks::ReviewerAnswer answer = ask(call);
+      if (call.is_beside_check) progress_->note_early_review(true);
+      return answer;
     };
     return made;
   }

@@ -35,6 +35,7 @@ void AuthorProgress::enter(protocol::AuthorStage stage) {
     report.stage = stage;
     report.listens = true;
     report.tool = {};
+    report.early_asked = report.early_answered = 0;
   });
 }
 
@@ -52,6 +53,10 @@ void AuthorProgress::note_message(std::int64_t number) {
 
 void AuthorProgress::note_probe() {
   change([](protocol::AuthorReport& report) { ++report.probes; });
+}
+
+void AuthorProgress::note_early_review(bool has_ended) {
+  change([&](protocol::AuthorReport& report) { ++(has_ended ? report.early_answered : report.early_asked); });
 }
 
 void AuthorProgress::set_draft(protocol::Draft draft) {

@@ -26,6 +26,7 @@ class AuthorProgress {
   void note_call(std::string_view call);
   void note_message(std::int64_t number);
   void note_probe();
+  void note_early_review(bool has_ended);
   void set_draft(protocol::Draft draft);
   // Before the attempt fetches its messages for the last time. Returns once the server knows, or the job is
   // cancelled.

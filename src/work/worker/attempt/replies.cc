@@ -47,7 +47,7 @@ Status Replies::sort_answer(const Value& earlier) {
     if (before->empty()) {
       add_reply(summary_in(earlier));
     } else {
-      keep_summary(place, earlier, response_);
+      keep_summary(place, earlier, response_, true);
     }
     return {};
   }
