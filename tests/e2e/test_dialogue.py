@@ -139,7 +139,7 @@ ez apply r1   ez review r1   ez do --run r1 'REPLY'   ez discard r1""")
         self.assertEqual(said.count("The rates are not public."), 1, said)
         self.provider.plan = [Step(words="".join(f"Line {n}.\n" for n in range(100)) + "EZ-OUTCOME: answered")]
         said = self.in_script(0)
-        self.assertRegex(said, r'  Line 99\.\n\n. Answered: nothing was changed; cost \S+\n\n  ez do --continue --run r1 "TEXT" .*\n$')
+        self.assertRegex(said, r'  Line 99\.\n\n. Answered: nothing was changed; cost \S+\n\n  ez do --continue --run r2 "TEXT" .*\n$')
 
 
 if __name__ == "__main__":

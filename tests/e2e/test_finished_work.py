@@ -183,6 +183,7 @@ class MavenTest(FinishedCase):
                        "<maven.compiler.source>8</maven.compiler.source><maven.compiler.target>8</maven.compiler.target></properties><dependencies><dependency>"
                        "<groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version></dependency></dependencies></project>"})
         self.write({"src/main/java/Shop.java": source + "// two\n"})
+        self.shell("sed -i 's/<version>1</<version>2</' pom.xml")
         built = subprocess.run([program("mvn"), "-B", "-q", f"-Dmaven.repo.local={CACHE}/maven-shop", "verify"], cwd=self.repository, check=False, capture_output=True, text=True)
         self.assertEqual(built.returncode, 0, built.stdout + built.stderr)
         self.shell(f"mkdir ~/.m2; cp -r {CACHE}/maven-shop ~/.m2/repository")
@@ -190,6 +191,9 @@ class MavenTest(FinishedCase):
                     "~/.m2/repository/test/shop/shop/1/shop-1.jar": "canary-installed", "~/.m2/settings-security.xml": "canary-master"})
         self.review("checked")
         self.assertEqual((self.log().count("BUILD SUCCESS"), self.asked), (1, []))
+        self.write({"src/main/java/Shop.java": source.replace("1", "2")})
+        self.review("failed", 1)
+        self.assertEqual(self.asked, [])  # the base differs only in the project's version
 
 
 class InstalledArtifactsTest(FinishedCase):

@@ -70,6 +70,14 @@ FolderContents maven_contents(const MavenModules& modules, const std::filesystem
   return out;
 }
 
+// The version of the project itself decides no download, unless a dependency shares it.
+std::string without_own_version(std::string pom) {
+  if (has_match(pom, R"(<version>\s*\$\{project\.version)")) return pom;
+  const std::string name(file_name(maven_artifact_folder(pom)));
+  RE2::Replace(&pom, "(<artifactId>" + RE2::QuoteMeta(name) + R"(</artifactId>\s*<version>)[^<]*)", R"(\1)");
+  return pom;
+}
+
 // Maven loads a plugin when it first runs it, so only an earlier run of these POMs shows that all is there.
 bool has_maven_run(const WorkSearch& search) {
   if (has_match(search.commands, "mvn.* (-P|--activate-profiles)")) return false;  // may add plugins
@@ -78,7 +86,8 @@ bool has_maven_run(const WorkSearch& search) {
   bool has_packaged = false;
   std::error_code failed;
   for (const std::string& pom : search.tree.files("pom.xml", "pom.xml")) {
-    if (search.tree.text(pom) != search.checkout.text(pom)) return false;
+    if (without_own_version(search.tree.text(pom)) != without_own_version(search.checkout.text(pom)))
+      return false;
     const std::filesystem::path target = search.checkout.path(pom).parent_path() / "target";
     edited = std::max(edited, std::filesystem::last_write_time(search.checkout.path(pom), failed));
     has_packaged = has_packaged || is_present(target / "maven-archiver");
