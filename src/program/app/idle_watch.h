@@ -17,7 +17,7 @@ class IdleWatch {
 
  private:
   const int starter_;
-  const std::chrono::seconds patience_;  // EZ_IDLE_SECONDS; zero: it never ends
+  std::atomic<bool> has_console_{false};  // a browser has its address, which a new server would not keep
   std::atomic<bool> asked_{false};
   std::chrono::steady_clock::time_point since_ = std::chrono::steady_clock::now();
 };

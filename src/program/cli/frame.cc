@@ -550,6 +550,8 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
     }
   }
   if (failed > kShown) out += "  and " + std::to_string(failed - kShown) + " more; ez show " + run.id + "\n";
+  const bool is_earlier = run.status.starts_with("continued by");
+  if (is_earlier) out += "This is how an earlier round of the job ended:\n";
   if (run.verdict) out += verdict_text(*run.verdict, limits);
   out += remarks_text(run);
   if (!run.branch.empty()) {
@@ -559,7 +561,7 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
       const bool one = config::is_repository_address(run.repository);
       out += "  ez fetch " + run.id + (one ? "" : " NAME") + "   brings it into your clone\n";
     }
-    if (run.branch.starts_with("ez/")) out += taking_over_text(run);
+    if (run.branch.starts_with("ez/") && !is_earlier) out += taking_over_text(run);
   }
   std::size_t artifacts = 0;
   for (const TaskPicture& task : run.tasks) {
@@ -569,6 +571,8 @@ std::string summary_text(const RunPicture& run, const FrameLimits& limits) {
   }
   if (artifacts > kShown) out += "  and " + std::to_string(artifacts - kShown) + " more artifacts\n";
   if (artifacts > 0) out += "  ez artifacts " + run.id + " --get NAME --out FILE\n";
+  if (is_earlier)
+    return out + "  ez show" + run.status.substr(run.status.rfind(' ')) + "   shows how the job stands now\n";
   out += "  ez show " + run.id + "   ez logs " + run.id + " TASK\n";
   if (run.job.is_review() ? run.state == "succeeded" : run.is_change_job() && run.state == "failed")
     out += "  ez review " + run.id + "   shows the findings and the changes\n";

@@ -26,6 +26,7 @@ ReviewBrowser::ReviewBrowser(const ReviewContent& review, ReviewMarks& marks, co
   const auto first =
       std::ranges::find_if(lines_, [](const Line& line) { return line.opens.kind > Target::kSummary; });
   if (first != lines_.end() && std::cmp_less(first - lines_.begin(), room())) move(first - lines_.begin());
+  if (!review.job.question.empty()) begin_comment("", "");  // what is typed next is the answer
 }
 
 void ReviewBrowser::resize(const FrameLimits& limits) {

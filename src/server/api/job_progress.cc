@@ -98,7 +98,7 @@ TaskProgress progress_of_attempt(const AuthorReports::Record& record) {
       return {kReviewing,
               "in review" + ready,
               written,
-              {"done"},
+              {"done", "no new failure"},
               running(report.probes == 0 ? "" : with_noun(report.probes, "script") + " tried")};
   }
   return writing(kPreparing, "preparing its workspace");

@@ -132,7 +132,11 @@ void update_findings(const std::vector<std::string>& fixed, Value& review) {
   std::erase_if(findings, [](const Value& one) { return one.string_or("kind", "") == "check_green_before"; });
   for (Value& finding : findings) {
     const std::string_view key = finding.string_or("key", "");
-    if (key.empty() || std::ranges::count(fixed, key) == 0) continue;
+    if (key.empty() || std::ranges::count(fixed, key) == 0) {
+      if (!fixed.empty())
+        finding.set("label", "before the fix: " + std::string(finding.string_or("label", "")));
+      continue;
+    }
     Value::Map members = finding.as_map();
     std::erase_if(members, [](const auto& member) { return member.first == "key"; });
     finding = std::move(members);

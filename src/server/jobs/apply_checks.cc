@@ -117,14 +117,16 @@ Status describe_merge_check(const ApiRead& get, const agents::Git& git, ApplyPro
   return {};
 }
 
-Result<std::int64_t> outcome_of_merge_check(const Value& run) {
+Result<verdict::TestCounts> outcome_of_merge_check(const Value& run) {
   const std::string id(run.string_or("id", "")), state(run.string_or("state", ""));
   if (state == "succeeded") {
-    std::int64_t passed = 0;
+    verdict::TestCounts all;
     for (const verdict::Step& step : verdict::verdict_in(run).value_or(verdict::Verdict()).steps) {
-      if (step.tests) passed += step.tests->passed;
+      if (!step.tests) continue;
+      all.passed += step.tests->passed;
+      all.failed += step.tests->failed;
     }
-    return passed;
+    return all;
   }
   if (state != "failed")
     return Error(Code::CallCancelled,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "jobs/apply_progress.h"
+#include "verdict/verdict.h"
 
 namespace ez::jobs {
 
@@ -19,6 +20,6 @@ struct ChecksOfRun {
 
 // From the view of that run: how many tests have passed, or 0. VERIFY_FAILED with the reason; CALL_CANCELLED
 // if it has not run to its end.
-[[nodiscard]] Result<std::int64_t> outcome_of_merge_check(const Value& run);
+[[nodiscard]] Result<verdict::TestCounts> outcome_of_merge_check(const Value& run);
 
 }  // namespace ez::jobs

@@ -55,12 +55,15 @@ class ApplyPreparation {
 
   Status read_check() {
     EZ_ASSIGN(const Value run, get_("/v1/runs/" + progress_.run));
-    const Result<std::int64_t> tests = outcome_of_merge_check(run);
+    const Result<verdict::TestCounts> tests = outcome_of_merge_check(run);
     if (tests.ok()) {
       landing_.plan->is_checked = true;
       // The checks of several jobs may run the same tests.
-      const std::int64_t counted = progress_.verify.find(" &&\n") == std::string::npos ? *tests : 0;
-      for (const PlanStep& step : landing_.plan->steps) progress_.jobs[step.offer].tests = counted;
+      const std::int64_t counted = progress_.verify.find(" &&\n") == std::string::npos ? tests->passed : 0;
+      for (const PlanStep& step : landing_.plan->steps) {
+        progress_.jobs[step.offer].tests = counted;
+        progress_.jobs[step.offer].old_failures = tests->failed;
+      }
     } else if (tests.error().code() == Code::CallCancelled) {
       return tests.error();
     } else {

@@ -21,6 +21,7 @@ struct JobToApply {
   std::vector<std::string> notes = {};
   std::string check = "";  // the last run that checked it with the branch
   std::int64_t tests = 0;  // that passed there
+  std::int64_t old_failures = 0;
 
   static void fields(auto& io, auto& it) {
     io("asked", it.asked);
@@ -32,6 +33,7 @@ struct JobToApply {
     io("notes", it.notes);
     io("check", it.check);
     io("tests", it.tests);
+    io("old_failures", it.old_failures);
   }
 };
 

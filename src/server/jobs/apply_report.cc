@@ -36,7 +36,8 @@ std::string apply_outcome(const ApplyProgress& progress, std::size_t index) {
                                 : "Applied to " + branch_of_apply(progress.landing.applying);
   if (job.tests == 0) return where + ".";
   return where + "; " + std::to_string(job.tests) + (job.tests == 1 ? " test passes" : " tests pass") +
-         " together.";
+         " together" +
+         (job.old_failures == 0 ? "." : "; " + std::to_string(job.old_failures) + " failed as before.");
 }
 
 std::string line_with_notes(const std::string& line, const std::vector<std::string>& notes) {

@@ -51,8 +51,12 @@ void keep_apply_states(const std::string& data, const ApplyProgress& progress,
     const Value stored = Value::Map{{"state", apply_state(progress, i, system_clock().now_ms())},
                                     {"runs", Value::List(job.shown_at.begin(), job.shown_at.end())},
                                     {"pid", is_done ? 0 : ::getpid()}};
+    const Status& refusal = progress.landing.answers[i].refusal;
     for (const std::string& run : job.shown_at) {
-      if (!was_present || read_apply_state(data, run).string_or("phase", "") != "applied")
+      // An interruption says nothing about the job.
+      if (is_done && !refusal.ok() && refusal.error().message().starts_with("interrupted"))
+        ::unlink(apply_state_path(data, run).c_str());
+      else if (!was_present || read_apply_state(data, run).string_or("phase", "") != "applied")
         (void)agents::write_file(apply_state_path(data, run), to_json(stored), 0600);
     }
   }

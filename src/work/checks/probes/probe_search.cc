@@ -46,7 +46,8 @@ constexpr std::string_view kSearchSchema = R"({
 std::string result_of_checks(const JudgedWork& judged) {
   if (judged.failure) return printable(judged.failure->message());
   if (!judged.steps.failure.empty()) return printable(judged.steps.failure);
-  return judged.flags.empty() ? "they pass" : "they pass, but " + printable(judged.flags.front().text);
+  const std::string passes = judged.work.failures().empty() ? "they pass" : "nothing fails newly";
+  return judged.flags.empty() ? passes : passes + ", but " + printable(judged.flags.front().text);
 }
 
 Result<std::int64_t> changed_line_count(const Git& git, const WorkChanges& changes) {
