@@ -77,6 +77,14 @@ class FilesTest(CanaryCase):
         (self.home / "bin/wrapped").chmod(0o755)
         self.assert_agent_finds_none("shoplint; wrapped", ["not-lent-by-ez 1", "not-lent-by-ez"], PATH=f"{self.home}/bin:{self.home}/tools/bin:/usr/bin:/bin")
 
+    def test_a_wrapper_brings_its_program_and_libraries_and_no_other_file(self):
+        self.commit({".ez/environment.yaml": "parts: {shop: {test: python3 -m unittest, lint: wrapped}}\n"})
+        self.write({"~/bin/wrapped": f'#!/bin/sh\nLD_LIBRARY_PATH={self.home}/opt/lib exec {self.home}/opt/inner "$@"\n',
+                    "~/opt/inner": '#!/bin/sh\ntest "$(ls "$LD_LIBRARY_PATH")" = libshop.so.1\n',
+                    "~/opt/lib/libshop.so.1": "\x7fELF", "~/opt/lib/keys.sops": "canary-beside", "shop.py": "TOTAL = 1  # one\n"})
+        self.shell("chmod +x ~/bin/wrapped ~/opt/inner")
+        self.review("checked", PATH=f"{self.home}/bin:/usr/bin:/bin")
+
     def test_settings_and_downloads_of_package_managers(self):
         self.commit({".ez/environment.yaml": "{setup: 'true', parts: {shop: {test: python3 -m unittest}}}", "go.sum": "shop.test/a v1.0.0 h1:x\n",
                      ".npmrc": f"@a:registry={self.registry}/${{DEPLOY}}/\n@b:registry=http://${{DEPLOY}}@{self.registry[7:]}/b/\n",

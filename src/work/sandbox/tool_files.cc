@@ -12,6 +12,7 @@ using InstalledPath = std::filesystem::path;
 
 constexpr int kMaxToolDepth = 4;  // of programs that start programs
 constexpr int kMaxLinkSteps = 8;
+constexpr int kMaxWrapperLibraries = 100;
 
 bool lies_below(const InstalledPath& path, const InstalledPath& folder) {
   return std::mismatch(folder.begin(), folder.end(), path.begin(), path.end()).first == folder.end();
@@ -117,7 +118,8 @@ std::vector<InstalledPath> programs_behind_script(const InstalledPath& real) {
   if (!text.starts_with("#!")) return programs;
   const bool is_shell = interpreter_of_script(real).ends_with("sh");
   for (const std::string& line : words_between(text, "\n")) {
-    const std::vector<std::string> words = words_between(line, " \t\"'#!");
+    std::vector<std::string> words = words_between(line, " \t\"'#!");
+    std::erase_if(words, [](const std::string& word) { return word.find('=') < word.find('/'); });
     if (words.empty() || !(line.starts_with("#!") || (is_shell && words[0] == "exec"))) continue;
     for (std::string word : words) {
       if (word.starts_with("$basedir/")) word.replace(0, word.find('/'), real.parent_path().string());
@@ -126,6 +128,24 @@ std::vector<InstalledPath> programs_behind_script(const InstalledPath& real) {
     }
   }
   return programs;
+}
+
+// The shared libraries in the folders that a wrapper gives its program, and nothing else of those.
+void show_libraries_of_wrapper(const InstalledPath& real, ToolView& view) {
+  constexpr std::string_view kSetting = "LD_LIBRARY_PATH=";
+  const std::string text = head_of_file(real);
+  const std::size_t at = text.find(kSetting);
+  if (!text.starts_with("#!") || at == std::string::npos) return;
+  int count = 0;
+  for (const std::string& folder :
+       words_between(text.substr(at, text.find_first_of(" \n", at) - at), "=:\"'")) {
+    if (folder[0] != '/') continue;
+    for (const InstalledPath& file : entries_of_folder(folder)) {
+      if (file.filename().string().find(".so") != std::string::npos && ++count <= kMaxWrapperLibraries &&
+          head_of_file(file).starts_with("\177ELF"))
+        add_tool_path(file.lexically_normal(), view);
+    }
+  }
 }
 
 // Makes it work by that very path, through all the links on the way.
@@ -150,6 +170,7 @@ void show_by_its_path(const InstalledPath& program, ToolView& view, int depth) {
     step = (step.parent_path() / target).lexically_normal();
   }
   if (lies_below(real, "/usr") && !lies_below(real, "/usr/local")) return;
+  show_libraries_of_wrapper(real, view);
   for (const InstalledPath& next : programs_behind_script(real)) show_by_its_path(next, view, depth + 1);
 }
 

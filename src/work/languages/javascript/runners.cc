@@ -275,7 +275,7 @@ class AvaLines final : public ResultLines {
 };
 
 void AvaLines::read(std::string_view line) {
-  static const RE2 kResult(R"(  (✔|✘ \[fail\]:) (.+?)(?: \((?:[\d.]+[hms]+ ?)+\))?)"),
+  static const RE2 kResult(R"(  (✔|✖|✘ \[fail\]:) (.+?)(?: \((?:[\d.]+[hms]+ ?)+\))?)"),
       kSummary(R"(  (\d+) tests? (failed|passed))");
   const bool may_be_title = std::exchange(follows_empty_line_, line.empty());
   if (!line.starts_with("  ") || line.size() == 2 || run_.is_full()) return;
