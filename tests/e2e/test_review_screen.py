@@ -38,7 +38,7 @@ class ReviewScreenTest(DoCase):
         self.step(terminal, "1", "shop.TOTAL, 22")
         self.step(terminal, "\r", "[v]iewed")
         self.step(terminal, "\x1b[Fc", "Comment:")
-        self.step(terminal, "Say why\r", "You: Say why")
+        self.step(terminal, "Say why\r", "Not sent yet: Say why")
         self.step(terminal, "bvv", "[x] test_shop.py")
         self.step(terminal, "\x1b[F" + "k" * 14 + "\rj\r", "+a?]0;x?")
         self.finish(terminal, "\x03")

@@ -80,7 +80,7 @@ class ReviewView(unittest.TestCase):
         for branch in ("main", "older"):
             self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch=branch)
         self.git("switch", "-q", "main")
-        self.assertRaisesRegex(Problem, "no other step has checked", self.post, "apply", branch="main")
+        self.assertRaisesRegex(Problem, "no test or other step has checked", self.post, "apply", branch="main")
         (mine := self.repository / "a.py").write_text("mine")
         self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch="main", unchecked=True)
         self.assertEqual((mine.read_text(), self.git("rev-parse", "HEAD")), ("mine", base))

@@ -64,9 +64,9 @@ std::vector<std::string> ReviewBrowser::footer() const {
     if (review_.offers("pull_request")) hints.emplace_back("[p]ull request");
     if (review_.offers("send_back")) hints.emplace_back("[r]eply");
     if (review_.offers("discard"))
-      hints.emplace_back(review_.kind == "review"                                     ? "[d]iscard"
-                         : review_.job.status == "working" && !is_over(review_.state) ? "[x] cancel"
-                                                                                      : "[x] discard");
+      hints.emplace_back(review_.kind == "review"       ? "[d]iscard"
+                         : review_.job.offers("cancel") ? "[x] cancel"
+                                                        : "[x] discard");
     if (review_.offers("undo")) hints.emplace_back("[u]ndo");
     add_key_hints(rows, hints, limits_.width);
     hints = {review_.findings.empty() ? "Enter opens" : "Number or Enter opens", "[s] evidence", "[v]iewed",
@@ -153,7 +153,7 @@ void ReviewBrowser::lay_out_findings() {
     add_wrapped(row);
   if (review_.verdict.left_out > 0) add_line({review_.verdict.lines().back()}, summary);
   for (const auto& [place, comment] : marks_.comments)
-    add_line({printable("You: " + join_texts({place, comment.text}, ": ")), "36", nullptr, place},
+    add_line({printable("Not sent yet: " + join_texts({place, comment.text}, ": ")), "36", nullptr, place},
              {Target::kComment, 0});
 }
 
@@ -199,7 +199,8 @@ void ReviewBrowser::lay_out() {
     for (const ReviewRow& row : rows) {
       add_wrapped(row);
       if (!row.place.empty() && marks_.comments.contains(row.place))
-        add_wrapped({"You: " + printable(marks_.comments[row.place].text), "36", row.file, row.place});
+        add_wrapped(
+            {"Not sent yet: " + printable(marks_.comments[row.place].text), "36", row.file, row.place});
     }
   }
   move(0);

@@ -133,7 +133,8 @@ Result<int> show_review(Session& session, const Arguments& arguments, const std:
       if (!review.dismissed.contains(review.findings[i].key))
         session.out << finding_row(review, i).text << "\n";
     }
-    if (!marks.comments.empty()) session.out << "Your comments are kept, and not sent yet.\n";
+    if (!marks.comments.empty())
+      session.out << "Your comments are kept, and not sent yet. `r` on that screen sends them.\n";
     return kExitOk;
   }
   if (to_list &&

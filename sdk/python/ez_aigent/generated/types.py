@@ -984,6 +984,7 @@ FoundByClient_Change = TypedDict("FoundByClient_Change", {
     "description": NotRequired["str"],
     "guessed_base": NotRequired["bool"],
     "name": NotRequired["str"],
+    "title": NotRequired["str"],
     "untrusted": NotRequired["bool"],
 })
 FoundByClient = TypedDict("FoundByClient", {
@@ -2404,6 +2405,8 @@ ReportPoolsBody = TypedDict("ReportPoolsBody", {
 ReportProgressBody = TypedDict("ReportProgressBody", {
     "added": NotRequired["int"],
     "base": NotRequired["str"],
+    "early_answered": NotRequired["int"],
+    "early_asked": NotRequired["int"],
     "files": NotRequired["int"],
     "head": NotRequired["str"],
     "heard": NotRequired["int"],

@@ -1270,6 +1270,8 @@ export type FoundByClient = {
     guessed_base?: boolean;
     /** The same in each review of this change. */
     name?: string;
+    /** For lists; without it, the first line of the description. */
+    title?: string;
     /** It comes from a fork. */
     untrusted?: boolean;
   };
@@ -3104,6 +3106,10 @@ export type ReportPoolsBody = {
 export type ReportProgressBody = {
   added?: number;
   base?: string;
+  /** Those of them that have ended. */
+  early_answered?: number;
+  /** Reviewers that began beside the tests of this stage. */
+  early_asked?: number;
   files?: number;
   /** A commit on `base` with the work so far, which the server's repository has. */
   head?: string;

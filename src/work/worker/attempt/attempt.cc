@@ -259,8 +259,10 @@ class Attempt {
       EZ_ASSIGN(again, work_->fix(failure, text));
       return {};
     };
-    const bool is_of_review =
-        progress_ && progress_->stage() == AuthorStage::kReviewing && !is_about_gaps(failure);
+    const bool has_only_flags = text.ends_with(prompts::text("feedback/flags")) &&
+                                text.find(prompts::text("feedback/probes")) == std::string::npos;
+    const bool is_of_review = !has_only_flags && progress_ && progress_->stage() == AuthorStage::kReviewing &&
+                              !is_about_gaps(failure);
     const std::size_t known = work_->response.messages.size();
     EZ_TRY(take_turn(failure.code() == Code::VerifyFailed ? AuthorStage::kFixingTests
                      : is_of_review                       ? AuthorStage::kFixingFindings
