@@ -10,11 +10,11 @@ from pathlib import Path
 import yaml
 from harness import ROOT, git, wait_until
 from starter_deployment import Deployment, create_database, on_loopback, run
+from starter_product import copy_starter, start_postgres
 from starter_visitor import Mailbox, Visitor
 
 sys.path.append(str(ROOT / "tests/servers"))
-from postgres import Postgres  # noqa: E402
-from processes import Unavailable, answers  # noqa: E402
+from processes import answers  # noqa: E402
 
 ACCOUNT = {"Email": "ann@example.com", "Password": "a phrase of Ann's own"}
 
@@ -24,19 +24,12 @@ class Starter:
 
     def setUp(self) -> None:
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="ez-starter-")))
-        try:
-            self.postgres = Postgres().start()
-        except Unavailable as reason:
-            self.skipTest(str(reason))
-        self.addCleanup(self.postgres.stop)
+        self.postgres = start_postgres(self)
         self.clone = self.fresh_clone()
 
     def fresh_clone(self) -> Path:
-        starter, origin = ROOT / "starters" / self.name, self.folder / "origin"
-        for name in git(starter, "ls-files", "--cached", "--others", "--exclude-standard").splitlines():
-            if (starter / name).exists():
-                (origin / name).parent.mkdir(parents=True, exist_ok=True)
-                shutil.copy(starter / name, origin / name)
+        origin = self.folder / "origin"
+        copy_starter(self.name, origin)
         git(origin, "init", "-q", "-b", "main")
         git(origin, "add", ".")
         git(origin, "commit", "-qm", "Begin")
@@ -67,7 +60,8 @@ class Starter:
         try:
             self.refuses_to_start_without_its_secret()
             self.start("proxy", "web", "worker")
-            home = self.sign_up()
+            self.has_no_sample_account()
+            home = self.sign_up(mailbox)
             self.reset_mail_arrives(mailbox)
             self.restore_after_a_loss(home)
         except Exception as error:
@@ -96,12 +90,31 @@ class Starter:
         with self.assertRaisesRegex(AssertionError, rf"(?s)ended with (?!124).*{secret}"):
             run(["timeout", "60", *command], folder, variables | {secret: ""})
 
-    def sign_up(self) -> str:
+    def has_no_sample_account(self) -> None:
+        _, folder, variables = self.site.application("web")
+        seed = yaml.safe_load((self.clone / ".ez/environment.yaml").read_text())["product"]["seed"]
+        with self.assertRaisesRegex(AssertionError, "ended with"):
+            run(seed.replace(".venv/bin/", ""), folder, variables)
+        visitor = self.visitor()
+        page = visitor.open("/accounts/login/")
+        self.assertEqual(page.buttons("Try it") + visitor.open("/").buttons("Try it"), [])
+        for form in page.forms:
+            form["action"] = "/dev/sign-in"
+        self.assertEqual(visitor.press(page, "Sign in").status, 404)
+
+    def mailed_link(self, mailbox: Mailbox) -> str:
+        wait_until(lambda: self.site.check() or mailbox.texts, "the worker to send the mail")
+        link = re.search(r"https?://\S+", mailbox.texts.pop())[0]
+        self.assertTrue(link.startswith(f"{self.site.url}/"), link)
+        return link
+
+    def sign_up(self, mailbox: Mailbox) -> str:
         ann = self.visitor()
         page = ann.open("/accounts/signup/")
         style = ann.open(page.stylesheets[0])
         self.assertEqual((style.status, style.headers.get_content_type()), (200, "text/css"))
-        page = ann.submit(page, **ACCOUNT)
+        ann.submit(page, **ACCOUNT)
+        page = ann.confirm(self.mailed_link(mailbox), *ACCOUNT.values())
         self.assertEqual(page.path, "/teams/new/")
         home = ann.submit(page, Name="Roofers")
         self.assertRegex(home.url, rf"^{self.site.url}/t/[^/]+/$")
@@ -114,10 +127,7 @@ class Starter:
     def reset_mail_arrives(self, mailbox: Mailbox) -> None:
         ann = self.visitor()
         ann.submit(ann.open("/accounts/password/reset/"), Email=ACCOUNT["Email"])
-        wait_until(lambda: self.site.check() or mailbox.texts, "the worker to send the mail")
-        link = re.search(r"https?://\S+", mailbox.texts[0])[0]
-        self.assertTrue(link.startswith(f"{self.site.url}/"), link)
-        self.assertIn('type="password"', ann.open(link).body)
+        self.assertIn('type="password"', ann.open(self.mailed_link(mailbox)).body)
 
     def restore_after_a_loss(self, home: str) -> None:
         site, backups = self.site, self.folder / "backups"

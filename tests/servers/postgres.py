@@ -11,7 +11,7 @@ USER, PASSWORD = "owner", "owner-of-the-test"
 
 
 class Postgres(Server):
-    def __init__(self, durable: bool = False, host: str = "127.0.0.1") -> None:
+    def __init__(self, durable: bool = False, host: str = "127.0.0.1", language: str = "") -> None:
         found = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"))
         if not found:
             raise Unavailable("postgresql is not installed")
@@ -24,8 +24,9 @@ class Postgres(Server):
             shutil.chown(self.folder, "postgres")
             as_user = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--pdeathsig=KILL"]
         self.as_user = as_user
+        locale = ["--locale=C.UTF-8", "--locale-provider=icu", f"--icu-locale={language}"] if language else ["--no-locale"]
         subprocess.run([*as_user, self.programs / "initdb", "-D", "data", "-U", USER, "--pwfile=password", "-A", "scram-sha-256",
-                        "--no-sync", "--no-locale"], cwd=self.folder, check=True, capture_output=True)
+                        "--no-sync", *locale], cwd=self.folder, check=True, capture_output=True)
         command = [*as_user, str(self.programs / "postgres"), "-D", "data", *([] if durable else ["-F"]),
                    "-h", ",".join({"127.0.0.1", host}), "-p", str(self.port), "-k", ""]
         with open(self.folder / "data/pg_hba.conf", "a") as rules:

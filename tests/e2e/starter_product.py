@@ -1,0 +1,107 @@
+"""A copy of a starter with its packages and a database, run by the commands that it declares for ez."""
+import contextlib
+import hashlib
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import yaml
+from fronts import program
+from harness import ROOT, git, wait_until
+from real_registries import installed, python_tools
+from starter_deployment import clean_environment, create_database, on_loopback, run
+from starter_visitor import Visitor, local
+
+sys.path.append(str(ROOT / "tests/servers"))
+from postgres import Postgres  # noqa: E402
+from processes import Process, Unavailable, answers, free_port  # noqa: E402
+
+RELEASED = "1a8b6e23"  # the commit with the first released starters
+
+
+def copy_starter(name: str, target: Path) -> None:
+    starter = ROOT / "starters" / name
+    for path in git(starter, "ls-files", "--cached", "--others", "--exclude-standard").splitlines():
+        if (starter / path).is_file():
+            (target / path).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(starter / path, target / path)
+
+
+def copy_released_starter(name: str, target: Path) -> None:
+    archive = subprocess.run(["git", "-C", ROOT, "archive", f"{RELEASED}:starters/{name}"], capture_output=True)
+    if archive.returncode != 0:
+        raise unittest.SkipTest(f"this clone lacks the commit {RELEASED}")
+    target.mkdir(exist_ok=True)
+    subprocess.run(["tar", "-xC", target], input=archive.stdout, check=True)
+
+
+def start_postgres(test: unittest.TestCase) -> Postgres:
+    try:
+        postgres = Postgres(language="en-US").start()
+    except Unavailable as reason:
+        test.skipTest(str(reason))
+    test.addCleanup(postgres.stop)
+    return postgres
+
+
+class Product:
+    def __init__(self, test: unittest.TestCase, name: str, copy=copy_starter) -> None:
+        self.test, self.fixtures = test, ROOT / "tests/starters" / name
+        self.folder = Path(test.enterContext(tempfile.TemporaryDirectory(prefix="ez-starter-"))) / "product"
+        self.log = self.folder.with_name("server.log")
+        copy(name, self.folder)
+        self._add_packages()
+        environment = yaml.safe_load((self.folder / ".ez/environment.yaml").read_text())
+        service, postgres = environment["services"]["postgres"], start_postgres(test)
+        create_database(postgres, {"POSTGRES_USER": service["user"], "POSTGRES_PASSWORD": service["password"]})
+        self.variables = on_loopback(environment["env"], "localhost", postgres) | {"PORT": free_port(), "NO_COLOR": 1}
+        self.url = f"http://127.0.0.1:{self.variables['PORT']}"
+        self.declared = yaml.safe_load((self.folder / ".ez/starter.yaml").read_text()) | service | environment["parts"]["app"] | environment["product"]
+        if copy is copy_starter:
+            self.declared |= yaml.safe_load((self.fixtures / "commands.yaml").read_text())
+
+    def _add_packages(self) -> None:
+        files = sorted([*self.folder.glob("requirements*.txt"), *self.folder.glob("package*.json")])
+        name = "starter-" + hashlib.sha256(b"".join(file.read_bytes() for file in files)).hexdigest()[:16]
+        if (self.folder / "package.json").exists():
+            cache = installed(name, ["cp", *files, "."], [program("npm"), "ci", "--no-audit", "--no-fund"])
+            # Vite does not serve what a symbolic link leads to.
+            run(f"cp -al '{cache}/node_modules' . || cp -a '{cache}/node_modules' .", self.folder, {})
+        else:
+            uv = python_tools() / "uv"
+            cache = installed(name, [uv, "venv", "-p", sys.executable], [uv, "pip", "install", "-p", ".venv", *(f"-r{file}" for file in files)])
+            (self.folder / ".venv").symlink_to(cache / ".venv")
+
+    def run(self, key: str, file: str = "") -> str:
+        command = self.declared[key]
+        return run(("\n".join(command) if isinstance(command, list) else command).replace("{file}", file), self.folder, self.variables)
+
+    def add_area(self) -> None:
+        shutil.copytree(self.fixtures / "area", self.folder, dirs_exist_ok=True)
+        self.run("generate")
+
+    def start(self) -> None:
+        variables = (f"{name}={value}" for name, value in clean_environment(self.variables).items())
+        server = Process(["setsid", "env", "-i", *variables, "sh", "-c", self.declared["run"]], self.log, cwd=self.folder)
+        server.start()
+
+        def stop() -> None:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(server.child.pid, signal.SIGKILL)
+            server.kill()
+        self.test.addCleanup(stop)
+        wait_until(lambda: server.check() or answers(self.variables["PORT"]), "the product's port", 300)
+        self.test.assertEqual(Visitor(self.url).open(self.declared["ready"]).status, 200, server.tail())
+
+    def sign_up(self, email: str) -> Visitor:
+        person, password = Visitor(self.url), "seven quiet walruses"
+        person.press(person.open("/accounts/signup/"), "Sign up", email=email, password=password, password1=password, password2=password)
+        if link := next((one for one in person.open("/dev/mail").links if re.search("confirm|verif", one)), None):
+            person.confirm(local(link), email, password)
+        return person
