@@ -58,9 +58,11 @@ class WithModel(StepsCase):
         """The baseline is slow, and the check of the work ends only once the reviewer has been asked."""
         shown = self.box.root / "shown"
         shown.mkdir()
+        self.heard = []
 
         def script(call):
             if call.role != "reviewer":
+                self.heard.append(call.last_text)
                 return in_order(author=author)(call)
             move = review(call)
             (shown / "asked").touch()
@@ -79,6 +81,18 @@ class WithModel(StepsCase):
         def review(call):
             return Run(f"echo {call.turn}") if "+RATE = BAD" in call.first_text else in_order()(call)
         self.assertEqual(len(self.beside([Run("echo RATE = BAD >> shop.py"), Finish(), Run("sed -i s/BAD/1/ shop.py")], review)), 2)
+
+    def test_the_examples_of_a_stopped_review_reach_the_author_and_run_again(self):
+        example = "/ez/probe <<'END'\n@example Add a rate\npython3 -c 'import shop; assert shop.RATE == 2, \"too low\"'\nEND"
+
+        def review(call):
+            if "# BAD" not in call.first_text:
+                return in_order()(call)
+            return Run(f"echo {call.turn}") if (self.box.root / "shown/asked").exists() else Run(example)
+        self.beside([Run("echo RATE = 1 '# BAD' >> shop.py"), Finish(), Run("sed -i s/BAD/good/ shop.py"), Finish(),
+                     Run("sed -i 's/RATE = 1/RATE = 2/' shop.py")], review)
+        self.assertRegex(self.heard[2], "(?s)the check failed.*Meanwhile a reviewer.*AssertionError: too low")
+        self.assertRegex(self.heard[4], "(?s)A reviewer wrote these probes.*AssertionError: too low")
 
     def test_a_finished_review_of_a_red_tree_is_kept(self):
         self.beside([Run("echo RATE = 1 '# BAD' >> shop.py"), Finish(), Run("sed -i s/BAD/good/ shop.py")], in_order())

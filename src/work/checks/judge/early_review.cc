@@ -9,8 +9,9 @@ namespace {
 constexpr std::chrono::milliseconds kLeastCheckBesideReview{1'500};
 // About so much of a review is lost where the check fails.
 constexpr std::chrono::milliseconds kReviewHeadStart{30'000};
-// For a reviewer whose tool calls cannot be seen.
-constexpr std::chrono::milliseconds kReviewStopTimeout{30'000};
+// The turn in which a reviewer writes its examples is its longest.
+constexpr std::chrono::milliseconds kReviewStopTimeout{300'000};
+constexpr std::chrono::milliseconds kReviewStopTimeoutForMessage{30'000};
 constexpr std::chrono::milliseconds kEarlyReviewPoll{100};
 
 }  // namespace
@@ -23,7 +24,9 @@ Reviewer EarlyReview::watched(Reviewer reviewer) {
     call.is_beside_check = state_ != State::kWanted;
     call.cancel = &stop_;
     call.on_call = [this](std::string_view tool) {
-      if (!tool.empty()) stop_if_unwanted();
+      // Examples that are paid for are run first.
+      if (!tool.empty() && (tool.find("/ez/probe") == std::string_view::npos || is_spared_again()))
+        stop_if_unwanted();
     };
     call.try_probe = [this, run = call.try_probe](const auto&... arguments) {
       auto printed = run(arguments...);
@@ -39,6 +42,8 @@ void EarlyReview::stop_if_unwanted() {
   if (state_ == State::kUnwanted) stop_.cancel();
 }
 
+bool EarlyReview::is_spared_again() { return state_ == State::kUnwanted && was_spared_.exchange(true); }
+
 bool EarlyReview::can_start(std::chrono::milliseconds check_time) const {
   return state_ == State::kUnused && check_time >= kLeastCheckBesideReview;
 }
@@ -51,13 +56,18 @@ void EarlyReview::start(std::chrono::milliseconds check_time, std::function<void
   });
 }
 
-void EarlyReview::finish(bool is_wanted, const Cancellation& cancel) {
+void EarlyReview::finish(bool is_wanted, const std::function<bool()>& has_message,
+                         const Cancellation& cancel) {
   state_ = is_wanted ? State::kWanted : State::kUnwanted;
   checked_.cancel();
-  const auto deadline = std::chrono::steady_clock::now() + kReviewStopTimeout;
+  const auto began = std::chrono::steady_clock::now();
+  std::chrono::milliseconds next_look = kReviewStopTimeoutForMessage;
   while (!ended_.wait_for(kEarlyReviewPoll)) {
     if (cancel.cancelled()) stop_.cancel();
-    if (std::chrono::steady_clock::now() > deadline) stop_if_unwanted();
+    const auto waited = std::chrono::steady_clock::now() - began;
+    if (is_wanted || waited < next_look) continue;
+    next_look += kReviewStopTimeoutForMessage;
+    if (waited > kReviewStopTimeout || (has_message && has_message())) stop_.cancel();
   }
   thread_.join();
   state_ = State::kOver;

@@ -22,14 +22,16 @@ class EarlyReview {
   [[nodiscard]] bool has_asked() const { return has_asked_; }
   // Waits for the review. One that is not wanted is stopped at its next tool call, because a model call that
   // is broken off is charged at its upper bound.
-  void finish(bool is_wanted, const Cancellation& cancel);
+  void finish(bool is_wanted, const std::function<bool()>& has_message, const Cancellation& cancel);
 
  private:
   void stop_if_unwanted();
+  [[nodiscard]] bool is_spared_again();
 
   enum class State { kUnused, kChecking, kWanted, kUnwanted, kOver };
   std::atomic<State> state_ = State::kUnused;
   std::atomic<bool> has_asked_ = false;
+  std::atomic<bool> was_spared_ = false;  // one call of /ez/probe after it became unwanted
   Cancellation checked_, stop_, ended_;
   std::thread thread_;
 };

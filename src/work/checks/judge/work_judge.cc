@@ -182,7 +182,8 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
   EZ_TRY(check(changes));
   if (last_.failure) {
     EZ_TRY(acceptance_.put_scripts());
-    return mend(*last_.failure, (restored.empty() ? "" : "Note that " + undone + ".\n\n") + last_.details);
+    return mend(*last_.failure, (restored.empty() ? "" : "Note that " + undone + ".\n\n") + last_.details +
+                                    std::exchange(early_examples_, {}));
   }
   if (rules_.review && !work.id.empty()) {
     // Before a reviewer is paid for work that is about to change.
@@ -262,7 +263,8 @@ Result<checks::JudgedWork> WorkJudge::check_beside_review(const checks::WorkChan
   const bool passed = judged.ok() && !judged->failure;
   const bool is_wanted = passed && !(has_message_ && has_message_());
   if (is_wanted && early_.has_asked() && on_review_) on_review_();
-  early_.finish(is_wanted, place_.cancel());
+  early_.finish(is_wanted, has_message_, place_.cancel());
+  if (!passed) early_examples_ = probes_->failed_examples_text();
   // The next search goes on from a review that came to its end.
   if (is_wanted || !probes_->record || (probes_->record->answered && !probes_->record->stopped_by))
     return judged;
@@ -271,7 +273,9 @@ Result<checks::JudgedWork> WorkJudge::check_beside_review(const checks::WorkChan
                       ", so the reviewer is stopped");
   dropped_review_microusd_ = probes_->record->cost_microusd;
   if (reviewer_.store) reviewer_.store->remove();
+  std::vector<checks::ProbeTrial> examples = std::move(probes_->record->examples);
   probes_.emplace(place_, reviewer_, *rules_.review, paths_, shares_, probes_->transcripts());
+  probes_->add_earlier_examples(std::move(examples));
   return judged;
 }
 

@@ -105,6 +105,7 @@ class WorkJudge {
   protocol::TaskResult shares_;  // of the reviewers and the acceptance agents
   std::optional<checks::ProbeReview> probes_;
   std::int64_t dropped_review_microusd_ = 0;
+  std::string early_examples_;            // those that fail beside a failed check, for the author
   std::optional<Passed> before_fix_;      // of the probes' findings
   std::chrono::milliseconds reserve_{0};  // of the time, to go back to that
 };

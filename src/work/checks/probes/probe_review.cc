@@ -95,6 +95,10 @@ void ProbeReview::go_on_from(RememberedReview earlier, std::vector<Finding> dism
   dismissed_ = std::move(dismissed);
 }
 
+void ProbeReview::add_earlier_examples(std::vector<ProbeTrial> examples) {
+  for (ProbeTrial& example : examples) earlier_.examples.emplace_back(std::move(example)).after = {};
+}
+
 RememberedReview::Reading ProbeReview::reading() const {
   if (!record || !record->answered || !record->reason.empty()) return {};
   const auto answers = flag_answers_.find(last_flags_);
@@ -311,6 +315,21 @@ bool ProbeReview::hand_to_author() {
   if (!std::exchange(shows_probes_, true)) place_.show({folder, "/ez/review", false});
   record->rounds = std::max<std::int64_t>(record->rounds, hand_overs_);
   return true;
+}
+
+std::string ProbeReview::failed_examples_text() const {
+  if (!record) return "";
+  std::vector<ReproducedProbe> failed;
+  std::ranges::copy_if(record->findings, std::back_inserter(failed), &ReproducedProbe::is_left);
+  for (const ProbeTrial& example : record->examples) {
+    if (example.fails() && record->with_script(example.script) == nullptr)
+      failed.push_back(finding_of_example(example));
+  }
+  if (failed.empty()) return "";
+  const std::size_t shown = std::min(failed.size(), kMaxHandedInProbes);
+  std::string text = "\n\n" + prompts::text("feedback/early-examples") + "\n";
+  for (std::size_t i = 0; i < shown; ++i) text += failed[i].text(kMaxFindingsText / shown);
+  return shown == failed.size() ? text : text + "\n" + std::to_string(failed.size() - shown) + " more fail.";
 }
 
 std::string ProbeReview::untold_notes() const {

@@ -25,6 +25,8 @@ class ProbeReview {
 
   // Before judge(): its probes run again, and the reviewer reads only what is new and leaves out `dismissed`.
   void go_on_from(RememberedReview earlier, std::vector<Finding> dismissed);
+  // Before judge(): those of a review that was stopped. Nobody has dealt with their failures.
+  void add_earlier_examples(std::vector<ProbeTrial> examples);
   // After judge(), for the next review.
   [[nodiscard]] RememberedReview::Reading reading() const;
 
@@ -33,6 +35,8 @@ class ProbeReview {
   [[nodiscard]] Status judge(const WorkChanges& changes, JudgedWork& judged);
   // Whether the author is to hear the open findings now. Their scripts are then in its place.
   [[nodiscard]] bool hand_to_author();
+  // What an author hears of them beside a failed check. They are handed over once it passes.
+  [[nodiscard]] std::string failed_examples_text() const;
   // In a goal, an author that keeps its conversation hears the reviewer's notes once. Empty: not now.
   [[nodiscard]] std::string notes_for_author();
   // The others are for the planner.
