@@ -54,7 +54,15 @@ test("its draft is shown and tried while the tests run, and a message reaches th
 });
 
 test("a follow-up keeps the job's name, and its page says each thing once", async () => {
+  await press("Comment on line 1", file("tax.txt"));
+  await dialog.getByRole("textbox").fill("Say why.");
+  await press("Add the comment");
+  await see("Send to the author");
+  await page.locator("[aria-keyshortcuts=a]").click();
+  await see("has not been sent 1 comment", dialog);
+  await page.keyboard.press("Escape");
   await send("Add a rate. DO[echo 2 > rate.txt]");
+  await see("tax.txt:1: Say why.", overview);
   await file("rate.txt").waitFor();
   await runIs("ready");
   await go("/runs/r2");
@@ -142,6 +150,7 @@ test("a review that finds a bug has not failed, and its fix is applied from its 
   await confirm("Restore", "Restore", card);
   await confirm("Fix", "Fix it", card);
   await see("fix ready", overview);
+  assert.deepEqual(await card.getByRole("button", { name: "Fix", exact: true }).all(), []);
   await checkAccess("own-change");
   await press("Apply fix");
   await page.getByRole("heading", { name: "1 fixed" }).waitFor();

@@ -164,7 +164,7 @@ all>
 TEST_F(DialogueTest, QuestionAt80Columns) {
   ask();
   EXPECT_EQ(screen(80), R"(
-change asks:
+The author asks:
   Which rounding?
     1) half up (default)
     2) half to even

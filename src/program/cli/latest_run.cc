@@ -67,7 +67,7 @@ Result<Value> latest_run(Api& api, const RunTest& wanted) {
 
 void heed_job_name(const Session& session, std::string_view command, Arguments& arguments) {
   constexpr std::string_view kActing[] = {"follow", "cancel", "pr", "answer", "tell", "approve", "reject"};
-  constexpr std::string_view kOfOneRun[] = {"logs", "cost", "retry", "preview", "proof", "test"};
+  constexpr std::string_view kOfOneRun[] = {"logs", "cost", "retry", "preview", "proof", "test", "show"};
   const std::string name = arguments.text("RUN", arguments.text("run", arguments.text("CHANGE")));
   const std::string top = parse_run_id(name) && !arguments.has("server") ? repository_of(".") : "";
   if (top.empty()) return;
@@ -88,7 +88,9 @@ void heed_job_name(const Session& session, std::string_view command, Arguments& 
   const JobRow job = job_row_of(**api, name);
   const bool is_fixing = job.kind == "review" && job.offers("cancel");
   if ((job.kind != "change" && !is_fixing) || job.id != name || job.run == name) return;
-  if (acts) arguments.add("RUN", job.run);
+  const bool retries_job = command == "retry" && !arguments.has("TASK") && !arguments.has("from") &&
+                           (job.status == "failed" || job.status == "needs_you");
+  if (acts || retries_job) arguments.add("RUN", job.run);
   if (command != "follow")
     session.err << "note: the newest run of this job is " << printable(job.run) << "\n";
 }

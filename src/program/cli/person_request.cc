@@ -39,7 +39,8 @@ bool offers_strike(const PersonRequest& request) {
 
 PersonRequest question_request(const std::string& run, const Value& task, const Value& question) {
   return {PersonRequest::Kind::kQuestion, run, std::string(task.string_or("id", "")),
-          label_in(task) + " asks:\n" + asked_text(question), question};
+          (label_in(task) == "change" ? "The author" : label_in(task)) + " asks:\n" + asked_text(question),
+          question};
 }
 
 std::optional<PersonRequest> plan_request(const std::string& run, const Value& goal) {

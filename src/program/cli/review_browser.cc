@@ -51,10 +51,11 @@ std::vector<std::string> ReviewBrowser::footer() const {
   if (commented_) {
     rows = editor_.rows(commented_->empty() ? "Reply: " : "Comment: ", limits_.width, limits_.color);
     hints = {commented_->empty() ? "Enter sends it with your comments" : "Enter keeps it", "Esc cancels"};
-  } else if (asks_to_discard_) {
-    hints = {is_over(review_.state)
-                 ? (review_.job.run == review_.run ? "Discard the whole review?" : "Discard the fix?")
-                 : "Cancel the whole run?",
+  } else if (unconfirmed_) {
+    hints = {unconfirmed_ != ReviewChoice::kDiscard ? "Your comments are not sent. Go on without them?"
+             : !is_over(review_.state)              ? "Cancel all of its work?"
+             : review_.job.run == review_.run       ? "Discard the whole review?"
+                                                    : "Discard the fix?",
              "[y]es", "[n]o"};
   } else if (page_.kind == Target::kOverview) {
     if (review_.offers("apply"))
@@ -78,7 +79,7 @@ std::vector<std::string> ReviewBrowser::footer() const {
     if (review_.offers("send_back") && page_.kind != Target::kSummary) hints.emplace_back("[c]omment");
     hints.push_back("row " + std::to_string(cursor_ + 1) + " of " + std::to_string(lines_.size()));
   }
-  if (const verdict::Finding* at = finding(); at != nullptr && !commented_ && !asks_to_discard_) {
+  if (const verdict::Finding* at = finding(); at != nullptr && !commented_ && !unconfirmed_) {
     if (review_.offers("dismiss", *at))
       hints.insert(hints.begin(), marks_.dismissed.contains(at->key) ? "[x] restore" : "[x] dismiss");
     if (review_.offers("fix", *at)) hints.insert(hints.begin(), "[f]ix");
@@ -339,15 +340,16 @@ std::optional<ReviewChoice> ReviewBrowser::edit(const KeyPress& key) {
 }
 
 std::optional<ReviewChoice> ReviewBrowser::decide(char key) {
-  if (key == 'a' && review_.offers("apply")) return ReviewChoice::kApply;
-  if (key == 'p' && review_.offers("pull_request")) return ReviewChoice::kPullRequest;
+  if ((key == 'a' && review_.offers("apply")) || (key == 'p' && review_.offers("pull_request"))) {
+    unconfirmed_ = key == 'a' ? ReviewChoice::kApply : ReviewChoice::kPullRequest;
+    return marks_.comments.empty() ? std::exchange(unconfirmed_, {}) : std::nullopt;
+  }
   if (key == 'u' && review_.offers("undo")) return ReviewChoice::kUndo;
   if ((key != 'd' && (key != 'x' || review_.kind == "review")) || !review_.offers("discard"))
     return std::nullopt;
-  // Such a run has more under way than the work that is shown. In a review, `d` may be meant as "dismiss".
-  asks_to_discard_ = review_.kind == "review" ||
-                     ((review_.kind != "job" || review_.job.status == "working") && !is_over(review_.state));
-  return asks_to_discard_ ? std::nullopt : std::optional(ReviewChoice::kDiscard);
+  unconfirmed_ = ReviewChoice::kDiscard;
+  // No undo takes a cancellation back. In a review, `d` may be meant as "dismiss".
+  return review_.kind != "review" && is_over(review_.state) ? std::exchange(unconfirmed_, {}) : std::nullopt;
 }
 
 std::optional<ReviewChoice> ReviewBrowser::press(const std::vector<KeyPress>& keys) {
@@ -358,8 +360,8 @@ std::optional<ReviewChoice> ReviewBrowser::press(const std::vector<KeyPress>& ke
     if (commented_) {
       const bool breaks_line = is_pasted && key.key == Key::kEnter && &key != &keys.back();
       choice = edit(breaks_line ? KeyPress{Key::kCharacter, ' '} : key);
-    } else if (std::exchange(asks_to_discard_, false)) {
-      if (letter == 'y') choice = ReviewChoice::kDiscard;
+    } else if (const auto asked = std::exchange(unconfirmed_, {})) {
+      if (letter == 'y') choice = asked;
     } else if (letter == 'q' || (key.key == Key::kEscape && page_.kind == Target::kOverview)) {
       choice = ReviewChoice::kLeave;
     } else if (!is_pasted || (letter != 'c' && letter != 'r')) {

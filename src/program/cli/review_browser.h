@@ -24,7 +24,7 @@ class ReviewBrowser {
   [[nodiscard]] const verdict::Finding* finding() const;
   // Whether the review may be replaced before lay_out().
   [[nodiscard]] bool takes_news() const {
-    return page_.kind <= Target::kSummary && !commented_ && !asks_to_discard_;
+    return page_.kind <= Target::kSummary && !commented_ && !unconfirmed_;
   }
 
  private:
@@ -68,7 +68,7 @@ class ReviewBrowser {
   std::size_t cursor_ = 0, top_ = 0, overview_cursor_ = 0;
   std::set<std::string> unfolded_;  // groups
   bool only_news_;
-  bool asks_to_discard_ = false;
+  std::optional<ReviewChoice> unconfirmed_;
   std::optional<std::string> commented_;  // the place, while a comment is typed
   std::string commented_task_;
   LineEditor editor_;

@@ -71,6 +71,11 @@ TEST_F(ReviewPages, NothingIsDecidedByAccident) {
   EXPECT_FALSE(ReviewBrowser(review, marks, {}).press(KeyReader().take("cat a.py\r")));
   screen_after("dy");
   EXPECT_TRUE(choice == ReviewChoice::kDiscard);
+  marks.comments["t.py:1"] = {"", "Why?"};
+  EXPECT_THAT(screen_after("a"), testing::HasSubstr("comments are not sent"));
+  EXPECT_FALSE(choice);
+  screen_after("ay");
+  EXPECT_TRUE(choice == ReviewChoice::kApply);
 }
 
 }  // namespace

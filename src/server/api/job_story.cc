@@ -125,6 +125,16 @@ std::int64_t new_tests_of(const core::Run& run) {
   return std::ssize(tests);
 }
 
+bool needed_no_review(const core::Run& run) {
+  bool found = false;
+  for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
+    const Value evidence = parsed_or_null(run.tasks[i].get().evidence);
+    if (evidence.find("review") != nullptr) return false;
+    found = found || evidence.bool_or("needs_no_review", false);
+  }
+  return found && !run.head.empty();
+}
+
 // The verdict keeps them as they were.
 void update_findings(const std::vector<std::string>& fixed, Value& review) {
   Value::List findings = list_at(review, "findings");
@@ -206,6 +216,11 @@ Status add_job_story(Context& context, const Deferred& caller, const core::Run& 
   const std::vector<std::string> fixed =
       run.definition().job.is_review() ? texts_at(job, "fixed") : std::vector<std::string>();
   if (!fixed.empty() && !brief.empty()) brief[0].insert(0, "Before the fix: ");
+  if (job.is_map() && needed_no_review(run))
+    brief.emplace_back("No reviewer was asked, since it changes no behaviour.");
+  if (job.string_or("kind", "") == "change" && job.string_or("run", "") == to_text(run.id) &&
+      run.state == core::RunState::kCancelled)
+    brief.emplace_back("A reply, or `ez retry " + to_text(run.id) + "`, continues the work and checks it.");
   if (is_fix)
     brief.push_back("`ez review " + std::string(job.string_or("review", "")) + "` shows all findings.");
   if (job.bool_or("tried", false))

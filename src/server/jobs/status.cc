@@ -218,6 +218,8 @@ Value job_view(const RunsOfJob& job, const JobViewing& viewing) {
                   {"changed_at", format_time(changed_ms_of(job))}};
   if (is_review) view.emplace_back("review", job.strands.front().back()->id);
   if (is_tried) view.emplace_back("tried", true);
+  if (is_review && is_open_status(now.status) && !now.run->facts.fixed_key.empty())
+    view.emplace_back("fixing", now.run->facts.fixed_key);
   if (!fixed.empty()) view.emplace_back("fixed", Value::List(fixed.begin(), fixed.end()));
   if (now.work != nullptr) view.emplace_back("work", now.work->id);
   if (now.status == "needs_you" && !now.run->facts.question.empty())

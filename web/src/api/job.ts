@@ -36,6 +36,7 @@ export interface Job {
   note: string;
   question?: string;
   tried?: boolean;
+  fixing?: string;
   actions: string[];
   added?: number;
   removed?: number;

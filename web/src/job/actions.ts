@@ -3,6 +3,8 @@ import { useRef, useState } from "preact/hooks";
 import { asProblem, get, path, post } from "../api/client";
 import type { Job } from "../api/job";
 import { refresh } from "../lib/refresh";
+import { count } from "../lib/text";
+import { markSent, messageOf, unsentRemarks } from "../review/unsent";
 import type { Action } from "../run/actions";
 import { say, type Question } from "../ui/dialog";
 import { applyJob, undoApply } from "./apply";
@@ -31,10 +33,14 @@ interface ReplyTerms {
   task?: string;
 }
 
-export async function reply(job: Job, text: string, terms: ReplyTerms, sent?: (run: string) => void): Promise<string> {
+// As in the terminal, it takes along the comments that are not sent yet, unless it names their task and so has them.
+export async function reply(job: Job, typed: string, terms: ReplyTerms, sent?: (run: string) => void): Promise<string> {
+  const remarks = terms.task === undefined && !terms.answers ? await unsentRemarks(job.run) : [];
+  const text = `${typed}\n\n${messageOf(remarks)}`.trim();
   const { run, taken_as, notes } = await post<{ run: string; taken_as: keyof typeof TAKEN_AS; notes: string[] }>(path`/v1/runs/${job.run}/reply`, { text, ...terms });
   sent?.(run);
-  return [TAKEN_AS[taken_as], ...notes].join(" ");
+  const said = [TAKEN_AS[taken_as], ...notes].join(" ");
+  return remarks.length === 0 ? said : markSent(job.run, remarks, run, `${said} It includes ${count(remarks.length, "comment")} on lines`);
 }
 
 export function replying(job: Job, terms: ReplyTerms, sent?: (run: string) => void): Question {

@@ -4,6 +4,9 @@ import type { ApplyState, Job } from "../api/job";
 import type { Review } from "../api/review";
 import { copyText } from "../lib/browser";
 import { inNamespace } from "../lib/command";
+import { refresh } from "../lib/refresh";
+import { count } from "../lib/text";
+import { unsentRemarks } from "../review/unsent";
 import { ask, say, type Question } from "../ui/dialog";
 
 interface Terms {
@@ -25,6 +28,18 @@ export const applyRun = async (run: string, branch: string, terms: Terms): Promi
   (await post<{ apply: ApplyState }>(path`/v1/runs/${run}/apply`, { branch, ...terms })).apply.text;
 
 export async function applyJob(job: Job, terms: Terms = {}): Promise<void> {
+  const unsent = terms.commit === false ? 0 : (await unsentRemarks(job.work ?? job.run)).length;
+  if (unsent === 0) return applyWork(job, terms);
+  ask({
+    title: `Apply ${job.id} as it is?`, text: `The author has not been sent ${count(unsent, "comment")} on its lines.`, confirm: "Apply",
+    act: () => {
+      applyWork(job, terms).then(refresh, (error: unknown) => say(`${asProblem(error).message}. ${asProblem(error).hint}`, true));
+      return Promise.resolve("");
+    },
+  });
+}
+
+async function applyWork(job: Job, terms: Terms): Promise<void> {
   const run = job.work ?? job.run;
   const branch = await branchFor(run);
   if (branch === null) {

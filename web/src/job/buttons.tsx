@@ -20,7 +20,7 @@ import { MESSAGE_BOX } from "./conversation";
 // A stopped job continues with a decision, a larger budget or another attempt.
 function waysToContinue(job: Job, run: FullRun, review: Review, awaited: Awaited[], may: RunRights): Action[] {
   if (job.question !== undefined || review.waiting.length > 0) return [];
-  const stopped = run.state === "paused" || (run.state === "failed" && job.status === "failed");
+  const stopped = run.state === "paused" || run.state === "cancelled" || (run.state === "failed" && job.status === "failed");
   const [item] = awaited;
   if (item && item.kind !== "question") {
     return decisions(item.run, item.task, item.kind === "conflict" ? conflictKind(item.error) : item.kind, item.message).filter(({ needs }) => item.actions.includes(needs));

@@ -52,7 +52,7 @@ function Row({ job, mixed }: { job: Job; mixed: boolean }) {
 function ApplyAll({ ready, mixed, tell }: { ready: Job[]; mixed: boolean; tell: (notes: string[]) => void }) {
   const question = (job: Job): Question => ({
     title: "Apply all ready jobs?", confirm: "Apply them",
-    text: "So far: " + ready.filter((one) => one.repository === job.repository).map((one) => `${one.id} ${line(one.title ?? "", 40)}`).join("; "),
+    text: "Ready now: " + ready.filter((one) => one.repository === job.repository).map((one) => `${one.id} ${line(one.title ?? "", 40)}`).join("; "),
     act: () => applyAll(job).then(tell).then(() => ""),
   });
   const seconds = [...new Set(ready.map((job) => job.repository))].flatMap((repository) => ready.filter((job) => job.repository === repository)[1] ?? []);

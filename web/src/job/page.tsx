@@ -86,7 +86,7 @@ export function JobPage({ job, named, pinned, waiting }: { job: Job; named: Full
   const steps = job.status === "working" && shown === job.run ? progress?.steps ?? [] : [];
   const current = shown === newest;
   return (
-    <ReviewedContext.Provider value={run && review && { run, review, again }}>
+    <ReviewedContext.Provider value={run && review && { run, review, again, fixing: job.fixing }}>
       <header class="of-run">
         <div class="title">
           <Marked {...(run && lookAtForge(run)) ?? lookOfJob(job)} />

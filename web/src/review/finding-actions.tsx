@@ -12,6 +12,7 @@ import { ask, type Question } from "../ui/dialog";
 interface Reviewed {
   run: Run;
   review: Review;
+  fixing?: string | undefined; // the key of a finding that has a fix already
   again: () => void; // reads the review anew
 }
 export const ReviewedContext = createContext<Reviewed | undefined>(undefined);
@@ -49,7 +50,7 @@ export function FindingActions({ finding, number }: { finding: WorkFinding; numb
   const isDismissed = reviewed.review.dismissed?.includes(key) ?? false;
   return (
     <div class="decide">
-      {may("fix") && !isDismissed && <Button onClick={() => ask(fixing(reviewed, finding, number))}>Fix</Button>}
+      {may("fix") && !isDismissed && reviewed.fixing !== key && <Button onClick={() => ask(fixing(reviewed, finding, number))}>Fix</Button>}
       {may("dismiss") && !finding.kind.endsWith("_failed") && (
         <Button onClick={() => ask(dismissing(reviewed, key, number, !isDismissed))}>{isDismissed ? "Restore" : "Dismiss"}</Button>
       )}

@@ -1,6 +1,6 @@
 // Comments on lines. The server stores them; sending a task back gives its agent those that are not sent yet.
 import { useRunRights } from "../account/rights";
-import { asProblem, get, path, post, remove } from "../api/client";
+import { get, path, post, remove } from "../api/client";
 import type { Job } from "../api/job";
 import type { FullRun } from "../api/types";
 import { replying } from "../job/actions";
@@ -11,24 +11,11 @@ import { Button, Time, Trouble } from "../ui/basics";
 import { ask, type Question } from "../ui/dialog";
 import { Markdown } from "../ui/markdown";
 import type { Commenting, DiffLine } from "./patch";
+import { markSent, messageOf, type Remark } from "./unsent";
 
 const MESSAGE_BYTES = 3920; // of the 4,096 that a task is sent back with; the longest comment fits
 
-interface Remark {
-  id: number;
-  task: string;
-  path: string;
-  line: number;
-  quote: string;
-  text: string;
-  author: string;
-  created_at: string;
-  sent: { run: string; by: string; at: string } | null;
-  may_delete: boolean;
-}
-
 const quoteOf = (at: DiffLine): string => Array.from(plain(at.text.trim().slice(0, 400))).slice(0, 200).join("");
-const messageOf = (remarks: Remark[]): string => remarks.map((remark) => `${remark.path}:${remark.line}: ${remark.text}`).join("\n");
 
 function sendRemarks(run: FullRun, task: string, unsent: Remark[], job?: Job): Question {
   const fitting = unsent.filter((_, index) => new TextEncoder().encode(messageOf(unsent.slice(0, index + 1))).length <= MESSAGE_BYTES);
@@ -42,9 +29,7 @@ function sendRemarks(run: FullRun, task: string, unsent: Remark[], job?: Job): Q
     text: `${question.text ?? ""}${rest}`,
     act: async (comment, chosen, signal) => {
       const said = await question.act(comment, chosen, signal);
-      // A failure from here on must not offer to send the task back a second time.
-      return post(path`/v1/runs/${run.id}/sent-comments`, { ids: fitting.map((remark) => remark.id), to })
-        .then(() => said, (error: unknown) => `${said}, but its comments are not marked as sent: ${asProblem(error).message}`);
+      return markSent(run.id, fitting, to, said);
     },
   };
 }
