@@ -43,7 +43,7 @@ def copy_released_starter(name: str, target: Path) -> None:
 
 def start_postgres(test: unittest.TestCase) -> Postgres:
     try:
-        postgres = Postgres(language="en-US").start()
+        postgres = Postgres(language="en-US-u-ka-shifted").start()
     except Unavailable as reason:
         test.skipTest(str(reason))
     test.addCleanup(postgres.stop)

@@ -1,4 +1,5 @@
 """Real servers under the names that a project expects, its migrations, and its example files."""
+import json
 import os
 import shutil
 import unittest
@@ -22,6 +23,15 @@ class ProjectServicesTest(EnvironmentCase):
         said = self.tried(environment, f"""psql {URL} -Atc 'select n, user from t'; redis-cli -h cache -p 6380 -a "it's" ping""")
         self.assertIn("7|app", said)
         self.assertIn("PONG", said)
+
+    def test_postgres_sorts_as_the_projects_image_does(self) -> None:
+        ask = """psql -Atc "select string_agg(n, ',' order by n) from unnest(array['Zed', 'Åsa', 'Ann Lee', 'Anna', 'adam']) n" """
+        for image, options, order in (("17", "--auth=md5", "adam,Anna,Ann Lee,Åsa,Zed"), ("17-alpine", "", "Ann Lee,Anna,Zed,adam,Åsa"),
+                                      ("17", "--lc-collate='sv_SE.UTF-8' --locale=C", "adam,Anna,Ann Lee,Zed,Åsa"),
+                                      ("17-alpine", "--locale-provider=icu --icu-locale=en-US", "adam,Ann Lee,Anna,Åsa,Zed")):
+            service = {"image": f"postgres:{image}", "environment": {"POSTGRES_INITDB_ARGS": options}}
+            self.commit({"compose.yaml": json.dumps({"services": {"db": service}}), "Makefile": "test:\n\ttrue\n"})
+            self.assertIn(order, self.tried({"from": "repository"}, ask))
 
     @unittest.skipUnless(shutil.which("mariadb-install-db"), "MariaDB is not installed")
     def test_mysql_has_its_account_and_a_fresh_database_each_time(self) -> None:

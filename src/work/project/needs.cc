@@ -302,6 +302,11 @@ class NeedsLearner {
     out_.services = servers_.services();
     const Value common = usable(variables_);
     for (const auto& [name, value] : common.as_map()) out_.env.emplace_back(name, value.as_string());
+    constexpr std::string_view kInitdb = "POSTGRES_INITDB_ARGS";
+    const bool has_room =
+        common.find(kInitdb) == nullptr && out_.env.size() < orchestration::kMaxEnvironmentVariables;
+    if (has_room && !servers_.locale_options().empty())
+      out_.env.emplace_back(kInitdb, servers_.locale_options());
     for (const auto& step : steps_) {
       const Value* own = variables_of(step);
       if (own == nullptr) continue;

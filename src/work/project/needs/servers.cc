@@ -71,6 +71,14 @@ std::string published_port(const std::string& kind, const std::vector<std::strin
   return "";
 }
 
+// Alpine's C library sorts by bytes in every locale.
+std::string locale_options_of(const ServerContainer& container) {
+  const std::string options = setting_like(container.env, "POSTGRES_INITDB_ARGS");
+  if (languages::contains(container.image, "alpine") && !languages::contains(options, "--icu-locale"))
+    return "--locale=C.UTF-8";
+  return languages::has_match(options, "locale|--lc-collate") ? options : "";
+}
+
 }  // namespace
 
 std::string server_kind_named(std::string_view name) {
@@ -134,6 +142,7 @@ void LearnedServers::add_container(const ServerContainer& container) {
       kind, container.ports.empty() ? setting("(HOST_)?PORT") : published_port(kind, container.ports));
   if (known == nullptr) return;
   orchestration::Service& service = known->service;
+  if (kind == "postgres" && !locale_options_) locale_options_ = locale_options_of(container);
   for (const std::string& name : container.names) add_service_word(service.hosts, name);
   add_service_word(service.databases, setting("DB|DATABASE"));
   if (!service.user.empty() || !service.password.empty()) return;

@@ -38,6 +38,8 @@ class LearnedServers {
   [[nodiscard]] std::vector<orchestration::Service> services() const;
   // Images that ez has no server for.
   [[nodiscard]] const std::vector<std::string>& unavailable() const { return unavailable_; }
+  // The options of initdb that decide how PostgreSQL sorts; empty: as in the official image.
+  [[nodiscard]] std::string locale_options() const { return locale_options_.value_or(""); }
 
  private:
   struct Known {
@@ -54,6 +56,7 @@ class LearnedServers {
 
   std::vector<Known> all_;
   std::vector<std::string> unavailable_;
+  std::optional<std::string> locale_options_;  // of the first container
 };
 
 // A command that runs these files, which are shell words, in the service's first database.

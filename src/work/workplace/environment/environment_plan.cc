@@ -441,6 +441,10 @@ class EnvironmentPlanner {
     parts.setup = wish.setup + plan_.build;
     parts.variables = wish.env;
     if (!wish.services.empty()) parts.services = to_json(orchestration::services_value(wish.services));
+    // A database keeps the order in which it was created.
+    if (std::ranges::count(wish.services, orchestration::service_kind("postgres"),
+                           orchestration::kind_of_service) > 0)
+      parts.services += "with the image's locale\n";
     for (const auto& [path, example] : wish.files) parts.services += "file " + path + "\n" + example + "\n";
     parts.services +=
         plan_.borrowed.stamp + plan_.borrowed.unmatched + plan_.registries.stamp + stamp_of_downloads(plan_);

@@ -19,12 +19,32 @@ find_postgres() {
   done
 }
 
+init_postgres() {
+  rm -rf "$data.new"
+  initdb -D "$data.new" -U postgres --auth=trust -E UTF8 --wal-segsize=1 --no-sync "$@"
+}
+
+initdb_option() {
+  printf '%s\n' "${POSTGRES_INITDB_ARGS:-}" | sed -nE "s/--no-locale/--locale=C/; s/.*--$1[= ]['\"]?([^ '\"]+).*/\\1/p"
+}
+
+# Sorts as the official image does. ICU stands in for a locale that is not installed; with ka-shifted it
+# passes over spaces and punctuation, as glibc does. Before PostgreSQL 15 only the order of bytes is left.
+init_postgres_with_locale() {
+  locale=$({ initdb_option lc-collate; initdb_option locale; echo en_US.utf8; } | head -n 1)
+  icu=$(initdb_option icu-locale)
+  if [ -z "$icu" ]; then
+    init_postgres --locale="$locale" && return
+    icu=$(echo "${locale%%.*}" | tr _ -)-u-ka-shifted
+  fi
+  init_postgres --locale=C.UTF-8 --locale-provider=icu --icu-locale="$icu" || init_postgres
+}
+
 run_postgres() {
   find_postgres
   need initdb postgresql 'postgresql-server postgresql-contrib'
   if [ ! -d "$data" ]; then
-    rm -rf "$data.new"
-    initdb -D "$data.new" -U postgres --auth=trust -E UTF8 --wal-segsize=1 --no-sync
+    init_postgres_with_locale
     printf '%s' "$sql" | postgres --single -F -D "$data.new" -c exit_on_error=on postgres
     mv "$data.new" "$data"
   fi
