@@ -1,5 +1,6 @@
 """An agent without the source explores a goal's product, which serves the files of site/."""
 import json
+import struct
 import unittest
 
 from acceptance_case import AcceptanceCase
@@ -156,10 +157,14 @@ class BrowserExplorationTest(AcceptanceCase):
         self.play({"tests": [[shell(writes_test("tests/test_a.py", "a", "A"))], done], "a": [[shell("echo yes > site/A")], done],
                    "explore": [[("run_journeys", tries)], *([("finish", {"output": {"failures": [{**B_FAILS, "journey": name}], "gaps": []}})]
                                                            for name in ("ambiguous", "B after A"))],
-                   "journey-tests": [[shell(writes_test("tests/test_journeys1.py", "found_1", "B"))], done], "journey-fix": [[shell("echo yes > site/B")], done]},
+                   "journey-tests": [[shell(writes_test("tests/test_journeys1.py", "found_1", "B"))], done],
+                   "journey-fix": [[shell("echo yes > site/B; echo '<p style=height:2000px>B' >> site/index.html")], done]},
                   plan=PLAN, complete=True)
         self.assertEqual([one["state"] for one in self.end()["exploration"]["failures"]], ["fixed"])
         self.assert_heard("explore", "paragraph: Two", "holds: on a phone", "at 375 px, which scrolls sideways", "image/png", "ambiguous is broken")
+        self.assertRegex(self.ez("follow", self.run_id), r"Pictures of its pages:\n.*/1\.png\n")
+        picture = (self.repository / ".git/ez/pages" / self.run_id / "1.png").read_bytes()
+        self.assertEqual(struct.unpack(">II", picture[16:24]), (375, 2 * 667), "only the fixed page is that long")
 
 
 if __name__ == "__main__":

@@ -20,6 +20,7 @@
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/goal/check_sequence.h"
+#include "orchestration/goal/exploration.h"
 #include "orchestration/goal/exploration_brief.h"
 #include "orchestration/goal/repairs.h"
 #include "orchestration/goal/requirements_file.h"
@@ -207,6 +208,22 @@ protocol::PlannedMessage planned_message(const core::Run& run, std::uint32_t ind
   return {step.title, core::task_label(run, index), listed};
 }
 
+// The replay after a fix also takes the last explorer's pictures again.
+protocol::GoalWork explorer_request(const core::Run& run, std::uint32_t index) {
+  const auto& steps = run.goal->steps;
+  protocol::GoalWork work = *protocol::GoalOfItem::read(goals::explore_request(*run.goal, steps[index]));
+  if (!steps[index].agent.empty()) return work;
+  while (index-- > 0) {
+    if (steps[index].role != goals::Role::kExplore) continue;
+    for (const auto& artifact : run.tasks[index].get().artifacts) {
+      if (!artifact.name.starts_with(goals::kPagePictures) || !artifact.name.ends_with(".json")) continue;
+      work.journeys.push_back(Value::Map{{"pictures_of", artifact.sha256}});
+      return work;
+    }
+  }
+  return work;
+}
+
 protocol::GoalWork request_of_role(const core::Run& run, std::uint32_t index) {
   using enum goals::Role;
   const goals::Goal& goal = *run.goal;
@@ -221,7 +238,7 @@ protocol::GoalWork request_of_role(const core::Run& run, std::uint32_t index) {
     case kVerify:
       return verify_request(run, step);
     case kExplore:
-      return *protocol::GoalOfItem::read(goals::explore_request(goal, step));
+      return explorer_request(run, index);
     case kRecord:
       return record_request(run);
     case kWork:

@@ -10,15 +10,15 @@
 #include "orchestration/goal/exploration.h"
 
 namespace ez::cli {
-namespace {
 
-using orchestration::goals::kPagePictures;
-
-// Of the last exploration that took any.
-Value::List page_pictures(Api& api, const Value& view, const std::string& run) {
-  Value::List pictures;
+std::string page_pictures_text(Api& api, const Value& view) {
+  using orchestration::goals::kPagePictures;
+  const std::string run(member_at(view, "run").string_or("id", ""));
+  Value::List pictures;  // of the last exploration or replay that took any
+  bool are_old = false;
   const Value::List& tasks = list_at(view, "tasks");
   for (auto task = tasks.rbegin(); task != tasks.rend() && pictures.empty(); ++task) {
+    are_old |= task->string_or("role", "") == "work" && task->string_or("state", "") == "succeeded";
     if (task->string_or("role", "") != "explore") continue;
     const Result<Value> whole = api.get(task_target(run, task->string_or("id", "")));
     if (whole.ok()) pictures = list_at(*whole, "artifacts");
@@ -27,14 +27,6 @@ Value::List page_pictures(Api& api, const Value& view, const std::string& run) {
       return !name.starts_with(kPagePictures) || !is_alphanumeric_or(name.substr(kPagePictures.size()), ".");
     });
   }
-  return pictures;
-}
-
-}  // namespace
-
-std::string page_pictures_text(Api& api, const Value& view) {
-  const std::string run(member_at(view, "run").string_or("id", ""));
-  const Value::List pictures = page_pictures(api, view, run);
   if (pictures.empty() || !is_alphanumeric_or(run, "")) return "";
   std::error_code failed;
   const std::filesystem::path folder = std::filesystem::current_path(failed) / ".git/ez/pages" / run;
@@ -47,7 +39,8 @@ std::string page_pictures_text(Api& api, const Value& view) {
       return "\n  `ez artifacts " + run + "` lists pictures of its pages.\n";
     out += "    " + printable(path) + "\n";
   }
-  return "\n  Pictures of its pages:\n" + out;
+  return "\n  Pictures of its pages" + std::string(are_old ? ", from before its last change" : "") + ":\n" +
+         out;
 }
 
 }  // namespace ez::cli

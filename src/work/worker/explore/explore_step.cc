@@ -33,9 +33,14 @@ protocol::TaskResult result_without_agent(const Job& job, Result<Value> output) 
   return result;
 }
 
-Result<Value> replay_fixed_journeys(const Job& job) {
+Result<Value> replay_fixed_journeys(const Job& job, std::vector<protocol::ArtifactRef>& pictures) {
   Value replays{Value::Map{}};
   for (const Value& asked : job.item.goal->journeys) {
+    if (const std::string stored(asked.string_or("pictures_of", "")); !stored.empty()) {
+      const Status taken = retake_page_pictures(job, stored, pictures);
+      if (!taken.ok()) job.log.note("the pictures could not be taken again: " + taken.error().message());
+      continue;
+    }
     const Journey journey{std::string(asked.string_or("requirement", "")),
                           std::string(asked.string_or("helpers", "")),
                           std::string(asked.string_or("script", ""))};
@@ -77,7 +82,12 @@ protocol::WorkItem item_without_repository(const protocol::WorkItem& whole, cons
 
 protocol::TaskResult run_explore_step(const AttemptRequest& attempt, std::unique_ptr<Runner> agent) {
   const Job& job = attempt.job;
-  if (job.item.prompt.empty()) return result_without_agent(job, replay_fixed_journeys(job));
+  if (job.item.prompt.empty()) {
+    std::vector<protocol::ArtifactRef> pictures;
+    protocol::TaskResult result = result_without_agent(job, replay_fixed_journeys(job, pictures));
+    result.artifacts = std::move(pictures);
+    return result;
+  }
   const Result<JourneyRun> first = take_first_look(job);
   if (!first.ok()) return result_without_agent(job, first.error());
   if (!first->has_product) return result_without_agent(job, Value(Value::Map{{"no_product", true}}));

@@ -8,7 +8,6 @@
 #include "checks/plan/request.h"
 #include "orchestration/goal/exploration.h"
 #include "prompts/prompts.h"
-#include "sandbox/files.h"
 #include "worker/explore/explore_step.h"
 #include "worker/explore/journeys.h"
 #include "worker/goal/roles.h"
@@ -130,6 +129,11 @@ class ExplorerRole final : public AgentRole {
     for (const Journey& one : ran.journeys) {
       *find(one.name) = one;
       job_.log.note(one.result + ": " + one.name);
+      pictured_.insert(pictured_.end(), one.pictures, one.name);
+    }
+    pictures_.insert(pictures_.end(), ran.pictures.begin(), ran.pictures.end());
+    for (std::vector<std::string>* all : {&pictures_, &pictured_}) {
+      if (all->size() > kMaxPictures) all->erase(all->begin(), all->end() - kMaxPictures);
     }
     return ran;
   }
@@ -142,8 +146,6 @@ class ExplorerRole final : public AgentRole {
     EZ_TRY(keep());
     ++calls_;
     EZ_ASSIGN(JourneyRun ran, run(std::move(wanted)));
-    pictures_.insert(pictures_.end(), ran.pictures.begin(), ran.pictures.end());
-    if (pictures_.size() > kMaxPictures) pictures_.erase(pictures_.begin(), pictures_.end() - kMaxPictures);
     ToolAnswer answer{"", false, std::nullopt, std::move(ran.pictures)};
     for (const Journey& one : ran.journeys) {
       const std::size_t room = kMaxJourneysAnswer - std::min(answer.text.size(), kMaxJourneysAnswer - 1'000);
@@ -236,19 +238,15 @@ class ExplorerRole final : public AgentRole {
   // For the goal's ending.
   void finish(const RunnerRequest& request, RunnerResponse& response) override {
     AgentRole::finish(request, response);
-    const std::string path = request.place.ez_dir() + "/page";
-    for (std::size_t i = 0; i < pictures_.size(); ++i) {
-      const auto info = picture_info(pictures_[i]);
-      if (!info || !write_file(path, pictures_[i]).ok()) continue;
-      const std::string name =
-          std::string(goals::kPagePictures) + std::to_string(i + 1) + "." + std::string(info->extension);
-      if (auto stored = store_artifact(name, path, job_.artifacts); stored.ok())
-        response.artifacts.push_back(std::move(*stored));
-    }
+    std::vector<Journey> pictured = journeys_;
+    std::erase_if(pictured,
+                  [this](const Journey& one) { return std::ranges::count(pictured_, one.name) == 0; });
+    store_page_pictures(job_, pictures_, pictured, response.artifacts);
   }
 
   const Job job_;
   std::vector<std::string> pictures_;  // the newest
+  std::vector<std::string> pictured_;  // the name of the journey that took each
   Workplace* place_ = nullptr;
   std::string helpers_;
   std::vector<Journey> journeys_;

@@ -1,11 +1,14 @@
 #include "worker/explore/journeys.h"
 
+#include <algorithm>
+
 #include "base/ascii.h"
 #include "base/json.h"
 #include "base/picture.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
 #include "checks/acceptance/replay.h"
+#include "orchestration/goal/exploration.h"
 #include "sandbox/files.h"
 #include "workplace/environment/known_services.h"
 #include "workplace/product/product_use.h"
@@ -51,10 +54,18 @@ void read_journey_report(const std::string& folder, const std::string& printed, 
     journey.why = shortened(said.string_or("why", ""), kMaxJourneyReason);
     journey.place = said.string_or("place", "");
     journey.shown = said.string_or("shown", "");
+    journey.pictures = std::min(static_cast<std::size_t>(said.int_or("pictures", 0)), kMaxPictures);
   }
   for (const std::string& name : texts_at(report, "pictures", kMaxPictures))
     run.pictures.push_back(left_by_journeys(folder, name));
   run.no_browser = report.string_or("no_browser", "");
+}
+
+std::string journey_scripts(const std::vector<Journey>& journeys) {
+  Value::List scripts;
+  for (const Journey& one : journeys)
+    scripts.push_back(Value::Map{{"helpers", one.helpers}, {"script", one.script}});
+  return to_json(Value(std::move(scripts)));
 }
 
 Status run_journeys_in(Workplace& place, Patience patience, JourneyRun& run) {
@@ -65,10 +76,7 @@ Status run_journeys_in(Workplace& place, Patience patience, JourneyRun& run) {
     run.services = usage_of_services(place.plan()->wish.services);
   const std::string folder = place.ez_dir() + "/journeys";
   EZ_ASSIGN(SandboxSpec spec, spec_without_files(place, folder));
-  Value::List scripts;
-  for (const Journey& one : run.journeys)
-    scripts.push_back(Value::Map{{"helpers", one.helpers}, {"script", one.script}});
-  EZ_TRY(write_file(folder + "/tmp/journeys.json", to_json(Value(std::move(scripts)))));
+  EZ_TRY(write_file(folder + "/tmp/journeys.json", journey_scripts(run.journeys)));
   spec.argv = {"/ez/acceptance/ez-accept", "--journeys", "/tmp/journeys.json"};
   if (patience == Patience::kTrial) spec.environment.emplace_back("EZ_ACCEPT_STEP_MS", "5000");
   std::string printed;
@@ -102,6 +110,42 @@ Result<Journey> replay_journey(const Job& job, const Journey& journey) {
   job.log.note("replayed on a fresh product, " + replayed.result + ": " + replayed.name);
   if (!replayed.why.empty()) job.log.append(replayed.why + "\n");
   return std::move(replayed);
+}
+
+void store_page_pictures(const Job& job, const std::vector<std::string>& pictures,
+                         const std::vector<Journey>& journeys,
+                         std::vector<protocol::ArtifactRef>& artifacts) {
+  const TemporaryFolder folder("pages");
+  if (pictures.empty() || folder.path().empty()) return;
+  const auto store = [&](const std::string& name, const std::string& bytes) {
+    const std::string path = folder.path() + "/" + name;
+    if (!write_file(path, bytes).ok()) return;
+    auto stored =
+        store_artifact(std::string(orchestration::goals::kPagePictures) + name, path, job.artifacts);
+    if (stored.ok()) artifacts.push_back(std::move(*stored));
+  };
+  for (std::size_t i = 0; i < pictures.size(); ++i) {
+    if (const auto info = picture_info(pictures[i]))
+      store(std::to_string(i + 1) + "." + std::string(info->extension), pictures[i]);
+  }
+  store("taken-by.json", journey_scripts(journeys));  // clients take no name with a hyphen for a picture
+}
+
+Status retake_page_pictures(const Job& job, const std::string& sha256,
+                            std::vector<protocol::ArtifactRef>& artifacts) {
+  const TemporaryFolder folder("pages");
+  if (folder.path().empty()) return Error(Code::IoFailed, "there is no temporary folder");
+  EZ_TRY(job.artifacts.fetch(sha256, folder.path() + "/journeys"));
+  EZ_ASSIGN(const std::string text, read_file(folder.path() + "/journeys", kMaxJourneyFileBytes));
+  const Value scripts = parsed_or_null(text);
+  if (!scripts.is_list()) return Error(Code::InvalidArgument, "their journeys cannot be read");
+  std::vector<Journey> journeys;
+  for (const Value& one : scripts.as_list())
+    journeys.push_back(
+        {"", std::string(one.string_or("helpers", "")), std::string(one.string_or("script", ""))});
+  EZ_ASSIGN(const JourneyRun run, run_journeys(job, std::move(journeys), Patience::kTrial));
+  store_page_pictures(job, run.pictures, run.journeys, artifacts);
+  return {};
 }
 
 }  // namespace ez::agents

@@ -14,6 +14,7 @@ struct Journey {
   std::string why = "";
   std::string place = "";  // equal for two failures of the same assertion
   std::string shown = "";
+  std::size_t pictures = 0;  // how many it took
 };
 
 struct JourneyRun {
@@ -32,5 +33,11 @@ enum class Patience { kTrial, kVerdict };
                                               Patience patience);
 // With a product of its own.
 [[nodiscard]] Result<Journey> replay_journey(const Job& job, const Journey& journey);
+// Stores them as the artifacts that a goal's ending shows, with the journeys that took them.
+void store_page_pictures(const Job& job, const std::vector<std::string>& pictures,
+                         const std::vector<Journey>& journeys, std::vector<protocol::ArtifactRef>& artifacts);
+// Runs the journeys that were stored under this hash, and stores their new pictures.
+[[nodiscard]] Status retake_page_pictures(const Job& job, const std::string& sha256,
+                                          std::vector<protocol::ArtifactRef>& artifacts);
 
 }  // namespace ez::agents

@@ -144,7 +144,8 @@ process.on('unhandledRejection', (error) => (current.error ??= new Error(`an awa
 for (const wanted of JSON.parse(fs.readFileSync(process.argv[2], 'utf8'))) {
   if (browser && !browser.isConnected()) browser = await openBrowser();
   current = new Journey(wanted);
-  report.journeys.push(await current.run());
+  const before = report.pictures.length;
+  report.journeys.push({ ...(await current.run()), pictures: report.pictures.length - before });
   // After each, since the next one may never end.
   fs.writeFileSync(path.join(process.env.EZ_ARTIFACTS, 'report.json'), strictJson(report));
 }
