@@ -28,7 +28,7 @@ items = json.loads(re.search(r"(?:no others|Your items): (.*)", prompt)[1])
 for path in sorted(Path().glob("mod*.py")) if "with a tool" in prompt else map(Path, items):
     text = path.read_text()
     if "hopeless" in text and os.environ["EZ_RUN"] == "r1":
-        path.write_text(text + "def broken(:")
+        path.write_text(text.replace("= 1", "= 2"))
     elif "breaks" in text:
         path.write_text("raise ValueError")
     elif "deleted" in text:
@@ -87,7 +87,7 @@ class Items(EachCase):
         self.assertRegex(said, r"(?s)Partly checked: 11 of 12 items are done; .*left: mod04.py \(still listed after an agent's work\)\n")
         self.assertIn("ez retry r1", said)
         self.assertEqual(self.agents_run(), ["first", "batch-1.0", "batch-1.1", "batch-2.0"])
-        self.assertEqual(self.git("show", "ez/r1:mod04.py"), "old = 1  # hopeless\n")
+        self.assertEqual(self.git("show", "ez/r1:mod04.py"), "old = 2  # hopeless\n")
         for task, names in {"first": ["each/list", "each/first"], "batch-1.1": ["each/batch"], "batch-1.0": ["each/still-listed"]}.items():
             for name in names:
                 assert_paragraph(self, name, self.prompt_of(task))
@@ -175,6 +175,13 @@ class TestsAsTheJob(EachCase):
         self.commit({"test_shop.py": "import os\n" + (self.repository / "test_shop.py").read_text()})
         lint = "python3 -m unittest && ! grep '^import os' test_shop.py"
         self.assertIn("Checked", self.ez("do", "Tidy by: sed -i 1d test_shop.py", "--verify", lint))
+
+    def test_earlier_tests_run_although_a_linter_comes_before_them(self):
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"mine": AGENT}}))
+        check = "! grep 'self):' test_shop.py && python3 -m unittest"
+        types = "Add types by: sed -i 's/self):/self) -> None:/' test_shop.py"
+        self.assertIn("Checked", self.ez("do", types, "--verify", check))
+        self.assertIn("Needs review", self.ez("do", types + "; sed -i s/1/2/ shop.py test_shop.py", "--verify", check, status=1))
 
 
 class Sentences(ApplyCase):

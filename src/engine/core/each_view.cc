@@ -60,7 +60,7 @@ std::string cause_of_failure(const Task& task) {
 }
 
 std::string compared_name(std::string_view item) {
-  return std::string(utf8_prefix(item, kComparedItemBytes));
+  return std::string(utf8_prefix(each::name_of_item(item), kComparedItemBytes));
 }
 
 // By the last agent that had the item.
@@ -106,6 +106,8 @@ bool has_succeeded(const Run& run, std::string_view task) {
   const Task* found = task_named(run, task);
   return found != nullptr && found->state == TaskState::kSucceeded;
 }
+
+std::int64_t list_form_of(const Run& run) { return result_of(run, each::kList).int_or("form", 0); }
 
 bool awaits_decision(const Run& run) {
   const Task* decision = is_each_job(run) ? task_named(run, each::kDecide) : nullptr;

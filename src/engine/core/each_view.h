@@ -13,6 +13,9 @@ namespace ez::core {
 // Whether a task of that id has succeeded.
 [[nodiscard]] bool has_succeeded(const Run& run, std::string_view task);
 
+// How the first list was read, for the workers that read later ones.
+[[nodiscard]] std::int64_t list_form_of(const Run& run);
+
 // On the findings of the whole change.
 [[nodiscard]] bool awaits_decision(const Run& run);
 

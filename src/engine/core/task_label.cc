@@ -5,6 +5,7 @@
 #include "core/each_view.h"
 #include "core/goal_run.h"
 #include "core/variables.h"
+#include "orchestration/each_job.h"
 
 namespace ez::core {
 namespace {
@@ -25,7 +26,8 @@ std::string whole_step_label(const goals::Goal& goal, const goals::Step& step) {
 std::string batch_label(const Value& items) {
   if (!items.is_list() || items.as_list().empty() || !items.as_list()[0].is_string()) return "";
   const std::size_t more = items.as_list().size() - 1;
-  return printable(clipped(items.as_list()[0].as_string(), kMaxTaskLabelWidth)) +
+  return printable(
+             clipped(orchestration::each::name_of_item(items.as_list()[0].as_string()), kMaxTaskLabelWidth)) +
          (more == 0 ? "" : " and " + std::to_string(more) + " more");
 }
 

@@ -34,6 +34,8 @@ struct EarlierWork {
 // Of a job that has ended: the tasks that a retry continues, because a limit, an outage or a person has
 // stopped them or their review. Empty: a retry begins anew.
 [[nodiscard]] std::vector<std::string> stopped_tasks(const core::Run& run);
+// The batches of `ez do --each` that were at work, or waited for their merge, when the run ended.
+[[nodiscard]] std::vector<std::string> stopped_batches(const core::Run& run);
 
 // What the task began with, if it is a follow-up itself.
 [[nodiscard]] EarlierWork earlier_work_of(const core::Run& run, const core::Task& task);

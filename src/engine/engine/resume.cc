@@ -52,7 +52,9 @@ struct Kept {
 void repeat_follow_ups(core::pb::StartRun& command, const core::Run& run) {
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const core::Seed* earlier = core::follow_up_seed(run, run.tasks[i]);
-    if (earlier == nullptr) continue;
+    // After a new list, a batch of that name has other items.
+    if (earlier == nullptr || (run.tasks[i].instance != core::kNoInstance && core::is_each_job(run)))
+      continue;
     core::pb::SeedTask& seed = seed_of(command, run.key_of(run.tasks[i]));
     if (seed.state() != 0) continue;  // its outcome is kept
     seed.set_comment(earlier->comment);

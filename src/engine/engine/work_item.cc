@@ -5,6 +5,7 @@
 #include "core/auction.h"
 #include "core/command.pb.h"
 #include "core/conversation.h"
+#include "core/each_view.h"
 #include "core/final_check.h"
 #include "core/selection.h"
 #include "core/selection.pb.h"
@@ -305,6 +306,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   if (definition.prompt && !lease.merge && task.instance != core::kNoInstance)
     mark_shared_prompt(item, run, task, flow);
   set_agent_network(item.conversation, run, task);
+  if (core::is_each_job(run)) item.conversation.set("list_form", core::list_form_of(run));
   if (definition.prompt || !definition.quorum.is_null() || !definition.checks.is_null()) {
     // Agents are shown the task's data beside their prompt.
     if (Value derived = flow.derived_data(); !derived.is_null())

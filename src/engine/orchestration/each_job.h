@@ -1,6 +1,6 @@
 // The workflow of `ez do --each`, as workers and views recognise it (ADR 277). Its tasks, in their order:
 //
-//   list      gives `count`, and the items of the first agent as `first`
+//   list      gives `count`, `lines`, `form`, and the items of the first agent as `first`
 //   first     gives `done`, `left`, `guide`, and the job's `base`
 //   list-N    gives `count`, `commit`, and `batches` or, after the last round, the first names as `left`
 //   batch-N   a for_each over those batches; each gives `done` and `left`
@@ -31,6 +31,11 @@ inline constexpr std::string_view kBase = "EACH_BASE";
 // From 1; the list of kRounds + 1 is the last.
 [[nodiscard]] inline std::string list_task(int round) { return "list-" + std::to_string(round); }
 [[nodiscard]] inline std::string batch_task(int round) { return "batch-" + std::to_string(round); }
+
+// An item's first line is its path or other name. Further lines are the command's messages on it.
+[[nodiscard]] inline std::string_view name_of_item(std::string_view item) {
+  return item.substr(0, item.find('\n'));
+}
 
 // Empty for any other run.
 [[nodiscard]] inline std::string_view command_of(const JobRecord& job, const Value& inputs) {

@@ -32,6 +32,8 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"review_stopped", Severity::kWarning},
                                        {"fix_stopped", Severity::kWarning},
                                        {"agent_hurried", Severity::kWarning},
+                                       {"agent_stopped", Severity::kNote},
+                                       {"items_unchanged", Severity::kWarning},
                                        {"conflict_resolved", Severity::kWarning},
                                        {"beyond_conflict", Severity::kWarning},
                                        {"same_number", Severity::kWarning},

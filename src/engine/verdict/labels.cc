@@ -47,6 +47,7 @@ constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"hunks_untried", "not tried"},
     {"item_deleted", "deleted item"},
     {"item_silenced", "silenced item"},
+    {"item_moved", "moved item"},
     {"item_hidden", "hidden items"},
     {"extras_lent", "not in the repository"},
     {"packages_unmatched", "other packages"},

@@ -143,6 +143,20 @@ Status refuse_review_of_taken_work(const Services& services, const core::Run& ru
                    continuation.work.tip.substr(0, 12) + "` reviews it anew.");
 }
 
+// The lists stay, so each batch has its items again, with its edits and its session.
+Result<core::pb::StartRun> go_on_with_batches(const Services& services, const agents::Git& git,
+                                              const core::Run& run, const std::vector<std::string>& batches) {
+  EZ_ASSIGN(core::pb::StartRun command, engine::restart_command(run, batches, true));
+  if (!run.head.empty()) command.set_resume_base(run.head);
+  for (const std::string& key : batches) {
+    const core::Task& task = run.tasks[run.find(key)];
+    engine::EarlierWork work;
+    EZ_TRY(add_unmerged_work(services, git, run, task, work));
+    engine::add_follow_up(command, run, task, {prompts::text("follow-up/go-on"), {}, {}}, work);
+  }
+  return command;
+}
+
 }  // namespace
 
 Result<FollowUpStart> follow_up_command(const Services& services, const core::Run& run,
@@ -192,6 +206,10 @@ Result<FollowUpStart> follow_up_command(const Services& services, const core::Ru
 }
 
 Result<core::pb::StartRun> go_on_command(const Services& services, const core::Run& run) {
+  if (const std::vector<std::string> batches = engine::stopped_batches(run); !batches.empty()) {
+    if (const auto git = open_for_follow_up(services, run, ""); git.ok())
+      return go_on_with_batches(services, *git, run, batches);
+  }
   const std::vector<std::string> stopped = engine::stopped_tasks(run);
   // The repository may be a path that only the workers have.
   if (stopped.empty() ||

@@ -1,6 +1,7 @@
 #include "api/job_work.h"
 
 #include "api/api.h"
+#include "core/each_view.h"
 #include "core/follow_up_seed.h"
 #include "engine/follow_up.h"
 #include "engine/found_run.h"
@@ -19,9 +20,10 @@ bool has_task_that(const core::Run& run, const Test& holds) {
   return false;
 }
 
-// A retry of a follow-up repeats its message.
+// A retry of a follow-up repeats its message. Stopped batches go on after the merges of the others.
 bool has_new_message(const core::Run& run, const core::Run& earlier) {
   return has_task_that(run, [&](const core::Task& task) {
+    if (task.instance != core::kNoInstance && core::is_each_job(run)) return false;
     const core::Seed* seed = core::follow_up_seed(run, task);
     const std::uint32_t same = earlier.find(run.key_of(task));
     const core::Seed* before =

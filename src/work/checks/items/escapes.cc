@@ -4,6 +4,8 @@
 #include <set>
 
 #include "base/name_list.h"
+#include "base/shortened.h"
+#include "checks/items/item_progress.h"
 #include "checks/items/listing.h"
 #include "checks/plan/step_sources.h"
 #include "checks/reading/check_text.h"
@@ -21,6 +23,14 @@ bool is_emptied(const FileChange& file) {
   return file.status == 'M' && file.added == 0 && file.patch && contains(*file.patch, " +0,0 @@");
 }
 
+// To where the command may not look.
+bool is_only_moved(const FileChange& file) {
+  const auto folder = [](std::string_view path) { return path.substr(0, path.rfind('/') + 1); };
+  return file.status == 'R' && file.added + file.removed == 0 &&
+         (folder(file.path) != folder(file.old_path) ||
+          languages::is_program(file.path) != languages::is_program(file.old_path));
+}
+
 void add_escape(std::vector<Finding>& flags, const std::string& lead, std::vector<Finding> parts) {
   if (parts.empty()) return;
   std::vector<std::string> names;
@@ -34,31 +44,32 @@ std::set<std::string> paths_of_items(const Items& items) {
   return paths;
 }
 
-// Settings, or a script of the command.
+// Settings, a script of the command, or a deleted file through which it may have reached others.
 bool may_hide_items(const WorkFile& file, const std::string& command) {
+  if (file.new_mode.empty()) return true;
   if (!languages::is_program(file.path))
     return !languages::is_prose(file.path) || file.path.ends_with(".txt");
   return is_tool_setting(file.path) || contains(command, file.path) ||
          (file.role != FileRole::kSource && file.role != FileRole::kTest);
 }
 
+// Flags those of `gone` that are listed again without the changes to the suspected files, and removes them.
 Status add_hidden_items(const Job& job, const WorkChanges& changes, const std::string& command,
-                        const WorkChanges::Filter& is_setting, std::vector<Finding>& flags) {
-  const std::vector<std::string> settings = changes.paths(is_setting);
-  if (settings.empty()) return {};
-  EZ_ASSIGN(const std::string earlier, changes.without(is_setting));
-  EZ_ASSIGN(const ItemList now, list_items_at(job, changes.work(), command));
+                        const WorkChanges::Filter& is_suspect, Items& gone, std::vector<Finding>& flags) {
+  const std::vector<std::string> suspects = changes.paths(is_suspect);
+  if (suspects.empty() || gone.empty()) return {};
+  EZ_ASSIGN(const std::string earlier, changes.without(is_suspect));
   const Result<ItemList> before = list_items_at(job, earlier, command);
   if (!before.ok() && before.error().code() != Code::CommandFailed) return before.error();
-  const std::set<std::string> left(now.items.begin(), now.items.end());
-  Items hidden = before.ok() ? before->items : Items();
-  std::erase_if(hidden, [&](const std::string& item) { return left.contains(item); });
-  if (before.ok() && hidden.empty()) return {};
-  const std::string cause = " only with the changes to " + name_list(settings);
-  flags.push_back(flag_at("item_hidden",
-                          before.ok() ? "items are off the list" + cause + ": " + name_list(hidden)
-                                      : "the command that lists the items works" + cause,
-                          settings.front(), changes.first_changed_line(settings.front())));
+  const std::set<std::string> back = paths_of_items(before.ok() ? still_listed(gone, *before) : Items());
+  if (before.ok() && back.empty()) return {};
+  std::erase_if(gone, [&](const std::string& name) { return back.contains(name); });
+  const std::string cause = " only with the changes to " + name_list(suspects);
+  flags.push_back(flag_at(
+      "item_hidden",
+      before.ok() ? "items are off the list" + cause + ": " + name_list(Items(back.begin(), back.end()))
+                  : "the command that lists the items works" + cause,
+      suspects.front(), changes.first_changed_line(suspects.front())));
   return {};
 }
 
@@ -70,23 +81,28 @@ std::vector<Finding> escapes_in(const Changes& changes, const Items& items) {
   for (const FileChange& file : changes.files) {
     if (file.status == 'A') converted.insert(without_extension(file.path));
   }
-  std::vector<Finding> deleted, silenced;
+  std::vector<Finding> deleted, moved, silenced;
   for (const FileChange& file : changes.files) {
-    if (!paths.contains(file.path) && !paths.contains(file.old_path)) continue;
-    if (is_emptied(file) || (file.status == 'D' && !converted.contains(without_extension(file.path)))) {
+    const bool is_item = paths.contains(file.path) || paths.contains(file.old_path);
+    const bool is_gone = file.status == 'D' && !converted.contains(without_extension(file.path));
+    if (is_item && (is_gone || is_emptied(file))) {
       deleted.push_back(flag_at("item_deleted", file.path, file.path));
-    } else if (const std::vector<int> lines = silencing_lines(file.patch.value_or("")); !lines.empty()) {
+    } else if (is_item && is_only_moved(file)) {
+      moved.push_back(flag_at("item_moved", file.old_path, file.path));
+    } else if (const std::vector<int> lines = silencing_lines(file.patch.value_or(""));
+               !lines.empty() && (is_item || !languages::is_prose(file.path))) {
       silenced.push_back(flag_at("item_silenced", file.path, file.path, lines.front()));
     }
   }
   std::vector<Finding> flags;
   add_escape(flags, "items were deleted or emptied: ", std::move(deleted));
-  add_escape(flags, "items got a comment that silences a checker: ", std::move(silenced));
+  add_escape(flags, "items were moved without a change: ", std::move(moved));
+  add_escape(flags, "files got a comment that silences a checker: ", std::move(silenced));
   return flags;
 }
 
 Result<std::vector<Finding>> find_escapes(const Job& job, const Git& git, const WorkChanges& changes,
-                                          const std::string& command) {
+                                          const std::string& command, std::vector<Remark>& remarks) {
   EZ_ASSIGN(Changes lines, read_changes(git, changes.base(), changes.work()));
   for (std::size_t i = 0; i < lines.files.size(); ++i) {
     if (lines.files[i].patch || lines.files[i].binary) continue;
@@ -97,17 +113,34 @@ Result<std::vector<Finding>> find_escapes(const Job& job, const Git& git, const 
   if (lines.more > 0)
     flags.push_back(
         flag_at("item_unread", "changed files that ez has not read: " + std::to_string(lines.more)));
-  const auto may_hide = [&](const WorkFile& file) { return may_hide_items(file, command); };
-  if (escapes_in(lines, changes.paths([](const WorkFile&) { return true; })).empty() &&
-      changes.paths(may_hide).empty())
-    return flags;
   EZ_ASSIGN(const ItemList at_base, list_items_at(job, changes.base(), command));
   std::ranges::move(escapes_in(lines, at_base.items), std::back_inserter(flags));
   const std::set<std::string> of_items = paths_of_items(at_base.items);
   const auto is_setting = [&](const WorkFile& file) {
-    return may_hide(file) && !of_items.contains(file.path);
+    return may_hide_items(file, command) && !of_items.contains(file.path);
   };
-  EZ_TRY(add_hidden_items(job, changes, command, is_setting, flags));
+  std::set<std::string> changed;
+  for (const WorkFile& file : changes.files()) changed.insert(file.path);
+  const bool are_files = at_base.form != ListForm::kLines;
+  if (changes.paths(is_setting).empty() && (!are_files || std::ranges::includes(changed, of_items)))
+    return flags;
+  EZ_ASSIGN(const ItemList now, list_items_at(job, changes.work(), command));
+  const std::set<std::string> left = paths_of_items(now.items);
+  Items gone;
+  std::ranges::set_difference(of_items, left, std::back_inserter(gone));
+  for (const WorkFile& file : changes.files()) {
+    if (file.is_new() && !left.contains(file.path)) gone.push_back(file.path);  // it may be a renamed item
+  }
+  EZ_TRY(add_hidden_items(job, changes, command, is_setting, gone, flags));
+  std::erase_if(gone, [&](const std::string& path) { return !are_files || changed.contains(path); });
+  // At a syntax error, many compilers report nothing else.
+  const auto is_left = [&](const WorkFile& file) { return left.contains(file.path); };
+  EZ_TRY(add_hidden_items(job, changes, command, is_left, gone, flags));
+  if (!gone.empty()) {
+    const std::string names = shortened(name_list(gone), protocol::kMaxRemarkBytes / 2);
+    remarks.push_back(
+        {"items_unchanged", "items left the list through changes to other files: " + names, {}});
+  }
   return flags;
 }
 

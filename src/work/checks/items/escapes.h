@@ -9,14 +9,15 @@
 
 namespace ez::agents::checks {
 
-// One flag for those whose file is deleted or emptied, and one for those that got a suppression comment.
-// Pure.
+// One flag each for items that are deleted or emptied, items that are only moved, and any files that got a
+// suppression comment. Pure.
 [[nodiscard]] std::vector<Finding> escapes_in(const Changes& changes, const Items& items);
 
-// Those of a whole job, and the items that come back with the settings as they were. The command runs only
-// where the change gives a reason.
+// Those of a whole job, and the items that come back with the settings or the unfinished files as they were.
+// A remark names the other items that left the list unchanged.
 [[nodiscard]] Result<std::vector<Finding>> find_escapes(const Job& job, const Git& git,
                                                         const WorkChanges& changes,
-                                                        const std::string& command);
+                                                        const std::string& command,
+                                                        std::vector<Remark>& remarks);
 
 }  // namespace ez::agents::checks

@@ -4,7 +4,7 @@
 // Threads: of the Workplace.
 #pragma once
 
-#include "checks/items/item_list.h"
+#include "checks/items/item_progress.h"
 #include "workplace/workplace.h"
 
 namespace ez::agents::checks {
@@ -17,22 +17,29 @@ class ItemCheck {
   // The place outlives this.
   ItemCheck(Workplace& place, std::string command);
 
-  // Passes if any item is done. Changes to the files of the others are undone.
+  // Passes if the work has made any progress. The workspace stays as its agent left it.
   [[nodiscard]] Status run(const Mend& mend);
+  // Whether the work passes although `ending` has stopped its agent (ADR 328). No model is asked.
+  [[nodiscard]] bool passes_after(const Error& ending);
   // Sets the members of the output that orchestration/each_job.h names.
   void report(protocol::TaskResult& result) const;
 
  private:
+  // Lists the workspace.
+  [[nodiscard]] Status look();
   // What the author has to hear; an empty text: nothing.
-  [[nodiscard]] Result<std::pair<Error, std::string>> look();
+  [[nodiscard]] Result<std::pair<Error, std::string>> feedback();
   [[nodiscard]] Result<std::string> objections() const;
-  [[nodiscard]] bool has_skipped_left() const;
-  [[nodiscard]] Status undo_left() const;
+  [[nodiscard]] Status take_guide();
 
   Workplace& place_;
   const std::string command_;
   const Items own_;
-  Items left_;
+  std::string work_;  // a commit of the workspace; empty: nothing has changed
+  Changes changes_;
+  ItemProgress progress_;
+  Items told_;                   // what was listed when the author last heard of it
+  std::optional<Error> stop_;    // what ended the agent early
   std::optional<Error> broken_;  // why the command fails on the work
   bool has_objected_ = false;
   bool is_hopeless_ = false;

@@ -2,14 +2,7 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
-#include "base/ascii.h"
-#include "base/display_text.h"
-#include "base/plain_output.h"
-#include "base/shortened.h"
-#include "base/split.h"
-#include "base/utf8.h"
 #include "orchestration/each_job.h"
 
 namespace ez::agents::checks {
@@ -20,65 +13,16 @@ constexpr std::size_t kBatchesAtOnce = 32;
 constexpr std::size_t kUsualBatchItems = 25;  // at most, like the next
 constexpr std::size_t kUsualBatchBytes = 96 * 1024;
 constexpr std::size_t kBytesOfAnyItem = 1'000;
-constexpr std::size_t kMaxShownListErrors = 1'000;
 
 std::size_t rounded_up(std::size_t amount, std::size_t unit) { return (amount + unit - 1) / unit; }
 
-Status check_list_status(const ListOutput& output, bool has_items, bool has_worked) {
-  if (output.status == 0) return {};
-  const std::string errors(strip(plain_output(output.errors)));
-  // Of grep and linters; of xargs for one of these; of a command before `head`.
-  const bool is_answer = output.status == 1 || output.status == 123 || output.status == 141;
-  if (is_answer && errors.empty() && (has_items || has_worked)) return {};
-  std::string text = "the command that lists the items failed with status " + std::to_string(output.status);
-  if (!errors.empty())
-    return Error(Code::CommandFailed, text + ": " + shortened(errors, kMaxShownListErrors));
-  if (!has_items) text += " and printed nothing";
-  if (is_answer) text += "; if that means that it found nothing, there is nothing to do";
-  return Error(Code::CommandFailed, text);
-}
-
-Error list_too_long() {
-  return Error(Code::PayloadTooLarge, "the list has more than " +
-                                          std::to_string(orchestration::each::kMaxItems) + " items or " +
-                                          std::to_string(kMaxItemListBytes / 1024) +
-                                          " KiB; list one part at a time, such as a folder");
-}
-
 }  // namespace
-
-Result<ItemList> read_item_list(const ListOutput& output, bool has_worked) {
-  if (output.out.size() > kMaxItemListBytes) return list_too_long();
-  std::string text = output.out.substr(output.out.starts_with("\xEF\xBB\xBF") ? 3 : 0);
-  std::ranges::replace(text, '\0', '\n');
-  EZ_TRY(check_list_status(output, !strip(text).empty(), has_worked));
-  ItemList list;
-  std::set<std::string> seen;
-  std::size_t number = 0;
-  for (const std::string_view line : split_between<std::string_view>(text, '\n')) {
-    const std::string where = "line " + std::to_string(++number) + " of the list ";
-    if (!is_utf8(line)) return Error(Code::CommandFailed, where + "is not UTF-8");
-    std::string item(strip(plain_output(strip(line))));
-    if (item.empty()) continue;
-    if (item.size() > kMaxItemBytes) {
-      return Error(Code::PayloadTooLarge, where + "has more than " + std::to_string(kMaxItemBytes) +
-                                              " bytes: " + clipped(printable(item), 80));
-    }
-    if (!seen.insert(item).second) {
-      ++list.repeated;
-      continue;
-    }
-    list.items.push_back(std::move(item));
-  }
-  if (list.items.size() > orchestration::each::kMaxItems) return list_too_long();
-  return list;
-}
 
 std::string path_of_item(std::string_view item) {
   for (const std::string_view root : {"/workspace/", "./"}) {
     if (item.starts_with(root)) item.remove_prefix(root.size());
   }
-  return std::string(item.substr(0, item.find(':')));
+  return std::string(orchestration::each::name_of_item(item));
 }
 
 std::vector<Items> batches_of(const Items& items, std::size_t least,

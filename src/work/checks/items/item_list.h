@@ -1,4 +1,4 @@
-// The list of `ez do --each`: what its command prints, and the batches that agents get. Pure.
+// The list of `ez do --each`: its items, and the batches that agents get. Pure.
 #pragma once
 
 #include <functional>
@@ -12,25 +12,25 @@ namespace ez::agents::checks {
 inline constexpr std::size_t kMaxItemBytes = 500;
 inline constexpr std::size_t kMaxItemListBytes = 400 * 1024;
 
+// An item is a name, and the command's messages on it in further lines (orchestration/each_job.h).
 using Items = std::vector<std::string>;
 
-struct ListOutput {
-  int status = 0;
-  std::string out;     // one byte more than kMaxItemListBytes where it was cut
-  std::string errors;  // their end
+// The numbers are stored with runs.
+enum class ListForm {
+  kLines = 0,     // it names no files, so each line is an item
+  kFiles = 1,     // paths, or messages that begin with their place
+  kMentions = 2,  // sentences with a path in them
 };
 
 struct ItemList {
   Items items;  // each once, in their order
+  ListForm form = ListForm::kLines;
+  std::int64_t lines = 0;  // names and messages
   std::size_t repeated = 0;
+  Items unused;  // lines and untracked files that might have been meant as items
 };
 
-// Linters, grep and xargs end with a status other than 0 when they work, but then print no error. Without an
-// item, that counts as an empty list only if the command `has_worked` before. COMMAND_FAILED,
-// PAYLOAD_TOO_LARGE.
-[[nodiscard]] Result<ItemList> read_item_list(const ListOutput& output, bool has_worked);
-
-// The path that an item may name: "./a.py" and "a.py:12: too long" name a.py.
+// Its name, as a path from the top of the tree.
 [[nodiscard]] std::string path_of_item(std::string_view item);
 
 // Neighbours stay together, and so do the items of one file. The batches are of like size, and have about

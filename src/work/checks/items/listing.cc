@@ -3,9 +3,12 @@
 #include <filesystem>
 
 #include "base/display_text.h"
+#include "base/name_list.h"
+#include "base/shortened.h"
+#include "base/split.h"
 #include "base/value_members.h"
+#include "checks/items/list_reader.h"
 #include "checks/plan/check_time.h"
-#include "expression/expression.h"
 #include "orchestration/each_job.h"
 #include "workplace/visit.h"
 
@@ -14,11 +17,28 @@ namespace {
 
 namespace each = orchestration::each;
 
-constexpr std::size_t kMaxKeptListErrors = 4'096;
+constexpr std::size_t kMaxTrackedNameBytes = 64 << 20;
 constexpr std::size_t kMaxNamedLeft = 100;
 constexpr std::size_t kMaxLeftNameWidth = 100;
 // Without -e, since `grep a; grep b` has to go on. Some shells know no pipefail.
 constexpr std::string_view kListStart = "set +e; (set -o pipefail) 2> /dev/null && set -o pipefail\n";
+
+// With the new files that a commit would have.
+Result<ListedTree> listed_tree_of(const Workplace& place, const std::string& command) {
+  const Workspace& workspace = place.workspace();
+  GitCall call = workspace.git_call({"ls-files", "-z", "--cached", "--others", "--exclude-standard"});
+  call.max_output_bytes = kMaxTrackedNameBytes;
+  EZ_ASSIGN(const std::string names, workspace.git()->text(call));
+  const auto has_file = [tree = workspace.tree()](const std::string& path) {
+    std::error_code failed;
+    return protocol::is_safe_path(path) && std::filesystem::is_regular_file(tree + "/" + path, failed);
+  };
+  return ListedTree{ListedPaths(split_ended(names, '\0'), command, workspace.git()->top()), has_file};
+}
+
+ListForm known_list_form(const protocol::WorkItem& item) {
+  return static_cast<ListForm>(item.conversation.int_or("list_form", 0));
+}
 
 Value::List item_values(const Items& items) { return {items.begin(), items.end()}; }
 
@@ -40,22 +60,20 @@ Value::List batch_values(const Workplace& place, const Items& items, int round) 
 }  // namespace
 
 Result<ItemList> list_items(Workplace& place, const std::string& command, bool has_worked) {
+  EZ_ASSIGN(const ListedTree tree, listed_tree_of(place, command));
   ListOutput output;
-  const auto keep = [&](std::string_view bytes) {
-    output.out += bytes.substr(0, kMaxItemListBytes + 1 - output.out.size());
+  const auto into = [](std::string& text) {
+    return
+        [&text](std::string_view bytes) { text += bytes.substr(0, kMaxListOutputBytes + 1 - text.size()); };
   };
-  const auto keep_errors = [&](SandboxSpec& spec) {
-    spec.errors = [&](std::string_view bytes) {
-      output.errors += bytes;
-      output.errors.erase(0, output.errors.size() - std::min(output.errors.size(), kMaxKeptListErrors));
-    };
-  };
+  const auto keep_errors = [&](SandboxSpec& spec) { spec.errors = into(output.errors); };
   EZ_ASSIGN(const SandboxOutcome ran, place.run_shell(std::string(kListStart) + command, check_timeout(place),
-                                                      keep, false, nullptr, keep_errors));
-  if (ran.process.stopped && output.out.size() <= kMaxItemListBytes)
+                                                      into(output.out), false, nullptr, keep_errors));
+  if (ran.process.stopped && output.out.size() <= kMaxListOutputBytes)
     return ran.process.stopped->in("the command that lists the items");
   output.status = ran.process.exit_code;
-  return read_item_list(output, has_worked);
+  return read_item_list(output, tree,
+                        has_worked ? std::optional(known_list_form(place.item())) : std::nullopt);
 }
 
 Result<ItemList> list_items_at(const Job& job, const std::string& commit, const std::string& command) {
@@ -75,6 +93,12 @@ Result<Value> run_list_task(Workplace& place, const protocol::ListTask& task, st
   Value output = Value::Map{{"count", count}, {"commit", place.workspace().start()}};
   if (task.round == 0) {
     output.set("first", item_values(first_items(list.items)));
+    output.set("form", static_cast<std::int64_t>(list.form));
+    output.set("lines", list.lines);
+    if (!list.unused.empty()) {
+      const std::string lines = shortened(name_list(list.unused), protocol::kMaxRemarkBytes / 2);
+      remarks.push_back({"lines_not_items", "no items, since they name no tracked file: " + lines, {}});
+    }
     if (list.repeated > 0)
       remarks.push_back(
           {"items_repeated", "lines that repeat an item count once: " + std::to_string(list.repeated), {}});
@@ -84,7 +108,7 @@ Result<Value> run_list_task(Workplace& place, const protocol::ListTask& task, st
   } else {
     Value::List left;
     for (std::size_t i = 0; i < std::min(list.items.size(), kMaxNamedLeft); ++i)
-      left.emplace_back(clipped(list.items[i], kMaxLeftNameWidth));
+      left.emplace_back(clipped(each::name_of_item(list.items[i]), kMaxLeftNameWidth));
     output.set("left", std::move(left));
   }
   return output;
@@ -94,15 +118,6 @@ Items own_items(const protocol::WorkItem& item) {
   if (item.item.is_list()) return texts_at(Value::Map{{"items", item.item}}, "items");
   const auto list = item.dependencies.find(std::string(each::kList));
   return list == item.dependencies.end() ? Items() : texts_at(list->second.output, "first");
-}
-
-std::string item_check_script(const std::string& command, const Items& own) {
-  std::string script = "# runs the command that lists the items\nleft=$(\n" + std::string(kListStart) +
-                       "(\n" + command +
-                       "\n) | tr '\\0' '\\n' | sed 's/^[[:space:]]*//; s/[[:space:]]*$//' | grep -Fx";
-  for (const std::string& item : own) append_shell_word(script += " -e ", item);
-  return script + "\n) || :\n[ -z \"$left\" ] || { printf 'Still listed:\\n%s\\n' \"$left\"; exit 1; }\n" +
-         "echo 'None of your items is listed.'";
 }
 
 }  // namespace ez::agents::checks

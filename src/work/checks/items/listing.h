@@ -19,7 +19,5 @@ namespace ez::agents::checks {
 
 // Those of an agent's task.
 [[nodiscard]] Items own_items(const protocol::WorkItem& item);
-// A script that prints those of them that are still listed, and then fails.
-[[nodiscard]] std::string item_check_script(const std::string& command, const Items& own);
 
 }  // namespace ez::agents::checks

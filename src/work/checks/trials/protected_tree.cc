@@ -62,6 +62,8 @@ class ProtectedTree {
       if (ran.passed()) return {};
     }
     if (only_lints_tests(ran, is_withheld)) return {};
+    EZ_ASSIGN(const bool passes, passes_behind_linter(commit, ran, is_withheld));
+    if (passes) return {};
     EZ_ASSIGN(const bool is_accepted, explain_protected(commit, ran, is_withheld));
     if (is_accepted) return {};
     const Finding flag =
@@ -218,6 +220,31 @@ class ProtectedTree {
       return file.role == FileRole::kTest && !file.is_new() && languages::is_program(file.path) &&
              std::ranges::any_of(earlier.tests->tests, has_run);
     });
+  }
+
+  // In `lint && test`, the earlier test files may never get to run. They do once no command ends the check.
+  Result<bool> passes_behind_linter(const std::string& commit, const CheckRun& earlier,
+                                    const WorkChanges::Filter& withheld) {
+    const auto may_weaken = [](const TestEdit& edit) {
+      return edit.body.empty() || edit.loses_assertion ||
+             (edit.kind != TestEdit::Kind::kCase && !edit.lost_assertion.empty());
+    };
+    protocol::WorkItem item = place_.item();
+    if (!trees_.is_lean() || !trees_.has_time() || !earlier.failed_with || earlier.lists_all_tests() ||
+        !earlier.failures().empty() || !only_lints_tests(out_.work, withheld) ||
+        std::ranges::any_of(edited_.all(), may_weaken) ||
+        !languages::has_match(item.verify, R"((?:&&|;|\n)\s*\S)"))
+      return false;
+    std::string script = "set +e\n" + item.verify;
+    for (std::size_t at = 0; (at = script.find("&&", at)) != script.npos;) script.replace(at, 2, ";");
+    item.verify = std::move(script);
+    place_.log().note("checking the earlier tests behind the command that has failed");
+    EZ_ASSIGN(const CheckRun ran,
+              failed_without_environment(
+                  run_clean_check(place_.job().of(item), commit, limited_by(out_.work.process.duration))));
+    if (!only_lints_tests(ran, withheld)) return false;
+    out_.earlier_forms.harmless = harmless_edits(edited_, ran, changes_.paths(withheld));
+    return true;
   }
 
   static CheckRun failed_run(std::string text) {

@@ -6,9 +6,12 @@
 
 #include "base/ascii.h"
 #include "base/split.h"
+#include "checks/items/item_progress.h"
+#include "checks/items/listing.h"
 #include "checks/run/sandbox_runs.h"
 #include "sandbox/files.h"
 #include "workplace/job/live_snapshot.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
 namespace {
@@ -31,7 +34,18 @@ Result<CheckAnswer> answer_of_steps(const Job& job, const std::string& base, con
   return CheckAnswer{steps.failure, steps.failure.empty() ? "" : steps.details};
 }
 
+Result<CheckAnswer> answer_of_list(const Job& job, const AgentCheck& check, const std::string& commit) {
+  const Result<checks::ItemList> list = checks::list_items_at(job, commit, check.script);
+  if (!list.ok() && list.error().code() == Code::CommandFailed)
+    return CheckAnswer{check.title, list.error().message()};
+  EZ_TRY(list);
+  const checks::Items left = checks::still_listed(checks::own_items(job.item), *list);
+  if (left.empty()) return CheckAnswer{"", "None of your items is listed."};
+  return CheckAnswer{check.title, "Still listed:\n" + join_texts(left, "\n")};
+}
+
 Result<CheckAnswer> answer_of_script(const Job& job, const AgentCheck& check, const std::string& commit) {
+  if (check.lists_items) return answer_of_list(job, check, commit);
   VisitRequest tree{view_of(job.item, commit)};
   tree.quiet = true;
   const checks::CheckRun run = checks::check_tree(
@@ -138,7 +152,8 @@ Result<CheckAnswer> CheckOnDemand::check(const std::string& commit, const Cancel
     if (!part->failed.empty()) failures.push_back(part->failed);
     return {};
   };
-  EZ_TRY(add(judge_ ? judge_(commit, cancel) : answer_of_steps(job, workspace_.start(), commit)));
+  if (!is_batch_of_items(job.item))
+    EZ_TRY(add(judge_ ? judge_(commit, cancel) : answer_of_steps(job, workspace_.start(), commit)));
   for (const AgentCheck& check : equipment_.checks) {
     if (check.is_in_other || (judge_ && check.is_own)) continue;
     // A product's whole suite is slow, and would repeat the failures of the task's own tests.

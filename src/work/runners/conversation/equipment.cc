@@ -5,7 +5,6 @@
 #include "base/ascii.h"
 #include "base/split.h"
 #include "base/value_members.h"
-#include "checks/items/listing.h"
 #include "checks/plan/step_plan.h"
 #include "checks/run/skeleton_check.h"
 #include "expression/expression.h"
@@ -76,8 +75,10 @@ std::vector<AgentCheck> checks_for_agent(const Workplace& place) {
       all.push_back({title, std::string("/ez/checks/") + file, std::string(script)});
   };
   if (const std::string_view command = list_command_of(item); !command.empty()) {
-    add("whether your items are still listed", "items.sh",
-        checks::item_check_script(std::string(command), checks::own_items(item)));
+    all.push_back({.title = "whether your items are still listed",
+                   .path = "/ez/checks/items.sh",
+                   .script = std::string(command),
+                   .lists_items = true});
     if (is_batch_of_items(item)) return all;
   }
   add(kOwnCheckTitle, "task.sh", checks::without_skeleton_check(item.verify));
@@ -125,12 +126,13 @@ std::string path_assignment(const SandboxSpec& spec) {
   return line + "\n";
 }
 
-// A check without protection and the list of a batch run in the agent's place in the end too, and may need
-// its ignored files. A recording holds what the check printed there.
+// A check without protection runs in the agent's place in the end too, and may need its ignored files. A
+// recording holds what the check printed there. Only the worker can read a list of items.
 bool is_checked_cleanly(const Workplace& place) {
   const protocol::WorkItem& item = place.item();
+  if (!list_command_of(item).empty()) return true;
   return item.workspace.mode == "write" && place.workspace().git() != nullptr && !item.checks.is_null() &&
-         !is_batch_of_items(item) && !item.conversation.bool_or("recorded", false);
+         !item.conversation.bool_or("recorded", false);
 }
 
 std::string check_in_place_script(const Workplace& place, const std::vector<AgentCheck>& checks,

@@ -23,6 +23,7 @@ struct AgentCheck {
   std::string script;
   bool is_in_other = false;  // another check runs it
   bool is_own = false;       // the task's `verify`
+  bool lists_items = false;  // the script is the command of `ez do --each`
 };
 
 struct Equipment {

@@ -199,7 +199,11 @@ class Attempt {
       if (!has_message) break;
       status = reopen(status);
     }
-    return status;
+    if (status.ok() || check_->items() == nullptr || !check_->items()->passes_after(status.error()))
+      return status;
+    if (progress_) progress_->stop_listening();
+    work_->response.final = false;
+    return baseline_ != nullptr ? baseline_->wait() : Status();
   }
 
   // Work that has passed is checked again only if the message changes it.

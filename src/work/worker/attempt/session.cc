@@ -24,6 +24,7 @@
 #include "worker/attempt/replies.h"
 #include "worker/steps/follow_up.h"
 #include "workplace/job/disk_watch.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
 namespace {
@@ -327,6 +328,9 @@ class SessionRunner final : public Runner {
     if (const Value& run = member_at(follow_up, "stopped"); run.is_map() && store_ != nullptr) {
       if (auto stopped = store_->find_stopped(item_, run, job_.cancel)) {
         take_late_work(place().workspace(), stopped->state, follow_up);
+        // Other batches have moved its base.
+        if (is_batch_of_items(item_) && is_object_id(stopped->state.string_or("commit", "")))
+          follow_up.set("commit", member_at(stopped->state, "commit"));
         return stopped;
       }
       job_.log.note("this worker does not have the conversation of the stopped attempt");

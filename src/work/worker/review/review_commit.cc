@@ -118,7 +118,7 @@ class CommitReview {
       continued.finish(checked_, review ? &*review : nullptr, std::move(read));
     } else {
       EZ_ASSIGN(const std::vector<checks::Finding> escapes,
-                checks::find_escapes(place_.job(), git_, changes, list_command));
+                checks::find_escapes(place_.job(), git_, changes, list_command, checked_.remarks));
       checked_.flags.insert(checked_.flags.begin(), escapes.begin(), escapes.end());
     }
     if (stopped_ && !list_command.empty() && !checked_.flags.empty())

@@ -35,6 +35,7 @@ class CheckStep {
   // After the commit, however it ended: evidence and remarks, or that a person has to decide.
   void report(protocol::TaskResult& result);
 
+  [[nodiscard]] checks::ItemCheck* items() { return items_ ? &*items_ : nullptr; }
   [[nodiscard]] WorkJudge* judge() { return judge_ ? &*judge_ : nullptr; }
   [[nodiscard]] const std::string& findings() const { return findings_; }  // of the last check that failed
   // False: nothing keeps the work from changing its own check.

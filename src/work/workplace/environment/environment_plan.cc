@@ -18,6 +18,7 @@
 #include "git/workspace/workspace_parts.h"
 #include "languages/ecosystem.h"
 #include "languages/text.h"
+#include "orchestration/each_job.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/services.h"
 #include "project/commit_tree.h"
@@ -214,6 +215,11 @@ class EnvironmentPlanner {
     EZ_ASSIGN(needs_, ci_needs_for(from_.item, from_.git, from_.commit));
     for (const std::string& program : project::started_programs(from_.item.verify))
       needs_.programs.insert(program);
+    const auto* review = std::get_if<protocol::ReviewTask>(&from_.item.task_kind);  // it has no inputs
+    const std::string list(review != nullptr
+                               ? std::string_view(review->list_command)
+                               : orchestration::each::command_of(from_.item.job, from_.item.inputs));
+    for (const std::string& program : project::started_programs(list)) needs_.programs.insert(program);
     if (needs_.runs_pre_commit) needs_.programs.emplace("pre-commit");
     plan_.preparation = needs_.preparation;
     if (needs_.searches_leaks && from_.report != nullptr) {
