@@ -13,6 +13,9 @@ COPY package.json server.js ./
 COPY db ./db
 COPY --from=build /app/node_modules ./node_modules
 COPY --from=build /app/build ./build
+# starter:begin uploads
+RUN mkdir /uploads && chown node /uploads
+# starter:end uploads
 USER node
 EXPOSE 3000
 CMD ["node", "server.js"]

@@ -12,11 +12,37 @@ x-app: &app
   env_file: .env
   environment:
     DATABASE_URL: *database-url
+    # starter:begin uploads
+    UPLOAD_DIR: /uploads
+  volumes:
+    - uploads:/uploads
+  # starter:end uploads
+
+x-backup: &backup
+  <<: *service
+  build: deploy
+  init: true
+  env_file: .env
+  environment:
+    DATABASE_URL: *database-url
+    BACKUP_DIR: /backups
+    # starter:begin uploads
+    UPLOAD_DIR: /uploads
+    # starter:end uploads
+  volumes:
+    - ./deploy:/deploy:ro
+    - ./backups:/backups
+    # starter:begin uploads
+    - uploads:/uploads:nocopy
+    # starter:end uploads
+  depends_on:
+    db:
+      condition: service_healthy
 
 services:
   db:
     <<: *service
-    image: postgres:17-alpine
+    image: postgres:17
     environment:
       POSTGRES_USER: app
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD}
@@ -31,8 +57,8 @@ services:
     <<: *app
     command: sh -c "node db/migrate.js && exec node server.js"
     depends_on:
-      db:
-        condition: service_healthy
+      dump:
+        condition: service_completed_successfully
     healthcheck:
       test: ["CMD", "node", "-e", "fetch('http://127.0.0.1:3000/health').then((r) => process.exit(r.ok ? 0 : 1))"]
       interval: 10s
@@ -59,22 +85,19 @@ services:
     depends_on:
       - web
 
+  # Runs at each `docker compose up`, before web migrates the database.
+  dump:
+    <<: *backup
+    restart: "no"
+    command: [sh, /deploy/backup.sh, --before-migration]
+
   backup:
-    <<: *service
-    image: postgres:17-alpine
-    init: true
-    command: sh /deploy/backup.sh
-    environment:
-      DATABASE_URL: *database-url
-      BACKUP_DIR: /backups
-      BACKUP_KEEP: ${BACKUP_KEEP:-14}
-    volumes:
-      - ./deploy:/deploy:ro
-      - ./backups:/backups
-    depends_on:
-      web:
-        condition: service_healthy
+    <<: *backup
+    command: [sh, /deploy/backup.sh]
 
 volumes:
   database:
   certificates:
+  # starter:begin uploads
+  uploads:
+  # starter:end uploads

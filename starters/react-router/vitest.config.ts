@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 
 export default defineConfig({
@@ -6,11 +7,12 @@ export default defineConfig({
   test: {
     include: ["tests/**/*.test.ts"],
     globalSetup: "tests/support/global-setup.ts",
-    setupFiles: ["tests/support/production-react.ts", "tests/support/setup.ts"],
+    setupFiles: ["tests/support/production-react.ts", "tests/support/worker-database.ts", "tests/support/setup.ts"],
     env: { NODE_ENV: "test" },
-    // Files share one database and one loaded application, so they run one after another.
+    sequence: { setupFiles: "list" },
+    // Each worker loads the application once, and has a database of its own.
     pool: "threads",
-    maxWorkers: 1,
+    maxWorkers: Math.min(availableParallelism(), 4),
     isolate: false,
     restoreMocks: true,
     testTimeout: 30_000,

@@ -1,17 +1,18 @@
 stack: TypeScript, React Router 7 (framework mode, server-rendered), PostgreSQL with Drizzle, Better Auth, zod, Vitest, Biome
-# drizzle-kit exits with 0 even if it fails, so a second run has to find nothing left to do.
-generate: npx drizzle-kit generate && npx drizzle-kit generate | grep "No schema changes" && node db/migrate.js && npx biome check --write
+generate: node db/generate.js && node db/migrate.js && npx biome check --write
 format: npx biome check --write
 test_file: npx vitest run {file}
 access_test: npx vitest run tests/access.test.ts
 optional:
   billing:
-    about: A paid plan through Stripe
+    about: Paid plans with limits, through Stripe
     needs: [teams]
     paths:
       - app/billing/
       - app/db/schema/billing.ts
+      - app/jobs/billing.ts
       - app/nav/billing.ts
+      - app/routes/pricing.tsx
       - app/routes/stripe.webhook.ts
       - app/routes/t.$team.billing.tsx
       - db/migrations/meta/0000_snapshot_2_billing.json
@@ -27,6 +28,15 @@ optional:
       - app/routes/t.$team._index.tsx
       - app/routes/t.$team.members.$membership.tsx
       - app/routes/t.$team.members.tsx
+      - app/routes/t.$team.team-settings.tsx
       - app/routes/teams.new.tsx
+      - db/isolation/
       - db/migrations/meta/0000_snapshot_1_teams.json
+      - tests/team-scope.test.ts
       - tests/teams.test.ts
+  uploads:
+    about: Private files that people upload
+    paths:
+      - app/uploads/
+      - app/jobs/uploads.ts
+      - tests/file-storage.test.ts

@@ -1,8 +1,10 @@
 import { renderToReadableStream } from "react-dom/server";
 import { type EntryContext, type HandleErrorFunction, isRouteErrorResponse, ServerRouter } from "react-router";
+import { report } from "~/lib/errors.server";
+import { withOwnRegion } from "~/lib/region.server";
 
 export default async function handleRequest(request: Request, status: number, headers: Headers, context: EntryContext) {
-  const body = await renderToReadableStream(<ServerRouter context={context} url={request.url} />);
+  const body = await withOwnRegion(() => renderToReadableStream(<ServerRouter context={context} url={request.url} />));
   // A page that is still streaming would need JavaScript to be completed.
   await body.allReady;
   headers.set("Content-Type", "text/html; charset=utf-8");
@@ -10,5 +12,5 @@ export default async function handleRequest(request: Request, status: number, he
 }
 
 export const handleError: HandleErrorFunction = (error, { request }) => {
-  if (!request.signal.aborted && !isRouteErrorResponse(error)) console.error(error);
+  if (!request.signal.aborted && !isRouteErrorResponse(error)) report(error, "Request");
 };

@@ -1,15 +1,18 @@
 #!/bin/sh
-# Replaces the database's contents with a dump: a path, or a name in BACKUP_DIR. A failure changes nothing.
+# Replaces all data in $DATABASE_URL with a dump: a path, or a name in $BACKUP_DIR. A failure loses nothing.
 set -eu
 : "${DATABASE_URL:?}"
 file=${1:?Usage: restore.sh FILE}
 [ -f "$file" ] || file=${BACKUP_DIR:-.}/$file
 
+# Unpacked first: in a pipe, psql would commit the readable half of a damaged dump.
 script=$(mktemp)
 trap 'rm -f "$script"' EXIT
 pg_restore --no-owner --no-privileges --file="$script" "$file"
-# Dropping the schemas also removes tables that are newer than the dump.
-psql --no-psqlrc --quiet --single-transaction --set=ON_ERROR_STOP=1 --dbname="$DATABASE_URL" \
-  --command='set client_min_messages = warning; drop schema if exists public, drizzle cascade; create schema public' \
-  --file="$script" >/dev/null
+if [ -d "${file%.dump}.uploads" ]; then
+  # No name is used twice, so this only adds files.
+  rsync --archive "${file%.dump}.uploads/" "${UPLOAD_DIR:?}"
+fi
+PGOPTIONS=--client-min-messages=warning psql --no-psqlrc --quiet --single-transaction --set=ON_ERROR_STOP=1 \
+  --dbname="$DATABASE_URL" --command='DROP SCHEMA IF EXISTS public, drizzle CASCADE; CREATE SCHEMA public' --file="$script" > /dev/null
 echo "Restored $file"

@@ -2,13 +2,18 @@ import { getTableColumns, getTableName, is } from "drizzle-orm";
 import { PgTable } from "drizzle-orm/pg-core";
 import { beforeEach, expect, test, vi } from "vitest";
 import { auth } from "~/lib/auth.server";
+import { env } from "~/lib/env.server";
+import { jobs } from "~/lib/jobs.server";
 import routes from "~/routes";
+// starter:begin billing
+import { site } from "~/site";
+// starter:end billing
 import { type Cast, createCast } from "./support/access/cast";
 import { checkRoute } from "./support/access/check";
-import { collectRules, normalize, type Rules } from "./support/access/rules";
+import { checkJob } from "./support/access/jobs";
+import { collectRules, normalize, rules } from "./support/access/rules";
 import { factories } from "./support/world";
 
-const rules = collectRules(import.meta.glob<Rules>("./access/*.ts", { eager: true, import: "default" }));
 const paths = routes.map((route) => normalize(route.path ?? ""));
 let cast: Cast;
 
@@ -16,6 +21,9 @@ let cast: Cast;
 const { getSession } = auth.api;
 const lookups = new Map<string | null, unknown>();
 beforeEach(() => {
+  // starter:begin billing
+  site.plans = site.plans.map((plan) => ({ ...plan, limits: {} }));
+  // starter:end billing
   vi.spyOn(auth.api, "getSession").mockImplementation((({ headers }: { headers: Headers }) => {
     const cookie = headers.get("Cookie");
     if (!lookups.has(cookie)) lookups.set(cookie, getSession({ headers }));
@@ -26,7 +34,17 @@ beforeEach(() => {
 for (const [index, path] of paths.entries()) {
   test(`access to ${path}`, async () => {
     cast ??= await createCast();
+    env.OPERATOR_EMAILS = cast.operator;
     expect((await checkRoute(cast, routes[index], rules.get(path))).join("\n")).toBe("");
+  });
+}
+
+for (const name of Object.keys(jobs).filter((one) => jobs[one].default && !jobs[one].shared)) {
+  test(`the job ${name} keeps customers apart, or exports shared = true`, async () => {
+    // Factories invent addresses, which nobody should call.
+    vi.spyOn(globalThis, "fetch").mockImplementation(async () => Response.json({}));
+    cast ??= await createCast();
+    expect(await checkJob(cast, name)).toEqual([]);
   });
 }
 

@@ -1,5 +1,6 @@
 import { users, verifications } from "~/db/schema/accounts";
 import { rateLimits } from "~/db/schema/system";
+import { env } from "~/lib/env.server";
 import { db, expect, mails, PASSWORD, rows, signedIn, test, visitor } from "./support";
 import type { Browser } from "./support/browser";
 
@@ -103,4 +104,45 @@ test("twenty wrong passwords lock the address that the proxy reports, and no oth
   }
   expect((await signIn(from("192.0.2.1"), email)).status).toBe(429);
   expect((await signIn(from("192.0.2.2"), email)).status).toBe(200);
+});
+
+test("in production, an account works only after its own user has confirmed the address", async () => {
+  Object.assign(env, { production: true, OPERATOR_EMAILS: "bo@example.org, Ann@example.org" });
+  const ann = visitor();
+  const page = await ann.submit("/accounts/signup/", "Sign up", { Email: "ann@example.org", Password: PASSWORD });
+  expect([page.path, (await ann.get("/operator/")).path]).toEqual(Array(2).fill("/accounts/confirm-email/"));
+  await page.submit("Send a new link");
+  const [replaced, { link }] = await mails("ann@example.org");
+  expect((await ann.get(replaced.link)).status).toBe(404);
+  const other = await signedIn();
+  expect((await other.post(link)).status).toBe(404);
+  await ann.submit(link, "Confirm");
+  expect((await ann.get(link)).status).toBe(404);
+  expect((await ann.submit("/operator/", "Search", { q: other.user.email })).rows).toEqual([
+    expect.stringContaining(other.user.email),
+  ]);
+});
+
+test("a new address needs the password and a confirmation, and the old one is told", async () => {
+  const [ann, bo] = [await signedIn(), await signedIn()];
+  const ask = (email: string, Password = PASSWORD) =>
+    ann.submit("/accounts/email/", "Change email", { email, Password });
+  const confirm = async (email: string) => ann.submit((await mails(email))[0].link, "Confirm");
+  expect((await ask("new@example.org", "wrong")).status).toBe(400);
+  await ask(bo.user.email);
+  expect((await confirm(bo.user.email)).text).toContain("Another account");
+  await ask("new@example.org");
+  expect((await signIn(visitor(), "new@example.org")).status).toBe(400);
+  await confirm("new@example.org");
+  expect((await signIn(visitor(), "new@example.org")).status).toBe(200);
+  expect((await mails(ann.user.email))[0].text).toContain("new@example.org");
+});
+
+test("an account is deleted with its password", async () => {
+  const ann = visitor();
+  await ann.submit("/accounts/signup/", "Sign up", { Email: "ann@example.org", Password: PASSWORD });
+  expect((await ann.submit("/accounts/delete/", "Delete account", { Password: "wrong" })).status).toBe(400);
+  await ann.submit("/accounts/delete/", "Delete account", { Password: PASSWORD });
+  expect(await isSignedIn(ann)).toBe(false);
+  expect(JSON.stringify(await rows(users))).not.toContain("ann");
 });

@@ -5,125 +5,154 @@ import { text } from "node:stream/consumers";
 import Stripe from "stripe";
 import { beforeEach, onTestFinished, vi } from "vitest";
 import { env } from "~/lib/env.server";
-import { expect, signedIn, test, visitor } from "./support";
+import { site, TEAM } from "~/site";
+import { expect, mails, PASSWORD, runJob, setPlan, signedIn, test, visitor } from "./support";
 import type { Person } from "./support/person";
 
-let calls: Record<string, string>[];
-let stubStatus: number;
+type Thing = { id: string; status: string; [field: string]: unknown };
+
+// The state of a Stripe account with one customer.
+let sessions: Thing[];
+let subscriptions: Thing[];
+let isDown: boolean;
+
+function answer(request: string, fields: object) {
+  const [, id] = request.match(/(?:cs|sub)_(\d+)/) ?? [];
+  if (request.includes("/prices/"))
+    return { id: "price_1", unit_amount: 900, currency: "usd", recurring: { interval: "month" } };
+  if (request.includes("/customers")) return { id: "cus_1" };
+  if (request.includes("/billing_portal/")) return { url: "https://stripe.example/portal" };
+  if (request.endsWith("/expire")) return Object.assign(sessions[+id], { status: "expired" });
+  if (request.startsWith("DELETE")) return Object.assign(subscriptions[+id], { status: "canceled" });
+  if (request.startsWith("GET /v1/subscriptions")) return { data: subscriptions };
+  if (request.startsWith("GET")) return { data: sessions.filter(({ status }) => status === "open") };
+  sessions.push({ ...fields, id: `cs_${sessions.length}`, status: "open", url: "https://stripe.example/checkout" });
+  return sessions.at(-1);
+}
 
 beforeEach(async () => {
-  [calls, stubStatus] = [[], 200];
+  [sessions, subscriptions, isDown] = [[], [], false];
   const stub = createServer(async (request, response) => {
-    calls.push({ path: request.url!, ...Object.fromEntries(new URLSearchParams(await text(request))) });
-    const body = stubStatus === 200 ? { url: "https://stripe.example/session" } : { error: { message: "Refused" } };
-    response.writeHead(stubStatus, { Connection: "close" }).end(JSON.stringify(body));
+    const fields = Object.fromEntries(new URLSearchParams(await text(request)));
+    const body = isDown ? { error: { message: "Down" } } : answer(`${request.method} ${request.url}`, fields);
+    response
+      .writeHead(isDown ? 500 : 200, { Connection: "close", "Stripe-Should-Retry": "false" })
+      .end(JSON.stringify(body));
   }).listen(0, "127.0.0.1");
   await once(stub, "listening");
   onTestFinished(() => void stub.close());
+  vi.spyOn(console, "error").mockImplementation(() => {});
   env.STRIPE_API_URL = `http://127.0.0.1:${(stub.address() as AddressInfo).port}`;
-  Object.assign(env, { STRIPE_SECRET_KEY: "sk_test_1", STRIPE_PRICE_ID: "price_1", STRIPE_WEBHOOK_SECRET: "whsec_1" });
+  Object.assign(env, {
+    STRIPE_SECRET_KEY: "sk_test_1",
+    STRIPE_WEBHOOK_SECRET: "whsec_1",
+    prices: { STRIPE_PRICE_ID: "price_1" },
+  });
+  site.currency = "USD";
+  site.plans = [
+    { name: "Free", price: 0 },
+    { name: "Pro", price: 900 },
+  ];
 });
 
-function notify({ team }: Person, created: number, status: string, { id = "sub_1", secret = "whsec_1" } = {}) {
-  const object = { id, status, customer: "cus_1", metadata: { team_id: team.id } };
-  const payload = JSON.stringify({
-    id: `evt_${id}_${created}_${status}`,
-    type: "customer.subscription.updated",
-    created,
-    data: { object },
-  });
+const upgrade = (person: Person) => person.submit("~/billing/", "Upgrade to Pro");
+const planOf = async (person: Person) => (await person.get("~/billing/")).text.match(/Current plan: (\w+)/)?.[1];
+
+/** An owner who has paid, which the product has not heard yet. */
+async function customer() {
+  const ann = await signedIn();
+  await upgrade(ann);
+  sessions[0].status = "complete";
+  subscriptions.push({ id: "sub_0", status: "active", metadata: {}, items: { data: [{ price: { id: "price_1" } }] } });
+  return ann;
+}
+
+function notify(secret = "whsec_1") {
+  const payload = JSON.stringify({ type: "customer.subscription.updated", data: { object: { customer: "cus_1" } } });
   const stripe = visitor();
   stripe.headers["Stripe-Signature"] = Stripe.webhooks.generateTestHeaderString({ payload, secret });
   return stripe.post("/stripe/webhook", payload);
 }
 
-const isPaid = async (person: Person) => (await person.get("~/billing/")).text.includes("Paid plan");
-
-test("an owner is sent to Checkout, which alone changes nothing", async () => {
+test("two tabs leave one Checkout open, which alone changes nothing", async () => {
   const ann = await signedIn();
-  expect((await (await ann.teammate("admin")).post("~/billing/", { _form: "Upgrade" })).status).toBe(403);
-  expect((await ann.submit("~/billing/", "Upgrade")).headers.get("Location")).toBe("https://stripe.example/session");
-  expect(calls).toMatchObject([
-    {
-      path: "/v1/checkout/sessions",
-      "line_items[0][price]": "price_1",
-      "subscription_data[metadata][team_id]": ann.team.id,
-    },
-  ]);
-  expect(await isPaid(ann)).toBe(false);
+  expect((await (await ann.teammate("admin")).post("~/billing/", { _form: "Upgrade to Pro" })).status).toBe(403);
+  await Promise.all([upgrade(ann), upgrade(ann)]);
+  expect(sessions).toMatchObject([{ status: "expired" }, { status: "open", customer: "cus_1" }]);
+  expect(await planOf(ann)).toBe("Free");
 });
 
-test("a signed event starts the plan of its team alone, and opens the portal", async () => {
-  const [ann, other] = [await signedIn(), await signedIn()];
-  expect((await notify(ann, 1, "active", { secret: "wrong" })).status).toBe(400);
-  expect(await isPaid(ann)).toBe(false);
-  await notify(ann, 1, "active");
-  expect([await isPaid(ann), await isPaid(other)]).toEqual([true, false]);
-  await ann.submit("~/billing/", "Manage billing");
-  expect(calls).toMatchObject([{ path: "/v1/billing_portal/sessions", customer: "cus_1" }]);
+test.each<[string, (ann: Person) => Promise<unknown>]>([
+  ["the return from Checkout", (ann) => ann.get(String(sessions[0].success_url))],
+  ["a webhook", () => notify()],
+  ["the daily job", () => runJob("billing")],
+  ["a second attempt to pay", upgrade],
+])("%s finds the payment", async (_, act) => {
+  const [ann, other] = [await customer(), await signedIn()];
+  await act(ann);
+  expect([await planOf(ann), await planOf(other), sessions.length]).toEqual(["Pro", "Free", 1]);
+  expect((await ann.submit("~/billing/", "Manage billing")).headers.get("Location")).toContain("portal");
 });
 
-test.each([
-  [
-    "a late event",
-    true,
-    [
-      [2, "active"],
-      [1, "unpaid"],
-    ],
-  ],
-  [
-    "a repeated event",
-    false,
-    [
-      [1, "active"],
-      [1, "unpaid"],
-      [1, "active"],
-    ],
-  ],
-  [
-    "a late start within one second",
-    true,
-    [
-      [1, "active"],
-      [1, "incomplete"],
-    ],
-  ],
-  [
-    "an event after the end",
-    false,
-    [
-      [1, "active"],
-      [2, "canceled"],
-      [2, "active"],
-    ],
-  ],
-] as const)("%s changes nothing", async (_, paid, events) => {
-  const ann = await signedIn();
-  for (const [created, status] of events) expect((await notify(ann, created, status)).status).toBe(200);
-  expect(await isPaid(ann)).toBe(paid);
+test("a failed payment is announced once, and ends the plan when Stripe gives up", async () => {
+  const ann = await customer();
+  for (const [status, plan] of [
+    ["past_due", "Pro"],
+    ["unpaid", "Free"],
+  ]) {
+    subscriptions[0].status = status;
+    await notify();
+    expect(await planOf(ann)).toBe(plan);
+    expect((await ann.get("~/")).text).toContain("payment has failed");
+  }
+  expect(await mails(ann.user.email)).toHaveLength(1);
 });
 
-test("the end of an old subscription leaves a new one in force", async () => {
-  const ann = await signedIn();
-  await notify(ann, 1, "active", { id: "sub_2" });
-  await notify(ann, 2, "canceled");
-  expect(await isPaid(ann)).toBe(true);
+test("a forged webhook is refused, and one during an outage is not acknowledged", async () => {
+  const ann = await customer();
+  expect((await notify("wrong")).status).toBe(400);
+  isDown = true;
+  expect((await notify()).status).toBe(500);
+  expect((await upgrade(ann)).text).toContain("not available");
 });
 
-test("a failure at Stripe is explained", async () => {
-  vi.spyOn(console, "error").mockImplementation(() => {});
-  stubStatus = 400;
-  expect((await (await signedIn()).submit("~/billing/", "Upgrade")).text).toContain("not available");
+test("a price that differs from the pricing page is not charged", async () => {
+  site.plans[1].price = 500;
+  expect((await visitor().get("/pricing/")).text).toContain("Pro $5 per month");
+  expect((await upgrade(await signedIn())).status).toBe(400);
+  expect(sessions).toEqual([]);
 });
+
+test("a team is deleted only together with its subscription", async () => {
+  const ann = await customer();
+  const remove = () => ann.submit("~/team-settings/", `Delete ${TEAM}`, { Password: PASSWORD });
+  isDown = true;
+  expect((await remove()).status).toBe(400);
+  isDown = false;
+  await remove();
+  expect([subscriptions[0].status, (await ann.get("~/")).status]).toEqual(["canceled", 404]);
+});
+
+test.each([{ members: 2 }, { invitations: 1 }])(
+  "the limit %o holds for requests that arrive together",
+  async (limits) => {
+    site.plans[0].limits = limits;
+    const ann = await signedIn();
+    const invite = async (name: string) =>
+      (await ann.submit("~/members/", "Invite", { Email: `${name}@example.org` })).status;
+    expect((await Promise.all(["a", "b"].map(invite))).sort()).toEqual([200, 400]);
+    await setPlan(ann.team.id, "Pro");
+    expect(await invite("c")).toBe(200);
+  },
+);
 
 test("without Stripe, a button switches the plan, but not in production", async () => {
   env.STRIPE_SECRET_KEY = "";
   const ann = await signedIn();
   await ann.submit("~/billing/", "Switch on the paid plan");
-  expect(await isPaid(ann)).toBe(true);
+  expect(await planOf(ann)).toBe("Pro");
   await ann.submit("~/billing/", "Switch off the paid plan");
   env.production = true;
   expect((await ann.post("~/billing/", { _form: "Switch on the paid plan" })).status).toBe(403);
-  expect(await isPaid(ann)).toBe(false);
+  expect(await planOf(ann)).toBe("Free");
 });

@@ -1,9 +1,14 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
 import pg from "pg";
-import { vi } from "vitest";
+import { onTestFinished, vi } from "vitest";
 import { env, readEnv } from "~/lib/env.server";
 import { queueMail } from "~/lib/mail.server";
 import { product } from "~/product";
 import { expect, mails, signedIn, test, visitor } from "./support";
+import { seed } from "./support/samples";
 
 const breakDatabase = () =>
   vi.spyOn(pg.Pool.prototype, "query").mockRejectedValue(new Error("database is down") as never);
@@ -62,4 +67,31 @@ test("production names a missing or weak secret", () => {
   expect(() => readEnv(settings)).toThrow("Set SECRET_KEY");
   expect(() => readEnv({ ...settings, SECRET_KEY: "short" })).toThrow("SECRET_KEY");
   expect(readEnv({ ...settings, SECRET_KEY: "x".repeat(32) }).origin).toBe("https://example.org");
+});
+
+test("the sample account opens with one button, but not in production", async () => {
+  expect((await visitor().get("/")).text).not.toContain("sample data");
+  await seed();
+  await seed();
+  const home = await visitor().submit("/", "Try it with sample data");
+  expect(home).toMatchObject({ status: 200, body: expect.stringContaining("sample@example.com") });
+  env.production = true;
+  expect((await visitor().get("/")).text).not.toContain("sample data");
+  expect((await visitor().post("/dev/sign-in")).status).toBe(404);
+});
+
+test("an error is reported without the values of its query", async () => {
+  const sentry = createServer().listen(0, "127.0.0.1");
+  await once(sentry, "listening");
+  onTestFinished(() => void sentry.close());
+  env.SENTRY_DSN = `http://key@127.0.0.1:${(sentry.address() as AddressInfo).port}/1`;
+  const arrival = once(sentry, "request");
+  vi.spyOn(console, "error").mockImplementation(() => {});
+  breakDatabase();
+  await visitor().post("/accounts/password/reset/", { email: "ann@example.org" });
+  const [request, response] = await arrival;
+  const report = await text(request);
+  response.writeHead(200, { Connection: "close" }).end();
+  expect(report).toContain("database is down");
+  expect(report).not.toMatch(/reset-from|ann@/);
 });

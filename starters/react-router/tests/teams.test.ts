@@ -1,20 +1,30 @@
-import { invitations, memberships } from "~/db/schema/teams";
+import { beforeEach } from "vitest";
+import { users } from "~/db/schema/accounts";
+import { invitations, memberships, teams } from "~/db/schema/teams";
+import { site, TEAM } from "~/site";
 import { db, expect, mails, PASSWORD, rows, signedIn, test, visitor } from "./support";
 import type { Person } from "./support/person";
+
+beforeEach(() => {
+  Object.assign(site, { timeZone: "UTC", currency: "USD" });
+  // starter:begin billing
+  site.plans = [];
+  // starter:end billing
+});
 
 async function invite(by: Person, Email: string, Role = "Member") {
   await by.submit("~/members/", "Invite", { Email, Role });
   return (await mails(Email)).at(-1)!.link;
 }
 
-const open = async (by: Person, member: Person) => (await by.get("~/members/")).click(member.user.email);
+const open = async (by: Person, member: Person) => by.get(`~/members/${(await member.world.one(memberships)).id}/`);
 const roles = async () => (await rows(memberships)).map(({ role }) => role);
 
 test("a new user creates a team and owns it", async () => {
   const ann = visitor();
   const page = await ann.submit("/accounts/signup/", "Sign up", { Email: "ann@example.org", Password: PASSWORD });
   expect(page.path).toBe("/teams/new/");
-  const home = await page.submit("Create team", { Name: "Rockets" });
+  const home = await page.submit(`Create ${TEAM}`, { Name: "Rockets" });
   expect(home.text).toContain("Rockets");
   expect((await ann.get("/")).path).toBe(home.path);
   expect(await roles()).toEqual(["owner"]);
@@ -69,20 +79,61 @@ test("an owner changes a role and removes a member", async () => {
 test("the last owner can neither leave nor step down", async () => {
   const ann = await signedIn();
   const page = await open(ann, ann);
+  expect((await ann.get("~/members/")).text).not.toContain("Leave");
+  expect((await ann.get("/accounts/delete/")).text).toContain("only owner");
   for (const answer of [
-    await ann.submit("~/members/", "Leave team"),
+    await ann.post("~/members/", { _form: `Leave ${TEAM}` }),
     await page.submit("Remove"),
     await page.submit("Change role", { Role: "Admin" }),
   ]) {
     expect(answer.text).toContain("at least one owner");
   }
+  expect((await ann.post("/accounts/delete/", { password: PASSWORD })).status).toBe(400);
   expect(await roles()).toEqual(["owner"]);
 });
 
 test("of two owners who leave at once, one stays", async () => {
   const ann = await signedIn();
   await Promise.all(
-    [ann, await ann.teammate("owner")].map((owner) => owner.post("~/members/", { _form: "Leave team" })),
+    [ann, await ann.teammate("owner")].map((owner) => owner.post("~/members/", { _form: `Leave ${TEAM}` })),
   );
   expect(await roles()).toEqual(["owner"]);
+});
+
+test("an invitation ends with its sender's right to send it", async () => {
+  const ann = await signedIn();
+  const bo = await ann.teammate("owner");
+  const links = [
+    await invite(bo, "a@example.org", "Owner"),
+    await invite(bo, "b@example.org"),
+    await invite(ann, "c@example.org"),
+  ];
+  const statuses = () => Promise.all(links.map(async (link) => (await visitor().get(link)).status));
+  await (await open(ann, bo)).submit("Change role", { Role: "Admin" });
+  expect(await statuses()).toEqual([404, 200, 200]);
+  await (await open(ann, bo)).submit("Remove");
+  expect(await statuses()).toEqual([404, 404, 200]);
+});
+
+test("an unconfirmed address sends no mail to others", async () => {
+  const ann = await signedIn();
+  await db.update(users).set({ emailVerified: false });
+  expect((await ann.submit("~/members/", "Invite", { Email: "bo@example.org" })).text).toContain("Confirm your own");
+  expect(await mails()).toEqual([]);
+});
+
+test("each team's pages use its time zone", async () => {
+  const [ann, other] = [await signedIn(), await signedIn()];
+  await ann.submit("~/team-settings/", "Save", { "Time zone": "Asia/Tokyo" });
+  for (const person of [ann, other]) await person.make(invitations, { expiresAt: new Date("2040-01-01T20:00Z") });
+  const pages = await Promise.all([ann, other].map((person) => person.get("~/members/")));
+  expect(pages.map(({ text }) => text.match(/Jan \d/)?.[0])).toEqual(["Jan 2", "Jan 1"]);
+  expect((await ann.submit("~/team-settings/", "Save", { Currency: "JPY" })).text).toContain("change your amounts");
+});
+
+test("an owner deletes a team with their password", async () => {
+  const [ann, other] = [await signedIn(), await signedIn()];
+  expect((await ann.submit("~/team-settings/", `Delete ${TEAM}`, { Password: "wrong" })).status).toBe(400);
+  await ann.submit("~/team-settings/", `Delete ${TEAM}`, { Password: PASSWORD });
+  expect(await rows(teams)).toEqual([other.team]);
 });

@@ -2,21 +2,32 @@ import { and, eq, exists, inArray, type SQL } from "drizzle-orm";
 import type { PgColumn } from "drizzle-orm/pg-core";
 import { db } from "~/db/client.server";
 import { stripeSubscriptions as subscriptions } from "~/db/schema/billing";
-
-// A team keeps its plan while Stripe retries a failed payment.
-const paying = ["active", "trialing", "past_due"];
+import { invalid } from "~/lib/form.server";
+import { humanize } from "~/ui/format";
+import { PAYING, type Plan, paidPlans } from "./plans";
 
 /** The SQL behind `c.team.isPaid`, for queries across teams. */
 export function isPaid(teamId: PgColumn): SQL<boolean> {
-  const current = and(eq(subscriptions.teamId, teamId), inArray(subscriptions.status, paying));
+  const current = and(eq(subscriptions.teamId, teamId), inArray(subscriptions.status, PAYING));
   return exists(db.select({ id: subscriptions.id }).from(subscriptions).where(current)).mapWith(Boolean);
 }
 
-/** Sets the plan without Stripe, for development and tests. */
-export async function setPlan(teamId: string, paid: boolean): Promise<void> {
-  await db.delete(subscriptions).where(eq(subscriptions.teamId, teamId));
-  if (paid)
-    await db
-      .insert(subscriptions)
-      .values({ teamId, stripeId: `local_${teamId}`, status: "active", eventAt: new Date() });
+/** Rejects the form unless the plan allows one more than `used`. */
+export function checkLimit(plan: Plan, name: string, used: number): void {
+  const limit = plan.limits?.[name] ?? Infinity;
+  if (used >= limit)
+    invalid(
+      `The ${plan.name} plan's limit for ${humanize(name).toLowerCase()} is ${limit}. An owner can upgrade under Billing.`,
+    );
+}
+
+/** Sets the plan without Stripe, for development and tests. `true` is the first paid plan, and `false` the free one. */
+export async function setPlan(teamId: string, wanted: boolean | string): Promise<void> {
+  const plan = paidPlans().find(({ name }) => wanted === true || name === wanted);
+  if (wanted && !plan) throw new Error(`app/product.ts has no such paid plan: ${wanted}`);
+  const set = { status: plan ? "active" : null, plan: plan?.name ?? null };
+  await db
+    .insert(subscriptions)
+    .values({ teamId, ...set })
+    .onConflictDoUpdate({ target: subscriptions.teamId, set });
 }

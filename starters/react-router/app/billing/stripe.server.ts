@@ -1,6 +1,6 @@
 import type Stripe from "stripe";
-import { absoluteUrl, invalid, type TeamContext } from "~/kit.server";
 import { env } from "~/lib/env.server";
+import { type Plan, paidPlans } from "./plans";
 
 export async function stripe(): Promise<Stripe> {
   // Loaded on first use, which keeps it out of the start-up time.
@@ -16,30 +16,13 @@ export async function stripe(): Promise<Stripe> {
   });
 }
 
-function unavailable(error: Error): never {
-  console.error(`Stripe: ${error.message}`);
-  invalid("The payment service is not available. Try again later.");
-}
+export const priceVariable = (plan: Plan): string =>
+  plan === paidPlans()[0] ? "STRIPE_PRICE_ID" : `STRIPE_PRICE_${plan.name.toUpperCase().replace(/\W+/g, "_")}`;
 
-export async function checkoutUrl({ team, user }: TeamContext, customer?: string | null): Promise<string> {
-  const back = absoluteUrl(`/t/${team.id}/billing/`);
-  const session = await (await stripe()).checkout.sessions
-    .create({
-      mode: "subscription",
-      line_items: [{ price: env.STRIPE_PRICE_ID, quantity: 1 }],
-      ...(customer ? { customer } : { customer_email: user.email }),
-      client_reference_id: team.id,
-      subscription_data: { metadata: { team_id: team.id } },
-      success_url: `${back}?checkout=done`,
-      cancel_url: back,
-    })
-    .catch(unavailable);
-  return session.url ?? unavailable(new Error("Checkout has no address"));
-}
+export const priceIdOf = (plan: Plan): string | undefined => env.prices[priceVariable(plan)];
 
-export async function portalUrl({ team }: TeamContext, customer: string): Promise<string> {
-  const session = await (await stripe()).billingPortal.sessions
-    .create({ customer, return_url: absoluteUrl(`/t/${team.id}/billing/`) })
-    .catch(unavailable);
-  return session.url;
+/** For `.catch`: gives null for an object that Stripe does not have, such as one from test mode. */
+export function missing(error: Error & { code?: string }): null {
+  if (error.code === "resource_missing") return null;
+  throw error;
 }

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import type { BuildExtraConfigColumns } from "drizzle-orm";
 import {
   type AnyPgColumn,
+  bigint,
   type PgColumnBuilderBase,
   type PgTableExtraConfigValue,
   text,
@@ -15,6 +16,9 @@ export type Constraints<C extends Columns> = (
 ) => PgTableExtraConfigValue[];
 
 export const instant = () => timestamp({ withTimezone: true });
+
+/** An amount in the currency's smallest unit, such as cents. */
+export const money = () => bigint({ mode: "number" });
 
 export const record = () => ({ id: uuid().primaryKey().defaultRandom(), createdAt: instant().notNull().defaultNow() });
 

@@ -1,5 +1,8 @@
 export * from "drizzle-orm/pg-core";
-export { instant, optionalRef, record, ref, secret } from "./columns";
+// starter:begin uploads
+export { file } from "../uploads/column";
+// starter:end uploads
+export { instant, money, optionalRef, record, ref, secret } from "./columns";
 export { users } from "./schema/accounts";
 // starter:begin teams
 export { teamTable } from "./team-table";

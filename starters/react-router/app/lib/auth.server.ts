@@ -3,12 +3,14 @@ import { APIError } from "better-auth/api";
 import { betterAuth } from "better-auth/minimal";
 import { eq } from "drizzle-orm";
 import { db } from "~/db/client.server";
-import { accounts, sessions, type User, users, verifications } from "~/db/schema/accounts";
+import { accounts, emailConfirmations, sessions, type User, users, verifications } from "~/db/schema/accounts";
 import { product } from "~/product";
 import { env } from "./env.server";
 import { f } from "./fields.server";
+import { invalid } from "./form.server";
 import type { RouteArgs } from "./http.server";
 import { absoluteUrl, queueMail } from "./mail.server";
+import { clearLimit, limit } from "./rate-limit.server";
 
 // Only the server API is used. Better Auth's HTTP endpoints are not mounted, as they would bypass the sign-in limits.
 export const auth = betterAuth({
@@ -32,7 +34,7 @@ export const auth = betterAuth({
         subject: `Reset your ${product.name} password`,
         text: `Choose a new password within an hour:\n\n${absoluteUrl(`/accounts/password/reset/${token}/`)}\n\nIf you did not ask for this, ignore this message.`,
       }),
-    onPasswordReset: ({ user }) => revokeResetLinks(user.id),
+    onPasswordReset: ({ user }) => revokeLinks(user.id),
   },
 });
 
@@ -41,8 +43,21 @@ export const newPassword = f
   .help("At least 8 characters.")
   .check((value) => value.length >= 8, "Use at least 8 characters.");
 
-export async function revokeResetLinks(userId: string): Promise<void> {
+/** Ends the mailed links that could change a user's password or address. */
+export async function revokeLinks(userId: string): Promise<void> {
   await db.delete(verifications).where(eq(verifications.value, userId));
+  await db.delete(emailConfirmations).where(eq(emailConfirmations.userId, userId));
+}
+
+/** Rejects the form unless this is the signed-in user's password. */
+export async function checkPassword(
+  { user, request }: { user: User; request: Request },
+  password: string,
+): Promise<void> {
+  await limit(`sign-in:${user.email}`, 5);
+  if (!(await auth.api.verifyPassword({ body: { password }, headers: request.headers }).catch(refused)))
+    invalid("This is not your password.", "password");
+  await clearLimit(`sign-in:${user.email}`);
 }
 
 /** For `.catch`: turns a refusal by Better Auth into null, and lets other failures through. */
@@ -57,9 +72,15 @@ const lookups = new WeakMap<object, Promise<User | null>>();
 export function currentUser({ request, context }: RouteArgs): Promise<User | null> {
   const lookup =
     lookups.get(context) ??
-    auth.api
-      .getSession({ headers: request.headers })
-      .then((session) => session && { id: session.user.id, email: session.user.email, name: session.user.name });
+    auth.api.getSession({ headers: request.headers }).then(
+      (session) =>
+        session && {
+          id: session.user.id,
+          email: session.user.email,
+          name: session.user.name,
+          emailVerified: session.user.emailVerified,
+        },
+    );
   lookups.set(context, lookup);
   return lookup;
 }

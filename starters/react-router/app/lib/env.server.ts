@@ -7,11 +7,17 @@ const names = [
   "DOMAIN",
   "SMTP_URL",
   "MAIL_FROM",
+  "OPERATOR_EMAILS",
+  "SENTRY_DSN",
+  // starter:begin uploads
+  "UPLOAD_DIR",
+  // starter:end uploads
   // starter:begin billing
   "STRIPE_SECRET_KEY",
   "STRIPE_PRICE_ID",
   "STRIPE_WEBHOOK_SECRET",
   "STRIPE_API_URL",
+  "STRIPE_TAX",
   // starter:end billing
 ] as const;
 
@@ -29,8 +35,18 @@ export function readEnv(source: Record<string, string | undefined>) {
   if (production && env.SECRET_KEY.length < 32) throw new Error("SECRET_KEY needs at least 32 characters.");
   env.SECRET_KEY ||= "only-for-development-3f9c1b7e5a2d48c6";
   env.MAIL_FROM ||= `no-reply@${env.DOMAIN.split(":")[0] || "localhost"}`;
+  // starter:begin uploads
+  env.UPLOAD_DIR ||= "uploads";
+  // starter:end uploads
   const origin = production ? `https://${env.DOMAIN}` : `http://localhost:${source.PORT ?? 3000}`;
-  return { ...env, production, origin };
+  return {
+    ...env,
+    production,
+    origin,
+    // starter:begin billing
+    prices: Object.fromEntries(Object.entries(source).filter(([name]) => name.startsWith("STRIPE_PRICE_"))),
+    // starter:end billing
+  };
 }
 
 if (process.env.NODE_ENV !== "test" && existsSync(".env")) process.loadEnvFile();

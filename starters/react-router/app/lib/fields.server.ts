@@ -2,11 +2,18 @@ import type { SQL } from "drizzle-orm";
 import type { PgColumn } from "drizzle-orm/pg-core";
 import { z } from "zod";
 import type { FieldView, Option } from "~/ui/form";
-import { humanize } from "~/ui/format";
+import { fromLocal, humanize, toLocal, zoneName } from "~/ui/format";
+import { decimalsOf, times } from "~/ui/money";
+import { region } from "~/ui/region";
+// starter:begin uploads
+import { store } from "~/uploads/storage.server";
+// starter:end uploads
 import type { Lister, Owned } from "./scope.server";
 
 type Definition<T> = {
   view: Partial<FieldView>;
+  /** The part of the view that depends on the request's time zone or currency. */
+  regional?: () => Partial<FieldView>;
   /** Parses the submitted text, unless it is blank. */
   schema: z.ZodType<T>;
   /** The value of a blank field. Without it, the field is required. */
@@ -73,27 +80,47 @@ export const f = {
   integer: (min = 0, max = 1_000_000_000) =>
     input("number", between(min, max).int("Enter a whole number."), { min, max }),
   number: (min = 0, max = 1_000_000_000) => input("number", between(min, max), { min, max, step: "any" }),
-  /** Entered as 12.50, and given as 1250 cents. */
+  /** Entered as 12.50, and given in the currency's smallest unit: 1250. */
   money: (min = 0, max = 20_000_000) =>
+    new Field({
+      view: { type: "number", min, max },
+      regional: () => ({ step: (10 ** -decimalsOf()).toFixed(decimalsOf()), help: `In ${region.get().currency}.` }),
+      schema: between(min, max)
+        .refine((amount) => Number(amount.toFixed(decimalsOf())) === amount, {
+          error: () => `Use ${["no", "", "at most two", "at most three"][decimalsOf()]} decimals.`,
+        })
+        .transform((amount) => times(10 ** decimalsOf(), amount)),
+      show: (amount: number) => (amount / 10 ** decimalsOf()).toFixed(decimalsOf()),
+    }),
+  // starter:begin uploads
+  file: (extensions: string[] = [], maxMegabytes = 8) =>
     input(
-      "number",
-      between(min, max)
-        .multipleOf(0.01, "Use at most two decimals.")
-        .transform((amount) => Math.round(amount * 100)),
-      { min, max, step: "0.01" },
-      (cents) => (cents / 100).toFixed(2),
+      "file",
+      z
+        .file("Choose a file.")
+        .min(1, "This file is empty.")
+        .max(maxMegabytes * 1_000_000, `Choose a file of at most ${maxMegabytes} MB.`)
+        .refine(
+          ({ name }) => extensions.length === 0 || extensions.some((one) => name.toLowerCase().endsWith(one)),
+          `Choose a file that ends in ${extensions.join(" or ")}.`,
+        )
+        .transform((file) => store(file as File)),
+      { accept: extensions.join(",") },
+      ({ name }) => name,
     ),
+  // starter:end uploads
   date: () => input("date", z.iso.date("Enter a date.").refine(inCommonEra, "Enter a date.")),
   dateTime: () =>
-    input(
-      "datetime-local",
-      z.iso
-        .datetime({ local: true, error: "Enter a date and a time." })
+    new Field({
+      view: { type: "datetime-local" },
+      regional: () => ({ help: `In ${zoneName()}.` }),
+      schema: z.iso
+        .datetime({ local: true, abort: true, error: "Enter a date and a time." })
         .refine(inCommonEra, "Enter a date.")
-        .transform((value) => new Date(value.replace(/Z?$/, "Z"))),
-      { help: "In UTC." },
-      (date) => date.toISOString().slice(0, 16),
-    ),
+        .refine((value) => value.startsWith(toLocal(fromLocal(value))), "The clocks skip this time.")
+        .transform((value) => fromLocal(value)),
+      show: toLocal,
+    }),
   checkbox: () =>
     input(
       "checkbox",

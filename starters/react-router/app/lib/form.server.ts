@@ -34,24 +34,32 @@ async function describe(
     required: !definition.blank,
     value: value == null ? "" : (definition.show ?? String)(value as never),
     options: await definition.options?.(list),
+    ...definition.regional?.(),
     ...definition.view,
   };
 }
 
-function parse<F extends Fields>(fields: F, views: FieldView[], body: FormData): Values<F> {
+async function parse<F extends Fields>(
+  fields: F,
+  views: FieldView[],
+  body: FormData,
+  initial: Record<string, unknown>,
+): Promise<Values<F>> {
   const values: Record<string, unknown> = {};
   const errors: Record<string, string> = {};
   for (const { name, type, options } of views) {
     const { schema, blank } = fields[name].definition;
-    const sent = String(body.get(name) ?? "").replaceAll("\0", "");
+    const entry = body.get(name) ?? "";
+    const sent = (typeof entry === "string" ? entry : entry.name).replaceAll("\0", "");
     const text = type === "password" ? sent : sent.trim().replaceAll("\r\n", "\n");
     if (!text) {
-      if (blank) values[name] = blank.value;
+      if (type === "file" && initial[name]) values[name] = initial[name];
+      else if (blank) values[name] = blank.value;
       else errors[name] = "This field is required.";
     } else if (options && !options.some((option) => option.value === text)) {
       errors[name] = "Choose one of the options.";
     } else {
-      const result = schema.safeParse(text);
+      const result = await schema.safeParseAsync(type === "file" ? entry : text);
       if (result.success) values[name] = result.data;
       else errors[name] = result.error.issues[0].message;
     }
@@ -80,14 +88,19 @@ export function forms(body: FormData | null, list: Lister) {
     for (const [name, field] of Object.entries(fields)) views.push(await describe(name, field, initial[name], list));
     if (body && (body.get("_form") ?? button) === button) {
       body.set("_form", button);
-      throw await submit(parse(fields, views, body)).catch(explainConstraint);
+      throw await submit(await parse(fields, views, body, initial)).catch(explainConstraint);
     }
     return { button, fields: views };
   }
 
-  /** A button that asks the question before it submits. */
-  async function confirm(button: string, question: string, submit: Submit<unknown>): Promise<FormView> {
-    return { ...(await form(button, {}, submit)), question };
+  /** A button that asks the question, and for any fields, before it submits. */
+  async function confirm<F extends Fields>(
+    button: string,
+    question: string,
+    submit: Submit<Values<F>>,
+    fields = {} as F,
+  ): Promise<FormView> {
+    return { ...(await form(button, fields, submit)), question };
   }
 
   return { form, confirm };

@@ -3,6 +3,7 @@ import nodemailer from "nodemailer";
 import { db, transaction } from "~/db/client.server";
 import { outbox } from "~/db/schema/system";
 import { env } from "./env.server";
+import { report } from "./errors.server";
 
 // The pause doubles from five seconds to an hour, so the attempts span about a day.
 export const MAX_ATTEMPTS = 34;
@@ -33,6 +34,7 @@ export async function sendNextMail(): Promise<boolean> {
       () => ({ status: "sent" as const }),
       (error: SmtpError) => {
         console.error(`Mail ${mail.id}, attempt ${attempts}: ${error.message}`);
+        if (attempts >= MAX_ATTEMPTS) report(error, "Mail");
         const addressRefused = error.command === "RCPT TO" && (error.responseCode ?? 0) >= 500;
         return {
           status: addressRefused || attempts >= MAX_ATTEMPTS ? ("failed" as const) : ("queued" as const),

@@ -3,20 +3,23 @@ import type { User } from "~/db/schema/accounts";
 import { teamsOf } from "~/teams/members.server";
 import { atLeast, type Role } from "~/teams/roles";
 // starter:end teams
+import type { Summary } from "~/ui/home";
 import { resolvePath } from "~/ui/paths";
 import type { RouteArgs } from "./http.server";
 
-type Entry = {
+export type Entry = {
   label: string;
   to: string;
   order?: number;
+  /** The area's card on the home page. It gets that page's `c`. */
+  summary?: (c: never) => Summary | Promise<Summary>;
   // starter:begin teams
   role?: Role;
   // starter:end teams
 };
 
 const files = import.meta.glob<Entry | Entry[]>("../nav/*.ts", { eager: true, import: "default" });
-const entries = Object.values(files)
+export const entries = Object.values(files)
   .flat()
   .sort((a, b) => (a.order ?? 50) - (b.order ?? 50));
 

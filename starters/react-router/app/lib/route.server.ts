@@ -4,10 +4,12 @@ import type { User } from "~/db/schema/accounts";
 import type { Rejection } from "~/ui/form";
 import { resolvePath } from "~/ui/paths";
 import { currentUser } from "./auth.server";
+import { env } from "./env.server";
 import { flashCookie } from "./flash.server";
 import { forms, Invalid } from "./form.server";
 import { forbidden, isRead, type RouteArgs } from "./http.server";
-import { requestOrigin } from "./mail.server";
+import { mailContext } from "./mail.server";
+import { withOwnRegion } from "./region.server";
 import { type Lister, scope } from "./scope.server";
 
 export type UserContext = Awaited<ReturnType<typeof userContext>>;
@@ -16,7 +18,7 @@ const noOwner: Lister = () => {
   throw new Error("A public route has no records of its own. Use f.select instead of f.record.");
 };
 
-async function publicContext(args: RouteArgs, body: FormData | null) {
+export async function publicContext(args: RouteArgs, body: FormData | null) {
   const { url } = args;
   return {
     request: args.request,
@@ -33,12 +35,34 @@ async function publicContext(args: RouteArgs, body: FormData | null) {
   };
 }
 
-export async function userContext(args: RouteArgs, body: FormData | null) {
+async function accountContext(args: RouteArgs, body: FormData | null) {
   const c = await publicContext(args, body);
   const user: User | null = c.user;
   if (!user) throw redirect(`/accounts/login/?${new URLSearchParams({ next: c.url.pathname + c.url.search })}`);
   const rows = scope("userId", user.id, c.url);
   return { ...c, user, ...rows, ...forms(body, rows.list as Lister) };
+}
+
+export async function userContext(args: RouteArgs, body: FormData | null) {
+  const c = await accountContext(args, body);
+  if (!c.user.emailVerified) {
+    if (env.production) throw redirect("/accounts/confirm-email/");
+    // In development, people can look around before they confirm.
+    mailContext.getStore()!.onlyTo = c.user.email;
+  }
+  return c;
+}
+
+/** Runs `work` in a transaction that a thrown redirect does not roll back. */
+export async function committingRedirects<T>(work: () => Promise<T>): Promise<T> {
+  const outcome = await transaction(() =>
+    work().then(
+      (value) => ({ value }),
+      (thrown) => (thrown instanceof Response && thrown.status < 400 ? thrown : Promise.reject(thrown)),
+    ),
+  );
+  if (outcome instanceof Response) throw outcome;
+  return outcome.value;
 }
 
 async function readForm(request: Request): Promise<FormData> {
@@ -56,18 +80,14 @@ export function route<C, T>(
   async function act(args: RouteArgs): Promise<unknown> {
     const body = await readForm(args.request);
     try {
-      return await transaction(async () => {
-        try {
-          const result = await handle(await context(args, body));
-          // The submitted form is not one that this user is offered.
-          if (body.has("_form") && !(result instanceof Response)) forbidden();
-          return result;
-        } catch (thrown) {
-          if (thrown instanceof Response && thrown.status < 400) return thrown;
-          throw thrown;
-        }
+      return await committingRedirects(async () => {
+        const result = await handle(await context(args, body));
+        // The submitted form is not one that this user is offered.
+        if (body.has("_form") && !(result instanceof Response)) forbidden();
+        return result;
       });
     } catch (error) {
+      if (error instanceof Response && error.status < 400) return error;
       if (!(error instanceof Invalid)) throw error;
       const sent = [...body].filter(([name]) => !/password/i.test(name)).map(([name, value]) => [name, String(value)]);
       return data({ errors: error.errors, sent: Object.fromEntries(sent) } satisfies Rejection, error.status);
@@ -75,8 +95,8 @@ export function route<C, T>(
   }
 
   return (args: RouteArgs): Promise<T> =>
-    requestOrigin.run(args.url.origin, async () =>
-      isRead(args.request) ? handle(await context(args, null)) : ((await act(args)) as T),
+    mailContext.run({ origin: args.url.origin }, () =>
+      withOwnRegion(async () => (isRead(args.request) ? handle(await context(args, null)) : ((await act(args)) as T))),
     );
 }
 
@@ -84,3 +104,6 @@ export const publicRoute = <T>(handle: (c: Awaited<ReturnType<typeof publicConte
   route(publicContext, handle);
 
 export const userRoute = <T>(handle: (c: UserContext) => T | Promise<T>) => route(userContext, handle);
+
+/** Like `userRoute`, but also for a user whose address is not confirmed. */
+export const accountRoute = <T>(handle: (c: UserContext) => T | Promise<T>) => route(accountContext, handle);

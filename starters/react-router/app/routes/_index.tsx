@@ -1,31 +1,26 @@
 import type { LoaderFunctionArgs } from "react-router";
+import { sampleUser } from "~/accounts/sample.server";
+import { userRoute } from "~/kit.server";
 import { currentUser } from "~/lib/auth.server";
-import { product } from "~/product";
+import { tilesOf } from "~/lib/home.server";
+import { entries } from "~/lib/navigation.server";
 // starter:begin teams
 import { redirectToTeam } from "~/teams/route.server";
 // starter:end teams
-import { A, useLoaderData } from "~/ui";
+import { useLoaderData } from "~/ui";
 import { Home } from "~/ui/home";
+import { Landing } from "~/ui/landing";
 
 export async function loader(args: LoaderFunctionArgs) {
   const user = await currentUser(args);
+  if (!user) return { sample: !!(await sampleUser()) };
   // starter:begin teams
-  if (user) await redirectToTeam(args, user);
+  await redirectToTeam(args, user);
   // starter:end teams
-  return { signedIn: user !== null };
+  return { tiles: await userRoute((c) => tilesOf(c, entries, "userId"))(args) };
 }
 
-export default function Landing() {
-  if (useLoaderData<typeof loader>().signedIn) return <Home title="Home" />;
-  return (
-    <div className="stack hero">
-      <title>{product.name}</title>
-      <meta name="description" content={product.description} />
-      <h1>{product.headline}</h1>
-      <p className="muted">{product.description}</p>
-      <A to="/accounts/signup/" button>
-        Sign up
-      </A>
-    </div>
-  );
+export default function Index() {
+  const { tiles, sample } = useLoaderData<typeof loader>();
+  return tiles ? <Home title="Home" tiles={tiles} /> : <Landing sample={sample} />;
 }

@@ -1,11 +1,14 @@
+import { sampleUser } from "~/accounts/sample.server";
 import { f, invalid, publicRoute } from "~/kit.server";
 import { auth, refused } from "~/lib/auth.server";
 import { clientAddress, nextPath } from "~/lib/http.server";
 import { clearLimit, limit, refund } from "~/lib/rate-limit.server";
 import { A, Card, Form, Page, useLoaderData } from "~/ui";
+import { TrySample } from "~/ui/try-sample";
 
 export const loader = publicRoute(async (c) => ({
   search: c.url.search,
+  sample: !!(await sampleUser()),
   form: await c.form("Sign in", { email: f.email(), password: f.password() }, async (body) => {
     const address = `sign-in-from:${clientAddress(c.request)}`;
     await limit(address, 20);
@@ -20,7 +23,7 @@ export const loader = publicRoute(async (c) => ({
 export const action = loader;
 
 export default function SignIn() {
-  const { form, search } = useLoaderData<typeof loader>();
+  const { form, search, sample } = useLoaderData<typeof loader>();
   return (
     <Page title="Sign in" narrow>
       <Card>
@@ -30,6 +33,7 @@ export default function SignIn() {
         <A to="/accounts/password/reset/">Forgot your password?</A>
         <A to={`/accounts/signup/${search}`}>Create an account</A>
       </div>
+      {sample && <TrySample />}
     </Page>
   );
 }

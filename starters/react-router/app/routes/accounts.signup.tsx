@@ -1,3 +1,4 @@
+import { askToConfirm } from "~/accounts/address.server";
 import { f, invalid, publicRoute } from "~/kit.server";
 import { auth, newPassword, refused } from "~/lib/auth.server";
 import { clientAddress, nextPath } from "~/lib/http.server";
@@ -11,6 +12,7 @@ export const loader = publicRoute(async (c) => ({
     const body = { ...values, name: values.email.split("@")[0] };
     const result = await auth.api.signUpEmail({ body, returnHeaders: true }).catch(refused);
     if (!result) invalid("An account with this address already exists.", "email");
+    await askToConfirm(result.response.user.id, values.email, nextPath(c.url));
     return c.done("", nextPath(c.url), result.headers);
   }),
 }));

@@ -1,16 +1,22 @@
 import { desc } from "drizzle-orm";
 import { outbox } from "~/db/schema/system";
-import { db, found, publicRoute } from "~/kit.server";
+import { absoluteUrl, db, found, publicRoute } from "~/kit.server";
 import { env } from "~/lib/env.server";
 import { Card, Empty, formatDateTime, Page, useLoaderData } from "~/ui";
 
 export const loader = publicRoute(async () => {
   found(!env.production);
-  return { mails: await db.select().from(outbox).orderBy(desc(outbox.createdAt)).limit(50) };
+  return {
+    origins: [absoluteUrl("/"), `${env.origin}/`],
+    mails: await db.select().from(outbox).orderBy(desc(outbox.createdAt)).limit(50),
+  };
 });
 
 export default function Mail() {
-  const { mails } = useLoaderData<typeof loader>();
+  const { mails, origins } = useLoaderData<typeof loader>();
+  // A preview's proxy may give the product another host name.
+  const toPath = (link: string) =>
+    origins.some((one) => link.startsWith(one)) ? link.replace(/^\w+:\/\/[^/]+/, "") : link;
   return (
     <Page title="Mail">
       {mails.length === 0 && <Empty>No mail yet.</Empty>}
@@ -20,7 +26,7 @@ export default function Mail() {
           <pre>
             {mail.text.split(/(https?:\/\/\S+)/).map((part, index) =>
               index % 2 ? (
-                <a key={index} href={part}>
+                <a key={index} href={toPath(part)}>
                   {part}
                 </a>
               ) : (

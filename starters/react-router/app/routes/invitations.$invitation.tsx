@@ -1,7 +1,13 @@
 import { and, eq, gt } from "drizzle-orm";
+import { confirmAddress } from "~/accounts/address.server";
+// starter:begin billing
+import { checkLimit } from "~/billing/plan.server";
+import { lock } from "~/db/client.server";
 import { invitations, memberships, teams } from "~/db/schema/teams";
 import { db, found, publicRoute } from "~/kit.server";
+import { findTeam, membersOf } from "~/teams/members.server";
 import { A, Card, Form, Page, useLoaderData } from "~/ui";
+// starter:end billing
 
 export const loader = publicRoute(async (c) => {
   const valid = and(eq(invitations.token, c.params.invitation), gt(invitations.expiresAt, new Date()));
@@ -18,6 +24,11 @@ export const loader = publicRoute(async (c) => {
     accept:
       user?.email === email &&
       (await c.form("Accept invitation", {}, async () => {
+        await lock(team.id);
+        // starter:begin billing
+        checkLimit(found(await findTeam(team.id)).plan, "members", (await membersOf(team.id)).length);
+        // starter:end billing
+        if (!user.emailVerified) await confirmAddress(user, email);
         found((await db.delete(invitations).where(valid).returning()).length);
         await db.insert(memberships).values({ teamId: team.id, userId: user.id, role }).onConflictDoNothing();
         return c.done(`Welcome to ${team.name}.`, `/t/${team.id}/`);

@@ -1,7 +1,9 @@
+import { eq } from "drizzle-orm";
 import type { ActionFunctionArgs } from "react-router";
-import { applyEvent } from "~/billing/events.server";
 import { stripe } from "~/billing/stripe.server";
-import { transaction } from "~/db/client.server";
+import { sync } from "~/billing/sync.server";
+import { db, transaction } from "~/db/client.server";
+import { stripeSubscriptions } from "~/db/schema/billing";
 import { env } from "~/lib/env.server";
 
 export async function action({ request }: ActionFunctionArgs): Promise<Response> {
@@ -10,6 +12,11 @@ export async function action({ request }: ActionFunctionArgs): Promise<Response>
     .constructEventAsync(await request.text(), request.headers.get("Stripe-Signature") ?? "", env.STRIPE_WEBHOOK_SECRET)
     .catch(() => null);
   if (!event) return new Response("The signature is not valid.", { status: 400 });
-  await transaction(() => applyEvent(event));
+  // An event only says whom to ask about, so its age does not matter. If this throws, Stripe sends it again.
+  const { customer } = event.data.object as { customer?: unknown };
+  if (typeof customer === "string") {
+    const [known] = await db.select().from(stripeSubscriptions).where(eq(stripeSubscriptions.customerId, customer));
+    if (known) await transaction(() => sync(known.teamId));
+  }
   return new Response("ok");
 }

@@ -18,7 +18,7 @@ export const loader = teamRoute("admin", async (c) => {
       },
       member,
     ),
-    remove: await c.confirm("Remove", `${member.email} will lose access to this team.`, async () => {
+    remove: await c.confirm("Remove", `${member.email} will lose access to ${c.team.name}.`, async () => {
       await setRole(c.team.id, member.userId, null);
       return c.done("The member has been removed.", member.userId === c.user.id ? "/" : "~/members/");
     }),

@@ -1,15 +1,20 @@
+import { useActionData } from "react-router";
 import { invitations } from "~/db/schema/teams";
 import { f, teamRoute } from "~/kit.server";
+import { TEAM } from "~/site";
 import { invite } from "~/teams/invitations.server";
-import { setRole } from "~/teams/members.server";
+import { isLastOwner, setRole } from "~/teams/members.server";
 import { grantableBy } from "~/teams/roles";
 import { A, Badge, Card, Form, formatDate, humanize, Page, Table, useLoaderData } from "~/ui";
+import type { Rejection } from "~/ui/form";
 
 export const loader = teamRoute("member", async (c) => {
   const admin = c.can("admin");
   const fields = { email: f.email(), role: f.select(grantableBy(c.team.role)) };
+  const members = await c.members();
   return {
-    members: (await c.members()).map((member) => ({ ...member, editable: admin && c.can(member.role) })),
+    members: members.map((m) => ({ ...m, editable: admin && c.can(m.role) && !isLastOwner(members, m.userId) })),
+    mayLeave: !isLastOwner(members, c.user.id),
     // Whatever a loader returns reaches the browser, so the tokens are left out.
     invited: admin ? (await c.list(invitations)).map(({ token, ...invitation }) => invitation) : [],
     inviteForm:
@@ -29,16 +34,17 @@ export const loader = teamRoute("member", async (c) => {
         await c.remove(invitations, id);
         return c.done("The invitation has been revoked.");
       })),
-    leave: await c.confirm("Leave team", "You will need a new invitation to come back.", async () => {
+    leave: await c.confirm(`Leave ${TEAM}`, "You will need a new invitation to come back.", async () => {
       await setRole(c.team.id, c.user.id, null);
-      return c.done("You have left the team.", "/");
+      return c.done(`You have left the ${TEAM}.`, "/");
     }),
   };
 });
 export const action = loader;
 
 export default function Members() {
-  const { members, invited, inviteForm, revoke, leave } = useLoaderData<typeof loader>();
+  const { members, invited, inviteForm, revoke, leave, mayLeave } = useLoaderData<typeof loader>();
+  const triedToLeave = useActionData<Partial<Rejection>>()?.sent?._form === leave.button;
   return (
     <Page title="Members">
       <Table
@@ -64,7 +70,7 @@ export default function Members() {
           <Form of={inviteForm} />
         </Card>
       )}
-      <Form of={leave} />
+      <Form of={(mayLeave || triedToLeave) && leave} />
     </Page>
   );
 }

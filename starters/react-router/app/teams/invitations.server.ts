@@ -1,17 +1,30 @@
 import { eq } from "drizzle-orm";
 import { invitations } from "~/db/schema/teams";
-import { absoluteUrl, db, invalid, queueMail, type TeamContext } from "~/kit.server";
+import { absoluteUrl, db, forbidden, invalid, queueMail, type TeamContext } from "~/kit.server";
 import { limit } from "~/lib/rate-limit.server";
 import { product } from "~/product";
+import { invitableBy } from "./members.server";
 import type { Role } from "./roles";
 
 /** Mails an invitation, which replaces any earlier one to that address. */
 export async function invite(c: TeamContext, email: string, role: Role): Promise<void> {
-  if ((await c.members()).some((member) => member.email === email))
-    invalid("This person is already a member.", "email");
+  // The sender may have lost their role while this request waited.
+  await c.lock();
+  const members = await c.members();
+  if (!invitableBy(members.find(({ userId }) => userId === c.user.id)?.role).includes(role)) forbidden();
+  if (members.some((member) => member.email === email)) invalid("This person is already a member.", "email");
   await limit(`invite:${c.user.id}`, 50);
   await db.delete(invitations).where(c.mine(invitations, eq(invitations.email, email)));
-  const { token } = await c.insert(invitations, { email, role, expiresAt: new Date(Date.now() + 7 * 86_400_000) });
+  // starter:begin billing
+  const open = (await c.list(invitations)).filter(({ expiresAt }) => expiresAt > new Date());
+  c.checkLimit("members", members.length + open.length);
+  // starter:end billing
+  const { token } = await c.insert(invitations, {
+    email,
+    senderId: c.user.id,
+    role,
+    expiresAt: new Date(Date.now() + 7 * 86_400_000),
+  });
   await queueMail({
     to: email,
     subject: `Join ${c.team.name} on ${product.name}`,

@@ -1,28 +1,52 @@
-import { and, eq } from "drizzle-orm";
+import { and, eq, notInArray, type SQLWrapper, sql } from "drizzle-orm";
 // starter:begin billing
-import { isPaid } from "~/billing/plan.server";
+import { standing } from "~/billing/plans";
 // starter:end billing
-import { db } from "~/db/client.server";
+import { db, lock } from "~/db/client.server";
 import { type User, users } from "~/db/schema/accounts";
-import { memberships, teams } from "~/db/schema/teams";
+import { stripeSubscriptions } from "~/db/schema/billing";
+import { invitations, memberships, teams } from "~/db/schema/teams";
 import { invalid } from "~/lib/form.server";
 import type { RouteArgs } from "~/lib/http.server";
-import type { Role } from "./roles";
+import { TEAM } from "~/site";
+import { atLeast, grantableBy, type Role } from "./roles";
 
-async function findTeams(userId: string) {
-  return db
+const selectTeams = (role: SQLWrapper = sql`null`) =>
+  db
     .select({
-      id: teams.id,
-      name: teams.name,
-      role: memberships.role,
+      team: teams,
+      role: sql<Role>`${role}`,
       // starter:begin billing
-      isPaid: isPaid(teams.id),
+      subscription: { status: stripeSubscriptions.status, plan: stripeSubscriptions.plan },
       // starter:end billing
     })
-    .from(memberships)
-    .innerJoin(teams, eq(teams.id, memberships.teamId))
+    .from(teams)
+    // starter:begin billing
+    .leftJoin(stripeSubscriptions, eq(stripeSubscriptions.teamId, teams.id))
+    // starter:end billing
+    .$dynamic();
+
+function toTeam(row: Awaited<ReturnType<typeof selectTeams>>[number]) {
+  return {
+    ...row.team,
+    // starter:begin billing
+    ...standing(row.subscription),
+    // starter:end billing
+  };
+}
+
+export type Team = ReturnType<typeof toTeam>;
+
+export async function findTeam(id: string): Promise<Team | undefined> {
+  return (await selectTeams().where(eq(teams.id, id))).map(toTeam).at(0);
+}
+
+export async function findTeams(userId: string) {
+  const rows = await selectTeams(memberships.role)
+    .innerJoin(memberships, eq(teams.id, memberships.teamId))
     .where(eq(memberships.userId, userId))
     .orderBy(memberships.createdAt);
+  return rows.map((row) => ({ ...toTeam(row), role: row.role }));
 }
 
 const lookups = new WeakMap<object, ReturnType<typeof findTeams>>();
@@ -43,12 +67,27 @@ export async function membersOf(teamId: string) {
     .orderBy(users.email);
 }
 
+export const isLastOwner = (members: { userId: string; role: Role }[], userId: string): boolean =>
+  members.every((member) => (member.role === "owner") === (member.userId === userId));
+
+/** The roles that someone may invite people to. */
+export const invitableBy = (role?: Role | null): Role[] => (role && atLeast(role, "admin") ? grantableBy(role) : []);
+
 /** Changes a member's role, or removes the member if it is null. Call it in an action, which it may roll back. */
 export async function setRole(teamId: string, userId: string, role: Role | null): Promise<void> {
   // Without the lock, two owners who leave at once would each count the other.
-  await db.select().from(teams).where(eq(teams.id, teamId)).for("no key update");
+  await lock(teamId);
   const member = and(eq(memberships.teamId, teamId), eq(memberships.userId, userId));
   await (role ? db.update(memberships).set({ role }).where(member) : db.delete(memberships).where(member));
   const owners = await db.$count(memberships, and(eq(memberships.teamId, teamId), eq(memberships.role, "owner")));
-  if (owners === 0) invalid("A team needs at least one owner.");
+  if (owners === 0) invalid(`The ${TEAM} needs at least one owner.`);
+  await db
+    .delete(invitations)
+    .where(
+      and(
+        eq(invitations.teamId, teamId),
+        eq(invitations.senderId, userId),
+        notInArray(invitations.role, invitableBy(role)),
+      ),
+    );
 }

@@ -16,6 +16,7 @@ export type FieldView = {
   min?: number;
   max?: number;
   step?: string;
+  accept?: string;
 };
 
 export type FormView = { button: string; fields: FieldView[]; question?: string };
@@ -24,7 +25,7 @@ export type Rejection = { errors: Record<string, string>; sent: Record<string, s
 
 function Field({ type, label, value, help, options, error, ...rest }: FieldView & { error?: string }) {
   const id = useId();
-  const note = error ?? help;
+  const note = error ?? (type === "file" && value ? `Leave this empty to keep ${value}.` : help);
   const props = { ...rest, id, "aria-invalid": error ? true : undefined, "aria-describedby": note && `${id}-note` };
   return (
     <div className="field" data-type={type}>
@@ -42,6 +43,8 @@ function Field({ type, label, value, help, options, error, ...rest }: FieldView 
         </select>
       ) : type === "textarea" ? (
         <textarea {...props} rows={4} defaultValue={value} />
+      ) : type === "file" ? (
+        <input {...props} type={type} required={rest.required && !value} />
       ) : type === "checkbox" ? (
         <input {...props} type={type} defaultChecked={value !== ""} />
       ) : (
@@ -79,9 +82,10 @@ export function Form({
   );
   // The default action drops a trailing slash, but only it can address the index route.
   const action = pathname === "/" ? undefined : pathname + search;
+  const encType = visible.some((field) => field.type === "file") ? "multipart/form-data" : undefined;
   const body = (
     // The key empties the fields after a submission that leads back to the same page.
-    <RouterForm key={key} method="post" action={action} className="stack">
+    <RouterForm key={key} method="post" action={action} encType={encType} className="stack">
       <input type="hidden" name="_form" value={form.button} />
       {general && (
         <p className="notice error" role="alert">
@@ -96,7 +100,7 @@ export function Form({
           <Field
             key={field.name}
             {...field}
-            value={rejection ? (rejection.sent[field.name] ?? "") : field.value}
+            value={rejection && field.type !== "file" ? (rejection.sent[field.name] ?? "") : field.value}
             error={rejection?.errors[field.name]}
           />
         ),
@@ -117,7 +121,7 @@ export function Form({
 
 /** A whole page, for a loader that returns a title and one or more forms. */
 export function FormPage() {
-  const { title, ...forms } = useLoaderData() as { title: string } & Record<string, FormView | false>;
+  const { title, guestOf: _, ...forms } = useLoaderData() as { title: string } & Record<string, FormView | false>;
   return (
     <Page title={title} narrow>
       {Object.entries(forms).map(([name, form]) =>

@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { Link, type LinkProps, useParams } from "react-router";
 import { product } from "~/product";
 import { resolvePath } from "./paths";
+import { useHost } from "./shell";
 
 type Children = { children?: ReactNode };
 
@@ -13,7 +14,7 @@ export function Page({
 }: Children & { title: string; actions?: ReactNode; narrow?: boolean }) {
   return (
     <div className={narrow ? "stack narrow" : "stack"}>
-      <title>{`${title} · ${product.name}`}</title>
+      <title>{`${title} · ${useHost()?.name ?? product.name}`}</title>
       <div className="heading">
         <h1>{title}</h1>
         {actions && <div className="row">{actions}</div>}
@@ -46,7 +47,7 @@ export function Badge({ tone, children }: Children & { tone?: "good" | "bad" }) 
 }
 
 export function Empty({ children }: Children) {
-  return <p className="empty">{children}</p>;
+  return <div className="empty">{children}</div>;
 }
 
 export function Details({ items }: { items: Record<string, ReactNode> }) {

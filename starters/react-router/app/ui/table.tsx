@@ -3,13 +3,16 @@ import { Form, Link, useSearchParams } from "react-router";
 import { Empty } from "./page";
 
 type Paged<T> = { rows: T[]; page: number; more: boolean };
-type Props<T> = { of: T[] | Paged<T>; columns: Record<string, (row: T) => ReactNode>; empty?: string };
+type Props<T> = { of: T[] | Paged<T>; columns: Record<string, (row: T) => ReactNode>; empty?: ReactNode };
 
-export function Table<T>({ of, columns, empty = "Nothing here yet." }: Props<T>) {
+export function Table<T>({ of, columns, empty }: Props<T>) {
   const { rows, page, more } = Array.isArray(of) ? { rows: of, page: 1, more: false } : of;
   const [search] = useSearchParams();
   const toPage = (number: number) => `?${new URLSearchParams({ ...Object.fromEntries(search), page: String(number) })}`;
-  if (rows.length === 0) return <Empty>{empty}</Empty>;
+  const hint = search.get("q")
+    ? "Nothing matches your search. Try other words."
+    : "Nothing here yet. What you add will appear in this list.";
+  if (rows.length === 0) return <Empty>{empty ?? hint}</Empty>;
   return (
     <>
       <div className="table">

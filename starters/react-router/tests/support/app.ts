@@ -58,10 +58,13 @@ async function createHandler(route?: Route) {
 const handlers = new Map<Route | undefined, ReturnType<typeof createHandler>>();
 const matches = new Map<string, Route | undefined>();
 
-export async function handle(request: Request): Promise<Response> {
-  const { pathname } = new URL(request.url);
+export function routeOf(pathname: string): Route | undefined {
   if (!matches.has(pathname)) matches.set(pathname, matchRoutes(routes as never[], pathname)?.[0].route);
-  const route = matches.get(pathname);
+  return matches.get(pathname);
+}
+
+export async function handle(request: Request): Promise<Response> {
+  const route = routeOf(new URL(request.url).pathname);
   const handler = handlers.get(route) ?? createHandler(route);
   handlers.set(route, handler);
   return (await handler)(request, new RouterContextProvider() as never);

@@ -1,6 +1,6 @@
 import { resolvePath } from "~/ui/paths";
 import { handle } from "./app";
-import { Page, type Values } from "./page";
+import { Entries, Page, type Values } from "./page";
 
 export const ORIGIN = "http://app.localhost";
 
@@ -17,7 +17,7 @@ export class Browser {
 
   /** Posts fields by name, without opening a page. `_form` is the text of the form's button. */
   post(path: string, body: Record<string, string> | URLSearchParams | FormData | string = {}) {
-    const raw = typeof body === "string" || body instanceof FormData;
+    const raw = typeof body === "string" || body instanceof FormData || body instanceof Entries;
     return this.follow(this.send(path, raw ? body : new URLSearchParams(body)));
   }
 
@@ -33,7 +33,11 @@ export class Browser {
     const post = body !== undefined;
     const headers = { Cookie: cookie, ...(post && { Origin: ORIGIN }), ...this.headers };
     const response = await handle(
-      new Request(ORIGIN + url.pathname + url.search, { method: post ? "POST" : "GET", body, headers }),
+      new Request(ORIGIN + url.pathname + url.search, {
+        method: post ? "POST" : "GET",
+        body: body instanceof Entries ? body.toBody() : body,
+        headers,
+      }),
     );
     for (const line of response.headers.getSetCookie()) {
       const [, name, value] = line.match(/^(.*?)=([^;]*)/)!;

@@ -1,6 +1,6 @@
 import { getTableColumns } from "drizzle-orm";
 import type { PgTable } from "drizzle-orm/pg-core";
-import { db, transaction } from "~/db/client.server";
+import { db } from "~/db/client.server";
 import { outbox } from "~/db/schema/system";
 import { Browser } from "./browser";
 import type { Row } from "./factory";
@@ -30,7 +30,5 @@ export async function mails(to?: string) {
 
 /** Runs `app/jobs/NAME.ts`. */
 export async function runJob(name: string, now = new Date()) {
-  const { jobs } = await import("~/lib/jobs.server");
-  if (!jobs[name]) throw new Error(`There is no app/jobs/${name}.ts.`);
-  await transaction(() => jobs[name].default(now));
+  await (await import("~/lib/jobs.server")).runJob(name, now);
 }

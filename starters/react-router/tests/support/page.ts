@@ -2,7 +2,24 @@ import { type HTMLElement, parse } from "node-html-parser";
 import type { Browser } from "./browser";
 
 /** Field values by label or by name. A select takes an option's text or value. */
-export type Values = Record<string, string | number | boolean>;
+export type Values = Record<string, string | number | boolean | File>;
+
+/** A form's entries. With files, they are sent as multipart data. */
+export class Entries extends URLSearchParams {
+  readonly files: Map<string, File>;
+
+  constructor(from?: URLSearchParams) {
+    super(from);
+    this.files = new Map(from instanceof Entries ? from.files : []);
+  }
+
+  toBody(): BodyInit {
+    if (this.files.size === 0) return this;
+    const body = new FormData();
+    for (const [name, value] of this) body.append(name, this.files.get(name) ?? value);
+    return body;
+  }
+}
 
 const textOf = (element: HTMLElement) =>
   parse(element.innerHTML.replace(/<(?!!|\/?(?:a|b|i|em|strong)\b)/g, " <"))
@@ -22,7 +39,7 @@ export class HtmlForm {
 
   /** What a browser would send after entering the values and pressing the button. */
   fill(values: Values = {}, button = this.button): URLSearchParams {
-    const body = new URLSearchParams();
+    const body = new Entries();
     for (const control of this.controls) {
       const { name, type, value } = control.attributes;
       if (control.tagName === "SELECT") {
@@ -38,6 +55,7 @@ export class HtmlForm {
       const option = control.querySelectorAll("option").find((one) => one.text.trim() === String(value));
       const { name, value: own = "on" } = control.attributes;
       if (value === false) body.delete(name);
+      else if (value instanceof File) body.files.set(name, value);
       else body.set(name, value === true ? own : (option?.getAttribute("value") ?? String(value)));
     }
     const pressed = this.element.querySelectorAll("button[name]").find((one) => one.text.trim() === button);

@@ -1,7 +1,7 @@
-import { createHash, createHmac, randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
+import { sessionCookie } from "~/accounts/session.server";
 import { db } from "~/db/client.server";
 import { accounts, sessions } from "~/db/schema/accounts";
-import { auth } from "~/lib/auth.server";
 
 export const PASSWORD = "correct horse battery";
 
@@ -9,12 +9,10 @@ export const cheapHash = (password: string) => createHash("sha256").update(passw
 
 /** Gives a user PASSWORD and a session, and returns the session's cookie. */
 export async function startSession(userId: string): Promise<[name: string, value: string]> {
-  const { secret, authCookies } = await auth.$context;
   const token = randomUUID();
   await db
     .insert(accounts)
     .values({ userId, accountId: userId, providerId: "credential", password: cheapHash(PASSWORD) });
   await db.insert(sessions).values({ userId, token, expiresAt: new Date(Date.now() + 3_650 * 86_400_000) });
-  const signature = createHmac("sha256", secret).update(token).digest("base64");
-  return [authCookies.sessionToken.name, encodeURIComponent(`${token}.${signature}`)];
+  return sessionCookie(token);
 }

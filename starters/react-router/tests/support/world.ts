@@ -2,6 +2,9 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { getTableColumns, getTableName } from "drizzle-orm";
 import { getTableConfig, type PgColumn, type PgTable } from "drizzle-orm/pg-core";
 import { db } from "~/db/client.server";
+// starter:begin uploads
+import { store } from "~/uploads/storage.server";
+// starter:end uploads
 import type { Factory, Given, Row } from "./factory";
 
 const files = import.meta.glob<Record<string, Factory>>("../factories/*.ts", { eager: true });
@@ -13,6 +16,8 @@ for (const [name, factory] of Object.values(files).flatMap(Object.entries)) {
 }
 
 let serial = 0;
+
+const isFile = (column: PgColumn) => column.dataType === "custom" && column.getSQLType() === "jsonb";
 
 /** One customer's rows. A new row refers to the latest row of each parent table, which is made if there is none. */
 export class World {
@@ -39,9 +44,9 @@ export class World {
     const defaults = typeof factory?.defaults === "function" ? await factory.defaults(this) : factory?.defaults;
     const values: Record<string, unknown> = { ...defaults, ...given };
     for (const [key, column] of Object.entries(getTableColumns(table as PgTable))) {
-      const needed = (column.notNull || key === factory?.param) && !column.hasDefault && !column.generated;
+      const needed = (this.fills(column) || key === factory?.param) && !column.hasDefault && !column.generated;
       if (needed && values[key] === undefined)
-        values[key] = (await this.parent(table, column)) ?? this.sample(key, column);
+        values[key] = (await this.parent(table, column)) ?? (await this.sample(key, column));
     }
     const [row] = await db
       .insert(table as PgTable)
@@ -63,12 +68,22 @@ export class World {
     return reference && (await this.one(reference.foreignTable))[reference.foreignColumns[0].name];
   }
 
-  private sample(key: string, column: PgColumn): unknown {
+  protected fills(column: PgColumn): boolean {
+    return column.notNull || isFile(column);
+  }
+
+  protected sample(key: string, column: PgColumn): unknown {
     const type = column.getSQLType();
     const text = `${this.mark}-${++serial}`;
     // Later columns get later dates, so that an end follows its start.
     const date = new Date(Date.now() + 7 * 86_400_000 + serial * 3_600_000);
     if (column.enumValues?.length) return column.enumValues[0];
+    // starter:begin uploads
+    if (isFile(column)) return store(new File([text], "sample.txt"));
+    // starter:end uploads
+    const unique = getTableConfig(column.table).uniqueConstraints.flatMap(({ columns }) => columns);
+    if (type === "integer" && unique.some(({ name }) => name === column.name))
+      return Number(this.latest.get(column.table)?.[key] ?? 0) + 1;
     if (type === "uuid") return randomUUID();
     if (column.dataType === "date") return date;
     if (/^(date|timestamp)/.test(type)) return date.toISOString();

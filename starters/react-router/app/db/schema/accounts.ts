@@ -1,5 +1,5 @@
 import { boolean, index, pgTable, text } from "drizzle-orm/pg-core";
-import { instant, record, ref } from "../columns";
+import { instant, record, ref, secret } from "../columns";
 
 // Better Auth reads and writes these four tables, and prescribes their columns.
 const base = () => ({ ...record(), updatedAt: instant().notNull().defaultNow() });
@@ -54,4 +54,14 @@ export const verifications = pgTable(
   (t) => [index().on(t.identifier)],
 );
 
-export type User = Pick<typeof users.$inferSelect, "id" | "email" | "name">;
+/** The address that a user has been asked to confirm: their first one, or a new one. */
+export const emailConfirmations = pgTable("email_confirmations", {
+  ...record(),
+  userId: ref(users),
+  email: text().notNull(),
+  token: secret(),
+  next: text().notNull().default("/"),
+  expiresAt: instant().notNull(),
+});
+
+export type User = Pick<typeof users.$inferSelect, "id" | "email" | "name" | "emailVerified">;

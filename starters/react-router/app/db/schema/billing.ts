@@ -1,13 +1,18 @@
-import { pgTable, text } from "drizzle-orm/pg-core";
+import { text, unique } from "drizzle-orm/pg-core";
 import { instant } from "../columns";
 import { teamTable } from "../team-table";
 
-export const stripeSubscriptions = teamTable("stripe_subscriptions", {
-  stripeId: text().notNull().unique(),
-  customerId: text(),
-  status: text().notNull(),
-  /** When Stripe created the event that `status` comes from. */
-  eventAt: instant().notNull(),
-});
-
-export const stripeEvents = pgTable("stripe_events", { id: text().primaryKey() });
+/** A team's Stripe customer, and its subscription as `sync` last saw it. */
+export const stripeSubscriptions = teamTable(
+  "stripe_subscriptions",
+  {
+    customerId: text().unique(),
+    /** Stripe's status, or null without a subscription. */
+    status: text(),
+    priceId: text(),
+    plan: text(),
+    renewsAt: instant(),
+    endsAt: instant(),
+  },
+  (t) => [unique().on(t.teamId)],
+);

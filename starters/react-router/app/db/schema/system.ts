@@ -28,3 +28,8 @@ export const jobSchedule = pgTable("job_schedule", {
   name: text().primaryKey(),
   nextRunAt: instant().notNull(),
 });
+
+export const numberCounters = pgTable("number_counters", {
+  key: text().primaryKey(),
+  last: integer().notNull(),
+});

@@ -3,7 +3,12 @@ import { roles } from "../../teams/roles";
 import { instant, record, ref, secret } from "../columns";
 import { users } from "./accounts";
 
-export const teams = pgTable("teams", { ...record(), name: text().notNull() });
+export const teams = pgTable("teams", {
+  ...record(),
+  name: text().notNull(),
+  timeZone: text().notNull().default("UTC"),
+  currency: text().notNull().default("USD"),
+});
 
 export const memberships = pgTable(
   "memberships",
@@ -21,6 +26,7 @@ export const invitations = pgTable(
   {
     ...record(),
     teamId: ref(teams),
+    senderId: ref(users),
     email: text().notNull(),
     role: text({ enum: roles }).notNull(),
     token: secret(),

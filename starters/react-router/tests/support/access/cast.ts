@@ -4,9 +4,16 @@ import { db } from "~/db/client.server";
 import { memberships } from "~/db/schema/teams";
 // starter:end teams
 import { Browser } from "../browser";
-import { snapshot } from "../database";
+import { type Snapshot, snapshot } from "../database";
 import { Person, signedIn } from "../person";
-import { factories } from "../world";
+import { factories, type World } from "../world";
+
+/** The texts and ids that only one customer's rows contain. */
+export const traces = (world: World) => [world.mark, ...world.tableOfId.keys()];
+
+export const mentions = (text: string, world: World) => traces(world).some((trace) => text.includes(trace));
+
+export const without = (rows: Snapshot, world: World) => rows.filter(({ row }) => !mentions(row, world));
 
 /** `is` lists the rules that admit the actor to our records. */
 export type Actor = { name: string; browser: Browser; is: string[]; foreign?: boolean };
@@ -32,11 +39,11 @@ export async function createCast() {
     { name: "a removed member", browser: removed, is: ["user"] },
   );
   // starter:end teams
-  actors.push({ name: "another customer", browser: stranger, is: ["user"], foreign: true });
+  actors.push({ name: "another customer", browser: stranger, is: ["user", "operator"], foreign: true });
 
   const [ours, theirs] = [author.world, stranger.world];
   for (const world of [ours, theirs]) {
     for (const { table } of Object.values(factories)) await world.one(table);
   }
-  return { actors, ours, theirs, rows: await snapshot() };
+  return { actors, ours, theirs, operator: stranger.user.email, rows: await snapshot() };
 }

@@ -31,14 +31,15 @@ export async function checkRoute(cast: Cast, route: Route, rule: Rule | undefine
 
   async function open(given: Options["given"], fresh = false) {
     const trial = await new Trial(cast, pattern, rule!).prepare(given, fresh);
-    if (!loader) return { trial, forms: formsOf([]) };
+    if (!loader) return { trial, readers: [], forms: formsOf([]) };
     const { proven, allowed } = await trial.run(reader);
     if (!proven) {
       trial.faults.push(
         `GET succeeds for nobody (${allowed[0].page.status}). If it needs a state or a query, add to its rule: given: { FACTORY: { COLUMN: VALUE } } or query: "a=1"`,
       );
     }
-    return { trial, forms: formsOf(action ? allowed.map(({ page }) => page) : []) };
+    if (!fresh) await trial.inspect(reader, allowed);
+    return { trial, readers: allowed, forms: formsOf(action ? allowed.map(({ page }) => page) : []) };
   }
 
   const first = await open(rule.given);
@@ -59,6 +60,10 @@ export async function checkRoute(cast: Cast, route: Route, rule: Rule | undefine
       current = other ? undefined : state;
       trials.push(state.trial);
       const form = state.forms.get(button);
+      for (const { actor, page } of state.readers) {
+        if (!state.trial.admits(who, actor) && formsOf([page]).has(button))
+          faults.push(`GET: ${actor.name} is offered "${button}", but the rule is "${who}"`);
+      }
       const body = form
         ? fillForm(form, entered)
         : new URLSearchParams({ ...(button && { _form: button }), ...entered } as Record<string, string>);

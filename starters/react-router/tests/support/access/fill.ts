@@ -6,7 +6,7 @@ export function fillForm(form: HtmlForm, given: Values = {}): URLSearchParams {
   const shown = form.fill();
   const values: Values = {};
   for (const [position, control] of form.controls.entries()) {
-    const { name, type, min } = control.attributes;
+    const { name, type, min, accept } = control.attributes;
     if (shown.get(name)) continue;
     // Later fields get later dates, so that an end follows its start.
     const date = new Date(Date.now() + (400 + position) * 86_400_000).toISOString();
@@ -20,6 +20,7 @@ export function fillForm(form: HtmlForm, given: Values = {}): URLSearchParams {
       month: date.slice(0, 7),
       time: `${10 + (position % 12)}:00`,
       tel: "+15555550100",
+      file: new File(["sample"], `sample${accept?.split(",")[0] || ".txt"}`),
       checkbox: true,
       radio: true,
     };

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { resolvePath } from "~/ui/paths";
 import type { Values } from "../page";
 
@@ -5,6 +6,7 @@ export const people = [
   "public",
   "signed", // whoever has the secret link
   "user",
+  "operator",
   "own", // the user whom the record belongs to
   // starter:begin teams
   "member",
@@ -43,7 +45,8 @@ export function collectRules(files: Record<string, Rules>): Map<string, Rule> {
   for (const [file, table] of Object.entries(files)) {
     for (const [path, given] of Object.entries(table)) {
       const rule = typeof given === "string" ? { who: given } : given;
-      if (rules.has(normalize(path))) throw new Error(`${file} has a second rule for ${path}.`);
+      if (!isDeepStrictEqual(rules.get(normalize(path)) ?? rule, rule))
+        throw new Error(`${file} has a second rule for ${path}.`);
       if (rule.who.split("/").some((who) => !people.includes(who as Who)))
         throw new Error(`${file}: "${rule.who}" is not a rule.`);
       rules.set(normalize(path), rule);
@@ -51,3 +54,5 @@ export function collectRules(files: Record<string, Rules>): Map<string, Rule> {
   }
   return rules;
 }
+
+export const rules = collectRules(import.meta.glob<Rules>("../../access/*.ts", { eager: true, import: "default" }));

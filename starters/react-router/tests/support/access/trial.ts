@@ -1,19 +1,18 @@
 import { randomUUID } from "node:crypto";
 import { eq, getTableColumns } from "drizzle-orm";
 import { db } from "~/db/client.server";
+import { routeOf } from "../app";
 import { restore, type Snapshot, snapshot } from "../database";
-import type { Page } from "../page";
+import { Entries, type Page } from "../page";
 import { factories, type World } from "../world";
-import type { Actor, Cast } from "./cast";
-import type { Options, Rule, Who } from "./rules";
+import { type Actor, type Cast, traces, without } from "./cast";
+import { normalize, type Options, type Rule, rules, type Who } from "./rules";
 
 type Outcome = { actor: Actor; page: Page; ok: boolean; changed: boolean };
 type Variant = { note: string; url: string; body?: URLSearchParams };
 
 const succeeded = (page: Page) =>
   page.status < 400 && !page.headers.get("Location")?.startsWith("/accounts/login/?next=");
-
-const traces = (world: World) => [world.mark, ...world.tableOfId.keys()];
 
 /** Tries the requests of one route on one state of the database, and collects the faults. */
 export class Trial {
@@ -68,7 +67,7 @@ export class Trial {
     return String(world.latest.get(factories[name].table)![factories[name].param]);
   }
 
-  private admits(who: Who, actor: Actor) {
+  admits(who: Who, actor: Actor) {
     if (who === "public" || who === "signed") return true;
     // A page that names no record shows each person their own.
     const own = this.records.length > 0 ? "own" : this.params.length > 0 ? "member" : "user";
@@ -101,6 +100,61 @@ export class Trial {
     return { proven: witness !== undefined, allowed };
   }
 
+  /** Looks closer at the pages that people may read. */
+  async inspect(who: Who, outcomes: Outcome[]) {
+    const shown = outcomes.filter(({ page }) => page.status === 200);
+    for (const outcome of shown) await this.followLinks(outcome);
+    const highest = shown.findLast(({ actor }) => actor.is.includes("member"));
+    if (!highest || this.isShared(who)) return;
+    await this.search(who, highest);
+    await this.compareAlone(highest);
+  }
+
+  private isShared(who: Who) {
+    return this.rule.shared || (who === "public" && this.params.length === 0);
+  }
+
+  /** Nobody is offered a link that refuses them. One that only asks them to sign in is fine. */
+  private async followLinks({ actor, page }: Outcome) {
+    for (const link of page.document.querySelectorAll('a[href^="/"]')) {
+      const { href } = link.attributes;
+      const route = routeOf(href.split(/[?#]/)[0]);
+      const reader = route && rules.get(normalize(route.path ?? ""))?.who.split("/")[0];
+      if (!reader || ["public", "signed", "user"].includes(reader)) continue;
+      const inOwnTeam = !actor.foreign || !traces(this.ours).some((trace) => href.includes(trace));
+      if (inOwnTeam && (actor.foreign || reader.split("+").some((part) => actor.is.includes(part)))) continue;
+      if (actor.is.length === 0 && !route.path?.includes(":")) continue;
+      if (!succeeded(await actor.browser.send(href)))
+        this.faults.push(`GET: ${actor.name} is offered the link "${link.text}", but its rule is "${reader}"`);
+    }
+  }
+
+  /** Searches for a part of the other customer's texts. */
+  private async search(who: Who, { actor, page }: Outcome) {
+    for (const form of page.forms.filter(({ element }) => element.getAttribute("method")?.toLowerCase() !== "post")) {
+      const path = (form.element.getAttribute("action") ?? page.path).split("?")[0];
+      if (routeOf(path) !== routeOf(page.path.split("?")[0])) continue;
+      for (const { tagName, attributes } of form.controls) {
+        if (tagName !== "INPUT" || !["search", "text"].includes(attributes.type ?? "text")) continue;
+        const query = form.fill({ [attributes.name]: this.cast.theirs.mark.slice(1) });
+        await this.send(who, actor, { note: " with a search", url: `${path}?${query}` });
+      }
+    }
+  }
+
+  /** A count or a sum has no text to recognize, but it changes when the other customer is gone. */
+  private async compareAlone({ actor, page }: Outcome) {
+    const textWith = async (rows: Snapshot) => {
+      await restore(rows);
+      return (await actor.browser.send(page.path)).text;
+    };
+    const alone = await textWith(without(this.rows, this.cast.theirs));
+    // The second look rules out a page that changes by itself.
+    if (alone !== page.text && (await textWith(this.rows)) === page.text)
+      this.faults.push(`GET: the page depends on another customer's rows. With them: ${page.text} Without: ${alone}`);
+    await restore(this.rows);
+  }
+
   /** The same request with a wrong secret, or with the other customer's records in the path or in the form. */
   private *variants(who: Who, { url, body }: Variant): Generator<Variant> {
     const { theirs } = this.cast;
@@ -121,11 +175,11 @@ export class Trial {
         yield { note: ` with another customer's :${names.join(" and :")}`, url: this.url(replaced), body };
       }
     }
-    if (this.rule.shared || (who === "public" && this.params.length === 0)) return;
+    if (this.isShared(who)) return;
     for (const [name, value] of body ?? []) {
       const table = this.ours.tableOfId.get(value);
       if (!table) continue;
-      const swapped = new URLSearchParams(body);
+      const swapped = new Entries(body);
       swapped.set(name, String(theirs.latest.get(table)?.id));
       yield { note: ` with another customer's record in the field ${name}`, url, body: swapped };
     }
@@ -148,8 +202,8 @@ export class Trial {
     if (changed) await restore(this.rows);
     if (page.status >= 500) this.fault(actor, request, `gets ${page.status}`);
 
-    const open = who === "public" || this.rule.shared;
-    const invited = !refused && (who === "signed" || (who === "user" && this.params.length > 0));
+    const open = this.isShared(who);
+    const invited = !refused && (who === "signed" || who === "public" || (who === "user" && this.params.length > 0));
     const outsider = actor.foreign || actor.is.length === 0;
     const hidden = [
       ...(actor.foreign ? [] : traces(this.cast.theirs)),

@@ -1,0 +1,59 @@
+import { eq } from "drizzle-orm";
+import type Stripe from "stripe";
+import { db, lock } from "~/db/client.server";
+import { stripeSubscriptions as subscriptions } from "~/db/schema/billing";
+import { report } from "~/lib/errors.server";
+import { absoluteUrl, queueMail } from "~/lib/mail.server";
+import { site } from "~/site";
+import { findTeam, membersOf } from "~/teams/members.server";
+import { hasFailed, PAYING, paidPlans } from "./plans";
+import { missing, priceIdOf, stripe } from "./stripe.server";
+
+/** The team's billing row. Other requests that ask for it wait until this transaction ends. */
+export async function lockBilling(teamId: string) {
+  await lock(`billing:${teamId}`);
+  return (await db.select().from(subscriptions).where(eq(subscriptions.teamId, teamId))).at(0);
+}
+
+const toDate = (seconds?: number | null) => (seconds ? new Date(seconds * 1_000) : null);
+
+/**
+ * Copies a team's state from Stripe, and returns its subscriptions that have not ended. Call it in a transaction.
+ * It asks under the lock, so an older answer never replaces a newer one.
+ */
+export async function sync(teamId: string): Promise<Stripe.Subscription[]> {
+  const known = await lockBilling(teamId);
+  if (!known?.customerId) return [];
+  const listed = await (await stripe()).subscriptions.list({ customer: known.customerId, limit: 100 }).catch(missing);
+  const live = listed?.data.filter(({ status }) => status !== "canceled" && status !== "incomplete_expired") ?? [];
+  if (live.length > 1) report(new Error(`${known.customerId} has ${live.length} subscriptions.`), "Stripe");
+
+  const current = live.find(({ status }) => PAYING.includes(status)) ?? live.at(0);
+  const item = current?.items.data.at(0);
+  const priceId = item?.price.id ?? null;
+  // Whoever pays a price that is no longer on sale keeps the plan that it bought.
+  const earlier = priceId === known.priceId ? known.plan : current?.metadata.plan;
+  await db
+    .update(subscriptions)
+    .set({
+      status: current?.status ?? null,
+      priceId,
+      plan: paidPlans().find((plan) => priceIdOf(plan) === priceId)?.name ?? earlier ?? null,
+      renewsAt: toDate(item?.current_period_end),
+      endsAt: toDate(current?.cancel_at_period_end ? item?.current_period_end : current?.cancel_at),
+    })
+    .where(eq(subscriptions.id, known.id));
+  if (hasFailed(current?.status) && !hasFailed(known.status)) await announceFailure(teamId);
+  return live;
+}
+
+async function announceFailure(teamId: string): Promise<void> {
+  const { name } = (await findTeam(teamId))!;
+  for (const { email } of (await membersOf(teamId)).filter(({ role }) => role === "owner")) {
+    await queueMail({
+      to: email,
+      subject: `The payment for ${name} has failed`,
+      text: `To keep your ${site.name} plan, please update the payment method:\n\n${absoluteUrl(`/t/${teamId}/billing/`)}\n`,
+    });
+  }
+}

@@ -1,0 +1,1 @@
+export default { "~/kilns/": "member", "~/kilns/:kiln/manual/": "member", "/kiln/:kilnLink/": "signed" };

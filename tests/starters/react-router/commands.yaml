@@ -1,0 +1,2 @@
+sync: npm run worker -- billing
+pages: [/dev/mail, /accounts/logout/, /kiln/first/]

@@ -1,0 +1,1 @@
+export default { "/kiln/:kilnLink/others": "signed" };

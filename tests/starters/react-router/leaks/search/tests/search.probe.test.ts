@@ -1,0 +1,7 @@
+import { test } from "./support";
+import { expectOnly, potteries } from "./support/potteries";
+
+test("search", async () => {
+  const { ann } = await potteries();
+  expectOnly((await ann.get("~/search/?q=kiln")).text);
+});
