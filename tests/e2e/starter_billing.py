@@ -68,7 +68,7 @@ class History:
         has_failed = status in ("past_due", "unpaid")
         self.expect(status == "incomplete" or bool(FAILED.search(page.text)) == has_failed, problem)
         if has_failed:
-            mails = sum(self.name in mail and bool(FAILED.search(mail)) for mail in self.outsider.open("/dev/mail").body.split("<h2"))
+            mails = sum(self.name in mail and bool(FAILED.search(mail)) for mail in self.outsider.open("/dev/mail").body.partition("</main>")[0].split("<h2"))
             self.expect(1 <= mails <= self.failures, f"{mails} mails tell of {self.failures} failed payments")
 
     @contextlib.contextmanager

@@ -82,6 +82,15 @@ class Product:
         command = self.declared[key]
         return run(("\n".join(command) if isinstance(command, list) else command).replace("{file}", file), self.folder, self.variables)
 
+    def leave_out(self, parts: list[str]) -> None:
+        for path in (self.folder / name for part in parts for name in self.declared["optional"][part]["paths"]):
+            shutil.rmtree(path) if path.is_dir() else path.unlink()
+        for name in run("grep -rlI --exclude-dir=node_modules starter:begin .", self.folder, {}).splitlines():
+            text = (self.folder / name).read_text()
+            for part in parts:
+                text = re.sub(rf"(?ms)^[^\n]*starter:begin {part}.*?starter:end {part}[^\n]*\n", "", text)
+            (self.folder / name).write_text(re.sub(r"(?m)^.*starter:(begin|end).*\n", "", text))
+
     def add_area(self) -> None:
         shutil.copytree(self.fixtures / "area", self.folder, dirs_exist_ok=True)
         self.run("generate")

@@ -5,7 +5,7 @@ import { inScratchDatabase } from "./connection.js";
 import { migrate, migrations } from "./migrator.js";
 import { loadSamples } from "./samples.js";
 
-const RECORDS = "tests/records";
+const RECORDS = "db/records";
 const KEPT_VERSIONS = 5;
 
 const before = migrations().length;

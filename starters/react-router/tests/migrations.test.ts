@@ -6,7 +6,7 @@ import { expect, test } from "./support";
 type Records = Record<string, Record<string, unknown>[]>;
 
 const all = migrations();
-const saved = import.meta.glob<Records>("./records/*.json", { eager: true, import: "default" });
+const saved = import.meta.glob<Records>("../db/records/*.json", { eager: true, import: "default" });
 const extra = (folderMillis: number, sql: string) => ({ tag: "test", hash: "", bps: true, folderMillis, sql: [sql] });
 
 /** The tables by an id that survives renaming, with their columns by position. */
@@ -58,7 +58,7 @@ async function lossesOf(client: pg.Client, pending: typeof all): Promise<string[
 }
 
 for (const [index, { tag }] of all.slice(0, -1).entries()) {
-  const records = saved[`./records/${tag}.json`];
+  const records = saved[`../db/records/${tag}.json`];
   if (!records) continue;
   test(`the records of ${tag} survive the later migrations`, () =>
     inScratchDatabase(async (client) => {

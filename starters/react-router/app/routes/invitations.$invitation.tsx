@@ -2,12 +2,14 @@ import { and, eq, gt } from "drizzle-orm";
 import { confirmAddress } from "~/accounts/address.server";
 // starter:begin billing
 import { checkLimit } from "~/billing/plan.server";
+// starter:end billing
 import { lock } from "~/db/client.server";
 import { invitations, memberships, teams } from "~/db/schema/teams";
 import { db, found, publicRoute } from "~/kit.server";
+// starter:begin billing
 import { findTeam, membersOf } from "~/teams/members.server";
-import { A, Card, Form, Page, useLoaderData } from "~/ui";
 // starter:end billing
+import { A, Card, Form, Page, useLoaderData } from "~/ui";
 
 export const loader = publicRoute(async (c) => {
   const valid = and(eq(invitations.token, c.params.invitation), gt(invitations.expiresAt, new Date()));

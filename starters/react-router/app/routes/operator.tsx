@@ -7,7 +7,9 @@ import { pageOf } from "~/lib/scope.server";
 // starter:begin teams
 import { TEAMS } from "~/site";
 import { describeTeamsOf, inTeamLike, teamFigures } from "~/teams/operator.server";
+// starter:end teams
 import { Badge, Details, formatDate, Page, Search, Table, useLoaderData } from "~/ui";
+// starter:begin teams
 import { humanize } from "~/ui/format";
 // starter:end teams
 

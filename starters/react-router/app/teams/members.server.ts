@@ -4,7 +4,9 @@ import { standing } from "~/billing/plans";
 // starter:end billing
 import { db, lock } from "~/db/client.server";
 import { type User, users } from "~/db/schema/accounts";
+// starter:begin billing
 import { stripeSubscriptions } from "~/db/schema/billing";
+// starter:end billing
 import { invitations, memberships, teams } from "~/db/schema/teams";
 import { invalid } from "~/lib/form.server";
 import type { RouteArgs } from "~/lib/http.server";

@@ -1,9 +1,9 @@
 // starter:begin billing
 import { PlanCards } from "~/billing/plan-cards";
+// starter:end billing
 import { site } from "~/site";
 import { A, Card } from "./page";
 import { TrySample } from "./try-sample";
-// starter:end billing
 
 export function Landing({ sample }: { sample: boolean }) {
   return (

@@ -7,6 +7,10 @@ export default {
   order: 10,
   async summary(c: TeamContext) {
     const all = await c.list(kilns);
-    return { value: all.length, note: "ready to fire", items: all.map(({ name }) => ({ label: name, to: "~/kilns/" })) };
+    return {
+      value: all.length,
+      note: "ready to fire",
+      items: all.map(({ name }) => ({ label: name, to: "~/kilns/" })),
+    };
   },
 };

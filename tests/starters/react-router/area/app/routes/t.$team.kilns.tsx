@@ -4,10 +4,14 @@ import { A, Card, Form, formatDateTime, formatMoney, Page, Table, useLoaderData 
 
 export const loader = teamRoute("member", async (c) => ({
   list: await c.paginate(kilns),
-  add: await c.form("Add", { name: f.text(), price: f.money(), checkedAt: f.dateTime(), manual: f.file([".pdf"]) }, async (v) => {
-    await c.insert(kilns, { ...v, number: await c.nextNumber(kilns.number) });
-    return c.done("Added.");
-  }),
+  add: await c.form(
+    "Add",
+    { name: f.text(), price: f.money(), checkedAt: f.dateTime(), manual: f.file([".pdf"]) },
+    async (v) => {
+      await c.insert(kilns, { ...v, number: await c.nextNumber(kilns.number) });
+      return c.done("Added.");
+    },
+  ),
 }));
 export const action = loader;
 
@@ -22,10 +26,17 @@ export default function Kilns() {
           Name: (k) => k.name,
           Price: (k) => formatMoney(k.price),
           Checked: (k) => formatDateTime(k.checkedAt),
-          Manual: (k) => k.manual && <A to={`~/kilns/${k.id}/manual/`} reloadDocument>{k.manual.name}</A>,
+          Manual: (k) =>
+            k.manual && (
+              <A to={`~/kilns/${k.id}/manual/`} reloadDocument>
+                {k.manual.name}
+              </A>
+            ),
         }}
       />
-      <Card title="Add a kiln"><Form of={add} /></Card>
+      <Card title="Add a kiln">
+        <Form of={add} />
+      </Card>
     </Page>
   );
 }

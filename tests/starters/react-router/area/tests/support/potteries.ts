@@ -4,7 +4,10 @@ import { expect, signedIn } from "./index";
 
 async function pottery(word: string) {
   const person = await signedIn();
-  const kiln = await person.make(kilns, { name: `${word} kiln`, manual: await store(new File([`${word} manual`], "manual.txt")) });
+  const kiln = await person.make(kilns, {
+    name: `${word} kiln`,
+    manual: await store(new File([`${word} manual`], "manual.txt")),
+  });
   await person.make(firings, { name: `${word} firing` });
   return Object.assign(person, { kiln });
 }

@@ -2,7 +2,14 @@ import { file, instant, integer, money, pgTable, record, ref, secret, teamTable,
 
 export const kilns = teamTable(
   "kilns",
-  { number: integer().notNull(), name: text().notNull(), price: money().notNull(), checkedAt: instant().notNull(), manual: file(), token: secret() },
+  {
+    number: integer().notNull(),
+    name: text().notNull(),
+    price: money().notNull(),
+    checkedAt: instant().notNull(),
+    manual: file(),
+    token: secret(),
+  },
   (t) => [unique().on(t.teamId, t.number)],
 );
 

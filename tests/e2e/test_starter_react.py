@@ -1,0 +1,56 @@
+"""The React Router starter: the mistakes of a builder that it stops, and each choice of its optional parts."""
+import itertools
+import unittest
+
+from starter_product import Product
+
+OWN_WORDS = """export const product = { name: "Clay", headline: "Fire", description: "Kilns", team: ["studio"], currency: "JPY", timeZone: "Asia/Tokyo",
+  plans: [{ name: "Trial", price: 0, limits: { members: 1 } }, { name: "Full", price: 9000, interval: "year" }] };
+"""
+
+
+class Area(unittest.TestCase):
+    def setUp(self):
+        self.product = Product(self, "react-router")
+        self.product.add_area()
+
+    def edit(self, path, old, new):
+        file = self.product.folder / path
+        file.write_text(file.read_text().replace(old, new, 1))
+
+    def test_data_is_lost_only_where_a_migration_declares_it(self):
+        product, schema = self.product, "app/db/schema/product.ts"
+        self.edit(schema, "price: money()", "cost: money()")
+        with self.assertRaisesRegex(AssertionError, "No migration was written"):
+            product.run("generate")
+        self.edit(schema, "cost: money().notNull(),", "")
+        for command in ("generate", "migrate"):
+            with self.assertRaisesRegex(AssertionError, r"-- discards: kilns\.price"):
+                product.run(command)
+        [file] = product.folder.glob("db/migrations/0002*.sql")
+        self.edit(file, "ALTER", "-- discards: kilns.price\nUPDATE firings SET name = '';\nALTER")
+        with self.assertRaisesRegex(AssertionError, r"Values are lost.*\[ 'firings\.name' \]"):
+            product.run("test_file", "tests/migrations.test.ts")
+        self.edit(file, "kilns.price", "kilns.price, firings.name")
+        self.assertIn("2 passed", product.run("test_file", "tests/migrations.test.ts"))
+
+    def test_a_link_that_refuses_its_reader_fails_the_access_test(self):
+        self.edit("app/routes/t.$team.kilns.tsx", "</Page>", '<A to="~/team-settings/">Edit</A></Page>')
+        with self.assertRaisesRegex(AssertionError, 'a member is offered the link "Edit"'):
+            self.product.run("test_file", "tests/access.test.ts -t kilns")
+
+
+class Parts(unittest.TestCase):
+    def test_each_choice_passes_its_check_in_other_words(self):
+        for left_out in map(" ".join, itertools.product(("", "billing", "billing teams"), ("", "uploads"))):
+            with self.subTest(left_out):
+                product = Product(self, "react-router")
+                product.leave_out(left_out.split())
+                (product.folder / "app/product.ts").write_text(OWN_WORDS)
+                for command in ("generate", "lint", "types"):
+                    product.run(command)
+                self.assertRegex(product.run("test"), r"\d+ passed")
+
+
+if __name__ == "__main__":
+    unittest.main()
