@@ -55,7 +55,8 @@ services:
 
   web:
     <<: *app
-    command: sh -c "node db/migrate.js && exec node server.js"
+    # Loading the application checks its settings, so a release that cannot start does not migrate.
+    command: sh -c "node build/server/index.js && node db/migrate.js && exec node server.js"
     depends_on:
       dump:
         condition: service_completed_successfully
