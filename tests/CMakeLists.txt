@@ -26,7 +26,7 @@ foreach(file ${files})
 endforeach()
 foreach(name addresses cheating_agents cluster cluster_stores conversations crash do environment_inputs environments
              far_workers final_check forge_faults healing judged_work knowledge_neo4j operator pull_requests sessions
-             starter_products starters)
+             starter_django starter_products starters)
   set_tests_properties(e2e_tests.${name} PROPERTIES COST 50)
 endforeach()
 set_tests_properties(e2e_tests.client PROPERTIES COST 200)  # it compiles the client, twice

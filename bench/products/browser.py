@@ -397,7 +397,12 @@ class Browser:
         return page.status == 200 and page.path.startswith("/teams/new")
 
     def sign_up(self, email):
+        mail = Mail(self)
         self.enter("/accounts/signup/", email)
+        if mail.gained(email):
+            for link in mail.links(email):
+                if "confirm" in link:
+                    self.press(link, "Confirm")
         if not self.logged_in():
             self.enter("/accounts/login/", email)
             need(self.logged_in(), "could not sign up and log in")

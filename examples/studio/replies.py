@@ -37,13 +37,13 @@ def writes_tests(name: str) -> list[Turn]:
 
 TURNS = {
     "plan-1": [
-        turn("", plan("use_starter", name="django", leave_out=["billing"])),
+        turn("", plan("use_starter", name="django", leave_out=["billing", "uploads"])),
         turn("", *(plan("add_file", path=path, text=text) for path, text in files_in(WORK / "lead").items()),
              plan("add_area", id="lessons", title="Add lessons", test="tests/test_lessons.py",
                   requirements=["Admins list lessons.", "A lesson has 1 to 30 seats."]),
              plan("add_area", id="bookings", title="Add bookings", test="tests/test_bookings.py",
                   requirements=["A member books a lesson once, and gets a mail.", "A full lesson takes no booking."]),
-             finish("Lessons and bookings, on the Django starter without its paid plan."))],
+             finish("Lessons and bookings, on the Django starter without paid plans or uploads."))],
     "tests-1": writes_tests("test_lessons.py"),
     "tests-2": writes_tests("test_bookings.py"),
     "lessons": writes("Admins keep the list of lessons.", files_in(WORK / "lessons")),

@@ -6,6 +6,30 @@ x-app: &app
   environment:
     DEBUG: "false"
     DATABASE_URL: &database postgres://app:${POSTGRES_PASSWORD:?Set it in .env}@db:5432/app
+    # starter:begin uploads
+    UPLOAD_DIR: /uploads
+  volumes: ["uploads:/uploads"]
+  # starter:end uploads
+  depends_on:
+    dump: {condition: service_completed_successfully}
+
+x-backup: &backup
+  build: deploy
+  init: true
+  logging: {driver: local}
+  env_file: .env
+  environment:
+    DATABASE_URL: *database
+    BACKUP_DIR: /backups
+    # starter:begin uploads
+    UPLOAD_DIR: /uploads
+    # starter:end uploads
+  volumes:
+    - ./deploy:/deploy:ro
+    - ./backups:/backups
+    # starter:begin uploads
+    - uploads:/uploads:nocopy
+    # starter:end uploads
   depends_on:
     db: {condition: service_healthy}
 
@@ -40,19 +64,19 @@ services:
     volumes: ["./deploy/Caddyfile:/etc/caddy/Caddyfile:ro", "caddy:/data"]
     depends_on: [web]
 
+  # Runs at each `docker compose up`, before web migrates the database.
+  dump:
+    <<: *backup
+    command: [sh, /deploy/backup.sh, --before-migration]
+
   backup:
-    image: postgres:17
+    <<: *backup
     restart: unless-stopped
-    logging: {driver: local}
-    init: true
     command: [sh, /deploy/backup.sh]
-    environment:
-      DATABASE_URL: *database
-      BACKUP_DIR: /backups
-    volumes: ["./deploy:/deploy:ro", "./backups:/backups"]
-    depends_on:
-      db: {condition: service_healthy}
 
 volumes:
   db:
   caddy:
+  # starter:begin uploads
+  uploads:
+  # starter:end uploads

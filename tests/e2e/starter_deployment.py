@@ -147,9 +147,9 @@ class Deployment:
         self.authority = folder / "caddy/pki/authorities/local/root.crt"
         self.processes: dict[str, Process] = {}
         example = dict(re.findall(r"(?m)^(\w+)=(.*)", (source / ".env.example").read_text()))
-        self.secrets = [name for name in example if re.search("SECRET|PASSWORD", name) and "STRIPE" not in name]
+        self.secrets = [name for name in example if re.search("SECRET|PASSWORD", name) and not re.match("STRIPE|AWS", name)]
         self.dotenv = example | {name: secrets.token_hex(32) for name in self.secrets}
-        self.dotenv |= {"DOMAIN": domain, "SMTP_URL": f"smtp://127.0.0.1:{smtp_port}"}
+        self.dotenv |= {"DOMAIN": domain, "SMTP_URL": f"smtp://127.0.0.1:{smtp_port}", "RESTIC_REPOSITORY": str(folder / "off-site")}
         (source / ".env").write_text("".join(f"{name}={value}\n" for name, value in self.dotenv.items()))
         text = json.dumps(yaml.safe_load((source / "compose.yaml").read_text()))
         self.services = json.loads(re.sub(r"\$\$|\$\{(\w+)(?::?([-?])([^}]*))?\}", self._interpolate, text))["services"]
@@ -166,6 +166,12 @@ class Deployment:
     def variables(self, name: str) -> dict:
         service = self.services[name]
         variables = (self.dotenv if "env_file" in service else {}) | service.get("environment", {})
+        mounts = {target: source for source, target, *_ in (volume.split(":") for volume in service.get("volumes", []))}
+        for variable in variables.keys() & {"UPLOAD_DIR", "BACKUP_DIR"}:
+            if variables[variable]:
+                assert variables[variable] in mounts, f"{variable} of {name} is not on a volume"
+                variables[variable] = self.folder / mounts[variables[variable]]
+                variables[variable].mkdir(exist_ok=True)
         return on_loopback(variables, "db", self.postgres) if "DATABASE_URL" in variables else variables
 
     def application(self, name: str) -> tuple[list, Path, dict]:
@@ -175,6 +181,9 @@ class Deployment:
         return shlex.split(command) if isinstance(command, str) else command, self.image.path(), variables
 
     def start(self, name: str) -> None:
+        if name == "web":
+            assert self.services[name]["depends_on"]["dump"] == {"condition": "service_completed_successfully"}
+            self.in_backup_service(*(word.lstrip("/") for word in self.services["dump"]["command"]), name="dump")
         command, folder, variables = self._proxy() if name == "proxy" else self.application(name)
         # A session of its own, so that stop() also finds what a shell has started.
         words = ["setsid", "env", "-i", *(f"{key}={value}" for key, value in clean_environment(variables).items()), *command]
@@ -207,6 +216,6 @@ class Deployment:
     def logs(self) -> str:
         return "\n".join(f"--- {log.name}\n{log.read_text()[-2000:]}" for log in sorted(self.folder.glob("*.log")))
 
-    def in_backup_service(self, *command: str | Path) -> str:
-        variables = {"BACKUP_DIR": self.folder / "backups", "PATH": f"{self.postgres.programs}:{os.environ['PATH']}"}
-        return run(list(command), self.source, self.variables("backup") | variables)
+    def in_backup_service(self, *command: str | Path, name: str = "backup") -> str:
+        variables = {"HOME": self.folder, "PATH": f"{self.postgres.programs}:{os.environ['PATH']}"}
+        return run(list(command), self.source, self.variables(name) | variables)

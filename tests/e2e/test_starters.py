@@ -47,13 +47,13 @@ class Starter:
                 run(step["run"], self.clone, on_loopback(variables, r"localhost|127\.0\.0\.1", self.postgres))
         self.assertEqual(git(self.clone, "status", "--porcelain"), before, "its checks leave files that git does not ignore")
 
-    @unittest.skipUnless(shutil.which("caddy"), "caddy is not installed")
+    @unittest.skipUnless(all(map(shutil.which, ("caddy", "restic", "rsync"))), "caddy, restic or rsync is not installed")
     def test_it_goes_online_and_comes_back_from_a_backup(self) -> None:
         mailbox = Mailbox()
         self.addCleanup(mailbox.close)
         self.site = site = Deployment(self.clone, self.folder, self.postgres, mailbox.port)
         self.addCleanup(site.stop)
-        self.assertEqual(set(site.services), {"db", "web", "worker", "proxy", "backup"})
+        self.assertEqual(set(site.services), {"db", "web", "worker", "proxy", "dump", "backup"})
         self.assertEqual([name for name, service in site.services.items() if "ports" in service], ["proxy"])
         self.assertNotIn(site.image.user, ("root", "0"))
         self.assertFalse(site.image.path(".env").exists(), "the image holds the secrets")
@@ -131,10 +131,16 @@ class Starter:
 
     def restore_after_a_loss(self, home: str) -> None:
         site, backups = self.site, self.folder / "backups"
-        backups.mkdir()
+        [first] = backups.glob("before-migration-*.dump")
+        self.assertNotIn("TABLE", site.in_backup_service("pg_restore", "--list", first), "the dump was made after migrating")
+        upload = Path(site.variables("web")["UPLOAD_DIR"], "scan")
+        upload.write_text("A roof")
         site.in_backup_service("sh", "deploy/backup.sh", "--once")
-        [dump] = backups.iterdir()
+        [dump] = backups.glob("backup-*.dump")
         site.stop("web", "worker")
+        upload.unlink()
+        shutil.rmtree(backups)
+        site.in_backup_service("restic", "restore", "latest", "--target", backups)
         # As on a new server: the database is empty, and the product has already made its tables.
         name = site.variables("backup")["DATABASE_URL"].rpartition("/")[2]
         self.assertTrue(self.postgres.query(f'DROP DATABASE "{name}" WITH (FORCE)'))
@@ -148,11 +154,13 @@ class Starter:
         with self.assertRaisesRegex(AssertionError, "ended with"):
             site.in_backup_service("sh", "deploy/restore.sh", damaged)
         self.start("web")
-        self.assertEqual(self.sign_in(), home)
+        self.assertEqual((self.sign_in(), upload.read_text()), (home, "A roof"))
 
     def sign_in(self) -> str:
         ann = self.visitor()
-        return ann.submit(ann.open("/accounts/login/"), **ACCOUNT).path
+        page = ann.submit(ann.open("/accounts/login/"), **ACCOUNT)
+        self.assertLess(page.status, 500)
+        return page.path
 
 
 class Newest(Starter):

@@ -15,3 +15,4 @@ parts:
 product:
   run: .venv/bin/python manage.py worker & exec .venv/bin/python manage.py runserver --noreload 127.0.0.1:$PORT
   ready: /health
+  seed: .venv/bin/python manage.py seed

@@ -5,9 +5,12 @@ test_file: .venv/bin/pytest {file}
 access_test: .venv/bin/pytest tests/test_access.py
 optional:
   billing:
-    about: A paid plan through Stripe
+    about: Paid plans with limits, through Stripe
     paths: [apps/billing/, tests/test_billing.py, tests/access/billing.txt]
     needs: [teams]
   teams:
     about: Teams that share records, with invitations and the roles member, admin and owner
-    paths: [apps/teams/, tests/test_teams.py, tests/access/teams.txt]
+    paths: [apps/teams/, tests/test_teams.py, tests/base/test_team_scope.py, tests/access/teams.txt]
+  uploads:
+    about: Private files that users upload
+    paths: [apps/filestore/, tests/base/test_filestore.py]

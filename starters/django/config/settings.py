@@ -37,15 +37,11 @@ else:
     ALLAUTH_TRUSTED_PROXY_COUNT = 1
     SESSION_COOKIE_SECURE = CSRF_COOKIE_SECURE = True
     SECURE_HSTS_SECONDS = 365 * 24 * 3600
-    STORAGES = {
-        "default": {"BACKEND": "django.core.files.storage.FileSystemStorage"},
-        "staticfiles": {"BACKEND": "whitenoise.storage.CompressedManifestStaticFilesStorage"},
-    }
 
-# Every folder of apps/ is an app. `core` comes last, so that an area can replace its pages and templates.
+# Every folder of apps/ is an app. `billing` and `core` come last, so that an area can replace their pages and templates.
 AREAS = sorted(
     {file.parent.name for file in BASE_DIR.glob("apps/*/*.py")},
-    key=lambda name: (name == "core", name),
+    key=lambda name: (name in ("billing", "core"), name),
 )
 INSTALLED_APPS = [
     *(f"apps.{name}" for name in AREAS),
@@ -69,9 +65,13 @@ MIDDLEWARE = [
     "django.contrib.messages.middleware.MessageMiddleware",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     "allauth.account.middleware.AccountMiddleware",
+    "apps.core.middleware.NotFoundMiddleware",
     # starter:begin teams
     "apps.teams.middleware.TeamMiddleware",
     # starter:end teams
+    # starter:begin billing
+    "apps.billing.middleware.LimitMiddleware",
+    # starter:end billing
 ]
 ROOT_URLCONF = "config.urls"
 WSGI_APPLICATION = "config.wsgi.application"
@@ -106,6 +106,9 @@ CACHES = {
         "BACKEND": "django.core.cache.backends.db.DatabaseCache",
         "LOCATION": "cache",
         "OPTIONS": {"MAX_ENTRIES": 100_000},
+        # starter:begin teams
+        "KEY_FUNCTION": "apps.teams.scope.cache_key",
+        # starter:end teams
     }
 }
 
@@ -120,7 +123,11 @@ LOGIN_REDIRECT_URL = "/"
 ACCOUNT_LOGIN_METHODS = {"email"}
 ACCOUNT_SIGNUP_FIELDS = ["email*", "password1*"]
 ACCOUNT_USER_MODEL_USERNAME_FIELD = None
-ACCOUNT_EMAIL_VERIFICATION = "none"
+# In development an account works at once, but cannot invite anybody until its address is confirmed.
+ACCOUNT_EMAIL_VERIFICATION = "optional" if DEVELOPMENT else "mandatory"
+ACCOUNT_LOGIN_ON_EMAIL_CONFIRMATION = True
+ACCOUNT_CHANGE_EMAIL = ACCOUNT_REAUTHENTICATION_REQUIRED = ACCOUNT_EMAIL_NOTIFICATIONS = True
+ACCOUNT_REAUTHENTICATION_METHODS = {"password"}
 ACCOUNT_EMAIL_UNKNOWN_ACCOUNTS = False
 ACCOUNT_EMAIL_SUBJECT_PREFIX = f"{product.NAME}: "
 ACCOUNT_SESSION_REMEMBER = True
@@ -131,6 +138,7 @@ ACCOUNT_RATE_LIMITS = {
     # starter:end teams
 }
 PASSWORD_RESET_TIMEOUT = 2 * 3600
+OPERATOR_EMAILS = env.str("OPERATOR_EMAILS", default="").lower().replace(",", " ").split()
 
 EMAIL_BACKEND = "apps.mail.backend.QueueBackend"
 DEFAULT_FROM_EMAIL = env.str("MAIL_FROM", default="") or formataddr((product.NAME, f"no-reply@{HOSTNAME}"))
@@ -138,9 +146,12 @@ SMTP_URL = required("SMTP_URL", "")
 
 # starter:begin billing
 STRIPE_SECRET_KEY = env.str("STRIPE_SECRET_KEY", default="")
-STRIPE_PRICE_ID = required("STRIPE_PRICE_ID", "") if STRIPE_SECRET_KEY else ""
+STRIPE_PRICES = {name: value for name, value in env.ENVIRON.items() if name.startswith("STRIPE_PRICE_")}
+if STRIPE_SECRET_KEY:
+    required("STRIPE_PRICE_ID", "")
 STRIPE_WEBHOOK_SECRET = required("STRIPE_WEBHOOK_SECRET", "") if STRIPE_SECRET_KEY else ""
-STRIPE_API_URL = "https://api.stripe.com"
+STRIPE_TAX = env.bool("STRIPE_TAX", default=False)
+STRIPE_API_URL = env.str("STRIPE_API_URL", default="") or "https://api.stripe.com"
 
 # starter:end billing
 TIME_ZONE = "UTC"
@@ -148,8 +159,15 @@ USE_I18N = False
 STATIC_URL = "static/"
 STATIC_ROOT = BASE_DIR / "staticfiles"
 WHITENOISE_AUTOREFRESH = WHITENOISE_USE_FINDERS = DEVELOPMENT
+STORAGES = {"staticfiles": {"BACKEND": "whitenoise.storage.CompressedManifestStaticFilesStorage"}}
+if DEVELOPMENT:
+    STORAGES["staticfiles"] = {"BACKEND": "django.contrib.staticfiles.storage.StaticFilesStorage"}
+# starter:begin uploads
+STORAGES["default"] = {"BACKEND": "apps.filestore.storage.PrivateStorage"}
+MEDIA_ROOT = env.str("UPLOAD_DIR", default="") or BASE_DIR / "uploads"
+# starter:end uploads
 
-LOGGING = {
+LOGGING: dict = {
     "version": 1,
     "disable_existing_loggers": False,
     "formatters": {"plain": {"format": "%(asctime)s %(levelname)s %(name)s %(message)s"}},
@@ -157,3 +175,6 @@ LOGGING = {
     "root": {"handlers": ["console"], "level": "WARNING"},
     "loggers": {"django": {"handlers": [], "level": "INFO"}, "apps": {"level": "INFO"}},
 }
+if SENTRY_DSN := env.str("SENTRY_DSN", default=""):
+    LOGGING["handlers"]["sentry"] = {"()": "apps.core.error_reports.SentryHandler", "dsn": SENTRY_DSN}
+    LOGGING["root"]["handlers"].append("sentry")

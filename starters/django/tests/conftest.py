@@ -1,3 +1,5 @@
+import os
+
 import pytest
 from django.conf import settings as django_settings
 
@@ -7,6 +9,18 @@ from tests.support.browser import Browser
 from tests.support.factory import Factory
 
 
+def pytest_xdist_auto_num_workers(config):
+    """A single file is faster in one process."""
+    return 0 if len(config.args) == 1 and ".py" in config.args[0] else min(os.cpu_count() or 1, 4)
+
+
+# starter:begin uploads
+@pytest.fixture(scope="session", autouse=True)
+def _upload_folder(tmp_path_factory):
+    django_settings.MEDIA_ROOT = tmp_path_factory.mktemp("uploads")
+
+
+# starter:end uploads
 @pytest.fixture(scope="session", autouse=True)
 def _real_mail_queue(django_test_environment):
     django_settings.EMAIL_BACKEND = "apps.mail.backend.QueueBackend"
@@ -65,6 +79,11 @@ def member(make):
 @pytest.fixture
 def paid(make):
     return make("stripe_subscription")
+
+
+@pytest.fixture
+def no_limits(monkeypatch):
+    monkeypatch.setattr("apps.billing.limits._is_limited", lambda model: False)
 
 
 # starter:end billing

@@ -2,3 +2,5 @@
 such as values that a constraint demands: {"invoice": {"currency": "EUR", "due": lambda: date.today()}}."""
 
 DEFAULTS = {}
+# Realistic records for previews: {"invoice": [{"title": "Roof repair"}, ...]}
+SAMPLES = {}

@@ -6,9 +6,16 @@ import pytest
 
 from tests.support.access import Trial
 from tests.support.rules import read_rules, routes, shape
-from tests.support.world import World, undone
+from tests.support.world import OURS, THEIRS, World, undone
 
 ROUTES = {shape(route): route for route in routes()}
+# starter:begin uploads
+# A file has the rule of its record. base/test_filestore.py tries that.
+ROUTES = {name: route for name, route in ROUTES.items() if not route.endswith("/stored-files/<stored>")}
+# starter:end uploads
+# starter:begin billing
+pytestmark = pytest.mark.usefixtures("no_limits")
+# starter:end billing
 
 
 @pytest.fixture(scope="module")
@@ -36,6 +43,15 @@ def test_access(route, rules, world, page_cache):
         pytest.fail(f"The route has no rule. Write `{route} WHO` into a new file tests/access/AREA.txt.", False)
     if faults := Trial(world, rule, rules.values(), page_cache).run():
         pytest.fail("\n".join([f"{rule.source}: {rule.path}", *dict.fromkeys(faults)]), False)
+
+
+def test_no_job_mixes_customers(world, run_jobs):
+    before = world.rows()
+    run_jobs()
+    mixed = [row for row in world.rows() - before if OURS in row[1].lower() and THEIRS in row[1].lower()]
+    # A report to somebody who is no customer may name them all.
+    mixed = [(table, row) for table, row in mixed if table != "mail_queuedmail" or '"to": "zq' in row]
+    assert not mixed, "A job puts one customer's text into another's record or mail."
 
 
 def test_a_second_rule_for_a_route_is_an_error(tmp_path):

@@ -3,96 +3,164 @@ import json
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, HTTPServer
-from itertools import permutations
-from urllib.parse import parse_qsl
+from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 from django.http import HttpResponse
 
 from apps.billing.guards import paid_only
+from apps.billing.jobs import sync_with_stripe
+from apps.billing.plans import plans
+from apps.teams.models import Team
+from config import product
 
 
-class StripeStub(BaseHTTPRequestHandler):
-    def do_POST(self):
-        self.server.calls.append(
-            (self.path, dict(parse_qsl(self.rfile.read(int(self.headers["Content-Length"])).decode())))
-        )
-        known = self.headers["Authorization"] == "Bearer sk_test_1"
-        self.send_response(200 if known else 401)
+class StripeHandler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        sent = dict(parse_qsl(self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()))
+        path = urlsplit(self.path).path.split("/")[2:]
+        answer = {"error": {}} if self.server.is_down else self.server.answer([self.command, *path], sent)
+        self.send_response(500 if self.server.is_down else 200)
         self.end_headers()
-        self.wfile.write(json.dumps({"url": "https://stripe.example/s"} if known else {"error": {}}).encode())
+        self.wfile.write(json.dumps(answer).encode())
+
+    do_POST = do_DELETE = do_GET
 
     def log_message(self, *_):
         pass
 
 
+class Stripe(HTTPServer):
+    """An account with one customer."""
+
+    def __init__(self):
+        super().__init__(("127.0.0.1", 0), StripeHandler)
+        self.sessions, self.subscriptions, self.amount, self.is_down = [], [], 900, False
+
+    def answer(self, request, sent):
+        match request:
+            case [_, "customers", *_]:
+                return {"id": "cus_1"}
+            case ["GET", "prices", _]:
+                return {"unit_amount": self.amount, "currency": "usd", "recurring": {"interval": "month"}}
+            case ["GET", *_, kind]:
+                return {"object": "list", "has_more": False, "data": getattr(self, kind)}
+            case ["POST", "checkout", "sessions"]:
+                self.sessions.append({"id": "cs_1", **sent})
+            case [*_, "expire"]:
+                self.sessions.pop()
+            case ["DELETE", "subscriptions", _]:
+                self.subscriptions.pop()
+        return {"url": f"https://stripe.example/{request[1]}"}
+
+    def pay(self):
+        """Returns the path at which the customer comes back."""
+        session = self.sessions.pop()
+        items = {"data": [{"price": {"id": session["line_items[0][price]"]}, "current_period_end": 2_000_000_000}]}
+        self.subscriptions.append(
+            {"id": "sub_1", "status": "active", "items": items, "cancel_at": None, "cancel_at_period_end": False}
+        )
+        return urlsplit(session["success_url"]).path
+
+
 @pytest.fixture
-def calls(settings):
-    with HTTPServer(("127.0.0.1", 0), StripeStub) as server:
-        server.calls = []
+def known_plans(monkeypatch):
+    declared = [{"name": "Free", "price": 0, "limits": {"membership": 2}}, {"name": "Pro", "price": 9}]
+    monkeypatch.setattr(product, "PLANS", declared, raising=False)
+    monkeypatch.setattr(product, "CURRENCY", "USD", raising=False)
+
+
+@pytest.fixture
+def stripe(settings, known_plans):
+    with Stripe() as server:
         threading.Thread(target=server.serve_forever, args=[0.01]).start()
         settings.STRIPE_API_URL = f"http://127.0.0.1:{server.server_port}"
-        settings.STRIPE_SECRET_KEY, settings.STRIPE_PRICE_ID = "sk_test_1", "price_1"
-        yield server.calls
+        settings.STRIPE_SECRET_KEY, settings.STRIPE_WEBHOOK_SECRET = "sk_test_1", "whsec_1"
+        settings.STRIPE_PRICES = {"STRIPE_PRICE_ID": "price_1"}
+        yield server
         server.shutdown()
 
 
 @pytest.fixture
-def notify(settings, visitor, team):
-    settings.STRIPE_WEBHOOK_SECRET = "whsec_1"
-
-    def notify(created, status, secret="whsec_1", age=0):
-        data = {"id": "sub_1", "customer": "cus_1", "status": status, "metadata": {"team": team.slug}}
-        body = json.dumps({"type": "customer.subscription.updated", "created": created, "data": {"object": data}})
-        now = int(time.time()) - age
-        signature = hmac.new(secret.encode(), f"{now}.{body}".encode(), "sha256").hexdigest()
-        headers = {"Stripe-Signature": f"t={now},v1={signature}"}
-        return visitor.client.post("/stripe/webhook", body, "application/json", headers=headers).status_code
-
-    return notify
+def bought(stripe, owner):
+    """The owner has paid, and the product does not know yet."""
+    assert owner.get("billing/").submit("Upgrade to Pro").location == "https://stripe.example/checkout"
+    return stripe.pay()
 
 
-def test_checkout_then_the_portal(owner, team, calls, notify):
-    assert owner.get("billing/").submit("Upgrade").location == "https://stripe.example/s"
-    path, sent = calls.pop()
-    assert path == "/v1/checkout/sessions"
-    assert (sent["line_items[0][price]"], sent["subscription_data[metadata][team]"]) == ("price_1", team.slug)
+def notify(browser, secret="whsec_1", age=0):
+    body, now = json.dumps({"data": {"object": {"customer": "cus_1"}}}), int(time.time()) - age
+    signature = hmac.new(secret.encode(), f"{now}.{body}".encode(), "sha256").hexdigest()
+    headers = {"Stripe-Signature": f"t={now},v1={signature}"}
+    return browser.client.post("/stripe/webhook", body, "application/json", headers=headers).status_code
+
+
+def test_the_declared_plans_are_shown(owner):
+    page = owner.get("billing/")
+    assert all(f"{plan.name} {plan.price_text}" in page for plan in plans())
+
+
+def test_the_plan_starts_on_return(owner, bought):
+    page = owner.get(bought)
+    assert "Current plan: Pro" in page
+    assert page.submit("Manage billing").location == "https://stripe.example/billing_portal"
+
+
+def test_an_old_tab_cannot_pay_again(owner, stripe):
+    tab = owner.get("billing/")
+    tab.submit("Upgrade to Pro")
+    tab.submit("Upgrade to Pro")
+    stripe.pay()
+    assert "already has a subscription" in tab.submit("Upgrade to Pro")
+    assert not stripe.sessions
+
+
+def test_the_daily_sync_needs_no_event_and_a_test_purchase_ends_in_live_mode(bought, team, settings):
+    sync_with_stripe()
+    assert team.is_paid
+    settings.STRIPE_SECRET_KEY = "sk_live_1"
+    sync_with_stripe()
     assert not team.is_paid
-    notify(1, "active")
-    owner.get("billing/").submit("Manage billing")
-    owner.post("billing/checkout/")
-    assert [(path, sent["customer"]) for path, sent in calls] == [("/v1/billing_portal/sessions", "cus_1")] * 2
 
 
-def test_a_failure_at_stripe_is_explained(owner, calls, settings):
-    settings.STRIPE_SECRET_KEY = "sk_test_revoked"
-    assert "unavailable" in owner.get("billing/").submit("Upgrade")
+def test_a_failed_payment_is_announced_once(bought, stripe, owner, visitor, team, mails):
+    for status, is_paid in (("past_due", True), ("past_due", True), ("unpaid", False)):
+        stripe.subscriptions[0]["status"] = status
+        assert (notify(visitor), team.is_paid) == (200, is_paid)
+    assert "payment has failed" in owner.get("members/")
+    assert sum("failed" in mail.subject for mail in mails(owner.user.email)) == 1
 
 
-def test_a_webhook_needs_a_fresh_signature(team, notify, settings):
-    assert notify(1, "active", secret="wrong") == notify(1, "active", age=600) == 400
+def test_another_price_than_the_declared_one_is_not_charged(owner, stripe):
+    stripe.amount = 9000
+    assert owner.get("billing/").submit("Upgrade to Pro").errors and not stripe.sessions
+
+
+def test_a_webhook_needs_a_fresh_signature_and_an_answer_from_stripe(bought, stripe, visitor, team, settings):
+    assert notify(visitor, secret="wrong") == notify(visitor, age=600) == 400
+    stripe.is_down = True
+    assert notify(visitor) == 503
     settings.STRIPE_WEBHOOK_SECRET = ""
-    assert notify(1, "active", secret="") == 400
+    assert notify(visitor, secret="") == 400
     assert not team.is_paid
 
 
-@pytest.mark.parametrize(
-    "events, paid",
-    [
-        ([(1, "incomplete"), (1, "active")], True),
-        ([(1, "active"), (2, "unpaid"), (3, "active")], True),
-        ([(1, "active"), (2, "active"), (2, "canceled")], False),
-    ],
-)
-def test_order_and_repetition_of_events_do_not_matter(team, notify, events, paid):
-    for order in permutations(events):
-        team.stripe_subscriptions.all().delete()
-        assert {notify(*event) for event in (*order, order[0])} == {200}
-        assert team.is_paid == paid
+def test_a_team_is_deleted_only_with_its_subscription(bought, stripe, owner, team):
+    for stripe.is_down in (True, False):
+        owner.post("team-settings/delete/", name=team.name)
+        assert Team.objects.filter(pk=team.pk).exists() == bool(stripe.subscriptions) == stripe.is_down
 
 
-def test_the_plan_is_switched_by_a_button_in_development_only(owner, team, settings):
-    owner.get("billing/").submit("Switch on the paid plan")
+def test_a_limit_holds_until_the_team_pays(known_plans, make, owner, member, outsider):
+    assert "allows 2 members" in owner.get("members/").submit("Invite", email="bob@example.com")
+    page = outsider.get(f"/invitations/{make('invitation', email=outsider.user.email).token}/")
+    assert "allows 2 members" in page.submit("Accept") and make.team.memberships.count() == 2
+    make("stripe_subscription")
+    assert page.submit("Accept").path == owner.home
+
+
+def test_the_plan_is_switched_by_a_button_in_development_only(known_plans, owner, team, settings):
+    owner.get("billing/").submit("Switch to Pro")
     assert team.is_paid
     settings.DEVELOPMENT = False
     assert owner.post("billing/pretend/").status == 404

@@ -45,7 +45,7 @@ def test_error_pages(visitor, monkeypatch):
 @pytest.mark.parametrize("host", ["preview.localhost:7000", "127.0.0.1:7000"])
 def test_forms_work_in_a_preview(host):
     page = Browser(HTTP_HOST=host, HTTP_ORIGIN=f"http://{host}").get("/accounts/signup/")
-    assert "Sign out" in page.submit("Sign up", email="ann@example.com", password=PASSWORD)
+    assert "Confirm your address" in page.submit("Sign up", email="ann@example.com", password=PASSWORD)
 
 
 @pytest.mark.parametrize("name", ["SECRET_KEY", "DOMAIN", "DATABASE_URL", "SMTP_URL"])

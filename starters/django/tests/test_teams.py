@@ -1,14 +1,22 @@
 from datetime import timedelta
 
+import pytest
 from django.utils import timezone
 
+from apps.core.branding import declared
 from tests.support.factory import PASSWORD
 
+TEAM = declared("TEAM")
+# starter:begin billing
+pytestmark = pytest.mark.usefixtures("no_limits")
+# starter:end billing
 
-def test_a_new_user_creates_a_team_and_owns_it(visitor):
-    page = visitor.get("/accounts/signup/").submit("Sign up", email="ann@example.com", password=PASSWORD)
+
+def test_a_new_user_creates_a_team_and_owns_it(visitor, mails):
+    visitor.get("/accounts/signup/").submit("Sign up", email="ann@example.com", password=PASSWORD)
+    page = visitor.follow(mails("ann@example.com")[0]).submit("Confirm")
     assert page.path == "/teams/new/"
-    home = page.submit("Create team", name="Roofers")
+    home = page.submit(f"Create {TEAM}", name="Roofers")
     assert home.path.startswith("/t/roofers-") and visitor.get("/").path == home.path
     assert "ann@example.com Owner" in visitor.get(f"{home.path}members/")
 
@@ -16,7 +24,8 @@ def test_a_new_user_creates_a_team_and_owns_it(visitor):
 def test_an_invitation_is_accepted_once(admin, visitor, team, mails):
     admin.get("members/").submit("Invite", email="Bob@example.com", role="Admin")
     [mail] = mails("bob@example.com")
-    page = visitor.follow(mail).click("Sign up to accept").submit("Sign up", email="bob@example.com", password=PASSWORD)
+    visitor.follow(mail).click("Sign up to accept").submit("Sign up", email="bob@example.com", password=PASSWORD)
+    page = visitor.follow(mails("bob@example.com")[-1]).submit("Confirm")
     assert page.submit("Accept").path == admin.home
     assert team.memberships.get(user__email="bob@example.com").role == "admin"
     assert visitor.follow(mail).status == 404
@@ -44,15 +53,45 @@ def test_an_admin_can_neither_make_nor_touch_an_owner(admin, team):
     assert admin.post(f"members/{owner.pk}/remove/").status == 403
 
 
-def test_the_last_owner_stays(owner, member):
-    members = owner.get("members/")
-    assert members.click("Leave team").submit("Leave").errors
-    assert members.click("Remove", within=owner.user.email).submit("Remove").errors
-    assert members.click("Change role", within=owner.user.email).submit("Save", role="Admin").errors
+def test_the_last_owner_stays(owner, member, team):
+    members, own = owner.get("members/"), team.memberships.get(user=owner.user).pk
+    assert f"Leave {TEAM}" not in members and "Remove" not in members.rows[0]
+    for path in ("leave/", f"members/{own}/remove/", f"members/{own}/role/"):
+        assert owner.post(path, role="admin").errors
     members.click("Change role", within=member.user.email).submit("Save", role="Owner")
-    assert members.click("Leave team").submit("Leave").path == "/teams/new/"
+    assert owner.get("members/").click(f"Leave {TEAM}").submit("Leave").path == "/teams/new/"
 
 
 def test_a_removed_member_loses_access(admin, member):
     admin.get("members/").click("Remove", within=member.user.email).submit("Remove")
     assert member.get().status == 404
+
+
+@pytest.mark.parametrize("action, left", [("role", ["member"]), ("remove", [])])
+def test_invitations_end_with_their_senders_rights(make, owner, action, left):
+    sender = make.join("owner")
+    for role in ("member", "owner"):
+        make.browser(sender.user).post("members/", email=f"{role}@example.com", role=role)
+    owner.post(f"members/{sender.pk}/{action}/", role="admin")
+    assert [one.role for one in make.team.invitations.all()] == left
+
+
+def test_an_unconfirmed_address_invites_nobody(owner, mails):
+    owner.user.emailaddress_set.update(verified=False)
+    assert "confirms your address" in owner.post("members/", email="bob@example.com", role="member")
+    assert not mails("bob@example.com")
+
+
+def test_an_admin_changes_the_settings(admin, team):
+    page = admin.get("team-settings/")
+    assert page.submit("Save", time_zone="Mars/Olympus").errors
+    page.submit("Save", name="Tilers", time_zone="Asia/Tokyo")
+    team.refresh_from_db()
+    assert (team.name, team.time_zone) == ("Tilers", "Asia/Tokyo")
+
+
+def test_a_team_is_deleted_by_its_name(owner, team, outsider):
+    page = owner.get("team-settings/delete/")
+    assert page.submit(f"Delete {TEAM}", name="Another").errors
+    page.submit(f"Delete {TEAM}", name=team.name)
+    assert (owner.get().status, outsider.get().status) == (404, 200)

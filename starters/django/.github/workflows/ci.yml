@@ -32,3 +32,4 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: docker build .
+      - run: docker build deploy

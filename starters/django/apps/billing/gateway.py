@@ -1,37 +1,40 @@
 """Calls to Stripe. Its library is slow to import, so that waits for the first call."""
 
 import json
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from django.conf import settings
 
-from apps.teams.models import Team
+UNAVAILABLE = "The payment service is unavailable. Please try again later."
 
 
 class GatewayError(Exception):
     pass
 
 
-def checkout_url(team: Team, email: str, back: str) -> str:
-    customer = customer_of(team)
-    return _session_url(
-        _api().checkout.sessions,
-        mode="subscription",
-        line_items=[{"price": settings.STRIPE_PRICE_ID, "quantity": 1}],
-        subscription_data={"metadata": {"team": team.slug}},
-        success_url=f"{back}?paid=1",
-        cancel_url=back,
-        **({"customer": customer} if customer else {"customer_email": email}),
-    )
+def is_live() -> bool:
+    return "_live_" in settings.STRIPE_SECRET_KEY
 
 
-def portal_url(team: Team, back: str) -> str:
-    return _session_url(_api().billing_portal.sessions, customer=customer_of(team), return_url=back)
+@contextmanager
+def stripe_api() -> Iterator[Any]:
+    import stripe
+
+    try:
+        yield stripe.StripeClient(
+            settings.STRIPE_SECRET_KEY,
+            base_addresses={"api": settings.STRIPE_API_URL},
+            http_client=stripe.RequestsClient(timeout=10),
+            max_network_retries=0,  # the caller holds a lock
+        ).v1
+    except stripe.StripeError as error:
+        raise GatewayError(str(error)) from error
 
 
-def customer_of(team: Team) -> str:
-    latest = team.stripe_subscriptions.exclude(customer_id="").order_by("-event_time").first()
-    return latest.customer_id if latest else ""
+def list_all(service: Any, **filters: str) -> list[Any]:
+    return list(service.list({**filters, "limit": 100}).auto_paging_iter())
 
 
 def verified_event(payload: bytes, signature: str) -> dict[str, Any] | None:
@@ -44,20 +47,3 @@ def verified_event(payload: bytes, signature: str) -> dict[str, Any] | None:
         return dict(json.loads(payload))
     except (ValueError, stripe.SignatureVerificationError):
         return None
-
-
-def _api() -> Any:
-    import stripe
-
-    addresses = {"api": settings.STRIPE_API_URL}
-    http = stripe.RequestsClient(timeout=10)
-    return stripe.StripeClient(settings.STRIPE_SECRET_KEY, base_addresses=addresses, http_client=http).v1
-
-
-def _session_url(sessions: Any, **parameters: Any) -> str:
-    import stripe
-
-    try:
-        return str(sessions.create(parameters).url)
-    except stripe.StripeError as error:
-        raise GatewayError from error

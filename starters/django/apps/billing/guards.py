@@ -16,7 +16,7 @@ def paid_only(view: View) -> View:
     def guarded(request: Request, *args: Any, **kwargs: Any) -> HttpResponseBase:
         if request.team.is_paid:
             return view(request, *args, **kwargs)
-        messages.info(request, "This needs the paid plan.")
+        messages.info(request, "This needs a paid plan.")
         return redirect(url_for("billing", request))
 
     return guarded

@@ -10,6 +10,12 @@ PICKERS: dict[type, tuple[str, str]] = {
     forms.DateTimeField: ("datetime-local", "%Y-%m-%dT%H:%M"),
     forms.TimeField: ("time", "%H:%M"),
 }
+MAX_UPLOAD_MB = 10  # deploy/Caddyfile limits the whole request
+
+
+def _check_size(file: Any) -> None:
+    if file.size > MAX_UPLOAD_MB * 2**20:
+        raise forms.ValidationError(f"A file can have at most {MAX_UPLOAD_MB} MB.")
 
 
 class ScopedFields(forms.BaseForm):
@@ -27,6 +33,8 @@ class ScopedFields(forms.BaseForm):
                 if type(field.widget) is forms.SelectMultiple:
                     field.widget = forms.CheckboxSelectMultiple()
                     field.widget.choices = field.choices
+            elif isinstance(field, forms.FileField):
+                field.validators.append(_check_size)
             elif type(field) in PICKERS and not field.widget.is_hidden:
                 kind, pattern = PICKERS[type(field)]
                 field.widget = forms.DateTimeInput({**field.widget.attrs, "type": kind}, pattern)

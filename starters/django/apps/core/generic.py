@@ -21,7 +21,7 @@ from django.views import generic
 
 from apps.core.forms import ModelForm
 from apps.core.http import Guard, Request
-from apps.core.links import allowed_url
+from apps.core.links import allowed_url, may_open
 
 
 class Scoped(generic.base.ContextMixin, generic.View):
@@ -58,7 +58,7 @@ class Scoped(generic.base.ContextMixin, generic.View):
         parents = self.parents.values()
         urls = [
             allowed_url(self.request, self.route("detail"), record) if record else "",
-            *(parent.get_absolute_url() for parent in parents),
+            *(url for parent in parents if (url := parent.get_absolute_url()) and may_open(self.request, url)),
             allowed_url(self.request, self.route("list"), *parents),
         ]
         return next(filter(None, urls), None) or allowed_url(self.request, "home")
@@ -76,6 +76,9 @@ class List(Scoped, generic.ListView):
     paginate_by = 50
     columns = ""
     search = ""
+
+    def new_url(self) -> str:
+        return allowed_url(self.request, self.route("new"))
 
     def get_queryset(self) -> QuerySet[Any]:
         records = super().get_queryset()

@@ -23,6 +23,7 @@ class Request(HttpRequest):
     # starter:begin teams
     team: "Team"
     membership: "Membership"
+    scopes: Any  # an ExitStack that ends with the request
     # starter:end teams
 
 

@@ -1,10 +1,16 @@
 """Addresses from route names. A route that does not exist has the address "", so areas can link to each other."""
 
+# starter:begin teams
+from copy import copy
+
+# starter:end teams
 from typing import Any
+from urllib.parse import unquote, urlsplit
 
 from django.db.models import Model
-from django.urls import get_resolver, resolve, reverse
+from django.urls import Resolver404, get_resolver, resolve, reverse
 
+from apps.core.discovery import modules
 from apps.core.http import Request
 
 
@@ -23,10 +29,34 @@ def url_for(name: str, *sources: Any) -> str:
 
 
 def allowed_url(request: Request, name: str, *records: Any) -> str:
-    """Like url_for, but also "" if the view's guards would refuse this user."""
+    """Like url_for, but also "" if this user would be refused."""
     url = url_for(name, *records, request)
-    tests = getattr(resolve(url).func, "tests", []) if url else []
-    return url if all(test(request) for test in tests) else ""
+    return url if url and may_open(request, url) else ""
+
+
+def may_open(request: Request, url: str) -> bool:
+    try:
+        match = resolve(unquote(urlsplit(url).path))
+    except Resolver404:
+        return bool(urlsplit(url).netloc)
+    if getattr(match.func, "login_required", True):
+        if not request.user.is_authenticated:
+            return False
+        # starter:begin teams
+        slug = match.kwargs.get("team")
+        if slug and not (hasattr(request, "membership") and request.team.slug == slug):
+            if not (membership := request.user.memberships_by_slug.get(slug)):
+                return False
+            request = copy(request)
+            request.membership, request.team = membership, membership.team
+        # starter:end teams
+    return all(test(request) for test in getattr(match.func, "tests", []))
+
+
+def menu(request: Request) -> list[tuple[str, str]]:
+    """The texts and addresses of the entries (order, text, route) in `urls.NAV` that this user can open from here."""
+    entries = sorted(entry for module in modules("urls") for entry in getattr(module, "NAV", []))
+    return [(text, url) for _, text, route in entries if (url := allowed_url(request, route))]
 
 
 def _value(parameter: str, source: Any) -> Any:

@@ -4,6 +4,7 @@ from typing import Any, Self
 from django.conf import settings
 from django.db import models
 from django.http import Http404
+from django.shortcuts import get_object_or_404
 
 from apps.core.http import Request
 from apps.core.links import url_for
@@ -48,6 +49,10 @@ class Record(models.Model):
             return cls.of(request).get(pk=pk)
         except (models.ObjectDoesNotExist, ValueError):
             raise Http404 from None
+
+    @classmethod
+    def by_token(cls, request: Request, token: str) -> Self:
+        return get_object_or_404(cls, token=token.replace("\0", "?"))
 
 
 class UserRecord(Record):

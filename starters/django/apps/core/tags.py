@@ -6,17 +6,21 @@ from django import template
 from django.db.models import Model
 from django.utils.html import format_html
 
-from apps.core import display
-from apps.core.discovery import modules
-from apps.core.links import allowed_url, url_for
-from config import product
+from apps.core import branding, currency, display
+from apps.core.links import allowed_url, menu, url_for
 
 register = template.Library()
+register.simple_tag(branding.accents)
 
 
-@register.simple_tag(name="product")
-def product_text(name: str = "NAME") -> str:
-    return str(getattr(product, name))
+@register.simple_tag
+def product(name: str = "NAME") -> Any:
+    return branding.declared(name)
+
+
+@register.filter
+def money(amount: Any) -> str:
+    return "—" if amount in (None, "") else currency.money(amount)
 
 
 @register.simple_tag(takes_context=True)
@@ -31,13 +35,15 @@ def button(context: Any, text: str, route: str, *records: Model, style: str = ""
 
 
 @register.inclusion_tag("parts/action.html", takes_context=True)
-def action(context: Any, text: str, route: str, *records: Model, style: str = "") -> dict[str, Any]:
-    return {"url": allowed_url(context.request, route, *records), "text": text, "style": style}
+def action(context: Any, text: str, route: str, *records: Model, style: str = "", **hidden: Any) -> dict[str, Any]:
+    return {"url": allowed_url(context.request, route, *records), "text": text, "style": style, "hidden": hidden}
 
 
 @register.inclusion_tag("parts/form.html", name="form")
-def whole_form(form: Any, button: str = "Save", action: str = "", back: str = "") -> dict[str, Any]:
-    return {"form": form, "button": button, "action": action, "back": back}
+def whole_form(
+    form: Any, button: str = "Save", action: str = "", back: str = "", style: str = "primary"
+) -> dict[str, Any]:
+    return {"form": form, "button": button, "action": action, "back": back, "style": style}
 
 
 @register.inclusion_tag("parts/table.html", takes_context=True)
@@ -52,7 +58,13 @@ def table(context: Any, records: Any, columns: str, empty: str = "Nothing here y
         rows.append(
             {
                 "url": url,
-                "cells": [display.value(record, name, link=not url or name != names[0]) for name in names],
+                "cells": [
+                    (
+                        display.label(record, name),
+                        display.value(record, name, link=not url or name != names[0], request=request),
+                    )
+                    for name in names
+                ],
                 "buttons": [button(context, text, route, record) for text, route in routes.items()],
             }
         )
@@ -60,16 +72,16 @@ def table(context: Any, records: Any, columns: str, empty: str = "Nothing here y
     return {"labels": labels, "rows": rows, "empty": empty, "buttons": any(any(row["buttons"]) for row in rows)}
 
 
-@register.inclusion_tag("parts/facts.html")
-def facts(record: Model, fields: str) -> dict[str, Any]:
-    return {"facts": {display.label(record, name): display.value(record, name) for name in fields.split()}.items()}
+@register.inclusion_tag("parts/facts.html", takes_context=True)
+def facts(context: Any, record: Model, fields: str) -> dict[str, Any]:
+    request = getattr(context, "request", None)
+    values = {display.label(record, name): display.value(record, name, request=request) for name in fields.split()}
+    return {"facts": values.items()}
 
 
 @register.simple_tag(takes_context=True)
 def navigation(context: Any) -> list[dict[str, Any]]:
-    """The entries (order, text, route) of each area's `urls.NAV` that this user can open from here."""
     request = context.request
-    entries = sorted(entry for module in modules("urls") for entry in getattr(module, "NAV", []))
-    links = [(text, url) for _, text, route in entries if (url := allowed_url(request, route))]
+    links = menu(request)
     current = max((url for _, url in links if request.path.startswith(url)), key=len, default="")
     return [{"text": text, "url": url, "current": url == current} for text, url in links]

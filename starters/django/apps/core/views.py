@@ -3,8 +3,14 @@ from django.db import Error, connection, transaction
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_safe
+from django.views.generic import TemplateView
 
-from apps.core.http import Request
+from apps.core.http import Request, View
+from apps.core.overview import summaries
+
+
+def public_page(template: str, title: str) -> View:
+    return login_not_required(TemplateView.as_view(template_name=template, extra_context={"title": title}))
 
 
 @login_not_required
@@ -22,7 +28,7 @@ def home(request: Request) -> HttpResponse:
         latest = request.user.memberships.order_by("-pk").first()
         return redirect("home", team=latest.team.slug) if latest else redirect("team_new")
     # starter:end teams
-    return render(request, "home.html", {"title": "Home"})
+    return render(request, "home.html", {"title": "Home", "summaries": lambda: summaries(request)})
 
 
 @transaction.non_atomic_requests

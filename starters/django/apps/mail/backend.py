@@ -5,10 +5,18 @@ from django.core.mail.backends.base import BaseEmailBackend
 
 from apps.mail.models import QueuedMail
 
+# starter:begin teams
+from apps.teams.scope import across_teams
+
+# starter:end teams
+
 
 class QueueBackend(BaseEmailBackend):
     """Stores mail in the caller's transaction. The worker sends it."""
 
+    # starter:begin teams
+    @across_teams()
+    # starter:end teams
     def send_messages(self, email_messages: Sequence[EmailMessage]) -> int:
         for message in email_messages:
             raw = message.message().as_bytes(linesep="\r\n")  # type: ignore[call-arg]
@@ -16,5 +24,6 @@ class QueueBackend(BaseEmailBackend):
             QueuedMail.objects.bulk_create(
                 QueuedMail(sender=message.from_email, to=to, subject=subject, body=body, raw=raw)
                 for to in message.recipients()
+                if not to.endswith(".invalid")  # a deleted account
             )
         return len(email_messages)

@@ -9,21 +9,25 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_POST
 
+from apps.core.branding import declared
 from apps.core.generic import Create
 from apps.core.http import Request
 from apps.core.links import url_for
 from apps.mail.send import send
-from apps.teams.forms import InvitationForm, RoleForm
+from apps.teams.forms import InvitationForm, RoleForm, TeamForm
 from apps.teams.guards import admin_only
 from apps.teams.models import Invitation, Membership, Role, Team
+from apps.teams.scope import in_team
 from config import product
 
 
 class NewTeam(Create):
     model = Team
-    fields = "name"
-    button = "Create team"
-    message = "Your team is ready."
+    form_class = TeamForm
+    template_name = "teams/new.html"
+    title = f"New {declared('TEAM')}"
+    button = f"Create {declared('TEAM')}"
+    message = f"Your {declared('TEAM')} is ready."
 
     def form_valid(self, form: Any) -> HttpResponse:
         response = super().form_valid(form)
@@ -46,15 +50,18 @@ def members(request: Request) -> HttpResponse:
     context = {
         "title": "Members",
         "form": form,
-        "rows": [(membership, request.membership.at_least(membership.role)) for membership in memberships],
-        "invitations": Invitation.of(request).order_by("pk"),
+        "rows": [
+            (membership, request.membership.at_least(membership.role) and not membership.is_last_owner)
+            for membership in memberships
+        ],
+        "invitations": Invitation.of(request).select_related("sender").order_by("pk"),
     }
     return render(request, "teams/members.html", context)
 
 
 def _invite(request: Request, email: str, role: str) -> None:
     Invitation.of(request).filter(email=email).delete()
-    invitation = Invitation.objects.create(team=request.team, email=email, role=role)
+    invitation = Invitation.objects.create(team=request.team, sender=request.membership, email=email, role=role)
     link = request.build_absolute_uri(url_for("invitation_accept", invitation))
     send(
         email,
@@ -133,7 +140,8 @@ def accept(request: HttpRequest, token: str) -> HttpResponse:
         return redirect_to_login(request.path)
     if not invited:
         raise PermissionDenied
-    Membership.objects.get_or_create(team=invitation.team, user=user, defaults={"role": invitation.role})
+    with in_team(invitation.team, user.pk):
+        Membership.objects.get_or_create(team=invitation.team, user=user, defaults={"role": invitation.role})
     invitation.delete()
     messages.success(request, f"Welcome to {invitation.team}.")
     return redirect(url_for("home", invitation.team))

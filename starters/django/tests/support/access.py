@@ -10,7 +10,7 @@ from tests.support.factory import key
 from tests.support.filling import filled
 from tests.support.forms import Form
 from tests.support.rules import PARAMETER, ROLES
-from tests.support.world import THEIRS
+from tests.support.world import OURS, THEIRS
 
 
 def refused(page):
@@ -27,7 +27,9 @@ def succeeded(page, method):
 def admits(who, person):
     if who in ROLES:
         return person.role in ROLES[ROLES.index(who) :]
-    return {"user": bool(person.browser.user), "own": person.name == "the record's user"}.get(who, True)
+    return {"user": bool(person.browser.user), "own": person.name == "the record's user", "operator": False}.get(
+        who, True
+    )
 
 
 class Trial:
@@ -41,12 +43,21 @@ class Trial:
     def run(self):
         self._set_state()
         self.path = self._path(self.rule)
+        for name, value in self.values.items():
+            if "." in value and (field := PARAMETER.fullmatch(value)):
+                self.values[name] = self._value(self.world.ours, field[1])
+        if self.rule.get == ["operator"]:
+            for person in self.world.people:
+                for method in ("get", "post"):
+                    self._must_refuse(person, method, self.path, {}, "")
+            return self.faults
         answers = [self._get(person) for person in self._allowed(self.rule.get)]
         post_only = all(page.status == 405 for page in answers)
         if not post_only:
             self._check("get", self.rule.get, {}, answers=answers)
         for form in self._forms(answers, "get"):
             self._check_choices(self._allowed(self.rule.get)[0], form, form.data({}))
+            self._check_search(form)
         if self.rule.post == ["public"]:
             return self.faults
         forms = self._forms(answers, "post")
@@ -73,6 +84,7 @@ class Trial:
             return None
         for person, page in pages:
             self._check_leaks(person, method, page, (THEIRS,) if "signed" in who else person.hidden)
+            self._check_offers(person, page)
             if page.status == 403 and "signed" not in who:
                 self.faults.append(f"{method.upper()} as {person.name} gets 403, but the rule allows it.")
         winner = next((person for person, page in pages if succeeded(page, method)), None)
@@ -80,6 +92,10 @@ class Trial:
             if required:
                 self.faults.append(self._advice(method, pages[0][1]))
             return None
+        # starter:begin teams
+        if method == "get" and "team" not in self.parameters and THEIRS in winner.hidden:
+            self._check_figures(winner, next(page for person, page in pages if person is winner))
+        # starter:end teams
         for person in self.world.people:
             if not any(admits(one, person) for one in who):
                 self._must_refuse(person, method, self.path, data, "")
@@ -105,6 +121,38 @@ class Trial:
         if THEIRS in person.hidden and page.removed & self.world.their_rows:
             self.faults.append(f"{method.upper()} as {person.name} changes another customer's rows.")
 
+    def _check_search(self, form):
+        """Searches for what the texts of both customers begin with."""
+        words = {name: commonprefix([OURS, THEIRS]) for name, f in form.fields.items() if f.kind in ("search", "text")}
+        if words and self.rule.get != ["public"]:
+            person = self._allowed(self.rule.get)[0]
+            self._check_leaks(person, "get", self.world.attempt(person, "get", self.path, form.data(words)), (THEIRS,))
+
+    def _check_offers(self, person, page):
+        for path in set(re.findall(r'\b(?:href|action)="(/[^"?#]*)', page.body)):
+            rule = self._rule_of(path)
+            if (
+                rule
+                and {*rule.get} <= {*ROLES, "operator"}
+                and not any(admits(who, person) for who in rule.get + rule.post)
+            ):
+                if path != self.path and path == self._path(rule):
+                    self.faults.append(
+                        f"The page offers {person.name} {rule.path}, which that rule refuses. Use {{% button %}}."
+                    )
+
+    def _rule_of(self, path):
+        return next((rule for rule in self.rules if rule.pattern.fullmatch(path)), None)
+
+    # starter:begin teams
+    def _check_figures(self, person, page):
+        """A count or a sum has no mark, but it changes when the other team's records are gone."""
+        with self.world.without_their_team():
+            alone = self._get(person)
+        if alone.text != page.text and self._get(person).text == page.text:
+            self.faults.append(f"GET as {person.name} shows something that depends on another team's records.")
+
+    # starter:end teams
     def _check_choices(self, person, form, data):
         for field in form.fields.values():
             offered = field.options or (field.values if field.kind == "hidden" else [])

@@ -2,9 +2,12 @@
 
 from itertools import count
 
+from allauth.account.models import EmailAddress
 from django.apps import apps
+from django.conf import settings
 from django.contrib.auth.hashers import make_password
-from django.db import models
+from django.core.files.base import ContentFile
+from django.db import models, transaction
 from model_bakery import baker
 
 from apps.accounts.models import User
@@ -15,8 +18,8 @@ PASSWORD = "correct horse battery"
 numbers = count(1)
 
 
-def product_models():
-    return {model._meta.model_name: model for model in apps.get_models() if model.__module__.startswith("apps.")}
+def product_models(registry=apps):
+    return {model._meta.model_name: model for model in registry.get_models() if model._meta.app_label in settings.AREAS}
 
 
 def key(name):
@@ -25,6 +28,8 @@ def key(name):
 
 class Factory:
     """A required foreign key gets the latest record of its model, or a new one. Invented texts contain `mark`."""
+
+    registry = apps
 
     def __init__(self, mark="sample", fill_blanks=False):
         self.mark, self.fill_blanks = mark, fill_blanks
@@ -39,10 +44,13 @@ class Factory:
 
     def __call__(self, name, /, **values):
         name = key(name if isinstance(name, str) else name.__name__)
-        if name == "user":
-            return self.new_user(**values)
-        model = product_models()[name]
+        return self.new_user(**values) if name == "user" else self.create(name, values)
+
+    def create(self, name, values):
+        model = product_models(self.registry)[name]
         defaults = next((fields for kind, fields in DEFAULTS.items() if key(kind) == name), {})
+        # DEFAULTS also serves earlier forms of the model, which have other fields.
+        defaults = {field: value for field, value in defaults.items() if hasattr(model, field.partition("__")[0])}
         values = {field: value() if callable(value) else value for field, value in defaults.items()} | values
         for given in values.values():
             if isinstance(given, models.Model) and not isinstance(given, User):
@@ -64,9 +72,21 @@ class Factory:
     def one(self, name):
         return self.latest.get(key(name)) or self(name)
 
-    def new_user(self, email="", **values):
+    def attempt(self, name):
+        """Like `one`, but a failure is undone and returned."""
+        latest = dict(self.latest)
+        try:
+            with transaction.atomic():
+                self.one(name)
+        except Exception as error:
+            self.latest = latest
+            return error
+
+    def new_user(self, email="", password=PASSWORD, **values):
         email = email or f"{self.mark}{next(numbers)}@example.com"
-        return User.objects.create(email=email, password=make_password(PASSWORD), **values)
+        user = User.objects.create(email=email, password=make_password(password), **values)
+        EmailAddress.objects.create(user=user, email=email.lower(), primary=True, verified=True)
+        return user
 
     # starter:begin teams
     def join(self, role, email=""):
@@ -79,6 +99,12 @@ class Factory:
     def _invent(self, field):
         if field.has_default() or field.has_db_default():
             return {}
+        # starter:begin teams
+        if str(field) == "teams.Invitation.sender":
+            return {"sender": self.one("team").memberships.filter(role="owner").first() or self.one("membership")}
+        # starter:end teams
+        if isinstance(field, models.FileField) and (self.fill_blanks or not field.blank):
+            return {field.name: ContentFile(self.mark.encode(), f"{self.mark}.txt")}
         if field.is_relation:
             wanted = not field.null or field.name == "created_by"
             return {field.name: self.one(field.related_model._meta.model_name)} if wanted else {}

@@ -3,6 +3,7 @@
 import re
 import shlex
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 
 from django.urls import URLResolver, get_resolver
@@ -15,7 +16,7 @@ ROLES = [
     "owner",
     # starter:end teams
 ]
-WHO = ["public", "signed", "user", "own", *ROLES]
+WHO = ["public", "signed", "user", "own", "operator", *ROLES]
 PARAMETER = re.compile(r"<(?:\w+:)?([\w.]+)>")
 
 
@@ -26,6 +27,10 @@ class Rule:
     get: list
     post: list
     values: dict
+
+    @cached_property
+    def pattern(self):
+        return re.compile(re.escape(shape(self.path)).replace("<>", "[^/]+"))
 
 
 def shape(path):
@@ -52,7 +57,8 @@ def read_rules(folder=Path(__file__).parents[1] / "access"):
                     additions.append(rule)
                     continue
                 first = rules.setdefault(shape(rule.path), rule)
-                assert first is rule, f"{rule.source}: {rule.path} already has a rule at {first.source}"
+                same = (first.get, first.post, first.values) == (rule.get, rule.post, rule.values)
+                assert same, f"{rule.source}: {rule.path} already has a rule at {first.source}"
     for addition in additions:
         if rule := rules.get(shape(addition.path)):
             rule.values |= addition.values

@@ -7,6 +7,14 @@ from dataclasses import dataclass
 from django.apps import apps
 from django.db import connection, transaction
 
+# starter:begin billing
+from apps.billing.plans import plans
+
+# starter:end billing
+# starter:begin teams
+from apps.teams.scope import across_teams
+
+# starter:end teams
 from tests.support.browser import Browser
 from tests.support.factory import Factory, product_models
 
@@ -72,6 +80,9 @@ class World:
         make.user = make.latest["user"] = make.join("member").user
         people += [Person(f"the {r}", Browser(make.join(r).user), (hidden,), r) for r in ("admin", "member")]
         # starter:end teams
+        # starter:begin billing
+        make("stripe_subscription", plan_name=plans()[-1].name)
+        # starter:end billing
         for name in product_models():
             if name not in BOOKKEEPING:
                 _make(make, name)
@@ -84,6 +95,17 @@ class World:
                 "SELECT setval(oid, 100000 * row_number() OVER (ORDER BY oid)) FROM pg_class WHERE relkind = 'S'"
             )
 
+    # starter:begin teams
+    @contextmanager
+    def without_their_team(self):
+        with undone(), connection.cursor() as cursor:
+            for model in product_models().values():
+                if any(field.column == "team_id" for field in model._meta.local_fields):
+                    cursor.execute(f'DELETE FROM "{model._meta.db_table}" WHERE team_id = %s', [self.theirs.team.pk])
+            yield
+
+    @across_teams()
+    # starter:end teams
     def rows(self):
         with connection.cursor() as cursor:
             cursor.execute(" UNION ALL ".join(f"SELECT '{t}', to_jsonb(t)::text FROM \"{t}\" t" for t in self.tables))

@@ -7,5 +7,6 @@ def create_cache_table(apps, schema_editor):
 
 
 class Migration(migrations.Migration):
+    initial = True
     dependencies = [("core", "0001_initial")]
     operations = [migrations.RunPython(create_cache_table, migrations.RunPython.noop)]

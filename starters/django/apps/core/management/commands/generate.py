@@ -1,3 +1,4 @@
+import importlib
 import subprocess
 import sys
 from typing import Any
@@ -5,6 +6,9 @@ from typing import Any
 from django.conf import settings
 from django.core.management import call_command
 from django.core.management.base import BaseCommand
+from django.db.migrations.loader import MigrationLoader
+
+from apps.core.discards import refuse_undeclared_drops
 
 
 class Command(BaseCommand):
@@ -16,3 +20,5 @@ class Command(BaseCommand):
         call_command("makemigrations", *settings.AREAS, interactive=False)
         for arguments in (["check", "--fix-only"], ["format"]):
             subprocess.run([sys.executable, "-m", "ruff", *arguments, "--quiet"], cwd=settings.BASE_DIR, check=True)
+        importlib.invalidate_caches()
+        refuse_undeclared_drops(MigrationLoader(None).disk_migrations.values())

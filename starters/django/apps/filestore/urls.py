@@ -1,0 +1,10 @@
+from django.urls import path
+
+from apps.filestore import views
+
+urlpatterns = [
+    path("stored-files/<path:stored>", views.stored_file, name="stored_file"),
+    # starter:begin teams
+    path("t/<team>/stored-files/<path:stored>", views.stored_file, name="stored_file"),
+    # starter:end teams
+]

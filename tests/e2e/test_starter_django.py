@@ -1,0 +1,71 @@
+"""The Django starter with an area: what it does for a builder, and what becomes of stored data when a model changes."""
+import itertools
+import re
+import shutil
+import unittest
+
+from starter_product import Product
+
+HISTORY = "tests/base/test_migrations.py"
+MIGRATION = """from django.db import migrations, models
+class Migration(migrations.Migration):
+    dependencies = [("kilns", "0001_initial")]
+    operations = [%s]
+    discards = %r
+"""
+OWN_WORDS = """NAME = HEADLINE = PITCH = "Clay"
+COLOR, TEAM, CURRENCY = "#ffee00", "studio", "JPY"
+PLANS = [{"name": "Trial", "price": 0, "limits": {"membership": 1}}, {"name": "Full", "price": 9000, "interval": "year"}]
+"""
+
+
+class Area(unittest.TestCase):
+    def setUp(self):
+        self.product = Product(self, "django")
+        self.product.add_area()
+
+    def test_it_gets_a_home_page_limits_uploads_and_error_reports(self):
+        self.assertRegex(self.product.run("test_file", "tests/test_kilns.py"), r"\d+ passed")
+
+    def test_data_is_lost_only_where_a_migration_declares_it(self):
+        product, area = self.product, self.product.folder / "apps/kilns"
+        (area / "models.py").write_text((area / "models.py").read_text().replace("notes", "remarks"))
+        for command in ("generate", "migrate"):
+            with self.assertRaisesRegex(AssertionError, r"would drop the data of kiln\.notes"):
+                product.run(command)
+        [file] = area.glob("migrations/0002*.py")
+        steps = """migrations.RenameField("kiln", "notes", "remarks"), migrations.RenameModel("Reading", "Measurement"),
+            migrations.AlterField("firing", "price", models.IntegerField()), migrations.RunSQL("UPDATE kilns_kiln SET name = ''")"""
+        lost = ["firing.price", "kiln.name"]
+        for operations, words in ((steps, f"discards = {lost}"),
+                                  ('migrations.AddField("kiln", "code", models.CharField(default="a", unique=True))', "fails on a database with records")):
+            file.write_text(MIGRATION % (operations, []))
+            with self.assertRaisesRegex(AssertionError, f"(?m)^E .*{re.escape(words)}"):
+                product.run("test_file", HISTORY)
+        file.write_text(MIGRATION % (steps, lost))
+        self.assertNotIn("tried without", product.run("test_file", HISTORY))
+
+
+class Parts(unittest.TestCase):
+    def test_each_choice_passes_its_check_in_other_words(self):
+        for left_out in map(" ".join, itertools.product(("", "billing", "billing teams"), ("", "uploads"))):
+            with self.subTest(left_out):
+                self.check_without(left_out.split())
+
+    def check_without(self, parts):
+        product = Product(self, "django")
+        for path in (product.folder / name for part in parts for name in product.declared["optional"][part]["paths"]):
+            shutil.rmtree(path) if path.is_dir() else path.unlink()
+        for file in (path for path in product.folder.rglob("*") if path.is_file()):
+            text = file.read_text()
+            for part in parts:
+                text = re.sub(rf"(?ms)^[^\n]*starter:begin {part}.*?starter:end {part}[^\n]*\n", "", text)
+            file.write_text(re.sub(r"(?m)^.*starter:(begin|end).*\n", "", text))
+        (product.folder / "config/product.py").write_text(OWN_WORDS)
+        for command in ("generate", "lint", "types"):
+            product.run(command)
+        self.assertRegex(product.run("test"), r"\d+ passed")
+
+
+if __name__ == "__main__":
+    unittest.main()

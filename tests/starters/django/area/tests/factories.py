@@ -1,0 +1,2 @@
+DEFAULTS = {}
+SAMPLES = {"kiln": [{"name": "Raku kiln", "token": "sample"}, {"name": "Large gas kiln"}]}
