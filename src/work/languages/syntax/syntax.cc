@@ -1,5 +1,7 @@
 #include "languages/syntax/syntax.h"
 
+#include "base/ascii.h"
+
 namespace ez::languages {
 namespace {
 
@@ -40,6 +42,19 @@ bool is_program(std::string_view path) {
          has_listed_extension("clj cr d dart elm erl hs jl lua ml nim pl pm proto ps1 r R", path);
 }
 
-bool is_prose(std::string_view path) { return has_listed_extension("md markdown rst txt doctest", path); }
+bool is_prose(std::string_view path) {
+  return has_listed_extension("md markdown rst txt doctest", path) || is_changelog(path);
+}
+
+bool is_changelog(std::string_view path) {
+  std::string_view name = path.substr(path.rfind('/') + 1);
+  if (has_listed_extension("md markdown rst txt adoc", name)) {
+    name = name.substr(0, name.rfind('.'));
+  } else if (lower(name) == name) {
+    return false;  // bin/news is a program, and debian/changelog has a grammar
+  }
+  return is_listed("changelog changes history news releases release-notes release_notes releasenotes",
+                   lower(name));
+}
 
 }  // namespace ez::languages

@@ -55,5 +55,7 @@ struct Syntax {
 // Also true for some languages without a folder.
 [[nodiscard]] bool is_program(std::string_view path);
 [[nodiscard]] bool is_prose(std::string_view path);
+// Prose with one of the conventional file names, such as CHANGELOG or NEWS.rst.
+[[nodiscard]] bool is_changelog(std::string_view path);
 
 }  // namespace ez::languages

@@ -110,6 +110,8 @@ class AdditionReader {
     // Keys that are patterns or paths are usually tried in their order.
     static const RE2 kPlainKey(R"(\[?[\w@$][^*^|<{]*)");
     static const RE2 kResource(R"re(^<([\w-]+ name="[^"]+"))re");
+    // An unmarked title, such as that of a release, would take in the other side's lines.
+    static const RE2 kPlainTitle(R"(:$|^\W*(?:\S+ ){0,2}v?\d+[-.]\d[^ ]*(?:$|[:,] | [^a-z])|^\S+$|^=)");
     const SourceLine& head = side_[line];
     const std::string_view code = head.statement();
     std::string name;
@@ -117,6 +119,9 @@ class AdditionReader {
       case FileSyntax::kProgram:
         return head.entry_name;
       case FileSyntax::kProse:
+        if (file_.is_changelog &&
+            (head.indent > 0 ? !code.ends_with(':') : !RE2::PartialMatch(re2_text(code), kPlainTitle)))
+          return std::string(code);
         return head.section > 0 || code.starts_with("- ") || code.starts_with("* ") ? std::string(code) : "";
       case FileSyntax::kXml:
         return parent_of(line).starts_with("<resources") &&
@@ -177,6 +182,22 @@ std::string joined_imports(LineSpan ours, LineSpan theirs) {
   return out;
 }
 
+// How many lines at the start of both are the same headings, with their underlines and blank lines.
+std::size_t common_heading_lines(LineSpan ours, LineSpan theirs) {
+  std::size_t count = 0;
+  bool has_heading = false;
+  for (; count < std::min(ours.size(), theirs.size()) && ours[count].text == theirs[count].text; ++count) {
+    if (ours[count].section == 0 && ours[count].text.find_first_not_of("=-~^ \n") != std::string_view::npos)
+      break;
+    has_heading = has_heading || ours[count].section > 0;
+  }
+  return has_heading ? count : 0;
+}
+
+LineSpan inserted_lines(const Insertion& one) {
+  return one.side.first(one.edit.side_end).subspan(one.edit.side_begin);
+}
+
 }  // namespace
 
 bool is_block_end(const MergedFile& file, const SourceLine& line) {
@@ -187,6 +208,16 @@ bool is_block_end(const MergedFile& file, const SourceLine& line) {
 
 std::optional<std::string> merge_additions(const MergedFile& file, const Insertion& ours,
                                            const Insertion& theirs) {
+  if (const std::size_t common =
+          file.is_changelog ? common_heading_lines(inserted_lines(ours), inserted_lines(theirs)) : 0) {
+    Insertion upper = ours, lower = theirs;
+    upper.edit.side_begin += common;
+    lower.edit.side_begin += common;
+    while (!upper.edit.deletes() && inserted_lines(upper).back().indent < 0) --upper.edit.side_end;
+    std::optional<std::string> below = merge_additions(file, upper, lower);
+    if (below) below->insert(0, text_of(inserted_lines(ours).first(common)));
+    return below;
+  }
   const std::optional<Addition> first = AdditionReader(file, ours).read();
   const std::optional<Addition> second = AdditionReader(file, theirs).read();
   if (!first || !second || first->indent != second->indent || first->section != second->section ||

@@ -16,6 +16,7 @@ struct Insertion {
 };
 
 // Both additions, each in one piece, ours first. Imports that they begin with come before both, each once.
+// In a changelog, each line is an entry, and headings with which both begin are written once.
 // Nullopt: one of them has more than whole, named entries whose order means nothing, or they share a name.
 [[nodiscard]] std::optional<std::string> merge_additions(const MergedFile& file, const Insertion& ours,
                                                          const Insertion& theirs);

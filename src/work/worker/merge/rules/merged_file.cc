@@ -35,6 +35,7 @@ MergedFile::MergedFile(std::string_view file_path) : path(file_path), syntax(syn
   const checks::FileRole role = kByConvention.role_of(path);
   is_lock = kByConvention.role_of(name) == checks::FileRole::kLock || name.ends_with(".lock") ||
             name.ends_with(".lock.json");
+  is_changelog = syntax == FileSyntax::kProse && languages::is_changelog(path);
   is_test = role == checks::FileRole::kTest && syntax == FileSyntax::kProgram;
   is_build = role == checks::FileRole::kBuild;
 }

@@ -24,6 +24,7 @@ struct MergedFile {
   std::string_view path;
   FileSyntax syntax;
   bool is_lock = false;
+  bool is_changelog = false;
   bool is_test = false;
   bool is_build = false;  // blanks separate the elements of its lists
 };

@@ -34,6 +34,23 @@ TEST(TextMerge, AddedBlocksStayWholeWhateverLinesTheyShare) {
   EXPECT_EQ(between("t.go", "func Old() {\n\treturn\n}\n", c, d), c + d);
 }
 
+TEST(TextMerge, SentencesAreJoinedOnlyInAChangelog) {
+  for (const char* path : {"CHANGELOG", "doc/ChangeLog", "NEWS.rst", "docs/release-notes.md"}) {
+    EXPECT_EQ(between(path, "- 0.2:\n", "  Add a.\n", "  Add b.\n", "- 0.1\n"), "  Add a.\n  Add b.\n");
+    EXPECT_EQ(between(path, "Old one.\n", "Add a.\n", "Add b.\n"), "Add a.\nAdd b.\n");
+  }
+  for (const char* path : {"README.md", "bin/news", "debian/changelog"})
+    EXPECT_EQ(between(path, "Old one.\n", "Add a.\n", "Add b.\n"), kRefused) << path;
+}
+
+TEST(TextMerge, AChangelogGetsACommonHeadingOnceAndNoLineMovesUnderARelease) {
+  EXPECT_EQ(between("CHANGES.md", "# Log\n\n", "## Next\n\n- a\n\n", "## Next\n\n- b\n\n", "## 1.0\n\n- c\n"),
+            "## Next\n\n- a\n- b\n\n");
+  for (const char* release : {"1.1\n", "Version 1.1 (May 2020)\n", "## 1.1\n", "Bug fixes:\n"})
+    EXPECT_EQ(between("NEWS", "Log\n", release, "Add b.\n", "Old one.\n"), kRefused) << release;
+  EXPECT_EQ(settled("NEWS", "Add a.\n", "Add b.\n", "Add c.\n"), kRefused);
+}
+
 TEST(TextMerge, ADesignTakesEditsOfDifferentLinesAndLosesNone) {
   const std::string base = "- a\n- b\n- c\n";
   for (const auto& [ours, theirs, expected] :

@@ -84,7 +84,7 @@ class LineLedger {
       return id_of(parent, strip(line.text), true);
     }
     const bool in_set = entries_[parent].in_set || file_.syntax == FileSyntax::kIgnoreList ||
-                        file_.syntax == FileSyntax::kRequirements;
+                        file_.syntax == FileSyntax::kRequirements || (file_.is_changelog && line.section > 0);
     const std::string_view text = file_.syntax == FileSyntax::kJson
                                       ? without_last_comma(line.text)
                                       : line.text.substr(0, line.text.find_last_not_of("\r\n") + 1);
