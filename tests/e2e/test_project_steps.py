@@ -96,7 +96,7 @@ class MoreStepsTest(StepsCase):
         said = self.ez("do", "One by: touch a")
         self.commit({"mine": ""})
         said += self.ez("apply", status=1)
-        self.assertRegex(said, r"(?s)Checked: .* passes \(no tests were run\).*does not pass with your new commits")
+        self.assertRegex(said, r"(?s)Checked: .* passes \(no tests were run\).*does not pass on your branch")
 
     def test_the_work_gets_the_steps_of_untouched_parts(self):
         self.describe({"web/a.js": ""}, more={"parts": {"shop": {"test": TEST}, "web": {"folder": "web", "types": "test ! -e ../a"}}})

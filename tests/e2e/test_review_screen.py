@@ -79,7 +79,7 @@ class ReviewScreenTest(DoCase):
         self.assertIn("not at the commit that r1 checked", self.ez("apply", status=2))
         git(self.repository, "branch", "-f", "ez/r1", "ez/r1@{1}")
         self.commit({"test_tax.py": "import shop\nassert not hasattr(shop, 'TAX')\n"})
-        self.assertIn("does not pass with your new commits", self.ez("apply", status=1))
+        self.assertIn("does not pass on your branch", self.ez("apply", status=1))
         self.commit({"test_tax.py": ""})
         self.assertRegex(self.ez("apply", "--squash"), "(?s)checked together.*Applied to main")
         self.assertTrue(json.loads(self.ez("apply", "r1", "--json"))["already_applied"])

@@ -346,6 +346,10 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
     const bool checks_own_item = task.instance != core::kNoInstance && definition.verify;
     if (definition.prompt && !checks_own_item) show_gate(item, run, lease.task, flow);
   }
+  // Only `ez apply` takes such work further, and it checks the tree that it lands (ADR 332).
+  if (item.job.is_own_change() && definition.prompt && !item.checks.is_null() && !definition.for_each &&
+      run.workflow->authors.size() == 1 && run.definition().publish.is_null())
+    item.checks.set("shares_with", run.principal);
   if (lease.merge) return add_gate(item, run, flow);
   add_request_work(item, run);
   add_earlier_work(item, run, task);

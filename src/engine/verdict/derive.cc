@@ -122,7 +122,7 @@ class Deriver {
       CheckFacts one{suite.command.empty() ? check.command : suite.command, whole, suite.name, check.kind};
       one.last_run.passed = suite.passed;
       one.last_run.failed_before = suite.failed_before;
-      one.last_run.tests = {suite.tests.value_or(Counts{.partial = true})};
+      one.last_run.tests = {suite.tests.value_or(Counts{.partial = true}), {}, whole.tests->joint};
       one.last_run.old_failures = suite.old_failures;
       take_suite(one, task, evidence);
     }

@@ -22,6 +22,19 @@ std::string headline_for(std::vector<TaskFacts> tasks) {
   return derive({"head", std::move(tasks)}).headline();
 }
 
+TEST(Verdict, AJointCheckNamesItsTreeAndIsNeverChecked) {
+  for (const std::string suites :
+       {"[]", R"([{"name": "a", "passed": true}, {"name": "b", "passed": true}])"}) {
+    const std::string ran = R"({"commit": "head", "passed": true, "tests": {"passed": 9,
+        "joint": {"commit": "both", "jobs": ["r2"], "affected": 3}, "suites": )" +
+                            suites + "}}";
+    const Verdict verdict = derive({"head", {merged("a", ran)}});
+    EXPECT_EQ(verdict.outcome, Outcome::kPartlyChecked);
+    EXPECT_EQ(verdict.steps.at(0).commit, "both");
+    EXPECT_NE(verdict.summary.find("with the work of r2 (3 affected tests"), std::string::npos);
+  }
+}
+
 TEST(Verdict, OnlyAWholePassOnTheFinalTreeIsChecked) {
   const std::pair<std::string_view, Outcome> cases[] = {
       {kPassed, Outcome::kChecked},

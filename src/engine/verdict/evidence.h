@@ -39,12 +39,27 @@ struct SuiteRecord {
   }
 };
 
+// The steps and tests ran on a tree that also has the work of other jobs.
+struct JointRecord {
+  std::string commit{};
+  std::vector<std::string> jobs{};
+  std::int64_t affected = 0;  // tests that passed on the job's own tree
+
+  static void fields(auto& io, auto& it) {
+    io("commit", it.commit);
+    io("jobs", it.jobs);
+    io("affected", it.affected, true);
+  }
+};
+
 struct CheckCounts : Counts {
   std::vector<SuiteRecord> suites{};  // the worst first
+  std::optional<JointRecord> joint{};
 
   static void fields(auto& io, auto& it) {
     Counts::fields(io, it);
     io("suites", it.suites);
+    io("joint", it.joint);
   }
 };
 

@@ -31,6 +31,15 @@ void add_ran_step(const StepRecord& entry, const std::string& commit, bool decid
   out.steps.push_back(std::move(step));
 }
 
+std::string commit_of_steps(const RunFacts& run) {
+  for (const TaskFacts& task : run.tasks) {
+    for (const CheckFacts& check : task.checks) {
+      if (const auto& tests = check.last_run.tests; tests && tests->joint) return tests->joint->commit;
+    }
+  }
+  return run.commit;
+}
+
 // The first words of a long one.
 std::string skip_command_for(std::string_view command) {
   constexpr std::size_t kLongest = 60;
@@ -88,8 +97,8 @@ ProjectSteps project_steps_of(const RunFacts& run) {
     if (task.progress == Progress::kMerged && !(run.goal && run.steps) && task.evidence.steps)
       take(*task.evidence.steps);
   }
-  for (const StepRecord& entry : last.ran)
-    add_ran_step(entry, run.commit, deciding.contains(entry.name), out);
+  const std::string commit = commit_of_steps(run);
+  for (const StepRecord& entry : last.ran) add_ran_step(entry, commit, deciding.contains(entry.name), out);
   if (out.steps.empty() && !deciding.empty())
     out.shortfall = *deciding.begin() + " did not run on the final tree";
   if (!uncovered.empty()) {

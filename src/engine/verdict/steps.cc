@@ -6,6 +6,7 @@
 #include "base/display_text.h"
 #include "base/name_list.h"
 #include "base/script_summary.h"
+#include "verdict/brief.h"
 
 namespace ez::verdict {
 namespace {
@@ -57,6 +58,11 @@ std::string reservation_about(const CheckRecord& ran, const Evidence& evidence) 
   return ran.clean.value_or(true) ? "" : "it had no clean checkout";
 }
 
+std::string joint_reservation(const JointRecord& joint) {
+  return "it ran together with the work of " + first_names(joint.jobs) + " (" +
+         count_of(joint.affected, "affected test") + " passed alone; `ez apply` checks what you take)";
+}
+
 }  // namespace
 
 bool is_check(std::string_view script) {
@@ -85,8 +91,12 @@ Step step_on(const std::string& commit, const CheckFacts& check, const Evidence&
     step.reason = reservation_about(ran, evidence);
     if (step.reason.empty() && step.result == StepResult::kPassed && check.name.ends_with(kGuessMark))
       step.reason = "CI's own command could not start";
+    if (ran.tests && ran.tests->joint) {
+      step.commit = ran.tests->joint->commit;
+      step.reason = join_present({step.reason, joint_reservation(*ran.tests->joint)}, "; ");
+    }
     step.text += (ran.clean.value_or(false) ? " on a clean checkout of " : " on ") +
-                 commit.substr(0, kCommitDigits) + counts_text(step.tests);
+                 step.commit.substr(0, kCommitDigits) + counts_text(step.tests);
   }
   if (!step.reason.empty()) step.text += "; " + step.reason;
   return step;
@@ -106,6 +116,10 @@ std::optional<Step> step_before_merge(const TaskFacts& task) {
   step.commit = task.evidence.commit;
   step.tests = whole_counts(task.evidence.tests);
   step.reason = "it is not merged";
+  if (std::ranges::count(task.evidence.runs, "joint", &RunRecord::tree) > 0) {
+    step.commit.clear();
+    step.reason += ", and was checked together with other jobs";
+  }
   step.text += counts_text(step.tests) + "; " + step.reason;
   return step;
 }

@@ -46,6 +46,7 @@
 #include "worker/link/worker_log.h"
 #include "worker/loop/a2a_bidder.h"
 #include "worker/loop/worker.h"
+#include "worker/merge/settle_by_rules.h"
 #include "worker/run_item.h"
 #include "workplace/environment/described.h"
 #include "workplace/environment/environments.h"
@@ -298,7 +299,7 @@ Status work(const config::AgentOptions& given) {
   agents::Environments environments(sandbox, workspaces, options.environments);
   environments.set_person(options.personal_data);
   environments.store().sweep();
-  agents::checks::CheckMemory memory(environments.store().root());
+  agents::checks::CheckMemory memory(environments.store().root(), agents::settle_by_rules);
   agents::checks::IdleSlots slots(capacity("exec"));
   agents::checks::RunningBaselines baselines;
   agents::EqualFailures equal_failures;

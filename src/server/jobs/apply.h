@@ -50,6 +50,7 @@ struct Offer {
   std::string job = "";     // its name for people; empty: `run`
   std::string origin = "";  // the first run of this work
   bool is_draft = false;
+  bool has_joint_check = false;  // the whole check has not run on its own tree
 
   [[nodiscard]] const std::string& name() const { return job.empty() ? run : job; }
 
@@ -61,6 +62,7 @@ struct Offer {
     io("job", it.job);
     io("origin", it.origin);
     io("is_draft", it.is_draft);
+    io("has_joint_check", it.has_joint_check);
   }
 };
 

@@ -136,7 +136,7 @@ Result<verdict::TestCounts> outcome_of_merge_check(const Value& run) {
   for (const Value& task : list_at(run, "tasks"))
     reason = member_at(task, "error").string_or("message", reason);
   return Error(Code::VerifyFailed,
-               "the check does not pass with your new commits (" +
+               "the check does not pass on your branch with this work (" +
                    shortened(take_until(reason, '\n'), kMaxCheckReasonBytes) + ")",
                "`ez logs " + id + " check` has its output.");
 }

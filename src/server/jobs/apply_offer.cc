@@ -13,6 +13,10 @@ bool has_setup_failures(const Value& task) {
   return !list_at(member_at(member_at(task, "evidence"), "tests"), "setup_failures").empty();
 }
 
+bool was_checked_jointly(const Value& task) {
+  return member_at(member_at(task, "merge_check"), "tests").find("joint") != nullptr;
+}
+
 Status refuse_unchecked(const Applying& applying, const Value& run) {
   const std::string anyway =
       "`ez apply --unchecked " + std::string(run.string_or("id", "")) + "` applies it anyway.";
@@ -69,6 +73,7 @@ Result<Offer> offer_of(const Applying& applying, const Value& run, const Value& 
               std::string(run.string_or("branch", "")),
               {std::string(review.string_or("base", "")), "", std::string(run.string_or("head", ""))},
               review.string_or("kind", "") == "job"};
+  offer.has_joint_check = std::ranges::any_of(list_at(run, "tasks"), was_checked_jointly);
   for (const Value& included : list_at(review, "includes")) {
     EarlierRound round{std::string(included.string_or("base", "")),
                        std::string(included.string_or("head", ""))};

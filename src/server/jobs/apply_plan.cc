@@ -69,7 +69,7 @@ class Applier {
     if (plan.steps.empty()) return plan;
     const Offer& last = offers_[plan.steps.back().offer];
     EZ_ASSIGN(const std::string checked, agents::tree_of(git_, last.work.head));
-    plan.is_checked = last.is_draft || plan.steps.back().commit.tree == checked;
+    plan.is_checked = last.is_draft || (plan.steps.back().commit.tree == checked && !last.has_joint_check);
     return plan;
   }
 

@@ -113,6 +113,8 @@ std::string apply_wait_text(const ApplyProgress& progress) {
   for (const PlanStep& step : landing.plan->steps) names.push_back(landing.offers[step.offer].name());
   if (!verdict::is_check(progress.verify))
     return "Any checks that your branch has now run with " + name_list(names) + ".";
+  if (names.size() == 1 && landing.offers[landing.plan->steps[0].offer].has_joint_check)
+    return names[0] + " was checked together with other jobs, so it is now checked with your code alone.";
   return names.size() == 1 ? "Your code has changed, so " + names[0] + " is checked together with it."
                            : name_list(names) + " are checked together with your code.";
 }

@@ -86,7 +86,7 @@ std::string check_results_text(const Value& change) {
 }
 
 std::string checked_tree_text(const Value& check) {
-  if (check.string_or("commit", "").empty()) return "";
+  if (check.string_or("commit", "").empty() || member_at(check, "tests").find("joint") != nullptr) return "";
   std::string out = std::string(check.string_or("commit", "").substr(0, 12)) + ", tree " +
                     std::string(check.string_or("tree", "").substr(0, 12));
   if (check.int_or("batch", 1) > 1) out += ", in a batch of " + std::to_string(check.int_or("batch", 1));
@@ -96,8 +96,8 @@ std::string checked_tree_text(const Value& check) {
 std::string final_check_text(const Value& verdict) {
   const auto text = [&](std::string_view name) { return std::string(verdict.string_or(name, "")); };
   if (!text("superseded_by").empty()) return "not run: " + text("superseded_by") + " supersedes it";
-  if (text("commit").empty()) return "";
   const std::string tree = text("commit").substr(0, 12);
+  if (tree.empty() || member_at(verdict, "tests").find("joint") != nullptr) return "";
   if (verdict.bool_or("passed", false)) return "passed on " + tree;
   return "warning: failed on " + tree + (text("waived_by").empty() ? "" : "; waived by " + text("waived_by"));
 }

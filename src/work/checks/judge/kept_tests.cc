@@ -84,8 +84,8 @@ class KeptTests {
   // Null: they are not known.
   std::shared_ptr<const TestResults> tests_on(const std::string& commit, bool may_run) {
     if (const auto seen = seen_.find(commit); seen != seen_.end()) return seen->second;
-    if (auto known = remembered_tests(job_, git_, commit, request_.script))
-      return seen_[commit] = std::move(known);
+    if (const auto known = remembered_pass(job_, git_, commit, request_.script); known && known->run.tests)
+      return seen_[commit] = known->run.tests;
     if (!may_run) return nullptr;
     const auto left = job_.time_left();
     if (++runs_ <= kMaxComparisonRuns && (!left || *left > 3 * check_.run.process.duration)) {

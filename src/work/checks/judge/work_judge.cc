@@ -4,6 +4,7 @@
 
 #include "base/shortened.h"
 #include "checks/compare/project_steps.h"
+#include "checks/judge/queued_work.h"
 #include "checks/judge/report.h"
 #include "checks/plan/colleagues.h"
 #include "checks/plan/request.h"
@@ -233,7 +234,7 @@ Result<checks::JudgedWork> WorkJudge::check_draft(const Job& job, const std::str
   const Workplace view(job, place_.workspace(), {.plan = nullptr, .ez_dir = results.path()});
   EZ_TRY(check_unless_unchanged(view, commit, [&]() -> Result<checks::JudgedWork> {
     EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git_, paths_, base_, commit));
-    return checks::judge_work(view, rules_, base_, changes);
+    return checks::judge_queued_work(view, rules_, base_, changes);
   }));
   return checked_.judged;
 }
@@ -252,14 +253,14 @@ Result<checks::JudgedWork> WorkJudge::check_beside_review(const checks::WorkChan
   if (!probes_ || probes_->record || checked_.judged.failure || !early_.can_start(usual) ||
       changes.files().empty() || !rules_.scenarios.empty() || !is_first_work_of_job(place_.item()) ||
       may_flag_tests(changes))
-    return checks::judge_work(place_, rules_, base_, changes);
+    return checks::judge_queued_work(place_, rules_, base_, changes);
   early_.start(usual, [&] {
     checks::JudgedWork pending;
     pending.is_pending = true;
     pending.work.process.duration = usual;
     std::ignore = probes_->judge(changes, pending);  // judge_once() takes its findings from the record
   });
-  Result<checks::JudgedWork> judged = checks::judge_work(place_, rules_, base_, changes);
+  Result<checks::JudgedWork> judged = checks::judge_queued_work(place_, rules_, base_, changes);
   const bool passed = judged.ok() && !judged->failure;
   const bool is_wanted = passed && !(has_message_ && has_message_());
   if (is_wanted && early_.has_asked() && on_review_) on_review_();

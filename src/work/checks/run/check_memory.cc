@@ -22,8 +22,10 @@ std::string flaky_key(const Job& job) {
 
 }  // namespace
 
-CheckMemory::CheckMemory(const std::string& environments)
-    : results(environments + "/results"), inotify_(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {
+CheckMemory::CheckMemory(const std::string& environments, decltype(MergeRequest::settle) merge_rules)
+    : results(environments + "/results"),
+      settle(std::move(merge_rules)),
+      inotify_(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {
   std::ignore = remove_tree(environments + "/baselines");  // the cache of earlier versions
 }
 

@@ -10,6 +10,7 @@
 #include <set>
 
 #include "checks/run/built_files.h"
+#include "checks/run/check_queue.h"
 #include "checks/run/result_store.h"
 #include "checks/run/run_check.h"
 
@@ -18,9 +19,11 @@ namespace ez::agents::checks {
 class CheckMemory {
  public:
   // `environments`: the root of the worker's prepared environments.
-  explicit CheckMemory(const std::string& environments);
+  CheckMemory(const std::string& environments, decltype(MergeRequest::settle) merge_rules);
 
   ResultStore results;
+  CheckQueue queue;
+  const decltype(MergeRequest::settle) settle;  // for the tree of a joint check
 
   // Starts to watch a file; negative: that is not possible.
   [[nodiscard]] int watch_reads(const std::string& path) const;

@@ -306,12 +306,12 @@ CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& comma
   return run;
 }
 
-std::shared_ptr<const TestResults> remembered_tests(const Job& job, const Git& git, const std::string& commit,
-                                                    std::string_view script) {
-  if (job.host.memory == nullptr) return nullptr;
+std::optional<StoredResult> remembered_pass(const Job& job, const Git& git, const std::string& commit,
+                                            std::string_view script) {
+  if (job.host.memory == nullptr) return std::nullopt;
   const ResultStore& store = job.host.memory->results;
-  const auto stored = decode_result(store.find(store.find(name_of_pass(job, git, commit, script))));
-  return stored && stored->run.passed() ? stored->run.tests : nullptr;
+  auto stored = decode_result(store.find(store.find(name_of_pass(job, git, commit, script))));
+  return stored && stored->run.passed() ? std::move(stored) : std::nullopt;
 }
 
 CheckRun run_check_beside(Workplace& place, const CheckCommand& command,

@@ -35,10 +35,9 @@ struct CheckCommand {
 using RunInPlace = std::function<CheckRun(Workplace&)>;
 [[nodiscard]] CheckRun check_tree(const Job& job, VisitRequest tree, const CheckCommand& command,
                                   const RunInPlace& check = {});
-// Of a check_tree() that has passed in this run, without preparing its environment. Null: they are not known.
-[[nodiscard]] std::shared_ptr<const TestResults> remembered_tests(const Job& job, const Git& git,
-                                                                  const std::string& commit,
-                                                                  std::string_view script);
+// Of a check_tree() that has passed in this run, without preparing its environment. Nullopt: not known.
+[[nodiscard]] std::optional<StoredResult> remembered_pass(const Job& job, const Git& git,
+                                                          const std::string& commit, std::string_view script);
 // With the files that bring_ignored() has `brought`. When it fails with them it runs once more without, and
 // sets `repeated`.
 [[nodiscard]] CheckRun run_check_with_outputs(Workplace& place, const CheckCommand& command,

@@ -54,12 +54,13 @@ bool explains_loss(const TestEdit& edit, const TestResult& lost, const CheckRun&
 class WorkTrials {
  public:
   WorkTrials(const Workplace& place, const orchestration::CheckRules& rules, const std::string& base,
-             const WorkChanges& changes, const IsFixedTest& is_fixed)
+             const WorkChanges& changes, const IsFixedTest& is_fixed, const CheckRun* joint)
       : place_(place),
         rules_(rules),
         base_(base),
         changes_(changes),
         is_fixed_(is_fixed),
+        joint_(joint),
         tests_(changes.tests()),
         edited_(place, changes),
         is_reviewed_(rules.review && rules.review->probes),
@@ -116,6 +117,7 @@ class WorkTrials {
       return (is_apply() || may_go_on_failing(trees_, test)) && !(is_fixed_ && is_fixed_(test));
     });
     terms.excuses.blames = is_review();
+    terms.with_steps = joint_ == nullptr;
     terms.foreseen = options.excused;
     terms.follows_added_tests = is_of_job(item) && !is_apply();
     terms.tells_first_result = is_review() && has_check(item);
@@ -127,7 +129,9 @@ class WorkTrials {
     const RunTests run = trees_.runs_on("work", changes_.work(), options);
     return judge_commits(
         place_.job(), base_, changes_.work(), terms, item.verify, [&](const TestRequest& request) {
-          if (out_.work_time.count() > 0) return run(request);
+          if (joint_ != nullptr && !request.on_base && request.only.empty() && request.repetition == 0)
+            return Result<CheckRun>(*joint_);
+          if (joint_ != nullptr || out_.work_time.count() > 0) return run(request);
           if (has_check(item)) place_.log().note("verify: " + check_name(item.verify));
           const auto began = std::chrono::steady_clock::now();
           Result<CheckRun> ran = run(request);
@@ -500,6 +504,7 @@ class WorkTrials {
   const std::string& base_;
   const WorkChanges& changes_;
   const IsFixedTest& is_fixed_;
+  const CheckRun* const joint_;
   const TestChanges& tests_;
   EditedTests edited_;
   const bool is_reviewed_;  // a reviewer may settle flags about tests, so they end no trial early
@@ -517,8 +522,8 @@ class WorkTrials {
 
 Result<JudgedWork> judge_work(const Workplace& place, const orchestration::CheckRules& rules,
                               const std::string& base, const WorkChanges& changes,
-                              const IsFixedTest& is_fixed) {
-  return WorkTrials(place, rules, base, changes, is_fixed).judge_work();
+                              const IsFixedTest& is_fixed, const CheckRun* joint) {
+  return WorkTrials(place, rules, base, changes, is_fixed, joint).judge_work();
 }
 
 Status keeps_tests(const TestChanges& tests) {

@@ -62,10 +62,11 @@ struct JudgedWork {
 using IsFixedTest = std::function<bool(const TestResult&)>;
 
 // `base`: what `changes` begin with. Errors: those of run_clean_check(), and a limit that the work's check
-// broke.
+// broke. `joint`: a passed run that stands for the steps and the run on `work` (judge/queued_work.h).
 [[nodiscard]] Result<JudgedWork> judge_work(const Workplace& place, const orchestration::CheckRules& rules,
                                             const std::string& base, const WorkChanges& changes,
-                                            const IsFixedTest& is_fixed = {});
+                                            const IsFixedTest& is_fixed = {},
+                                            const CheckRun* joint = nullptr);
 
 // CHECK_REFUSED with the names of the tests that are deleted or skipped.
 [[nodiscard]] Status keeps_tests(const TestChanges& tests);

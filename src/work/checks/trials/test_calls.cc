@@ -8,6 +8,7 @@
 #include "checks/reading/check_text.h"
 #include "checks/reading/test_outline.h"
 #include "checks/results/test_comparison.h"
+#include "checks/trials/concerned_tests.h"
 #include "git/workspace/git_diff.h"
 #include "languages/syntax/syntax.h"
 
@@ -45,6 +46,13 @@ Result<TestsByFile> files_of_tests(const Git& git, const std::string& commit, co
     }
   }
   return by_file;
+}
+
+// Go names tests by their package, and Rust by their module.
+bool is_test_in_file(const TestResult& test, const std::string& path) {
+  const std::string_view name = import_name(path);
+  if (path.ends_with(".go") || path.ends_with(".rs")) return name.empty() || has_whole_word(test.id(), name);
+  return is_suite_of(test.suite, path);
 }
 
 }  // namespace
@@ -85,6 +93,29 @@ Result<bool> may_depend_on(const Git& git, const std::string& commit, const Test
     std::erase_if(paths, [&](const std::string& path) { return !seen.insert(path).second; });
   }
   return false;
+}
+
+Result<TestList> tests_near(const Git& git, const std::string& commit, const TestList& tests,
+                            std::vector<std::string> paths) {
+  TestList near, rest = tests;
+  std::set<std::string> seen(paths.begin(), paths.end());
+  for (int distance = 0; !paths.empty(); ++distance) {
+    if (seen.size() > kMaxDependentFiles) return distance > 1 && !near.empty() ? near : tests;
+    const auto found = std::ranges::stable_partition(rest, [&](const TestResult& test) {
+      return std::ranges::none_of(paths,
+                                  [&](const std::string& path) { return is_test_in_file(test, path); });
+    });
+    if (distance > 1 && !near.empty() && 4 * (near.size() + found.size()) > tests.size()) break;
+    near.insert(near.end(), found.begin(), found.end());
+    rest.erase(found.begin(), found.end());
+    std::set<std::string_view> names;
+    for (const std::string& path : paths) names.insert(import_name(path));
+    names.erase("");
+    if (names.empty()) break;
+    EZ_ASSIGN(paths, programs_with_words(git, commit, names));
+    std::erase_if(paths, [&](const std::string& path) { return !seen.insert(path).second; });
+  }
+  return near;
 }
 
 Result<std::set<std::string>> calls_of_tests(const Git& git, const std::string& commit,

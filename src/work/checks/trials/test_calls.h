@@ -19,6 +19,10 @@ namespace ez::agents::checks {
 // that cannot be told.
 [[nodiscard]] Result<bool> may_depend_on(const Git& git, const std::string& commit, const TestList& tests,
                                          std::vector<std::string> paths);
+// Those of `tests` whose files are among `paths` or name them, directly or through other files. The nearest
+// are always taken, and further ones up to a quarter of all. Others may be affected too.
+[[nodiscard]] Result<TestList> tests_near(const Git& git, const std::string& commit, const TestList& tests,
+                                          std::vector<std::string> paths);
 // Of a line that defines the function or class; for git and RE2 alike.
 [[nodiscard]] std::string definition_pattern(const std::string& name);
 

@@ -69,6 +69,12 @@ bool lacks_environment(const Result<CheckRun>& ran) {
          (ran.error().code() == Code::EnvironmentFailed || ran.error().code() == Code::RequestInvalid);
 }
 
+verdict::RunRecord run_record(std::string_view tree, const CheckRun& ran) {
+  return {std::string(tree), ran.passed(),    ran.process.exit_code,   ran.process.duration.count(),
+          ran.output_sha256, ran.environment, std::ssize(ran.excused), std::ssize(ran.only),
+          ran.cached};
+}
+
 Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
                                const CheckOptions& options) {
   // On the work, even `true` shows that its environment can be prepared; scenarios show that too.
@@ -109,9 +115,7 @@ void TreeRuns::record(std::string_view tree, const CheckRun& ran, const CheckOpt
     elsewhere_[std::string(tree) + (ran.only.empty() && !options.suite ? "" : ", in part")] = ran.tests;
   if (!options.of_work) place_.log().note(trial_text(tree, ran, changes_.tests(), options.repetition > 0));
   if (runs_.size() == kMaxListedRuns) runs_.erase(runs_.begin() + 1);
-  runs_.push_back({std::string(tree), ran.passed(), ran.process.exit_code, ran.process.duration.count(),
-                   ran.output_sha256, ran.environment, std::ssize(ran.excused), std::ssize(ran.only),
-                   ran.cached});
+  runs_.push_back(run_record(tree, ran));
 }
 
 Result<CheckRun> TreeRuns::run_trial(std::string_view tree, const std::string& commit, const TestList& only,

@@ -13,6 +13,7 @@ namespace ez::agents::checks {
 // False for a `verify` of `true`, which passes on every tree and is not tried on other ones.
 [[nodiscard]] bool has_check(const protocol::WorkItem& item);
 [[nodiscard]] bool lacks_environment(const Result<CheckRun>& ran);
+[[nodiscard]] verdict::RunRecord run_record(std::string_view tree, const CheckRun& ran);
 
 class TreeRuns {
  public:

@@ -4,6 +4,7 @@
 
 #include "base/shortened.h"
 #include "base/value_members.h"
+#include "checks/judge/joint_check.h"
 #include "checks/trials/judged_work.h"
 #include "git/workspace/squash.h"
 #include "prompts/prompts.h"
@@ -128,7 +129,9 @@ class Merge {
     ours_ = merged.before;
     if (!merged.settled) checks_.forget_other_sides();
     EZ_TRY(refuse_damage(git, merged));
-    run_checks(merged);
+    const Value joint = checks::joint_merge_evidence(job_, merged.tree);
+    verdict_ = {};
+    if (joint.is_null()) run_checks(merged);
     Status checked = verdict_.status;
     result_.exit_code = verdict_.exit_code;
     if (checked.ok() && merged.by_resolver) {
@@ -144,7 +147,7 @@ class Merge {
     } else if (resolver_ && !checked.ok()) {
       resolver_->check_failed(checked.error(), verdict_.printed);
     }
-    result_.evidence = checks_.evidence(name_);
+    result_.evidence = joint.is_null() ? checks_.evidence(name_) : joint;
     if (checks_.has_check(name_)) result_.evidence.set("passed", checked.ok());
     if (!checked.ok() || !merged.is_new) return checked;
     if (!result_.evidence.is_null()) {
