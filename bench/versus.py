@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """ez against one agent alone, and against `xargs -P32` without checks, on commits of keon/algorithms and on two products that a model replays.
 
-    bench/versus.py CLONE --python VENV/bin/python [migration] [control] [backlog] [scale] [fix] [everyday] [small] [large]
+    bench/versus.py CLONE --python VENV/bin/python [migration] [control] [backlog] [recorded] [scale] [fix] [everyday] [small] [large]
 
 The environment has pytest and ruff. ez runs with its defaults and waits for each answer. The rivals have ez's system prompt and tools;
 their commands run, and their waits for the model are added up. A replay measures orchestration, not a model. EZ_BINARY names the ez.
@@ -17,7 +17,7 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -30,13 +30,16 @@ from replayed_model import DONE, Edits, ReplayedModel, prices
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from harness import EZ, git, wait_until  # noqa: E402
-from strict_provider import MODELS, Json, Move, Provider, Run, Say, messages, seconds_for, tokens_in  # noqa: E402
+from recorded_jobs import JOBS, Replay  # noqa: E402
+from strict_provider import MODELS, Call, Json, Move, Provider, Run, Say, messages, seconds_for, tokens_in  # noqa: E402
 
 TYPE_RULES = """--isolated --select I002,F403,ANN001,ANN201,D100 --config 'lint.isort.required-imports=["from __future__ import annotations"]'"""
 # Of the migration, every contestant is given the new shared modules, and those whose behaviour changes together with their tests.
 GIVEN = "algorithms/common algorithms/search algorithms/bfs/topological.py tests"
 CONTEXT_TOKENS, SUMMARY_TOKENS, MAX_RESULT_BYTES = 140_000, 500, 30_000
 PATIENCE_S = 1800
+# Every fifth percentile of the recorded jobs, and the median once more.
+BACKLOG_SIZES = [{10: "small", 50: "median", 90: "large"}.get(rank, f"p{rank}") for rank in (*range(5, 100, 5), 50)]
 Figures = dict[str, Any]
 
 
@@ -116,20 +119,22 @@ class Rival:
         self.now += seconds_for(entry.usage)
         return list(messages.whole(answer)["content"])
 
-    def converse(self, commands: list[str]) -> None:
+    def converse(self, commands: Sequence[str | Move]) -> None:
         """A full context is replaced by a summary."""
         history: list[Json] = [{"role": "user", "content": "The task. " * 30}]
-        for command in commands:
-            if tokens_in(history) > CONTEXT_TOKENS:
+        for move in [*(Run(one) if isinstance(one, str) else one for one in commands), DONE]:
+            if isinstance(move, Run) and tokens_in(history) > CONTEXT_TOKENS:
                 history[1:] = [{"role": "user", "content": self.ask(history, Say(f"{self.now:.2f}".ljust(4 * SUMMARY_TOKENS)))}]
-            answer, began = self.ask(history, Run(command)), time.monotonic()
-            result = {"type": "tool_result", "tool_use_id": answer[0]["id"], "content": shell(command, self.folder)[:MAX_RESULT_BYTES]}
+            answer, began = self.ask(history, move), time.monotonic()
+            if not isinstance(move, Run):
+                return
+            results = [{"type": "tool_result", "tool_use_id": use["id"], "content": shell(use["input"]["command"], self.folder)[:MAX_RESULT_BYTES]}
+                       for use in answer if use["type"] == "tool_use"]
             self.now += time.monotonic() - began
-            history += [{"role": "assistant", "content": answer}, {"role": "user", "content": [result]}]
-        self.ask(history, DONE)
+            history += [{"role": "assistant", "content": answer}, {"role": "user", "content": results}]
 
 
-def rivals(conversations: list[list[str]], folder: Path, opening: Json, at_once: int = 1) -> Figures:
+def rivals(conversations: Sequence[Sequence[str | Move]], folder: Path, opening: Json, at_once: int = 1) -> Figures:
     with Provider(lambda _: DONE, delays=True) as provider:
         rival, free_at = Rival(folder, opening, provider), [0.0] * at_once
         for commands in conversations:
@@ -238,16 +243,70 @@ def migration(task: Task, python: Path) -> Figures:
             **with_ratios(ours, one_agent(task, one.model.opening), xargs=unchecked(task, one.model.opening))}
 
 
+def apply_backlog(one: Contestant, paths: list[str]) -> Figures:
+    """A job for each file, with the checks that ez finds in the CI, until all are applied. As for the rivals, the packages are installed first."""
+    one.ez("env", "rebuild", "--show", one.shown).check_returncode()
+    one.began = time.monotonic()
+    for path in paths:
+        one.ez("do", f"{one.task.sentence}. The files: {json.dumps([path])}", "--agent", "claude", "--detach").check_returncode()
+    flagged: set[str] = set()
+
+    def statuses() -> dict[str, str]:
+        return {job["run"]: job["status"] for job in json.loads(one.ez("jobs", "--json").stdout)["items"]}
+
+    def have_ended() -> bool:
+        now = statuses()
+        held = {run for run, status in now.items() if status == "needs_you"} - flagged
+        for run in held:  # the commit deletes some tests
+            flagged.add(run)
+            one.ez("approve", run, "change")
+        return not held and "working" not in now.values()
+
+    wait_until(have_ended, "the jobs", PATIENCE_S, 1)
+    ready_s = round(time.monotonic() - one.began)
+    print(one.ez("apply", "--all").stdout, file=sys.stderr)
+    figures, logs = one.figures(), "".join(one.ez("logs", f"r{n + 1}", "change").stdout for n in range(len(paths)))
+    del figures["suites"]  # it includes the runs of a few tests
+    return {**figures, "ready_s": ready_s, "flagged": len(flagged),
+            "applied": sum(git(one.folder, "show", f"HEAD:{path}") == one.task.edits.texts[path][1] for path in paths),
+            "checks_alone": logs.count("] verify: "), "joint_checks": logs.count("] running a joint check"),
+            "runs_of_affected_tests": logs.count("] checking the affected tests"),
+            "apply_reuses_result": "verdict reused" in one.ez("logs", f"r{len(paths) + 1}", "check").stdout}
+
+
+def backlog_files(task: Task) -> list[str]:
+    return random.Random(2).sample(list(task.edits.texts), len(BACKLOG_SIZES))
+
+
 def backlog(task: Task, python: Path) -> Figures:
-    """Twenty jobs of one file each, with the checks that ez finds in the CI. In turn, one agent runs the suite for each."""
-    paths = random.Random(2).sample(list(task.edits.texts), 20)
+    """Twenty jobs of one file each. One agent edits twelve files a turn, and runs the suite after each such turn."""
+    paths, suite = backlog_files(task), f"{task.suite} | tail -n 10"
     with contestant(task, python) as one:
-        for path in paths:
-            one.ez("do", f"{task.sentence}. The files: {json.dumps([path])}", "--agent", "claude", "--detach")
-        wait_until(lambda: "working" not in one.ez("jobs").stdout, "the jobs", PATIENCE_S, 1)
-        ours = {**one.figures(), "ready": sum(job["status"] == "ready" for job in json.loads(one.ez("jobs", "--json").stdout)["items"])}
-    conversations = [task.edits.steps([path], f"{task.suite} | tail -n 10") for path in paths]
-    return with_ratios(ours, rivals(conversations, task.copy("alone"), one.model.opening))
+        ours = apply_backlog(one, paths)
+    return with_ratios(ours, rivals([task.edits.steps(paths, suite)], task.copy("alone"), one.model.opening))
+
+
+def recorded_backlog(task: Task, python: Path) -> Figures:
+    """The same edits at the end of jobs of recorded sizes. One agent does them in turn; twenty at once run no suite."""
+    paths = backlog_files(task)
+
+    def replays(check: str) -> list[Replay]:
+        return [Replay(JOBS[size], Edits(task.edits.texts, set()).write(path) + check) for path, size in zip(paths, BACKLOG_SIZES)]
+
+    ours_by_path, opening = dict(zip(paths, replays("/ez/check"))), {}
+
+    def answer(call: Call) -> Move:
+        if call.role == "author":
+            opening.update({name: call.body[name] for name in ("model", "tools", "system")})
+        return next(replay for path, replay in ours_by_path.items() if json.dumps([path]) in call.first_text)(call)
+
+    def rival(name: str, check: str, at_once: int) -> Figures:
+        return rivals([replay.moves["author"] for replay in replays(check)], task.copy(name), opening, at_once)
+
+    with contestant(task, python) as one:
+        one.provider.script = answer
+        ours = apply_backlog(one, paths)
+    return with_ratios(ours, rival("alone", f"{task.suite} | tail -n 10", 1), twenty_unchecked=rival("unchecked", "", len(paths)))
 
 
 def scale(task: Task, python: Path) -> Figures:
@@ -276,7 +335,7 @@ def scale(task: Task, python: Path) -> Figures:
 
 
 def main() -> None:
-    contests = {"migration": migration, "control": migration, "backlog": backlog, "scale": scale}
+    contests = {"migration": migration, "control": migration, "backlog": backlog, "recorded": recorded_backlog, "scale": scale}
     with_claude_code = {"fix": small_fix, "everyday": everyday}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("clone", type=Path, help="of https://github.com/keon/algorithms")
