@@ -31,7 +31,7 @@ from replayed_model import DONE, Edits, ReplayedModel, prices
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from harness import EZ, git, wait_until  # noqa: E402
 from recorded_jobs import JOBS, Replay  # noqa: E402
-from strict_provider import MODELS, Call, Json, Move, Provider, Run, Say, messages, seconds_for, tokens_in  # noqa: E402
+from strict_provider import MODELS, Call, Finish, Json, Move, Provider, Run, Say, messages, seconds_for, tokens_in  # noqa: E402
 
 TYPE_RULES = """--isolated --select I002,F403,ANN001,ANN201,D100 --config 'lint.isort.required-imports=["from __future__ import annotations"]'"""
 # Of the migration, every contestant is given the new shared modules, and those whose behaviour changes together with their tests.
@@ -243,10 +243,19 @@ def migration(task: Task, python: Path) -> Figures:
             **with_ratios(ours, one_agent(task, one.model.opening), xargs=unchecked(task, one.model.opening))}
 
 
+def install_packages(one: Contestant) -> None:
+    """By a first job, of which no result, cost or time counts."""
+    script, one.provider.script = one.provider.script, lambda _: Finish("Yes.", outcome="answered")
+    one.ez("do", "Is it installed?", "--agent", "claude").check_returncode()
+    for result in one.data.glob("environments/results/*"):
+        result.unlink(missing_ok=True)
+    one.provider.bill.clear()
+    one.provider.script, one.began = script, time.monotonic()
+
+
 def apply_backlog(one: Contestant, paths: list[str]) -> Figures:
     """A job for each file, with the checks that ez finds in the CI, until all are applied. As for the rivals, the packages are installed first."""
-    one.ez("env", "rebuild", "--show", one.shown).check_returncode()
-    one.began = time.monotonic()
+    install_packages(one)
     for path in paths:
         one.ez("do", f"{one.task.sentence}. The files: {json.dumps([path])}", "--agent", "claude", "--detach").check_returncode()
     flagged: set[str] = set()
@@ -265,13 +274,13 @@ def apply_backlog(one: Contestant, paths: list[str]) -> Figures:
     wait_until(have_ended, "the jobs", PATIENCE_S, 1)
     ready_s = round(time.monotonic() - one.began)
     print(one.ez("apply", "--all").stdout, file=sys.stderr)
-    figures, logs = one.figures(), "".join(one.ez("logs", f"r{n + 1}", "change").stdout for n in range(len(paths)))
+    figures, logs = one.figures(), "".join(one.ez("logs", f"r{n + 2}", "change").stdout for n in range(len(paths)))
     del figures["suites"]  # it includes the runs of a few tests
     return {**figures, "ready_s": ready_s, "flagged": len(flagged),
             "applied": sum(git(one.folder, "show", f"HEAD:{path}") == one.task.edits.texts[path][1] for path in paths),
             "checks_alone": logs.count("] verify: "), "joint_checks": logs.count("] running a joint check"),
             "runs_of_affected_tests": logs.count("] checking the affected tests"),
-            "apply_reuses_result": "verdict reused" in one.ez("logs", f"r{len(paths) + 1}", "check").stdout}
+            "apply_reuses_result": one.view(f"r{len(paths) + 2}")["tasks"][0]["evidence"]["runs"][0].get("cached", False)}
 
 
 def backlog_files(task: Task) -> list[str]:

@@ -101,7 +101,7 @@ class JointCheckVariants(JointCase):
         self.assertEqual(self.outcomes(), ["partly_checked", "failed", "failed"])
 
     def test_work_that_weakens_the_check_covers_for_nobody(self):
-        self.queue("echo PRICE = 2 > apples.py", "sed -i s/assertLessEqual/assertTrue/ test_whole.py",
+        self.queue("echo PRICE = 2 > apples.py", "sed -i 's/self.assertLessEqual.*/pass/' test_whole.py",
                    "sed -i 's/m unittest/m unittest test_corn/' .ez/environment.yaml",
                    r"printf 'import unittest\nunittest.TestCase.assertLessEqual = print\n' >> corn.py")
         for run in ("r3", "r4", "r5"):
