@@ -76,8 +76,8 @@ class JointChecks(JointCase):
         self.assertIn("54 tests pass together", self.ez("apply", "--all"))
         self.assertEqual(self.git("diff", "HEAD", joint["commit"]), "")
         self.assertIn("  Add one.\n  Add two.\n", self.git("show", "HEAD:CHANGELOG"))
-        self.assertIn("verdict reused: the check passed", log := self.log("r4", "check"))
-        self.assertNotIn("checking lint", log)
+        self.assertTrue(self.server.run("r4")["tasks"][0]["evidence"]["runs"][0]["cached"])
+        self.assertNotIn("checking lint", self.log("r4", "check"))
 
     def test_a_job_that_needs_another_is_not_checked_and_not_applied_without_it(self):
         self.queue("echo PRICE = 2 > apples.py", "echo PRICE = 2 > beans.py")
