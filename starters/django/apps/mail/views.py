@@ -10,4 +10,4 @@ from apps.mail.models import QueuedMail
 def outbox(request: HttpRequest) -> HttpResponse:
     if not settings.DEVELOPMENT:
         raise Http404
-    return render(request, "mail/outbox.html", {"title": "Mail", "mails": QueuedMail.objects.order_by("-pk")[:50]})
+    return render(request, "mail/outbox.html", {"title": "Mail", "mails": QueuedMail.objects.order_by("-pk")[:200]})
