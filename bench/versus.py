@@ -173,9 +173,9 @@ def own_usage(data: Path) -> dict[int, tuple[float, int]]:
 
 
 class Contestant:
-    """ez with a server of its own. It counts the runs of the suite, and what its own processes use."""
+    """ez with a server of its own, which its first command starts unless `agents` is given. It counts the runs of the suite, and what its own processes use."""
 
-    def __init__(self, task: Task, python: Path, agents: list[str]):
+    def __init__(self, task: Task, python: Path, agents: list[str] | None):
         self.task, self.folder, self.data = task, task.copy("ez"), task.repository.parent / "data"
         self.model = ReplayedModel(task.edits, task.tool)
         self.provider, self.shown = Provider(self.model, delays=True), ",".join(map(str, folders_of(python)))
@@ -184,8 +184,11 @@ class Contestant:
         self.suites: set[str] = set()
         self.cpu: dict[int, float] = {}
         self.megabytes, self.is_over = 0, False
-        self.processes = [self.start("up", "--listen", "127.0.0.1:0", "--agent-types", "exec,claude", *agents)]
-        wait_until(lambda: (self.data / "server.json").exists() and self.ez("status").returncode == 0, "the server")
+        self.path = f"{python.parent}:{os.environ['PATH']}"
+        self.processes: list[subprocess.Popen[bytes]] = []
+        if agents is not None:
+            self.processes.append(self.start("up", "--listen", "127.0.0.1:0", "--agent-types", "exec,claude", *agents))
+            wait_until(lambda: (self.data / "server.json").exists() and self.ez("status").returncode == 0, "the server")
         threading.Thread(target=self.watch, daemon=True).start()
         self.began = time.monotonic()
 
@@ -194,7 +197,7 @@ class Contestant:
                                 env={**os.environ, "ANTHROPIC_API_KEY": "replayed"}, stdout=subprocess.DEVNULL)
 
     def ez(self, *arguments: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run([EZ, *arguments], cwd=self.folder, env={**os.environ, "EZ_DATA": str(self.data), "ANTHROPIC_API_KEY": "replayed"},
+        return subprocess.run([EZ, *arguments], cwd=self.folder, env={**os.environ, "PATH": self.path, "EZ_DATA": str(self.data), "ANTHROPIC_API_KEY": "replayed"},
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_S)
 
     def view(self, run: str) -> Figures:
@@ -215,12 +218,14 @@ class Contestant:
 
 
 @contextmanager
-def contestant(task: Task, python: Path, *agents: str) -> Iterator[Contestant]:
-    one = Contestant(task, python, list(agents))
+def contestant(task: Task, python: Path, *agents: str, has_server: bool = True) -> Iterator[Contestant]:
+    one = Contestant(task, python, list(agents) if has_server else None)
     try:
         yield one
     finally:
         one.is_over = True
+        if not has_server:
+            one.ez("down")
         for process in reversed(one.processes):
             process.terminate()
             process.wait()
@@ -234,7 +239,7 @@ def with_ratios(ours: Figures, alone: Figures, **more: Figures) -> Figures:
 
 
 def migration(task: Task, python: Path) -> Figures:
-    with contestant(task, python) as one:
+    with contestant(task, python, has_server=False) as one:
         print(one.ez("do", task.sentence, "--each", task.listing, "--verify", task.suite, "--agent", "claude").stdout, file=sys.stderr)
         ours, view = one.figures(), one.view("r1")
     git(one.folder, "checkout", "-q", "ez/r1")

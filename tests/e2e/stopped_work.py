@@ -177,7 +177,7 @@ def chosen_stops(stops: list[str], all_calls: bool = SOAK) -> list[tuple[str, st
     return [(kind, stop, at) for stop in stops for kind, at in (calls if all_calls else [dice.choice(calls)])]
 
 
-def play_all(test: unittest.TestCase, stops: list[tuple[str, str, int]], agent: str, variables: dict[str, str]) -> None:
+def play_all(test: unittest.TestCase, stops: list[tuple[str, str, int]], agent: str, variables: dict[str, str], work=StoppedWork) -> None:
     with ThreadPoolExecutor(3) as pool:
-        failures = list(filter(None, pool.map(lambda one: StoppedWork(test, *one, agent, variables).play(), stops)))
+        failures = list(filter(None, pool.map(lambda one: work(test, *one, agent, variables).play(), stops)))
     test.assertFalse(bool(failures), f"{len(failures)} of {len(stops)} stops:\n\n" + "\n\n".join(failures))

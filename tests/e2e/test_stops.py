@@ -5,6 +5,7 @@ import unittest
 
 from harness import ROOT, git
 from prompt_snapshots import assert_paragraph
+from stopped_items import StoppedItems, stops_of_items
 from stopped_work import CLAIM, STOPS, StoppedWork, chosen_stops, play_all
 from strict_provider import Fault, Finish, Run, in_order
 
@@ -20,6 +21,9 @@ class BuiltIn(unittest.TestCase):
 
     def test_every_kind_of_stop(self):
         self.play(chosen_stops(STOPS))
+
+    def test_a_job_with_many_items_keeps_its_edits(self):
+        play_all(self, stops_of_items(os.environ.get("EZ_STOPS", "")), "claude", WITH_KEY, StoppedItems)
 
     def test_a_reproduced_probe_outlasts_its_reviewer(self):
         self.play([("review", "budget", 2), ("job", "cancel", 5)])

@@ -7,6 +7,7 @@
 #include "core/command.pb.h"
 #include "core/conversation.h"
 #include "core/delay.h"
+#include "core/each_budget.h"
 #include "core/final_check.h"
 #include "core/goal_disputes.h"
 #include "core/goal_run.h"
@@ -170,6 +171,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
       remark_on_unheard(task);
     }
   }
+  note_budget_stop(run, index);
   if (run.plan) note_duration(context, run, lease);
   const bool merges = run.definition_of(run.tasks[index]).workspace == orchestration::WorkspaceMode::kWrite &&
                       !command.commit().empty();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/each_budget.h"
 #include "core/goal_run.h"
 #include "core/merge_line.h"
 #include "orchestration/goal/waves.h"
@@ -19,10 +20,13 @@ bool waits_for_batch(const Run& run, std::uint32_t index, std::int64_t now_ms) {
   using enum TaskState;
   const Task& task = run.tasks[index];
   if (task.state != kMergeReady || !merges_in_batches(run, task)) return false;
+  const bool by_items = is_priced_by_items(run);
   // A throttled item may wait for the place or the money of this one.
-  if (run.counts[static_cast<int>(kThrottled)] > 0) return false;
+  if (!by_items && run.counts[static_cast<int>(kThrottled)] > 0) return false;
   const std::int64_t check_ms = run.queue_record ? run.queue_record->check_ms() : 0;
-  const std::int64_t longest = std::clamp(kWaitsPerCheck * check_ms, kLeastBatchWaitMs, kMostBatchWaitMs);
+  const std::int64_t longest =
+      by_items ? kMostBatchWaitMs
+               : std::clamp(kWaitsPerCheck * check_ms, kLeastBatchWaitMs, kMostBatchWaitMs);
   if (now_ms - place_of(task).queued_ms() >= longest) return false;
   for (std::uint32_t i = 0; run.goal && i < std::min<std::size_t>(run.goal->steps.size(), run.tasks.size());
        ++i) {

@@ -5,6 +5,7 @@
 #include "config/text.h"
 #include "core/budget_shares.h"
 #include "core/compensation.h"
+#include "core/each_budget.h"
 #include "core/goal_run.h"
 #include "core/selection.h"
 #include "core/spending.h"
@@ -158,7 +159,7 @@ std::string budget_key(RunId run) { return "b\n" + to_text(run); }
 
 bool reserve_fits(const Run& run, const Task& task) {
   const std::int64_t left = unreserved(run);
-  if (takes_all(run, task)) return run.reserved_microusd == 0 && left > 0;
+  if (takes_all(run, task)) return run.reserved_microusd == 0 && left > 0 && may_use_rest_of_budget(run);
   if (const std::int64_t share = share_of(run, task); share != 0) return share_fits(run, share);
   return *run.definition_of(task).budget_microusd <= left;
 }
@@ -311,13 +312,19 @@ void check_budget(Context& context, Run& run) {
   set_budget_shares(context, run);
   const std::uint32_t index = line->second.waiting.begin()->task;
   const Task& first = run.tasks[index];
+  // Any finished batch may have lowered the price of an item.
+  if (is_priced_by_items(run) && reserve_fits(run, first)) context.freed_keys.push_back(budget_key(run.id));
   if (run.reserved_microusd != 0 || reserve_fits(run, first)) return;  // hand_out_places() lets it in
+  if (has_batches_to_land(run)) return;
   const std::int64_t left = run.budget_microusd - run.cost_microusd;
   const auto& wanted = run.definition_of(first).budget_microusd;
   TaskError error{"BUDGET_EXCEEDED", "task " + run.key_of(first) + " may cost " +
                                          (wanted ? dollars(*wanted) : std::string("something")) +
                                          ", but of " + dollars(run.granted_microusd()) + " only " +
                                          dollars(left) + " are left"};
+  if (is_priced_by_items(run))
+    error.message =
+        "the budget of " + dollars(run.granted_microusd()) + " is used up; finished items are kept";
   // A planner's wrong guess does not end the goal.
   if (const goals::Step* step = step_of(run, index); step != nullptr && step->budget_microusd > left)
     return fail_task(context, run, index, std::move(error));

@@ -4,6 +4,7 @@
 
 #include "core/budget.h"
 #include "core/command.pb.h"
+#include "core/each_budget.h"
 #include "core/goal_run.h"
 #include "core/ready.h"
 #include "orchestration/dag.h"
@@ -66,12 +67,14 @@ bool shares_budget(const Run& run, const Task& task) {
 
 std::int64_t share_of(const Run& run, const Task& task) {
   if (!shares_budget(run, task) || task.share_level >= kWantsAll) return 0;
+  if (is_priced_by_items(run)) return share_of_batch(run, task);
   const std::int64_t shared = money_left(run) / 4 * 3;
   const std::int64_t share = (shared / run.budget_shares) << (2 * task.share_level);
   return share < shared ? share : 0;
 }
 
 bool share_fits(const Run& run, std::int64_t share) {
+  if (is_priced_by_items(run)) return batch_share_fits(run, share);
   return share <= money_left(run) - money_left(run) / 5 - run.reserved_microusd;
 }
 
@@ -108,14 +111,17 @@ bool wait_for_larger_share(Context& context, Run& run, const Lease& lease, const
   Task& task = run.tasks.write(lease.task);
   const bool overspent = !lease.metered && result.cost_microusd() > lease.reserve_microusd;
   if (error.code != "BUDGET_EXCEEDED" || !shares_budget(run, task)) return false;
-  const bool had_all = overspent || task.share_level >= kWantsAll;
+  const bool by_items = is_priced_by_items(run);
+  const bool had_all = overspent || task.share_level >= kWantsAll ||
+                       (by_items && run.reserved_microusd == 0 && share_of(run, task) == 0);
   // A task of a goal cannot wait for a person by itself, so the whole run does.
-  if (had_all && (step_of(run, lease.task) == nullptr ||
-                  run.definition().when_exceeded == orchestration::WhenExceeded::kFail))
+  if (had_all && !by_items &&
+      (step_of(run, lease.task) == nullptr ||
+       run.definition().when_exceeded == orchestration::WhenExceeded::kFail))
     return false;
   // Where nobody else holds money, it could have borrowed all of it.
   task.share_level = run.reserved_microusd == 0 ? kWantsAll : static_cast<std::uint8_t>(task.share_level + 1);
-  if (had_all) task.share_level = 0;
+  if (had_all) task.share_level = by_items ? kOutOfBudget : 0;
   TaskDetail& detail = task.edit();
   detail.error = {error.code, had_all
                                   ? error.message
@@ -123,7 +129,7 @@ bool wait_for_larger_share(Context& context, Run& run, const Lease& lease, const
   record_attempt(context, detail, task, detail.error, result.exit_code());
   release_places(context.state, run, task, lease.task, context.freed_keys);
   move(context, run, lease.task, TaskEvent::kBackOff);
-  if (had_all && run.state == RunState::kRunning)
+  if (had_all && !by_items && run.state == RunState::kRunning)
     exceed_budget(context, run, {error.code, "task " + lease.task_key + ": " + error.message});
   enqueue(context, run, lease.task);
   return true;

@@ -35,7 +35,7 @@ void set_budget_shares(Context& context, Run& run);
 [[nodiscard]] std::vector<std::uint32_t> reclaim_reserves(Context& context, Run& run, Fence claimant,
                                                           std::int64_t microusd);
 
-// At the end of an attempt. Whether the task now waits for a larger share, or in a goal for a larger budget.
+// At the end of an attempt. Whether the task now waits for a larger share, or for a larger budget.
 [[nodiscard]] bool wait_for_larger_share(Context& context, Run& run, const Lease& lease,
                                          const pb::ReportResult& result, const TaskError& error);
 

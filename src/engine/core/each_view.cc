@@ -8,6 +8,7 @@
 #include "base/headline.h"
 #include "base/json.h"
 #include "base/value_members.h"
+#include "core/each_budget.h"
 #include "core/merge_line.h"
 #include "core/merges.h"
 #include "core/variables.h"
@@ -41,18 +42,27 @@ void each_batch(const Run& run, int round, const Visit& visit) {
     visit(run.tasks[group->first_child + i]);
 }
 
-std::int64_t done_by(const Task& task) {
-  const bool counts = task.state == TaskState::kSucceeded || is_in_merge_queue(task.state);
-  return counts ? parsed_or_null(task.get().output).int_or("done", 0) : 0;
+constexpr const char* kFailsTheCheck = "the check fails with the work";
+
+void add_left_out_of(const Task& batch, std::map<std::string, std::string>& failures) {
+  for (const Remark& remark : batch.get().remarks) {
+    if (remark.kind != each::kLeftOutRemark) continue;
+    for (const std::string& file : remark.files) failures[file] = remark.text;
+  }
 }
 
-std::string cause_of_failure(const Task& task) {
-  const TaskError& error = task.get().error;
+std::string cause_of_left_items(const Task& task) {
+  TaskError error = task.get().error;
+  if (task.state == TaskState::kSucceeded) {
+    const Value output = parsed_or_null(task.get().output);
+    error = {std::string(output.string_or("stopped", "VERIFY_FAILED")),
+             std::string(output.string_or("stopped_because", ""))};
+  }
   if (error.code == "BUDGET_EXCEEDED") return "the budget was spent";
   if (error.code == "MERGE_CONFLICT") return "the work conflicts with that on other items";
   if (error.code == "VERIFY_FAILED" && !task.get().commit.empty() &&
       error.message.find("merged tree") != std::string::npos)
-    return "the check fails with the work";
+    return kFailsTheCheck;
   if (error.code == "VERIFY_FAILED" && !error.message.starts_with("not begun"))
     return "still listed after an agent's work";
   const std::string said = clipped(printable(headline_of(error.message)), kMaxCauseWidth);
@@ -68,11 +78,11 @@ std::map<std::string, std::string> causes_by_item(const Run& run) {
   std::map<std::string, std::string> causes;
   for (int round = 1; round <= each::kRounds; ++round) {
     each_batch(run, round, [&](const Task& task) {
-      const Value items = item_of(run, task);
-      const std::string cause =
-          task.state == TaskState::kSucceeded ? "still listed after an agent's work" : cause_of_failure(task);
-      for (const std::string& item : texts_at(Value::Map{{"items", items}}, "items"))
-        causes[compared_name(item)] = cause;
+      const std::string cause = cause_of_left_items(task);
+      std::map<std::string, std::string> left_out;
+      add_left_out_of(task, left_out);
+      for (const std::string& name : item_names(run, task))
+        causes[compared_name(name)] = left_out.contains(name) ? kFailsTheCheck : cause;
     });
   }
   return causes;
@@ -80,22 +90,13 @@ std::map<std::string, std::string> causes_by_item(const Run& run) {
 
 void name_left_items(const Run& run, const Value& last, verdict::ItemFacts& facts) {
   const std::vector<std::string> names = texts_at(last, "left");
+  facts.left_by_cause.clear();
   if (names.empty()) return;
   const std::map<std::string, std::string> causes = causes_by_item(run);
   for (const std::string& item : names) {
     const auto known = causes.find(compared_name(item));
     facts.left_by_cause[known == causes.end() ? "new on the list" : known->second].push_back(printable(item));
   }
-}
-
-std::int64_t price_of_first_item(const Run& run) {
-  const auto index = run.definition().find_task(each::kFirst);
-  const std::int64_t done = result_of(run, each::kFirst).int_or("done", 0);
-  if (!run.costs || !index || done <= 0) return 0;
-  std::int64_t cost = 0;
-  for (const auto& [key, sum] : *run.costs)
-    cost += key.task == *index ? sum.microusd + sum.subscription_microusd : 0;
-  return cost / done;
 }
 
 }  // namespace
@@ -114,16 +115,43 @@ bool awaits_decision(const Run& run) {
   return decision != nullptr && decision->state == TaskState::kApproval;
 }
 
+std::int64_t items_done_by(const Task& task) {
+  if (task.state != TaskState::kSucceeded && !is_in_merge_queue(task.state)) return 0;
+  const TaskDetail& detail = task.get();
+  const Value output = detail.whole_bytes != 0 ? detail.output_whole : parsed_or_null(detail.output);
+  return std::clamp<std::int64_t>(output.int_or("done", 0), 0, each::kMaxItems);
+}
+
+std::vector<std::string> item_names(const Run& run, const Task& batch) {
+  std::vector<std::string> names = texts_at(Value::Map{{"items", item_of(run, batch)}}, "items");
+  for (std::string& name : names) name.resize(each::name_of_item(name).size());
+  return names;
+}
+
+std::map<std::string, std::string> left_out_edits(const Run& run) {
+  std::map<std::string, std::string> failures;
+  for (int round = 1; round <= each::kRounds; ++round)
+    each_batch(run, round, [&](const Task& task) { add_left_out_of(task, failures); });
+  return failures;
+}
+
+bool is_replaced_review(const Run& run, const Task& task) {
+  return is_each_job(run) && run.definition_of(task).id == each::kReview &&
+         has_succeeded(run, each::kSecondReview);
+}
+
 std::optional<verdict::ItemFacts> item_facts(const Run& run) {
   if (!is_each_job(run) || !has_succeeded(run, each::kList)) return std::nullopt;
   verdict::ItemFacts facts;
   facts.total = facts.left = result_of(run, each::kList).int_or("count", 0);
-  for (int round = 1; round <= each::kRounds + 1; ++round) {
+  for (int round = 1; round <= each::kFixRound + 1; ++round) {
     const Value list = result_of(run, each::list_task(round));
     if (list.is_null()) break;
     facts.left = list.int_or("count", 0);
     facts.total = std::max(facts.total, facts.left);
-    each_batch(run, round, [&](const Task& task) { facts.left -= std::min(facts.left, done_by(task)); });
+    if (round <= each::kRounds)
+      each_batch(run, round,
+                 [&](const Task& task) { facts.left -= std::min(facts.left, items_done_by(task)); });
     name_left_items(run, list, facts);
   }
   return facts;

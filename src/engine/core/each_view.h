@@ -19,6 +19,14 @@ namespace ez::core {
 // On the findings of the whole change.
 [[nodiscard]] bool awaits_decision(const Run& run);
 
+// Of the first agent or a batch, once its attempt has succeeded.
+[[nodiscard]] std::int64_t items_done_by(const Task& task);
+[[nodiscard]] std::vector<std::string> item_names(const Run& run, const Task& batch);
+// By path, the last failure for which a merge has left out its edit.
+[[nodiscard]] std::map<std::string, std::string> left_out_edits(const Run& run);
+// Whether it is a review whose faults were worked on and judged again.
+[[nodiscard]] bool is_replaced_review(const Run& run, const Task& task);
+
 // Nullopt until the items have been listed, and for other runs.
 [[nodiscard]] std::optional<verdict::ItemFacts> item_facts(const Run& run);
 // 0 likewise.

@@ -5,6 +5,7 @@
 #include "core/budget.h"
 #include "core/compensation.h"
 #include "core/conversation.h"
+#include "core/each_budget.h"
 #include "core/family.h"
 #include "core/final_check.h"
 #include "core/goal_run.h"
@@ -410,7 +411,7 @@ class Scan {
       if (run != nullptr) {
         expect(!has_room(state_, key, *run, run->tasks[first.task]),
                "a place is free but the line does not move");
-        expect(key[0] != 'b' || run->reserved_microusd > 0,
+        expect(key[0] != 'b' || run->reserved_microusd > 0 || has_batches_to_land(*run),
                to_text(first.run) + " waits for money that nobody will give back");
       }
     }

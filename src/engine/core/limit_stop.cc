@@ -6,6 +6,7 @@
 #include "core/budget.h"
 #include "core/budget_shares.h"
 #include "core/command.pb.h"
+#include "core/each_budget.h"
 #include "core/spending.h"
 
 namespace ez::core {
@@ -101,6 +102,11 @@ bool has_stopped_at_limit(const Lease& lease, const pb::ReportResult& result) {
 
 void end_attempt_at_limit(Context& context, Run& run, const Lease& lease, pb::ReportResult result) {
   const Status within = check_spending(context.state, run, lease.refused_microusd);
+  if (within.ok() && is_priced_by_items(run) &&
+      run_out_of_budget(context.state, run, lease.refused_microusd) == &run) {
+    end_attempt(context, run, lease, result);  // it pauses once its finished batches have landed
+    return settle(context, run);
+  }
   if (!within.ok()) {
     result.set_error_code(std::string(within.error().name()));
     result.set_error_message(within.error().message());

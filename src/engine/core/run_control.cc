@@ -1,4 +1,5 @@
 // Pausing, resuming and beginning of whole runs; see progress.h.
+#include "core/each_budget.h"
 #include "core/family.h"
 #include "core/merges.h"
 #include "core/progress.h"
@@ -46,6 +47,7 @@ void resume_run(Context& context, Run& run) {
   run.state = RunState::kRunning;
   if (run.budget_paused) run.error = {};
   run.budget_paused = false;
+  forget_budget_stops(run);
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const TaskState state = run.tasks[i].state;
     if (state == TaskState::kThrottled) enqueue(context, run, i);

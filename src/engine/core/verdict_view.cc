@@ -175,7 +175,8 @@ bool Verdicts::is_author(std::uint32_t index) const {
   const goals::Step* step = step_of(run_, index);
   return !run_.repository.empty() && definition.workspace == orchestration::WorkspaceMode::kWrite &&
          !definition.compensates && task.state != TaskState::kSkipped && task.child_count == 0 &&
-         (step == nullptr || step->role == goals::Role::kWork) && !is_unused_task(run_, task);
+         (step == nullptr || step->role == goals::Role::kWork) && !is_unused_task(run_, task) &&
+         !is_replaced_review(run_, task);
 }
 
 Value Verdicts::last_run_of(const Task& task) const {
@@ -257,6 +258,8 @@ verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
   if (run_.definition().job.is_apply() && facts.progress == verdict::Progress::kCheckFailed)
     facts.remarks.push_back({.kind = "check_failed", .text = task.get().error.message});
   for (const Remark& remark : task.get().remarks) {
+    if (remark.kind == orchestration::each::kLeftOutRemark)
+      continue;  // the list says whether it is still left
     verdict::Finding& finding = facts.remarks.emplace_back();
     finding.kind = remark.kind;
     finding.text = remark.text;

@@ -17,6 +17,7 @@
 #include "orchestration/file/check_rules.h"
 #include "orchestration/job_stops.h"
 #include "orchestration/request_size.h"
+#include "orchestration/review_job.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
 
@@ -29,7 +30,8 @@ constexpr std::size_t kMaxFollowUpFiles = 100;
 
 // The findings by probes for which the task's last work was held, in this run or the one that it follows.
 Value::List open_probes_of(const core::Run& run, const core::Task& task) {
-  if (!task.get().head.empty() || task.state == core::TaskState::kSucceeded) return {};
+  const bool is_review = orchestration::is_review_task(run.definition_of(task)) && core::is_each_job(run);
+  if (!is_review && (!task.get().head.empty() || task.state == core::TaskState::kSucceeded)) return {};
   const core::Seed* seed = core::follow_up_seed(run, task);
   if (task.get().evidence.empty() && seed != nullptr)
     return list_at(parsed_or_null(seed->output), "open_probes");
@@ -45,6 +47,14 @@ std::string review_record_of(const core::Run& run, const core::Task& task) {
   return !own.empty() || seed == nullptr
              ? own
              : std::string(parsed_or_null(seed->output).string_or("review_record", ""));
+}
+
+// The task whose last review this one goes on from.
+const core::Task& last_reviewed_task(const core::Run& run, const core::Task& task) {
+  if (!core::is_each_job(run) || run.definition_of(task).id != orchestration::each::kSecondReview)
+    return task;
+  const auto first = run.definition().find_task(orchestration::each::kReview);
+  return first ? run.tasks[*first] : task;
 }
 
 bool is_by_one_author(const Value& checks) {
@@ -357,9 +367,10 @@ void add_messages(protocol::WorkItem& item, const core::Run& run, const core::Ta
 
 void add_earlier_work(protocol::WorkItem& item, const core::Run& run, const core::Task& task) {
   if (item.checks.find("probes") != nullptr) {
-    if (Value::List open = open_probes_of(run, task); !open.empty())
+    const core::Task& reviewed = last_reviewed_task(run, task);
+    if (Value::List open = open_probes_of(run, reviewed); !open.empty())
       item.conversation.set("open_probes", std::move(open));
-    if (const std::string record = is_job(run) ? review_record_of(run, task) : ""; !record.empty())
+    if (const std::string record = is_job(run) ? review_record_of(run, reviewed) : ""; !record.empty())
       item.conversation.set("review_record", record);
     if (is_by_one_author(item.checks)) item.conversation.set("job", job_name_of(run, task));
   }

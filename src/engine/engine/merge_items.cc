@@ -4,11 +4,13 @@
 #include <set>
 
 #include "base/json.h"
+#include "core/each_view.h"
 #include "core/final_check.h"
 #include "core/goal_run.h"
 #include "core/merge_line.h"
 #include "core/variables.h"
 #include "engine/check_items.h"
+#include "engine/each_items.h"
 #include "engine/goal_gate.h"
 #include "engine/goal_items.h"
 #include "engine/test_items.h"
@@ -295,6 +297,7 @@ void offer_earlier_checks(CheckList& list, const QueuedWork& last, std::span<con
 bool is_last_merge(const QueuedWork& work, std::span<const QueuedWork> ahead,
                    std::span<const QueuedWork> own) {
   const core::Run& run = *work.run;
+  if (core::is_each_job(run)) return true;  // it has few merges, and only the next list can tell
   if (run.goal || !core::is_check_binding(run, work.task())) return false;
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const core::Task& task = run.tasks[i];
@@ -330,6 +333,7 @@ Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<
   // A goal's gate is another script at each merge; its project's tests have a comparison of their own.
   if (!agent_work.is_null() && !holder.run->goal) item.checks.set("agent_work", std::move(agent_work));
   if (!own.empty() && is_last_merge(own.back(), ahead, own)) item.checks.set("last_merge", true);
+  for (const QueuedWork& work : own) add_separable_items(item, *work.run, work.task());
   CheckList list(item, holder, ahead);
   std::map<RunId, const QueuedWork*> last_of_runs;
   const Value::List of_wave = tests_of_wave(own);

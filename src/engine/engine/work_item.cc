@@ -14,6 +14,7 @@
 #include "core/variables.h"
 #include "core/view.h"
 #include "engine/check_items.h"
+#include "engine/each_items.h"
 #include "engine/follow_up.h"
 #include "engine/goal_gate.h"
 #include "engine/goal_items.h"
@@ -314,6 +315,7 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   }
   add_dependencies(item, run, definition);
   EZ_TRY(add_goal(item, run, lease, flow));
+  if (!lease.merge) add_left_out_edits(item, run, task);
   add_messages(item, run, task);
   set_workspace(item, run, lease, definition.workspace);
   set_repositories(item, run.definition(), definition);

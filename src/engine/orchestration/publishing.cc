@@ -8,6 +8,7 @@
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/parse.h"
+#include "orchestration/review_job.h"
 #include "prompts/prompts.h"
 
 namespace ez::orchestration {
@@ -146,6 +147,8 @@ class PublishingTasks {
   [[nodiscard]] std::vector<Task> final_checks() const {
     std::vector<Task> out;
     if (all_checked_ && checks_.size() == 1) return out;
+    // A job with many items ends with a judgement of its final tree.
+    if (std::ranges::any_of(checks_, [](const Task& task) { return is_review_task(task); })) return out;
     for (const Task& checked : checks_) {
       Task& task = out.emplace_back(check_task_like(checked));
       task.id = std::string(kCheckTaskPrefix) + std::to_string(out.size());

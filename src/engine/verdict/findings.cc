@@ -60,6 +60,7 @@ constexpr RemarkKind kRemarkKinds[] = {{"old_failures", Severity::kWarning, &Tes
                                        {"code_renamed", Severity::kNote},
                                        {"change_accepted", Severity::kNote},
                                        {"dismissed", Severity::kNote},
+                                       {"edit_left_out", Severity::kNote},
                                        {"conflict_settled", Severity::kNote}};
 
 // A review tells these beside its check, since they are about ez and not about the change.

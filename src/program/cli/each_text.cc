@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t kMaxFirstDiffLines = 40;
 constexpr std::size_t kMaxGuideLines = 15;
 
-std::string estimate_of_rest(const Value& run) {
+std::string estimate_of_rest(const Value& run, const Value& first_output) {
   const Value& items = member_at(run, "items");
   const std::int64_t price = items.int_or("first_price_microusd", 0), left = items.int_or("left", 0);
   std::string text = "  Items left: " + std::to_string(left) + ".";
@@ -19,7 +19,7 @@ std::string estimate_of_rest(const Value& run) {
     text += " At the first agent's price for an item, they cost " + money_text(price * left) + ".";
   if (const std::int64_t budget = run.int_or("budget_microusd", 0); budget > 0)
     text += " The budget is " + money_text(budget) + ".";
-  return text + "\n";
+  return text + "\n" + indented_lines(first_output.string_or("models", ""), "  ", 1);
 }
 
 }  // namespace
@@ -34,15 +34,15 @@ Result<std::string> first_work_text(Api& api, const std::string& run) {
   EZ_ASSIGN(const Value changes,
             api.get(run_target(run, "/changes?task=" + std::string(orchestration::each::kFirst))));
   EZ_ASSIGN(const Value first, api.get(task_target(run, std::string(orchestration::each::kFirst))));
-  const std::string guide =
-      indented_lines(member_at(first, "output").string_or("guide", ""), "    ", kMaxGuideLines);
+  const Value& output = member_at(first, "output");
+  const std::string guide = indented_lines(output.string_or("guide", ""), "    ", kMaxGuideLines);
   std::string diff;
   for (const Value& file : list_at(changes, "files"))
     diff.append("--- ").append(file.string_or("path", "")).append("\n").append(file.string_or("patch", ""));
   return (diff.empty() ? ""
                        : "The first agent's change; `ez review " + run + "` shows all of it:\n" +
                              indented_lines(diff, "    ", kMaxFirstDiffLines)) +
-         (guide.empty() ? "" : "  Its guide for the others:\n" + guide) + estimate_of_rest(view);
+         (guide.empty() ? "" : "  Its guide for the others:\n" + guide) + estimate_of_rest(view, output);
 }
 
 }  // namespace ez::cli

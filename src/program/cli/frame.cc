@@ -509,8 +509,9 @@ std::string taking_over_text(const RunPicture& run) {
 }
 
 std::string going_on_text(const RunPicture& run) {
-  const bool is_review = run.job.is_review();
-  if (!run.is_change_job() && !is_review) return "";
+  if (!run.is_change_job() && !run.job.is_review()) return "";
+  if (run.items.is_map() && run.state == "paused" && run.error_code == "BUDGET_EXCEEDED")
+    return "  ez budget " + run.id + " --add USD   lets it go on\n";
   std::string code = run.state == "cancelled" ? "TASK_CANCELLED" : run.error_code;
   for (const TaskPicture& task : run.tasks) {
     if (has_agent(task) && (task.state == "failed" || task.state == "paused") && code != "BUDGET_EXCEEDED" &&

@@ -52,6 +52,12 @@ void add_checked_tasks(Value& workflow, Value::List tasks, const std::string& ch
   workflow.set("tasks", std::move(tasks));
 }
 
+void set_pull_request_title(Value& workflow, const Request& request, const std::string& asked) {
+  if (!request.pull_request) return;
+  set_within(workflow, "publish", "pull_request",
+             Value::Map{{"title", Template::escape(asked.substr(0, asked.find('\n')))}});
+}
+
 void add_changes(Value& workflow, const Request& request, const Changes& changes, const std::string& check) {
   Value::List tasks;
   std::string asked;
@@ -67,10 +73,7 @@ void add_changes(Value& workflow, const Request& request, const Changes& changes
     if (changes.size() > 1) tasks.back().set("on_failure", "pause");
     asked += change.sentence + "\n";
   }
-  if (request.pull_request) {
-    set_within(workflow, "publish", "pull_request",
-               Value::Map{{"title", Template::escape(asked.substr(0, asked.find('\n')))}});
-  }
+  set_pull_request_title(workflow, request, asked);
   add_checked_tasks(workflow, std::move(tasks), check, asked);
 }
 

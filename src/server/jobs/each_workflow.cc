@@ -20,6 +20,20 @@ std::string output_of(std::string_view task, std::string_view member) {
 
 std::string inserted(const std::string& expression) { return "${{ " + expression + " }}"; }
 
+std::string succeeded_condition(std::string_view task) {
+  return "tasks['" + std::string(task) + "'].state == 'succeeded'";
+}
+
+// The task may have been skipped, or its worker may be older.
+std::string has_output(std::string_view task, const std::string& member) {
+  return succeeded_condition(task) + " && '" + member + "' in tasks['" + std::string(task) + "'].output";
+}
+
+std::string of_last_review(std::string_view member) {
+  return "(" + succeeded_condition(each::kSecondReview) + " ? " + output_of(each::kSecondReview, member) +
+         " : " + output_of(each::kReview, member) + ")";
+}
+
 Value listing_task(const std::string& id, Value::List after, int round) {
   Value task = Value::Map{{"id", id},
                           {"workspace", "read"},
@@ -56,17 +70,25 @@ class EachWorkflow {
       if (round == 1 && defaults_of(request_).asks_after_first) {
         all.push_back(approval_task(each::kGoOn, list, output_of(list, "count") + " > 0",
                                     "Items left: " + inserted(output_of(list, "count")) +
-                                        ". Give them to other agents, to be changed like the first ones?"));
+                                        ". Give them to other agents, to be changed like the first ones?" +
+                                        inserted(has_output(each::kFirst, "models") + " ? ' ' + " +
+                                                 output_of(each::kFirst, "models") + " : ''")));
         before = each::kGoOn;
       }
       all.push_back(batch_task(round, before));
       before = each::batch_task(round);
     }
-    all.push_back(judging_task(workflow));
-    const std::string review(each::kReview);
-    all.push_back(approval_task(each::kDecide, review,
-                                "tasks.review.state == 'succeeded' && " + output_of(review, "open") + " > 0",
-                                inserted(output_of(review, "question"))));
+    const std::string listed = each::list_task(each::kFixRound), fixed = each::list_task(each::kFixRound + 1);
+    all.push_back(judging_task(workflow, each::kReview, listed, each::kFirst, "base"));
+    const std::string has_faults =
+        has_output(each::kReview, "batches") + " && size(" + output_of(each::kReview, "batches") + ") > 0";
+    all.emplace_back(fixing_task()).set("when", has_faults);
+    all.emplace_back(listing_task(fixed, {each::batch_task(each::kFixRound)}, each::kFixRound + 1))
+        .set("when", has_faults);
+    all.push_back(judging_task(workflow, each::kSecondReview, fixed, each::kReview, "commit"));
+    all.push_back(approval_task(each::kDecide, std::string(each::kSecondReview),
+                                succeeded_condition(each::kReview) + " && " + of_last_review("open") + " > 0",
+                                inserted(of_last_review("question"))));
     return all;
   }
 
@@ -104,13 +126,23 @@ class EachWorkflow {
     return task;
   }
 
-  [[nodiscard]] Value judging_task(Value& workflow) const {
-    const std::string last = each::list_task(each::kRounds + 1);
+  [[nodiscard]] Value fixing_task() const {
+    Value task = agent_task(each::batch_task(each::kFixRound),
+                            prompts::text("each/fix", {{"items", inserted("item")}}));
+    task.set("dependencies", Value::List{Value(each::kReview)});
+    task.set("for_each", inserted(output_of(each::kReview, "batches")));
+    task.set("on_failure", "continue");
+    return task;
+  }
+
+  // Judges the commit of the list `last`, unless that is the `known` output of the task `earlier`.
+  [[nodiscard]] Value judging_task(Value& workflow, std::string_view id, const std::string& last,
+                                   std::string_view earlier, std::string_view known) const {
     Value task = review_task(workflow, request_, check_, inserted(output_of(last, "commit")));
-    task.set("id", each::kReview);
+    task.set("id", id);
     task.set("dependencies", Value::List{last});
-    task.set("when", "tasks.first.state == 'succeeded' && " + output_of(last, "commit") +
-                         " != " + output_of(each::kFirst, "base"));
+    task.set("when", succeeded_condition(earlier) + " && " + succeeded_condition(last) + " && " +
+                         output_of(last, "commit") + " != " + output_of(earlier, known));
     set_within(task, "env", each::kBase, inserted(output_of(each::kFirst, "base")));
     set_within(task, "env", "ASKED", Template::escape(asked_.sentence));
     return task;
@@ -131,10 +163,8 @@ Status add_each(Value& workflow, const Request& request, const Each& asked, cons
         "the command that lists the items must have 1 to " + std::to_string(kMaxListCommandBytes) + " bytes",
         "It prints what is left, one item a line: --each 'grep -rl oldName src'");
   }
-  if (request.pull_request) {
-    return Error(Code::InvalidArgument, "--each does not go with --pr",
-                 "`ez pr RUN` opens a pull request once the job has ended.");
-  }
+  set_within(workflow, "inputs", each::kPricedInput, Value::Map{{"type", "bool"}, {"default", true}});
+  set_pull_request_title(workflow, request, asked.sentence);
   set_within(workflow, "inputs", each::kInput, Value::Map{{"type", "string"}, {"default", asked.command}});
   Value::List tasks = EachWorkflow(request, asked, check).tasks(workflow);
   add_checked_tasks(workflow, std::move(tasks), check, asked.sentence);

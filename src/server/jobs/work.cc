@@ -10,6 +10,7 @@
 #include "base/split.h"
 #include "checks/reading/test_reader.h"
 #include "git/workspace/git_diff.h"
+#include "orchestration/each_job.h"
 #include "orchestration/summary_parts.h"
 #include "prompts/prompts.h"
 #include "worker/merge/settle_by_rules.h"
@@ -183,7 +184,8 @@ Result<std::string> message_of_work(const agents::Git& git, const Work& work) {
     }
     message = without_feedback(message);
     const auto ends_with = [&](const std::string& fixed) { return lower(message).ends_with(lower(fixed)); };
-    if (ends_with(prompts::text("follow-up/resolved")) || ends_with(prompts::text("each/more-items")))
+    if (ends_with(prompts::text("follow-up/resolved")) || ends_with(prompts::text("each/more-items")) ||
+        ends_with(std::string(orchestration::each::kLeftOutSubject)))
       continue;
     if (std::ranges::count(messages, message) == 0) messages.push_back(std::move(message));
   }

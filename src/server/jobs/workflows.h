@@ -24,6 +24,7 @@ void add_checked_tasks(Value& workflow, Value::List tasks, const std::string& ch
 
 // Sets a member of the map at `key`.
 void set_within(Value& workflow, std::string_view key, std::string_view member, Value value);
+void set_pull_request_title(Value& workflow, const Request& request, const std::string& asked);
 void add_text_input(Value& workflow, std::string_view name);
 // The `agent` of a task, from "type" or "type/model".
 [[nodiscard]] Value agent_value(const std::string& agent);

@@ -99,7 +99,11 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     if (*runner != nullptr && job.item.is<protocol::SetupTask>())
       return knowledge.reported(run_setup_task(attempt, std::move(*runner)));
     if (*runner == nullptr) return knowledge.reported(merge_with_room(attempt));
-    const auto execute = [&] { return execute_voted(attempt, **runner); };
+    const auto execute = [&] {
+      protocol::TaskResult result = execute_voted(attempt, **runner);
+      name_batch_models(attempt.job, ports.agents, result);
+      return result;
+    };
     return knowledge.reported(ports.equal_failures != nullptr ? ports.equal_failures->guard(job, execute)
                                                               : execute());
   });

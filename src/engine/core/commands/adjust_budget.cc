@@ -1,6 +1,7 @@
 #include "config/text.h"
 #include "core/budget.h"
 #include "core/commands/command.h"
+#include "core/each_budget.h"
 
 namespace ez::core {
 namespace {
@@ -84,6 +85,7 @@ Status apply_adjust_budget(Context& context, const pb::AdjustBudget& command) {
     reserve_with_parent(context, *run, command.add_microusd() - spent);
     run->budget_microusd += command.add_microusd() - spent;
     run->warned &= static_cast<std::uint8_t>(~kCostWarned);
+    forget_budget_stops(*run);
     warn_of_cost(context, *run);
     context.freed_keys.push_back(budget_key(run->id));
   }

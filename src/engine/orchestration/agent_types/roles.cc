@@ -42,6 +42,13 @@ std::vector<std::string> middle_models(const AgentType& type, const std::string&
   return models;
 }
 
+std::vector<std::string> batch_models(const AgentType& type, const std::string& model) {
+  std::vector<std::string> models = middle_models(type, model);
+  if (has_own_models(type))
+    std::erase_if(models, [&](const std::string& one) { return std::ranges::count(type.models, one) == 0; });
+  return models;
+}
+
 std::vector<config::AgentName> reviewers_for(const AgentTypes& types, const config::AgentName& agent,
                                              NamedReviewer named) {
   const AgentType* own = types.find(agent.type);

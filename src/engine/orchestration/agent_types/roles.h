@@ -14,6 +14,9 @@ namespace ez::orchestration {
 // catalogue does not know its vendor.
 [[nodiscard]] std::vector<std::string> middle_models(const AgentType& type, const std::string& model);
 
+// The same for the batches of `ez do --each`. A type with its own list of models gets no others.
+[[nodiscard]] std::vector<std::string> batch_models(const AgentType& type, const std::string& model);
+
 // What a person has said about the reviewer.
 enum class NamedReviewer { kNothing, kType, kModel };
 

@@ -103,7 +103,8 @@ Result<Value> run_list_task(Workplace& place, const protocol::ListTask& task, st
       remarks.push_back(
           {"items_repeated", "lines that repeat an item count once: " + std::to_string(list.repeated), {}});
   } else if (task.round <= each::kRounds) {
-    const bool shrinks = task.round == 1 || count < task.count_before;
+    // The second round has the first agent's model, so it may succeed where the first did nothing.
+    const bool shrinks = task.round <= 2 || count < task.count_before;
     output.set("batches", shrinks ? batch_values(place, list.items, task.round) : Value::List());
   } else {
     Value::List left;

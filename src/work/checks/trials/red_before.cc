@@ -204,8 +204,12 @@ class RedTrial {
     const protocol::GoalWork& goal = *place_.item().goal;
     const bool is_costly = out_.work.is_slow() || !goal.red_on.empty();
     const bool is_known = !rules_.red_green && is_costly && goal.probed;
+    // In a job with many items the list shows the change, so tests that were only edited need not.
+    const auto* review = std::get_if<protocol::ReviewTask>(&place_.item().task_kind);
+    const bool is_shown_by_list = review != nullptr && !review->list_command.empty() &&
+                                  tests_.added.empty() && out_.needed_edits.empty();
     if (const std::vector<std::string> test_files = changes_.paths(has_tests);
-        !test_files.empty() && !is_known) {
+        !test_files.empty() && !is_known && !is_shown_by_list) {
       EZ_ASSIGN(const std::string commit, changes_.base_with_new_tests());
       const Result<CheckRun> ran = run_new_tests(trees_, commit);
       // A dependency may need sources of the work to be installed.

@@ -8,6 +8,7 @@
 #include "base/shortened.h"
 #include "base/untrusted.h"
 #include "orchestration/baseline.h"
+#include "orchestration/each_job.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/goal/briefs.h"
 #include "orchestration/review_job.h"
@@ -110,7 +111,7 @@ Value inputs_worth_telling(const protocol::WorkItem& item) {
   if (!item.inputs.is_map() || (item.conversation.bool_or("recorded", false) && !is_job)) return item.inputs;
   Value::Map inputs = item.inputs.as_map();
   std::erase_if(inputs, [&](const auto& input) {
-    if (!input.second.is_string()) return false;
+    if (!input.second.is_string()) return is_job && input.first == orchestration::each::kPricedInput;
     const std::string& text = input.second.as_string();
     if (is_job && (input.first == "repo" || input.first == orchestration::kFixedFinding ||
                    item.prompt.find(text) != std::string::npos))

@@ -7,11 +7,13 @@
 #include "checks/plan/colleagues.h"
 #include "config/cost_role.h"
 #include "orchestration/agent_types/roles.h"
+#include "orchestration/each_job.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/review_job.h"
 #include "runners/programs/agent_model.h"
 #include "runners/programs/cli_runner.h"
 #include "runners/programs/usage_check.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents {
 namespace {
@@ -99,7 +101,42 @@ bool could_not_begin(const checks::ReviewerAnswer& answer) {
   return !ended.ok() && answer.cost_microusd == 0 && std::ranges::count(kRefusals, ended.error().code()) > 0;
 }
 
+// Empty: it is not known.
+struct ItemModels {
+  std::string first, batches;
+};
+
+ItemModels item_models(const Job& job, const Agents& agents) {
+  const config::AgentName agent = config::agent_name(job.item.agent_type, job.item.agent_model);
+  const orchestration::AgentType* type = agents.types.find(agent.type);
+  if (type == nullptr || !job.item.inputs.bool_or(orchestration::each::kPricedInput, false)) return {};
+  const AccountModels account(job, agents, *type);
+  const std::string own = agent.model.empty() ? account.usual() : agent.model;
+  for (const std::string& model : orchestration::batch_models(*type, own)) {
+    if (account.may_replace(own, model)) return {own, model};
+  }
+  return {own, own};
+}
+
+protocol::WorkItem item_on_model(protocol::WorkItem item, const std::string& model) {
+  config::AgentName agent = config::agent_name(item.agent_type, item.agent_model);
+  agent.model = model;
+  item.agent_model = agent.model_field();
+  return item;
+}
+
 }  // namespace
+
+void name_batch_models(const Job& job, const Agents& agents, protocol::TaskResult& result) {
+  if (list_command_of(job.item).empty() || job.item.task != orchestration::each::kFirst ||
+      result.outcome != protocol::Outcome::kSucceeded)
+    return;
+  const auto [first, batches] = item_models(job, agents);
+  if (first.empty()) return;
+  result.output.set("models",
+                    "The other agents use " + batches +
+                        (first == batches ? " too." : ", and what they leave returns to " + first + "."));
+}
 
 void mark_role(const AttemptRequest& attempt, std::string_view role, protocol::WorkItem& item) {
   // A server that knows no routes would refuse the marked key.
@@ -109,20 +146,21 @@ void mark_role(const AttemptRequest& attempt, std::string_view role, protocol::W
 
 std::optional<protocol::WorkItem> with_middle_author(const Job& job, const Agents& agents) {
   const protocol::WorkItem& item = job.item;
+  if (item.kind == protocol::WorkKind::kExecute && is_batch_of_items(item) &&
+      item.task.starts_with(orchestration::each::batch_task(1))) {
+    if (const ItemModels models = item_models(job, agents); models.batches != models.first)
+      return item_on_model(item, models.batches);
+  }
   if (!agents.types.middle_authors || item.kind != protocol::WorkKind::kExecute ||
       item.workspace.mode != "write" || (item.goal && item.goal->role != protocol::GoalRole::kWork))
     return std::nullopt;
-  config::AgentName agent = config::agent_name(item.agent_type, item.agent_model);
+  const config::AgentName agent = config::agent_name(item.agent_type, item.agent_model);
   const orchestration::AgentType* type = agents.types.find(agent.type);
   if (type == nullptr || !agent.model.empty()) return std::nullopt;
   const AccountModels account(job, agents, *type);
   const std::string own = account.usual();
   for (const std::string& model : orchestration::middle_models(*type, own)) {
-    if (!account.may_replace(own, model)) continue;
-    agent.model = model;
-    protocol::WorkItem changed = item;
-    changed.agent_model = agent.model_field();
-    return changed;
+    if (account.may_replace(own, model)) return item_on_model(item, model);
   }
   job.log.note("`authors: middle` does not apply: " + agent.type + " has no middle model here");
   return std::nullopt;

@@ -10,8 +10,11 @@ namespace ez::agents {
 // The calls of the item's agent are then counted for that role (config/cost_role.h).
 void mark_role(const AttemptRequest& attempt, std::string_view role, protocol::WorkItem& item);
 
-// The job's item on the middle model, where `authors: middle` applies to it.
+// The job's item on the middle model, where `authors: middle` applies to it, or in the first round of
+// `ez do --each`.
 [[nodiscard]] std::optional<protocol::WorkItem> with_middle_author(const Job& job, const Agents& agents);
+// Adds `models` to the output of the first agent of `ez do --each`: a sentence on who does the rest.
+void name_batch_models(const Job& job, const Agents& agents, protocol::TaskResult& result);
 
 // As checks::Reviewer::ask: asks the preferred reviewer, and the next if that one cannot begin.
 class ReviewerChoice {

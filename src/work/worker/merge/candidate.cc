@@ -4,6 +4,7 @@
 #include <span>
 
 #include "base/name_list.h"
+#include "worker/merge/bad_edits.h"
 #include "worker/merge/damaged_merge.h"
 #include "worker/merge/merge_checks.h"
 #include "worker/merge/settle_by_rules.h"
@@ -33,12 +34,19 @@ class Candidate {
                           change.by_agent});
       requests.back().of_goal = lease.of_goal;
     }
-    const auto chain = job_.host.workspaces.merge_all(
-        lease, requests, [this](const Git& git, const MergeChain& built) { return verify(git, built); },
-        lands_);
+    const auto merge = [&] {
+      red_links_.clear();
+      return job_.host.workspaces.merge_all(
+          lease, requests, [this](const Git& git, const MergeChain& built) { return verify(git, built); },
+          lands_);
+    };
+    Result<MergeChain> chain = merge();
+    while (lands_ && bad_edits_.leave_out(red_links_, requests, red_verdict_)) chain = merge();
     if (chain.ok() && chain->links.size() < changes_.size()) conflict_ = chain->links.size();
     if (conflict_) {
-      report_conflict(changes_[*conflict_]);
+      set_apart(changes_[*conflict_], "conflicts with a change ahead of it");
+    } else if (const auto failing = bad_edits_.failing_change()) {
+      set_apart(changes_[*failing], "fails the check");
     } else if (chain.ok()) {
       report(*chain);
     } else {
@@ -108,6 +116,8 @@ class Candidate {
     result_.check_ms = std::max<std::int64_t>(verdict.took_ms, 1);
     if (!verdict.status.ok()) {
       add_change(changes_.size() - 1, verdict.to_value(chain.tree), chain.head);
+      red_links_ = chain.links;
+      red_verdict_ = verdict;
       return verdict.status;
     }
     for (std::size_t i = first_; i < changes_.size(); ++i) {
@@ -136,6 +146,7 @@ class Candidate {
         change.remarks = remarks_on_merge(git, link.before, changes_[i].commit, checked);
       checks_.add_remarks(name_of(i), change.remarks);
       if (link.settled) note_settlement(*link.settled, change.evidence, change.remarks);
+      bad_edits_.add_remarks(i, change.remarks);
     }
     return {};
   }
@@ -150,9 +161,8 @@ class Candidate {
                   chain.links.front().commit);
   }
 
-  void report_conflict(const protocol::QueuedChange& change) {
-    const Error why(Code::MergeConflict,
-                    change.task + " conflicts with a change ahead of it, and is merged by itself");
+  void set_apart(const protocol::QueuedChange& change, const std::string& reason) {
+    const Error why(Code::MergeConflict, change.task + " " + reason + ", and is merged by itself");
     job_.log.note(why.message());
     result_ = failure_of(job_.item, protocol::Outcome::kConflict, why);
     result_.changes.push_back({change.run, change.task, change.attempt});
@@ -164,6 +174,9 @@ class Candidate {
   const std::size_t first_;  // of its own changes
   const bool lands_;
   MergeChecks checks_;
+  BadEdits bad_edits_{job_, checks_};
+  std::vector<MergedTree> red_links_;  // of the last chain, if its check has failed
+  MergeVerdict red_verdict_;
   protocol::TaskResult result_ = unfinished_result(job_);
   std::optional<std::size_t> conflict_;  // the change that does not merge
 };

@@ -8,6 +8,7 @@
 #include "checks/trials/judged_work.h"
 #include "git/workspace/squash.h"
 #include "prompts/prompts.h"
+#include "worker/merge/bad_edits.h"
 #include "worker/merge/conflict_brief.h"
 #include "worker/merge/damaged_merge.h"
 #include "worker/merge/lock_tools.h"
@@ -62,9 +63,13 @@ class Merge {
       return std::exchange(environment_.ground, std::nullopt);
     };
     request.settle = [this](const Git& git, const MergeProblem& problem) { return settle(git, problem); };
-    return job_.host.workspaces.merge(
-        request, [this](const Git& git, const MergedTree& merged) { return check(git, merged); },
-        resolver_ ? &*resolver_ : nullptr);
+    while (true) {
+      red_link_.clear();
+      Result<MergeResult> result = job_.host.workspaces.merge(
+          request, [this](const Git& git, const MergedTree& merged) { return check(git, merged); },
+          resolver_ ? &*resolver_ : nullptr);
+      if (result.ok() || !bad_edits_.leave_out(red_link_, {&request, 1}, verdict_)) return result;
+    }
   }
 
   Result<std::optional<Settlement>> settle(const Git& git, const MergeProblem& problem) {
@@ -132,6 +137,7 @@ class Merge {
     const Value joint = checks::joint_merge_evidence(job_, merged.tree);
     verdict_ = {};
     if (joint.is_null()) run_checks(merged);
+    if (is_red(verdict_) && result_.check_ms > 0) red_link_ = {merged};  // a trial's verdict names no tests
     Status checked = verdict_.status;
     result_.exit_code = verdict_.exit_code;
     if (checked.ok() && merged.by_resolver) {
@@ -158,6 +164,7 @@ class Merge {
       result_.remarks.push_back(std::move(remark));
     checks_.add_remarks(name_, result_.remarks);
     if (merged.settled) note_settlement(*merged.settled, result_.evidence, result_.remarks);
+    bad_edits_.add_remarks(0, result_.remarks);
     return {};
   }
 
@@ -252,6 +259,8 @@ class Merge {
   EnvironmentResponse environment_;  // of the resolver's workspace
   std::optional<Resolver> resolver_;
   MergeChecks checks_;
+  BadEdits bad_edits_{job_, checks_};
+  std::vector<MergedTree> red_link_;      // the last merged tree, if its check has failed
   MergeVerdict verdict_;                  // the last one
   std::string ours_;                      // what that was merged into
   std::vector<std::string> conflicting_;  // files

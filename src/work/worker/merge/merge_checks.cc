@@ -218,6 +218,11 @@ MergeVerdict MergeChecks::run(const std::string& commit, const std::string& befo
   return verdict;
 }
 
+const checks::CheckRun* MergeChecks::failed_run() const {
+  const auto failed = std::ranges::find_if(ran_, [](const auto& one) { return !one.second.run.passed(); });
+  return failed == ran_.end() ? nullptr : &failed->second.run;
+}
+
 bool MergeChecks::is_only_gate(const protocol::MergeCheck& check) const {
   return check.gate && check.script != static_cast<const std::string&>(job_.item.verify);
 }

@@ -40,6 +40,8 @@ class MergeChecks {
 
   // Stops at the first check that does not pass. `before`: the commit without the changes.
   [[nodiscard]] MergeVerdict run(const std::string& commit, const std::string& before);
+  // Of the last run(); null: none has failed, though a step before them may have.
+  [[nodiscard]] const checks::CheckRun* failed_run() const;
   // Whether a gate that is no change's own check is red on that commit.
   [[nodiscard]] bool gate_fails_on(const std::string& commit);
   // What the last run() says about that change (docs/formats/proof.md); null: it has no check.

@@ -1,6 +1,7 @@
 #include "worker/review/review_commit.h"
 
 #include "base/display_text.h"
+#include "base/json.h"
 #include "base/shortened.h"
 #include "checks/compare/regression.h"
 #include "checks/compare/test_report.h"
@@ -51,6 +52,25 @@ std::string question_about(std::vector<checks::Finding> flags) {
   }
   for (checks::Finding& flag : flags) flag.parts.resize(std::min(flag.parts.size(), kSamplesOfFlag));
   return shortened(text + checks::flagged_lines(flags), kMaxQuestionBytes);
+}
+
+// Reproduced faults as items. They are one batch, since they may have one cause. Those that do not fit into
+// the output stay open.
+Value::List batches_of_faults(const checks::ReviewRecord& review) {
+  constexpr std::size_t kMaxFaultBytes = 8 * 1024, kMaxFaults = 8;
+  const auto open =
+      static_cast<std::size_t>(std::ranges::count_if(review.findings, &checks::ReproducedProbe::is_open));
+  Value::List items;
+  for (const checks::ReproducedProbe& found : review.findings) {
+    if (!found.is_open()) continue;
+    const std::string file = found.claim.place().file;
+    items.emplace_back((file.empty() ? found.name() : file) + "\n" +
+                       found.text(kMaxFaultBytes / 2 / std::min(open, kMaxFaults)));
+    if (to_json(Value(items)).size() > kMaxFaultBytes) items.pop_back();
+  }
+  Value::List batches;
+  if (!items.empty()) batches.emplace_back(std::move(items));
+  return batches;
 }
 
 class CommitReview {
@@ -130,6 +150,7 @@ class CommitReview {
     if (list_command.empty()) return {};
     result_.output.set("open", std::ssize(checked_.flags));
     result_.output.set("question", question_about(checked_.flags));
+    if (review) result_.output.set("batches", batches_of_faults(*review));
     return {};
   }
 
@@ -215,7 +236,9 @@ class CommitReview {
       protocol::TaskResult shares;
       checks::ProbeReview probes(place_, has_reviewer ? reviewer_of(request_) : checks::Reviewer(),
                                  *rules_.review, paths_, shares);
-      continued.prepare(probes);
+      // In a job with many items, the server hands on the last review.
+      if (std::get<protocol::ReviewTask>(place_.item().task_kind).list_command.empty())
+        continued.prepare(probes);
       const Status judged = probes.judge(changes, checked_);
       stopped_ = probes.finish();
       checks::add_share(result_, shares, "");

@@ -1,0 +1,31 @@
+// The budget of `ez do --each` (ADR 329). A batch reserves what its items are expected to cost, so as many
+// start as the budget can finish. Other paid tasks of the job work alone, and reserve all that is left.
+#pragma once
+
+#include "core/run.h"
+
+namespace ez::core {
+
+// In Task::share_level: the budget has ended its attempt, and no larger share would help.
+inline constexpr std::uint8_t kOutOfBudget = UINT8_MAX;
+
+// False for other runs, and for such jobs of earlier releases.
+[[nodiscard]] bool is_priced_by_items(const Run& run);
+
+// What the first agent has cost for each item that it did; 0: not known.
+[[nodiscard]] std::int64_t price_of_first_item(const Run& run);
+
+// As share_of() and share_fits().
+[[nodiscard]] std::int64_t share_of_batch(const Run& run, const Task& task);
+[[nodiscard]] bool batch_share_fits(const Run& run, std::int64_t share);
+// Whether a task may start with all that is left. Not once the budget has ended an attempt.
+[[nodiscard]] bool may_use_rest_of_budget(const Run& run);
+// A paused run merges nothing, so its pause waits for this work.
+[[nodiscard]] bool has_batches_to_land(const Run& run);
+
+// For an attempt that has succeeded, but perhaps with only some of its items.
+void note_budget_stop(Run& run, std::uint32_t index);
+// For a run that resumes, or whose budget is raised.
+void forget_budget_stops(Run& run);
+
+}  // namespace ez::core

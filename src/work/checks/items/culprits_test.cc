@@ -1,0 +1,70 @@
+#include "checks/items/culprits.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <set>
+
+namespace ez::agents::checks {
+namespace {
+
+struct CulpritSearch {
+  std::set<std::string> bad;
+  bool names_them = false;
+  std::size_t needed = 1;  // of the bad ones, for a failure
+  int runs = 0;
+
+  std::optional<std::string> failure(const EditGroup& paths) {
+    std::string text;
+    std::size_t count = 0;
+    for (const std::string& path : paths) {
+      count += bad.count(path);
+      if (names_them && bad.contains(path)) text += "in " + path + "\n";
+    }
+    return count >= needed ? std::optional(text) : std::nullopt;
+  }
+
+  std::set<std::string> among_128(std::size_t most = 8) {
+    std::vector<EditGroup> groups;
+    EditGroup all;
+    for (int i = 0; i < 128; ++i) groups.push_back({all.emplace_back("m" + std::to_string(i) + ".py")});
+    const auto run = [this](const EditGroup& paths) -> Result<std::optional<std::string>> {
+      ++runs;
+      return failure(paths);
+    };
+    const auto culprits = find_culprits(groups, failure(all).value(), run, most);
+    std::set<std::string> found;
+    for (const Culprit& one : *culprits) found.insert(one.paths.at(0));
+    return found;
+  }
+};
+
+TEST(Culprits, ANamedFileTakesOneRun) {
+  CulpritSearch search{{"m12.py"}, true};
+  EXPECT_EQ(search.among_128(), search.bad);
+  EXPECT_EQ(search.runs, 1);
+}
+
+TEST(Culprits, OthersAreFoundByHalving) {
+  CulpritSearch search{{"m0.py", "m64.py", "m127.py"}};
+  EXPECT_EQ(search.among_128(), search.bad);
+  EXPECT_LE(search.runs, 3 * 8);
+  EXPECT_TRUE(search.among_128(2).empty());
+}
+
+TEST(Culprits, OfTwoThatFailTogetherOneIsKept) {
+  CulpritSearch search{{"m3.py", "m90.py"}, false, 2};
+  EXPECT_EQ(search.among_128(), std::set<std::string>{"m90.py"});
+}
+
+TEST(Culprits, EditsThatMayNeedEachOtherAreOneGroup) {
+  std::vector<BatchFile> files{
+      {"src/tax.py", "", true}, {"src/cart.py", "import tax", false}, {"src/user.py", "syntax", true}};
+  ASSERT_EQ(group_edits(files).size(), 2U);
+  EXPECT_EQ(group_edits(files)[0], (EditGroup{"src/tax.py", "src/cart.py"}));
+  files.push_back({"settings.toml", "", false});
+  EXPECT_EQ(group_edits(files).size(), 1U);
+}
+
+}  // namespace
+}  // namespace ez::agents::checks

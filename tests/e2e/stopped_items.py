@@ -1,0 +1,66 @@
+"""As stopped_work.py, for `ez do --each`. The model edits what it finds undone, so an edit that ez loses is paid for twice."""
+import random
+import re
+import shlex
+
+from harness import SOAK, git
+from stopped_work import AMPLE_DOLLARS, CALL_DOLLARS, SEED, STOPS, StoppedWork
+from strict_provider import Call, Finish, Run
+
+FILES = 27  # three for the first agent, and three batches
+LIST = "grep -l old item*.sh"
+
+
+class StoppedItems(StoppedWork):
+    def begin(self) -> list[str]:
+        super().begin()
+        for number in range(FILES):
+            (self.repository / f"item{number:02}.sh").write_text("old=1\n")
+        git(self.repository, "add", "-A")
+        git(self.repository, "commit", "-qm", "Add items")
+        return ["do", "Rename the value", "--each", LIST, "--agent", self.agent, "--network", "none", "--no-review",
+                "--verify", "cat item*.sh | sh", "--budget", str(self.budget), "--plain"]
+
+    def move(self, call: Call):
+        own = re.findall(r"item\d+\.sh", re.search(r"(?:no others|Your items): (.*)", call.first_text)[1])
+        look = f"echo left: $(grep -l old {' '.join(own)})"
+        if not (seen := re.search(r"^left:(.*)", call.last_text, re.M)):
+            return Run(look)
+        if not (left := seen[1].split()):
+            return Finish("Rename the value")
+        if self.hands_in and "nearly used up, so answer now" in call.last_text:
+            return Finish("Some items are left.", outcome="blocked")
+        thinking = int(CALL_DOLLARS / self.provider.models[call.model].output * 1e6)
+        self.steps[left[0]] += 1
+        return Run(f"sed -i s/old/new/ {left[0]}; {look}", thinking=max(0, min(thinking, call.output_limit - 200)))
+
+    def done_in(self, run: dict) -> int:
+        return git(self.repository, "diff", "HEAD", run["head"] or "HEAD").count("+new=1")
+
+    def go_through(self) -> None:
+        self.said = self.ez(*self.begin())
+        for _ in range(2 if self.stop == "deadline" else 1):
+            self.rounds += 1
+            if (run := self.newest())["verdict"]["outcome"] == "checked":
+                break
+            if self.stop == "budget":
+                self.test.assertEqual(run["state"], "paused")
+                self.test.assertLessEqual(self.provider.dollars, self.budget)
+                self.test.assertGreaterEqual(self.done_in(run), 0.9 * self.steps.total(), "paid edits have not landed")
+                self.test.assertIn("ez budget r1 --add USD   lets it go on", self.said)
+                self.ez("budget", "r1", "--add", str(AMPLE_DOLLARS))
+            command = ["follow", "r1", "--plain"] if self.stop == "budget" else self.command_in(self.said, run)
+            self.said += f"\n$ ez {shlex.join(command)}\n{self.ez(*command)}"
+        run = self.newest()
+        self.test.assertEqual((run["verdict"]["outcome"], self.done_in(run)), ("checked", FILES))
+        self.test.assertTrue(self.is_stopped or self.stop == "budget", "it was never stopped")
+        self.test.assertGreaterEqual(FILES, (1 if self.stop == "budget" else 0.9) * self.steps.total(), self.steps)
+        self.test.assertEqual(self.provider.invalid, [])
+
+
+def stops_of_items(pattern: str) -> list[tuple[str, str, int]]:
+    """At a drawn call of the batches, unless the pattern chooses."""
+    if pattern:
+        return [("items", stop, at) for stop in STOPS for at in range(FILES) if re.fullmatch(pattern, f"items {stop} {at}")]
+    dice = random.Random(SEED)
+    return [("items", stop, dice.randrange(FILES // 2, FILES - 2)) for stop in (STOPS if SOAK else ["budget", "cancel", "kill"])]
