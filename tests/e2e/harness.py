@@ -24,6 +24,7 @@ for _name in ("ANTHROPIC_AUTH_TOKEN", "ANTHROPIC_BASE_URL", "CODEX_API_KEY", "OP
 # Under load, a quick baseline has to end before its agent starts too. Benchmarks keep the default.
 if Path(sys.argv[0]).resolve().parent.name != "bench":
     os.environ.setdefault("EZ_BASELINE_START", "10s")
+    os.environ.setdefault("EZ_SEPARATE_CHECKS", "1000")  # and must not look slow enough to be shared
 
 
 class Problem(Exception):

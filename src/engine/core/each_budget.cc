@@ -21,7 +21,7 @@ std::int64_t measured_item_price(const Run& run, std::uint32_t first, std::uint3
   CostKey key;
   for (key.task = first; run.costs && key.task < first + count; ++key.task) {
     const std::int64_t done = items_done_by(run.tasks[key.task]);
-    if (done == 0) continue;
+    if (done == 0 || run.tasks[key.task].seeded) continue;  // an earlier run has its cost
     items += done;
     for (auto at = run.costs->lower_bound(key); at != run.costs->end() && at->first.task == key.task; ++at)
       cost +=
@@ -49,10 +49,14 @@ std::int64_t share_of_batch(const Run& run, const Task& task) {
   std::int64_t price = measured_item_price(run, round.first_child, round.child_count);
   // The first agent has also read the project and written the guide.
   if (price == 0) price = price_of_first_item(run) / 2;
+  // After a retry, a few batches measure it anew.
+  const auto first = run.definition().find_task(orchestration::each::kFirst);
+  const bool is_unmeasured = price == 0 && first && run.tasks[*first].seeded;
+  const std::int64_t parts = is_unmeasured ? 4 : std::int64_t{2} * round.child_count;
   const std::int64_t count = std::ssize(items.as_list());
   if (price > left / count) return 0;
   // An agent that pays outside the gateway is told its share as a limit, so an ample budget is spread.
-  const std::int64_t share = std::max(price * count, left / 2 / round.child_count) << (2 * task.share_level);
+  const std::int64_t share = std::max(price * count, left / parts) << (2 * task.share_level);
   return share <= left ? share : 0;
 }
 

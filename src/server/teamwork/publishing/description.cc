@@ -84,7 +84,10 @@ std::vector<CheckResult> check_runs(const core::Run& run, const std::string& las
     if (head == last) break;
     head = detail.head;
     commit = core::checked_commit(run.tasks[i]);
-    if (core::merge_check_view(run.tasks[i]).bool_or("passed", false)) out.push_back({i, i, commit, true});
+    const Value check = core::merge_check_view(run.tasks[i]);
+    // A joint check ran on another tree.
+    if (check.bool_or("passed", false) && member_at(check, "tests").find("joint") == nullptr)
+      out.push_back({i, i, commit, true});
   }
   for (CheckResult& check : out) check.is_later = head == last && commit != last && check.commit == commit;
   return out;
