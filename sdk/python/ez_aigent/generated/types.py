@@ -1516,6 +1516,7 @@ Job = TypedDict("Job", {
     "created_at": "str",
     "detail": "str",
     "fixed": NotRequired["list[str]"],
+    "fixing": NotRequired["str"],
     "id": "str",
     "kind": "str",
     "note": NotRequired["str"],

@@ -1916,6 +1916,8 @@ export type Job = {
   detail: string;
   /** For each applied fix of the newest review: the key of the finding whose probe it passed, or an empty text. */
   fixed?: Array<string>;
+  /** The key of the finding whose fix is under way, or not applied yet. */
+  fixing?: string;
   /** Its first run. */
   id: string;
   /** change, goal or review. */
