@@ -1,5 +1,4 @@
 """The React Router starter: the mistakes of a builder that it stops, and each choice of its optional parts."""
-import itertools
 import unittest
 
 from starter_product import Product
@@ -41,15 +40,31 @@ class Area(unittest.TestCase):
 
 
 class Parts(unittest.TestCase):
-    def test_each_choice_passes_its_check_in_other_words(self):
-        for left_out in map(" ".join, itertools.product(("", "billing", "billing teams"), ("", "uploads"))):
-            with self.subTest(left_out):
-                product = Product(self, "react-router")
-                product.leave_out(left_out.split())
-                (product.folder / "app/product.ts").write_text(OWN_WORDS)
-                for command in ("generate", "lint", "types"):
-                    product.run(command)
-                self.assertRegex(product.run("test"), r"\d+ passed")
+    def check_without(self, *parts):
+        product = Product(self, "react-router")
+        product.leave_out(list(parts))
+        (product.folder / "app/product.ts").write_text(OWN_WORDS)
+        for command in ("generate", "lint", "types"):
+            product.run(command)
+        self.assertRegex(product.run("test"), r"\d+ passed")
+
+    def test_with_all_parts(self):
+        self.check_without()
+
+    def test_without_uploads(self):
+        self.check_without("uploads")
+
+    def test_without_billing(self):
+        self.check_without("billing")
+
+    def test_without_billing_and_uploads(self):
+        self.check_without("billing", "uploads")
+
+    def test_without_teams(self):
+        self.check_without("billing", "teams")
+
+    def test_without_any_part(self):
+        self.check_without("billing", "teams", "uploads")
 
 
 if __name__ == "__main__":

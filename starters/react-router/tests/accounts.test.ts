@@ -1,4 +1,4 @@
-import { users, verifications } from "~/db/schema/accounts";
+import { emailConfirmations, users, verifications } from "~/db/schema/accounts";
 import { rateLimits } from "~/db/schema/system";
 import { env } from "~/lib/env.server";
 import { db, expect, mails, PASSWORD, rows, signedIn, test, visitor } from "./support";
@@ -145,4 +145,23 @@ test("an account is deleted with its password", async () => {
   await ann.submit("/accounts/delete/", "Delete account", { Password: PASSWORD });
   expect(await isSignedIn(ann)).toBe(false);
   expect(JSON.stringify(await rows(users))).not.toContain("ann");
+});
+
+test("a new link goes to the corrected address, and still leads to the wanted page", async () => {
+  const ann = visitor();
+  await ann.submit("/accounts/signup/?next=/terms/", "Sign up", { Email: "typo@example.org", Password: PASSWORD });
+  const again = () => ann.submit("/accounts/confirm-email/", "Send a new link");
+  await again();
+  expect(await rows(emailConfirmations)).toMatchObject([{ next: "/terms/" }]);
+  await ann.submit("/accounts/email/", "Change email", { email: "ann@example.org", Password: PASSWORD });
+  expect((await again()).text).toContain("a link to ann@example.org");
+  await ann.submit((await mails("ann@example.org"))[1].link, "Confirm");
+  expect(await rows(users)).toMatchObject([{ email: "ann@example.org", emailVerified: true }]);
+});
+
+test("a reset confirms the address", async () => {
+  await visitor().submit("/accounts/signup/", "Sign up", { Email: "ann@example.org", Password: PASSWORD });
+  await askForReset("ann@example.org");
+  await visitor().submit((await mails())[1].link, "Set password", { "New password": "a new password" });
+  expect(await rows(users)).toMatchObject([{ emailVerified: true }]);
 });

@@ -2,11 +2,14 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
+import { sql } from "drizzle-orm";
 import Stripe from "stripe";
 import { beforeEach, onTestFinished, vi } from "vitest";
+import { stripeSubscriptions } from "~/db/schema/billing";
+import { teams } from "~/db/schema/teams";
 import { env } from "~/lib/env.server";
 import { site, TEAM } from "~/site";
-import { expect, mails, PASSWORD, runJob, setPlan, signedIn, test, visitor } from "./support";
+import { db, expect, mails, PASSWORD, runJob, setPlan, signedIn, test, visitor } from "./support";
 import type { Person } from "./support/person";
 
 type Thing = { id: string; status: string; [field: string]: unknown };
@@ -14,13 +17,17 @@ type Thing = { id: string; status: string; [field: string]: unknown };
 // The state of a Stripe account with one customer.
 let sessions: Thing[];
 let subscriptions: Thing[];
+let payer: Record<string, string>;
 let isDown: boolean;
 
 function answer(request: string, fields: object) {
   const [, id] = request.match(/(?:cs|sub)_(\d+)/) ?? [];
   if (request.includes("/prices/"))
-    return { id: "price_1", unit_amount: 900, currency: "usd", recurring: { interval: "month" } };
-  if (request.includes("/customers")) return { id: "cus_1" };
+    return { id: "price_1", unit_amount: 900, currency: site.currency.toLowerCase(), recurring: { interval: "month" } };
+  if (request.includes("/customers")) {
+    Object.assign(payer, fields);
+    return { id: "cus_1", email: payer.email, metadata: { contact: payer["metadata[contact]"] } };
+  }
   if (request.includes("/billing_portal/")) return { url: "https://stripe.example/portal" };
   if (request.endsWith("/expire")) return Object.assign(sessions[+id], { status: "expired" });
   if (request.startsWith("DELETE")) return Object.assign(subscriptions[+id], { status: "canceled" });
@@ -31,7 +38,7 @@ function answer(request: string, fields: object) {
 }
 
 beforeEach(async () => {
-  [sessions, subscriptions, isDown] = [[], [], false];
+  [sessions, subscriptions, payer, isDown] = [[], [], {}, false];
   const stub = createServer(async (request, response) => {
     const fields = Object.fromEntries(new URLSearchParams(await text(request)));
     const body = isDown ? { error: { message: "Down" } } : answer(`${request.method} ${request.url}`, fields);
@@ -63,7 +70,13 @@ async function customer() {
   const ann = await signedIn();
   await upgrade(ann);
   sessions[0].status = "complete";
-  subscriptions.push({ id: "sub_0", status: "active", metadata: {}, items: { data: [{ price: { id: "price_1" } }] } });
+  subscriptions.push({
+    id: "sub_0",
+    status: "active",
+    customer: "cus_1",
+    metadata: { team_id: ann.team.id },
+    items: { data: [{ price: { id: "price_1" } }] },
+  });
   return ann;
 }
 
@@ -123,6 +136,27 @@ test("a price that differs from the pricing page is not charged", async () => {
   expect(sessions).toEqual([]);
 });
 
+test.each([
+  ["JPY", 900],
+  ["ISK", 9],
+  ["MGA", 90_000],
+])("Stripe's 900 in %s is the price %i", async (currency, price) => {
+  site.currency = currency;
+  site.plans[1].price = price;
+  await upgrade(await signedIn());
+  expect(sessions).toHaveLength(1);
+});
+
+test("a purchase that a restored backup lacks is recovered, or reported if its team is gone", async () => {
+  const ann = await customer();
+  await db.delete(stripeSubscriptions);
+  await runJob("billing");
+  expect(await planOf(ann)).toBe("Pro");
+  await db.delete(teams);
+  await runJob("billing");
+  expect(vi.mocked(console.error).mock.calls.map(String)).toEqual([expect.stringContaining("cus_1 pays for")]);
+});
+
 test("a team is deleted only together with its subscription", async () => {
   const ann = await customer();
   const remove = () => ann.submit("~/team-settings/", `Delete ${TEAM}`, { Password: PASSWORD });
@@ -131,6 +165,42 @@ test("a team is deleted only together with its subscription", async () => {
   isDown = false;
   await remove();
   expect([subscriptions[0].status, (await ann.get("~/")).status]).toEqual(["canceled", 404]);
+});
+
+test("a team that cannot be deleted keeps its subscription", async () => {
+  const ann = await customer();
+  await db.execute(
+    sql`create table test_holds (id uuid references teams); insert into test_holds select id from teams`,
+  );
+  onTestFinished(async () => void (await db.execute(sql`drop table test_holds`)));
+  const page = await ann.submit("~/team-settings/", `Delete ${TEAM}`, { Password: PASSWORD });
+  expect([page.status, subscriptions[0].status]).toEqual([400, "active"]);
+});
+
+test("an owner who leaves is told that the charges go on, and another gets the invoices", async () => {
+  const ann = await customer();
+  const bo = await ann.teammate("owner");
+  await runJob("billing");
+  expect(payer.email).toBe(ann.user.email);
+  for (const path of ["~/members/", "/accounts/delete/"])
+    expect((await ann.get(path)).text).toContain("does not end the subscription");
+  await ann.submit("/accounts/delete/", "Delete account", { Password: PASSWORD });
+  await runJob("billing");
+  expect([payer.email, await planOf(bo)]).toEqual([bo.user.email, "Pro"]);
+
+  payer.email = "accounting@example.org";
+  await bo.teammate("owner");
+  await bo.submit("~/members/", `Leave ${TEAM}`);
+  await runJob("billing");
+  expect(payer.email).toBe("accounting@example.org");
+});
+
+test("a change to a price without a plan is reported once", async () => {
+  await customer();
+  subscriptions[0].items = { data: [{ price: { id: "price_9" } }] };
+  await notify();
+  await notify();
+  expect(vi.mocked(console.error).mock.calls.map(String)).toEqual([expect.stringContaining("pays price_9")]);
 });
 
 test.each([{ members: 2 }, { invitations: 1 }])(

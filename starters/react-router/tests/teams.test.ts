@@ -1,7 +1,10 @@
+import { sql } from "drizzle-orm";
 import { beforeEach } from "vitest";
+import { transaction } from "~/db/client.server";
 import { users } from "~/db/schema/accounts";
 import { invitations, memberships, teams } from "~/db/schema/teams";
 import { site, TEAM } from "~/site";
+import { setRole } from "~/teams/members.server";
 import { db, expect, mails, PASSWORD, rows, signedIn, test, visitor } from "./support";
 import type { Person } from "./support/person";
 
@@ -98,6 +101,22 @@ test("of two owners who leave at once, one stays", async () => {
     [ann, await ann.teammate("owner")].map((owner) => owner.post("~/members/", { _form: `Leave ${TEAM}` })),
   );
   expect(await roles()).toEqual(["owner"]);
+});
+
+test("a request that is under way does not undo its sender's demotion", async () => {
+  const bo = await (await signedIn()).teammate("owner");
+  const page = await open(bo, bo);
+  const waiting = sql`select from pg_locks where not granted and pg_backend_pid() = any(pg_blocking_pids(pid))`;
+  let demotion: Promise<void> | undefined;
+  await new Promise<void>((begun) => {
+    demotion = transaction(async () => {
+      await setRole(bo.team.id, bo.user.id, "member");
+      begun();
+      await expect.poll(async () => (await db.execute(waiting)).rowCount, { timeout: 20_000 }).toBe(1);
+    });
+  });
+  const [answer] = await Promise.all([page.submit("Change role", { Role: "Owner" }), demotion]);
+  expect([answer.status, await roles()]).toEqual([403, ["owner", "member"]]);
 });
 
 test("an invitation ends with its sender's right to send it", async () => {

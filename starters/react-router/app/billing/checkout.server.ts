@@ -1,12 +1,12 @@
-import { db } from "~/db/client.server";
-import { stripeSubscriptions as subscriptions } from "~/db/schema/billing";
 import { absoluteUrl, invalid, type TeamContext } from "~/kit.server";
 import { env } from "~/lib/env.server";
 import { report } from "~/lib/errors.server";
 import { site } from "~/site";
+import { decimalsOf } from "~/ui/money";
+import { refreshCustomer, saveCustomer } from "./customer.server";
 import type { Plan } from "./plans";
 import { missing, priceIdOf, priceVariable, stripe } from "./stripe.server";
-import { lockBilling, sync } from "./sync.server";
+import { liveSubscriptions, sync } from "./sync.server";
 
 /** For `.catch` in a form. */
 export function unavailable(error: Error): never {
@@ -16,19 +16,15 @@ export function unavailable(error: Error): never {
 
 // If the request fails later, a new customer is forgotten. That is harmless, as nobody has received a way to pay.
 async function customerOf({ team, user }: TeamContext): Promise<string> {
+  const existing = await refreshCustomer(team.id);
+  if (existing) return existing.id;
   const { customers } = await stripe();
-  const known = await lockBilling(team.id);
-  const existing = known?.customerId && (await customers.retrieve(known.customerId).catch(missing));
-  if (existing && !existing.deleted) return existing.id;
   const { id: customerId } = await customers.create({
     name: team.name,
     email: user.email,
-    metadata: { team_id: team.id },
+    metadata: { team_id: team.id, contact: user.email },
   });
-  await db
-    .insert(subscriptions)
-    .values({ teamId: team.id, customerId })
-    .onConflictDoUpdate({ target: subscriptions.teamId, set: { customerId } });
+  await saveCustomer(team.id, customerId);
   return customerId;
 }
 
@@ -43,10 +39,15 @@ async function closeCheckouts(customer: string): Promise<void> {
   }
 }
 
+// Where Stripe's unit differs from ISO 4217's: https://docs.stripe.com/currencies
+const STRIPE_DECIMALS: Record<string, number> = { isk: 2, mga: 0, ugx: 2 };
+
 /** Nobody is charged another price than the one that the page shows. */
 async function checkedPrice(plan: Plan): Promise<string> {
   const { id, unit_amount, currency, recurring } = await (await stripe()).prices.retrieve(priceIdOf(plan)!);
-  const charged = `${unit_amount} ${currency} every ${recurring?.interval_count ?? 1} ${recurring?.interval}`;
+  const decimals = decimalsOf(currency);
+  const amount = (Number(unit_amount) * 10 ** decimals) / 10 ** (STRIPE_DECIMALS[currency] ?? decimals);
+  const charged = `${amount} ${currency} every ${recurring?.interval_count ?? 1} ${recurring?.interval}`;
   const shown = `${plan.price} ${site.currency.toLowerCase()} every 1 ${plan.interval ?? "month"}`;
   if (charged !== shown) throw new Error(`${priceVariable(plan)} costs ${charged}, but app/product.ts says ${shown}.`);
   return id;
@@ -84,10 +85,8 @@ export async function portalUrl(c: TeamContext): Promise<string> {
   return session.url;
 }
 
-/** Ends all charges, before a team is deleted. */
-export async function cancelBilling(teamId: string): Promise<void> {
-  const known = await lockBilling(teamId);
-  if (!known?.customerId) return;
-  await closeCheckouts(known.customerId);
-  for (const { id } of await sync(teamId)) await (await stripe()).subscriptions.cancel(id);
+/** Ends all charges. No rollback undoes this, so it is the last step of deleting a team. */
+export async function cancelBilling(customer: string): Promise<void> {
+  await closeCheckouts(customer);
+  for (const { id } of (await liveSubscriptions(customer)) ?? []) await (await stripe()).subscriptions.cancel(id);
 }

@@ -34,3 +34,14 @@ export function standing(subscription?: { status: string | null; plan: string | 
   const paid = paidPlans().find(({ name }) => name === subscription?.plan) ?? paidPlans().at(0);
   return { isPaid, plan: (isPaid && paid) || freePlan(), paymentFailed: hasFailed(subscription?.status) };
 }
+
+/** Tells an owner that leaving does not stop the charges to their card. */
+export const chargesAfterLeaving = (
+  teams: (ReturnType<typeof standing> & { name: string; role: string })[],
+): string[] =>
+  teams
+    .filter(({ role, isPaid, paymentFailed }) => role === "owner" && (isPaid || paymentFailed))
+    .map(
+      ({ name }) =>
+        `This does not end the subscription of ${name}. If you pay for it, first cancel it or change the payment method under Billing.`,
+    );

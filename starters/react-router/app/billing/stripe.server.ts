@@ -21,6 +21,8 @@ export const priceVariable = (plan: Plan): string =>
 
 export const priceIdOf = (plan: Plan): string | undefined => env.prices[priceVariable(plan)];
 
+export const planOfPrice = (id: string | null): Plan | undefined => paidPlans().find((plan) => priceIdOf(plan) === id);
+
 /** For `.catch`: gives null for an object that Stripe does not have, such as one from test mode. */
 export function missing(error: Error & { code?: string }): null {
   if (error.code === "resource_missing") return null;

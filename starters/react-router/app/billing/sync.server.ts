@@ -5,14 +5,22 @@ import { stripeSubscriptions as subscriptions } from "~/db/schema/billing";
 import { report } from "~/lib/errors.server";
 import { absoluteUrl, queueMail } from "~/lib/mail.server";
 import { site } from "~/site";
-import { findTeam, membersOf } from "~/teams/members.server";
-import { hasFailed, PAYING, paidPlans } from "./plans";
-import { missing, priceIdOf, stripe } from "./stripe.server";
+import { findTeam, ownerAddresses } from "~/teams/members.server";
+import { hasFailed, PAYING } from "./plans";
+import { missing, planOfPrice, stripe } from "./stripe.server";
 
 /** The team's billing row. Other requests that ask for it wait until this transaction ends. */
 export async function lockBilling(teamId: string) {
   await lock(`billing:${teamId}`);
   return (await db.select().from(subscriptions).where(eq(subscriptions.teamId, teamId))).at(0);
+}
+
+export const isLive = ({ status }: Stripe.Subscription) => status !== "canceled" && status !== "incomplete_expired";
+
+/** The subscriptions that have not ended, or undefined if Stripe does not know the customer. */
+export async function liveSubscriptions(customer: string): Promise<Stripe.Subscription[] | undefined> {
+  const listed = await (await stripe()).subscriptions.list({ customer, limit: 100 }).catch(missing);
+  return listed?.data.filter(isLive);
 }
 
 const toDate = (seconds?: number | null) => (seconds ? new Date(seconds * 1_000) : null);
@@ -24,13 +32,17 @@ const toDate = (seconds?: number | null) => (seconds ? new Date(seconds * 1_000)
 export async function sync(teamId: string): Promise<Stripe.Subscription[]> {
   const known = await lockBilling(teamId);
   if (!known?.customerId) return [];
-  const listed = await (await stripe()).subscriptions.list({ customer: known.customerId, limit: 100 }).catch(missing);
-  const live = listed?.data.filter(({ status }) => status !== "canceled" && status !== "incomplete_expired") ?? [];
-  if (live.length > 1) report(new Error(`${known.customerId} has ${live.length} subscriptions.`), "Stripe");
+  const warn = (text: string) => report(new Error(`${known.customerId} ${text}`), "Stripe");
+  const listed = await liveSubscriptions(known.customerId);
+  if (!listed && known.status) warn("had a subscription, but is unknown to the account of STRIPE_SECRET_KEY.");
+  const live = listed ?? [];
+  if (live.length > 1) warn(`has ${live.length} subscriptions.`);
 
   const current = live.find(({ status }) => PAYING.includes(status)) ?? live.at(0);
   const item = current?.items.data.at(0);
   const priceId = item?.price.id ?? null;
+  const onSale = planOfPrice(priceId);
+  if (priceId && !onSale && priceId !== known.priceId) warn(`pays ${priceId}, which no STRIPE_PRICE_ variable names.`);
   // Whoever pays a price that is no longer on sale keeps the plan that it bought.
   const earlier = priceId === known.priceId ? known.plan : current?.metadata.plan;
   await db
@@ -38,7 +50,7 @@ export async function sync(teamId: string): Promise<Stripe.Subscription[]> {
     .set({
       status: current?.status ?? null,
       priceId,
-      plan: paidPlans().find((plan) => priceIdOf(plan) === priceId)?.name ?? earlier ?? null,
+      plan: onSale?.name ?? earlier ?? null,
       renewsAt: toDate(item?.current_period_end),
       endsAt: toDate(current?.cancel_at_period_end ? item?.current_period_end : current?.cancel_at),
     })
@@ -49,7 +61,7 @@ export async function sync(teamId: string): Promise<Stripe.Subscription[]> {
 
 async function announceFailure(teamId: string): Promise<void> {
   const { name } = (await findTeam(teamId))!;
-  for (const { email } of (await membersOf(teamId)).filter(({ role }) => role === "owner")) {
+  for (const email of await ownerAddresses(teamId)) {
     await queueMail({
       to: email,
       subject: `The payment for ${name} has failed`,

@@ -34,7 +34,11 @@ export const auth = betterAuth({
         subject: `Reset your ${product.name} password`,
         text: `Choose a new password within an hour:\n\n${absoluteUrl(`/accounts/password/reset/${token}/`)}\n\nIf you did not ask for this, ignore this message.`,
       }),
-    onPasswordReset: ({ user }) => revokeLinks(user.id),
+    async onPasswordReset({ user }) {
+      // The link came by mail, so it also confirms the address.
+      await db.update(users).set({ emailVerified: true }).where(eq(users.id, user.id));
+      await revokeLinks(user.id);
+    },
   },
 });
 

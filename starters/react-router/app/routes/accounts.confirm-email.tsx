@@ -1,15 +1,19 @@
 import { askToConfirm } from "~/accounts/address.server";
+import { emailConfirmations } from "~/db/schema/accounts";
 import { env } from "~/lib/env.server";
 import { accountRoute } from "~/lib/route.server";
 import { A, Card, Form, Page, useLoaderData } from "~/ui";
 
 export const loader = accountRoute(async (c) => {
   if (c.user.emailVerified) throw await c.done("Your address is confirmed.", "/");
+  // The user may have corrected the address since signing up.
+  const pending = (await c.list(emailConfirmations)).at(0);
+  const email = pending?.email ?? c.user.email;
   return {
-    email: c.user.email,
+    email,
     development: !env.production,
     again: await c.form("Send a new link", {}, async () => {
-      await askToConfirm(c.user.id, c.user.email);
+      await askToConfirm(c.user.id, email, pending?.next);
       return c.done("A new link is on its way.");
     }),
   };

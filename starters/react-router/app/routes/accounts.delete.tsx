@@ -1,4 +1,7 @@
 import { eq } from "drizzle-orm";
+// starter:begin billing
+import { chargesAfterLeaving } from "~/billing/plans";
+// starter:end billing
 import { users } from "~/db/schema/accounts";
 import { db, f } from "~/kit.server";
 import { checkPassword, revokeLinks } from "~/lib/auth.server";
@@ -6,6 +9,9 @@ import { accountRoute } from "~/lib/route.server";
 // starter:begin teams
 import { leaveAllTeams, obstaclesToLeaving } from "~/teams/departure.server";
 // starter:end teams
+// starter:begin billing
+import { findTeams } from "~/teams/members.server";
+// starter:end billing
 import { Card, Form, Page, useLoaderData } from "~/ui";
 
 export const loader = accountRoute(async (c) => {
@@ -13,7 +19,12 @@ export const loader = accountRoute(async (c) => {
   // starter:begin teams
   obstacles.push(...(await obstaclesToLeaving(c.user.id)));
   // starter:end teams
+  const effects = ["This deletes your account and your personal records. It cannot be undone."];
+  // starter:begin billing
+  effects.push(...chargesAfterLeaving(await findTeams(c.user.id)));
+  // starter:end billing
   return {
+    effects,
     obstacles,
     form: await c.form("Delete account", { password: f.password() }, async ({ password }) => {
       await checkPassword(c, password);
@@ -29,11 +40,13 @@ export const loader = accountRoute(async (c) => {
 export const action = loader;
 
 export default function DeleteAccount() {
-  const { obstacles, form } = useLoaderData<typeof loader>();
+  const { effects, obstacles, form } = useLoaderData<typeof loader>();
   return (
     <Page title="Delete account" narrow>
       <Card>
-        <p>This deletes your account and your personal records. It cannot be undone.</p>
+        {effects.map((text) => (
+          <p key={text}>{text}</p>
+        ))}
         {obstacles.map((text) => (
           <p key={text} className="notice error">
             {text}

@@ -8,7 +8,7 @@ export const loader = publicRoute(async () => {
   found(!env.production);
   return {
     origins: [absoluteUrl("/"), `${env.origin}/`],
-    mails: await db.select().from(outbox).orderBy(desc(outbox.createdAt)).limit(50),
+    mails: await db.select().from(outbox).orderBy(desc(outbox.createdAt)).limit(200),
   };
 });
 

@@ -1,14 +1,17 @@
 import { f, forbidden, found, teamRoute } from "~/kit.server";
 import { setRole } from "~/teams/members.server";
 import { grantableBy } from "~/teams/roles";
-
-export { FormPage as default } from "~/ui";
+import { Card, Form, Page, useLoaderData } from "~/ui";
 
 export const loader = teamRoute("admin", async (c) => {
-  const member = found((await c.members()).find(({ id }) => id === c.params.membership));
+  if (c.body) await c.lock();
+  const members = await c.members();
+  // Otherwise a request that is under way could undo its sender's demotion.
+  if (!members.some(({ userId, role }) => userId === c.user.id && role === c.team.role)) forbidden();
+  const member = found(members.find(({ id }) => id === c.params.membership));
   if (!c.can(member.role)) forbidden("Only an owner can change an owner.");
   return {
-    title: member.email,
+    email: member.email,
     edit: await c.form(
       "Change role",
       { role: f.select(grantableBy(c.team.role)) },
@@ -25,3 +28,15 @@ export const loader = teamRoute("admin", async (c) => {
   };
 });
 export const action = loader;
+
+export default function Member() {
+  const { email, edit, remove } = useLoaderData<typeof loader>();
+  return (
+    <Page title="Member" narrow>
+      <Card title={email}>
+        <Form of={edit} />
+      </Card>
+      <Form of={remove} />
+    </Page>
+  );
+}

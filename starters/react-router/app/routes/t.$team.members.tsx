@@ -1,4 +1,7 @@
 import { useActionData } from "react-router";
+// starter:begin billing
+import { chargesAfterLeaving } from "~/billing/plans";
+// starter:end billing
 import { invitations } from "~/db/schema/teams";
 import { f, teamRoute } from "~/kit.server";
 import { TEAM } from "~/site";
@@ -12,6 +15,10 @@ export const loader = teamRoute("member", async (c) => {
   const admin = c.can("admin");
   const fields = { email: f.email(), role: f.select(grantableBy(c.team.role)) };
   const members = await c.members();
+  const effects = ["You will need a new invitation to come back."];
+  // starter:begin billing
+  effects.push(...chargesAfterLeaving([c.team]));
+  // starter:end billing
   return {
     members: members.map((m) => ({ ...m, editable: admin && c.can(m.role) && !isLastOwner(members, m.userId) })),
     mayLeave: !isLastOwner(members, c.user.id),
@@ -34,7 +41,7 @@ export const loader = teamRoute("member", async (c) => {
         await c.remove(invitations, id);
         return c.done("The invitation has been revoked.");
       })),
-    leave: await c.confirm(`Leave ${TEAM}`, "You will need a new invitation to come back.", async () => {
+    leave: await c.confirm(`Leave ${TEAM}`, effects.join(" "), async () => {
       await setRole(c.team.id, c.user.id, null);
       return c.done(`You have left the ${TEAM}.`, "/");
     }),

@@ -1,6 +1,7 @@
 import { eq } from "drizzle-orm";
 // starter:begin billing
 import { cancelBilling, unavailable } from "~/billing/checkout.server";
+import { lockBilling } from "~/billing/sync.server";
 // starter:end billing
 import { teams } from "~/db/schema/teams";
 import { db, f, invalid, teamRoute } from "~/kit.server";
@@ -36,9 +37,12 @@ export const loader = teamRoute("admin", async (c) => {
         async ({ password }) => {
           await acrossTeams(() => checkPassword(c, password));
           // starter:begin billing
-          await cancelBilling(c.team.id).catch(unavailable);
+          const billing = await lockBilling(c.team.id);
           // starter:end billing
           await db.delete(teams).where(eq(teams.id, c.team.id));
+          // starter:begin billing
+          if (billing?.customerId) await cancelBilling(billing.customerId).catch(unavailable);
+          // starter:end billing
           return c.done(`The ${TEAM} has been deleted.`, "/");
         },
         { password: f.password() },

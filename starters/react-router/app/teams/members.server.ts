@@ -69,6 +69,11 @@ export async function membersOf(teamId: string) {
     .orderBy(users.email);
 }
 
+// starter:begin billing
+export const ownerAddresses = async (teamId: string): Promise<string[]> =>
+  (await membersOf(teamId)).filter(({ role }) => role === "owner").map(({ email }) => email);
+
+// starter:end billing
 export const isLastOwner = (members: { userId: string; role: Role }[], userId: string): boolean =>
   members.every((member) => (member.role === "owner") === (member.userId === userId));
 

@@ -96,7 +96,7 @@ export function Shell({ children }: { children: ReactNode }) {
       ) : (
         <Header />
       )}
-      {shell?.unconfirmed && !host && !pathname.startsWith("/accounts/") && (
+      {shell?.unconfirmed && !host && !/^\/(accounts|invitations)\//.test(pathname) && (
         <aside className="banner">
           <Link to="/accounts/confirm-email/">Please confirm your address</Link>
         </aside>
