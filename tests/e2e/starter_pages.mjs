@@ -1,16 +1,17 @@
-// starter_pages.mjs NODE_MODULES CHROMIUM URL [PATH...]: follows a product's links as a visitor and as the sample account.
+// starter_pages.mjs NODE_MODULES CHROMIUM URL TOURS: follows a product's links as each person of TOURS (JSON).
 // Prints the pages and their problems as JSON. EZ_STARTER_SHOTS names a folder for screenshots.
 import { createRequire } from "node:module";
 
-const [modules, executablePath, origin, ...more] = process.argv.slice(2);
+const [modules, executablePath, origin, tours] = process.argv.slice(2);
 const require = createRequire(`${modules}/`);
 const axe = require("axe-core").source;
 const MAX_PAGES = 150;
 const pages = [];
 const problems = [];
+const examined = new Set();
 
 // One page stands for all that differ only in their ids.
-const kindOf = (address) => new URL(address).pathname.replace(/[^/]*\d[^/]*/g, "ID");
+const kindOf = (address) => new URL(address).pathname.replace(/[^/]*[\dA-Z][^/]*/g, "ID");
 
 async function problemsInPage() {
   const { violations } = await window.axe.run({ resultTypes: ["violations"] });
@@ -24,29 +25,46 @@ async function problemsInPage() {
   return found;
 }
 
-async function crawl(page, who, first) {
-  const queue = new Map(first.map((path) => new URL(path, origin).href).map((address) => [kindOf(address), address]));
-  for (const address of queue.values()) {
-    if (pages.length >= MAX_PAGES) throw new Error(`more than ${MAX_PAGES} kinds of pages: ${pages}`);
+async function examine(page, name) {
+  await page.evaluate(axe);
+  pages.push(name);
+  for (const width of [390, 1280]) {
+    await page.setViewportSize({ width, height: 800 });
+    problems.push(...(await page.evaluate(problemsInPage)).map((problem) => `${name} at ${width} px: ${problem}`));
+    const shots = process.env.EZ_STARTER_SHOTS;
+    if (shots) await page.screenshot({ path: `${shots}/${name.replace(/\W+/g, "-")}-${width}.png`, fullPage: true, caret: "initial" });
+  }
+}
+
+// Every link has to work for this person; only `optional` paths may refuse. A page is examined once, and again if it is in `first`.
+async function crawl(page, { who, first, optional }) {
+  const queue = new Map([...first, ...optional].map((path) => new URL(path, origin).href).map((address) => [kindOf(address), address]));
+  for (const [kind, address] of queue) {
+    if (queue.size > MAX_PAGES) throw new Error(`more than ${MAX_PAGES} kinds of pages: ${[...queue.keys()]}`);
     const answer = await page.request.get(address, { maxRedirects: 0 });
-    if (answer.status() >= 400 && !more.includes(new URL(address).pathname)) problems.push(`${who} is offered ${address}, which answers ${answer.status()}`);
+    const path = new URL(address).pathname;
+    if (answer.status() >= (optional.includes(path) ? 500 : 400)) problems.push(`${who} is offered ${address}, which answers ${answer.status()}`);
     const { location, "content-type": type, "content-disposition": download } = answer.headers();
     let links = location ? [new URL(location, address).href] : [];
+    // A mailed link can redirect to an address of its own kind.
+    if (location && kindOf(links[0]) === kind) queue.set(`${kind} redirected`, links[0]);
     if (!location && type?.includes("html") && !download) {
-      await page.goto(address);
-      await page.evaluate(axe);
-      const name = `${who} ${kindOf(address)}`;
-      pages.push(name);
-      for (const width of [390, 1280]) {
-        await page.setViewportSize({ width, height: 800 });
-        problems.push(...(await page.evaluate(problemsInPage)).map((problem) => `${name} at ${width} px: ${problem}`));
-        const shots = process.env.EZ_STARTER_SHOTS;
-        if (shots) await page.screenshot({ path: `${shots}/${name.replace(/\W+/g, "-")}-${width}.png`, fullPage: true, caret: "initial" });
+      const state = `${answer.status()} ${kind}`;
+      if (first.includes(path) || !examined.has(state)) {
+        examined.add(state);
+        await page.goto(address);
+        await examine(page, `${who} ${kind}`);
       }
-      links = await page.$$eval("a[href]", (all) => all.map((link) => link.href.split("#")[0]));
+      // The links in mails are for other people, or have been used.
+      if (path !== "/dev/mail") links = await page.evaluate(linksIn, [await answer.text(), address]);
     }
     for (const link of links) if (link.startsWith(`${origin}/`) && !queue.has(kindOf(link))) queue.set(kindOf(link), link);
   }
+}
+
+function linksIn([html, base]) {
+  const links = new DOMParser().parseFromString(html, "text/html").querySelectorAll("a[href]");
+  return [...links].map((link) => new URL(link.getAttribute("href"), base).href.split("#")[0]);
 }
 
 const browser = await require("playwright-core").chromium.launch({ executablePath });
@@ -54,11 +72,11 @@ try {
   const page = await browser.newPage({ reducedMotion: "reduce" });
   page.context().setDefaultTimeout(180_000); // only there to end a broken test
   page.on("pageerror", (error) => problems.push(`${page.url()}: ${error.message}`));
-  await crawl(page, "visitor", ["/", ...more]);
-  await page.goto(origin);
-  await page.getByRole("button", { name: "Try it with sample data" }).first().click();
-  await page.waitForURL(/\/t\//);
-  await crawl(page, "owner", [page.url(), ...more]);
+  for (const tour of JSON.parse(tours)) {
+    await page.context().clearCookies();
+    await page.context().addCookies(tour.cookies.map((cookie) => ({ ...cookie, url: origin })));
+    await crawl(page, tour);
+  }
 } finally {
   await browser.close();
 }

@@ -108,9 +108,14 @@ class Product:
         wait_until(lambda: server.check() or answers(self.variables["PORT"]), "the product's port", 300)
         self.test.assertEqual(Visitor(self.url).open(self.declared["ready"]).status, 200, server.tail())
 
-    def sign_up(self, email: str) -> Visitor:
+    def mailed_link(self, pattern: str) -> str:
+        """The newest that matches, or ""."""
+        mails = Visitor(self.url).open("/dev/mail")
+        return next((local(link) for link in mails.links if re.search(pattern, link)), "")
+
+    def sign_up(self, email: str, confirm: bool = True) -> Visitor:
         person, password = Visitor(self.url), "seven quiet walruses"
         person.press(person.open("/accounts/signup/"), "Sign up", email=email, password=password, password1=password, password2=password)
-        if link := next((one for one in person.open("/dev/mail").links if re.search("confirm|verif", one)), None):
-            person.confirm(local(link), email, password)
+        if confirm and (link := self.mailed_link("confirm|verif")):
+            person.confirm(link, email, password)
         return person

@@ -1,7 +1,6 @@
 """The Django starter with an area: what it does for a builder, and what becomes of stored data when a model changes."""
 import itertools
 import re
-import shutil
 import unittest
 
 from starter_product import Product
@@ -54,13 +53,7 @@ class Parts(unittest.TestCase):
 
     def check_without(self, parts):
         product = Product(self, "django")
-        for path in (product.folder / name for part in parts for name in product.declared["optional"][part]["paths"]):
-            shutil.rmtree(path) if path.is_dir() else path.unlink()
-        for file in (path for path in product.folder.rglob("*") if path.is_file()):
-            text = file.read_text()
-            for part in parts:
-                text = re.sub(rf"(?ms)^[^\n]*starter:begin {part}.*?starter:end {part}[^\n]*\n", "", text)
-            file.write_text(re.sub(r"(?m)^.*starter:(begin|end).*\n", "", text))
+        product.leave_out(parts)
         (product.folder / "config/product.py").write_text(OWN_WORDS)
         for command in ("generate", "lint", "types"):
             product.run(command)

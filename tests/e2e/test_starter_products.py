@@ -11,6 +11,7 @@ import browser_tools
 from starter_billing import History
 from starter_leaks import IMPOSSIBLE, Leak, impossible_together, outcome_of
 from starter_product import Product, copy_released_starter
+from starter_visitor import Visitor
 from stripe_stand_in import KEY, WEBHOOK_SECRET, Stripe, signed
 
 FIRST = int(os.environ.get("EZ_FIRST_SEED", 1))
@@ -108,6 +109,28 @@ class Starter:
             with self.subTest(leak.name):
                 print(f"{self.name}: {leak.name}", IMPOSSIBLE if leak in impossible else outcome_of(product, leak), flush=True)
 
+    def tours(self, product: Product) -> list[dict]:
+        """Who looks at the pages, and where each begins: also at links that only a mail has."""
+        visitor, owner = Visitor(product.url), Visitor(product.url)
+        home = owner.press(owner.open("/"), "Try it with sample data").path
+
+        def invite(email: str) -> str:
+            owner.press(owner.open(f"{home}members/"), "Invite", email=email)
+            return product.mailed_link("/invitations/")
+        member = product.sign_up("ann@example.org")
+        self.assertEqual(member.press(member.open(invite("ann@example.org")), "Accept|Join").path, home)
+        address = "robert.with.a.rather.long.address@workshop.example.org"
+        newcomer, invitation = product.sign_up(address, confirm=False), invite(address)
+        empty = newcomer.press(newcomer.open("/teams/new/"), "Create team", name="The Northern Guild of Potters and Tile Makers")
+        sent = visitor.press(visitor.open("/accounts/password/reset/"), "Reset|Send", email="ann@example.org").path
+        more = ["/no-such-page/", *product.declared.get("pages", [])]
+        return [{"who": who, "first": first, "optional": optional, "cookies": [{"name": one.name, "value": one.value} for one in person.cookies]}
+                for who, person, first, optional in (
+                    ("visitor", visitor, ["/", invitation, sent, product.mailed_link("/reset/.")], more),
+                    ("owner", owner, [home], more),
+                    ("member", member, [home, f"{home}members/"], [*more, "/operator/"]),
+                    ("newcomer", newcomer, [product.mailed_link("confirm|verif"), invitation, *(one for one in empty.links if one.startswith(empty.path))], more))]
+
     def test_pages(self):
         modules = browser_tools.shown().split(",")[0]
         product = Product(self, self.name)
@@ -116,11 +139,12 @@ class Starter:
             product.run(key)
         product.start()
         done = subprocess.run(["node", Path(__file__).with_name("starter_pages.mjs"), modules, shutil.which("chromium"), product.url,
-                               "/no-such-page/", *product.declared.get("pages", [])], capture_output=True, text=True, timeout=1200)
+                               json.dumps(self.tours(product))], capture_output=True, text=True, timeout=1200)
         self.assertEqual(done.returncode, 0, done.stderr + product.log.read_text()[-2000:])
         report = json.loads(done.stdout)
         self.assertFalse(report["problems"], "\n" + "\n".join(report["problems"]))
-        for page in ("visitor /accounts/signup", "visitor /pricing", "owner /t/.*/billing", "owner /t/.*/members"):
+        for page in ("visitor /accounts/signup", "visitor /pricing", "owner /t/.*/billing", "owner /t/.*/members/ID", "owner /operator",
+                     "visitor /accounts/password/reset/.*ID", "newcomer /accounts/confirm-email/ID", "newcomer /invitations/ID"):
             self.assertRegex("\n".join(report["pages"]), page)
 
 

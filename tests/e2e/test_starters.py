@@ -4,7 +4,9 @@ import re
 import shutil
 import sys
 import tempfile
+import threading
 import unittest
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 import yaml
@@ -17,6 +19,13 @@ sys.path.append(str(ROOT / "tests/servers"))
 from processes import answers  # noqa: E402
 
 ACCOUNT = {"Email": "ann@example.com", "Password": "a phrase of Ann's own"}
+
+
+class Heartbeat(BaseHTTPRequestHandler):
+    def do_GET(self) -> None:
+        self.server.beats += 1
+        self.send_response_only(200)
+        self.end_headers()
 
 
 class Starter:
@@ -47,7 +56,7 @@ class Starter:
                 run(step["run"], self.clone, on_loopback(variables, r"localhost|127\.0\.0\.1", self.postgres))
         self.assertEqual(git(self.clone, "status", "--porcelain"), before, "its checks leave files that git does not ignore")
 
-    @unittest.skipUnless(all(map(shutil.which, ("caddy", "restic", "rsync"))), "caddy, restic or rsync is not installed")
+    @unittest.skipUnless(all(map(shutil.which, ("caddy", "curl", "restic", "rsync"))), "caddy, curl, restic or rsync is not installed")
     def test_it_goes_online_and_comes_back_from_a_backup(self) -> None:
         mailbox = Mailbox()
         self.addCleanup(mailbox.close)
@@ -129,13 +138,25 @@ class Starter:
         ann.submit(ann.open("/accounts/password/reset/"), Email=ACCOUNT["Email"])
         self.assertIn('type="password"', ann.open(self.mailed_link(mailbox)).body)
 
+    def back_up_at_the_second_try(self) -> None:
+        monitor = self.enterContext(HTTPServer(("127.0.0.1", 0), Heartbeat))
+        monitor.beats = 0
+        threading.Thread(target=monitor.serve_forever, daemon=True).start()
+        self.addCleanup(monitor.shutdown)
+        self.site.dotenv |= {"BACKUP_PING_URL": f"http://127.0.0.1:{monitor.server_port}/", "no_proxy": "127.0.0.1"}
+        with self.assertRaisesRegex(AssertionError, "ended with"):
+            self.site.in_backup_service("env", "RESTIC_PASSWORD=", "sh", "deploy/backup.sh", "--once")
+        self.assertEqual(monitor.beats, 0, "a backup that stayed on the machine counts as a success")
+        self.site.in_backup_service("sh", "deploy/backup.sh", "--if-due")
+        self.assertEqual(monitor.beats, 1)
+
     def restore_after_a_loss(self, home: str) -> None:
         site, backups = self.site, self.folder / "backups"
         [first] = backups.glob("before-migration-*.dump")
         self.assertNotIn("TABLE", site.in_backup_service("pg_restore", "--list", first), "the dump was made after migrating")
         upload = Path(site.variables("web")["UPLOAD_DIR"], "scan")
         upload.write_text("A roof")
-        site.in_backup_service("sh", "deploy/backup.sh", "--once")
+        self.back_up_at_the_second_try()
         [dump] = backups.glob("backup-*.dump")
         site.stop("web", "worker")
         upload.unlink()

@@ -6,13 +6,17 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from urllib.parse import parse_qsl, urlsplit
 
 import pytest
+from django.core.management import call_command
 from django.http import HttpResponse
 
 from apps.billing.guards import paid_only
-from apps.billing.jobs import sync_with_stripe
+from apps.billing.jobs import sync_with_stripe, update_billing_address
+from apps.billing.limits import LimitedQuerySet, LimitReached, limited_models
 from apps.billing.plans import plans
-from apps.teams.models import Team
+from apps.teams.models import Membership, Team
+from apps.teams.scope import in_team
 from config import product
+from tests.support.factory import PASSWORD
 
 
 class StripeHandler(BaseHTTPRequestHandler):
@@ -36,13 +40,19 @@ class Stripe(HTTPServer):
     def __init__(self):
         super().__init__(("127.0.0.1", 0), StripeHandler)
         self.sessions, self.subscriptions, self.amount, self.is_down = [], [], 900, False
+        self.customer = {"id": "cus_1"}
 
     def answer(self, request, sent):
         match request:
             case [_, "customers", *_]:
-                return {"id": "cus_1"}
+                self.customer |= sent
+                return {**self.customer, "metadata": {"team": self.customer["metadata[team]"]}}
             case ["GET", "prices", _]:
-                return {"unit_amount": self.amount, "currency": "usd", "recurring": {"interval": "month"}}
+                return {
+                    "unit_amount": self.amount,
+                    "currency": product.CURRENCY.lower(),
+                    "recurring": {"interval": "month"},
+                }
             case ["GET", *_, kind]:
                 return {"object": "list", "has_more": False, "data": getattr(self, kind)}
             case ["POST", "checkout", "sessions"]:
@@ -58,7 +68,14 @@ class Stripe(HTTPServer):
         session = self.sessions.pop()
         items = {"data": [{"price": {"id": session["line_items[0][price]"]}, "current_period_end": 2_000_000_000}]}
         self.subscriptions.append(
-            {"id": "sub_1", "status": "active", "items": items, "cancel_at": None, "cancel_at_period_end": False}
+            {
+                "id": "sub_1",
+                "customer": "cus_1",
+                "status": "active",
+                "items": items,
+                "cancel_at": None,
+                "cancel_at_period_end": False,
+            }
         )
         return urlsplit(session["success_url"]).path
 
@@ -131,9 +148,45 @@ def test_a_failed_payment_is_announced_once(bought, stripe, owner, visitor, team
     assert sum("failed" in mail.subject for mail in mails(owner.user.email)) == 1
 
 
-def test_another_price_than_the_declared_one_is_not_charged(owner, stripe):
-    stripe.amount = 9000
+@pytest.mark.parametrize("currency, wrong, right", [("USD", 9000, 900), ("JPY", 900, 9), ("ISK", 9, 900)])
+def test_only_the_declared_price_is_charged(owner, stripe, monkeypatch, currency, wrong, right):
+    monkeypatch.setattr(product, "CURRENCY", currency)
+    stripe.amount = wrong
     assert owner.get("billing/").submit("Upgrade to Pro").errors and not stripe.sessions
+    stripe.amount = right
+    assert owner.get("billing/").submit("Upgrade to Pro").location and stripe.sessions
+
+
+@pytest.mark.parametrize("entered", ["", "accountant@example.com"])
+def test_a_payer_who_leaves_is_warned_and_gets_no_more_invoices(bought, stripe, owner, make, entered):
+    heir = make.join("owner").user
+    stripe.customer["email"] = entered or stripe.customer["email"]
+    owner.get(bought)
+    assert all("same payment method" in owner.get(path) for path in ("leave/", "/accounts/delete/"))
+    owner.post("/accounts/delete/", password=PASSWORD)
+    update_billing_address()
+    assert stripe.customer["email"] == (entered or heir.email)
+
+
+def test_a_purchase_that_a_backup_lacks_is_recovered_or_named(bought, team, capsys):
+    team.stripecustomers.all().delete()
+    call_command("sync_billing")
+    assert team.is_paid
+    team.delete()
+    call_command("sync_billing")
+    assert "cus_1 pays" in capsys.readouterr().err
+
+
+def test_bulk_writes_are_limited(known_plans, make, team):
+    rows = [Membership(team=team, user=make.new_user()) for _ in range(2)]
+    with in_team(team), pytest.raises(LimitReached):
+        team.memberships.bulk_create(rows)
+    assert team.memberships.count() == 1
+
+
+def test_no_manager_bypasses_a_limit():
+    for manager in (one for model in limited_models().values() for one in model._meta.managers):
+        assert isinstance(manager.all(), LimitedQuerySet), f"The QuerySet of {manager} must extend LimitedQuerySet."
 
 
 def test_a_webhook_needs_a_fresh_signature_and_an_answer_from_stripe(bought, stripe, visitor, team, settings):

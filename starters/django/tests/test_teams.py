@@ -4,6 +4,7 @@ import pytest
 from django.utils import timezone
 
 from apps.core.branding import declared
+from apps.teams.models import Team
 from tests.support.factory import PASSWORD
 
 TEAM = declared("TEAM")
@@ -74,6 +75,21 @@ def test_invitations_end_with_their_senders_rights(make, owner, action, left):
         make.browser(sender.user).post("members/", email=f"{role}@example.com", role=role)
     owner.post(f"members/{sender.pk}/{action}/", role="admin")
     assert [one.role for one in make.team.invitations.all()] == left
+
+
+def test_a_request_that_waited_for_a_removal_does_not_undo_it(make, outsider, monkeypatch):
+    leaving = make.join("owner")
+    invitation = make("invitation", sender=leaving, email=outsider.user.email, role="owner")
+    monkeypatch.setattr(Team, "lock", lambda team: team.memberships.filter(pk=leaving.pk).delete())
+    assert make.browser(leaving.user).post(f"members/{leaving.pk}/role/", role="admin").status == 404
+    assert outsider.post(f"/invitations/{invitation.token}/").status == 404
+
+
+def test_a_removed_member_keeps_no_invitation(make, team):
+    member = make.join("member")
+    make("invitation", sender=team.memberships.get(role="owner"), email=member.user.email)
+    member.end()
+    assert not team.invitations.exists()
 
 
 def test_an_unconfirmed_address_invites_nobody(owner, mails):

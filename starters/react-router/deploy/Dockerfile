@@ -1,2 +1,2 @@
 FROM postgres:17
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates restic rsync && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl restic rsync && rm -rf /var/lib/apt/lists/*

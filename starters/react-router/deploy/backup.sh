@@ -42,13 +42,21 @@ copy_off_site() {
   touch .copied
 }
 
+# The monitor raises the alarm when these requests stop, so it also notices a service that no longer runs.
+report_success() {
+  [ -z "${BACKUP_PING_URL:-}" ] || curl --fail --silent --show-error --max-time 20 --output /dev/null "$BACKUP_PING_URL" ||
+    echo "The backup is complete, but the request to BACKUP_PING_URL failed." >&2
+}
+
 is_due() { [ -z "$(find . -maxdepth 1 -name "$1" -mmin -1440)" ]; }
 
 case ${1:-} in
   --before-migration) back_up before-migration ;;
   --once)
     back_up backup
+    rm -f .copied
     copy_off_site
+    report_success
     ;;
   --if-due)
     # Restarts and failed copies must not push the backups of earlier days out.
@@ -57,6 +65,7 @@ case ${1:-} in
       rm -f .copied
     fi
     [ -e .copied ] || copy_off_site
+    report_success
     ;;
   '')
     cd "$OLDPWD"

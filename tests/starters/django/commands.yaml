@@ -1,2 +1,2 @@
 sync: .venv/bin/python manage.py sync_billing
-pages: [/dev/mail, /accounts/confirm-email/, /accounts/email/, /accounts/delete/, /k/sample/]
+pages: [/dev/mail, /accounts/confirm-email/, /accounts/reauthenticate/, /accounts/inactive/, /accounts/password/reset/key/done/, /k/sample/]

@@ -8,6 +8,11 @@ from django.views.decorators.http import require_POST, require_safe
 from apps.accounts.closing import close_account
 from apps.accounts.forms import PasswordForm
 from apps.accounts.models import User
+
+# starter:begin billing
+from apps.billing.customers import card_warning
+
+# starter:end billing
 from apps.core.http import Request
 
 
@@ -30,6 +35,9 @@ def close(request: Request) -> HttpResponse:
     warning = (
         "This deletes your address, your password and your private records. Shared records stay, without your name."
     )
+    # starter:begin billing
+    warning += card_warning(request.user.memberships.all())
+    # starter:end billing
     context = {"title": "Delete account", "warning": warning, "form": form, "back": "/accounts/"}
     return render(request, "generic/erase.html", context)
 

@@ -11,6 +11,8 @@ from apps.billing.subscriptions import expire_checkouts, locked_customer, sync
 from apps.core.branding import declared
 from apps.teams.models import Team
 
+# https://docs.stripe.com/currencies. Stripe counts other currencies without cents, such as ISK and UGX, in hundredths.
+WHOLE_UNITS = "BIF CLP DJF GNF JPY KMF KRW MGA PYG RWF VND VUV XAF XOF XPF".split()
 TAX = {
     "automatic_tax": {"enabled": True},
     "tax_id_collection": {"enabled": True},
@@ -25,7 +27,7 @@ def checkout_url(team: Team, plan: Plan, email: str, back: str) -> str:
         if not customer.stripe_id or getattr(api.customers.retrieve(customer.stripe_id), "deleted", False):
             # If the answer is lost, that customer stays unused: it never gets a session.
             details = {"name": team.name, "email": email, "metadata": {"team": team.slug}}
-            customer.stripe_id = api.customers.create(details).id
+            customer.stripe_id, customer.email = api.customers.create(details).id, email
             customer.save()
         expire_checkouts(customer.stripe_id)
         if sync(team):
@@ -50,8 +52,7 @@ def portal_url(team: Team, back: str) -> str:
 
 def _check_price(plan: Plan, price: Any) -> None:
     currency = declared("CURRENCY").upper()
-    # Stripe counts some currencies in hundredths although they have no cents.
-    amounts = {plan.price * 10 ** get_currency_precision(currency), plan.price * 100}
+    amount = plan.price * 10 ** (0 if currency in WHOLE_UNITS else max(2, get_currency_precision(currency)))
     period = price.recurring and (getattr(price.recurring, "interval_count", 1), price.recurring.interval)
-    if price.currency.upper() != currency or price.unit_amount not in amounts or period != (1, plan.interval):
+    if price.currency.upper() != currency or price.unit_amount != amount or period != (1, plan.interval):
         raise GatewayError(f"{plan.variable} is not {plan.price_text} a {plan.interval}, as config/product.py says.")

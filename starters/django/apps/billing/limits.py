@@ -1,17 +1,36 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any
+from typing import Any, TypeVar
 
 from django.apps import apps
 from django.core.exceptions import ImproperlyConfigured, ValidationError
 from django.db import transaction
+from django.db.models import Manager, Model, QuerySet
 
 from apps.billing.plans import plans
 from apps.teams.scope import current_team
 
+M = TypeVar("M", bound=Model)
+
 
 class LimitReached(ValidationError):
     pass
+
+
+class LimitedQuerySet(QuerySet):
+    """Applies the limits to writes that do not call `save()`."""
+
+    def bulk_create(self, *args: Any, **kwargs: Any) -> list[Any]:
+        with within_limit(self.model):
+            return super().bulk_create(*args, **kwargs)
+
+    def update(self, **kwargs: Any) -> int:
+        with within_limit(self.model):
+            return super().update(**kwargs)
+
+
+class LimitedManager(Manager[M]):
+    _queryset_class = LimitedQuerySet
 
 
 def limited_models() -> dict[str, Any]:

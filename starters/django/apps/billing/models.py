@@ -9,6 +9,7 @@ class StripeCustomer(TeamRecord):
 
     live = models.BooleanField(default=False)
     stripe_id = models.CharField(blank=True, db_index=True)
+    email = models.EmailField(blank=True)  # the owner's address that we gave to Stripe
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["team", "live"], name="one_stripe_customer")]

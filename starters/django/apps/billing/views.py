@@ -109,7 +109,8 @@ def webhook(request: HttpRequest) -> HttpResponse:
     subject = event.get("data", {}).get("object", {})
     stripe_id = subject.get("customer") or subject.get("id")
     try:
-        if stripe_id and (customer := StripeCustomer.objects.filter(stripe_id=stripe_id).first()):
+        # Deleting a team causes an event. The lock waits for that deletion, and then finds no customer.
+        if stripe_id and (customer := StripeCustomer.objects.select_for_update().filter(stripe_id=stripe_id).first()):
             sync(customer.team)
     except gateway.GatewayError:
         logger.exception("Stripe did not list the subscriptions")

@@ -30,6 +30,8 @@ class ScopedFields(forms.BaseForm):
                 if not hasattr(model, "of"):
                     raise ImproperlyConfigured(f"{model.__name__} is offered in a select, so it must extend Record.")
                 field.queryset = field.queryset.filter(pk__in=model.of(request).values("pk"))
+                if field.required and not field.help_text and not model.of(request).exists():
+                    field.help_text = f"There are no {model._meta.verbose_name_plural} to choose from. Add one first."
                 if type(field.widget) is forms.SelectMultiple:
                     field.widget = forms.CheckboxSelectMultiple()
                     field.widget.choices = field.choices

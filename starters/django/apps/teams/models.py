@@ -1,7 +1,7 @@
 import secrets
 from datetime import timedelta
 from functools import cache
-from typing import Any, Self
+from typing import Any, ClassVar, Self
 from zoneinfo import available_timezones
 
 from django.conf import settings
@@ -11,7 +11,7 @@ from django.utils import timezone
 from django.utils.text import slugify
 
 # starter:begin billing
-from apps.billing.limits import within_limit
+from apps.billing.limits import LimitedManager, within_limit
 from apps.billing.plans import Plan, plan_of
 
 # starter:end billing
@@ -101,10 +101,12 @@ class TeamRecord(Record):
         return record
 
     # starter:begin billing
+    objects: ClassVar[models.Manager[Self]] = LimitedManager()
+
     @classmethod
     def counted(cls, team: Team) -> models.QuerySet[Self]:
         """The records that count towards a plan's limit."""
-        return cls._default_manager.filter(team=team)
+        return cls.objects.filter(team=team)
 
     def save(self, *args: Any, **kwargs: Any) -> None:
         with within_limit(type(self)):
@@ -160,12 +162,13 @@ class Membership(TeamRecord):
         if role != Role.OWNER:
             self._require_another_owner()
         self.role = role
-        self.save()
+        self.save(update_fields=["role"])  # a plain save() would bring back a removed member
         self.sent_invitations.exclude(role__in=self.grantable_roles).delete()
 
     @transaction.atomic
     def end(self) -> None:
         self._require_another_owner()
+        self.team.invitations.filter(email__iexact=self.user.email).delete()
         self.delete()
 
     def _require_another_owner(self) -> None:
@@ -179,7 +182,7 @@ class Membership(TeamRecord):
 
 
 class Invitation(TeamRecord):
-    LIFETIME = timedelta(days=7)
+    LIFETIME: ClassVar[timedelta] = timedelta(days=7)
 
     sender = models.ForeignKey(Membership, models.CASCADE, related_name="sent_invitations", editable=False)
     email = models.EmailField()

@@ -9,6 +9,10 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_POST
 
+# starter:begin billing
+from apps.billing.customers import card_warning
+
+# starter:end billing
 from apps.core.branding import declared
 from apps.core.generic import Create
 from apps.core.http import Request
@@ -72,8 +76,11 @@ def _invite(request: Request, email: str, role: str) -> None:
 
 
 def _manageable(request: Request, pk: int) -> Membership:
+    # A request that was under way when its sender lost their rights must not give them back.
+    request.team.lock()
+    request.membership = Membership.find(request, request.membership.pk)
     membership = Membership.find(request, pk)
-    if not request.membership.at_least(membership.role):
+    if membership.role not in request.membership.grantable_roles:
         raise PermissionDenied
     return membership
 
@@ -106,6 +113,9 @@ def leave(request: Request) -> HttpResponse:
 def _end(request: Request, member: Membership, button: str, question: str) -> HttpResponse:
     back = url_for("members", request)
     if request.method != "POST":
+        # starter:begin billing
+        question += card_warning([member])
+        # starter:end billing
         view = {"button": button, "danger": True}
         context = {"title": button, "question": question, "view": view, "back": back}
         return render(request, "generic/confirm.html", context)
@@ -141,6 +151,8 @@ def accept(request: HttpRequest, token: str) -> HttpResponse:
     if not invited:
         raise PermissionDenied
     with in_team(invitation.team, user.pk):
+        invitation.team.lock()
+        get_object_or_404(Invitation, token=token)  # its sender may have been removed in the meantime
         Membership.objects.get_or_create(team=invitation.team, user=user, defaults={"role": invitation.role})
     invitation.delete()
     messages.success(request, f"Welcome to {invitation.team}.")

@@ -43,6 +43,7 @@ class Migration(migrations.Migration):
                 ("created_at", models.DateTimeField(auto_now_add=True, verbose_name="created")),
                 ("live", models.BooleanField(default=False)),
                 ("stripe_id", models.CharField(blank=True, db_index=True)),
+                ("email", models.EmailField(blank=True, max_length=254)),
                 (
                     "team",
                     models.ForeignKey(

@@ -5,11 +5,14 @@ import logging
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
+import pytest
 import sentry_sdk
 from apps.kilns.models import Firing, Kiln, Reading
 from django.core.files.base import ContentFile
 
+from apps.billing.limits import LimitReached
 from apps.core.error_reports import SentryHandler
+from apps.teams.scope import in_team
 from config import product
 from tests.support.browser import Browser
 from tests.support.factory import PASSWORD
@@ -23,6 +26,12 @@ def test_the_home_page_sums_up_the_lists_that_the_user_may_open(make, admin, mem
         make("firing", status=status)
     assert "Firings 3 Planned: 1 · Done: 2" in member.get()
     assert "Raku" in admin.get() and "Raku" not in member.get()
+
+
+def test_a_form_says_what_has_to_be_added_first(make, admin):
+    assert "no kilns to choose from" in admin.get("firings/new/")
+    make("kiln")
+    assert "to choose from" not in admin.get("firings/new/")
 
 
 def test_an_upload_follows_its_records_page(admin, member, outsider):
@@ -41,6 +50,16 @@ def test_a_limit_refuses_new_records_and_keeps_old_ones(monkeypatch, make, admin
     assert [form.submit("Save", name=name).errors for name in "AB"] == [[], ["The Free plan allows 1 kiln."]]
     assert not admin.get(f"kilns/{make('kiln').pk}/edit/").submit("Save", name="C").errors
     assert "Kilns: 2 of 1" in admin.get("kilns/").click("See the plans")
+
+
+def test_an_update_cannot_pass_a_limit(monkeypatch, make):
+    monkeypatch.setitem(product.PLANS[0], "limits", {"firing": 1})
+    monkeypatch.setattr(Firing, "counted", lambda team: team.firings.filter(status="planned"))
+    for status in ("planned", "done"):
+        make("firing", status=status)
+    with in_team(make.team), pytest.raises(LimitReached):
+        Firing.objects.update(status="planned")
+    assert Firing.counted(make.team).count() == 1
 
 
 def test_a_value_that_another_team_has_taken_is_an_error_of_the_form(admin, other):
