@@ -92,6 +92,7 @@ class WithModel(StepsCase):
         self.beside([Run("echo RATE = 1 '# BAD' >> shop.py"), Finish(), Run("sed -i s/BAD/good/ shop.py"), Finish(),
                      Run("sed -i 's/RATE = 1/RATE = 2/' shop.py")], review)
         self.assertRegex(self.heard[2], "(?s)the check failed.*Meanwhile a reviewer.*AssertionError: too low")
+        assert_paragraph(self, "feedback/early-examples", self.heard[2])
         self.assertRegex(self.heard[4], "(?s)A reviewer wrote these probes.*AssertionError: too low")
 
     def test_a_finished_review_of_a_red_tree_is_kept(self):

@@ -25,6 +25,7 @@ The author asks:
 
 ✔ r1 Store the orders: checked  $#
 `test -e README.md` passes.
+No reviewer was asked, since it changes no code.
 The author says:
   The work is done.
 

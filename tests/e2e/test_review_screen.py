@@ -48,7 +48,7 @@ class ReviewScreenTest(DoCase):
         self.assertIn("[x] shop.py", self.step(terminal, "r", "Reply:"))
         self.assertIn("Sent.", self.finish(terminal, "\r"))
         wait_until(lambda: "needs you" in self.ez("ps"), "the second attempt")
-        self.assertIn("has changed while you were reading", self.finish(stale, "a"))
+        self.assertIn("has changed while you were reading", self.finish(stale, "ay"))
         terminal = self.review()
         self.assertRegex(terminal.screen, r"since your last look.*\n +source, 1 file\n +\[ \] shop.py +\+1 -0\n\n")
         self.step(terminal, "l", "[x] test_shop.py")

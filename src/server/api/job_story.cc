@@ -217,7 +217,7 @@ Status add_job_story(Context& context, const Deferred& caller, const core::Run& 
       run.definition().job.is_review() ? texts_at(job, "fixed") : std::vector<std::string>();
   if (!fixed.empty() && !brief.empty()) brief[0].insert(0, "Before the fix: ");
   if (job.is_map() && needed_no_review(run))
-    brief.emplace_back("No reviewer was asked, since it changes no behaviour.");
+    brief.emplace_back("No reviewer was asked, since it changes no code.");
   if (job.string_or("kind", "") == "change" && job.string_or("run", "") == to_text(run.id) &&
       run.state == core::RunState::kCancelled)
     brief.emplace_back("A reply, or `ez retry " + to_text(run.id) + "`, continues the work and checks it.");
