@@ -96,7 +96,8 @@ void ProbeReview::go_on_from(RememberedReview earlier, std::vector<Finding> dism
 }
 
 void ProbeReview::add_earlier_examples(std::vector<ProbeTrial> examples) {
-  for (ProbeTrial& example : examples) earlier_.examples.emplace_back(std::move(example)).after = {};
+  for (ProbeTrial& example : examples) example.after = {};
+  std::ranges::move(examples, std::back_inserter(earlier_.examples));
 }
 
 RememberedReview::Reading ProbeReview::reading() const {
