@@ -103,8 +103,16 @@ Result<int> show_review(Session& session, const Arguments& arguments, const std:
     kept = load_review_marks(data, folder + " " + std::string(summary.string_or("resumed_from", "")));
   ReviewMarks marks = kept.value_or(ReviewMarks());
   load_review_news(*api, std::exchange(marks.head, review.head), review);
-  const auto save = [&] {
-    if (const Status saved = save_review_marks(data, key, marks); !saved.ok())
+  const auto save = [&, opened = marks.comments] {
+    // Another screen may have sent them meanwhile.
+    ReviewMarks now = marks;
+    const ReviewMarks stored = load_review_marks(data, key).value_or(marks);
+    for (const auto& [place, comment] : opened) {
+      if (!stored.comments.contains(place) && now.comments.contains(place) &&
+          now.comments[place].text == comment.text)
+        now.comments.erase(place);
+    }
+    if (const Status saved = save_review_marks(data, key, now); !saved.ok())
       session.err << "note: your marks and comments are not kept: " << printable(saved.error().message())
                   << "\n";
   };

@@ -77,7 +77,7 @@ export function jobActions(job: Job, send: Send): Action[] {
     },
     discard: { name: job.review === job.run ? "Discard review" : `Discard${fix}`, key: "x", needs: "discard", icon: "cross", kind: "plain", open: discard({ job: true }, "discarded") },
     undo: { name: job.tried ? "Remove the draft from my files" : `Undo${fix}`, key: "z", needs: "discard", icon: "again", kind: "plain", open: () => send(() => undoApply(job)) },
-    restore: { name: `Restore${fix}`, key: "z", needs: "discard", icon: "again", kind: "plain", open: discard({ restore: true }, "restored") },
+    restore: { name: `Restore${fix}`, ...(job.actions.includes("undo") ? {} : { key: "z" }), needs: "discard", icon: "again", kind: "plain", open: discard({ restore: true }, "restored") },
   };
   return job.actions.flatMap((name) => known[name] ?? []);
 }
