@@ -48,7 +48,7 @@ ez_client_part(prompts *.cc)
 ez_client_part(orchestration *.cc)
 ez_client_part(security *.cc BUT audit_log.cc)
 ez_client_part(storage zstd_stream.cc)
-ez_client_part(http chunked.cc client.cc curl_handle.cc endpoint.cc message.cc parser.cc problem.cc proxy.cc sse_client.cc
+ez_client_part(http chunked.cc client.cc curl_handle.cc endpoint.cc markup.cc message.cc parser.cc problem.cc proxy.cc sse_client.cc
                tls.cc tls_files.cc transfers.cc upgrade.cc url.cc wire.cc)
 ez_client_part(models glob.cc ready_made.cc)
 ez_client_part(personal *.cc)

@@ -11,6 +11,15 @@ std::string escape_markup(std::string_view text) {
   return out;
 }
 
+std::string escape_attribute(std::string_view text) {
+  std::string out;
+  for (const char c : escape_markup(text))
+    out += c == '"'    ? "&quot;"
+           : c == '\n' ? "&#10;"
+                       : std::string(1, static_cast<unsigned char>(c) < 0x20 ? ' ' : c);
+  return out;
+}
+
 std::string slack_message(std::string_view text) {
   return to_json(Value(Value::Map{{"text", escape_markup(text)}}));
 }

@@ -28,6 +28,7 @@
 #include "base/json.h"
 #include "base/random.h"
 #include "base/stop_signals.h"
+#include "cli/agent_types_file.h"
 #include "cli/server_file.h"
 #include "datadir/format/data_formats.h"
 #include "datadir/retention_rules.h"
@@ -186,7 +187,7 @@ class Running final : public serving::Role {
     services.lease_keys = models_->keys();
     services.secrets = secrets_.get();
     services.knowledge = knowledge_.get();
-    services.plan_types = [data = options.data] { return server_agent_types(data); };
+    services.plan_types = [data = options.data] { return cli::load_usual_agent_types(data); };
     services.gateway_url = options.gateway_url;
     services.authority = tls_ ? tls_->authority().get() : nullptr;
     services.member = leadership_ ? &leadership_->member() : nullptr;
@@ -317,7 +318,7 @@ class Running final : public serving::Role {
   }
   void look_for_outages() {
     if (!outages_) {
-      auto types = server_agent_types(data_);
+      auto types = cli::load_usual_agent_types(data_);
       outages_.emplace(*engine_, models_->gateway(), forges_.team(), shells_.get(),
                        types.ok() ? std::move(*types) : orchestration::builtin_agent_types());
     }

@@ -16,18 +16,12 @@
 
 namespace ez::app {
 
-Result<orchestration::AgentTypes> server_agent_types(const std::string& data) {
-  std::error_code failed;
-  const std::string file = data + "/agents.yaml";
-  return cli::load_agent_types(std::filesystem::exists(file, failed) ? file : "");
-}
-
 Status check_own_worker(const config::ServeOptions& options) {
   EZ_TRY(
       agents::Sandbox({"", options.shown, options.data, serving::private_files_of(options)}).check_shown());
   if (options.agents == 0) return {};
   if (config::uses_landlock()) EZ_TRY(agents::Sandbox().probe());
-  EZ_ASSIGN(const orchestration::AgentTypes types, server_agent_types(options.data));
+  EZ_ASSIGN(const orchestration::AgentTypes types, cli::load_usual_agent_types(options.data));
   for (const std::string& type : options.agent_types) {
     if (type != "exec" && type != config::kTypesThatWork && types.find(type) == nullptr) {
       return Error(Code::AgentTypeUnknown, "--agent-types: no agent type is named " + type,
@@ -56,7 +50,7 @@ Result<std::vector<std::string>> served_types(const config::ServeOptions& option
     return out;
   }
   add("exec");
-  EZ_ASSIGN(const orchestration::AgentTypes types, server_agent_types(options.data));
+  EZ_ASSIGN(const orchestration::AgentTypes types, cli::load_usual_agent_types(options.data));
   const agents::Sandbox sandbox(agents::Sandbox::Options{"", options.shown, "", {}, true});
   const char* home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody sets it
   const auto signed_in = [&](const orchestration::AgentType& type) {

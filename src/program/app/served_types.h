@@ -11,9 +11,6 @@
 
 namespace ez::app {
 
-// The built-in types, with those of <data>/agents.yaml over them.
-[[nodiscard]] Result<orchestration::AgentTypes> server_agent_types(const std::string& data);
-
 // Those of the options, with kTypesThatWork replaced by exec and each known type whose program (and sign-in,
 // when it works with one) is there or one of whose models has a key. AGENT_TYPES_INVALID.
 [[nodiscard]] Result<std::vector<std::string>> served_types(const config::ServeOptions& options,

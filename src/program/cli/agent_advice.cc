@@ -1,6 +1,7 @@
 #include "cli/agent_advice.h"
 
 #include "base/clock.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "cli/session.h"
 #include "cli/text.h"
@@ -23,12 +24,6 @@ std::string key_of(const std::string& model) {
   return {};
 }
 
-std::string joined(const std::vector<std::string>& words) {
-  std::string out;
-  for (const std::string& word : words) out += (out.empty() ? "" : ",") + word;
-  return out;
-}
-
 }  // namespace
 
 std::string serving_advice(const std::string& type, const std::vector<std::string>& capabilities,
@@ -37,7 +32,7 @@ std::string serving_advice(const std::string& type, const std::vector<std::strin
     return "`ez agents --scores` shows what there is to choose from, `ez models` which models have a key.";
   std::string agent = "ez agent";
   if (type != "exec") agent += " --type " + type;
-  if (!capabilities.empty()) agent += " --capabilities " + joined(capabilities);
+  if (!capabilities.empty()) agent += " --capabilities " + join_texts(capabilities, ",");
   const orchestration::AgentType* known = types.find(type);
   if (type != "exec" && known == nullptr)
     return "`ez agent --list-types` shows the types that there are; agents.yaml adds others.";

@@ -1,11 +1,11 @@
 #include "cli/do_agent.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <map>
 #include <set>
 #include <thread>
 
+#include "base/environment_text.h"
 #include "base/split.h"
 #include "cli/agent_types_file.h"
 #include "cli/do_account.h"
@@ -196,8 +196,7 @@ class AgentSearch {
     if (setup) personal::add_project_settings(*setup, repository_of("."));
     if (setup) EZ_TRY(check_setup(type, *setup, is_named));
     if (!served_ && !type.cli.sign_in.empty()) {
-      const char* home = std::getenv("HOME");
-      const auto sign_in = agents::find_agent_sign_in(type, home == nullptr ? "" : home);
+      const auto sign_in = agents::find_agent_sign_in(type, environment_text("HOME"));
       if (!sign_in.ok()) return missing(sign_in.error().message());
     }
     const bool needs_key = type.runner != "cli" || agents::asks_gateway(type.cli);
@@ -256,8 +255,7 @@ Result<FoundAgent> find_local_agent(const std::string& asked, orchestration::Age
 Status prepare_sign_in(const FoundAgent& agent, const std::string& data) {
   EZ_ASSIGN(const orchestration::AgentTypes types, load_usual_agent_types(data));
   const AgentType* type = types.find(agent.type);
-  const char* home = std::getenv("HOME");
-  return type == nullptr ? Status() : agents::prepare_agent_sign_in(*type, home == nullptr ? "" : home);
+  return type == nullptr ? Status() : agents::prepare_agent_sign_in(*type, environment_text("HOME"));
 }
 
 }  // namespace ez::cli

@@ -1,8 +1,7 @@
 #include "cli/do_ci_event.h"
 
-#include <cstdlib>
-
 #include "base/ascii.h"
+#include "base/environment_text.h"
 #include "base/json.h"
 #include "base/value_members.h"
 #include "sandbox/files.h"
@@ -12,17 +11,12 @@ namespace {
 
 constexpr std::size_t kMaxCiEventBytes = 32 << 20;
 
-std::string ci_variable(const char* name) {
-  const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  return value == nullptr ? "" : value;
-}
-
 std::string title_and_text(std::string_view title, std::string_view text) {
   return std::string(strip(std::string(title) + "\n\n" + std::string(text)));
 }
 
 Result<std::optional<CiEvent>> github_event() {
-  const Result<std::string> text = agents::read_file(ci_variable("GITHUB_EVENT_PATH"), kMaxCiEventBytes);
+  const Result<std::string> text = agents::read_file(environment_text("GITHUB_EVENT_PATH"), kMaxCiEventBytes);
   const Value event = parsed_or_null(text.ok() ? *text : "");
   if (!event.is_map())
     return Error(Code::InvalidArgument, "GITHUB_EVENT_PATH names no file with the event of this job");
@@ -41,21 +35,23 @@ Result<std::optional<CiEvent>> github_event() {
 
 CiEvent gitlab_event() {
   // In a merged results pipeline, CI_COMMIT_SHA is the merge.
-  const std::string source = ci_variable("CI_MERGE_REQUEST_SOURCE_BRANCH_SHA");
-  const std::string project = ci_variable("CI_MERGE_REQUEST_PROJECT_ID");
-  return {std::strtoll(ci_variable("CI_MERGE_REQUEST_IID").c_str(), nullptr, 10),
-          ci_variable("CI_MERGE_REQUEST_DIFF_BASE_SHA"),
-          source.empty() ? ci_variable("CI_COMMIT_SHA") : source,
-          title_and_text(ci_variable("CI_MERGE_REQUEST_TITLE"), ci_variable("CI_MERGE_REQUEST_DESCRIPTION")),
-          project.empty() || project != ci_variable("CI_MERGE_REQUEST_SOURCE_PROJECT_ID")};
+  const std::string source = environment_text("CI_MERGE_REQUEST_SOURCE_BRANCH_SHA");
+  const std::string project = environment_text("CI_MERGE_REQUEST_PROJECT_ID");
+  return {std::strtoll(environment_text("CI_MERGE_REQUEST_IID").c_str(), nullptr, 10),
+          environment_text("CI_MERGE_REQUEST_DIFF_BASE_SHA"),
+          source.empty() ? environment_text("CI_COMMIT_SHA") : source,
+          title_and_text(environment_text("CI_MERGE_REQUEST_TITLE"),
+                         environment_text("CI_MERGE_REQUEST_DESCRIPTION")),
+          project.empty() || project != environment_text("CI_MERGE_REQUEST_SOURCE_PROJECT_ID")};
 }
 
 }  // namespace
 
 Result<std::optional<CiEvent>> read_ci_event() {
-  if (ci_variable("GITHUB_ACTIONS") == "true" && ci_variable("GITHUB_EVENT_NAME").starts_with("pull_request"))
+  if (environment_text("GITHUB_ACTIONS") == "true" &&
+      environment_text("GITHUB_EVENT_NAME").starts_with("pull_request"))
     return github_event();
-  if (ci_variable("CI_MERGE_REQUEST_IID").empty()) return std::optional<CiEvent>();
+  if (environment_text("CI_MERGE_REQUEST_IID").empty()) return std::optional<CiEvent>();
   return std::optional(gitlab_event());
 }
 

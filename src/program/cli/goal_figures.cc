@@ -8,15 +8,12 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "cli/text.h"
+#include "verdict/brief.h"
 
 namespace ez::cli {
 namespace {
 
 constexpr std::size_t kMaxWaitReasonWidth = 600;
-
-std::string counted(std::int64_t count, const std::string& noun) {
-  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
-}
 
 std::string amounts_to_go_text(const Value& estimate, const Value::List& waiting_for) {
   const std::int64_t cost = estimate.int_or("cost_microusd", 0), wait_ms = estimate.int_or("wait_ms", 0);
@@ -31,8 +28,8 @@ std::string amounts_to_go_text(const Value& estimate, const Value::List& waiting
 std::string not_estimated_text(const Value& estimate) {
   const std::int64_t unplanned = estimate.int_or("unplanned", 0), sketched = estimate.int_or("sketched", 0);
   std::vector<std::string> parts;
-  if (unplanned > 0) parts.push_back(counted(unplanned, "requirement") + " without a task yet");
-  if (sketched > 0) parts.push_back(counted(sketched, "milestone") + " without a plan yet");
+  if (unplanned > 0) parts.push_back(verdict::count_of(unplanned, "requirement") + " without a task yet");
+  if (sketched > 0) parts.push_back(verdict::count_of(sketched, "milestone") + " without a plan yet");
   if (estimate.bool_or("planning", false)) parts.emplace_back("what is being planned");
   return join_texts(parts, ", ");
 }
@@ -48,7 +45,7 @@ std::string holding_text(const Value& run) {
   const std::int64_t all = goal.int_or("requirements", 0), holding = goal.int_or("holding", 0);
   if (all == 0) return "no requirements";
   const std::int64_t waived = all - holding - goal.int_or("unmet", 0);
-  return std::to_string(holding) + " of " + counted(all, "requirement") +
+  return std::to_string(holding) + " of " + verdict::count_of(all, "requirement") +
          (holding == 1 ? " holds" : " hold") + (waived == 0 ? "" : ", " + std::to_string(waived) + " waived");
 }
 
@@ -72,13 +69,14 @@ std::string to_go_text(const Value& estimate, const Value::List& waiting_for) {
   if (tasks == 0) return "";
   const bool is_backed =
       estimate.bool_or("from_this_goal", false) || estimate.string_or("basis", "") == "history";
-  if (!not_estimated_text(estimate).empty()) return counted(tasks, "agent task") + "; more is to be planned";
-  return is_backed ? amounts_to_go_text(estimate, waiting_for) : counted(tasks, "agent task");
+  if (!not_estimated_text(estimate).empty())
+    return verdict::count_of(tasks, "agent task") + "; more is to be planned";
+  return is_backed ? amounts_to_go_text(estimate, waiting_for) : verdict::count_of(tasks, "agent task");
 }
 
 std::string estimate_text(const Value& estimate, const Value::List& waiting_for) {
   const std::int64_t tasks = estimate.int_or("tasks", 0);
-  std::string text = counted(tasks, "agent task");
+  std::string text = verdict::count_of(tasks, "agent task");
   if (tasks > 0) {
     text += ", " + amounts_to_go_text(estimate, waiting_for) + " (";
     if (estimate.int_or("cost_microusd", 0) > 0) {
@@ -121,10 +119,11 @@ std::vector<std::string> past_wait_lines(const Value& run) {
   std::vector<std::string> lines;
   for (const auto& [cause, waited] : causes) {
     const std::string why = on_line(waited.last->string_or("message", ""), kMaxWaitReasonWidth / 4);
-    lines.push_back(duration_text(waited.ms) + " for " + printable(waited.last->string_or("what", cause)) +
-                    (waited.times == 1 ? "" : ", in " + counted(waited.times, "wait") + ", the last") +
-                    " until " + clock_text(parse_time(waited.last->string_or("ended_at", ""))) + " UTC" +
-                    (why.empty() ? "" : ": " + why));
+    lines.push_back(
+        duration_text(waited.ms) + " for " + printable(waited.last->string_or("what", cause)) +
+        (waited.times == 1 ? "" : ", in " + verdict::count_of(waited.times, "wait") + ", the last") +
+        " until " + clock_text(parse_time(waited.last->string_or("ended_at", ""))) + " UTC" +
+        (why.empty() ? "" : ": " + why));
   }
   return lines;
 }

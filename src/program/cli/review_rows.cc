@@ -20,10 +20,6 @@ constexpr std::ptrdiff_t kProbeEndLines = 3;
 constexpr std::size_t kMaxPlainLines = 24, kMaxPlainNoteLines = 8, kMaxPlainFiles = 40,
                       kMaxPlainColumns = 400, kMaxPlainWholeFindings = 3;
 
-std::string files_counted(std::int64_t count) {
-  return std::to_string(count) + (count == 1 ? " file" : " files");
-}
-
 std::string lines_counted(std::int64_t added, std::int64_t removed) {
   return "+" + std::to_string(added) + " -" + std::to_string(removed);
 }
@@ -192,7 +188,8 @@ std::string file_title(const ReviewFile& file) {
 }
 
 std::string group_title(const std::vector<ReviewFile>& files, const std::string& group) {
-  return printable(group) + ", " + files_counted(std::ranges::count(files, group, &ReviewFile::group));
+  return printable(group) + ", " +
+         verdict::count_of(std::ranges::count(files, group, &ReviewFile::group), "file");
 }
 
 ReviewRows summary_rows(const ReviewContent& review, std::size_t most) {
@@ -296,7 +293,7 @@ ReviewRows diff_rows(const ReviewContent& review, std::size_t most) {
   }
   if (const std::int64_t more = review.more_files + (fits ? 0 : std::ssize(review.files) - std::ssize(rows));
       more > 0)
-    rows.push_back({"and " + files_counted(more) + " more"});
+    rows.push_back({"and " + verdict::count_of(more, "file") + " more"});
   return rows;
 }
 
@@ -309,7 +306,7 @@ std::string rows_text(const ReviewRows& rows, const FrameLimits& limits) {
 std::string review_text(const ReviewContent& review) {
   std::string out = printable(verdict::join_present({review.job.id, review.title}, " "));
   if (!review.files.empty())
-    out += ": " + files_counted(std::ssize(review.files) + review.more_files) + ", " +
+    out += ": " + verdict::count_of(std::ssize(review.files) + review.more_files, "file") + ", " +
            lines_counted(review.added, review.removed);
   out += review.applied ? "; applied\n" : "\n";
   const auto add = [&](const ReviewRows& rows) {

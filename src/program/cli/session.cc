@@ -1,11 +1,11 @@
 #include "cli/session.h"
 
 #include <chrono>
-#include <cstdlib>
 #include <filesystem>
 #include <mutex>
 #include <thread>
 
+#include "base/environment_text.h"
 #include "base/json.h"
 #include "cli/fallback_api.h"
 #include "cli/logins.h"
@@ -18,11 +18,6 @@ namespace {
 
 constexpr std::chrono::seconds kReaderPatience{15};  // with a server that is starting or ending
 constexpr std::chrono::milliseconds kReaderPause{50};
-
-std::string environment(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
 
 // Adds the namespace to every request. Without one, it first asks the server for the caller's own.
 class NamespacedApi final : public Api {
@@ -109,10 +104,10 @@ Result<std::unique_ptr<Api>> connect_reader(const Session& session, const Argume
 }  // namespace
 
 Result<std::string> Session::data_dir(const Arguments& arguments) {
-  std::string data = arguments.text("data", environment("EZ_DATA"));
+  std::string data = arguments.text("data", environment_text("EZ_DATA"));
   if (data.empty()) {
-    const std::string state = environment("XDG_STATE_HOME");
-    const std::string home = environment("HOME");
+    const std::string state = environment_text("XDG_STATE_HOME");
+    const std::string home = environment_text("HOME");
     if (!state.empty()) {
       data = state + "/ez";
     } else if (!home.empty()) {
@@ -133,7 +128,7 @@ Result<std::string> Session::data_dir(const Arguments& arguments) {
 std::string Session::name_space(const Arguments& arguments, std::string_view of_file) {
   if (arguments.has("namespace")) return arguments.text("namespace");
   if (!of_file.empty() && of_file != "default") return std::string(of_file);
-  return environment("EZ_NAMESPACE");
+  return environment_text("EZ_NAMESPACE");
 }
 
 Result<config::Endpoint> Session::endpoint(const Arguments& arguments) {
@@ -144,8 +139,8 @@ Result<config::Endpoint> machine_endpoint(const Arguments& arguments) {
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
   config::Endpoint endpoint;
   endpoint.data = data;
-  endpoint.ca_file = arguments.text("ca-file", environment("EZ_CA_FILE"));
-  endpoint.url = arguments.text("server", environment("EZ_SERVER"));
+  endpoint.ca_file = arguments.text("ca-file", environment_text("EZ_CA_FILE"));
+  endpoint.url = arguments.text("server", environment_text("EZ_SERVER"));
   if (endpoint.url.empty()) {
     EZ_ASSIGN(const auto found, find_server(data));
     if (!found) {
@@ -158,7 +153,7 @@ Result<config::Endpoint> machine_endpoint(const Arguments& arguments) {
   if (arguments.has("token-file")) {
     endpoint.token_file = arguments.text("token-file");
   } else {
-    endpoint.token = trimmed(as_text(environment("EZ_TOKEN")));
+    endpoint.token = trimmed(as_text(environment_text("EZ_TOKEN")));
     if (endpoint.token.empty()) endpoint.token_file = data + "/token";
   }
   return endpoint;

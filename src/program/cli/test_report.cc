@@ -3,6 +3,7 @@
 #include <cstdio>
 
 #include "cli/text.h"
+#include "http/markup.h"
 
 namespace ez::cli {
 namespace {
@@ -12,32 +13,6 @@ std::string at(const TestedFile& file, int line, int column) {
 }
 
 Value number(std::size_t value) { return Value(static_cast<std::int64_t>(value)); }
-
-std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    switch (c) {
-      case '&':
-        out += "&amp;";
-        break;
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '"':
-        out += "&quot;";
-        break;
-      case '\n':
-        out += "&#10;";
-        break;
-      default:
-        out += static_cast<unsigned char>(c) < 0x20 ? ' ' : c;
-    }
-  }
-  return out;
-}
 
 std::string seconds(std::int64_t us) {
   char text[32];
@@ -133,9 +108,9 @@ std::string tests_junit(const std::vector<TestedFile>& files) {
     std::string cases;
     std::size_t failed = 0;
     for (const RehearsedTest& test : file.rehearsal.tests) {
-      cases += "    <testcase classname=\"" + escaped(file.path) + "\" name=\"" + escaped(test.name) +
-               "\" file=\"" + escaped(file.path) + "\" line=\"" + std::to_string(test.line) + "\" time=\"" +
-               seconds(test.took_us) + "\"";
+      cases += "    <testcase classname=\"" + http::escape_attribute(file.path) + "\" name=\"" +
+               http::escape_attribute(test.name) + "\" file=\"" + http::escape_attribute(file.path) +
+               "\" line=\"" + std::to_string(test.line) + "\" time=\"" + seconds(test.took_us) + "\"";
       if (test.mismatches.empty()) {
         cases += "/>\n";
         continue;
@@ -144,17 +119,17 @@ std::string tests_junit(const std::vector<TestedFile>& files) {
       std::string text;
       for (const auto& mismatch : test.mismatches)
         text += at(file, mismatch.line, mismatch.column) + ": " + mismatch.what + "\n";
-      cases += ">\n      <failure message=\"" + escaped(test.mismatches[0].what) + "\">" + escaped(text) +
-               "</failure>\n    </testcase>\n";
+      cases += ">\n      <failure message=\"" + http::escape_attribute(test.mismatches[0].what) + "\">" +
+               http::escape_attribute(text) + "</failure>\n    </testcase>\n";
     }
     std::size_t errors = 0;
     for (const auto& mistake : file.rehearsal.mistakes) {
       ++errors;
-      cases += "    <testcase classname=\"" + escaped(file.path) + "\" name=\"line " +
-               std::to_string(mistake.line) + "\">\n      <error message=\"" + escaped(mistake.message) +
-               "\"/>\n    </testcase>\n";
+      cases += "    <testcase classname=\"" + http::escape_attribute(file.path) + "\" name=\"line " +
+               std::to_string(mistake.line) + "\">\n      <error message=\"" +
+               http::escape_attribute(mistake.message) + "\"/>\n    </testcase>\n";
     }
-    suites += "  <testsuite name=\"" + escaped(file.path) + "\" tests=\"" +
+    suites += "  <testsuite name=\"" + http::escape_attribute(file.path) + "\" tests=\"" +
               std::to_string(file.rehearsal.tests.size() + errors) + "\" failures=\"" +
               std::to_string(failed) + "\" errors=\"" + std::to_string(errors) + "\">\n" + cases +
               "  </testsuite>\n";

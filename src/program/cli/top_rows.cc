@@ -16,11 +16,6 @@ constexpr std::size_t kLeastWide = 8;  // of the column that gives way
 
 std::string digits(const Value& of, std::string_view key) { return std::to_string(of.int_or(key, 0)); }
 
-bool is_map_at(const Value& view, std::string_view key) {
-  const Value* found = view.find(key);
-  return found != nullptr && found->is_map();
-}
-
 std::int64_t count_at(const Value& view, std::string_view group, std::string_view key) {
   const Value* found = view.find(group);
   return found == nullptr ? 0 : found->int_or(key, 0);
@@ -56,8 +51,8 @@ TopTable runs_table(const TopData& data, std::int64_t now_ms) {
         {std::string(run.string_or("id", "")),
          state,
          {std::string(run.string_or("id", "")),
-          printable(is_map_at(run, "goal") ? run.string_or("title", workflow) : workflow),
-          word + holding + (is_map_at(run, "held_by") ? " (held)" : "") +
+          printable(member_at(run, "goal").is_map() ? run.string_or("title", workflow) : workflow),
+          word + holding + (member_at(run, "held_by").is_map() ? " (held)" : "") +
               (run.find("silent") != nullptr ? " (silent)" : ""),
           std::to_string(total - count_at(run, "counts", "open")) + "/" + std::to_string(total),
           std::to_string(busy), std::to_string(count_at(run, "counts", "failed")),
@@ -83,7 +78,7 @@ TopTable agents_table(const TopData& data) {
         {id,
          agent.int_or("running", 0) > 0 ? "running" : "",
          {id, printable(agent.string_or("name", "")), printable(agent.string_or("type", "")),
-          std::string(agent.string_or("state", "")) + (is_map_at(agent, "held_by") ? " (held)" : ""),
+          std::string(agent.string_or("state", "")) + (member_at(agent, "held_by").is_map() ? " (held)" : ""),
           digits(agent, "running") + "/" + digits(agent, "capacity"), digits(agent, "completed"),
           digits(agent, "failed"), printable(capabilities)}});
   }

@@ -18,11 +18,6 @@ constexpr std::size_t kFootLines = 1;
 constexpr std::size_t kLeastWidth = 20;  // for marks and colours
 constexpr std::int64_t kStaleMs = 10'000;
 
-std::string painted(const std::string& text, std::string_view look, const FrameLimits& limits) {
-  if (!limits.color || text.empty()) return text;
-  return "\x1b[" + std::string(look) + "m" + text + "\x1b[0m";
-}
-
 constexpr std::string_view kTabNames[] = {"1 Runs", "2 Agents", "3 Queues", "4 Cost"};
 
 std::string tabs_line(const TopState& state, const FrameLimits& limits) {
@@ -34,11 +29,11 @@ std::string tabs_line(const TopState& state, const FrameLimits& limits) {
         chosen ? "[" + std::string(kTabNames[i]) + "]" : " " + std::string(kTabNames[i]) + " ";
     if (used + name.size() > limits.width) break;
     used += name.size();
-    line += painted(name, chosen ? "1;7" : "2", limits);
+    line += colored(name, chosen ? "1;7" : "2", limits);
   }
   if (!state.open_run.empty()) {
     const std::string open = "  [" + state.open_run + (state.open_tasks ? " tasks]" : " graph]");
-    if (used + open.size() <= limits.width) line += painted(open, "1", limits);
+    if (used + open.size() <= limits.width) line += colored(open, "1", limits);
   }
   return line;
 }
@@ -244,7 +239,7 @@ void add_list(std::vector<std::string>& out, TopState& state, const TopData& dat
   const TopTable table = top_table(data, state.tab, now_ms);
   const std::size_t width = limits.width > 4 ? limits.width - 4 : limits.width;  // mark and selection
   const std::vector<std::string> lines = table_lines(table, width);
-  out.push_back(painted("    " + lines[0], "1", limits));
+  out.push_back(colored("    " + lines[0], "1", limits));
   if (table.rows.empty()) {
     if (room > 1) out.push_back("    " + clipped(data.at_ms == 0 ? "Looking …" : table.nothing, width));
     return;
@@ -261,24 +256,24 @@ void add_list(std::vector<std::string>& out, TopState& state, const TopData& dat
     const bool chosen = i == place.row;
     const std::string mark = table.rows[i].state.empty() ? " " : state_mark(table.rows[i].state, limits);
     const std::string text = chosen && limits.color ? padded(lines[i + 1], width) : lines[i + 1];
-    out.push_back((chosen ? "> " : "  ") + mark + " " + (chosen ? painted(text, "7", limits) : text));
+    out.push_back((chosen ? "> " : "  ") + mark + " " + (chosen ? colored(text, "7", limits) : text));
   }
 }
 
 std::string foot_line(const TopState& state, const TopData& data, std::int64_t now_ms,
                       const FrameLimits& limits) {
-  if (state.question) return painted(clipped(state.question->text, limits.width), "1;33", limits);
-  if (!state.message.empty()) return painted(clipped(printable(state.message), limits.width), "1", limits);
+  if (state.question) return colored(clipped(state.question->text, limits.width), "1;33", limits);
+  if (!state.message.empty()) return colored(clipped(printable(state.message), limits.width), "1", limits);
   if (!data.failure.empty()) {
     std::string text = printable(data.failure);
     if (data.at_ms != 0 && now_ms - data.at_ms > kStaleMs)
       text = "as of " + duration_text(now_ms - data.at_ms) + " ago; " + text;
-    return painted(clipped(text, limits.width), "31;1", limits);
+    return colored(clipped(text, limits.width), "31;1", limits);
   }
   const std::string keys = !state.open_run.empty()
                                ? "Esc back  t graph/tasks  p pause/resume  c cancel  ? help  q quit"
                                : "Enter open  p pause/resume  c cancel  a all  Tab next  ? help  q quit";
-  return painted(clipped(keys, limits.width), "2", limits);
+  return colored(clipped(keys, limits.width), "2", limits);
 }
 
 }  // namespace
@@ -345,7 +340,7 @@ std::vector<std::string> draw_top(TopState& state, const TopData& data, std::int
   if (narrow) limits.color = false;  // lines are cut as they are, so there may be nothing but text in them
   std::vector<std::string> out;
   const std::vector<std::string> figures = top_figures(data, now_ms);
-  out.push_back(painted(clipped(figures[0], limits.width), "1", limits));
+  out.push_back(colored(clipped(figures[0], limits.width), "1", limits));
   out.push_back(clipped(figures[1], limits.width));
   out.push_back(tabs_line(state, limits));
   const std::size_t room = limits.height > 4 ? limits.height - 4 : 0;

@@ -14,6 +14,7 @@
 #include "core/unread_messages.h"
 #include "engine/follow_up.h"
 #include "orchestration/file/check_rules.h"
+#include "verdict/brief.h"
 
 namespace ez::api {
 namespace {
@@ -35,10 +36,6 @@ struct TaskProgress {
   ProgressStep written = {}, tests = {}, reviewer = {};
 };
 
-std::string with_noun(std::int64_t count, const std::string& noun) {
-  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
-}
-
 std::string agent_for_people(const std::string& type) {
   static const std::map<std::string, std::string> names{{"claude-code", "Claude Code"},
                                                         {"codex", "Codex"},
@@ -58,7 +55,7 @@ std::string tool_in_words(const protocol::ToolUse& tool, const std::string& othe
 
 std::string draft_size(const protocol::Draft& draft) {
   if (draft.head.empty()) return "";
-  return with_noun(draft.files, "file") + ", +" + std::to_string(draft.added) + " -" +
+  return verdict::count_of(draft.files, "file") + ", +" + std::to_string(draft.added) + " -" +
          std::to_string(draft.removed);
 }
 
@@ -99,7 +96,7 @@ TaskProgress progress_of_attempt(const AuthorReports::Record& record) {
               "in review" + ready,
               written,
               {"done", "no new failure"},
-              running(report.probes == 0 ? "" : with_noun(report.probes, "script") + " tried")};
+              running(report.probes == 0 ? "" : verdict::count_of(report.probes, "script") + " tried")};
   }
   return writing(kPreparing, "preparing its workspace");
 }
@@ -154,7 +151,7 @@ TaskProgress progress_without_author(const core::Run& run) {
   if (running == 0) return {JobPhase::kQueued, "waiting"};
   if (run.definition().job.is_review()) return {JobPhase::kReviewing, "testing and reviewing"};
   if (run.definition().job.is_apply()) return {JobPhase::kTesting, "testing with your branch"};
-  return {JobPhase::kWriting, with_noun(running, "task") + " at work"};
+  return {JobPhase::kWriting, verdict::count_of(running, "task") + " at work"};
 }
 
 Value::List progress_steps(const orchestration::Task& definition, TaskProgress progress) {
@@ -233,7 +230,7 @@ Value progress_of(const Services& services, const core::Run& run) {
   const Value draft = Value::Map{{"files", sum.files}, {"added", sum.added}, {"removed", sum.removed}};
   return Value::Map{
       {"phase", kPhases[static_cast<int>(progress.phase)]},
-      {"doing", (at_work > 1 ? with_noun(at_work, "agent") + "; " : "") + progress.doing},
+      {"doing", (at_work > 1 ? verdict::count_of(at_work, "agent") + "; " : "") + progress.doing},
       {"agent", shown == nullptr ? "" : agent_for_people(core::agent_need(run, *shown).type)},
       {"steps", shown == nullptr ? Value::List() : progress_steps(run.definition_of(*shown), progress)},
       {"draft", sum.files == 0 ? Value() : draft},

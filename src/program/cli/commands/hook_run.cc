@@ -2,6 +2,7 @@
 #include <iostream>
 #include <thread>
 
+#include "base/environment_text.h"
 #include "base/json.h"
 #include "base/value_members.h"
 #include "cli/commands/mcp_install.h"
@@ -77,7 +78,7 @@ Result<Value> answer_hook_event(Session& session, const Arguments& given) {
 
 // Trouble of ez never blocks the agent, so the status is always 0.
 Result<int> run_agent_hook(Session& session, const Arguments& given) {
-  if (!mcp_install::variable_text("EZ_TASK").empty()) return kExitOk;  // an agent of ez itself
+  if (!environment_text("EZ_TASK").empty()) return kExitOk;  // an agent of ez itself
   const Result<Value> answer = answer_hook_event(session, given);
   const Value said = answer.ok() ? *answer : hook_notice("ez: not reviewed: " + answer.error().message());
   if (!said.is_null()) session.out << to_json(said) << "\n";

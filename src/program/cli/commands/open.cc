@@ -13,6 +13,7 @@
 #include "cli/background_child.h"
 #include "cli/commands/commands.h"
 #include "cli/server_file.h"
+#include "http/markup.h"
 #include "sandbox/process.h"
 
 namespace ez::cli {
@@ -38,23 +39,11 @@ std::string address_of(const config::Endpoint& endpoint, const std::string& run)
   return address;
 }
 
-std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (c == '&' || c == '"' || c == '<' || c == '>') {
-      out += "&#" + std::to_string(static_cast<int>(c)) + ";";
-    } else {
-      out += c;
-    }
-  }
-  return out;
-}
-
 std::string page_to(const std::string& address) {
   return "<!doctype html>\n<meta charset=\"utf-8\">\n<meta name=\"referrer\" content=\"no-referrer\">\n"
          "<meta http-equiv=\"refresh\" content=\"0;url=" +
-         escaped(address) + "\">\n<title>Ez Aigent</title>\n<a href=\"" + escaped(address) +
-         "\">Open the console</a>\n";
+         http::escape_attribute(address) + "\">\n<title>Ez Aigent</title>\n<a href=\"" +
+         http::escape_attribute(address) + "\">Open the console</a>\n";
 }
 
 // The program that shows a page to the person who typed this; empty where there is no screen.

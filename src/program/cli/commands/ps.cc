@@ -18,18 +18,13 @@ namespace {
 
 constexpr std::size_t kLookedAt = 5;  // runs with ready tasks that are looked into
 
-bool is_held(const Value& view) {
-  const Value* held = view.find("held_by");
-  return held != nullptr && held->is_map();
-}
-
 std::string state_of_listed(const Value& view) {
   std::string state(view.string_or("status", view.string_or("state", "")));
   const Value::List& requests = list_at(view, "pull_requests");
   const auto count = [&](std::string_view wanted) {
     return std::ranges::count(requests, wanted, [](const Value& one) { return one.string_or("state", ""); });
   };
-  if (is_held(view)) return state + " (held)";
+  if (member_at(view, "held_by").is_map()) return state + " (held)";
   if (view.find("waiting_for") != nullptr) return state + " (waits)";
   if (state == "running" && view.bool_or("needs_review", false)) return "needs review";
   if (view.bool_or("waiting_for_review", false)) return state + " (in review)";

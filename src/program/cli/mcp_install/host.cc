@@ -1,16 +1,16 @@
 #include "cli/mcp_install/host.h"
 
-#include <cstdlib>
 #include <filesystem>
 
 #include "base/display_text.h"
+#include "base/environment_text.h"
 #include "security/crypto/private_file.h"
 
 namespace ez::cli::mcp_install {
 namespace {
 
 std::string folder_from(const std::string& variable, const std::string& fallback) {
-  const std::string given = variable_text(variable);
+  const std::string given = environment_text(variable);
   return given.empty() ? fallback : absolute_path(given);
 }
 
@@ -94,11 +94,6 @@ Result<Host> find_host(std::string_view name) {
   return Error(
       Code::InvalidArgument, "ez does not know the settings of " + clipped(printable(name), 60),
       "Name " + std::string(kHostNames) + ". In any other program, add `ez mcp serve` as a stdio server.");
-}
-
-std::string variable_text(const std::string& name) {
-  const char* value = std::getenv(name.c_str());  // NOLINT(concurrency-mt-unsafe): one thread
-  return value == nullptr ? "" : value;
 }
 
 std::string absolute_path(const std::string& path) {

@@ -38,8 +38,6 @@ struct Host {
 // INVALID_ARGUMENT: an unknown name, or no home directory.
 [[nodiscard]] Result<Host> find_host(std::string_view name);
 
-// Empty when it is not set.
-[[nodiscard]] std::string variable_text(const std::string& name);
 [[nodiscard]] std::string absolute_path(const std::string& path);
 
 }  // namespace ez::cli::mcp_install

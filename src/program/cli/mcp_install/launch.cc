@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/display_text.h"
+#include "base/environment_text.h"
 #include "base/foreign_json.h"
 #include "base/input_file.h"
 #include "base/own_program.h"
@@ -29,7 +30,7 @@ constexpr const char* kServerVariables[] = {
 
 // The name on PATH is preferred: it is often a link that outlives upgrades.
 Result<std::string> lasting_program_path() {
-  std::string on_path = agents::find_program("ez", variable_text("PATH"));
+  std::string on_path = agents::find_program("ez", environment_text("PATH"));
 #ifdef EZ_PORTABLE
   if (!on_path.starts_with('/'))
     return Error(Code::InvalidArgument, "ez is not on PATH", "Add its folder to PATH and try again.");
@@ -59,11 +60,11 @@ std::vector<std::string> forwarded_variables(const Host& host, const std::string
   // Keys may be set later. ${env:NAME} has no default, so there a name that is not set is left out.
   if (host.forwarding != Forwarding::kEditorStyle) names.insert(keys.begin(), keys.end());
   const auto add_if_set = [&](const std::string& name) {
-    if (!variable_text(name).empty()) names.insert(name);
+    if (!environment_text(name).empty()) names.insert(name);
   };
   std::ranges::for_each(models::key_variables(keys), add_if_set);
   std::ranges::for_each(kServerVariables, add_if_set);
-  for (const std::string& name : personal::variables_in_use(variable_text)) {
+  for (const std::string& name : personal::variables_in_use(environment_text)) {
     if (name != "HOME" && name != personal::kSwitchVariable) names.insert(name);
   }
   const orchestration::AgentTypes built_in = orchestration::builtin_agent_types();
@@ -108,11 +109,11 @@ Result<Launch> launch_for(const Host& host, const Arguments& arguments) {
     launch.options.emplace_back("--" + option, option.ends_with("-file") ? absolute_path(value) : value);
   };
   EZ_ASSIGN(const std::string data, Session::data_dir(arguments));
-  if (arguments.has("data") || data != variable_text("HOME") + "/.local/state/ez")
+  if (arguments.has("data") || data != environment_text("HOME") + "/.local/state/ez")
     launch.options.emplace_back("--data", data);
-  pin("server", variable_text("EZ_SERVER"));
-  pin("namespace", variable_text("EZ_NAMESPACE"));
-  pin("ca-file", variable_text("EZ_CA_FILE"));
+  pin("server", environment_text("EZ_SERVER"));
+  pin("namespace", environment_text("EZ_NAMESPACE"));
+  pin("ca-file", environment_text("EZ_CA_FILE"));
   pin("token-file", "");
   pin("budget", "");
   pin("agent", "");
