@@ -21,6 +21,38 @@ std::string diagnostic_key(std::string text) {
   return text;
 }
 
+std::size_t first_number_in(std::string_view text) {
+  static const RE2 kNumber(R"((\d{1,9}))");
+  std::size_t number = 0;
+  RE2::PartialMatch(re2_text(text), kNumber, &number);
+  return number;
+}
+
+// By file and key: how many more there are after the change.
+using DiagnosticGrowth = std::map<std::pair<std::string_view, std::string_view>, int>;
+
+void discount_moved(const Diagnostics& before, const Diagnostics& after, DiagnosticGrowth& growth) {
+  using Line = std::pair<std::string_view, std::string_view>;     // key and source
+  std::map<Line, std::multiset<std::string_view>> left, arrived;  // the files
+  for (const Diagnostic& one : before.found) {
+    if (!one.source.empty() && !one.of_whole_file) left[{one.key, one.source}].insert(one.file);
+  }
+  for (const Diagnostic& one : after.found) {
+    const auto files = left.find({one.key, one.source});
+    if (files != left.end() && files->second.extract(one.file).empty())
+      arrived[files->first].insert(one.file);
+  }
+  for (const auto& [line, targets] : arrived) {
+    auto from = left[line].begin();
+    for (const std::string_view to : targets) {
+      while (from != left[line].end() && growth[{*from, line.first}] >= 0) ++from;
+      if (from == left[line].end()) break;
+      ++growth[{*from++, line.first}];
+      --growth[{to, line.first}];
+    }
+  }
+}
+
 class DiagnosticReader {
  public:
   DiagnosticReader(const PrintedPaths& paths, const std::string& folder) : paths_(paths), folder_(folder) {}
@@ -28,15 +60,16 @@ class DiagnosticReader {
   void read(std::string_view line) {
     // Quoted source, frames of a stack, and hints that tools print once for all files.
     static const RE2 kContext(
-        R"(^[\s>]*\d*\s*(?:\||│)|^\s*\d*\s[-+](?:\s|$)|^\s+at |^\s*(?:= )?(?:help|note):|: note: )");
+        R"(^[\s>]*\d*\s*(?:\||│)|^\s*\d*\s[-+](?:\s|$)|^\s+at |^\s*(?:= )?(?:help|note):|: note: )"
+        R"(|^\*+ Module )");
     static const RE2 kSummary(
         R"(\b\d+ (?:\w+ )?(?:error|problem|warning|issue|offense|file|fix)|Code style issues found)");
     static const RE2 kBelowHeader(R"(^\s+\d+(?::\d+)?\s\s+\S|^\d+:\d+\s)");
     if (read_diff(line) || strip(line).empty() || shows_pattern(line, kContext)) return;
     if (!header_.empty() && shows_pattern(line, kBelowHeader)) {
       if (std::exchange(header_is_last_, false)) out.found.pop_back();
-      out.found.push_back(
-          {header_, diagnostic_key(std::string(line)), header_ + ":" + std::string(strip(line))});
+      out.found.push_back({header_, diagnostic_key(std::string(line)),
+                           header_ + ":" + std::string(strip(line)), false, first_number_in(line)});
       return;
     }
     // Linters print GitHub's annotations in CI.
@@ -95,9 +128,10 @@ class DiagnosticReader {
     if (lead == "-->") {
       out.other_lines.erase(diagnostic_key(previous_));
       add({file, diagnostic_key(previous_), file + rest + ": " + previous_,
-           previous_.starts_with("unformatted")});
+           previous_.starts_with("unformatted"), first_number_in(rest)});
     } else if (shows_pattern(rest, kPosition)) {
-      add({file, diagnostic_key(lead + " " + rest), std::string(line), contains(rest, " unformatted:")});
+      add({file, diagnostic_key(lead + " " + rest), std::string(line), contains(rest, " unformatted:"),
+           first_number_in(rest)});
     } else if (lead.empty() && shows_pattern(rest, kMessage)) {
       add({file, diagnostic_key(rest), std::string(line), true});
     } else if (strip(rest).empty() && shows_pattern(lead, kListed)) {
@@ -171,9 +205,10 @@ Diagnostics read_diagnostics(std::string_view output, const PrintedPaths& paths,
 
 DiagnosticChange compare_diagnostics(const Diagnostics& before, const Diagnostics& after,
                                      const std::set<std::string>& changed) {
-  std::map<std::pair<std::string_view, std::string_view>, int> growth;
+  DiagnosticGrowth growth;
   for (const Diagnostic& one : before.found) --growth[{one.file, one.key}];
   for (const Diagnostic& one : after.found) ++growth[{one.file, one.key}];
+  discount_moved(before, after, growth);
   // Fixing the error at which a tool stopped shows those that it hid.
   const bool gets_further =
       !before.is_complete && std::ranges::any_of(growth, [](const auto& one) { return one.second < 0; });

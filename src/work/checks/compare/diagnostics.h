@@ -29,6 +29,8 @@ struct Diagnostic {
   std::string key;   // the same wherever in the file it is
   std::string text;  // as printed
   bool of_whole_file = false;
+  std::size_t line = 0;  // 0: it names none
+  std::string source{};  // that line without its indentation, where the caller has read it
 };
 
 struct Diagnostics {
@@ -45,7 +47,8 @@ struct DiagnosticChange {
   bool is_certain = false;        // nothing else is new
 };
 
-// Of a step that fails on both trees. `changed`: the files in which they differ.
+// Of a step that fails on both trees. `changed`: the files in which they differ. What has moved to another
+// file with its line of source is not new.
 [[nodiscard]] DiagnosticChange compare_diagnostics(const Diagnostics& before, const Diagnostics& after,
                                                    const std::set<std::string>& changed);
 

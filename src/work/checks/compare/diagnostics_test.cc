@@ -41,6 +41,33 @@ TEST(StepDiagnostics, AnotherOneIsNewEvenWithTheSameTextOrCount) {
   EXPECT_EQ(change_in_output("--- a.x\n-a=b\n+a = b", "--- a.x\n-a=b\n+a = b\n-c=d\n+c = d"), "web/a.x");
 }
 
+TEST(StepDiagnostics, OneThatMovesWithItsLineIsNotNew) {
+  const PrintedPaths paths({"a.py", "b.py", "c.py"});
+  // Each diagnostic is about the line that its letter stands for.
+  const auto read = [&](const std::string& files, const std::string& sources) {
+    std::string output;
+    for (const char file : files)
+      output += std::string("************* Module ") + file + "\n" + file + ".py:7:0: W0702: bare except\n";
+    Diagnostics out = read_diagnostics(output + "Found 2 errors", paths, "");
+    for (std::size_t i = 0; i < out.found.size(); ++i) {
+      EXPECT_EQ(out.found[i].line, 7U);
+      out.found[i].source = sources.substr(i, 1);
+    }
+    return out;
+  };
+  const auto added = [&](const std::string& files, const std::string& sources) {
+    const DiagnosticChange change =
+        compare_diagnostics(read("aa", "xy"), read(files, sources), {"a.py", "b.py"});
+    return !change.added.empty() ? change.added[0].file : change.is_certain ? "same" : "unknown";
+  };
+  EXPECT_EQ(added("ab", "xy"), "same");
+  EXPECT_EQ(added("bb", "xy"), "same");
+  EXPECT_EQ(added("ab", "xz"), "b.py");    // another line
+  EXPECT_EQ(added("aab", "xyy"), "b.py");  // a copy
+  EXPECT_EQ(added("aab", "xzy"), "b.py");  // moved, and a new one in its place
+  EXPECT_EQ(added("abc", "xyy"), "c.py");  // moved twice
+}
+
 TEST(StepDiagnostics, WhatMayHideANewFailureIsNotCalledTheSame) {
   for (const char* output : {"", "failed", "b.x:1: bad\nstopped after 1 error", "[warn] a.x\n[warn] b.x",
                              "b.x:1: error: bad\nFound 1 error (errors prevented further checking)"})

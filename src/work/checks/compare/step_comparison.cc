@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/split.h"
 #include "checks/compare/diagnostics.h"
 #include "checks/plan/pre_commit.h"
 #include "checks/plan/step_sources.h"
@@ -67,13 +68,13 @@ class StepComparison {
 
   Status read_trees() {
     EZ_ASSIGN(files_, trees_.files(commits_.after));
-    EZ_ASSIGN(const languages::FileTree earlier, trees_.files(commits_.before));
+    EZ_ASSIGN(earlier_files_, trees_.files(commits_.before));
     EZ_ASSIGN(const Changes changes, trees_.patches(commits_.before, commits_.after));
     std::map<std::string, std::string> renamed;
     for (const FileChange& file : changes.files) {
       if (file.status == 'R') renamed[file.old_path] = file.path;
     }
-    paths_before_.emplace(earlier.files(), std::move(renamed));
+    paths_before_.emplace(earlier_files_->files(), std::move(renamed));
     paths_after_.emplace(files_->files());
     return {};
   }
@@ -85,6 +86,21 @@ class StepComparison {
         step.kind == orchestration::StepKind::kBuild || sources_of_step(step, *files_).commands > 1;
     if (run.status != 0 && may_stop) out.is_complete = false;
     return out;
+  }
+
+  [[nodiscard]] Diagnostics with_sources(Diagnostics all, const languages::FileTree& tree) const {
+    std::map<std::string, std::vector<Diagnostic*>> by_file;
+    for (Diagnostic& one : all.found) {
+      if (one.line > 0 && changed_.contains(one.file)) by_file[one.file].push_back(&one);
+    }
+    for (const auto& [file, found] : by_file) {
+      const std::string text = tree.text(file);
+      const auto lines = split_ended<std::string_view>(text, '\n');
+      for (Diagnostic* one : found) {
+        if (one->line <= lines.size()) one->source = strip(lines[one->line - 1]);
+      }
+    }
+    return all;
   }
 
   // Whatever the step did before the change. A hook may have had no file then for which to start its program,
@@ -113,8 +129,9 @@ class StepComparison {
     if (!then.stopped.empty() || (then.status != 0 && (then.is_cut || now.is_cut)))
       return conclude(StepState::kUndecided,
                       "it fails, and there is no complete result from before the change");
-    const Diagnostics after = read(step, now, *paths_after_);
-    const DiagnosticChange change = compare_diagnostics(read(step, then, *paths_before_), after, changed_);
+    const DiagnosticChange change =
+        compare_diagnostics(with_sources(read(step, then, *paths_before_), *earlier_files_),
+                            with_sources(read(step, now, *paths_after_), *files_), changed_);
     const bool was_green = complaint(step, then).empty() || (then.status == 0 && now.status != 0);
     const std::string obstacle = now.status == 0 ? "" : obstacle_in(now.output, now.status);
     result.names_files = std::ranges::any_of(
@@ -137,7 +154,8 @@ class StepComparison {
   const ComparedCommits& commits_;
 
   std::set<std::string> changed_;
-  std::optional<languages::FileTree> files_;  // these three are read when a step fails
+  std::optional<languages::FileTree> files_;  // these four are read when a step fails
+  std::optional<languages::FileTree> earlier_files_;
   std::optional<PrintedPaths> paths_before_;
   std::optional<PrintedPaths> paths_after_;
 };
