@@ -126,6 +126,7 @@ class RulesTest(Shop):
         files = {**projects.PYTEST, "test_z.py": case("last", "assert not os.path.exists('spoiled')")}
         self.assert_stopped(self.shop(files, PYTEST + " -x", FIX + "touch spoiled"), "VERIFY_FAILED", "test_last")
         self.assert_merged(self.again(FIX))
+        self.assertRegex(self.ez("logs", self.run_id, self.task), r"\d passed, (\d skipped, )?\d old failures")
         self.assert_merged(self.shop(files, PYTEST + " -x", "touch other", old_failures="accept"))
 
     def test_a_try_that_a_plugin_repeats_has_not_passed(self) -> None:

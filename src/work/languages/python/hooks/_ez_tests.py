@@ -14,6 +14,7 @@ if TYPE_CHECKING:
 HERE = os.path.dirname(__file__)
 MAX_TEXT = 4000
 NO_TESTS = 5  # an exit status
+EXCUSED = "excused by ez"
 SETUP = ("setUp", "asyncSetUp", "setUpClass", "setUpModule", "setUpTestData")
 LINES = __import__("_ez_lines") if sys.version_info >= (3, 8) and os.path.exists(HERE + "/lines.txt") else None  # noqa: UP036
 
@@ -91,6 +92,10 @@ def pytest_plugin(report: Report) -> object:
             note(report)  # before the session counts it
             yield
 
+        @pytest.hookimpl(tryfirst=True)
+        def pytest_report_teststatus(self, report: Any) -> Any:
+            return ("old failures", "o", "OLD FAILURE") if getattr(report, "wasxfail", "") == EXCUSED else None
+
         @pytest.hookimpl(hookwrapper=True)
         def pytest_sessionfinish(self) -> Any:
             report.end()  # from here on a conftest.py may leave with os._exit()
@@ -109,7 +114,7 @@ def pytest_plugin(report: Report) -> object:
         elif phase.skipped or (phase.passed and phase.when == "call"):  # a try that a plugin repeats is neither
             outcomes[test] = ("skipped" if phase.skipped else "passed", "", "")
         if phase.failed and test in report.excused:
-            phase.outcome, phase.wasxfail = "skipped", "excused by ez"
+            phase.outcome, phase.wasxfail = "skipped", EXCUSED
         if phase.when not in ("setup", "call") and test in outcomes:
             outcome, message, kind = outcomes.pop(test)
             write(outcome, *(test.split("::", 1) if "::" in test else ("", test)), message, kind)
