@@ -51,6 +51,21 @@ class ChangeTest(JobCase):
         self.ez("discard", "r3")
         self.assertEqual(rows(self), {"r1": ("applied", "applied"), "r2": ("ready", "conflicts with your branch"), "r3": ("discarded", "discarded")})
 
+    def test_old_failures_near_the_change_are_for_the_person_to_accept(self):
+        test = "import unittest, text\nclass T(unittest.TestCase):\n    def test_{}(self):\n        self.assertEqual(text.slug({!r}), {!r})\n"
+        self.commit({"text.py": "def slug(s):\n    return s\n", "test_links.py": test.format("umlaut", "ä", "ae"), "blanks.txt": test.format("blanks", " ", "")})
+        work = "Trim slugs by: sed -i '2s/$/.strip()/' text.py; cp blanks.txt test_blanks.py"
+        self.assertIn("ez approve r1", self.ez("do", work, status=1))
+        self.assertRegex(rows(self)["r1"][1], "^1 test fails as before the change, .*calls slug")
+        self.assertRegex(self.ez("review", "r1", status=1), r"1! still failing +test_umlaut\n")
+        self.ez("approve", "r1", "change")
+        self.assertRegex(self.ez("follow", "r1"), "passes except for tests that failed before .*test_umlaut")
+        # A test that the check names is meant to pass.
+        self.assertNotIn("ez approve", self.ez("do", work, "--verify", "python3 -m unittest test_links test_b*.py", status=1))
+        self.assertEqual(rows(self)["r2"][0], "failed")
+        self.ez("apply", "r1")
+        self.assertIn("strip", (self.repository / "text.py").read_text())
+
 
 class OwnChangeTest(FindingsCase):
     def test_a_review_its_fix_and_the_next_review_are_one_row(self):

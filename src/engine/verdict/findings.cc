@@ -94,6 +94,8 @@ std::vector<Finding> flags_of(const Evidence& evidence) {
 
 bool is_repeated(const Finding& remark, const std::vector<Finding>& earlier) {
   if (std::ranges::count(earlier, remark.text, &Finding::text) > 0) return true;
+  if (remark.kind == "old_failures")
+    return std::ranges::count(earlier, "tests_still_fail", &Finding::kind) > 0;
   const auto is_named = [&](const Location& place) {
     return std::ranges::any_of(earlier, [&](const Finding& one) {
       return (one.kind == "check_changed" || (one.severity == Severity::kReview && !one.probe)) &&

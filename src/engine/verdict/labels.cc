@@ -31,6 +31,8 @@ constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"tests_removed", "deleted test"},
     {"tests_skipped", "skipped test"},
     {"tests_vanished", "test not run"},
+    {"tests_still_fail", "still failing"},
+    {"old_failures", "failed before"},
     {"tests_not_run", "new test not run"},
     {"tests_moved", "moved test"},
     {"tests_renamed", "renamed test"},

@@ -9,13 +9,14 @@
 #include "checks/plan/colleagues.h"
 #include "checks/plan/request.h"
 #include "checks/reading/check_text.h"
+#include "checks/results/test_results.h"
 #include "checks/run/baseline.h"
 #include "checks/run/check_memory.h"
 #include "checks/run/verdict_key.h"
 #include "checks/run/workspace_state.h"
 #include "checks/trials/causes.h"
 #include "checks/trials/given_tests.h"
-#include "checks/trials/tree_runs.h"
+#include "checks/trials/old_failures.h"
 #include "git/workspace/changes.h"
 #include "git/workspace/git_diff.h"
 #include "orchestration/baseline.h"
@@ -39,6 +40,8 @@ std::string flags_text(const checks::JudgedWork& judged) {
 }
 
 bool is_of_probe(const checks::Finding& flag) { return flag.kind.starts_with("probe_"); }
+
+bool is_of_old_failures(const checks::Finding& flag) { return flag.kind == checks::kStillFailingFlag; }
 
 // The author of a job has a time of its own, beside that of the checks.
 bool can_be_judged_after(const Error& stop, const Job& job) {
@@ -156,7 +159,7 @@ void WorkJudge::take_new_request() {
   request_ = checks::request_of(place_.item());
   before_fix_.reset();
   place_.reserve_time(-std::exchange(reserve_, {}));
-  told_flags_ = false;
+  told_flags_ = told_old_failures_ = false;
   rounds_ = 0;
   if (probes_) probes_->renew_rounds();
 }
@@ -186,6 +189,7 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
     return mend(*last_.failure, (restored.empty() ? "" : "Note that " + undone + ".\n\n") + last_.details +
                                     std::exchange(early_examples_, {}));
   }
+  if (Result<bool> told = tell_old_failures(mend); !told.ok() || *told) return told;
   if (rules_.review && !work.id.empty()) {
     // Before a reviewer is paid for work that is about to change.
     if (Result<bool> heard = hear_ ? hear_() : false; !heard.ok() || *heard) return heard;
@@ -197,12 +201,21 @@ Result<bool> WorkJudge::judge_once(const Mend& mend) {
     if (std::ranges::any_of(last_.flags, is_of_probe)) return false;
     if (before_fix_) before_fix_ = as_passed();
   }
-  if (last_.flags.empty() || told_flags_) return false;
+  if (std::ranges::all_of(last_.flags, is_of_old_failures) || told_flags_) return false;
   // Once: an agent that took a short cut often finds the right way, and nobody has to wait for a person.
   told_flags_ = true;
   place_.log().note(flags_text(last_));
   return mend(Error(Code::CheckRefused, flags_text(last_)),
               last_.details + "\n" + prompts::text("feedback/flags"));
+}
+
+// Once, and before a reviewer is paid: only the author knows whether the task was to fix them.
+Result<bool> WorkJudge::tell_old_failures(const Mend& mend) {
+  const auto flag = std::ranges::find_if(last_.flags, is_of_old_failures);
+  if (flag == last_.flags.end() || std::exchange(told_old_failures_, true)) return false;
+  place_.log().note(flag->text);
+  return mend(Error(Code::CheckRefused, flag->text),
+              checks::failures_text(last_.work.old_failures) + "\n" + prompts::text("feedback/old-failures"));
 }
 
 Status WorkJudge::check_unless_unchanged(const Workplace& place, const std::string& commit,
@@ -322,7 +335,10 @@ Result<bool> WorkJudge::tell_findings(const Mend& mend, const std::string& lead)
   }
   before_fix_ = as_passed();
   std::string text = lead + last_.details;
-  if (!std::ranges::all_of(last_.flags, is_of_probe) && !std::exchange(told_flags_, true))
+  const auto is_untold = [](const checks::Finding& flag) {
+    return !is_of_probe(flag) && !is_of_old_failures(flag);
+  };
+  if (std::ranges::any_of(last_.flags, is_untold) && !std::exchange(told_flags_, true))
     text += "\n" + prompts::text("feedback/flags");
   const std::string why = last_.flags.empty() ? "a reviewer suspects a fault" : flags_text(last_);
   return mend(Error(Code::CheckRefused, why), text);

@@ -71,6 +71,7 @@ class WorkJudge {
   [[nodiscard]] Status add_acceptance(const checks::WorkChanges& changes, checks::JudgedWork& judged);
   [[nodiscard]] Result<bool> ask_reviewers(const checks::WorkChanges& changes, const Mend& mend);
   [[nodiscard]] Result<bool> tell_findings(const Mend& mend, const std::string& lead);
+  [[nodiscard]] Result<bool> tell_old_failures(const Mend& mend);
   [[nodiscard]] Passed as_passed() const;
   [[nodiscard]] Status go_back_to(const Passed& passed, const Error& why);
   // Of work that has passed. Its author may add tests, once; unless that passes too, it is undone.
@@ -102,6 +103,7 @@ class WorkJudge {
   bool baseline_suffices_ = false;      // as long as nothing is changed
   std::optional<Code> fix_stopped_by_;  // the limit that the author met when it was told of findings
   bool told_flags_ = false;
+  bool told_old_failures_ = false;
   protocol::TaskResult shares_;  // of the reviewers and the acceptance agents
   std::optional<checks::ProbeReview> probes_;
   std::int64_t dropped_review_microusd_ = 0;

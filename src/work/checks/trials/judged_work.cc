@@ -82,6 +82,11 @@ class WorkTrials {
     }
     report_tests();
     if (!out_.failure || is_review()) report_steps();
+    // Last, since a flag may end the trials early.
+    if (!out_.failure && old_failures_.flag) {
+      out_.flags.push_back(*old_failures_.flag);
+      out_.details += failures_text(out_.work.old_failures);
+    }
     out_.evidence.author = place_.item().agent_type;
     out_.evidence.checks_as_of = place_.workspace().start();
     out_.evidence.is_protected = rules_.protect;
@@ -201,7 +206,7 @@ class WorkTrials {
     if (out_.needs_own_settings) {
       flag_own_settings();
     } else if (!is_apply()) {
-      changed_failures_ = confirm_old_failures(trees_, options, judgement.first, out_.work);
+      old_failures_ = confirm_old_failures(trees_, options, judgement.first, out_.work);
     }
     for (const Value& own : list_at(place_.item().goal->test_files, "own"))
       demand_named_tests(out_.work, own);
@@ -373,7 +378,7 @@ class WorkTrials {
           {"own_tests_changed",
            "it removed or changed tests that the pull request had added: " + name_list(titles),
            files_of_titles(titles)});
-    if (work.tests) out_.evidence.tests = test_evidence(work, out_.red_tests, lost_, changed_failures_);
+    if (work.tests) out_.evidence.tests = test_evidence(work, out_.red_tests, lost_, old_failures_.changed);
   }
 
   Status flag_stubs(const std::vector<WorkChanges::Stub>& stubs) {
@@ -510,7 +515,7 @@ class WorkTrials {
   const bool is_reviewed_;  // a reviewer may settle flags about tests, so they end no trial early
   const std::string wording_;
   WatchedLines watched_lines_;
-  TestList changed_failures_;
+  ConfirmedFailures old_failures_;
   LostTests lost_;
   std::set<std::string> retired_files_;
   bool needs_changes_ = false;  // to protected files, to pass

@@ -13,6 +13,7 @@
 #include "checks/trials/red_before.h"
 #include "checks/trials/test_calls.h"
 #include "languages/syntax/syntax.h"
+#include "workplace/job/task_kinds.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -65,7 +66,7 @@ Result<std::string> why_calls_count(const Git& git, const WorkChanges& changes, 
   }
   for (const std::string& name : calls) {
     if (of_green.contains(name) && RE2::PartialMatch(changed, RE2(definition_pattern(name))))
-      return "they call " + name + ", which the work has changed";
+      return "the test code calls " + name + ", which the work has changed";
   }
   return std::string();
 }
@@ -105,16 +106,23 @@ Result<std::string> why_reach_counts(const Git& git, const WorkChanges& changes,
     return file.role != FileRole::kTest && (!languages::is_prose(file.path) || file.path.ends_with(".txt"));
   });
   EZ_ASSIGN(const bool reaches, may_depend_on(git, changes.work(), old, changed));
-  return std::string(reaches ? "they may depend on the changed files, and no test shows that the change works"
-                             : "");
+  return std::string(
+      reaches ? "the test code may depend on the changed files, and no test shows that the change works"
+              : "");
 }
 
-// Why the old failures of `work` may be what the task was meant to fix; empty: nothing says so.
-Result<std::string> why_failures_count(TreeRuns& trees, const CheckRun& work) {
+// Why old failures may be what the task was meant to fix.
+struct CountedFailures {
+  std::string why;        // empty: nothing says so
+  bool is_guess = false;  // they are only near the changed code
+};
+
+Result<CountedFailures> why_failures_count(TreeRuns& trees, const CheckRun& work) {
   const Workplace& place = trees.place();
   const WorkChanges& changes = trees.changes();
   const Git& git = *place.workspace().git();
-  if (changes.paths([](const WorkFile&) { return true; }).empty()) return std::string("nothing was changed");
+  if (changes.paths([](const WorkFile&) { return true; }).empty())
+    return CountedFailures{"nothing was changed"};
   EZ_ASSIGN(const std::string commit, changes.base_with_new_tests());
   EZ_ASSIGN(const CheckRun without,
             commit == changes.base() ? trees.list_earlier_tests() : run_new_tests(trees, commit));
@@ -123,17 +131,28 @@ Result<std::string> why_failures_count(TreeRuns& trees, const CheckRun& work) {
   const auto is_own = [&](const TestResult& test) { return is_among_titles(changes.tests().added, test); };
   std::string why =
       std::ranges::all_of(green, is_own) ? why_files_count(place.item(), work.old_failures) : "";
+  if (why.empty()) {
+    EZ_ASSIGN(why, why_run_counts(place, changes.base(), work));
+  }
+  if (!why.empty()) return CountedFailures{why};
   // An author cannot provide a server. A fixture may be what it was to fix, unless a test shows other work.
   TestList old = work.old_failures;
   std::erase_if(old, [&](const TestResult& test) {
     return test.kind == FailureKind::kNoServer || (test.kind == FailureKind::kSetup && !green.empty());
   });
-  if (why.empty() && !old.empty()) {
-    EZ_ASSIGN(
-        why, green.empty() ? why_reach_counts(git, changes, old) : why_calls_count(git, changes, old, green));
-  }
-  if (!why.empty()) return why;
-  return why_run_counts(place, changes.base(), work);
+  if (old.empty()) return CountedFailures();
+  EZ_ASSIGN(why,
+            green.empty() ? why_reach_counts(git, changes, old) : why_calls_count(git, changes, old, green));
+  return CountedFailures{why, true};
+}
+
+Finding flag_of_old_failures(const TestList& old, const std::string& why) {
+  const std::string count = std::to_string(old.size());
+  Finding flag = flag_at(std::string(kStillFailingFlag),
+                         (old.size() == 1 ? "1 test fails" : count + " tests fail") +
+                             " as before the change, and may be what it was meant to fix: " + why);
+  flag.tests = listed_names(ids_of(old));
+  return flag;
 }
 
 TestList changed_failures(TreeRuns& trees, TestList old) {
@@ -163,17 +182,22 @@ bool may_go_on_failing(const TreeRuns& trees, const TestResult& test) {
   return is_agreed_failure(place.job(), test) || (may && !names_test(item.verify, test));
 }
 
-TestList confirm_old_failures(TreeRuns& trees, const CheckOptions& options, const CheckRun& first,
-                              CheckRun& work) {
+ConfirmedFailures confirm_old_failures(TreeRuns& trees, const CheckOptions& options, const CheckRun& first,
+                                       CheckRun& work) {
   const Workplace& place = trees.place();
   if (!work.passed() || work.old_failures.empty()) return {};
-  if (trees.accepts_changes()) return changed_failures(trees, work.old_failures);
+  if (trees.accepts_changes()) return {.changed = changed_failures(trees, work.old_failures)};
   if (place.item().checks.find("test_terms") != nullptr || place.item().is<protocol::ReviewTask>()) return {};
   // They have come with the person's newer code.
   if (only_resolves(member_at(place.item().conversation, "follow_up"))) return {};
-  const Result<std::string> why = why_failures_count(trees, work);
-  if (why.ok() && why->empty()) return {};
-  const std::string note = "the old failures count: " + (why.ok() ? *why : why.error().message());
+  const Result<CountedFailures> counted = why_failures_count(trees, work);
+  if (counted.ok() && counted->why.empty()) return {};
+  // A job has no `old_failures` to set, so the person who asked for it decides.
+  if (counted.ok() && counted->is_guess && place.item().is<protocol::ChangeTask>() &&
+      list_command_of(place.item()).empty())
+    return {.flag = flag_of_old_failures(work.old_failures, counted->why)};
+  const std::string note =
+      "the old failures count: " + (counted.ok() ? counted->why : counted.error().message());
   place.log().note(note + " (`old_failures: accept` allows them)");
   work = trees.settle("work", trees.changes().work(), options, first, {});
   if (!work.passed()) work.text.insert(work.named_bytes, note + "\n\n");
