@@ -32,6 +32,14 @@ class BlocksTest(CheckoutCase):
         self.write({"shop.py": "TOTAL = 2\n"})
         self.review("failed", 1)
 
+    def test_a_file_of_tests_that_ci_runs_is_no_guess(self):
+        test = (self.repository / "test_shop.py").read_text() + "\nif __name__ == '__main__':\n    unittest.main()\n"
+        self.commit({"test_shop.py": test, "Makefile": "test:\n\tpython test_shop.py\n", **ci("python test_shop.py")})
+        self.write({"shop.py": "TOTAL = 1  # one\n"})
+        said = self.review("checked")
+        self.assertIn("Checked: `python test_shop.py` passes", said)
+        self.assertNotIn("guess", said)
+
     def test_a_gate_on_what_the_tests_leave_is_not_taken_for_an_old_failure(self):
         test = (self.repository / "test_shop.py").read_text() + "\nopen('report', 'w').write(open('shop.py').read())\n"
         self.commit({"test_shop.py": test, **ci(TEST, "grep -x 'TOTAL = 1' report")})

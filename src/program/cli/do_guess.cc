@@ -20,7 +20,7 @@ Result<bool> settle_guess(std::ostream& out, const std::string& top, const std::
   EZ_ASSIGN(const std::string guess, project::guessed_tests(tree));
   project::OwnDescription own = project::OwnDescription::of(git);
   if (guess.empty() || guess == own.confirmed_guess) return false;
-  out << padded("", 9) << "a guess: no CI job has tests that can run here" << std::endl;
+  out << padded("", 9) << "a guess: ez found no tests in CI that can run here" << std::endl;
   if (!may_ask) return false;
   Result<std::string> answer = prompt_line(out, "Press Enter to use it, or type your test command");
   if (!answer.ok() && answer.error().code() == Code::InvalidArgument) answer = std::string();  // Enter

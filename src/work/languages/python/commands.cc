@@ -60,7 +60,8 @@ CommandRules command_rules() {
        R"(|mkdocs|alembic|\S*manage\.py (?:migrate|runserver)|setup\.py (?:install|develop|[sb]dist\w*))"
        R"(|py\.?test.* --collect-only|(?:source|\.) \S*activate\S?)"},
       {kTest, R"(py\.?test|unittest|nose2|nosetests|trial|stestr run|behave|(?:\S*manage\.py)"
-              R"(|django-admin|django) test|\S*runtests\.py)"},
+              R"(|django-admin|django) test|\S*runtests\.py)"
+              R"(|(?:\S*/)?(?:run_tests|tests?|test_\w+|\w+_tests?)\.py)"},
       {kTypes, "mypy|pyright|basedpyright|pytype|(?:ty|pyrefly|pyre) check"},
       {kFormat, R"((?:ruff format|black|isort|djlint|autoflake|djhtml).* (?:--check\S*|-c))"
                 "|(?:ruff format|yapf).* --diff|djade"},
