@@ -74,6 +74,7 @@ class SteeredJob(AtTerminal):
         self.assertEqual(self.subject(), "Add one")
         self.assertRegex(self.reviews[-1], f"(?s)> {WISH}.*two.py")
         self.assertNotIn("says: " + WISH, str(self.reviews))
+        self.assertTrue(any("put any answer there" in paid.request for paid in self.provider.bill))
 
     def play_question_with_last_answer(self) -> None:
         self.serve()

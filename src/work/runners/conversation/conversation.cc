@@ -200,8 +200,10 @@ Result<std::string> Conversation::listen() {
 // Written down first: a command runs at most once.
 Status Conversation::receive(const Value& message) {
   const std::string_view kind = message.string_or("kind", "");
-  if (before_message_ && kind == "tell" && message.string_or("by", "") != "ez") EZ_TRY(before_message_());
+  const bool awaits_reply = before_message_ && kind == "tell" && message.string_or("by", "") != "ez";
+  if (awaits_reply) EZ_TRY(before_message_());
   record("said", message);
+  if (awaits_reply) brief(prompts::text("agent/reply-in-summary"));
   if ((kind == "take" || kind == "command") && !is_of_this_attempt(message)) return {};
   if (kind != "question") place_.log().note(shortened(said_text(message), kMaxPersonsOutput));
   if (kind == "take" && place_.workspace().ground() == nullptr)
