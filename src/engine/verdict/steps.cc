@@ -111,7 +111,8 @@ std::optional<Step> step_before_merge(const TaskFacts& task) {
       std::ranges::none_of(task.evidence.runs, has_passed))
     return std::nullopt;
   const CheckFacts& check = task.checks[0];
-  Step step{check.kind, StepResult::kPassed, name_of(check) + " with the work of " + task.id, check.command};
+  Step step{check.kind, StepResult::kPassed,
+            name_of(check) + " with the work" + (task.is_whole_job ? "" : " of " + task.id), check.command};
   step.tasks = {task.id};
   step.commit = task.evidence.commit;
   step.tests = whole_counts(task.evidence.tests);

@@ -76,12 +76,13 @@ PersonRequest decision_request(const std::string& run, const Value& task) {
   if (task.string_or("state", "") == "approval")
     return {kApproval, run, id, id + " waits for approval:\n" + lines(task, "message", "  ")};
   const Value& error = member_at(task, "error");
+  const std::string subject = id == "change" ? "The work" : id;
   const std::string why = lines(error, "message", "  ") + lines(task, "conflict", "    ");
   if (!is_review_code(error.string_or("code", "")))
-    return {kFailure, run, id, id + " has stopped:\n" + why, {}, {}, has_budget_error(task)};
+    return {kFailure, run, id, subject + " has stopped:\n" + why, {}, {}, has_budget_error(task)};
   const std::string said = lines(member_at(task, "output"), "summary", "    ");
   return {kReview, run, id,
-          id + " needs review:\n" + why + (said.empty() ? "" : "  The agent says:\n" + said) +
+          subject + " needs review:\n" + why + (said.empty() ? "" : "  The agent says:\n" + said) +
               "  ez review " + run + "   shows all of the work\n"};
 }
 

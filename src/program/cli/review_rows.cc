@@ -139,7 +139,9 @@ std::string review_commands_text(const ReviewContent& review) {
   const bool is_unchecked = review.verdict.outcome == verdict::Outcome::kNotChecked;
   if (review.offers("apply"))
     add("ez apply " + job + (is_unchecked ? " --unchecked" : ""),
-        review.kind == "review" ? "applies the fix" : "brings it into your branch" + when);
+        review.job.drops_lines    ? "shows those lines, and asks"
+        : review.kind == "review" ? "applies the fix"
+                                  : "brings it into your branch" + when);
   if (review.offers("pull_request")) add("ez pr " + run, "opens a pull request" + when);
   if (review.offers("send_back") && review.held_work().empty() &&
       (review.kind == "job" || !review.authors.empty())) {
@@ -199,8 +201,12 @@ ReviewRows summary_rows(const ReviewContent& review, std::size_t most) {
                      ? review.verdict.headline()
                      : review.heading),
        "1"}};
-  for (const std::string& line : review.verdict.lines()) rows.push_back({"  " + printable(line)});
-  if (review.job.status == "failed" && review.job.run == review.run)
+  if (review.kind == "review" &&
+      std::ranges::count(review.findings, "probe_fixed", &verdict::Finding::kind) > 0)
+    rows.push_back({"Before the fix:"});
+  for (const std::string& line : review.state == "cancelled" ? review.brief : review.verdict.lines())
+    rows.push_back({"  " + printable(line)});
+  if ((review.job.status == "failed" || review.job.drops_lines) && review.job.run == review.run)
     rows.push_back({"  " + printable(review.job.note)});
   std::ranges::move(story_rows(review, most), std::back_inserter(rows));
   add_text_rows(rows, {"The reviewer says:", "1"}, review.review_summary, most);

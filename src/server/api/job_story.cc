@@ -12,6 +12,7 @@
 #include "core/conversation.h"
 #include "core/follow_up_seed.h"
 #include "core/run_job_facts.h"
+#include "core/unread_messages.h"
 #include "core/verdict_view.h"
 #include "engine/follow_up.h"
 #include "engine/found_run.h"
@@ -220,7 +221,10 @@ Status add_job_story(Context& context, const Deferred& caller, const core::Run& 
     brief.emplace_back("No reviewer was asked, since it changes no code.");
   if (job.string_or("kind", "") == "change" && job.string_or("run", "") == to_text(run.id) &&
       run.state == core::RunState::kCancelled)
-    brief.emplace_back("A reply, or `ez retry " + to_text(run.id) + "`, continues the work and checks it.");
+    brief.emplace_back(std::string(core::unread_messages(run) > 0
+                                       ? "The author may not have read your last message. "
+                                       : "") +
+                       "A reply, or `ez retry " + to_text(run.id) + "`, continues the work and checks it.");
   if (is_fix)
     brief.push_back("`ez review " + std::string(job.string_or("review", "")) + "` shows all findings.");
   if (job.bool_or("tried", false))

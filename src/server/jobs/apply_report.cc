@@ -32,7 +32,7 @@ std::string apply_outcome(const ApplyProgress& progress, std::size_t index) {
   if (answer.fate == Applied::Fate::kPresent)
     return "Your branch already has the work of " + offer.name() + ".";
   const std::string where = answer.commit.empty()
-                                ? "Applied to your files, and not committed"
+                                ? "Applied to your files, and not committed by ez"
                                 : "Applied to " + branch_of_apply(progress.landing.applying);
   if (job.tests == 0) return where + ".";
   return where + "; " + std::to_string(job.tests) + (job.tests == 1 ? " test passes" : " tests pass") +

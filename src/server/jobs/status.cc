@@ -303,7 +303,7 @@ void add_apply_state(Value& job, const Value& apply) {
     job.set("note", (phase == "refused" ? "last try: " : "") + std::string(apply.string_or("text", "")));
   if (!is_held && job.string_or("status", "") == "ready") {
     job.set("status", "working");
-    job.set("note", "applying; waits for its turn");
+    job.set("note", "applying");
     job.set("actions", Value::List{"reply", "discard"});
   }
   if (phase == "needs_consent") job.set("status", "needs_you");

@@ -120,7 +120,7 @@ export function runActions(run: Run): Action[] {
     name: "Retry", needs: "retry", icon: "again", kind: "main",
     question: {
       title: `Take ${run.id} up again?`, confirm: "Start it",
-      text: "A new run keeps every task that was completed and does the others.",
+      text: "Finished work is kept, and the rest goes on.",
       command: () => `ez retry ${run.id}`, act: () => takeUp(run.id),
     },
   }];
