@@ -172,6 +172,13 @@ class UnknownReadsTest(InputsCase):
         self.change("echo newer > db/schema")
         self.assertFalse(self.prepares())
 
+    def test_what_warms_a_cache_is_no_input(self) -> None:
+        self.describe(COPY, warm="cp app/main deps/cached")
+        self.assertEqual(self.validated("echo two > app/main").count("INSTALLED\n"), 1)
+        self.assertFalse(self.prepares("grep one deps/cached"))
+        self.describe(COPY, warm="echo other > deps/cached")
+        self.assertTrue(self.prepares("grep other deps/cached"))
+
     def test_a_new_file_beside_one_that_was_read(self) -> None:
         self.describe(f"{COPY}; sed s/^/got-/ db/$(echo lacol | rev) || true")
         self.assertIn("got-new\n", self.validated("echo new > db/local"))

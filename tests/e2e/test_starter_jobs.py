@@ -81,6 +81,11 @@ class PresentStarters(Starters, JobCase):
     def sign_in(self, person: Visitor):
         return person.press(person.open("/"), "Try it with sample data")
 
+    def change_and_preview(self, name: str):
+        super().change_and_preview(name)
+        [preview] = json.loads(self.long("preview", "list", "--json"))["items"]
+        self.assertIn("prepared earlier", self.long("logs", preview["preview_run"], "product"))
+
 
 class ReleasedStarters(Starters, JobCase):
     copy = staticmethod(copy_released_starter)

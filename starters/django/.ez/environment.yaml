@@ -1,9 +1,9 @@
-# The first run of mypy fills its cache with Django's types, which saves most of its time in each check.
 setup: |
   python3 -m venv .venv
   .venv/bin/pip install -r requirements.txt -r requirements-dev.txt
-  .venv/bin/mypy || true
-key: [requirements.txt, requirements-dev.txt, "!apps", "!config", "!tests"]
+# The first run of mypy fills its cache with Django's types, which saves most of its time in each check.
+warm: .venv/bin/mypy || true
+key: [requirements.txt, requirements-dev.txt]
 services:
   postgres: {user: app, password: app, databases: [app], migrate: .venv/bin/python manage.py migrate --noinput}
 env: {DEBUG: "true", DATABASE_URL: "postgres://app:app@localhost/app"}

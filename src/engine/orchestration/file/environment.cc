@@ -106,6 +106,7 @@ Result<Environment> parse_environment(const Value& value) {
   }
   ez::Fields fields(value, "environment");
   out.setup = fields.text("setup", kMaxSetupBytes);
+  out.warm = fields.text("warm", kMaxSetupBytes);
   out.key = fields.lines("key", kMaxEnvironmentKeys, kMaxPathBytes);
   out.network = fields.lines("network", kMaxEnvironmentKeys, kMaxPathBytes);
   const Value variables = fields.map("env");

@@ -93,6 +93,7 @@ struct SetupSecret {
 struct Environment {
   bool none = false;             // `environment: none`: the repository alone
   std::string setup;             // a shell script that ez runs once, before any agent
+  std::string warm;              // one that fills caches after it; what it reads is no input
   std::vector<std::string> key;  // files whose contents decide what it installs; empty: the known lock files
   std::vector<std::string>
       network;  // ecosystems and hosts that the setup may ask; empty: those of the lock files

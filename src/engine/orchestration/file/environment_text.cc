@@ -59,6 +59,7 @@ Value environment_value(const Environment& environment) {
        {"devcontainer", environment.devcontainer},
        {"setup", environment.setup},
        {"setup_as", environment.setup_as_root ? "root" : ""},
+       {"warm", environment.warm},
        {"key", written_list(environment.key)},
        {"network", written_list(environment.network)},
        {"env", written_map(environment.env)},
@@ -79,9 +80,10 @@ Value environment_value(const Environment& environment) {
 
 std::string environment_text(const Environment& environment) {
   static constexpr std::string_view kOrder[] = {
-      "image", "devcontainer", "kind",     "run",  "port",    "ready",    "user",   "password", "databases",
-      "hosts", "setup",        "setup_as", "key",  "network", "services", "folder", "paths",    "env",
-      "files", "parts",        "format",   "lint", "hooks",   "types",    "build",  "test",     "not_run"};
+      "image",    "devcontainer", "kind",   "run",   "port",     "ready", "user",
+      "password", "databases",    "hosts",  "setup", "setup_as", "warm",  "key",
+      "network",  "services",     "folder", "paths", "env",      "files", "parts",
+      "format",   "lint",         "hooks",  "types", "build",    "test",  "not_run"};
   return environment.none ? "none\n" : yaml_text(environment_value(environment), {kOrder, true});
 }
 

@@ -182,6 +182,7 @@ Result<orchestration::Environment> environment_at(const protocol::WorkItem& item
   if (!keeps_learned_setup) first.setup = now.setup;
   if (!keeps_learned_setup || !now.network.empty()) first.network = now.network;
   first.none = false;
+  first.warm = now.warm;
   first.key = now.key;
   first.setup_as_root = now.setup_as_root && !(first.image + first.devcontainer).empty();
   first.setup_optional = first.setup_optional && now.setup_optional;

@@ -444,7 +444,7 @@ class EnvironmentPlanner {
     environments::KeyParts parts;
     parts.base = plan_.image ? plan_.image->digest : environments::system_base(from_.shown) + used_programs_;
     parts.base += (wish.setup_as_root ? " as root " : " ") + plan_.folder + plan_.tools->stamp;
-    parts.setup = wish.setup + plan_.build;
+    parts.setup = wish.setup + plan_.build + wish.warm;
     parts.variables = wish.env;
     if (!wish.services.empty()) parts.services = to_json(orchestration::services_value(wish.services));
     // A database keeps the order in which it was created.

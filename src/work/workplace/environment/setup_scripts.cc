@@ -138,6 +138,7 @@ Status SetupScripts::run(SetupWatch& watch, const SetupSecrets& secrets,
   services.stop();
   watch.set_paused(true);
   EZ_TRY(run_one(plan.build));
+  EZ_TRY(run_one(plan.wish.warm));
   EZ_TRY(secrets.cut_from(written, log));
   watch.set_paused(false);
   absent.clear();
