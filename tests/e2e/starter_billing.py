@@ -68,8 +68,24 @@ class History:
         has_failed = status in ("past_due", "unpaid")
         self.expect(status == "incomplete" or bool(FAILED.search(page.text)) == has_failed, problem)
         if has_failed:
-            mails = sum(self.name in mail and bool(FAILED.search(mail)) for mail in self.outsider.open("/dev/mail").body.partition("</main>")[0].split("<h2"))
-            self.expect(1 <= mails <= self.failures, f"{mails} mails tell of {self.failures} failed payments")
+            self.expect_mails()
+
+    def expect_mails(self) -> None:
+        mails = sum(self.name in mail and bool(FAILED.search(mail)) for mail in self.outsider.open("/dev/mail").body.partition("</main>")[0].split("<h2"))
+        self.expect(1 <= mails <= self.failures, f"{mails} mails tell of {self.failures} failed payments")
+
+    def play_a_debit_that_fails(self) -> None:
+        """The plan ends, and can be bought again. A later invoice that is forgiven ends nothing."""
+        for is_first_invoice in (True, False):
+            self.upgrade()
+            self.subscriptions.append(self.stripe.pay(*self.open_sessions()))
+            self.deliver(self.fresh_event())
+            if not is_first_invoice:
+                self.stripe.charge(self.current(), "active")
+            self.deliver(self.stripe.void(self.current()))
+            self.expect(bool(self.current()) != is_first_invoice, f"the subscription is {self.subscriptions[-1]['status']}")
+        self.failures = 1
+        self.expect_mails()
 
     @contextlib.contextmanager
     def network(self, passage):

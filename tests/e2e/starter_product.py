@@ -95,6 +95,14 @@ class Product:
         shutil.copytree(self.fixtures / "area", self.folder, dirs_exist_ok=True)
         self.run("generate")
 
+    def back_up(self, change: str) -> None:
+        """Leaves a dump in backups/, as a deployment does, of the sample records after this SQL."""
+        for key in ("migrate", "seed"):
+            self.run(key)
+        (self.folder / "backups").mkdir()
+        run('psql -v ON_ERROR_STOP=1 -c "$CHANGE" "$DATABASE_URL"; sh deploy/backup.sh --once', self.folder,
+            self.variables | {"CHANGE": change, "BACKUP_DIR": self.folder / "backups"})
+
     def start(self) -> None:
         variables = (f"{name}={value}" for name, value in clean_environment(self.variables).items())
         server = Process(["setsid", "env", "-i", *variables, "sh", "-c", self.declared["run"]], self.log, cwd=self.folder)

@@ -74,7 +74,8 @@ class Stripe(ThreadingHTTPServer):
                 return None
             order, now = self.orders[session["id"]], int(time.time())
             customer = session["customer"] or self._create("customer", email=session["customer_email"])["id"]
-            made = self._create("subscription", {"metadata": order.get("metadata", {}), "cancel_at_period_end": False}, customer=customer, status=status)
+            made = self._create("subscription", {"metadata": order.get("metadata", {}), "cancel_at_period_end": False}, customer=customer, status=status,
+                                collection_method="charge_automatically")
             made["items"]["data"] = [self._create("subscription_item", subscription=made["id"], price=order["price"],
                                                   current_period_start=now, current_period_end=now + 30 * DAY)]
             session.update(status="complete", payment_status="paid" if status == "active" else "unpaid", customer=customer, subscription=made["id"], url=None)
@@ -89,10 +90,19 @@ class Stripe(ThreadingHTTPServer):
             invoice = self.objects.get(subscription["latest_invoice"])
             if not invoice or invoice["status"] == "paid":
                 details = {"subscription": subscription["id"], "metadata": subscription["metadata"]}
-                invoice = self._create("invoice", customer=subscription["customer"], parent={"type": "subscription_details", "subscription_details": details})
+                invoice = self._create("invoice", customer=subscription["customer"], parent={"type": "subscription_details", "subscription_details": details},
+                                       billing_reason="subscription_cycle" if invoice else "subscription_create")
             invoice.update(status="paid" if status == "active" else "open", attempt_count=invoice["attempt_count"] + 1)
             self._announce("invoice.paid" if status == "active" else "invoice.payment_failed", invoice)
             self.change(subscription, status=status, latest_invoice=invoice["id"])
+
+    def void(self, subscription: dict) -> dict:
+        """Voids the latest invoice, as when a first bank debit fails days later. The subscription stays as it is. Returns the event."""
+        with self._lock:
+            invoice = self.objects[subscription["latest_invoice"]]
+            invoice["status"] = "void"
+            self._announce("invoice.voided", invoice)
+            return self.events[-1]
 
     def change(self, subscription: dict, price: dict | None = None, **fields) -> dict:
         with self._lock:

@@ -44,6 +44,22 @@ class Area(unittest.TestCase):
         file.write_text(MIGRATION % (steps, lost))
         self.assertNotIn("tried without", product.run("test_file", HISTORY))
 
+    def test_the_records_of_a_release_are_migrated_however_old_it_is(self):
+        product, folder = self.product, self.product.folder / "apps/kilns/migrations"
+        product.back_up("UPDATE kilns_kiln SET name = 'A customer''s kiln'")
+        [release] = product.folder.glob("db/records/*.json")
+        step = """migrations.RunSQL("UPDATE kilns_firing SET title = ''; UPDATE kilns_kiln SET name = '' WHERE name LIKE 'A customer%'")"""
+        (folder / "0002_step.py").write_text(MIGRATION % (step, []))
+        for number in (3, 4, 5):
+            (folder / f"000{number}_step.py").write_text(MIGRATION.replace("0001_initial", f"000{number - 1}_step") % ("", []))
+        product.run("generate")
+        with self.assertRaises(AssertionError) as failure:
+            product.run("test_file", HISTORY)
+        for source, lost in ((release.name, ["firing.title"]), ("backup-", ["firing.title", "kiln.name"])):
+            self.assertRegex(str(failure.exception), rf"(?s)\[{source}.*?discards = {re.escape(str(lost))}")
+        (folder / "0002_step.py").write_text(MIGRATION % (step, lost))
+        self.assertIn("4 passed", product.run("test_file", HISTORY))
+
 
 class Parts(unittest.TestCase):
     def test_each_choice_passes_its_check_in_other_words(self):

@@ -74,6 +74,7 @@ class Starter:
                 product.run("sync")
                 for history in histories:
                     history.expect_the_truth()
+            History(0, stripe, product.sign_up("bo@example.org")).play_a_debit_that_fails()
         except AssertionError as error:
             error.add_note(product.log.read_text()[-2000:])
             raise

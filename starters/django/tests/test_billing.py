@@ -73,6 +73,7 @@ class Stripe(HTTPServer):
                 "customer": "cus_1",
                 "status": "active",
                 "items": items,
+                "latest_invoice": None,
                 "cancel_at": None,
                 "cancel_at_period_end": False,
             }
@@ -148,6 +149,14 @@ def test_a_failed_payment_is_announced_once(bought, stripe, owner, visitor, team
     assert sum("failed" in mail.subject for mail in mails(owner.user.email)) == 1
 
 
+def test_an_invoice_that_stripe_cannot_issue_is_reported(bought, stripe, visitor, team, caplog):
+    failure = {"message": "The address is unknown."}
+    invoice = {"status": "draft", "billing_reason": "subscription_cycle", "last_finalization_error": failure}
+    stripe.subscriptions[0]["latest_invoice"] = invoice
+    assert (notify(visitor), team.is_paid) == (200, True)
+    assert "cannot issue its invoice: The address is unknown." in caplog.text
+
+
 @pytest.mark.parametrize("currency, wrong, right", [("USD", 9000, 900), ("JPY", 900, 9), ("ISK", 9, 900)])
 def test_only_the_declared_price_is_charged(owner, stripe, monkeypatch, currency, wrong, right):
     monkeypatch.setattr(product, "CURRENCY", currency)
@@ -178,10 +187,11 @@ def test_a_purchase_that_a_backup_lacks_is_recovered_or_named(bought, team, caps
 
 
 def test_bulk_writes_are_limited(known_plans, make, team):
-    rows = [Membership(team=team, user=make.new_user()) for _ in range(2)]
-    with in_team(team), pytest.raises(LimitReached):
-        team.memberships.bulk_create(rows)
-    assert team.memberships.count() == 1
+    make.join("member")
+    newcomer = make.new_user()
+    with in_team(team, newcomer.pk), pytest.raises(LimitReached):
+        team.memberships.bulk_create([Membership(team=team, user=newcomer)])
+    assert team.memberships.count() == 2
 
 
 def test_no_manager_bypasses_a_limit():
@@ -204,12 +214,17 @@ def test_a_team_is_deleted_only_with_its_subscription(bought, stripe, owner, tea
         assert Team.objects.filter(pk=team.pk).exists() == bool(stripe.subscriptions) == stripe.is_down
 
 
-def test_a_limit_holds_until_the_team_pays(known_plans, make, owner, member, outsider):
-    assert "allows 2 members" in owner.get("members/").submit("Invite", email="bob@example.com")
-    page = outsider.get(f"/invitations/{make('invitation', email=outsider.user.email).token}/")
-    assert "allows 2 members" in page.submit("Accept") and make.team.memberships.count() == 2
+def test_a_limit_holds_and_replaces_the_actions_until_the_team_pays(known_plans, make, owner, outsider):
+    inviting = owner.get("members/")
+    accepting = outsider.get(f"/invitations/{make('invitation', email=outsider.user.email).token}/")
+    assert "Open invitations count too" in inviting.submit("Invite", email="bob@example.com")
+    make.join("member")
+    assert "allows 2 members" in accepting.submit("Accept") and make.team.memberships.count() == 2
+    for page, button in ((owner.get("members/"), "Invite"), (outsider.get(accepting.path), "Accept")):
+        assert "allows 2 members" in page and button not in page
     make("stripe_subscription")
-    assert page.submit("Accept").path == owner.home
+    assert "Invite" in owner.get("members/")
+    assert outsider.get(accepting.path).submit("Accept").path == owner.home
 
 
 def test_the_plan_is_switched_by_a_button_in_development_only(known_plans, owner, team, settings):

@@ -17,6 +17,7 @@ optional:
       - app/routes/t.$team.billing.tsx
       - db/migrations/meta/0000_snapshot_2_billing.json
       - tests/billing.test.ts
+      - tests/support/access/limits.ts
   teams:
     about: Teams that share records, with invitations and the roles member, admin and owner
     paths:

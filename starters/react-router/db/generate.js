@@ -6,7 +6,7 @@ import { migrate, migrations } from "./migrator.js";
 import { loadSamples } from "./samples.js";
 
 const RECORDS = "db/records";
-const KEPT_VERSIONS = 5;
+const MANY = 10;
 
 const before = migrations().length;
 const kit = spawnSync("node_modules/.bin/drizzle-kit", ["generate"], { encoding: "utf8" });
@@ -20,7 +20,7 @@ if (tags.length === before && !kit.stdout?.includes("No schema changes")) {
 console.log(tags.length === before ? "The schema has not changed." : `Wrote db/migrations/${tags.at(-1)}.sql`);
 
 mkdirSync(RECORDS, { recursive: true });
-const kept = tags.slice(-KEPT_VERSIONS).map((tag) => `${tag}.json`);
+const kept = tags.map((tag) => `${tag}.json`);
 await inScratchDatabase(async (client, url) => {
   await migrate(client);
   if (readdirSync(RECORDS).includes(kept.at(-1))) return;
@@ -28,3 +28,6 @@ await inScratchDatabase(async (client, url) => {
   writeFileSync(`${RECORDS}/${kept.at(-1)}`, await (await loadSamples()).exportRecords());
 });
 for (const file of readdirSync(RECORDS)) if (!kept.includes(file)) rmSync(`${RECORDS}/${file}`);
+const count = readdirSync(RECORDS).length;
+if (count > MANY)
+  console.log(`The suite migrates ${count} files of ${RECORDS}/. Delete those before the deployed one.`);

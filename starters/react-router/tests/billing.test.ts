@@ -121,6 +121,14 @@ test("a failed payment is announced once, and ends the plan when Stripe gives up
   expect(await mails(ann.user.email)).toHaveLength(1);
 });
 
+test("an invoice that Stripe cannot issue is reported", async () => {
+  const ann = await customer();
+  subscriptions[0].latest_invoice = { status: "draft", last_finalization_error: { message: "No address." } };
+  await notify();
+  expect(await planOf(ann)).toBe("Pro");
+  expect(vi.mocked(console.error).mock.calls.map(String)).toEqual([expect.stringContaining("invoice: No address.")]);
+});
+
 test("a forged webhook is refused, and one during an outage is not acknowledged", async () => {
   const ann = await customer();
   expect((await notify("wrong")).status).toBe(400);
@@ -208,13 +216,26 @@ test.each([{ members: 2 }, { invitations: 1 }])(
   async (limits) => {
     site.plans[0].limits = limits;
     const ann = await signedIn();
-    const invite = async (name: string) =>
-      (await ann.submit("~/members/", "Invite", { Email: `${name}@example.org` })).status;
+    const tab = await ann.get("~/members/");
+    const invite = async (name: string) => (await tab.submit("Invite", { Email: `${name}@example.org` })).status;
     expect((await Promise.all(["a", "b"].map(invite))).sort()).toEqual([200, 400]);
+    const full = await ann.get("~/members/");
+    expect(full.forms.map(({ button }) => button)).not.toContain("Invite");
+    expect((await full.click("See the plans")).text).toContain("Current plan");
     await setPlan(ann.team.id, "Pro");
-    expect(await invite("c")).toBe(200);
+    expect((await ann.submit("~/members/", "Invite", { Email: "c@example.org" })).status).toBe(200);
   },
 );
+
+test("an invitation to a full team cannot be accepted", async () => {
+  const [ann, bo] = [await signedIn(), await signedIn()];
+  await ann.submit("~/members/", "Invite", { Email: bo.user.email });
+  const tab = await bo.get((await mails(bo.user.email))[0].link);
+  site.plans[0].limits = { members: 1 };
+  expect((await tab.submit("Accept invitation")).status).toBe(400);
+  expect((await bo.get(tab.path)).text).toMatch(/^(?!.*Accept invitation).*limit for members is 1/s);
+  expect((await ann.get("~/")).text).not.toContain("Invite");
+});
 
 test("without Stripe, a button switches the plan, but not in production", async () => {
   env.STRIPE_SECRET_KEY = "";

@@ -1,3 +1,5 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, readdirSync } from "node:fs";
 import type pg from "pg";
 import { inScratchDatabase } from "../db/connection.js";
 import { discards, migrate, migrations } from "../db/migrator.js";
@@ -48,10 +50,12 @@ async function lossesOf(client: pg.Client, pending: typeof all): Promise<string[
   return before.flatMap((old) => {
     const now = after.find(({ id }) => id === old.id);
     if (!now || declared.includes(old.name)) return [];
-    const survives = (position: string, value: unknown) =>
-      value === null || now.rows.some((row) => text(row[now.columns[position]]) === text(value));
+    const survives = (position: string, name: string) => {
+      const kept = new Set(now.rows.map((row) => text(row[now.columns[position]])));
+      return old.rows.every((row) => row[name] === null || kept.has(text(row[name])));
+    };
     return Object.entries(old.columns)
-      .filter(([position, name]) => now.columns[position] && !old.rows.every((row) => survives(position, row[name])))
+      .filter(([position, name]) => now.columns[position] && !survives(position, name))
       .map(([, name]) => `${old.name}.${name}`)
       .filter((name) => !declared.includes(name));
   });
@@ -66,6 +70,21 @@ for (const [index, { tag }] of all.slice(0, -1).entries()) {
       await load(client, records);
       expect(await lossesOf(client, all.slice(index + 1)), "Values are lost. See db/README.md").toEqual([]);
     }));
+}
+
+const timeOf = (name: string) => name.slice(name.lastIndexOf("-"));
+const [backup] = (existsSync("backups") ? readdirSync("backups") : [])
+  .filter((name) => name.endsWith(".dump"))
+  .sort((a, b) => timeOf(b).localeCompare(timeOf(a)));
+if (backup) {
+  test(`the records of ${backup} survive the later migrations`, { timeout: 3_600_000 }, () =>
+    inScratchDatabase(async (client, url) => {
+      execFileSync("pg_restore", ["--no-owner", "--no-privileges", "--dbname", url, `backups/${backup}`]);
+      const { rows } = await client.query("select created_at from drizzle.__drizzle_migrations");
+      const pending = all.filter(({ folderMillis }) => !rows.some((row) => Number(row.created_at) === folderMillis));
+      expect(await lossesOf(client, pending), "Values are lost. See db/README.md").toEqual([]);
+    }),
+  );
 }
 
 test("data is dropped or overwritten only with a declaration", () =>

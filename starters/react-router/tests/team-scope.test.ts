@@ -17,7 +17,8 @@ const tickets = teamTable("test_tickets", { authorId: ref(users), number: intege
 async function addTickets() {
   await db.execute(sql`
     create table test_tickets (id uuid primary key default gen_random_uuid(), created_at timestamptz default now(),
-      team_id uuid not null references teams, author_id uuid not null references users on delete cascade, number integer);
+      team_id uuid not null references teams, author_id uuid not null references users on delete cascade, number integer,
+      follows uuid references test_tickets);
     create table test_lines (ticket_id uuid references test_tickets);
     create view test_view as select * from test_tickets`);
   await connected(databaseUrl(), migrate);
@@ -44,6 +45,28 @@ test("within a team, no query reads or writes another team's rows, unless it say
   await expect(as(ann, () => db.update(memberships).set({ teamId: other.team.id }))).rejects.toMatchObject(denied);
   await expect(as(ann, () => db.execute(sql`select from outbox`))).rejects.toMatchObject(denied);
   expect(await db.$count(teams)).toBe(2);
+});
+
+test("a row cannot refer to another team's row or user, unless it says so", async () => {
+  await addTickets();
+  const [ann, other] = [await signedIn(), await signedIn()];
+  const [ours, theirs] = [await ann.make(tickets), await other.make(tickets)];
+  const follow = () => db.execute(sql`update test_tickets set follows = ${theirs.id} where id = ${ours.id}`);
+  for (const write of [
+    follow,
+    () => db.update(tickets).set({ authorId: other.user.id }),
+    () => db.insert(tickets).values({ teamId: ann.team.id, authorId: other.user.id, number: 2 }),
+  ])
+    await expect(as<unknown>(ann, write)).rejects.toMatchObject({ cause: { constraint: "team_scope" } });
+  await as(ann, async () => {
+    await acrossTeams(follow);
+    expect((await db.update(tickets).set({ number: 7 })).rowCount).toBe(1);
+  });
+  // A guest who is signed in can be named.
+  await transaction(async () => {
+    const c = await teamScope((await findTeam(ann.team.id))!, undefined, other.user.id);
+    await c.insert(tickets, { authorId: other.user.id, number: 2 });
+  });
 });
 
 test("each team counts its own numbers, and uses none twice", async () => {

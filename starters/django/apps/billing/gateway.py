@@ -33,7 +33,7 @@ def stripe_api() -> Iterator[Any]:
         raise GatewayError(str(error)) from error
 
 
-def list_all(service: Any, **filters: str) -> list[Any]:
+def list_all(service: Any, **filters: Any) -> list[Any]:
     return list(service.list({**filters, "limit": 100}).auto_paging_iter())
 
 

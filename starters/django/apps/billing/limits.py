@@ -1,11 +1,14 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any, TypeVar
+from urllib.parse import unquote, urlsplit
 
 from django.apps import apps
 from django.core.exceptions import ImproperlyConfigured, ValidationError
-from django.db import transaction
+from django.db import connection, transaction
 from django.db.models import Manager, Model, QuerySet
+from django.urls import resolve
+from django.views.generic import CreateView
 
 from apps.billing.plans import plans
 from apps.teams.scope import current_team
@@ -55,6 +58,42 @@ def refusal(team: Any, model: Any, adding: int = 1) -> str:
     if most is None or model.counted(team).count() + adding <= most:
         return ""
     return f"The {plan.name} plan allows {allowance(model, most)}."
+
+
+def route_refusal(request: Any, url: str) -> str:
+    """Why the plan would refuse the record that this address creates, or ""."""
+    match = resolve(unquote(urlsplit(url).path))
+    view = getattr(match.func, "view_class", object)
+    if issubclass(view, CreateView):
+        model = getattr(match.func, "view_initkwargs", {}).get("model", view.model)
+    else:
+        model = next((one for name, one in limited_models().items() if match.url_name == f"{name}_new"), None)
+    team = getattr(request, "team", None)
+    if not model or not team or match.kwargs.get("team", team.slug) != team.slug:
+        return ""
+    reason = refusal(team, model)
+    return reason if reason and _counts_when_new(team, model) else ""
+
+
+def _counts_when_new(team: Any, model: Any) -> bool:
+    """`counted` may leave out new records, such as drafts. This runs it on one row of defaults in place of the table."""
+    fields, values = model._meta.local_concrete_fields, []
+    for field in fields:
+        is_stamp = getattr(field, "auto_now_add", False)
+        value = team.pk if field.name == "team" else field.pre_save(model(), True) if is_stamp else field.get_default()
+        values.append(None if hasattr(value, "resolve_expression") else field.get_db_prep_save(value, connection))
+    row = ", ".join(f'%s::{field.cast_db_type(connection)} AS "{field.column}"' for field in fields)
+    query, parameters = model.counted(team).values("pk").query.sql_with_params()
+    with connection.cursor() as cursor:
+        cursor.execute(f'WITH "{model._meta.db_table}" AS (SELECT {row}) {query}', [*values, *parameters])
+        return cursor.fetchone() is not None
+
+
+def invitation_refusal(team: Any, replacing: str = "") -> str:
+    """Why nobody more can be invited, or "". `replacing` is an address whose open invitation does not count."""
+    waiting = sum(not one.expired for one in team.invitations.exclude(email=replacing).select_related("sender"))
+    reason = refusal(team, team.memberships.model, adding=waiting + 1)
+    return f"{reason} Open invitations count too." if reason and waiting else reason
 
 
 @contextmanager

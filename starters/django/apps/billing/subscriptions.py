@@ -30,8 +30,8 @@ def sync(team: Team) -> list[StripeSubscription]:
     """Fetches, stores and returns the team's subscriptions that have not ended."""
     customer = locked_customer(team).stripe_id
     with stripe_api() as api:
-        found = list_all(api.subscriptions, customer=customer) if customer else []
-    stored = [_store(team, one) for one in found if one.status not in ENDED]
+        found = list_all(api.subscriptions, customer=customer, expand=["data.latest_invoice"]) if customer else []
+    stored = [_store(team, one) for one in found if one.status not in ENDED and not _end_if_never_paid(team, one)]
     team.stripe_subscriptions.exclude(pk__in=[one.pk for one in stored]).delete()
     if len(stored) > 1:
         logger.error("The Stripe customer %s has %d subscriptions", customer, len(stored))
@@ -67,6 +67,19 @@ def stop_billing(team: Team) -> None:
         raise ValidationError(UNAVAILABLE) from None
 
 
+def _end_if_never_paid(team: Team, found: Any) -> bool:
+    """If a first bank debit fails, Stripe voids the invoice and leaves the subscription active, with nothing to pay."""
+    invoice = found.latest_invoice
+    if not invoice or (invoice.status, invoice.billing_reason) != ("void", "subscription_create"):
+        return False
+    if found.status != "active" or found.collection_method != "charge_automatically":
+        return False
+    with stripe_api() as api:
+        api.subscriptions.cancel(found.id)
+    _announce_failure(team, "The subscription has ended, and you can choose a plan again")
+    return True
+
+
 def _store(team: Team, found: Any) -> StripeSubscription:
     stored, _ = team.stripe_subscriptions.get_or_create(stripe_id=found.id)
     items, had_failed = found["items"].data, stored.has_failed
@@ -74,11 +87,13 @@ def _store(team: Team, found: Any) -> StripeSubscription:
         stored.plan_name = plan.name
     else:
         logger.error("No plan has the price %s, so %s stays on %s", items[0].price.id, team.slug, stored.plan.name)
+    if found.latest_invoice and (error := found.latest_invoice.last_finalization_error):
+        logger.error("%s keeps its plan, but Stripe cannot issue its invoice: %s", team.slug, error.message)
     stored.status, stored.renews_at = found.status, _time(items[0].current_period_end)
     stored.ends_at = stored.renews_at if found.cancel_at_period_end else _time(found.cancel_at)
     stored.save()
     if stored.has_failed and not had_failed:
-        _announce_failure(team)
+        _announce_failure(team, "To keep your plan, check your payment method")
     return stored
 
 
@@ -86,11 +101,11 @@ def _time(seconds: int | None) -> datetime | None:
     return datetime.fromtimestamp(seconds, UTC) if seconds else None
 
 
-def _announce_failure(team: Team) -> None:
+def _announce_failure(team: Team, advice: str) -> None:
     link = settings.SITE_URL + url_for("billing", team)
     for owner in team.memberships.filter(role=Role.OWNER).select_related("user"):
         send(
             owner.user.email,
             f"{product.NAME}: the payment for {team} failed",
-            f"We could not collect the latest payment for {team}. To keep your plan, check your payment method:\n\n{link}\n",
+            f"We could not collect the latest payment for {team}. {advice}:\n\n{link}\n",
         )

@@ -10,6 +10,10 @@ from urllib.parse import unquote, urlsplit
 from django.db.models import Model
 from django.urls import Resolver404, get_resolver, resolve, reverse
 
+# starter:begin billing
+from apps.billing.limits import route_refusal
+
+# starter:end billing
 from apps.core.discovery import modules
 from apps.core.http import Request
 
@@ -31,6 +35,10 @@ def url_for(name: str, *sources: Any) -> str:
 def allowed_url(request: Request, name: str, *records: Any) -> str:
     """Like url_for, but also "" if this user would be refused."""
     url = url_for(name, *records, request)
+    # starter:begin billing
+    if url and route_refusal(request, url):
+        return ""
+    # starter:end billing
     return url if url and may_open(request, url) else ""
 
 

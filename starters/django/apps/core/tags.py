@@ -6,6 +6,10 @@ from django import template
 from django.db.models import Model
 from django.utils.html import format_html
 
+# starter:begin billing
+from apps.billing.templatetags.billing import limit_instead_of
+
+# starter:end billing
 from apps.core import branding, currency, display
 from apps.core.links import allowed_url, menu, url_for
 
@@ -31,6 +35,10 @@ def link(context: Any, route: str, *records: Model) -> str:
 @register.simple_tag(takes_context=True)
 def button(context: Any, text: str, route: str, *records: Model, style: str = "") -> str:
     url = allowed_url(context.request, route, *records)
+    # starter:begin billing
+    if not url:
+        return limit_instead_of(context.request, url_for(route, *records, context.request))
+    # starter:end billing
     return format_html('<a class="button {}" href="{}">{}</a>', style, url, text) if url else ""
 
 

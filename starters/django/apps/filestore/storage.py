@@ -9,11 +9,6 @@ from django.db.models import FileField
 from django.urls import reverse
 from django.utils.text import slugify
 
-# starter:begin teams
-from apps.teams.scope import current_team
-
-# starter:end teams
-
 FOLDERS = "[0-9a-f]" * 32
 
 
@@ -26,12 +21,7 @@ class PrivateStorage(FileSystemStorage):
         return f"{secrets.token_hex(16)}/{stem}.{extension}".removesuffix(".")
 
     def url(self, name: str | None) -> str:
-        parameters = {"stored": name}
-        # starter:begin teams
-        if team := current_team():
-            parameters["team"] = team.slug
-        # starter:end teams
-        return reverse("stored_file", kwargs=parameters)
+        return reverse("stored_file", kwargs={"stored": name})
 
 
 def file_fields() -> list[Any]:

@@ -2,9 +2,4 @@ from django.urls import path
 
 from apps.filestore import views
 
-urlpatterns = [
-    path("stored-files/<path:stored>", views.stored_file, name="stored_file"),
-    # starter:begin teams
-    path("t/<team>/stored-files/<path:stored>", views.stored_file, name="stored_file"),
-    # starter:end teams
-]
+urlpatterns = [path("stored-files/<path:stored>", views.stored_file, name="stored_file")]

@@ -10,6 +10,7 @@ from apps.filestore import storage
 
 # starter:begin teams
 from apps.teams.policies import team_conditions
+from apps.teams.scope import in_team
 
 # starter:end teams
 
@@ -25,18 +26,34 @@ def download(file: FieldFile) -> FileResponse:
 
 @require_safe
 def stored_file(request: Request, stored: str) -> FileResponse:
-    fields = [field for field in storage.file_fields() if hasattr(field.model, "of")]
-    # starter:begin teams
-    if not hasattr(request, "team"):
-        fields = [field for field in fields if field.model not in team_conditions()]
-    # starter:end teams
-    for field in fields:
-        record = field.model.of(request).filter(**{field.name: stored.replace("\0", "?")}).first()
+    for field in storage.file_fields():
+        having = {field.name: stored.replace("\0", "?")}
+        if not hasattr(field.model, "of") or not field.model._base_manager.filter(**having).exists():
+            continue
+        # starter:begin teams
+        if field.model in team_conditions() and not _enter_team_of(request, field.model._base_manager.filter(**having)):
+            continue
+        # starter:end teams
+        record = field.model.of(request).filter(**having).first()
         if record and _may_read(request, record):
             return download(getattr(record, field.name))
     raise Http404
 
 
+# starter:begin teams
+def _enter_team_of(request: Request, records: Any) -> bool:
+    """A file's address names no team, so that it is the same in a view, a job and a test."""
+    for membership in request.user.memberships_by_slug.values():
+        with in_team(membership.team, request.user.pk):
+            if not records.exists():
+                continue
+        request.membership = membership
+        membership.team.enter(request)
+        return True
+    return False
+
+
+# starter:end teams
 def _may_read(request: Request, record: Any) -> bool:
     """Follows the guards of the record's page, or else of its list, or else of its parents' pages."""
     if url := record.get_absolute_url() or url_for(f"{record._meta.model_name}_list", record, request):

@@ -3,7 +3,7 @@ from typing import Any
 from django import forms
 
 # starter:begin billing
-from apps.billing.limits import refusal
+from apps.billing.limits import invitation_refusal
 
 # starter:end billing
 from apps.core.currency import MoneyField
@@ -65,9 +65,7 @@ class InvitationForm(RoleForm):
         if self.request.team.memberships.filter(user__email=email).exists():
             raise forms.ValidationError("This person is already a member.")
         # starter:begin billing
-        team = self.request.team
-        waiting = sum(not one.expired for one in team.invitations.exclude(email=email).select_related("sender"))
-        if reason := refusal(team, team.memberships.model, adding=waiting + 1):
-            raise forms.ValidationError(f"{reason} Open invitations count too.")
+        if reason := invitation_refusal(self.request.team, replacing=email):
+            raise forms.ValidationError(reason)
         # starter:end billing
         return email

@@ -11,6 +11,14 @@ from apps.teams.scope import ROLE
 CREATE_ROLE = f"""DO $$ BEGIN
     IF to_regrole('{ROLE}') IS NULL THEN CREATE ROLE {ROLE}; GRANT {ROLE} TO CURRENT_USER; END IF;
 EXCEPTION WHEN duplicate_object OR unique_violation THEN NULL; END $$"""
+# PostgreSQL checks foreign keys without policies. This runs before the write, which would itself make a user visible.
+CREATE_CHECK = f"""CREATE FUNCTION {ROLE}_reference() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE visible boolean;
+BEGIN
+    EXECUTE TG_ARGV[0] INTO visible USING NEW, OLD;
+    IF visible THEN RETURN NEW; END IF;
+    RAISE foreign_key_violation USING MESSAGE = format('%s.%s refers to no row of this team', TG_TABLE_NAME, TG_NAME);
+END $$"""
 TEAM = "current_setting('app.team')::bigint"
 
 
@@ -69,12 +77,21 @@ def _joined(key: Any, model: Any) -> str:
     return f'EXISTS (SELECT FROM "{model._meta.db_table}" WHERE {_column(key)} = {_column(key.target_field)})'
 
 
+def _reference_check(key: Any) -> str:
+    new, old = (f'(${number})."{key.column}"' for number in (1, 2))
+    parent = f'SELECT FROM "{key.target_field.model._meta.db_table}" WHERE "{key.target_field.column}" = {new}'
+    return f"""CREATE TRIGGER "{key.column}" BEFORE INSERT OR UPDATE ON "{key.model._meta.db_table}"
+        FOR EACH ROW WHEN (current_user = '{ROLE}')
+        EXECUTE FUNCTION {ROLE}_reference('SELECT {new} IS NULL OR {new} = {old} OR EXISTS ({parent})')"""
+
+
 @transaction.atomic
 def remove() -> None:
     """A policy would block changes to its columns. Until `install`, every query of a team fails."""
     with connection.cursor() as cursor:
         cursor.execute(CREATE_ROLE)
         cursor.execute(f"REVOKE ALL ON ALL TABLES IN SCHEMA public FROM {ROLE}")
+        cursor.execute(f"DROP FUNCTION IF EXISTS {ROLE}_reference CASCADE")
         cursor.execute("SELECT polrelid::regclass::text FROM pg_policy WHERE polname = %s", [ROLE])
         for (table,) in cursor.fetchall():
             cursor.execute(f"DROP POLICY {ROLE} ON {table}; ALTER TABLE {table} DISABLE ROW LEVEL SECURITY")
@@ -87,8 +104,13 @@ def install(apps: Any = current_apps, **_: Any) -> None:
     if not {"teams_team", "mail_queuedmail"} <= existing:
         return  # only some apps are migrated
     tables = ", ".join(f'"{name}"' for name in existing & {"cache", *(m._meta.db_table for m in _models(apps))})
+    conditions = _all_conditions(apps)
+    parents = conditions.keys() - {apps.get_model("teams.Team")}  # the policies check the team itself
     with connection.cursor() as cursor:
-        for model, condition in _all_conditions(apps).items():
+        cursor.execute(CREATE_CHECK)
+        for model, condition in conditions.items():
+            for key in _keys(model, parents):
+                cursor.execute(_reference_check(key))
             table = f'"{model._meta.db_table}"'
             # It names no role, so that a dump can be restored on a new server. A table's owner is exempt.
             cursor.execute(f"CREATE POLICY {ROLE} ON {table} USING ({condition})")

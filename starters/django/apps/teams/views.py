@@ -11,6 +11,7 @@ from django.views.decorators.http import require_POST
 
 # starter:begin billing
 from apps.billing.customers import card_warning
+from apps.billing.limits import refusal
 
 # starter:end billing
 from apps.core.branding import declared
@@ -145,6 +146,9 @@ def accept(request: HttpRequest, token: str) -> HttpResponse:
     invited = user.is_authenticated and user.email.lower() == invitation.email.lower()
     if request.method != "POST":
         context = {"title": f"Join {invitation.team}", "invitation": invitation, "invited": invited}
+        # starter:begin billing
+        context["full"] = refusal(invitation.team, Membership)
+        # starter:end billing
         return render(request, "teams/accept.html", context)
     if not user.is_authenticated:
         return redirect_to_login(request.path)

@@ -1,5 +1,5 @@
 import pytest
-from django.db import ProgrammingError, connection, transaction
+from django.db import IntegrityError, ProgrammingError, connection, transaction
 from django.utils import timezone
 
 from apps.accounts.models import User
@@ -23,6 +23,21 @@ def test_a_write_to_another_team_fails_and_the_scope_ends(make, other):
     with pytest.raises(ProgrammingError, match="row-level security"), transaction.atomic(), in_team(make.team):
         Membership.objects.create(team=other.team, user=make.user)
     assert other.team.memberships.count() == 1
+
+
+def test_a_record_cannot_refer_to_another_teams_row_or_user(make, other):
+    invitation, theirs = make("invitation"), other.one("membership")
+    for write in (
+        lambda: make.team.invitations.update(sender=theirs),
+        lambda: make.team.invitations.create(sender=theirs),
+        lambda: make.team.memberships.create(user=other.user),
+    ):
+        with pytest.raises(IntegrityError, match="no row of this team"), transaction.atomic(), in_team(make.team):
+            write()
+    with in_team(make.team):
+        with across_teams():
+            make.team.invitations.update(sender=theirs)
+        assert make.team.invitations.filter(pk=invitation.pk).update(email="kept@example.com") == 1
 
 
 def test_times_and_amounts_follow_the_team(make):

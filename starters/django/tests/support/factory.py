@@ -1,11 +1,13 @@
 """Records by the name of their model, all for one customer."""
 
+from datetime import date, timedelta
 from itertools import count
 
 from allauth.account.models import EmailAddress
 from django.apps import apps
 from django.conf import settings
 from django.contrib.auth.hashers import make_password
+from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.db import models, transaction
 from model_bakery import baker
@@ -15,6 +17,7 @@ from tests.factories import DEFAULTS
 from tests.support.browser import Browser
 
 PASSWORD = "correct horse battery"
+FIRST_NUMBER = 1000
 numbers = count(1)
 
 
@@ -118,5 +121,29 @@ class Factory:
                 text = f"https://example.com/{text}"
             return {field.name: text[-(field.max_length or 0) :]}
         if isinstance(field, models.IntegerField | models.DecimalField | models.FloatField) and not field.blank:
-            return {field.name: next(numbers) if field.unique else 1}
+            return {field.name: _unused_number(field) if _is_unique(field) else 1}
+        if type(field) is models.DateField and not field.blank and _is_unique(field):
+            return {field.name: _highest(field, date.today() - timedelta(days=1)) + timedelta(days=1)}
         return {}
+
+
+def _is_unique(field):
+    """Alone, or together with other fields."""
+    meta = field.model._meta
+    groups = [*meta.unique_together, *(getattr(rule, "fields", ()) for rule in meta.constraints)]
+    return field.unique or any(field.name in group for group in groups)
+
+
+def _highest(field, at_least):
+    return max(at_least, field.model._base_manager.aggregate(it=models.Max(field.name))["it"] or at_least)
+
+
+def _unused_number(field):
+    """Where the field has room, it stays clear of the 1, 2, 3 that the product gives out later."""
+    checks = (rule.condition for rule in field.model._meta.constraints if isinstance(rule, models.CheckConstraint))
+    try:
+        field.run_validators(field.to_python(2 * FIRST_NUMBER))
+        has_room = not any(field.name in getattr(check, "referenced_base_fields", ()) for check in checks)
+    except ValidationError:
+        has_room = False
+    return _highest(field, FIRST_NUMBER if has_room else 0) + 1

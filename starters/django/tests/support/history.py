@@ -45,7 +45,7 @@ def losses():
     tried = [one for of_area in changes for one in of_area[-RECENT:]]
     if not tried:
         return
-    with _empty_database():
+    with empty_database():
         executor, state = MigrationExecutor(connection), ProjectState(real_apps=executor.loader.unmigrated_apps)
         for migration in plan:
             if migration not in tried:
@@ -53,18 +53,31 @@ def losses():
                 continue
             state.clear_delayed_apps_cache()
             _add_records(state.apps, migration)
-            before = _values(state.apps)
-            try:
-                state = executor.apply_migration(state, migration)
-            except Exception as error:
-                raise AssertionError(f"{migration} fails on a database with records. See MIGRATIONS.md.") from error
-            state.clear_delayed_apps_cache()
-            if lost := undeclared(migration, _differences(before, _values(state.apps), migration)):
-                yield f"{migration} changes or drops stored values. If it should, add `discards = {lost}` to its class."
+            yield from _apply(executor, state, migration)
+
+
+def pending_losses():
+    """Applies the migrations that the database lacks."""
+    executor = MigrationExecutor(connection)
+    state = executor._create_project_state(with_applied_migrations=True)
+    for migration, _ in executor.migration_plan(executor.loader.graph.leaf_nodes()):
+        yield from _apply(executor, state, migration)
+
+
+def _apply(executor, state, migration):
+    """Advances `state` in place."""
+    before = _values(state.apps)
+    try:
+        executor.apply_migration(state, migration)
+    except Exception as error:
+        raise AssertionError(f"{migration} fails on a database with records. See MIGRATIONS.md.") from error
+    state.clear_delayed_apps_cache()
+    if lost := undeclared(migration, _differences(before, _values(state.apps), migration)):
+        yield f"{migration} changes or drops stored values. If it should, add `discards = {lost}` to its class."
 
 
 @contextmanager
-def _empty_database():
+def empty_database():
     usual = connections["default"]
     scratch = usual.copy()
     scratch.settings_dict["NAME"] = name = f"{usual.settings_dict['NAME']}_history"

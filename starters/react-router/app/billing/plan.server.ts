@@ -12,13 +12,17 @@ export function isPaid(teamId: PgColumn): SQL<boolean> {
   return exists(db.select({ id: subscriptions.id }).from(subscriptions).where(current)).mapWith(Boolean);
 }
 
+/** Why the plan does not allow one more than `used`, or "". */
+export function refusal(plan: Plan, name: string, used: number): string {
+  const limit = plan.limits?.[name] ?? Infinity;
+  if (used < limit) return "";
+  return `The ${plan.name} plan's limit for ${humanize(name).toLowerCase()} is ${limit}. An owner can upgrade under Billing.`;
+}
+
 /** Rejects the form unless the plan allows one more than `used`. */
 export function checkLimit(plan: Plan, name: string, used: number): void {
-  const limit = plan.limits?.[name] ?? Infinity;
-  if (used >= limit)
-    invalid(
-      `The ${plan.name} plan's limit for ${humanize(name).toLowerCase()} is ${limit}. An owner can upgrade under Billing.`,
-    );
+  const reason = refusal(plan, name, used);
+  if (reason) invalid(reason);
 }
 
 /** Sets the plan without Stripe, for development and tests. `true` is the first paid plan, and `false` the free one. */

@@ -19,9 +19,20 @@ export const isLive = ({ status }: Stripe.Subscription) => status !== "canceled"
 
 /** The subscriptions that have not ended, or undefined if Stripe does not know the customer. */
 export async function liveSubscriptions(customer: string): Promise<Stripe.Subscription[] | undefined> {
-  const listed = await (await stripe()).subscriptions.list({ customer, limit: 100 }).catch(missing);
+  const listed = await (await stripe()).subscriptions
+    .list({ customer, limit: 100, expand: ["data.latest_invoice"] })
+    .catch(missing);
   return listed?.data.filter(isLive);
 }
+
+const invoiceOf = (subscription?: Stripe.Subscription) => subscription?.latest_invoice as Stripe.Invoice | undefined;
+
+/** If a first bank debit fails, Stripe voids the invoice and leaves the subscription active, with nothing to pay. */
+const wasNeverPaid = (one: Stripe.Subscription): boolean =>
+  one.status === "active" &&
+  one.collection_method === "charge_automatically" &&
+  invoiceOf(one)?.status === "void" &&
+  invoiceOf(one)?.billing_reason === "subscription_create";
 
 const toDate = (seconds?: number | null) => (seconds ? new Date(seconds * 1_000) : null);
 
@@ -35,10 +46,16 @@ export async function sync(teamId: string): Promise<Stripe.Subscription[]> {
   const warn = (text: string) => report(new Error(`${known.customerId} ${text}`), "Stripe");
   const listed = await liveSubscriptions(known.customerId);
   if (!listed && known.status) warn("had a subscription, but is unknown to the account of STRIPE_SECRET_KEY.");
-  const live = listed ?? [];
+  for (const { id } of listed?.filter(wasNeverPaid) ?? []) {
+    await (await stripe()).subscriptions.cancel(id);
+    await announceFailure(teamId, "The subscription has ended, and you can choose a plan again");
+  }
+  const live = listed?.filter((one) => !wasNeverPaid(one)) ?? [];
   if (live.length > 1) warn(`has ${live.length} subscriptions.`);
 
   const current = live.find(({ status }) => PAYING.includes(status)) ?? live.at(0);
+  const failure = invoiceOf(current)?.last_finalization_error;
+  if (failure) warn(`keeps its plan, but Stripe cannot issue its invoice: ${failure.message}`);
   const item = current?.items.data.at(0);
   const priceId = item?.price.id ?? null;
   const onSale = planOfPrice(priceId);
@@ -55,17 +72,18 @@ export async function sync(teamId: string): Promise<Stripe.Subscription[]> {
       endsAt: toDate(current?.cancel_at_period_end ? item?.current_period_end : current?.cancel_at),
     })
     .where(eq(subscriptions.id, known.id));
-  if (hasFailed(current?.status) && !hasFailed(known.status)) await announceFailure(teamId);
+  if (hasFailed(current?.status) && !hasFailed(known.status))
+    await announceFailure(teamId, `To keep your ${site.name} plan, please update the payment method`);
   return live;
 }
 
-async function announceFailure(teamId: string): Promise<void> {
+async function announceFailure(teamId: string, advice: string): Promise<void> {
   const { name } = (await findTeam(teamId))!;
   for (const email of await ownerAddresses(teamId)) {
     await queueMail({
       to: email,
       subject: `The payment for ${name} has failed`,
-      text: `To keep your ${site.name} plan, please update the payment method:\n\n${absoluteUrl(`/t/${teamId}/billing/`)}\n`,
+      text: `${advice}:\n\n${absoluteUrl(`/t/${teamId}/billing/`)}\n`,
     });
   }
 }

@@ -69,7 +69,10 @@ async function parse<F extends Fields>(
 }
 
 /** Explains the violations of unique, foreign key and check constraints, which a user can cause. */
-function explainConstraint(error: Error & { cause?: { code?: string } }): never {
+function explainConstraint(error: Error & { cause?: { code?: string; constraint?: string } }): never {
+  // starter:begin teams
+  if (error.cause?.constraint === "team_scope") invalid("This refers to a record that does not exist.");
+  // starter:end teams
   if (error.cause?.code === "23505") invalid("This already exists.");
   if (error.cause?.code === "23503") invalid("Other records depend on this one.");
   if (error.cause?.code === "23514") invalid("These values are not allowed.");

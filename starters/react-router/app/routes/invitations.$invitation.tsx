@@ -1,15 +1,15 @@
 import { and, eq, gt } from "drizzle-orm";
 import { confirmAddress } from "~/accounts/address.server";
 // starter:begin billing
-import { checkLimit } from "~/billing/plan.server";
+import { refusal } from "~/billing/plan.server";
 // starter:end billing
 import { lock } from "~/db/client.server";
 import { invitations, memberships, teams } from "~/db/schema/teams";
-import { db, found, publicRoute } from "~/kit.server";
+import { db, found, invalid, publicRoute } from "~/kit.server";
 // starter:begin billing
 import { findTeam, membersOf } from "~/teams/members.server";
 // starter:end billing
-import { A, Card, Form, Page, useLoaderData } from "~/ui";
+import { A, Card, Form, Limit, Page, useLoaderData } from "~/ui";
 
 export const loader = publicRoute(async (c) => {
   const valid = and(eq(invitations.token, c.params.invitation), gt(invitations.expiresAt, new Date()));
@@ -19,17 +19,20 @@ export const loader = publicRoute(async (c) => {
     teams: team,
   } = found(row);
   const { user } = c;
+  if (c.body) await lock(team.id);
+  const limit = { full: "" };
+  // starter:begin billing
+  limit.full = refusal(found(await findTeam(team.id)).plan, "members", (await membersOf(team.id)).length);
+  // starter:end billing
   return {
     team: team.name,
     email,
+    ...limit,
     next: `?${new URLSearchParams({ next: c.url.pathname })}`,
     accept:
       user?.email === email &&
       (await c.form("Accept invitation", {}, async () => {
-        await lock(team.id);
-        // starter:begin billing
-        checkLimit(found(await findTeam(team.id)).plan, "members", (await membersOf(team.id)).length);
-        // starter:end billing
+        if (limit.full) invalid(limit.full);
         if (!user.emailVerified) await confirmAddress(user, email);
         found((await db.delete(invitations).where(valid).returning()).length);
         await db.insert(memberships).values({ teamId: team.id, userId: user.id, role }).onConflictDoNothing();
@@ -40,21 +43,23 @@ export const loader = publicRoute(async (c) => {
 export const action = loader;
 
 export default function Invitation() {
-  const { team, email, next, accept } = useLoaderData<typeof loader>();
+  const { team, email, full, next, accept } = useLoaderData<typeof loader>();
   return (
     <Page title={`Join ${team}`} narrow>
       <Card>
         <p>This invitation is for {email}.</p>
-        {accept ? (
-          <Form of={accept} />
-        ) : (
-          <div className="row">
-            <A to={`/accounts/signup/${next}`} button>
-              Sign up
-            </A>
-            <A to={`/accounts/login/${next}`}>Sign in with that address</A>
-          </div>
-        )}
+        <Limit of={full}>
+          {accept ? (
+            <Form of={accept} />
+          ) : (
+            <div className="row">
+              <A to={`/accounts/signup/${next}`} button>
+                Sign up
+              </A>
+              <A to={`/accounts/login/${next}`}>Sign in with that address</A>
+            </div>
+          )}
+        </Limit>
       </Card>
     </Page>
   );

@@ -2,6 +2,9 @@ import { teamRoute } from "~/kit.server";
 import { tilesOf } from "~/lib/home.server";
 import { entries } from "~/lib/navigation.server";
 import { TEAM } from "~/site";
+// starter:begin billing
+import { invitationLimit } from "~/teams/invitations.server";
+// starter:end billing
 import { useLoaderData } from "~/ui";
 import { Home } from "~/ui/home";
 
@@ -14,6 +17,9 @@ export const loader = teamRoute("member", async (c) => {
     { label: "Invite the people you work with", to: "~/members/" },
     { label: "Check your time zone and currency", to: "~/team-settings/" },
   ];
+  // starter:begin billing
+  if (await invitationLimit(c)) steps.shift();
+  // starter:end billing
   const isNew = Date.now() - +c.team.createdAt < 7 * 86_400_000;
   return { title: c.team.name, tiles, steps: isNew && people === 1 ? steps : [] };
 });

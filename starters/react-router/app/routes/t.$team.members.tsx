@@ -5,10 +5,15 @@ import { chargesAfterLeaving } from "~/billing/plans";
 import { invitations } from "~/db/schema/teams";
 import { f, teamRoute } from "~/kit.server";
 import { TEAM } from "~/site";
-import { invite } from "~/teams/invitations.server";
+import {
+  // starter:begin billing
+  invitationLimit,
+  // starter:end billing
+  invite,
+} from "~/teams/invitations.server";
 import { isLastOwner, setRole } from "~/teams/members.server";
 import { grantableBy } from "~/teams/roles";
-import { A, Badge, Card, Form, formatDate, humanize, Page, Table, useLoaderData } from "~/ui";
+import { A, Badge, Card, Form, formatDate, humanize, Limit, Page, Table, useLoaderData } from "~/ui";
 import type { Rejection } from "~/ui/form";
 
 export const loader = teamRoute("member", async (c) => {
@@ -16,14 +21,17 @@ export const loader = teamRoute("member", async (c) => {
   const fields = { email: f.email(), role: f.select(grantableBy(c.team.role)) };
   const members = await c.members();
   const effects = ["You will need a new invitation to come back."];
+  const limit = { full: "" };
   // starter:begin billing
   effects.push(...chargesAfterLeaving([c.team]));
+  if (admin) limit.full = await invitationLimit(c);
   // starter:end billing
   return {
     members: members.map((m) => ({ ...m, editable: admin && c.can(m.role) && !isLastOwner(members, m.userId) })),
     mayLeave: !isLastOwner(members, c.user.id),
     // Whatever a loader returns reaches the browser, so the tokens are left out.
     invited: admin ? (await c.list(invitations)).map(({ token, ...invitation }) => invitation) : [],
+    ...limit,
     inviteForm:
       admin &&
       (await c.form(
@@ -50,7 +58,7 @@ export const loader = teamRoute("member", async (c) => {
 export const action = loader;
 
 export default function Members() {
-  const { members, invited, inviteForm, revoke, leave, mayLeave } = useLoaderData<typeof loader>();
+  const { members, invited, full, inviteForm, revoke, leave, mayLeave } = useLoaderData<typeof loader>();
   const triedToLeave = useActionData<Partial<Rejection>>()?.sent?._form === leave.button;
   return (
     <Page title="Members">
@@ -73,9 +81,11 @@ export default function Members() {
         />
       )}
       {inviteForm && (
-        <Card title="Add someone">
-          <Form of={inviteForm} />
-        </Card>
+        <Limit of={full}>
+          <Card title="Add someone">
+            <Form of={inviteForm} />
+          </Card>
+        </Limit>
       )}
       <Form of={(mayLeave || triedToLeave) && leave} />
     </Page>

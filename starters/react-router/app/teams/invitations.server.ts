@@ -6,6 +6,15 @@ import { product } from "~/product";
 import { invitableBy } from "./members.server";
 import type { Role } from "./roles";
 
+// starter:begin billing
+/** Why nobody more can be invited, or "". */
+export async function invitationLimit(c: TeamContext): Promise<string> {
+  const open = (await c.list(invitations)).filter(({ expiresAt }) => expiresAt > new Date());
+  const reason = await c.atLimit("members", (await c.members()).length + open.length);
+  return reason && open.length > 0 ? `${reason} Open invitations count too.` : reason || c.atLimit(invitations);
+}
+
+// starter:end billing
 /** Mails an invitation, which replaces any earlier one to that address. */
 export async function invite(c: TeamContext, email: string, role: Role): Promise<void> {
   // The sender may have lost their role while this request waited.
@@ -16,8 +25,8 @@ export async function invite(c: TeamContext, email: string, role: Role): Promise
   await limit(`invite:${c.user.id}`, 50);
   await db.delete(invitations).where(c.mine(invitations, eq(invitations.email, email)));
   // starter:begin billing
-  const open = (await c.list(invitations)).filter(({ expiresAt }) => expiresAt > new Date());
-  c.checkLimit("members", members.length + open.length);
+  const reason = await invitationLimit(c);
+  if (reason) invalid(reason);
   // starter:end billing
   const { token } = await c.insert(invitations, {
     email,

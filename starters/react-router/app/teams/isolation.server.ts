@@ -2,8 +2,9 @@ import { sql } from "drizzle-orm";
 import { db, transaction } from "~/db/client.server";
 
 /** Limits the rest of the current transaction to one team's rows. See db/README.md. */
-export async function enterTeam(teamId: string): Promise<void> {
-  await db.execute(sql`select set_config('role', 'team_scope', true), set_config('app.team', ${teamId}, true)`);
+export async function enterTeam(teamId: string, userId = ""): Promise<void> {
+  await db.execute(sql`select set_config('role', 'team_scope', true), set_config('app.team', ${teamId}, true),
+    set_config('app.user_id', ${userId}, true)`);
 }
 
 /** Lets queries see all teams. This affects the whole transaction while it runs, so keep it out of `Promise.all`. */

@@ -16,14 +16,14 @@ import { teamScope } from "./scope.server";
 
 export type TeamContext = Inside<Awaited<ReturnType<typeof memberContext>>>;
 
-type Admitted = { team: Team; url: URL; body: FormData | null };
+type Admitted = { team: Team; user: User | null; url: URL; body: FormData | null };
 type Inside<C extends Admitted> = Omit<C, keyof Scoped<C>> & Scoped<C>;
 type Scoped<C extends Admitted> = Awaited<ReturnType<typeof teamScope<C["team"]>>> & ReturnType<typeof forms>;
 
 /** Runs a handler within its team. A post already has a transaction; a read gets one here. */
 async function inside<C extends Admitted, T>(c: C, handle: (c: Inside<C>) => T | Promise<T>): Promise<T> {
   async function run() {
-    const rows = await teamScope(c.team, c.url);
+    const rows = await teamScope(c.team, c.url, c.user?.id);
     return handle({ ...c, ...rows, ...forms(c.body, rows.list as Lister) });
   }
   return c.body ? run() : committingRedirects(run);

@@ -1,6 +1,6 @@
 import { useId } from "react";
 import { Form as RouterForm, useActionData, useLoaderData, useLocation, useNavigation } from "react-router";
-import { Card, Page } from "./page";
+import { Card, Limit, Page } from "./page";
 
 export type Option = { value: string; label: string };
 
@@ -119,20 +119,23 @@ export function Form({
   );
 }
 
-/** A whole page, for a loader that returns a title and one or more forms. */
+/** A whole page, for a loader that returns a title, one or more forms, and perhaps `full` from `c.atLimit`. */
 export function FormPage() {
-  const { title, guestOf: _, ...forms } = useLoaderData() as { title: string } & Record<string, FormView | false>;
+  type Data = { title: string; full?: string } & Record<string, FormView | false>;
+  const { title, full, guestOf: _, ...forms } = useLoaderData() as Data;
   return (
     <Page title={title} narrow>
-      {Object.entries(forms).map(([name, form]) =>
-        !form || form.question ? (
-          <Form key={name} of={form} />
-        ) : (
-          <Card key={name}>
-            <Form of={form} />
-          </Card>
-        ),
-      )}
+      <Limit of={full}>
+        {Object.entries(forms).map(([name, form]) =>
+          !form || form.question ? (
+            <Form key={name} of={form} />
+          ) : (
+            <Card key={name}>
+              <Form of={form} />
+            </Card>
+          ),
+        )}
+      </Limit>
     </Page>
   );
 }

@@ -46,6 +46,17 @@ export function Badge({ tone, children }: Children & { tone?: "good" | "bad" }) 
   );
 }
 
+/** Shows the reason from `c.atLimit`, if there is one, in place of a form or a link. */
+export function Limit({ of: reason, children }: Children & { of?: string }) {
+  const { team } = useParams();
+  if (!reason) return children;
+  return (
+    <p className="notice limit">
+      {reason} {team && <A to="~/billing/">See the plans</A>}
+    </p>
+  );
+}
+
 export function Empty({ children }: Children) {
   return <div className="empty">{children}</div>;
 }

@@ -1,3 +1,5 @@
+drop function if exists team_scope_reference cascade;
+
 -- A policy would keep a migration from changing the columns that it reads.
 do $$
 declare

@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from "node:crypto";
-import { getTableColumns, getTableName } from "drizzle-orm";
+import { and, eq, getTableColumns, getTableName, max } from "drizzle-orm";
 import { getTableConfig, type PgColumn, type PgTable } from "drizzle-orm/pg-core";
 import { db } from "~/db/client.server";
 // starter:begin uploads
@@ -18,6 +18,25 @@ for (const [name, factory] of Object.values(files).flatMap(Object.entries)) {
 let serial = 0;
 
 const isFile = (column: PgColumn) => column.dataType === "custom" && column.getSQLType() === "jsonb";
+
+/** For a number that is unique, alone or with other columns: one more than the highest that it could collide with. */
+async function unusedNumber(column: PgColumn, values: Record<string, unknown>): Promise<number | undefined> {
+  if (column.dataType !== "number") return;
+  const { uniqueConstraints, indexes } = getTableConfig(column.table);
+  const groups = [...uniqueConstraints, ...indexes.map(({ config }) => config).filter(({ unique }) => unique)]
+    .map(({ columns }) => columns.map((one) => (one as PgColumn).name))
+    .concat(column.isUnique ? [[column.name]] : [])
+    .filter((names) => names.includes(column.name));
+  if (groups.length === 0) return;
+  const same = Object.entries(getTableColumns(column.table))
+    .filter(([key, { name }]) => values[key] != null && groups.every((names) => names.includes(name)))
+    .map(([key, other]) => eq(other, values[key]));
+  const [{ highest }] = await db
+    .select({ highest: max(column) })
+    .from(column.table)
+    .where(and(...same));
+  return Number(highest ?? 0) + 1;
+}
 
 /** One customer's rows. A new row refers to the latest row of each parent table, which is made if there is none. */
 export class World {
@@ -46,7 +65,10 @@ export class World {
     for (const [key, column] of Object.entries(getTableColumns(table as PgTable))) {
       const needed = (this.fills(column) || key === factory?.param) && !column.hasDefault && !column.generated;
       if (needed && values[key] === undefined)
-        values[key] = (await this.parent(table, column)) ?? (await this.sample(key, column));
+        values[key] =
+          (await this.parent(table, column)) ??
+          (await unusedNumber(column, values)) ??
+          (await this.sample(key, column));
     }
     const [row] = await db
       .insert(table as PgTable)
@@ -81,9 +103,6 @@ export class World {
     // starter:begin uploads
     if (isFile(column)) return store(new File([text], "sample.txt"));
     // starter:end uploads
-    const unique = getTableConfig(column.table).uniqueConstraints.flatMap(({ columns }) => columns);
-    if (type === "integer" && unique.some(({ name }) => name === column.name))
-      return Number(this.latest.get(column.table)?.[key] ?? 0) + 1;
     if (type === "uuid") return randomUUID();
     if (column.dataType === "date") return date;
     if (/^(date|timestamp)/.test(type)) return date.toISOString();

@@ -1,12 +1,15 @@
 from typing import Any
 
 from django import template
+from django.utils.html import format_html
 
 from apps.billing import limits
 from apps.billing.plans import Plan, plans
+from apps.core.links import allowed_url, may_open
 
 register = template.Library()
 register.simple_tag(plans)
+register.simple_tag(limits.invitation_refusal)
 
 
 @register.filter
@@ -16,7 +19,13 @@ def benefits(plan: Plan) -> list[str]:
 
 
 @register.simple_tag
-def reached_limit(team: Any, view: Any) -> str:
-    """On a list, and on the form for a new record."""
-    model = getattr(view, "model", None)
-    return limits.refusal(team, model) if model and not getattr(view, "object", None) else ""
+def limit_notice(request: Any, reason: str) -> str:
+    plans_url = allowed_url(request, "billing")
+    link = format_html(' <a href="{}">See the plans</a>', plans_url) if plans_url else ""
+    return format_html('<span class="flash limit">{}{}</span>', reason, link) if reason else ""
+
+
+@register.simple_tag
+def limit_instead_of(request: Any, url: str) -> str:
+    """Explains why a page that this user may open is not offered."""
+    return limit_notice(request, limits.route_refusal(request, url)) if url and may_open(request, url) else ""

@@ -6,6 +6,9 @@ import { restore, type Snapshot, snapshot } from "../database";
 import { Entries, type Page } from "../page";
 import { factories, type World } from "../world";
 import { type Actor, type Cast, traces, without } from "./cast";
+// starter:begin billing
+import { offersAtLimit } from "./limits";
+// starter:end billing
 import { normalize, type Options, type Rule, rules, type Who } from "./rules";
 
 type Outcome = { actor: Actor; page: Page; ok: boolean; changed: boolean };
@@ -96,6 +99,13 @@ export class Trial {
       for (const variant of this.variants(who, request)) {
         for (const actor of new Set([witness.actor, highest.actor])) await this.refuse(who, actor, variant, witness);
       }
+      // starter:begin billing
+      if (body && witness.changed) {
+        const send = async (url: string, post: boolean) =>
+          (await this.send(who, witness.actor, { note: " at a limit", url, body: post ? body : undefined })).page;
+        this.faults.push(...(await offersAtLimit(request.url, body.get("_form") ?? "", send)));
+      }
+      // starter:end billing
     }
     return { proven: witness !== undefined, allowed };
   }

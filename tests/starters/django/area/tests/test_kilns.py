@@ -39,9 +39,21 @@ def test_an_upload_follows_its_records_page(admin, member, outsider):
     assert "at most 10 MB" in form.submit("Save", name="Raku", manual=ContentFile(b"x" * 11 * 2**20, "a.txt"))
     file = form.submit("Save", name="Raku", manual=ContentFile(b"Hot", "Für alle.txt")).click("für-alle.txt")
     assert file.body == "Hot"
-    relative = file.path.removeprefix(admin.home)
-    paths = (file.path, relative, f"/{relative}")
-    assert {person.get(path).status for person in (member, outsider) for path in paths} == {404}
+    assert {person.get(file.path).status for person in (member, outsider)} == {404}
+
+
+def test_a_files_address_works_outside_a_teams_scope_and_in_each_of_the_users_teams(make, other, admin):
+    ours, theirs = (one("kiln", manual=ContentFile(text, "a.txt")).manual.url for one, text in ((make, b"A"), (other, b"B")))
+    assert (admin.get(ours).body, admin.get(theirs).status) == ("A", 404)
+    joined = other("membership", user=admin.user, role="member")
+    assert admin.get(theirs).status == 404
+    joined.change_role("admin")
+    assert (admin.get(ours).body, admin.get(theirs).body) == ("A", "B")
+
+
+def test_invented_values_collide_neither_with_each_other_nor_with_the_teams_numbers(make, team):
+    batches = [make("batch"), make("batch"), *(make("batch", number=team.next_number("lot")) for _ in range(2))]
+    assert [(one.number, one.shelf) for one in batches] == [(1001, 1), (1002, 2), (1, 3), (2, 4)]
 
 
 def test_a_limit_refuses_new_records_and_keeps_old_ones(monkeypatch, make, admin):
@@ -50,6 +62,24 @@ def test_a_limit_refuses_new_records_and_keeps_old_ones(monkeypatch, make, admin
     assert [form.submit("Save", name=name).errors for name in "AB"] == [[], ["The Free plan allows 1 kiln."]]
     assert not admin.get(f"kilns/{make('kiln').pk}/edit/").submit("Save", name="C").errors
     assert "Kilns: 2 of 1" in admin.get("kilns/").click("See the plans")
+
+
+def test_a_limit_takes_the_place_of_new(monkeypatch, make, admin):
+    monkeypatch.setitem(product.PLANS[0], "limits", {"kiln": 1, "firing": 0})
+    assert "New kiln" in admin.get("kilns/")
+    make("kiln")
+    assert all("allows 1 kiln" in admin.get(path) for path in ("kilns/", "kilns/new/"))
+    assert not any(admin.get(path).html.select("main a[href$='/new/']") for path in ("", "kilns/", "firings/"))
+    make("stripe_subscription")
+    assert "New kiln" in admin.get("kilns/")
+
+
+@pytest.mark.parametrize("counted, is_offered", [({"status": "done"}, True), ({"created_at__date__gte": "2020-01-01"}, False)])
+def test_new_stays_if_a_new_record_would_not_count(monkeypatch, make, admin, counted, is_offered):
+    monkeypatch.setitem(product.PLANS[0], "limits", {"firing": 1})
+    monkeypatch.setattr(Firing, "counted", lambda team: team.firings.filter(**counted))
+    make("firing", status="done")
+    assert ("New firing" in admin.get("firings/")) == is_offered
 
 
 def test_an_update_cannot_pass_a_limit(monkeypatch, make):

@@ -12,7 +12,9 @@ from apps.core.discards import refuse_undeclared_drops
 
 
 class Command(BaseCommand):
-    help = "Adds the package files and migrations that the apps lack, and formats the code."
+    help = (
+        "Adds the package files and migrations that the apps lack, formats the code, and saves records for the tests."
+    )
 
     def handle(self, *args: Any, **options: Any) -> None:
         for area in settings.AREAS:
@@ -22,3 +24,6 @@ class Command(BaseCommand):
             subprocess.run([sys.executable, "-m", "ruff", *arguments, "--quiet"], cwd=settings.BASE_DIR, check=True)
         importlib.invalidate_caches()
         refuse_undeclared_drops(MigrationLoader(None).disk_migrations.values())
+        # The production image has no tests.
+        if advice := importlib.import_module("tests.support.releases").save_present_version():
+            self.stdout.write(advice)

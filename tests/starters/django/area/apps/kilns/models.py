@@ -1,4 +1,5 @@
 from django.conf import settings
+from django.core.validators import MaxValueValidator
 from django.db import models
 
 from apps.core.currency import MoneyField
@@ -29,3 +30,13 @@ class Reading(Record):
 
     firing = models.ForeignKey(Firing, models.PROTECT)
     note = models.CharField()
+
+
+class Batch(TeamRecord):
+    number = models.PositiveIntegerField(editable=False)
+    shelf = models.PositiveSmallIntegerField(validators=[MaxValueValidator(9)])
+    day = models.DateField()
+
+    class Meta:
+        unique_together = [("team", "shelf"), ("team", "day")]
+        constraints = [models.UniqueConstraint(fields=["team", "number"], name="one_batch_number")]

@@ -1,9 +1,10 @@
 import { kilns } from "~/db/schema/product";
 import { f, teamRoute } from "~/kit.server";
-import { A, Card, Form, formatDateTime, formatMoney, Page, Table, useLoaderData } from "~/ui";
+import { A, Card, Form, formatDateTime, formatMoney, Limit, Page, Table, useLoaderData } from "~/ui";
 
 export const loader = teamRoute("member", async (c) => ({
   list: await c.paginate(kilns),
+  full: await c.atLimit(kilns),
   add: await c.form(
     "Add",
     { name: f.text(), price: f.money(), checkedAt: f.dateTime(), manual: f.file([".pdf"]) },
@@ -16,7 +17,7 @@ export const loader = teamRoute("member", async (c) => ({
 export const action = loader;
 
 export default function Kilns() {
-  const { list, add } = useLoaderData<typeof loader>();
+  const { list, full, add } = useLoaderData<typeof loader>();
   return (
     <Page title="Kilns">
       <Table
@@ -34,9 +35,11 @@ export default function Kilns() {
             ),
         }}
       />
-      <Card title="Add a kiln">
-        <Form of={add} />
-      </Card>
+      <Limit of={full}>
+        <Card title="Add a kiln">
+          <Form of={add} />
+        </Card>
+      </Limit>
     </Page>
   );
 }

@@ -1,4 +1,4 @@
-import { file, instant, integer, money, pgTable, record, ref, secret, teamTable, text, unique } from "~/db/define";
+import { type AnyPgColumn, file, instant, integer, money, optionalRef, pgTable, record, ref, secret, teamTable, text, unique, uniqueIndex, users, uuid } from "~/db/define";
 
 export const kilns = teamTable(
   "kilns",
@@ -9,9 +9,15 @@ export const kilns = teamTable(
     checkedAt: instant().notNull(),
     manual: file(),
     token: secret(),
+    keeperId: optionalRef(users),
+    twinId: uuid().references((): AnyPgColumn => kilns.id),
   },
   (t) => [unique().on(t.teamId, t.number)],
 );
 
 // It belongs to a team only through its kiln.
-export const firings = pgTable("firings", { ...record(), kilnId: ref(kilns), name: text().notNull() });
+export const firings = pgTable(
+  "firings",
+  { ...record(), kilnId: ref(kilns), name: text().notNull(), batch: integer().notNull() },
+  (t) => [uniqueIndex().on(t.kilnId, t.batch)],
+);
