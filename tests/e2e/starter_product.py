@@ -58,7 +58,8 @@ class Product:
         copy(name, self.folder)
         self._add_packages()
         environment = yaml.safe_load((self.folder / ".ez/environment.yaml").read_text())
-        service, postgres = environment["services"]["postgres"], start_postgres(test)
+        self.postgres = postgres = start_postgres(test)
+        service = environment["services"]["postgres"]
         create_database(postgres, {"POSTGRES_USER": service["user"], "POSTGRES_PASSWORD": service["password"]})
         self.variables = on_loopback(environment["env"], "localhost", postgres) | {"PORT": free_port(), "NO_COLOR": 1}
         self.url = f"http://127.0.0.1:{self.variables['PORT']}"
