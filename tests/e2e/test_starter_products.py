@@ -136,7 +136,7 @@ class Starter:
         modules = browser_tools.shown().split(",")[0]
         product = Product(self, self.name)
         product.add_area()
-        for key in ("migrate", "seed", "seed"):
+        for key in ("add_limit", "migrate", "seed", "seed"):
             product.run(key)
         product.start()
         done = subprocess.run(["node", Path(__file__).with_name("starter_pages.mjs"), modules, shutil.which("chromium"), product.url,

@@ -2,6 +2,7 @@ from typing import Any
 
 from django import forms
 from django.core.exceptions import ImproperlyConfigured
+from django.db.models import BLANK_CHOICE_DASH
 
 from apps.core.http import Request
 
@@ -18,6 +19,16 @@ def _check_size(file: Any) -> None:
         raise forms.ValidationError(f"A file can have at most {MAX_UPLOAD_MB} MB.")
 
 
+def _name_blank_choice(field: forms.Field) -> None:
+    """In place of Django's row of dashes."""
+    [blank], label = BLANK_CHOICE_DASH, "Choose…" if field.required else "None"
+    if isinstance(field, forms.ModelChoiceField) and field.empty_label == blank[1]:
+        field.empty_label = label
+    elif isinstance(field, forms.TypedChoiceField):
+        choices: Any = field.choices
+        field.choices = [("", label) if choice == blank else choice for choice in choices]
+
+
 class ScopedFields(forms.BaseForm):
     """Selects offer and accept only records that the request may see."""
 
@@ -25,6 +36,7 @@ class ScopedFields(forms.BaseForm):
         super().__init__(*args, **kwargs)
         self.request = request
         for field in self.fields.values():
+            _name_blank_choice(field)
             if isinstance(field, forms.ModelChoiceField) and field.queryset is not None:
                 model = field.queryset.model
                 if not hasattr(model, "of"):

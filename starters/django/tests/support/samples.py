@@ -33,7 +33,7 @@ class SampleFactory(Factory):
             return {field.name: field.flatchoices[self.position % len(field.flatchoices)][0]}
         if type(field) in (models.CharField, models.TextField):
             noun = field.model._meta.verbose_name if field.name in ("name", "title") else field.verbose_name
-            text = "Sample & Co." if field.model._meta.app_label in BASE_APPS else f"{capfirst(noun)} {number}"
+            text = "Sample & Partners" if field.model._meta.app_label in BASE_APPS else f"{capfirst(noun)} {number}"
             return {field.name: text[-(field.max_length or 0) :]}
         if type(field) is models.DateField:
             return {field.name: timezone.localdate() + timedelta(days=self.position)}
@@ -51,6 +51,9 @@ def add_samples():
         return []
     baker.seed(1)
     make, problems = SampleFactory(), {}
+    # starter:begin billing
+    make("stripe_subscription", stripe_id="development-sample")  # or the samples could fill the free plan
+    # starter:end billing
     names = [name for name, model in product_models().items() if model._meta.app_label not in BASE_APPS]
     counts = {name: len(samples_of(name)) or COUNT for name in names}
     for make.position in range(max(counts.values(), default=0)):

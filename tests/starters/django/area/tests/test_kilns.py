@@ -31,7 +31,8 @@ def test_the_home_page_sums_up_the_lists_that_the_user_may_open(make, admin, mem
 def test_a_form_says_what_has_to_be_added_first(make, admin):
     assert "no kilns to choose from" in admin.get("firings/new/")
     make("kiln")
-    assert "to choose from" not in admin.get("firings/new/")
+    page = admin.get("firings/new/")
+    assert "to choose from" not in page and page.text.count("Choose…") == 2
 
 
 def test_an_upload_follows_its_records_page(admin, member, outsider):
