@@ -136,8 +136,11 @@ test("an invitation ends with its sender's right to send it", async () => {
 
 test("an unconfirmed address sends no mail to others", async () => {
   const ann = await signedIn();
+  const tab = await ann.get("~/members/");
   await db.update(users).set({ emailVerified: false });
-  expect((await ann.submit("~/members/", "Invite", { Email: "bo@example.org" })).text).toContain("Confirm your own");
+  const page = await tab.submit("Invite", { Email: "bo@example.org" });
+  expect([page.status, page.text]).toEqual([400, expect.stringContaining("Confirm your own")]);
+  expect(page.forms.map(({ button }) => button)).not.toContain("Invite");
   expect(await mails()).toEqual([]);
 });
 

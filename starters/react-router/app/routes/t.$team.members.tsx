@@ -32,6 +32,7 @@ export const loader = teamRoute("member", async (c) => {
     // Whatever a loader returns reaches the browser, so the tokens are left out.
     invited: admin ? (await c.list(invitations)).map(({ token, ...invitation }) => invitation) : [],
     ...limit,
+    confirmed: c.user.emailVerified,
     inviteForm:
       admin &&
       (await c.form(
@@ -58,7 +59,7 @@ export const loader = teamRoute("member", async (c) => {
 export const action = loader;
 
 export default function Members() {
-  const { members, invited, full, inviteForm, revoke, leave, mayLeave } = useLoaderData<typeof loader>();
+  const { members, invited, full, confirmed, inviteForm, revoke, leave, mayLeave } = useLoaderData<typeof loader>();
   const triedToLeave = useActionData<Partial<Rejection>>()?.sent?._form === leave.button;
   return (
     <Page title="Members">
@@ -83,7 +84,7 @@ export default function Members() {
       {inviteForm && (
         <Limit of={full}>
           <Card title="Add someone">
-            <Form of={inviteForm} />
+            {confirmed ? <Form of={inviteForm} /> : <p className="muted">Confirm your own address first.</p>}
           </Card>
         </Limit>
       )}
