@@ -37,7 +37,7 @@ class LimitedManager(Manager[M]):
 
 
 def limited_models() -> dict[str, Any]:
-    models = {model._meta.model_name: model for model in apps.get_models() if hasattr(model, "counted")}
+    models = {model._meta.model_name: model for model in apps.get_models() if hasattr(model, "counted_for_plan")}
     try:
         return {name: models[name] for plan in plans() for name in plan.limits}
     except KeyError as error:
@@ -55,7 +55,7 @@ def refusal(team: Any, model: Any, adding: int = 1) -> str:
         return ""
     plan = team.plan
     most = plan.limits.get(model._meta.model_name)
-    if most is None or model.counted(team).count() + adding <= most:
+    if most is None or model.counted_for_plan(team).count() + adding <= most:
         return ""
     return f"The {plan.name} plan allows {allowance(model, most)}."
 
@@ -63,7 +63,7 @@ def refusal(team: Any, model: Any, adding: int = 1) -> str:
 def route_refusal(request: Any, url: str) -> str:
     """Why the plan would refuse the record that this address creates, or ""."""
     match = resolve(unquote(urlsplit(url).path))
-    view = getattr(match.func, "view_class", object)
+    view: Any = getattr(match.func, "view_class", object)
     if issubclass(view, CreateView):
         model = getattr(match.func, "view_initkwargs", {}).get("model", view.model)
     else:
@@ -76,14 +76,14 @@ def route_refusal(request: Any, url: str) -> str:
 
 
 def _counts_when_new(team: Any, model: Any) -> bool:
-    """`counted` may leave out new records, such as drafts. This runs it on one row of defaults in place of the table."""
+    """A model may leave out new records, such as drafts. This runs its query with a row of defaults as the table."""
     fields, values = model._meta.local_concrete_fields, []
     for field in fields:
         is_stamp = getattr(field, "auto_now_add", False)
         value = team.pk if field.name == "team" else field.pre_save(model(), True) if is_stamp else field.get_default()
         values.append(None if hasattr(value, "resolve_expression") else field.get_db_prep_save(value, connection))
     row = ", ".join(f'%s::{field.cast_db_type(connection)} AS "{field.column}"' for field in fields)
-    query, parameters = model.counted(team).values("pk").query.sql_with_params()
+    query, parameters = model.counted_for_plan(team).values("pk").query.sql_with_params()
     with connection.cursor() as cursor:
         cursor.execute(f'WITH "{model._meta.db_table}" AS (SELECT {row}) {query}', [*values, *parameters])
         return cursor.fetchone() is not None
@@ -105,9 +105,9 @@ def within_limit(model: Any) -> Iterator[None]:
         return
     with transaction.atomic():
         team.lock()
-        before = model.counted(team).count()
+        before = model.counted_for_plan(team).count()
         yield
-        if model.counted(team).count() > before and (reason := refusal(team, model, adding=0)):
+        if model.counted_for_plan(team).count() > before and (reason := refusal(team, model, adding=0)):
             raise LimitReached(reason)
 
 

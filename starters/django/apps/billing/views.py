@@ -35,7 +35,7 @@ def billing(request: Request) -> HttpResponse:
         "current": plan,
         "subscription": subscription,
         "usage": [
-            (model._meta.verbose_name_plural, model.counted(team).count(), plan.limits.get(name))
+            (model._meta.verbose_name_plural, model.counted_for_plan(team).count(), plan.limits.get(name))
             for name, model in limited_models().items()
         ],
         "for_sale": [one for one in plans()[1:] if sells and one.price_ids and not subscription],

@@ -104,7 +104,7 @@ class TeamRecord(Record):
     objects: ClassVar[models.Manager[Self]] = LimitedManager()
 
     @classmethod
-    def counted(cls, team: Team) -> models.QuerySet[Self]:
+    def counted_for_plan(cls, team: Team) -> models.QuerySet[Self]:
         """The records that count towards a plan's limit."""
         return cls.objects.filter(team=team)
 

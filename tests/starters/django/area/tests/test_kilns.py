@@ -78,19 +78,19 @@ def test_a_limit_takes_the_place_of_new(monkeypatch, make, admin):
 @pytest.mark.parametrize("counted, is_offered", [({"status": "done"}, True), ({"created_at__date__gte": "2020-01-01"}, False)])
 def test_new_stays_if_a_new_record_would_not_count(monkeypatch, make, admin, counted, is_offered):
     monkeypatch.setitem(product.PLANS[0], "limits", {"firing": 1})
-    monkeypatch.setattr(Firing, "counted", lambda team: team.firings.filter(**counted))
+    monkeypatch.setattr(Firing, "counted_for_plan", lambda team: team.firings.filter(**counted))
     make("firing", status="done")
     assert ("New firing" in admin.get("firings/")) == is_offered
 
 
 def test_an_update_cannot_pass_a_limit(monkeypatch, make):
     monkeypatch.setitem(product.PLANS[0], "limits", {"firing": 1})
-    monkeypatch.setattr(Firing, "counted", lambda team: team.firings.filter(status="planned"))
+    monkeypatch.setattr(Firing, "counted_for_plan", lambda team: team.firings.filter(status="planned"))
     for status in ("planned", "done"):
         make("firing", status=status)
     with in_team(make.team), pytest.raises(LimitReached):
         Firing.objects.update(status="planned")
-    assert Firing.counted(make.team).count() == 1
+    assert Firing.counted_for_plan(make.team).count() == 1
 
 
 def test_a_value_that_another_team_has_taken_is_an_error_of_the_form(admin, other):
