@@ -58,7 +58,8 @@ class Product:
         copy(name, self.folder)
         self._add_packages()
         environment = yaml.safe_load((self.folder / ".ez/environment.yaml").read_text())
-        service, postgres = environment["services"]["postgres"], start_postgres(test)
+        self.postgres = postgres = start_postgres(test)
+        service = environment["services"]["postgres"]
         create_database(postgres, {"POSTGRES_USER": service["user"], "POSTGRES_PASSWORD": service["password"]})
         self.variables = on_loopback(environment["env"], "localhost", postgres) | {"PORT": free_port(), "NO_COLOR": 1}
         self.url = f"http://127.0.0.1:{self.variables['PORT']}"
@@ -94,6 +95,14 @@ class Product:
     def add_area(self) -> None:
         shutil.copytree(self.fixtures / "area", self.folder, dirs_exist_ok=True)
         self.run("generate")
+
+    def back_up(self, change: str) -> None:
+        """Leaves a dump in backups/, as a deployment does, of the sample records after this SQL."""
+        for key in ("migrate", "seed"):
+            self.run(key)
+        (self.folder / "backups").mkdir()
+        run('psql -v ON_ERROR_STOP=1 -c "$CHANGE" "$DATABASE_URL"; sh deploy/backup.sh --once', self.folder,
+            self.variables | {"CHANGE": change, "BACKUP_DIR": self.folder / "backups"})
 
     def start(self) -> None:
         variables = (f"{name}={value}" for name, value in clean_environment(self.variables).items())

@@ -74,6 +74,7 @@ class Starter:
                 product.run("sync")
                 for history in histories:
                     history.expect_the_truth()
+            History(0, stripe, product.sign_up("bo@example.org")).play_a_debit_that_fails()
         except AssertionError as error:
             error.add_note(product.log.read_text()[-2000:])
             raise
@@ -135,7 +136,7 @@ class Starter:
         modules = browser_tools.shown().split(",")[0]
         product = Product(self, self.name)
         product.add_area()
-        for key in ("migrate", "seed", "seed"):
+        for key in ("add_limit", "migrate", "seed", "seed"):
             product.run(key)
         product.start()
         done = subprocess.run(["node", Path(__file__).with_name("starter_pages.mjs"), modules, shutil.which("chromium"), product.url,
