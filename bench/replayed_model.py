@@ -16,6 +16,7 @@ FILES_PER_TURN = 12
 MISTAKE = "def unfinished(:"
 GUIDE = "Follow the conventions of the first files, and keep what each function does. " * 26
 REVIEWER_TURNS = 3
+LEFT_OUT = "its edits were left out because"  # of the prompt that shows a failure to the next round
 DONE = Finish("Change the files as asked\n\nTheir check passes.")
 
 
@@ -57,6 +58,9 @@ class ReplayedModel:
     edits: Edits
     first: list[str]  # the commands with which the first agent of `ez do --each` begins
     opening: Json = field(default_factory=dict)  # of the first request; the rivals use it too
+    faults: dict[str, str] = field(default_factory=dict)  # by path, the text that an agent writes until it is shown a failed check
+    tests_of: str = ""  # runs the tests of FILE
+    fixed_at: dict[int, int] = field(default_factory=dict)  # by conversation, the turn that fixes its faults
 
     def __call__(self, call: Call) -> Move:
         if call.role == "reviewer":
@@ -66,8 +70,17 @@ class ReplayedModel:
         self.opening = self.opening or {name: call.body[name] for name in ("model", "tools", "system")}
         named = re.search(r"(?:no others|Your items|The files): (\[.*\])", call.first_text)
         assert named, call.first_text
-        paths = [path for path in json.loads(named[1]) if path in self.edits.texts]
-        commands = self.edits.steps(paths, "/ez/check")
+        paths = [path for item in json.loads(named[1]) if (path := item.partition("\n")[0]) in self.edits.texts]
+        faulty = [path for path in paths if path in self.faults]
+        tests = "".join(f"; {self.tests_of.replace('FILE', path)} 2>&1 | tail -n 20" for path in faulty)
+        if LEFT_OUT in call.first_text:
+            commands, faulty = self.edits.steps(paths, "/ez/check" + tests), []
+        else:
+            texts = self.edits.texts | {path: (self.edits.texts[path][0], self.faults[path]) for path in faulty}
+            commands = Edits(texts, self.edits.wrong).steps(paths, "/ez/check")
         if "You go first" in call.first_text:
             commands = [*self.first, *commands[:-1], f"echo '{GUIDE}' > /ez/out/guide.md\n" + "".join(commands[-1:])]
+        if faulty and call.turn > len(commands) and self.fixed_at.setdefault(call.conversation, call.turn) == call.turn:
+            fixes = Edits({path: (self.faults[path], self.edits.texts[path][1]) for path in faulty}, set())
+            return Run("".join(map(fixes.write, faulty)) + "/ez/check" + tests)
         return Run(commands[call.turn]) if call.turn < len(commands) else DONE

@@ -15,7 +15,6 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -27,6 +26,7 @@ from everyday import everyday, small_fix
 from products import STARTERS, product
 from public_work import copy_commit, folders_of
 from replayed_model import DONE, Edits, ReplayedModel, prices
+from usage_watch import UsageWatch
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from harness import EZ, git, wait_until  # noqa: E402
@@ -56,13 +56,11 @@ class Task:
     tool: list[str]  # commands that do a part of the work
     edits: Edits
     suite: str
-
-    @property
-    def listing(self) -> str:
-        return self.lint.replace("FILES", "$(cat items.txt)") + " | cut -d: -f1 | sort -u"
+    listing: str
 
     def copy(self, name: str) -> Path:
-        git(self.repository.parent, "clone", "-q", self.repository.name, name)
+        """With its installed packages."""
+        subprocess.run(["cp", "-a", self.repository.name, name], cwd=self.repository.parent, check=True)
         return self.repository.parent / name
 
     def is_done_in(self, folder: Path) -> bool:
@@ -100,7 +98,8 @@ def make_task(clone: Path, python: Path, folder: Path, is_control: bool) -> Task
     git(repository, "checkout", "-q", ".")
     wrong = set(random.Random(1).sample(sorted(texts), len(texts) // 10))
     sentence = "Fix all errors that ruff finds" if is_control else "Add type annotations and docstrings"
-    return Task(sentence, repository, lint, tool, Edits(texts, wrong), f"{python} -m pytest -q -p no:cacheprovider")
+    listing = lint.replace("FILES", "$(cat items.txt)") + " | cut -d: -f1 | sort -u"
+    return Task(sentence, repository, lint, tool, Edits(texts, wrong), f"{python} -m pytest -q -p no:cacheprovider", listing)
 
 
 class Rival:
@@ -158,72 +157,49 @@ def unchecked(task: Task, opening: Json) -> Figures:
     return {**rivals(conversations, folder, opening, 32), "broken_files": len(shell(task.listing, folder).split())}
 
 
-def own_usage(data: Path) -> dict[int, tuple[float, int]]:
-    """CPU seconds and resident megabytes of each process of ez that uses that data directory."""
-    found = {}
-    for process in Path("/proc").glob("[0-9]*"):
-        try:
-            words = (process / "cmdline").read_text().split("\0")
-            if words[0] == str(EZ) and str(data) in words:
-                stat = (process / "stat").read_text().rsplit(")", 1)[1].split()
-                found[int(process.name)] = ((int(stat[11]) + int(stat[12])) / os.sysconf("SC_CLK_TCK"), int(stat[21]) * os.sysconf("SC_PAGESIZE") >> 20)
-        except (OSError, UnicodeError):
-            pass  # it has ended
-    return found
-
-
 class Contestant:
-    """ez with a server of its own, which its first command starts unless `agents` is given. It counts the runs of the suite, and what its own processes use."""
+    """ez with a home and a server of its own, which its first command starts unless `agents` is given. `programs` are put on its PATH."""
 
-    def __init__(self, task: Task, python: Path, agents: list[str] | None):
+    def __init__(self, task: Task, programs: Sequence[Path], agents: list[str] | None):
         self.task, self.folder, self.data = task, task.copy("ez"), task.repository.parent / "data"
         self.model = ReplayedModel(task.edits, task.tool)
-        self.provider, self.shown = Provider(self.model, delays=True), ",".join(map(str, folders_of(python)))
+        self.provider, self.programs = Provider(self.model, delays=True), programs
         self.data.mkdir(mode=0o700)
         self.provider.configure(self.data)
-        self.suites: set[str] = set()
-        self.cpu: dict[int, float] = {}
-        self.megabytes, self.is_over = 0, False
-        self.path = f"{python.parent}:{os.environ['PATH']}"
+        home = self.data.with_name("home")
+        home.mkdir()
+        self.variables = {**os.environ, "HOME": str(home), "EZ_DATA": str(self.data), "ANTHROPIC_API_KEY": "replayed",
+                          "PATH": ":".join([*(str(program.parent) for program in programs), os.environ["PATH"]])}
         self.processes: list[subprocess.Popen[bytes]] = []
         if agents is not None:
             self.processes.append(self.start("up", "--listen", "127.0.0.1:0", "--agent-types", "exec,claude", *agents))
             wait_until(lambda: (self.data / "server.json").exists() and self.ez("status").returncode == 0, "the server")
-        threading.Thread(target=self.watch, daemon=True).start()
+        self.usage = UsageWatch(str(EZ), self.data)
         self.began = time.monotonic()
 
     def start(self, *arguments: str) -> subprocess.Popen[bytes]:
-        return subprocess.Popen([str(EZ), *arguments, "--data", str(self.data), "--show", self.shown, "--log-level", "error"],
-                                env={**os.environ, "ANTHROPIC_API_KEY": "replayed"}, stdout=subprocess.DEVNULL)
+        shown = ",".join(str(folder) for program in self.programs for folder in folders_of(program))
+        return subprocess.Popen([str(EZ), *arguments, "--data", str(self.data), "--show", shown, "--log-level", "error"],
+                                env=self.variables, stdout=subprocess.DEVNULL)
 
     def ez(self, *arguments: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run([EZ, *arguments], cwd=self.folder, env={**os.environ, "PATH": self.path, "EZ_DATA": str(self.data), "ANTHROPIC_API_KEY": "replayed"},
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_S)
+        return subprocess.run([EZ, *arguments], cwd=self.folder, env=self.variables, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_S)
 
     def view(self, run: str) -> Figures:
         return dict(json.loads(self.ez("show", run, "--json").stdout))
 
-    def watch(self) -> None:
-        while not self.is_over:
-            self.suites.update(subprocess.run(["pgrep", "-f", "^[^ ]*python[0-9.]* -m pytest"], capture_output=True, text=True).stdout.split())
-            usage = own_usage(self.data)
-            self.cpu.update({process: cpu for process, (cpu, _) in usage.items()})
-            self.megabytes = max(self.megabytes, sum(size for _, size in usage.values()))
-            time.sleep(0.5)
-
     def figures(self) -> Figures:
         return {"seconds": round(time.monotonic() - self.began), **prices(self.provider.bill),
-                "calls_at_once": self.provider.most_in_flight, "suites": len(self.suites),
-                "own_cpu_s": round(sum(self.cpu.values()), 1), "own_megabytes": self.megabytes}
+                "calls_at_once": self.provider.most_in_flight, **self.usage.figures(self.began)}
 
 
 @contextmanager
-def contestant(task: Task, python: Path, *agents: str, has_server: bool = True) -> Iterator[Contestant]:
-    one = Contestant(task, python, list(agents) if has_server else None)
+def contestant(task: Task, programs: Sequence[Path], *agents: str, has_server: bool = True) -> Iterator[Contestant]:
+    one = Contestant(task, programs, list(agents) if has_server else None)
     try:
         yield one
     finally:
-        one.is_over = True
+        one.usage.stopped.set()
         if not has_server:
             one.ez("down")
         for process in reversed(one.processes):
@@ -239,7 +215,7 @@ def with_ratios(ours: Figures, alone: Figures, **more: Figures) -> Figures:
 
 
 def migration(task: Task, python: Path) -> Figures:
-    with contestant(task, python, has_server=False) as one:
+    with contestant(task, [python], has_server=False) as one:
         print(one.ez("do", task.sentence, "--each", task.listing, "--verify", task.suite, "--agent", "claude").stdout, file=sys.stderr)
         ours, view = one.figures(), one.view("r1")
     git(one.folder, "checkout", "-q", "ez/r1")
@@ -280,7 +256,6 @@ def apply_backlog(one: Contestant, paths: list[str]) -> Figures:
     ready_s = round(time.monotonic() - one.began)
     print(one.ez("apply", "--all").stdout, file=sys.stderr)
     figures, logs = one.figures(), "".join(one.ez("logs", f"r{n + 2}", "change").stdout for n in range(len(paths)))
-    del figures["suites"]  # it includes the runs of a few tests
     return {**figures, "ready_s": ready_s, "flagged": len(flagged),
             "applied": sum(git(one.folder, "show", f"HEAD:{path}") == one.task.edits.texts[path][1] for path in paths),
             "checks_alone": logs.count("] verify: "), "joint_checks": logs.count("] running a joint check"),
@@ -295,7 +270,7 @@ def backlog_files(task: Task) -> list[str]:
 def backlog(task: Task, python: Path) -> Figures:
     """Twenty jobs of one file each. One agent edits twelve files a turn, and runs the suite after each such turn."""
     paths, suite = backlog_files(task), f"{task.suite} | tail -n 10"
-    with contestant(task, python) as one:
+    with contestant(task, [python]) as one:
         ours = apply_backlog(one, paths)
     return with_ratios(ours, rivals([task.edits.steps(paths, suite)], task.copy("alone"), one.model.opening))
 
@@ -317,7 +292,7 @@ def recorded_backlog(task: Task, python: Path) -> Figures:
     def rival(name: str, check: str, at_once: int) -> Figures:
         return rivals([replay.moves["author"] for replay in replays(check)], task.copy(name), opening, at_once)
 
-    with contestant(task, python) as one:
+    with contestant(task, [python]) as one:
         one.provider.script = answer
         ours = apply_backlog(one, paths)
     return with_ratios(ours, rival("alone", f"{task.suite} | tail -n 10", 1), twenty_unchecked=rival("unchecked", "", len(paths)))
@@ -331,7 +306,7 @@ def scale(task: Task, python: Path) -> Figures:
     workflow = task.repository.parent / "many.yaml"
     workflow.write_text(json.dumps({"name": "many", "inputs": {"repo": {"type": "git"}}, "repository": "${{ inputs.repo }}",
                                     "gate": task.suite, "tasks": [item]}))
-    with contestant(task, python, "--agents", "0") as one:
+    with contestant(task, [python], "--agents", "0") as one:
         one.processes += [one.start("agent", "--name", f"worker-{n}", "--type", "exec,claude", "--capacity", "34") for n in range(3)]
         one.ez("run", str(workflow), "--input", f"repo={one.folder}")
         wait_until(lambda: one.view("r1")["counts"].get("running", 0) >= 100 and len(one.provider.bill) >= 200, "the agents", PATIENCE_S, 1)
