@@ -23,7 +23,7 @@ from public_work import copy_commit
 from replayed_model import Edits
 from versus import Contestant, Figures, Task, contestant, rivals, shell, with_ratios
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
+sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "tests" / name) for name in ("e2e", "cli_agents")]
 from harness import git  # noqa: E402
 from packages import npm_agents  # noqa: E402
 from strict_provider import Entry, Rates, seconds_for  # noqa: E402
@@ -44,7 +44,8 @@ def make_task(options: argparse.Namespace, repository: Path) -> Task:
     (repository / "items.txt").write_text("".join(f"{path}\n" for path in changed))
 
     def listed() -> set[str]:
-        return {line.split(":")[0] for line in shell(options.each, repository).splitlines()}
+        names = {line.split(":")[0] for line in shell(options.each, repository).splitlines()}
+        return names & set(git(repository, "ls-files").splitlines())
 
     def texts(paths: list[str]) -> dict[str, str]:
         return {path: (repository / path).read_bytes().decode() for path in paths}
@@ -137,7 +138,7 @@ def main() -> None:
     parser.add_argument("clone", type=Path)
     parser.add_argument("commit")
     parser.add_argument("sentence")
-    parser.add_argument("--each", required=True, help="prints paths; it may read the items from items.txt")
+    parser.add_argument("--each", required=True, help="its lines begin with paths; it may read the items from items.txt")
     parser.add_argument("--prepare", default="true", help="runs in the base before its commit, such as to install packages")
     parser.add_argument("--suite", default="", help="for the one agent; ez finds its own checks")
     parser.add_argument("--faults", type=int, default=0, help="how many edits at first compile and break a test")

@@ -37,7 +37,7 @@ TYPE_RULES = """--isolated --select I002,F403,ANN001,ANN201,D100 --config 'lint.
 # Of the migration, every contestant is given the new shared modules, and those whose behaviour changes together with their tests.
 GIVEN = "algorithms/common algorithms/search algorithms/bfs/topological.py tests"
 CONTEXT_TOKENS, SUMMARY_TOKENS, MAX_RESULT_BYTES = 140_000, 500, 30_000
-PATIENCE_S = 1800
+PATIENCE_S = 3600
 # Every fifth percentile of the recorded jobs, and the median once more.
 BACKLOG_SIZES = [{10: "small", 50: "median", 90: "large"}.get(rank, f"p{rank}") for rank in (*range(5, 100, 5), 50)]
 Figures = dict[str, Any]
@@ -270,7 +270,7 @@ def backlog_files(task: Task) -> list[str]:
 def backlog(task: Task, python: Path) -> Figures:
     """Twenty jobs of one file each. One agent edits twelve files a turn, and runs the suite after each such turn."""
     paths, suite = backlog_files(task), f"{task.suite} | tail -n 10"
-    with contestant(task, [python]) as one:
+    with contestant(task, [python], has_server=False) as one:
         ours = apply_backlog(one, paths)
     return with_ratios(ours, rivals([task.edits.steps(paths, suite)], task.copy("alone"), one.model.opening))
 
@@ -292,7 +292,7 @@ def recorded_backlog(task: Task, python: Path) -> Figures:
     def rival(name: str, check: str, at_once: int) -> Figures:
         return rivals([replay.moves["author"] for replay in replays(check)], task.copy(name), opening, at_once)
 
-    with contestant(task, [python]) as one:
+    with contestant(task, [python], has_server=False) as one:
         one.provider.script = answer
         ours = apply_backlog(one, paths)
     return with_ratios(ours, rival("alone", f"{task.suite} | tail -n 10", 1), twenty_unchecked=rival("unchecked", "", len(paths)))
