@@ -105,11 +105,15 @@ def model_seconds(bill: list[Entry]) -> float:
 def sweep(one: Contestant) -> Figures:
     """The time ends with the verdict. The files are compared after `ez apply`."""
     done = one.ez("do", one.task.sentence, "--each", one.task.listing)
-    figures, verdict = one.figures(), one.view("r1")["verdict"]
+    figures, view = one.figures(), one.view("r1")
+    if view["waiting_for_person"]:  # about the commit's own edits, such as its comments that silence a checker
+        one.ez("approve", "r1", "decide")
+        one.ez("follow", "r1")
     applied = one.ez("apply", "r1")
     print(done.stdout, done.stderr, applied.stdout, applied.stderr, file=sys.stderr)
     right = sum((one.folder / path).read_bytes().decode() == after for path, (_, after) in one.task.edits.texts.items())
-    return {**figures, "verdict": verdict["headline"], "exit_status": done.returncode, "items": len(one.task.edits.texts), "right_after_apply": right,
+    return {**figures, "verdict": view["verdict"]["headline"], "questions": view["waiting_for_person"], "exit_status": done.returncode,
+            "items": len(one.task.edits.texts), "right_after_apply": right, "faults_written": len(one.model.written),
             "outcomes_of_calls": Counter(entry.outcome for entry in one.provider.entries),
             "agents_by_model": Counter(model for model, _ in {(entry.model, entry.conversation) for entry in one.provider.bill if entry.role == "author"})}
 

@@ -17,6 +17,7 @@ MISTAKE = "def unfinished(:"
 GUIDE = "Follow the conventions of the first files, and keep what each function does. " * 26
 REVIEWER_TURNS = 3
 LEFT_OUT = "its edits were left out because"  # of the prompt that shows a failure to the next round
+FAILED_CHECK = re.compile("check has failed|failed on the merged tree")  # of a message to an agent that has finished
 DONE = Finish("Change the files as asked\n\nTheir check passes.")
 
 
@@ -60,6 +61,7 @@ class ReplayedModel:
     opening: Json = field(default_factory=dict)  # of the first request; the rivals use it too
     faults: dict[str, str] = field(default_factory=dict)  # by path, the text that an agent writes until it is shown a failed check
     tests_of: str = ""  # runs the tests of FILE
+    written: set[str] = field(default_factory=set)  # of the faults
     fixed_at: dict[int, int] = field(default_factory=dict)  # by conversation, the turn that fixes its faults
 
     def __call__(self, call: Call) -> Move:
@@ -76,11 +78,13 @@ class ReplayedModel:
         if LEFT_OUT in call.first_text:
             commands, faulty = self.edits.steps(paths, "/ez/check" + tests), []
         else:
+            self.written.update(faulty)
             texts = self.edits.texts | {path: (self.edits.texts[path][0], self.faults[path]) for path in faulty}
             commands = Edits(texts, self.edits.wrong).steps(paths, "/ez/check")
         if "You go first" in call.first_text:
             commands = [*self.first, *commands[:-1], f"echo '{GUIDE}' > /ez/out/guide.md\n" + "".join(commands[-1:])]
-        if faulty and call.turn > len(commands) and self.fixed_at.setdefault(call.conversation, call.turn) == call.turn:
+        is_told = call.turn > len(commands) and FAILED_CHECK.search(call.last_text)
+        if faulty and is_told and self.fixed_at.setdefault(call.conversation, call.turn) == call.turn:
             fixes = Edits({path: (self.faults[path], self.edits.texts[path][1]) for path in faulty}, set())
             return Run("".join(map(fixes.write, faulty)) + "/ez/check" + tests)
         return Run(commands[call.turn]) if call.turn < len(commands) else DONE
