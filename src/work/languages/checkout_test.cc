@@ -81,6 +81,22 @@ TEST_F(CheckoutTest, NodeModulesAreComparedWithEachKindOfLockFile) {
   EXPECT_EQ(fit_of("npm", {{"package.json", manifest}}), kMisleading);
 }
 
+TEST_F(CheckoutTest, AVersionThatOnlyAnAbsentOptionalPackageNeedsMayBeMissing) {
+  const std::string manifest = R"({"dependencies": {"words": "^1.0.0", "watch": "1.0.0"}})";
+  const std::string lock =
+      "events@^1.0.0:\n  version \"1.0.0\"\n\nwatch@1.0.0:\n  version \"1.0.0\"\n\n"
+      "words@^1.0.0:\n  version \"1.1.0\"\n\nwords@^2.0.0, \"words@>= 2 < 3\":\n  version \"2.0.0\"\n";
+  write({{"package.json", manifest}, {"node_modules/words/package.json", R"({"version": "1.1.0"})"}});
+  for (const auto& [needs, fit] :
+       {std::pair<std::string, PackageFit>(R"("optionalDependencies": {"events": "^1.0.0"})",
+                                           PackageFit::kMatches),
+        {R"("dependencies": {"words": "^2.0.0"})", PackageFit::kDiffers},
+        {R"("dependencies": {"words": ">= 2 < 3"})", PackageFit::kDiffers}}) {
+    write({{"node_modules/watch/package.json", R"({"version": "1.0.0", )" + needs + "}"}});
+    EXPECT_EQ(fit_of("npm", {{"package.json", manifest}, {"yarn.lock", lock}}), fit) << needs;
+  }
+}
+
 TEST_F(CheckoutTest, AVirtualEnvironmentMustNotHoldACopyOfTheProject) {
   using enum PackageFit;
   make_venv();

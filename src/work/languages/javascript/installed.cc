@@ -53,7 +53,7 @@ class NodeComparison {
     } else if (lock_.ends_with(".json")) {
       compare_npm_lock(members);
     } else {
-      compare_versions();
+      compare_versions(members);
     }
     return match_;
   }
@@ -218,8 +218,36 @@ class NodeComparison {
     }
   }
 
+  // Yarn 1 also locks what only optional packages of other systems need. Those are the entries for whose
+  // ranges no installed package asks. Returns them as NAME@VERSION.
+  [[nodiscard]] std::set<std::string> unasked_entries(const std::string& lock,
+                                                      const std::vector<std::string>& members) const {
+    static const RE2 kEntry(R"re((?m)^("?(@?[^@\s"]+)@[^\n]*):\n  version "([^"]+))re");
+    static const RE2 kRange(R"re("?([^",\s][^",]*))re");
+    std::set<std::string> asked, unasked, needed;
+    const auto add = [&](const Value& manifest, const char* list) {
+      for (const auto& [name, range] : entries_at(manifest, list))
+        asked.insert(name + "@" + scalar_text(range));
+    };
+    for (const auto& one : installed_) add(one.second.manifest, "dependencies");
+    for (const std::string& member : members) {
+      for (const char* list : {"dependencies", "devDependencies"})
+        add(tree_.document(member + "package.json"), list);
+    }
+    re2::StringPiece rest(lock);
+    for (std::string ranges, name, version; RE2::FindAndConsume(&rest, kEntry, &ranges, &name, &version);) {
+      unasked.insert(name + "@" + version);
+      re2::StringPiece others(ranges);
+      for (std::string range; RE2::FindAndConsume(&others, kRange, &range);) {
+        if (asked.contains(range)) needed.insert(name + "@" + version);
+      }
+    }
+    std::erase_if(unasked, [&](const std::string& entry) { return needed.contains(entry); });
+    return unasked;
+  }
+
   // Yarn and Bun do not say where a package goes.
-  void compare_versions() {
+  void compare_versions(const std::vector<std::string>& members) {
     static const RE2 kOfYarn(R"re((?m)^"?(@?[^@\s"]+)@[^\n]*\n  version:? "?([^"\s]+))re");
     static const RE2 kOfBun(R"re(\["(@?[^@\s"]+)@([^"]+)")re");
     const std::string text = tree_.text(lock_);
@@ -236,9 +264,12 @@ class NodeComparison {
       if (path == "node_modules/" + name && !locked[name].contains(package.version()))
         differ(name + " " + package.version() + " is not in " + lock_);
     }
+    const std::set<std::string> may_lack = unasked_entries(text, members);
     for (const auto& [name, versions] : present) {
-      if (!std::ranges::includes(versions, locked[name]))
-        differ("a version of " + name + " is not installed");
+      for (const std::string& version : locked[name]) {
+        if (!versions.contains(version) && !may_lack.contains(name + "@" + version))
+          differ("a version of " + name + " is not installed");
+      }
     }
     if (has_match(text, R"(git\+|codeload\.|github:)") && text != checkout_.text(lock_))
       differ("another " + lock_ + " was used");
