@@ -79,6 +79,13 @@ class JointChecks(JointCase):
         self.assertTrue(self.server.run("r4")["tasks"][0]["evidence"]["runs"][0]["cached"])
         self.assertNotIn("checking lint", self.log("r4", "check"))
 
+    def test_an_apply_runs_no_suite_on_each_job_of_a_joint_check(self):
+        """It would run six, and leave the tests of the seventh uncompared."""
+        self.queue(*(f"echo STOCK = 1 > stock{n}.py" for n in range(7)))
+        self.assertEqual(self.outcomes(), ["partly_checked"] * 7)
+        self.assertIn("53 tests pass together", self.ez("apply", "--all"))
+        self.assertNotIn("tests_not_compared", json.dumps(self.server.run("r9")))
+
     def test_a_job_that_needs_another_is_not_checked_and_not_applied_without_it(self):
         self.queue("echo PRICE = 2 > apples.py", "echo PRICE = 2 > beans.py")
         self.assertEqual(self.outcomes(), ["partly_checked"] * 2)

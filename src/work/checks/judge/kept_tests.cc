@@ -8,6 +8,7 @@
 #include "checks/reading/work_changes.h"
 #include "checks/results/runner_commands.h"
 #include "checks/results/test_comparison.h"
+#include "checks/run/check_memory.h"
 #include "checks/run/clean_check.h"
 #include "git/workspace/object_cache.h"
 #include "git/workspace/squash.h"
@@ -21,6 +22,14 @@ constexpr std::size_t kMaxComparedMerges = 256;
 bool passes_in(const TestResults& results, const TestResult& test) {
   const TestResult* same = results.find(test);
   return same != nullptr && same->outcome == TestOutcome::kPassed;
+}
+
+// An apply is a run of its own, so no run is a part of this name.
+std::string name_of_joint_tests(const Job& job, const Git& git, const std::string& work,
+                                std::string_view script) {
+  const auto tree = top_entries(git, work);
+  return "joint tests " + job.item.namespace_name + " " + job.item.workspace.repository + " " +
+         (tree.ok() ? *tree : work) + std::string(script);
 }
 
 class KeptTests {
@@ -100,13 +109,23 @@ class KeptTests {
     return seen_[commit] = nullptr;
   }
 
+  [[nodiscard]] std::shared_ptr<const TestResults> joint_tests_of(const std::string& work) const {
+    if (job_.host.memory == nullptr) return nullptr;
+    const auto stored =
+        decode_result(job_.host.memory->results.find(name_of_joint_tests(job_, git_, work, request_.script)));
+    return stored ? stored->run.tests : nullptr;
+  }
+
   Status compare_with(const std::string& commit, bool may_run, const Side* source) {
-    const auto earlier = tests_on(commit, may_run);
     const TestResults none;
     const TestResults& now = check_.run.tests ? *check_.run.tests : none;
     const auto is_kept = [&](const TestResult& test) {
       return test.outcome != TestOutcome::kPassed || passes_in(now, test);
     };
+    if (const auto joint = source == nullptr ? nullptr : joint_tests_of(commit);
+        joint && std::ranges::all_of(joint->tests, is_kept))
+      return {};
+    const auto earlier = tests_on(commit, may_run);
     if (!earlier || std::ranges::all_of(earlier->tests, is_kept)) return {};
     const ProtectedPaths paths = protected_paths_of(job_.item);
     EZ_ASSIGN(const WorkChanges changes, WorkChanges::read(git_, paths, commit, request_.commit));
@@ -156,6 +175,13 @@ class KeptTests {
 };
 
 }  // namespace
+
+void remember_joint_tests(const Job& job, const Git& git, const std::string& work, const CheckRun& run) {
+  StoredResult passed;
+  passed.run.tests = run.tests;
+  std::ignore = job.host.memory->results.keep(name_of_joint_tests(job, git, work, job.item.verify),
+                                              encode_result(std::move(passed)));
+}
 
 void compare_kept_tests(const Job& job, const MergedRequest& request, MergedCheck& check) {
   if (request.agent_work == nullptr || request.before.empty() || request.before == request.commit) return;

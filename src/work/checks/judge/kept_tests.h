@@ -11,4 +11,8 @@ namespace ez::agents::checks {
 // removed without a protected check seeing it are only listed.
 void compare_kept_tests(const Job& job, const MergedRequest& request, MergedCheck& check);
 
+// The tests of `work` that a joint check has passed. While a merge keeps them all, compare_kept_tests() does
+// not run the suite on that commit.
+void remember_joint_tests(const Job& job, const Git& git, const std::string& work, const CheckRun& run);
+
 }  // namespace ez::agents::checks

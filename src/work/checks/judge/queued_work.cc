@@ -8,6 +8,7 @@
 #include "base/name_list.h"
 #include "checks/judge/check_sharing.h"
 #include "checks/judge/joint_check.h"
+#include "checks/judge/kept_tests.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/check_memory.h"
 #include "checks/trials/test_calls.h"
@@ -83,6 +84,7 @@ class QueuedJudgement {
 
     EZ_ASSIGN(const std::string tree, tree_of(git_, changes_.work()));
     keep_joint_pass(job_, tree, *pass, affected.size() + added.size());
+    remember_joint_tests(job_, git_, changes_.work(), work);
     runs_.push_back(run_record("joint", pass->run));
     judged.evidence.runs.insert(judged.evidence.runs.begin(), runs_.begin(), runs_.end());
     const std::string passed =
