@@ -156,6 +156,7 @@ Baseline run_baseline(const Job& of_task, const protocol::BaselineTask& task, co
   Baseline out{{{}, 0}};
   const bool passed = ran.process.exit_code == 0;
   if (!passed) {
+    foresee_failures(job, task.check, ran);
     const VisitResponse visit = visit_tree(
         job, {.tree = workspace_of(item, commit), .quiet = true, .defers_services = absent.empty()},
         [&](Workplace& place) {

@@ -233,6 +233,11 @@ class RedTrial {
       red_by_ = "agent";
       return {};
     }
+    // If no test has turned green, going on past the old failures of the base is not worth a suite.
+    if (is_shown_by_list && !out_.work.old_failures.empty()) {
+      EZ_ASSIGN(const CheckRun earlier, trees_.list_earlier_tests());
+      if (!fails_beyond(earlier, out_.work)) return {};
+    }
     EZ_TRY(trees_.run_before());
     if (changes_.paths([](const WorkFile& file) { return file.role != FileRole::kSource; }).empty())
       out_.without_work = trees_.before();

@@ -8,6 +8,8 @@
 #include "base/split.h"
 #include "checks/items/item_progress.h"
 #include "checks/items/listing.h"
+#include "checks/run/excuses.h"
+#include "checks/run/running_baselines.h"
 #include "checks/run/sandbox_runs.h"
 #include "sandbox/files.h"
 #include "workplace/job/live_snapshot.h"
@@ -44,15 +46,26 @@ Result<CheckAnswer> answer_of_list(const Job& job, const AgentCheck& check, cons
   return CheckAnswer{check.title, "Still listed:\n" + join_texts(left, "\n")};
 }
 
+// In a job with items it goes on past old failures, as the merge does, which can then take this result.
+checks::CheckRun run_for_agent(const Job& job, const std::string& script, const std::string& commit) {
+  checks::CheckCommand command{.script = script, .logged = false, .reuse = checks::Reuse::kPassed};
+  if (!list_command_of(job.item).empty()) command.excused = checks::foreseen_failures(job, script);
+  return checks::check_tree(job, {.tree = view_of(job.item, commit), .quiet = true}, command);
+}
+
 Result<CheckAnswer> answer_of_script(const Job& job, const AgentCheck& check, const std::string& commit) {
   if (check.lists_items) return answer_of_list(job, check, commit);
-  VisitRequest tree{view_of(job.item, commit)};
-  tree.quiet = true;
-  const checks::CheckRun run = checks::check_tree(
-      job, std::move(tree), {.script = check.script, .logged = false, .reuse = checks::Reuse::kPassed});
+  checks::CheckRun run = run_for_agent(job, check.script, commit);
+  // Only the end of the baseline shows which failures are old.
+  if (run.failed_with && run.excused.empty() && !list_command_of(job.item).empty() &&
+      job.host.baselines != nullptr && checks::is_baseline_running(job.item)) {
+    EZ_TRY(checks::BesideBaseline(job).wait());
+    if (!checks::foreseen_failures(job, check.script).empty()) run = run_for_agent(job, check.script, commit);
+  }
   EZ_TRY(run.ran);
-  return CheckAnswer{run.process.succeeded() ? "" : check.title,
-                     run.text + (run.process.stopped ? "\n" + run.process.stopped->message() : "")};
+  if (run.process.stopped) run.text += "\n" + run.process.stopped->message();
+  if (run.passed() && !run.excused.empty()) run.text += "\nPassed, except for tests that failed before.";
+  return CheckAnswer{run.process.succeeded() ? "" : check.title, run.text};
 }
 
 }  // namespace
