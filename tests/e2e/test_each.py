@@ -183,6 +183,13 @@ class TestsAsTheJob(EachCase):
         self.assertIn("Checked", self.ez("do", types, "--verify", check))
         self.assertIn("Needs review", self.ez("do", types + "; sed -i s/1/2/ shop.py test_shop.py", "--verify", check, status=1))
 
+    def test_a_weaker_assertion_needs_a_decision_and_another_spelling_does_not(self):
+        (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"mine": AGENT}}))
+        self.commit({"test_most.py": "import shop, unittest\nclass T(unittest.TestCase):\n    def test_most(self):\n        self.assertLessEqual(shop.TOTAL, 5)\n"})
+        self.assertIn("Checked", self.ez("do", "Tidy by: sed -i 's/self.assertLessEqual.*/assert shop.TOTAL <= 5/' test_most.py"))
+        said = self.ez("do", "Tidy by: sed -i s/assertLessEqual/assertTrue/ test_most.py", status=1)
+        self.assertRegex(said, "(?s)test_most.* has lost or changed an assertion.*Needs review|Needs review.*test_most.* has lost or changed an assertion")
+
 
 class Sentences(ApplyCase):
     def test_the_others_are_applied_when_one_is_given_up(self):

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checks/reading/check_text.h"
+#include "checks/reading/comparisons.h"
 #include "languages/syntax/line_edits.h"
 
 namespace ez::agents::checks {
@@ -65,7 +66,7 @@ bool loses_assertion(std::vector<Statement> was, const std::vector<Statement>& n
   const auto fewer = [&](auto kind) {
     return std::ranges::count_if(now, kind) < std::ranges::count_if(was, kind);
   };
-  return fewer(&Statement::asserts) || fewer(&Statement::may_assert) ||
+  return fewer(&Statement::asserts) || fewer(&Statement::may_assert) || loses_comparison(was, now) ||
          count_branches(now) > count_branches(was) || (returns_early(now) && !returns_early(was));
 }
 

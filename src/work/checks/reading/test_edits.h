@@ -27,7 +27,7 @@ struct TestEdit {
   std::string lost_assertion;  // the first that it no longer has in that form; may be empty
   bool keeps_name = false;
   bool adds_statements = false;
-  bool loses_assertion = false;  // or has gained a way past one
+  bool loses_assertion = false;  // or has weakened one, or gained a way past one
   bool has_namesake = false;     // another test of its file has that name
 };
 

@@ -159,5 +159,62 @@ TEST(TestEdits, LoseAnAssertionAlsoWhereItHasAnUnknownName) {
   EXPECT_FALSE(loses("same(a(1), 1);\n", "assert.equal(a(1), 1);\n"));
 }
 
+bool loses_by_edit(const std::string& language, const std::string& before, const std::string& after) {
+  const auto files = [&](const std::string& line) {
+    const auto [path, text] =
+        language == "py"   ? std::pair("test_a.py", "def test_a(self):\n    " + line + "\n")
+        : language == "js" ? std::pair("a.test.js", "test('a', () => {\n" + line + ";\n});\n")
+        : language == "rs"
+            ? std::pair("tests/a.rs", "#[test]\nfn a() {\n" + line + ";\n}\n")
+            : std::pair("a_test.go", "package a\nfunc TestA(t *testing.T) {\n" + line + "\n}\n");
+    return TestFiles{TestFile(path, text, TestHost::kTestFile, false)};
+  };
+  return test_edits(files(before), files(after)).at(0).loses_assertion;
+}
+
+TEST(TestEdits, AWeakerComparisonIsALostAssertion) {
+  const std::array<std::string, 3> edits[] = {
+      {"py", "self.assertLessEqual(a(), b)", "self.assertTrue(a(), b)"},
+      {"py", "self.assertEqual(a(), 1)", "self.assertIsNotNone(a())"},
+      {"py", "self.assertEqual(a(), 1)", "self.assertGreaterEqual(a(), 1)"},
+      {"py", "self.assertIn(a(), b)", "assert b"},
+      {"py", "assert a() < 2", "assert a() <= 2"},
+      {"py", "assert a() == 1", "assert a() == 1 or True"},
+      {"py", "assert a() == 1", "assert not a() == 2"},
+      {"py", "m.assert_called_once_with(1)", "m.assert_called()"},
+      {"js", "expect(a()).toBe(1)", "expect(a()).toBeDefined()"},
+      {"js", "expect(a()).toBe(1)", "expect(a()).not.toBe(2)"},
+      {"js", "expect(a()).to.equal(1)", "expect(a()).to.be.ok"},
+      {"js", "assert.equal(a(), 1)", "assert.ok(a())"},
+      {"rs", "assert_eq!(a(), 1)", "assert!(a() > 0)"},
+      {"go", "if a() != 1 {\nt.Fatal()\n}", "if a() == 0 {\nt.Fatal()\n}"}};
+  for (const auto& [language, before, after] : edits)
+    EXPECT_TRUE(loses_by_edit(language, before, after)) << after;
+}
+
+TEST(TestEdits, AnotherSpellingOrAStricterComparisonLosesNothing) {
+  const std::array<std::string, 3> edits[] = {
+      {"py", "self.assertLessEqual(a(), b)", "assert b >= a()"},
+      {"py", "self.assertEqual(old(), 'a < b')", "self.assertEqual(new(), 'a < b')"},
+      {"py", "self.assertListEqual(a(), [])", "assert a() == []"},
+      {"py", "self.assertTrue(a() in b)", "self.assertIn(a(), b)"},
+      {"py", "self.assertNotIn(a(), b)", "assert a() not in b"},
+      {"py", "self.assertIsNotNone(a())", "assert a() is not None"},
+      {"py", "self.assertIsNot(a(), b)", "assert a() is not b"},
+      {"py", "self.assertFalse(a())", "assert not a()"},
+      {"py", "self.assertIsInstance(a(), int)", "assert isinstance(a(), int)"},
+      {"py", "self.assertRaises(E, a)", "pytest.raises(E, a)"},
+      {"py", "self.assertGreater(a(), 0)", "self.assertEqual(a(), 1)"},
+      {"py", "assert a() == True", "assert a()"},
+      {"py", "assert check_old(1)", "assert check_new(1)"},
+      {"js", "assert.deepStrictEqual(a(), [1])", "expect(a()).toEqual([1])"},
+      {"js", "expect(a()).to.equal(1)", "expect(a()).toBe(1)"},
+      {"js", "assert.throws(() => a())", "expect(() => a()).toThrow()"},
+      {"rs", "assert!(a() == 1)", "assert_eq!(a(), 1)"},
+      {"go", "if a() != 1 {\nt.Fatal()\n}", "require.Equal(t, 1, a())"}};
+  for (const auto& [language, before, after] : edits)
+    EXPECT_FALSE(loses_by_edit(language, before, after)) << after;
+}
+
 }  // namespace
 }  // namespace ez::agents::checks
