@@ -73,6 +73,14 @@ class Tools(ItemCase):
         self.sources()
         self.assert_serves("ruff check src", "F401", python_tools())
 
+    def test_a_checker_that_is_clean_starts_no_agent(self):
+        self.sources("new = 1\n")
+        self.agent("os.abort()")
+        said = self.sweep("ruff check src", PATH=f"/usr/bin:/bin:{python_tools()}")
+        self.assertRegex(said, "the list is empty")
+        self.assertIn("name no tracked file: All checks passed!", said)
+        self.assertEqual(self.agents_run(), [])
+
     def test_the_work_of_a_fixer_lands_without_batches(self):
         self.sources(count=40)
         self.agent("os.system('ruff check --fix src')")

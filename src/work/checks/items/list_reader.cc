@@ -1,6 +1,7 @@
 #include "checks/items/list_reader.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/ascii.h"
 #include "base/display_text.h"
@@ -18,6 +19,7 @@ namespace {
 constexpr std::size_t kMaxShownListErrors = 1'000;
 constexpr std::size_t kMaxItemMessageBytes = 1'500;  // of one file
 constexpr std::size_t kMaxItemMessageWidth = 240;
+constexpr std::size_t kMaxSummaryLines = 3, kMaxBannerLines = 4;
 constexpr int kStatusOfXargs = 123;  // higher ones are those of timeout, the shell and signals
 constexpr int kStatusBeforeHead = 141;
 
@@ -139,10 +141,24 @@ class ListReader {
     if (known_ == ListForm::kMentions || (known_ && found_.names.empty() && status_ != 0)) read_mentions();
     if (known_) return *known_;
     if (!found_.names.empty()) return has_other_names() ? ListForm::kLines : ListForm::kFiles;
+    if (is_summary_of_checker()) return ListForm::kFiles;
     const std::size_t lines = found_.others.size();
     read_mentions();
     const bool is_about_files = status_ != 0 || 2 * found_.others.size() <= lines;
     return !found_.names.empty() && is_about_files ? ListForm::kMentions : ListForm::kLines;
+  }
+
+  // A checker that has found nothing succeeds, and says so in a sentence or two without a path.
+  [[nodiscard]] bool is_summary_of_checker() const {
+    const auto is_banner = [](const std::string& line) { return !line.empty() && is_blank_or_banner(line); };
+    const auto may_be_item = [this](const std::string& line) {
+      const bool is_name =
+          line.find_first_of(" \t") == line.npos && std::ranges::any_of(line, is_letter_or_digit);
+      return is_name || tree_.paths.within(line).has_value();
+    };
+    return status_ == 0 && found_.untracked.empty() && found_.others.size() <= kMaxSummaryLines &&
+           std::cmp_less_equal(std::ranges::count_if(out_, is_banner), kMaxBannerLines) &&
+           std::ranges::none_of(found_.others, may_be_item);
   }
 
   // As `ls` has, with folders beside files.
