@@ -3,7 +3,7 @@ import random
 import re
 import shlex
 
-from harness import SOAK, git
+from harness import SOAK, git, wait_until
 from stopped_work import AMPLE_DOLLARS, CALL_DOLLARS, SEED, STOPS, StoppedWork
 from strict_provider import Call, Finish, Run
 
@@ -16,6 +16,8 @@ class StoppedItems(StoppedWork):
         super().begin()
         for number in range(FILES):
             (self.repository / f"item{number:02}.sh").write_text("old=1\n")
+        git(self.repository, "config", "user.name", "Ada")
+        git(self.repository, "config", "user.email", "ada@example.org")
         git(self.repository, "add", "-A")
         git(self.repository, "commit", "-qm", "Add items")
         return ["do", "Rename the value", "--each", LIST, "--agent", self.agent, "--network", "none", "--no-review",
@@ -37,10 +39,22 @@ class StoppedItems(StoppedWork):
     def done_in(self, run: dict) -> int:
         return git(self.repository, "diff", "HEAD", run["head"] or "HEAD").count("+new=1")
 
+    def apply_as_it_is(self) -> None:
+        self.test.assertIn("ez apply r", self.said)
+        wait_until(lambda: self.provider.in_flight == 0, "the last call")
+        calls = len(self.provider.entries)
+        self.said += f"\n$ ez apply\n{self.ez('apply')}"
+        landed = git(self.repository, "show", "HEAD").count("+new=1")
+        self.test.assertGreaterEqual(landed, 0.9 * self.steps.total(), "paid edits were not applied")
+        self.test.assertEqual(len(self.provider.entries), calls)
+        self.test.assertIn(f"Partly checked: {landed} of {FILES} items", self.newest()["verdict"]["headline"])
+
     def go_through(self) -> None:
         self.said = self.ez(*self.begin())
-        for _ in range(2 if self.stop == "deadline" else 1):
+        for later in reversed(range(2 if self.stop == "deadline" else 1)):
             self.rounds += 1
+            if self.kind == "applied" and not later:
+                return self.apply_as_it_is()
             if (run := self.newest())["verdict"]["outcome"] == "checked":
                 break
             if self.stop == "budget":
@@ -59,8 +73,10 @@ class StoppedItems(StoppedWork):
 
 
 def stops_of_items(pattern: str) -> list[tuple[str, str, int]]:
-    """At a drawn call of the batches, unless the pattern chooses."""
+    """At a drawn call of the batches, unless the pattern chooses. The kind `applied` takes the work as it is."""
+    kinds = [("items", stop) for stop in (STOPS if SOAK or pattern else ["budget", "cancel", "kill"])]
+    kinds += [("applied", stop) for stop in (["cancel", "budget", "deadline"] if SOAK or pattern else ["cancel"])]
     if pattern:
-        return [("items", stop, at) for stop in STOPS for at in range(FILES) if re.fullmatch(pattern, f"items {stop} {at}")]
+        return [(kind, stop, at) for kind, stop in kinds for at in range(FILES) if re.fullmatch(pattern, f"{kind} {stop} {at}")]
     dice = random.Random(SEED)
-    return [("items", stop, dice.randrange(FILES // 2, FILES - 2)) for stop in (STOPS if SOAK else ["budget", "cancel", "kill"])]
+    return [(kind, stop, dice.randrange(FILES // 2, FILES - 2)) for kind, stop in kinds]

@@ -16,6 +16,7 @@ COUNT = 27  # the first agent gets 04, 13 and 22
 TESTS = "import runpy, unittest\nclass Values(unittest.TestCase):\n" + "".join(
     f"    def test_{n}(self):\n        self.assertEqual(runpy.run_path('mod%02d.py' % {n})['value'], 1)\n" for n in range(COUNT))
 PROBE = "echo 'python3 -Bc \"import mod07 as m; print(m.rate); exit(0 if m.rate == 2 else 42)\"' | /ez/probe"
+RENAMER = r"""if grep -q 'Add a note' $0; then echo note > note.txt; else sed -i s/old/new/ $(grep -o 'item[0-9]\.txt' $0); fi; echo Rename the words"""
 
 
 class Rounds(EachCase):
@@ -94,9 +95,9 @@ class Rounds(EachCase):
 
 
 class PullRequest(ForgeCase):
-    more_types = {"renamer": ["bash", "-ec", r"sed -i s/old/new/ $(grep -o 'item[0-9]\.txt' $0); echo Rename the words", "{prompt_file}"]}
+    more_types = {"renamer": ["bash", "-ec", RENAMER, "{prompt_file}"]}
 
-    def test_all_items_are_one_pull_request(self):
+    def rename(self, *more):
         forge = self.stand_in(GitHub)
         for number in range(5):
             (forge.clone / f"item{number}.txt").write_text("old\n")
@@ -104,14 +105,38 @@ class PullRequest(ForgeCase):
         git(forge.clone, "commit", "-qm", "Add items")
         git(forge.clone, "push", "-q", os.fspath(forge.bare), "HEAD")
         self.up(forge)
-        done = ez("do", "Rename the word", "--each", "grep -l old item*", "--verify", "test -s item0.txt", "--agent", "renamer", "--no-review", "--pr",
+        done = ez("do", "Rename the word", "--each", "grep -l old item*", "--verify", "test -s item0.txt", "--agent", "renamer", "--no-review", *more,
                   data=self.box.data, cwd=forge.clone)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return forge
+
+    def assert_revision_lands(self):
+        self.reaches("pr-review-1", "signal")
+        [request] = self.forge.requests
+        known = len(self.answers(request))
+        self.forge.say(request, "ada", "/ez fix Add a note")
+        self.assertIn("changed in", self.until(lambda: self.answers(request)[known:])[0])
+        self.assertEqual(self.published(request, "note.txt") + self.published(request, "item1.txt"), ["note", "new"])
+        self.assertEqual(set(self.until(lambda: self.forge.statuses_of(self.forge.tip(request.branch))).values()), {True})
+        request.state = "merged"
+        self.succeeds()
+        self.assertRegex(self.server.run(self.run_id)["verdict"]["headline"], "^Checked: 5 of 5 items are done")
+
+    def test_a_pull_request_that_is_opened_later_takes_revisions(self):
+        self.rename()
+        self.ez("pr", "r1")
+        self.run_id = "r2"
+        self.assert_revision_lands()
+
+    def test_all_items_are_one_pull_request(self):
+        forge = self.rename("--pr")
         [request] = forge.requests
         self.assertEqual(request.title, "Rename the word")
         self.assertIn("5 of 5 items are done", request.body)
         self.assertEqual(git(forge.bare, "diff", "HEAD", request.branch).count("+new"), 5)
         self.assertNotIn("pr-check-1", [task["id"] for task in self.server.call("GET", "/v1/runs/r1")["tasks"]])
+        self.run_id = "r1"
+        self.assert_revision_lands()
 
 
 if __name__ == "__main__":

@@ -5,7 +5,9 @@ import re
 import tempfile
 import unittest
 
+from github_stand_in import GitHub
 from harness import Server, ez, wait_until
+from test_do import PROJECT
 from test_do_follow_up import JobCase
 from test_judgement import TEST, suite
 
@@ -24,6 +26,7 @@ def change(module):
 class JointCase(JobCase):
     def setUp(self):
         super().setUp()
+        self.prepare()
         shown = self.enterContext(tempfile.TemporaryDirectory(dir="/tmp"))  # a sandbox shows nothing of /dev/shm
         self.lock = self.enterContext(open(f"{shown}/lock", "w"))
         fcntl.flock(self.lock, fcntl.LOCK_EX)
@@ -37,6 +40,9 @@ class JointCase(JobCase):
         self.addCleanup(self.server.stop)
         self.runs = []
         self.queue("touch held.md")
+
+    def prepare(self):
+        """Before the project is committed and the server starts."""
 
     def log(self, run, task="change"):
         return ez("logs", run, task, data=self.box.data).stdout
@@ -54,6 +60,14 @@ class JointCase(JobCase):
         self.lock.close()
         return [wait_until(lambda run=run: self.server.run(run)["verdict"]["outcome"].replace("pending", ""), f"the verdict of {run}", 240, 0.5)
                 for run in self.runs][1:]
+
+    def steps_of_older_client(self, run):
+        """It keeps only the fields that it knows, here while it waits for its turn."""
+        order = {"format": 1, "jobs": [{"asked": run}], "landing": {
+            "applying": {"repository": str(self.repository), "ref": "refs/heads/main"}, "offers": [{"run": run}], "answers": [{"fate": 2}]}}
+        waiting = self.server.call("POST", "/v1/applies/steps", order)
+        del waiting["landing"]["offers"][0]["has_joint_check"]
+        return self.server.call("POST", "/v1/applies/steps", {**waiting, "has_turn": True})
 
     def joint(self, run):
         return self.server.run(run)["tasks"][-1]["merge_check"]["tests"].get("joint")
@@ -83,13 +97,45 @@ class JointChecks(JointCase):
         self.queue("echo PRICE = 2 > apples.py", "echo PRICE = 2 > beans.py")
         self.assertEqual(self.outcomes(), ["partly_checked"] * 2)
         head = self.git("rev-parse", "HEAD")
+        self.assertEqual(self.steps_of_older_client("r2")["start"]["labels"], {"applies": "r2"})
         self.assertIn("does not pass on your branch", self.ez("apply", "r2", status=1))
         self.assertEqual(self.git("rev-parse", "HEAD"), head)
         self.assertIn("now checked with your code alone", self.ez("apply", "r3"))
         self.assertIn("Applied to main", self.ez("apply", "r2"))
 
 
+class JointPullRequests(JointCase):
+    def prepare(self):
+        self.forge = GitHub(self.box.root / "forge")
+        self.addCleanup(self.forge.close)
+        self.repository = self.forge.clone
+        (self.box.data / "forge-token").write_text(self.forge.token)
+        (self.box.data / "forges.yaml").write_text(json.dumps({"forges": {"main": {
+            "type": self.forge.kind, "url": self.forge.url, "token_file": "forge-token", "poll": "300ms"}}}))
+        self.commit(PROJECT)
+
+    def test_a_joint_check_is_no_status_of_the_pull_request(self):
+        self.git("push", "-q", str(self.forge.bare), "HEAD")
+        self.queue(change("corn"), change("dates"))
+        self.assertEqual(self.outcomes(), ["partly_checked"] * 2)
+        for run in ("r1", "r2"):
+            self.server.wait_for_run(run)
+            self.ez("pr", run, "--no-follow-up")
+        self.assertEqual([list(self.forge.statuses_of(self.forge.tip(one.branch)).values()) for one in self.forge.requests], [[True], []])
+
+
 class JointCheckVariants(JointCase):
+    def test_a_client_that_might_apply_it_unchecked_gets_a_check_of_its_own(self):
+        self.ez("account", "add", "ada", "--service", "--role", "admin")
+        key = self.ez("key", "create", "ada").split()[0]
+        job = {"tasks": [{"prompt": "Work by: " + change("corn")}], "agent": "mine", "repository": str(self.repository), "review": False}
+        self.server.call("POST", "/v1/jobs", job, {"Authorization": "Bearer " + key})
+        self.ez("do", "Work by: " + change("dates"), "--agent", "mine", "--detach", "--no-review", EZ_TOKEN=key)
+        wait_until(lambda: "waiting for a joint check" in self.log("r3"), "the check of r3", 240, 0.5)
+        self.runs.append("r2")
+        self.assertEqual(self.outcomes(), ["checked"])
+        self.assertNotIn("joint check", self.log("r2"))
+
     def test_a_failure_is_halved_down_to_its_job(self):
         self.queue("echo PRICE = 2 > apples.py", *map(change, MODULES[2:]))
         self.assertEqual(self.outcomes(), ["failed", "checked", "partly_checked", "partly_checked"])

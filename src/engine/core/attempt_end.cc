@@ -171,7 +171,7 @@ void executed(Context& context, Run& run, const Lease& lease, const pb::ReportRe
       remark_on_unheard(task);
     }
   }
-  note_budget_stop(run, index);
+  note_budget_stop(context, run, index);
   if (run.plan) note_duration(context, run, lease);
   const bool merges = run.definition_of(run.tasks[index]).workspace == orchestration::WorkspaceMode::kWrite &&
                       !command.commit().empty();

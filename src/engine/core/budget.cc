@@ -315,7 +315,7 @@ void check_budget(Context& context, Run& run) {
   // Any finished batch may have lowered the price of an item.
   if (is_priced_by_items(run) && reserve_fits(run, first)) context.freed_keys.push_back(budget_key(run.id));
   if (run.reserved_microusd != 0 || reserve_fits(run, first)) return;  // hand_out_places() lets it in
-  if (has_batches_to_land(run)) return;
+  if (has_batches_to_land(run) || heed_spending_limit(context, run)) return;
   const std::int64_t left = run.budget_microusd - run.cost_microusd;
   const auto& wanted = run.definition_of(first).budget_microusd;
   TaskError error{"BUDGET_EXCEEDED", "task " + run.key_of(first) + " may cost " +

@@ -112,7 +112,7 @@ bool wait_for_larger_share(Context& context, Run& run, const Lease& lease, const
   const bool overspent = !lease.metered && result.cost_microusd() > lease.reserve_microusd;
   if (error.code != "BUDGET_EXCEEDED" || !shares_budget(run, task)) return false;
   const bool by_items = is_priced_by_items(run);
-  const bool had_all = overspent || task.share_level >= kWantsAll ||
+  const bool had_all = overspent || task.share_level >= kWantsAll || is_bound_by_limit(context, run) ||
                        (by_items && run.reserved_microusd == 0 && share_of(run, task) == 0);
   // A task of a goal cannot wait for a person by itself, so the whole run does.
   if (had_all && !by_items &&
@@ -121,7 +121,7 @@ bool wait_for_larger_share(Context& context, Run& run, const Lease& lease, const
     return false;
   // Where nobody else holds money, it could have borrowed all of it.
   task.share_level = run.reserved_microusd == 0 ? kWantsAll : static_cast<std::uint8_t>(task.share_level + 1);
-  if (had_all) task.share_level = by_items ? kOutOfBudget : 0;
+  if (had_all) task.share_level = by_items ? level_of_stop(context, run) : 0;
   TaskDetail& detail = task.edit();
   detail.error = {error.code, had_all
                                   ? error.message

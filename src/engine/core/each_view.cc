@@ -58,7 +58,7 @@ std::string cause_of_left_items(const Task& task) {
     error = {std::string(output.string_or("stopped", "VERIFY_FAILED")),
              std::string(output.string_or("stopped_because", ""))};
   }
-  if (error.code == "BUDGET_EXCEEDED") return "the budget was spent";
+  if (error.code == "BUDGET_EXCEEDED") return "the budget or a spending limit was reached";
   if (error.code == "MERGE_CONFLICT") return "the work conflicts with that on other items";
   if (error.code == "VERIFY_FAILED" && !task.get().commit.empty() &&
       error.message.find("merged tree") != std::string::npos)
@@ -95,7 +95,9 @@ void name_left_items(const Run& run, const Value& last, verdict::ItemFacts& fact
   const std::map<std::string, std::string> causes = causes_by_item(run);
   for (const std::string& item : names) {
     const auto known = causes.find(compared_name(item));
-    facts.left_by_cause[known == causes.end() ? "new on the list" : known->second].push_back(printable(item));
+    std::string cause = known == causes.end() ? "new on the list" : known->second;
+    if (is_closing_run(run) && cause != kFailsTheCheck) cause = "the job was stopped";
+    facts.left_by_cause[cause].push_back(printable(item));
   }
 }
 
@@ -106,6 +108,19 @@ bool is_each_job(const Run& run) { return !each::command_of(run.definition().job
 bool has_succeeded(const Run& run, std::string_view task) {
   const Task* found = task_named(run, task);
   return found != nullptr && found->state == TaskState::kSucceeded;
+}
+
+bool is_closing_run(const Run& run) { return each::is_closing(run.definition().job, run.inputs); }
+
+bool can_be_closed(const Run& run) {
+  const bool has_stopped = run.state == RunState::kPaused
+                               ? run.budget_paused && run.counts[static_cast<int>(TaskState::kRunning)] == 0
+                               : run.state == RunState::kCancelled ||
+                                     (run.state == RunState::kFailed && run.error.code != "REJECTED");
+  // A judgement that has been made is not replaced by one without a reviewer.
+  return has_stopped && is_each_job(run) && run.inputs.find(each::kClosingInput) != nullptr &&
+         run.definition().publish.is_null() && has_succeeded(run, each::kFirst) &&
+         !has_succeeded(run, each::kReview);
 }
 
 std::int64_t list_form_of(const Run& run) { return result_of(run, each::kList).int_or("form", 0); }
@@ -165,7 +180,8 @@ Value items_view(const Run& run) {
   const std::int64_t price = price_of_first_item(run);
   return Value::Map{{"total", facts->total},
                     {"left", facts->left},
-                    {"first_price_microusd", price > 0 ? Value(price) : Value()}};
+                    {"first_price_microusd", price > 0 ? Value(price) : Value()},
+                    {"can_be_closed", can_be_closed(run)}};
 }
 
 }  // namespace ez::core

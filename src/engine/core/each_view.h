@@ -13,6 +13,11 @@ namespace ez::core {
 // Whether a task of that id has succeeded.
 [[nodiscard]] bool has_succeeded(const Run& run, std::string_view task);
 
+// It only merges and judges the work of a job that has stopped (ADR 335).
+[[nodiscard]] bool is_closing_run(const Run& run);
+// Whether such a run may follow this one.
+[[nodiscard]] bool can_be_closed(const Run& run);
+
 // How the first list was read, for the workers that read later ones.
 [[nodiscard]] std::int64_t list_form_of(const Run& run);
 

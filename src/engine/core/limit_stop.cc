@@ -56,6 +56,8 @@ std::string out_of_budget_text(const Run& run) {
          (run.subscription_microusd == 0 ? "" : "; a subscription counts at list price");
 }
 
+}  // namespace
+
 void pause_at_limit(Context& context, Run& run, const Error& reached) {
   pause_run(context, run);
   run.budget_paused = true;
@@ -63,10 +65,7 @@ void pause_at_limit(Context& context, Run& run, const Error& reached) {
       std::string(reached.name()),
       reached.message() + ". `ez limit` changes the limit, and `ez resume " + to_text(run.id) + "` goes on"};
   announce(context, run);
-  settle(context, run);
 }
-
-}  // namespace
 
 std::optional<std::int64_t> room_beside_subscriptions(const State& state, const Run& run) {
   std::optional<std::int64_t> room;
@@ -102,8 +101,9 @@ bool has_stopped_at_limit(const Lease& lease, const pb::ReportResult& result) {
 
 void end_attempt_at_limit(Context& context, Run& run, const Lease& lease, pb::ReportResult result) {
   const Status within = check_spending(context.state, run, lease.refused_microusd);
-  if (within.ok() && is_priced_by_items(run) &&
-      run_out_of_budget(context.state, run, lease.refused_microusd) == &run) {
+  if (is_priced_by_items(run) &&
+      (within.ok() ? run_out_of_budget(context.state, run, lease.refused_microusd) == &run
+                   : context.semantics >= kItemPriceSemantics && shares_budget(run, run.tasks[lease.task]))) {
     end_attempt(context, run, lease, result);  // it pauses once its finished batches have landed
     return settle(context, run);
   }
@@ -114,7 +114,10 @@ void end_attempt_at_limit(Context& context, Run& run, const Lease& lease, pb::Re
   result.set_final(false);
   result.set_not_before_ms(context.now_ms);
   end_attempt(context, run, lease, result);
-  if (!within.ok() && run.state == RunState::kRunning) return pause_at_limit(context, run, within.error());
+  if (!within.ok() && run.state == RunState::kRunning) {
+    pause_at_limit(context, run, within.error());
+    return settle(context, run);
+  }
   const Run* found = run_out_of_budget(context.state, run, lease.refused_microusd);
   const RunId id = found == nullptr ? RunId() : found->id;
   settle(context, run);
@@ -130,8 +133,10 @@ void pause_if_limit_is_spent(Context& context, Run& run) {
   if (within.ok() || run.state != RunState::kRunning) return;
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const Task& task = run.tasks[i];
-    if (!is_terminal(task.state) && !task.get().queued && asks_agents(run.definition_of(task)))
-      return pause_at_limit(context, run, within.error());
+    if (!is_terminal(task.state) && !task.get().queued && asks_agents(run.definition_of(task))) {
+      pause_at_limit(context, run, within.error());
+      return settle(context, run);
+    }
   }
 }
 

@@ -24,6 +24,9 @@ class ReportResult;
 // In place of end_attempt() and settle().
 void end_attempt_at_limit(Context& context, Run& run, const Lease& lease, pb::ReportResult result);
 
+// The caller settles the run.
+void pause_at_limit(Context& context, Run& run, const Error& reached);
+
 // For costs that are known only afterwards: pauses the run if paid work is left that its limit forbids.
 void pause_if_limit_is_spent(Context& context, Run& run);
 

@@ -49,14 +49,18 @@ std::vector<LimitUse> spending_limits_of(const State& state, const Run& run) {
   return uses;
 }
 
-std::string limit_reached_text(const State& state, const LimitUse& use, std::int64_t need) {
+std::string limit_use_text(const LimitUse& use) {
   const std::string& client = use.who.client;
-  std::string text = client.empty()          ? ""
-                     : client == kAnySpender ? "the MCP clients of "
-                                             : "the MCP client " + client + " of ";
-  text += use.who.person + " may spend " + dollars(use.limit.microusd) + " in " +
-          std::to_string(use.limit.period_ms / kSpendingHourMs) + " h, and " + dollars(use.spent_microusd) +
-          " is spent";
+  const std::string text = client.empty()          ? ""
+                           : client == kAnySpender ? "the MCP clients of "
+                                                   : "the MCP client " + client + " of ";
+  return text + use.who.person + " may spend " + dollars(use.limit.microusd) + " in " +
+         std::to_string(use.limit.period_ms / kSpendingHourMs) + " h, and " + dollars(use.spent_microusd) +
+         " is spent";
+}
+
+std::string limit_reached_text(const State& state, const LimitUse& use, std::int64_t need) {
+  std::string text = limit_use_text(use);
   if (need > 1) text += "; the next call may cost " + dollars(need);
   std::int64_t left = use.limit.microusd - use.spent_microusd;
   for (const auto& [end_ms, microusd] : spent_since(state, use.who, state.now_ms - use.limit.period_ms)) {
@@ -118,6 +122,12 @@ Status check_spending(const State& state, const Run& run, std::int64_t need) {
                    "Wait, or have a person raise the limit: `ez limit` shows it.");
   }
   return {};
+}
+
+Error nearest_limit_error(const State& state, const Run& run) {
+  const auto room = [](const LimitUse& use) { return use.limit.microusd - use.spent_microusd; };
+  const LimitUse nearest = std::ranges::min(spending_limits_of(state, run), {}, room);
+  return Error(Code::SpendingLimitReached, limit_use_text(nearest) + ", which leaves too little to go on");
 }
 
 }  // namespace ez::core

@@ -32,5 +32,7 @@ struct LimitUse {
 [[nodiscard]] std::optional<std::int64_t> spending_room(const State& state, const Run& run);
 // Whether `need` fits beside what is spent. Errors: SPENDING_LIMIT_REACHED.
 [[nodiscard]] Status check_spending(const State& state, const Run& run, std::int64_t need);
+// SPENDING_LIMIT_REACHED, of the limit with the least room. The run has one.
+[[nodiscard]] Error nearest_limit_error(const State& state, const Run& run);
 
 }  // namespace ez::core

@@ -126,7 +126,7 @@ class TestWorld {
     command.set_now_ms(now_ms);
     command.set_jitter_seed(7);
     effects.clear();
-    apply(state, command, LogIndex{++index}, effects);
+    apply(state, command, LogIndex{++index}, effects, semantics);
     for (const auto& run : effects.finished) done[run->id] = run;
     const auto broken = find_broken_invariants(state);
     EXPECT_TRUE(broken.empty()) << broken[0];
@@ -146,6 +146,7 @@ class TestWorld {
   std::map<RunId, Cow<Run>> done;
   std::int64_t now_ms = 1'000'000;
   std::uint64_t index = 0;
+  std::uint32_t semantics = kSemantics;
 };
 
 }  // namespace ez::core

@@ -244,10 +244,11 @@ std::vector<std::string> tasks_to_follow_up(const core::Run& run) {
 
 std::vector<std::string> stopped_batches(const core::Run& run) {
   std::vector<std::string> keys;
-  if (!core::is_each_job(run) || run.rollback || !core::is_terminal(run.state)) return keys;
+  if (!core::is_each_job(run) || run.rollback) return keys;
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const core::Task& task = run.tasks[i];
-    if (task.instance != core::kNoInstance && task.state == core::TaskState::kCancelled &&
+    if (task.instance != core::kNoInstance && task.state != core::TaskState::kSucceeded &&
+        task.state != core::TaskState::kFailed &&
         (task.attempt > 0 || core::follow_up_seed(run, task) != nullptr))
       keys.push_back(run.key_of(task));
   }

@@ -34,7 +34,7 @@ struct EarlierWork {
 // Of a job that has ended: the tasks that a retry continues, because a limit, an outage or a person has
 // stopped them or their review. Empty: a retry begins anew.
 [[nodiscard]] std::vector<std::string> stopped_tasks(const core::Run& run);
-// The batches of `ez do --each` that were at work, or waited for their merge, when the run ended.
+// The batches of `ez do --each` that have begun, and whose work is neither merged nor given up.
 [[nodiscard]] std::vector<std::string> stopped_batches(const core::Run& run);
 
 // What the task began with, if it is a follow-up itself.

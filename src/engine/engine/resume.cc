@@ -77,12 +77,23 @@ void add_earlier_goal(core::pb::StartRun& command, const core::Run& run, const c
   command.set_goal(to_json(core::goals::continuation(*run.goal, wish)));
 }
 
+Value inputs_after(const core::Run& run) {
+  namespace each = orchestration::each;
+  Value inputs = run.inputs;
+  if (!core::is_each_job(run) || inputs.find(each::kClosingInput) == nullptr) return inputs;
+  inputs.set(each::kClosingInput, false);
+  if (const bool has_paid = run.cost_microusd + run.subscription_microusd > 0;
+      has_paid || !run.resumed_from.valid())
+    inputs.set(each::kFreeInput, !has_paid && core::has_succeeded(run, each::kFirst));
+  return inputs;
+}
+
 core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
   core::pb::StartRun command;
   command.set_namespace_(run.workflow->namespace_name);
   command.set_workflow(run.definition().name);
   command.set_version(run.workflow->version);
-  command.set_inputs(to_json(run.inputs));
+  command.set_inputs(to_json(inputs_after(run)));
   command.set_priority(static_cast<std::uint32_t>(run.priority) + 1);
   command.set_resumed_from(run.id.value);
   command.set_from_issue(run.from_issue);
@@ -140,7 +151,7 @@ core::pb::StartRun new_run(const core::Run& run, const Kept& keep) {
 // A job of `ez do --each` goes on with what its command lists on the merged work.
 bool has_items_to_list(const core::Run& run) {
   return core::is_each_job(run) && core::has_succeeded(run, orchestration::each::kFirst) &&
-         (core::items_left(run) > 0 || run.state != core::RunState::kSucceeded);
+         (core::items_left(run) > 0 || run.state != core::RunState::kSucceeded || core::is_closing_run(run));
 }
 
 std::vector<std::string> failed_items(const core::Run& run) {

@@ -23,6 +23,7 @@
 #include "orchestration/file/check_rules.h"
 #include "orchestration/file/environment.h"
 #include "orchestration/file/scenarios.h"
+#include "orchestration/job_workflow.h"
 #include "orchestration/publishing.h"
 #include "prompts/prompts.h"
 #include "protocol/session.h"
@@ -307,7 +308,10 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   if (definition.prompt && !lease.merge && task.instance != core::kNoInstance)
     mark_shared_prompt(item, run, task, flow);
   set_agent_network(item.conversation, run, task);
-  if (core::is_each_job(run)) item.conversation.set("list_form", core::list_form_of(run));
+  if (core::is_each_job(run)) {
+    item.conversation.set("list_form", core::list_form_of(run));
+    if (run.head.empty()) item.conversation.set("lacks_branch", true);
+  }
   if (definition.prompt || !definition.quorum.is_null() || !definition.checks.is_null()) {
     // Agents are shown the task's data beside their prompt.
     if (Value derived = flow.derived_data(); !derived.is_null())
@@ -350,7 +354,8 @@ Status fill_work_item(WorkItem& item, const core::Run& run, const core::Lease& l
   }
   // Only `ez apply` takes such work further, and it checks the tree that it lands (ADR 332).
   if (item.job.is_own_change() && definition.prompt && !item.checks.is_null() && !definition.for_each &&
-      run.workflow->authors.size() == 1 && run.definition().publish.is_null())
+      run.workflow->authors.size() == 1 && run.definition().publish.is_null() &&
+      orchestration::find_label(run.get_labels(), orchestration::kOwnCheckLabel) == nullptr)
     item.checks.set("shares_with", run.principal);
   if (lease.merge) return add_gate(item, run, flow);
   add_request_work(item, run);

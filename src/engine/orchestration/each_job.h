@@ -17,6 +17,9 @@ namespace ez::orchestration::each {
 
 inline constexpr std::string_view kInput = "each";                   // the command
 inline constexpr std::string_view kPricedInput = "priced_by_items";  // core/each_budget.h
+// Since log semantics 15. The run starts no agent, and only merges and judges what its job has (ADR 335).
+inline constexpr std::string_view kClosingInput = "without_agents";
+inline constexpr std::string_view kFreeInput = "agents_are_free";  // in the job's first run
 inline constexpr std::string_view kList = "list";
 inline constexpr std::string_view kFirst = "first";
 inline constexpr std::string_view kGoOn = "go-on";  // the approval of the price
@@ -49,6 +52,10 @@ inline constexpr std::string_view kLeftOutSubject = "Leave out an edit that fail
 // Empty for any other run.
 [[nodiscard]] inline std::string_view command_of(const JobRecord& job, const Value& inputs) {
   return job.is_change() ? inputs.string_or(kInput, "") : "";
+}
+
+[[nodiscard]] inline bool is_closing(const JobRecord& job, const Value& inputs) {
+  return !command_of(job, inputs).empty() && inputs.bool_or(kClosingInput, false);
 }
 
 }  // namespace ez::orchestration::each

@@ -9,5 +9,7 @@ namespace ez::orchestration {
 inline constexpr std::string_view kBranchLabel = "ez/branch";
 // The review whose finding the run fixes.
 inline constexpr std::string_view kFixesLabel = "ez/fixes";
+// Its client might apply it without a check, so it shares none with other jobs (ADR 332).
+inline constexpr std::string_view kOwnCheckLabel = "ez/own-check";
 
 }  // namespace ez::orchestration

@@ -102,6 +102,7 @@ class HttpApi final : public Api {
     // The environment is this process's own business; no tool of an agent leads there.
     if (!mcp_client_.empty() && path != "/v1/shells")
       request.headers.emplace_back("X-Ez-Mcp-Client", mcp_client_);
+    if (path == "/v1/jobs") request.headers.emplace_back("X-Ez-Joint-Checks", "1");
     request.timeout = starts || path == "/v1/applies/steps" ? kStartTimeout : kCallTimeout;
     EZ_ASSIGN(const http::ClientAnswer answer, client_->send(request));
     if (answer.body.empty()) return Value();

@@ -488,6 +488,8 @@ std::string remarks_text(const RunPicture& run) {
 }
 
 std::string taking_over_text(const RunPicture& run) {
+  if (run.items.bool_or("can_be_closed", false))
+    return "  ez apply " + run.id + "    checks what is done, without agents, and applies it\n";
   if (run.head.empty()) return "";
   if (run.is_applied) return "  This work is applied.\n";
   if (run.status == "discarded" && run.state == "succeeded") return "  This work is discarded.\n";

@@ -3,12 +3,14 @@
 #include <algorithm>
 
 #include "api/job_work.h"
+#include "base/json.h"
 #include "base/name_list.h"
 #include "config/repository_source.h"
 #include "core/each_view.h"
 #include "core/follow_up_seed.h"
 #include "jobs/continuation.h"
 #include "orchestration/baseline.h"
+#include "orchestration/each_job.h"
 #include "orchestration/job_workflow.h"
 #include "prompts/prompts.h"
 #include "security/confinement.h"
@@ -91,12 +93,30 @@ Status add_unmerged_work(const Services& services, const agents::Git& git, const
   return {};
 }
 
+// The first agent of a job with many items also continues the batches that were not merged.
+Status add_unmerged_batches(const Services& services, const agents::Git& git, const core::Run& run,
+                            engine::EarlierWork& work, std::vector<std::string>& notes) {
+  std::vector<std::string> conflicting;
+  for (const std::string& key : engine::stopped_batches(run)) {
+    engine::EarlierWork with_it{work.commit};
+    EZ_TRY(add_unmerged_work(services, git, run, run.tasks[run.find(key)], with_it));
+    work.commit = with_it.commit;
+    if (!with_it.conflicting.empty()) conflicting.push_back(key);
+  }
+  if (!conflicting.empty())
+    notes.push_back("The edits of " + name_list(conflicting) +
+                    " conflict with the others and stay out, so those items are done again.");
+  return {};
+}
+
 Result<engine::EarlierWork> work_for_task_of_job(const Services& services, const agents::Git& git,
                                                  const core::Run& run, const core::Task& task,
-                                                 const jobs::Continuation& continuation) {
+                                                 const jobs::Continuation& continuation,
+                                                 std::vector<std::string>& notes) {
   const jobs::Work& of_job = continuation.work;
   engine::EarlierWork work{of_job.tip};
   EZ_TRY(add_unmerged_work(services, git, run, task, work));
+  EZ_TRY(add_unmerged_batches(services, git, run, work, notes));
   EZ_ASSIGN(const jobs::BroughtWork merged, jobs::bring_work(git, continuation, of_job.tip));
   EZ_ASSIGN(const jobs::BroughtWork all,
             work.commit == of_job.tip ? merged : jobs::bring_work(git, continuation, work.commit));
@@ -194,7 +214,7 @@ Result<FollowUpStart> follow_up_command(const Services& services, const core::Ru
   for (const auto& [key, message] : messages) {
     const core::Task& task = run.tasks[run.find(key)];
     EZ_ASSIGN(engine::EarlierWork work,
-              is_job ? work_for_task_of_job(services, *git, run, task, continuation)
+              is_job ? work_for_task_of_job(services, *git, run, task, continuation, start.notes)
                      : merged_work_of_task(*git, run, task, start.command.resume_base()));
     if (!is_job) EZ_TRY(add_unmerged_work(services, *git, run, task, work));
     const std::string note = "The earlier work conflicts with yours in " + name_list(work.conflicts) +
@@ -205,8 +225,35 @@ Result<FollowUpStart> follow_up_command(const Services& services, const core::Ru
   return start;
 }
 
+Result<core::pb::StartRun> closing_command(const Services& services, const core::Run& run) {
+  namespace each = orchestration::each;
+  if (!core::can_be_closed(run))
+    return Error(Code::WrongState,
+                 to_text(run.id) + " is no job of `ez do --each` that has stopped before its judgement");
+  EZ_ASSIGN(const agents::Git git, open_for_follow_up(services, run, ""));
+  const std::vector<std::string> batches = engine::stopped_batches(run);
+  EZ_ASSIGN(core::pb::StartRun command, batches.empty()
+                                            ? engine::restart_command(run, {each::list_task(1)}, true)
+                                            : go_on_with_batches(services, git, run, batches));
+  if (!run.head.empty()) command.set_resume_base(run.head);
+  const auto leave_out = [&](const std::string& key, core::TaskState state) {
+    core::pb::SeedTask& seed = engine::seed_of(command, key);
+    if (seed.state() == 0 && seed.comment().empty()) seed.set_state(static_cast<std::uint32_t>(state));
+  };
+  if (run.definition().find_task(each::kGoOn)) leave_out(std::string(each::kGoOn), core::TaskState::kSkipped);
+  for (std::uint32_t i = 0; i < run.tasks.size() && !batches.empty(); ++i) {
+    if (run.tasks[i].instance != core::kNoInstance)
+      leave_out(run.key_of(run.tasks[i]), core::TaskState::kSkipped);
+  }
+  Value inputs = parsed_or_null(command.inputs());
+  inputs.set(each::kClosingInput, true);
+  command.set_inputs(to_json(inputs));
+  if (command.has_terms()) command.mutable_terms()->set_deadline_ms(0);
+  return command;
+}
+
 Result<core::pb::StartRun> go_on_command(const Services& services, const core::Run& run) {
-  if (const std::vector<std::string> batches = engine::stopped_batches(run); !batches.empty()) {
+  if (const auto batches = engine::stopped_batches(run); !batches.empty() && core::is_terminal(run.state)) {
     if (const auto git = open_for_follow_up(services, run, ""); git.ok())
       return go_on_with_batches(services, *git, run, batches);
   }

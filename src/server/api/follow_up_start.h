@@ -19,6 +19,9 @@ struct FollowUpStart {
                                                       const engine::FollowUp& follow_up,
                                                       const std::string& checkout = "");
 
+// A run without agents, which merges and judges what a stopped job of `ez do --each` has done (ADR 335).
+[[nodiscard]] Result<core::pb::StartRun> closing_command(const Services& services, const core::Run& run);
+
 // The retry of a whole run. A job that was stopped goes on with its work and its conversations.
 [[nodiscard]] Result<core::pb::StartRun> go_on_command(const Services& services, const core::Run& run);
 

@@ -106,8 +106,12 @@ Result<FollowUpStart> permitted_follow_up(const Services& services, const Deferr
   *asked.mutable_terms() = order.terms;
   if (raises_budget(asked, run.definition()))
     EZ_TRY(caller.permit(Permission::kBudgetRaise, name_space, object));
-  EZ_ASSIGN(FollowUpStart made,
-            follow_up_command(services, run, tasks, true, order.follow_up, order.checkout));
+  FollowUpStart made;
+  if (order.closes) {
+    EZ_ASSIGN(made.command, closing_command(services, run));
+  } else {
+    EZ_ASSIGN(made, follow_up_command(services, run, tasks, true, order.follow_up, order.checkout));
+  }
   core::pb::StartRun& start = made.command;
   if (run.budget_microusd != 0) start.mutable_terms()->set_budget_microusd(run.granted_microusd());
   start.mutable_terms()->MergeFrom(order.terms);
@@ -154,7 +158,10 @@ Status create_follow_up(Context& context, Request& request, const DeferredPtr& a
   EZ_ASSIGN(const RunId run, run_of(request));
   EZ_ASSIGN(const Value body, request.json_object());
   Fields fields(body);
-  EZ_ASSIGN(FollowUpOrder order, read_follow_up(fields));
+  const bool closes = fields.flag("without_agents", false);
+  EZ_ASSIGN(FollowUpOrder order, closes ? FollowUpOrder() : read_follow_up(fields));
+  EZ_TRY(fields.done());
+  order.closes = closes;
   order.digest = sha256_hex(to_json(body));
   with_run(context, answer, run, Permission::kRunControl,
            [&context, answer, order](const Cow<core::Run>& found) {

@@ -16,6 +16,7 @@ struct FollowUpOrder {
   core::pb::RunTerms terms;
   std::string digest;       // of the request
   bool interrupts = false;  // also a run that still works is replaced
+  bool closes = false;      // closing_command(), in place of a message
 };
 
 // Reads the last fields of the body.

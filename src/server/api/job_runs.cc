@@ -13,6 +13,7 @@
 #include "core/stored_workflow.h"
 #include "core/subscription.h"
 #include "git/workspace/git_start.h"
+#include "identity/records.h"
 #include "jobs/agents.h"
 #include "jobs/finding_fix.h"
 #include "jobs/review_target.h"
@@ -144,6 +145,12 @@ void start_job_version(Context& context, const DeferredPtr& answer, const JobSta
   };
   orchestration::Labels labels;
   if (job->order.of_run.valid()) labels.emplace_back(orchestration::kFixesLabel, to_text(job->order.of_run));
+  // The server plans only the applies of its owner.
+  const bool client_plans_apply =
+      answer->principal() != identity::kTokenFilePrincipal || config::is_mirrored(job->order.repository);
+  if (client_plans_apply && std::holds_alternative<jobs::Changes>(job->order.wanted.work) &&
+      !job->request.headers.find("x-ez-joint-checks"))
+    labels.emplace_back(orchestration::kOwnCheckLabel, "true");
   if (const Status begun = begin_start(context, job->request, job->start, answer, started, labels);
       !begun.ok())
     answer->problem(begun.error());

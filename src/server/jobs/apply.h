@@ -66,6 +66,8 @@ struct Offer {
   }
 };
 
+// Of the view of a run, with tasks.
+[[nodiscard]] bool has_joint_check(const Value& run);
 // WRONG_STATE unless the run of that view has finished work.
 [[nodiscard]] Status refuse_unfinished(const Value& run);
 // `run`: its view, with tasks; `review`: that of its review. WRONG_STATE unless it has succeeded;

@@ -27,6 +27,8 @@ Result<Value> run_summary_of(const ApiRead& get, std::string_view run) {
 
 bool has_run_ended(const Value& run) { return !member_at(run, "finished_at").is_null(); }
 
+bool needs_closing(const Value& run) { return member_at(run, "items").bool_or("can_be_closed", false); }
+
 class WorkChoice {
  public:
   WorkChoice(const ApiRead& get, const FetchWork& fetch, const agents::Git& git, ApplyProgress& progress,
@@ -54,6 +56,10 @@ class WorkChoice {
       job_.stage = JobToApply::Stage::kAwaited;
       job_.awaited = id;
       progress_.landing.applying.allows_dropped_lines = false;  // they have not seen what it will drop
+    } else if (needs_closing(run) && job_.awaited != id) {
+      offer_.run = id;
+      job_.stage = JobToApply::Stage::kAwaited;
+      job_.awaited.clear();
     } else {
       if (job_.asked != id && job_.asked != rounds.job && job_.awaited != id)
         progress_.landing.applying.allows_dropped_lines = false;  // their consent was for another run
@@ -75,6 +81,9 @@ class WorkChoice {
     job_.notes.clear();
     EZ_ASSIGN(const Value newest, get_("/v1/runs/" + rounds.runs.back()));
     if (!has_run_ended(newest) || !job_.resolved.empty()) return newest;
+    if (needs_closing(newest) && job_.awaited.empty() &&
+        (newest.string_or("state", "") != "cancelled" || rounds.runs.back() == job_.asked))
+      return newest;
     if (refuse_unfinished(newest).ok()) {
       if (rounds.runs.back() != job_.asked)
         job_.notes.push_back("This is the newest work of " + rounds.job + ", from " + rounds.runs.back() +

@@ -50,6 +50,10 @@ Result<std::string> tip_of_offer(const agents::Git& git, const Offer& offer, con
 
 }  // namespace
 
+bool has_joint_check(const Value& run) {
+  return std::ranges::any_of(list_at(run, "tasks"), was_checked_jointly);
+}
+
 Status refuse_unfinished(const Value& run) {
   const std::string id(run.string_or("id", "")), state(run.string_or("state", ""));
   if (job_of_run(run).is_review())
@@ -73,7 +77,7 @@ Result<Offer> offer_of(const Applying& applying, const Value& run, const Value& 
               std::string(run.string_or("branch", "")),
               {std::string(review.string_or("base", "")), "", std::string(run.string_or("head", ""))},
               review.string_or("kind", "") == "job"};
-  offer.has_joint_check = std::ranges::any_of(list_at(run, "tasks"), was_checked_jointly);
+  offer.has_joint_check = has_joint_check(run);
   for (const Value& included : list_at(review, "includes")) {
     EarlierRound round{std::string(included.string_or("base", "")),
                        std::string(included.string_or("head", ""))};

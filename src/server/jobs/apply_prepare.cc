@@ -1,5 +1,7 @@
 #include "jobs/apply_prepare.h"
 
+#include <set>
+
 #include "base/value_members.h"
 #include "git/workspace/git_changes.h"
 #include "jobs/apply_checks.h"
@@ -26,7 +28,10 @@ class ApplyPreparation {
     if (!landing_.groups.empty() && !progress_.has_turn) return Next::kTakeTurn;
     EZ_TRY(drop_outdated());
     while (!landing_.groups.empty()) {
-      if (!landing_.plan) plan_next_group(git_, landing_);
+      if (!landing_.plan) {
+        EZ_TRY(recall_joint_checks());
+        plan_next_group(git_, landing_);
+      }
       if (!landing_.plan) break;
       if (landing_.plan->is_checked) return Next::kLand;
       const Status described = describe_merge_check(get_, git_, progress_);
@@ -50,7 +55,20 @@ class ApplyPreparation {
       if (!chosen.ok()) refuse_job(progress_, i, chosen.error());
       if (progress_.jobs[i].stage == Stage::kQueued) offered.push_back(i);
     }
+    read_now_.insert(offered.begin(), offered.end());
     return queue_offers(git_, landing_, offered);
+  }
+
+  // An older client drops that field from the progress between two steps.
+  Status recall_joint_checks() {
+    for (std::size_t i = 0; i < landing_.offers.size(); ++i) {
+      Offer& offer = landing_.offers[i];
+      if (offer.has_joint_check || read_now_.contains(i) || !is_in_a_group(landing_, i)) continue;
+      EZ_ASSIGN(const Value run, get_("/v1/runs/" + offer.run));
+      offer.has_joint_check = has_joint_check(run);
+      read_now_.insert(i);
+    }
+    return {};
   }
 
   Status read_check() {
@@ -100,13 +118,30 @@ class ApplyPreparation {
       const JobToApply& job = progress_.jobs[i];
       progress_.job = i;
       progress_.run = job.awaited;
-      if (job.stage == Stage::kAwaited) return Next::kAwaitAgent;
-      if (job.stage != Stage::kQueued) continue;
-      const Status described = describe_resolver(i);
+      if (job.stage == Stage::kAwaited && !job.awaited.empty()) return Next::kAwaitAgent;
+      if (job.stage != Stage::kQueued && job.stage != Stage::kAwaited) continue;
+      const Status described = job.stage == Stage::kAwaited ? describe_closing(i) : describe_resolver(i);
       if (described.ok()) return Next::kStartResolver;
       refuse_job(progress_, i, described.error());
     }
     return Next::kDone;
+  }
+
+  // What a server needs that is started for a follow-up of `run`.
+  Status describe_worker(const Value& run) {
+    for (const Value& task : list_at(run, "tasks")) {
+      if (const std::string_view type = task.string_or("agent_type", "exec"); type != "exec" && !type.empty())
+        progress_.agent = type;
+    }
+    EZ_ASSIGN(const ChecksOfRun checks, checks_of_run(get_, run));
+    progress_.verify = checks.commands.empty() ? "" : checks.commands.back();
+    return {};
+  }
+
+  Status describe_closing(std::size_t index) {
+    EZ_ASSIGN(const Value run, get_("/v1/runs/" + landing_.offers[index].run));
+    progress_.start = Value::Map{{"without_agents", true}};
+    return describe_worker(run);
   }
 
   Status describe_resolver(std::size_t index) {
@@ -133,12 +168,7 @@ class ApplyPreparation {
                                          " --budget USD --apply 'Resolve the conflicts'` goes on.");
       progress_.start.set("cost_budget", static_cast<double>(left) / 1e6);
     }
-    for (const Value& task : list_at(run, "tasks")) {
-      if (const std::string_view type = task.string_or("agent_type", "exec"); type != "exec" && !type.empty())
-        progress_.agent = type;
-    }
-    EZ_ASSIGN(const ChecksOfRun checks, checks_of_run(get_, run));
-    progress_.verify = checks.commands.empty() ? "" : checks.commands.back();
+    EZ_TRY(describe_worker(run));
     job.resolved = files;
     landing_.applying.allows_dropped_lines = false;  // they have not seen what it will drop
     return {};
@@ -149,6 +179,7 @@ class ApplyPreparation {
   const agents::Git& git_;
   ApplyProgress& progress_;
   Landing& landing_;
+  std::set<std::size_t> read_now_;  // the offers whose runs this step has read
 };
 
 }  // namespace

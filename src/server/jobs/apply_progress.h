@@ -15,7 +15,7 @@ struct JobToApply {
   std::string asked;  // any run of the job
   Stage stage = Stage::kUnread;
   std::vector<std::string> shown_at = {};  // the runs that show the state of its apply
-  std::string awaited = "";                // its run for which the apply has waited
+  std::string awaited = "";                // its run for which the apply has waited; empty: none has begun
   std::vector<std::string> resolved = {};  // the files whose conflicts went to its agent
   bool had_branch = false;
   std::vector<std::string> notes = {};

@@ -105,6 +105,10 @@ std::string apply_wait_text(const ApplyProgress& progress) {
     const std::string& name = landing.offers[progress.job].name();
     if (!progress.jobs[progress.job].resolved.empty())
       return name + " conflicts with your code, so its agent gets it back.";
+    if (progress.start.bool_or("without_agents", false))
+      return name + " has stopped, so " + progress.run +
+             " merges and checks what is done, without agents. `ez retry " + progress.run +
+             "` goes on with the rest.";
     return (progress.run == name ? name : "The follow-up " + progress.run + " of " + name) +
            " is still at work, so the apply waits for it.";
   }

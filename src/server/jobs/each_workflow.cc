@@ -95,18 +95,21 @@ class EachWorkflow {
  private:
   // Its worker runs the list in place of `verify`, which is for the merge.
   [[nodiscard]] Value agent_task(const std::string& id, const std::string& more) const {
-    const std::string list = prompts::text("each/list", {{"command", asked_.command}});
     return Value::Map{{"id", id},
                       {"agent", agent_value(request_.agent)},
-                      {"prompt", Template::escape(asked_.sentence + "\n\n" + list + "\n\n") + more},
+                      {"prompt", Template::escape(asked_.sentence + "\n\n") + more},
                       {"verify", Template::escape(check_.empty() ? "true" : check_)}};
   }
 
+  [[nodiscard]] std::string about_list() const {
+    return Template::escape(prompts::text("each/list", {{"command", asked_.command}}) + "\n\n");
+  }
+
   [[nodiscard]] Value first_task() const {
-    Value task =
-        agent_task(std::string(each::kFirst),
-                   prompts::text("each/first", {{"count", inserted(output_of(each::kList, "count"))},
-                                                {"items", inserted(output_of(each::kList, "first"))}}));
+    Value task = agent_task(
+        std::string(each::kFirst),
+        about_list() + prompts::text("each/first", {{"count", inserted(output_of(each::kList, "count"))},
+                                                    {"items", inserted(output_of(each::kList, "first"))}}));
     Value::List after{Value(each::kList)};
     if (!check_.empty()) after.emplace_back(orchestration::kBaselineTask);
     task.set("dependencies", std::move(after));
@@ -117,8 +120,8 @@ class EachWorkflow {
   [[nodiscard]] Value batch_task(int round, const std::string& after) const {
     Value task = agent_task(
         each::batch_task(round),
-        prompts::text("each/batch",
-                      {{"guide", inserted(output_of(each::kFirst, "guide"))}, {"items", inserted("item")}}));
+        about_list() + prompts::text("each/batch", {{"guide", inserted(output_of(each::kFirst, "guide"))},
+                                                    {"items", inserted("item")}}));
     task.set("dependencies", Value::List{after});
     task.set("for_each", inserted(output_of(each::list_task(round), "batches")));
     task.set("on_failure", "continue");
@@ -128,7 +131,8 @@ class EachWorkflow {
 
   [[nodiscard]] Value fixing_task() const {
     Value task = agent_task(each::batch_task(each::kFixRound),
-                            prompts::text("each/fix", {{"items", inserted("item")}}));
+                            prompts::text("each/fix", {{"command", Template::escape(asked_.command)},
+                                                       {"items", inserted(R"(item.join("\n\n"))")}}));
     task.set("dependencies", Value::List{Value(each::kReview)});
     task.set("for_each", inserted(output_of(each::kReview, "batches")));
     task.set("on_failure", "continue");
@@ -163,7 +167,8 @@ Status add_each(Value& workflow, const Request& request, const Each& asked, cons
         "the command that lists the items must have 1 to " + std::to_string(kMaxListCommandBytes) + " bytes",
         "It prints what is left, one item a line: --each 'grep -rl oldName src'");
   }
-  set_within(workflow, "inputs", each::kPricedInput, Value::Map{{"type", "bool"}, {"default", true}});
+  for (const std::string_view name : {each::kPricedInput, each::kClosingInput, each::kFreeInput})
+    set_within(workflow, "inputs", name, Value::Map{{"type", "bool"}, {"default", false}});
   set_pull_request_title(workflow, request, asked.sentence);
   set_within(workflow, "inputs", each::kInput, Value::Map{{"type", "string"}, {"default", asked.command}});
   Value::List tasks = EachWorkflow(request, asked, check).tasks(workflow);

@@ -1,4 +1,4 @@
-ez_module(workplace DEPS base languages protocol orchestration environments sandbox git project config prompts)
+ez_module(workplace DEPS expression base languages protocol orchestration environments sandbox git project config prompts)
 ez_embed(workplace acceptance_files product/acceptance)
 ez_embed(workplace known_services_script environment/known_services.sh)
 ez_embed(workplace ci_job_script ci_job.sh)

@@ -4,6 +4,7 @@
 #include "core/budget.h"
 #include "core/budget_shares.h"
 #include "core/commands/command.h"
+#include "core/each_budget.h"
 #include "core/goal_run.h"
 #include "core/ready.h"
 #include "core/run_plan.h"
@@ -11,6 +12,7 @@
 #include "core/start.h"
 #include "core/take_over.h"
 #include "core/variables.h"
+#include "orchestration/each_job.h"
 #include "orchestration/file/parse.h"
 #include "orchestration/job_workflow.h"
 
@@ -117,10 +119,13 @@ Status take_terms(const State& state, const pb::RunTerms& terms, Run& run) {
   return {};
 }
 
-Status take_requester(const State& state, const pb::StartRun& command, Run& run) {
+Status take_requester(const Context& context, const pb::StartRun& command, Run& run) {
   run.client = command.client();
   run.from_issue = command.from_issue();
-  const Status within = check_spending(state, run, 1);
+  if (context.semantics >= kItemPriceSemantics &&
+      orchestration::each::is_closing(run.definition().job, run.inputs))
+    return {};
+  const Status within = check_spending(context.state, run, 1);
   return within.ok() || std::ranges::any_of(run.definition().tasks, asks_agents) ? within : Status();
 }
 
@@ -130,7 +135,7 @@ Status prepare(Context& context, const pb::StartRun& command, Run& run) {
   if (command.priority() != 0 && command.priority() <= 5)
     run.priority = static_cast<orchestration::Priority>(command.priority() - 1);
   run.principal = command.principal();
-  if (context.semantics >= kSpendingSemantics) EZ_TRY(take_requester(context.state, command, run));
+  if (context.semantics >= kSpendingSemantics) EZ_TRY(take_requester(context, command, run));
   run.traceparent = command.traceparent();
   run.resumed_from = RunId{command.resumed_from()};
   run.schedule = command.schedule();
@@ -185,6 +190,7 @@ Status prepare_run(Context& context, const WorkflowName& workflow, const Value& 
   constexpr std::size_t kMostBefore4 = 1024 * 1024;
   const std::size_t most = context.semantics < 4 ? kMostBefore4 : orchestration::kMaxInputsBytes;
   EZ_ASSIGN(run.inputs, orchestration::bind_inputs(run.definition(), inputs, most));
+  price_by_items(context, run);
   run.priority = run.definition().priority;
   run.created_ms = context.now_ms;
   run.budget_microusd = run.definition().budget_microusd;

@@ -172,7 +172,9 @@ void ItemCheck::report(protocol::TaskResult& result) const {
     const std::string cause = shortened(place_.job().secrets.masked(stop_->message()), kMaxStopCauseBytes);
     result.output.set("stopped", stop_->name());
     result.output.set("stopped_because", cause);
-    result.remarks.push_back({"agent_stopped", "an agent stopped early, and its work is kept: " + cause, {}});
+    if (!orchestration::each::is_closing(place_.item().job, place_.item().inputs))
+      result.remarks.push_back(
+          {"agent_stopped", "an agent stopped early, and its work is kept: " + cause, {}});
     result.exit_code.reset();
   }
   if (base_.empty()) return;

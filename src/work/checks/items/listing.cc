@@ -105,7 +105,8 @@ Result<Value> run_list_task(Workplace& place, const protocol::ListTask& task, st
   } else if (task.round <= each::kRounds) {
     // The second round has the first agent's model, so it may succeed where the first did nothing.
     const bool shrinks = task.round <= 2 || count < task.count_before;
-    output.set("batches", shrinks ? batch_values(place, list.items, task.round) : Value::List());
+    const bool goes_on = shrinks && !each::is_closing(place.item().job, place.item().inputs);
+    output.set("batches", goes_on ? batch_values(place, list.items, task.round) : Value::List());
   } else {
     Value::List left;
     for (std::size_t i = 0; i < std::min(list.items.size(), kMaxNamedLeft); ++i)

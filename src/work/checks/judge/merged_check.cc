@@ -93,7 +93,8 @@ MergedCheck check_merged(const Job& job, const MergedRequest& request) {
   if (!request.may_stay && !agreed.old_failures.empty())
     terms.excuses.may_stay = [&job](const TestResult& test) { return is_agreed_failure(job, test); };
   // No attempt of such a job has run the suite. Its list, not a red test, says what was to be done.
-  const bool has_items = !orchestration::each::command_of(job.item.job, job.item.inputs).empty();
+  const bool has_items = !orchestration::each::command_of(job.item.job, job.item.inputs).empty() &&
+                         !job.item.task.starts_with(orchestration::kPublishingPrefix);
   // Nor has an attempt seen what others have pushed to a job's pull request.
   const bool takes_push = job.item.job.is_change() && job.item.prompt.empty() &&
                           job.item.task.starts_with(orchestration::kPublishingPrefix);

@@ -270,8 +270,9 @@ std::string ProbeReview::earlier_sections(bool with_open_points) const {
               shortened(one.body(), kMaxEarlierOutput) +
               "\nIt prints: " + shortened(one.after.output, kMaxEarlierOutput) + "\n\n";
   }
-  return quoted_section("Earlier examples that hold; do not write them again",
-                        shortened(names, kMaxProbeBytes)) +
+  return quoted_section(
+             "Earlier examples that hold; write new ones only for statements that these do not cover",
+             shortened(names, kMaxProbeBytes)) +
          quoted_section(
              "Earlier examples that fail now; withdraw or replace those that the request has outdated",
              shortened(failed, kMaxExamplesBytes)) +

@@ -14,6 +14,7 @@
 #include "checks/trials/gaps.h"
 #include "checks/trials/review_facts.h"
 #include "checks/trials/tree_runs.h"
+#include "orchestration/each_job.h"
 #include "orchestration/review_job.h"
 #include "project/own_description.h"
 #include "sandbox/files.h"
@@ -140,6 +141,8 @@ class CommitReview {
       EZ_ASSIGN(const std::vector<checks::Finding> escapes,
                 checks::find_escapes(place_.job(), git_, changes, list_command, checked_.remarks));
       checked_.flags.insert(checked_.flags.begin(), escapes.begin(), escapes.end());
+      // The list shows the change, whatever the tests did before.
+      std::erase_if(checked_.remarks, [](const Remark& one) { return one.kind == "check_green_before"; });
     }
     if (stopped_ && !list_command.empty() && !checked_.flags.empty())
       stopped_->text += ", once you have decided";
@@ -151,6 +154,8 @@ class CommitReview {
     result_.output.set("open", std::ssize(checked_.flags));
     result_.output.set("question", question_about(checked_.flags));
     if (review) result_.output.set("batches", batches_of_faults(*review));
+    // A run that has only taken work over gets its branch by this merge.
+    if (place_.item().conversation.bool_or("lacks_branch", false)) result_.commit = subject_.tip;
     return {};
   }
 
@@ -231,6 +236,10 @@ class CommitReview {
                                                     checks::RememberedReview::Reading& read) {
     const bool has_reviewer = rules_.review && !rules_.review->agents.empty();
     std::optional<checks::ReviewRecord> record;
+    if (has_reviewer && orchestration::each::is_closing(place_.item().job, inputs_)) {
+      record.emplace().cut_short("the job was stopped before its review");
+      return record;
+    }
     if (!subject_.works.empty()) return record;  // a push gets the checks alone
     if (has_reviewer || (rules_.review && continued.has_probes())) {
       protocol::TaskResult shares;

@@ -5,6 +5,7 @@
 #include "orchestration/applied_check.h"
 #include "orchestration/baseline.h"
 #include "orchestration/each_job.h"
+#include "orchestration/publishing.h"
 #include "orchestration/review_job.h"
 #include "orchestration/setup_job.h"
 
@@ -17,7 +18,10 @@ protocol::TaskKind decode_task_kind(const protocol::WorkItem& item) {
   };
   const std::string_view run = item.run_command;
   namespace each = orchestration::each;
-  const std::string list_command(each::command_of(item.job, item.inputs));
+  // A revision of the job's pull request has no items, and is judged as any other change.
+  const std::string list_command(item.task.starts_with(orchestration::kPublishingPrefix)
+                                     ? std::string_view()
+                                     : each::command_of(item.job, item.inputs));
   if (const std::string round = variable(each::kRound); !list_command.empty() && !round.empty()) {
     const auto number = [](const std::string& text) { return std::strtoll(text.c_str(), nullptr, 10); };
     return protocol::ListTask{list_command,
