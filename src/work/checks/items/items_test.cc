@@ -60,12 +60,13 @@ TEST(ItemLists, TheSummaryOfACleanCheckerIsNoItem) {
   for (const char* out :
        {"Alles in Ordnung!\n", "\n> lint\n> eslint .\n\n", "Checking files\nAll 3 are fine.\n",
         "a.py:1: note: untyped\nSuccess: no issues\n", "-----\nRated at 10/10\n"})
-    EXPECT_EQ(list_of_output({0, out, ""})->items, Items()) << out;
-  EXPECT_EQ(list_of_output({0, "0 issues.\n", ""})->unused, Items{"0 issues."});
-  for (const ListOutput& output : {ListOutput{0, "users\n", ""},
-                                   {1, "add a key\n", ""},
-                                   {0, "reformat a.py\n", ""},
-                                   {0, "add a\nadd b\nadd c\nadd d\n", ""}})
+    EXPECT_EQ(list_of_output({0, out, "", true})->items, Items()) << out;
+  EXPECT_EQ(list_of_output({0, "0 issues.\n", "", true})->unused, Items{"0 issues."});
+  for (const ListOutput& output : {ListOutput{0, "users\n", "", true},
+                                   {0, "add a key\n", "", false},
+                                   {1, "add a key\n", "", true},
+                                   {0, "reformat a.py\n", "", true},
+                                   {0, "add a\nadd b\nadd c\nadd d\n", "", true}})
     EXPECT_FALSE(list_of_output(output)->items.empty()) << output.out;
 }
 

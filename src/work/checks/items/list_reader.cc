@@ -70,6 +70,7 @@ class ListReader {
  public:
   ListReader(const ListOutput& output, const ListedTree& tree, std::optional<ListForm> form)
       : status_(output.status),
+        is_of_checker_(output.is_of_checker),
         out_(printed_lines(output.out)),
         errors_(printed_lines(output.errors)),
         tree_(tree),
@@ -156,7 +157,8 @@ class ListReader {
           line.find_first_of(" \t") == line.npos && std::ranges::any_of(line, is_letter_or_digit);
       return is_name || tree_.paths.within(line).has_value();
     };
-    return status_ == 0 && found_.untracked.empty() && found_.others.size() <= kMaxSummaryLines &&
+    return is_of_checker_ && status_ == 0 && found_.untracked.empty() &&
+           found_.others.size() <= kMaxSummaryLines &&
            std::cmp_less_equal(std::ranges::count_if(out_, is_banner), kMaxBannerLines) &&
            std::ranges::none_of(found_.others, may_be_item);
   }
@@ -298,6 +300,7 @@ class ListReader {
   }
 
   const int status_;
+  const bool is_of_checker_;
   const Items out_, errors_;
   const ListedTree& tree_;
   const std::optional<ListForm> known_;

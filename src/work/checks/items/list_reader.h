@@ -12,6 +12,7 @@ struct ListOutput {
   int status = 0;
   std::string out;  // one byte more than kMaxListOutputBytes where it was cut, like the next
   std::string errors;
+  bool is_of_checker = false;  // the command runs a known linter, type checker or compiler
 };
 
 struct ListedTree {

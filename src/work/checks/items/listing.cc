@@ -1,5 +1,6 @@
 #include "checks/items/listing.h"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "base/display_text.h"
@@ -10,6 +11,8 @@
 #include "checks/items/list_reader.h"
 #include "checks/plan/check_time.h"
 #include "orchestration/each_job.h"
+#include "project/ci/trace.h"
+#include "project/own_description.h"
 #include "workplace/visit.h"
 
 namespace ez::agents::checks {
@@ -34,6 +37,15 @@ Result<ListedTree> listed_tree_of(const Workplace& place, const std::string& com
     return protocol::is_safe_path(path) && std::filesystem::is_regular_file(tree + "/" + path, failed);
   };
   return ListedTree{ListedPaths(split_ended(names, '\0'), command, workspace.git()->top()), has_file};
+}
+
+Result<bool> runs_checker(const Workplace& place, const std::string& command) {
+  using enum languages::ToolRole;
+  EZ_ASSIGN(languages::FileTree tree,
+            project::described_tree(*place.workspace().git(), place.workspace().start()));
+  return std::ranges::any_of(
+      project::CommandTracer(std::move(tree)).trace(command, "", {}),
+      [](const project::TracedCall& call) { return call.role >= kTypes && call.role <= kCompile; });
 }
 
 ListForm known_list_form(const protocol::WorkItem& item) {
@@ -72,6 +84,9 @@ Result<ItemList> list_items(Workplace& place, const std::string& command, bool h
   if (ran.process.stopped && output.out.size() <= kMaxListOutputBytes)
     return ran.process.stopped->in("the command that lists the items");
   output.status = ran.process.exit_code;
+  if (!has_worked && output.status == 0) {
+    EZ_ASSIGN(output.is_of_checker, runs_checker(place, command));
+  }
   return read_item_list(output, tree,
                         has_worked ? std::optional(known_list_form(place.item())) : std::nullopt);
 }
