@@ -936,7 +936,8 @@ FollowUpBody = TypedDict("FollowUpBody", {
     "network": NotRequired["list[str]"],
     "optimizer": NotRequired["str"],
     "task": NotRequired["str"],
-    "text": "str",
+    "text": NotRequired["str"],
+    "without_agents": NotRequired["bool"],
 })
 ForgeReport_Findings_Item = TypedDict("ForgeReport_Findings_Item", {
     "advice": "str",
@@ -2729,6 +2730,7 @@ Run_Issue_1 = TypedDict("Run_Issue_1", {
     "url": "str",
 })
 Run_Items = TypedDict("Run_Items", {
+    "can_be_closed": NotRequired["bool"],
     "first_price_microusd": NotRequired["int | None"],
     "left": "int",
     "total": "int",
@@ -2849,6 +2851,7 @@ RunFull_Issue_1 = TypedDict("RunFull_Issue_1", {
     "url": "str",
 })
 RunFull_Items = TypedDict("RunFull_Items", {
+    "can_be_closed": NotRequired["bool"],
     "first_price_microusd": NotRequired["int | None"],
     "left": "int",
     "total": "int",

@@ -1204,7 +1204,10 @@ export type FollowUpBody = {
   optimizer?: string;
   /** Whose agent gets it. Default: those that did not succeed, or else the first. */
   task?: string;
-  text: string;
+  /** Required, unless `without_agents` is set. */
+  text?: string;
+  /** In place of all other members, for a run with `items.can_be_closed`: the new run only merges and judges what is done. */
+  without_agents?: boolean;
 };
 
 export type ForgeReport = {
@@ -3599,6 +3602,8 @@ export type Run = {
   } | null;
   /** Of `ez do --each`, once its items are listed. */
   items?: {
+    /** It has stopped before its judgement, and takes a follow-up `without_agents`. */
+    can_be_closed?: boolean;
     /** What the first agent has cost for each item that it did. */
     first_price_microusd?: number | null;
     /** Without those that wait to be merged. */
