@@ -67,9 +67,13 @@ def stop_billing(team: Team) -> None:
         raise ValidationError(UNAVAILABLE) from None
 
 
+def _latest_invoice(found: Any) -> Any:
+    return getattr(found, "latest_invoice", None)
+
+
 def _end_if_never_paid(team: Team, found: Any) -> bool:
     """If a first bank debit fails, Stripe voids the invoice and leaves the subscription active, with nothing to pay."""
-    invoice = found.latest_invoice
+    invoice = _latest_invoice(found)
     if not invoice or (invoice.status, invoice.billing_reason) != ("void", "subscription_create"):
         return False
     if found.status != "active" or found.collection_method != "charge_automatically":
@@ -87,7 +91,7 @@ def _store(team: Team, found: Any) -> StripeSubscription:
         stored.plan_name = plan.name
     else:
         logger.error("No plan has the price %s, so %s stays on %s", items[0].price.id, team.slug, stored.plan.name)
-    if found.latest_invoice and (error := found.latest_invoice.last_finalization_error):
+    if error := getattr(_latest_invoice(found), "last_finalization_error", None):
         logger.error("%s keeps its plan, but Stripe cannot issue its invoice: %s", team.slug, error.message)
     stored.status, stored.renews_at = found.status, _time(items[0].current_period_end)
     stored.ends_at = stored.renews_at if found.cancel_at_period_end else _time(found.cancel_at)
