@@ -88,7 +88,7 @@ class BlocksTest(CheckoutCase):
 
     def test_do_tells_of_a_guess(self):
         self.commit(ci("docker compose run tests"))
-        self.assertIn("a guess: no CI job", self.ez("do", "Add tax by: echo TAX = 2 >> shop.py", "--no-review", PATH=os.environ["PATH"]))
+        self.assertIn("a guess: ez found no tests in CI", self.ez("do", "Add tax by: echo TAX = 2 >> shop.py", "--no-review", PATH=os.environ["PATH"]))
 
     def test_a_hook_keeps_only_what_no_step_runs(self):
         self.commit({".husky/pre-commit": f"{TEST}\n! grep draft shop.py\n", **ci(TEST)})
