@@ -254,7 +254,7 @@ class Attempt {
   }
 
   Status work() {
-    if (orchestration::each::is_closing(job_.item.job, job_.item.inputs)) {
+    if (!job_.item.prompt.empty() && orchestration::each::is_closing(job_.item.job, job_.item.inputs)) {
       work_->response.final = true;
       return Error(Code::AgentFailed, "the job was stopped");
     }
