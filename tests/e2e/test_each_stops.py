@@ -53,7 +53,7 @@ class Money(EachCase):
         self.assertIn(f"Partly checked: {done} of {COUNT} items are done", verdict)
         self.assertIn("(the job was stopped)", verdict)
         self.assertIn("the job was stopped before its review", verdict)
-        self.assertEqual(self.statuses(), {"r1": "applied"})
+        self.assertEqual(self.statuses(), {"r2": "applied"})
         self.assertIn(f"Checked: {COUNT} of {COUNT} items", self.ez("retry", "--budget", "5", "r2", "--follow", **KEY))
         self.ez("apply")
         self.assertEqual((self.applied(), len(self.edits)), (COUNT, COUNT))
@@ -137,7 +137,7 @@ else:
     def test_a_job_whose_batches_did_nothing_is_applied_too(self):
         self.cancel_batches("pass")
         self.ez("apply")
-        self.assertEqual((self.left_in_checkout(), self.statuses()), (9, {"r1": "applied"}))
+        self.assertEqual((self.left_in_checkout(), self.statuses()), (9, {"r2": "applied"}))
         self.assertIn("Checked: 12 of 12", self.ez("retry", "r2", "--follow"))
         self.ez("apply")
         self.assertEqual(self.git("ls-files", "src").count("\n"), 12)
@@ -154,7 +154,7 @@ else:
         self.agent("fix(*paths) if is_first else signal.pause()")
         self.sweep(GREP, "--detach", "--yes")
         for run in ("r1", "r2"):
-            wait_until(lambda run=run: len(self.agents_run(run)) == 6, "five batches are at work", 120)
+            wait_until(lambda run=run: sum(task.startswith("batch") for task in self.agents_run(run)) == 5, "five batches are at work", 120)
             self.ez("cancel", run)
             if run == "r1":
                 self.ez("retry", run)

@@ -246,12 +246,13 @@ verdict::TaskFacts Verdicts::facts_of(std::uint32_t index) const {
                        (run_.definition().job.is_apply() && facts.evidence.check);
   if (facts.only_reviews && is_each_job(run_) && task.state == TaskState::kSucceeded) {
     facts.progress = verdict::Progress::kMerged;
-    // A revision of the pull request lands after the judgement, with the same check.
-    const bool is_revised = last_merge_ != nullptr &&
-                            orchestration::is_publishing_task(run_.definition(), run_.key_of(*last_merge_));
+    // A revision of the pull request, or the judgement's own empty commit, lands later with the same check.
+    const bool lands_later =
+        last_merge_ != nullptr && (last_merge_ == &task || orchestration::is_publishing_task(
+                                                               run_.definition(), run_.key_of(*last_merge_)));
     for (verdict::CheckFacts& check : facts.checks)
-      check.last_run = is_revised ? verdict::read_check(last_run_of(*last_merge_))
-                                  : facts.evidence.check.value_or(check.last_run);
+      check.last_run = lands_later ? verdict::read_check(last_run_of(*last_merge_))
+                                   : facts.evidence.check.value_or(check.last_run);
     facts.only_reviews = !has_succeeded(run_, orchestration::each::kDecide);
   }
   // An older worker judges the work, and ignores that probes were asked for.

@@ -7,7 +7,6 @@
 #include "checks/plan/request.h"
 #include "checks/run/build_cache.h"
 #include "checks/run/running_baselines.h"
-#include "orchestration/each_job.h"
 #include "orchestration/file/shell_place.h"
 #include "orchestration/goal/waves.h"
 #include "orchestration/job_stops.h"
@@ -254,10 +253,6 @@ class Attempt {
   }
 
   Status work() {
-    if (!job_.item.prompt.empty() && orchestration::each::is_closing(job_.item.job, job_.item.inputs)) {
-      work_->response.final = true;
-      return Error(Code::AgentFailed, "the job was stopped");
-    }
     const OverlapWatch watch(*place_, request_.calls());
     return take_turn(AuthorStage::kWriting, [this] { return work_->run(); });
   }

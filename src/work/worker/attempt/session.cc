@@ -9,6 +9,7 @@
 #include "base/sha256.h"
 #include "base/value_members.h"
 #include "git/workspace/squash.h"
+#include "orchestration/each_job.h"
 #include "orchestration/file/agent_network.h"
 #include "orchestration/file/check_rules.h"
 #include "orchestration/goal/disputes.h"
@@ -97,6 +98,11 @@ class SessionRunner final : public Runner {
     std::string of_earlier_work;
     if (!follow_up.is_null() && !has_restored_changes_) {
       EZ_ASSIGN(of_earlier_work, lay_earlier_work(place().workspace(), follow_up));
+    }
+    // The workspace now has the stopped agent's edits, which is all that such a run needs.
+    if (orchestration::each::is_closing(item_.job, item_.inputs)) {
+      response.final = true;
+      return Error(Code::AgentFailed, "the job was stopped");
     }
     // Only its checks or its review were stopped, and any word would cost a call.
     const bool stays_done = earlier && !kept && earlier->state.bool_or("done", false) &&

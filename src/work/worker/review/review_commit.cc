@@ -154,8 +154,11 @@ class CommitReview {
     result_.output.set("open", std::ssize(checked_.flags));
     result_.output.set("question", question_about(checked_.flags));
     if (review) result_.output.set("batches", batches_of_faults(*review));
-    // A run that has only taken work over gets its branch by this merge.
-    if (place_.item().conversation.bool_or("lacks_branch", false)) result_.commit = subject_.tip;
+    // A run that has only taken work over gets its branch by the merge of an empty commit.
+    if (place_.item().conversation.bool_or("lacks_branch", false)) {
+      EZ_ASSIGN(result_.commit, git_.text({"commit-tree", subject_.tip + "^{tree}", "-p", subject_.tip, "-m",
+                                           "Take over the merged items"}));
+    }
     return {};
   }
 
