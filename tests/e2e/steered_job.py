@@ -5,6 +5,7 @@ from typing import Any
 
 from at_terminal import AtTerminal
 from harness import git, wait_until
+from prompt_snapshots import assert_paragraph
 from talking import LONG, Step
 
 WISH = "also-make-two"
@@ -74,7 +75,7 @@ class SteeredJob(AtTerminal):
         self.assertEqual(self.subject(), "Add one")
         self.assertRegex(self.reviews[-1], f"(?s)> {WISH}.*two.py")
         self.assertNotIn("says: " + WISH, str(self.reviews))
-        self.assertTrue(any("put any answer there" in paid.request for paid in self.provider.bill))
+        assert_paragraph(self, "agent/reply-in-summary", "".join(paid.request for paid in self.provider.bill))
 
     def play_question_with_last_answer(self) -> None:
         self.serve()

@@ -2,6 +2,8 @@
 import json
 
 from harness import EZ, git, make_repository
+from prompt_snapshots import assert_paragraph
+from strict_provider import Finish, Provider, Run
 from terminal import Terminal
 from test_do import KEYS
 from test_do_follow_up import JobCase
@@ -54,14 +56,25 @@ class ChangeTest(JobCase):
     def test_old_failures_near_the_change_are_for_the_person_to_accept(self):
         test = "import unittest, text\nclass T(unittest.TestCase):\n    def test_{}(self):\n        self.assertEqual(text.slug({!r}), {!r})\n"
         self.commit({"text.py": "def slug(s):\n    return s\n", "test_links.py": test.format("umlaut", "ä", "ae"), "blanks.txt": test.format("blanks", " ", "")})
-        work = "Trim slugs by: sed -i '2s/$/.strip()/' text.py; cp blanks.txt test_blanks.py"
-        self.assertIn("ez approve r1", self.ez("do", work, status=1))
+        edit, heard = "sed -i '2s/$/.strip()/' text.py; cp blanks.txt test_blanks.py", []
+
+        def answer(call):
+            heard.append(call.last_text)
+            return Finish("Trim slugs") if call.turn else Run(edit)
+
+        provider = Provider(answer)
+        self.addCleanup(provider.close)
+        provider.configure(self.box.data)
+        self.assertIn("ez approve r1", self.ez("do", "Trim slugs", "--agent", "claude", "--no-review", status=1, ANTHROPIC_API_KEY="made-up"))
+        self.assertEqual(len(heard), 3)
+        self.assertIn("test_umlaut", heard[-1])
+        assert_paragraph(self, "feedback/old-failures", heard[-1])
         self.assertRegex(rows(self)["r1"][1], "^1 test fails as before the change, .*calls slug")
         self.assertRegex(self.ez("review", "r1", status=1), r"1! still failing +test_umlaut\n")
-        self.ez("approve", "r1", "change")
-        self.assertRegex(self.ez("follow", "r1"), "passes except for tests that failed before .*test_umlaut")
+        self.ez("approve", "r1", "change", ANTHROPIC_API_KEY="made-up")
+        self.assertRegex(self.ez("follow", "r1", ANTHROPIC_API_KEY="made-up"), "passes except for tests that failed before .*test_umlaut")
         # A test that the check names is meant to pass.
-        self.assertNotIn("ez approve", self.ez("do", work, "--verify", "python3 -m unittest test_links test_b*.py", status=1))
+        self.assertNotIn("ez approve", self.ez("do", f"Trim slugs by: {edit}", "--agent", "mine", "--no-review", "--verify", "python3 -m unittest test_links test_b*.py", status=1))
         self.assertEqual(rows(self)["r2"][0], "failed")
         self.ez("apply", "r1")
         self.assertIn("strip", (self.repository / "text.py").read_text())
