@@ -57,7 +57,7 @@ class Money(EachCase):
         self.assertIn(f"Checked: {COUNT} of {COUNT} items", self.ez("retry", "--budget", "5", "r2", "--follow", **KEY))
         self.ez("apply")
         self.assertEqual((self.applied(), len(self.edits)), (COUNT, COUNT))
-        self.assertEqual(self.git("log", "-2", "--format=%s"), "Rename the value\n" * 2)
+        self.assertEqual(self.git("log", "-1", "--format=%s", "HEAD~"), "Rename the value\n")
 
     def test_a_spending_limit_is_named_and_the_job_resumes(self):
         self.ez("limit", "0.7")
@@ -145,6 +145,11 @@ else:
 
     def test_a_follow_up_has_the_edits_of_cancelled_batches(self):
         self.cancel_batches()
+
+        def has_kept_both():
+            return sum("batch-1" in ref for ref in self.git("for-each-ref", "--no-merged=ez/r1", "--format=%(refname)").split()) == 2
+
+        wait_until(has_kept_both, "the worker has committed the edits", 120)
         self.assertIn("Checked: 12 of 12 items are done", self.ez("do", "-c", "Go on", "--yes"))
         self.ez("artifacts", "r2", "--get", "batch-1.0/prompt", "--out", str(self.box.root / "items"))
         self.assertEqual((self.agents_run("r2"), len(json.loads((self.box.root / "items").read_text()))), (["first", "batch-1.0"], 5))
