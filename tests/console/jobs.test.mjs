@@ -137,6 +137,23 @@ test("unchecked work needs consent, and a working job can be cancelled", async (
   await see("cancelled", row("Discarded", endless));
 });
 
+test("the suggested repository stays while another person starts work elsewhere", async () => {
+  await go("/");
+  await page.getByLabel("What should be done").fill("Count again");
+  const suggested = await page.getByLabel("Repository").inputValue();
+  assert.notEqual(suggested, "");
+  await page.route("**/v1/runs?*", async (route) => {
+    const list = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...list, items: list.items.map((run) => ({ ...run, repository: "/srv/elsewhere" })) } });
+  });
+  await page.evaluate(() => dispatchEvent(new Event("online")));
+  await page.locator("datalist option[value='/srv/elsewhere']").waitFor({ state: "attached" });
+  await settled(page);
+  assert.equal(await page.getByLabel("Repository").inputValue(), suggested);
+  await page.unrouteAll({ behavior: "wait" });
+  await page.reload();
+});
+
 test("a review that finds a bug has not failed, and its fix is applied from its page", async () => {
   typed("echo 'def mean(xs): return round(sum(xs) / len(xs))' > mean.py; git commit -qam 'Round means'");
   const { run } = await api("POST", "/v1/jobs", { repository: world.folder, change: { target: "HEAD" }, agent: "other" });

@@ -48,6 +48,12 @@ function JobOptions() {
   );
 }
 
+// The suggestion is made once: another person's job must not change the field while it is read or typed in.
+function RepositoryField({ known, given }: { known: string[]; given: unknown }) {
+  const [newest = ""] = useRef(known).current;
+  return <Field label="Repository" name="repository" list={REPOSITORIES} hint="/srv/repository or https://github.com/org/name" given={typeof given === "string" ? given : newest} />;
+}
+
 function requestOf(way: string, workflow: Workflow | undefined, value: FieldValues): object {
   const [sentence, repository] = [value("sentence").trim(), value("repository").trim()];
   if (sentence === "") throw new Problem(0, "", "Say what should be done.", "");
@@ -62,7 +68,8 @@ export function StartBox() {
   const [jobNotes, setJobNotes] = useState<string[]>([]);
   const [open, setOpen] = useState(false);
   const [picked, setPicked] = useState(() => localStorage.getItem(lastUsed()));
-  const { data, problem } = useLive(open ? "choices" : null, choices);
+  const [lastJob, setLastJob] = useState("");
+  const { data, problem } = useLive(open ? `choices after ${lastJob}` : null, choices);
   const may_plan = useMay()("workflow.write");
   const ways = data ? [...(may_plan ? [JOB, GOAL] : []), ...data.workflows.map(({ name }) => name)] : [];
   const way = ways.find((name) => name === picked) ?? ways[0];
@@ -86,6 +93,7 @@ export function StartBox() {
     sent.current.request = "";
     setSentence((now) => (now === sentence ? "" : now));
     setOpen(false);
+    setLastJob(run);
     setJobNotes(notes.map((note) => `${run}: ${note}`));
     refresh();
   };
@@ -100,10 +108,7 @@ export function StartBox() {
           <>
             <div class="terms">
               <label>Run as<select value={way} onInput={(event) => setPicked(event.currentTarget.value)}>{ways.map((name) => <option key={name}>{name}</option>)}</select></label>
-              {(!workflow || git) && (
-                <Field label="Repository" name="repository" list={REPOSITORIES} hint="/srv/repository or https://github.com/org/name"
-                       given={typeof git?.default === "string" ? git.default : data.repositories[0] ?? ""} />
-              )}
+              {(!workflow || git) && <RepositoryField known={data.repositories} given={git?.default} />}
               {!workflow && <Field label="Budget in dollars" name="budget" hint={way === JOB ? "no limit" : "20"} optional />}
               <Repositories />
             </div>
