@@ -1,5 +1,6 @@
+# Without -I, Python lists this folder, and each new file in it would repeat the setup.
 setup: |
-  python3 -m venv .venv
+  python3 -I -m venv .venv
   .venv/bin/pip install -r requirements.txt -r requirements-dev.txt
 # The first run of mypy fills its cache with Django's types, which saves most of its time in each check.
 warm: .venv/bin/mypy || true

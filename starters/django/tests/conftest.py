@@ -14,6 +14,12 @@ def pytest_xdist_auto_num_workers(config):
     return 0 if len(config.args) == 1 and ".py" in config.args[0] else min(os.cpu_count() or 1, 4)
 
 
+def pytest_collection_modifyitems(session, items):
+    """A file that does not load ends the run at once, as it does without xdist."""
+    if session.testsfailed and not session.config.option.continue_on_collection_errors:
+        items.clear()
+
+
 # starter:begin uploads
 @pytest.fixture(scope="session", autouse=True)
 def _upload_folder(tmp_path_factory):

@@ -237,5 +237,7 @@ def test_the_plan_is_switched_by_a_button_in_development_only(known_plans, owner
 def test_paid_only_leads_to_the_billing_page(owner, make):
     request, view = owner.get().response.wsgi_request, paid_only(lambda request: HttpResponse())
     assert view(request).url == f"{owner.home}billing/"
+    assert not all(test(request) for test in view.tests)
     make("stripe_subscription")
     assert view(request).status_code == 200
+    assert all(test(request) for test in view.tests)

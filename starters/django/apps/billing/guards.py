@@ -10,7 +10,7 @@ from apps.core.links import url_for
 
 
 def paid_only(view: View) -> View:
-    """Sends a team on the free plan to the billing page."""
+    """Sends a team on the free plan to the billing page, and `allowed_url` offers it no link."""
 
     @wraps(view)
     def guarded(request: Request, *args: Any, **kwargs: Any) -> HttpResponseBase:
@@ -19,4 +19,5 @@ def paid_only(view: View) -> View:
         messages.info(request, "This needs a paid plan.")
         return redirect(url_for("billing", request))
 
+    guarded.__dict__["tests"] = [lambda request: request.team.is_paid, *getattr(view, "tests", [])]
     return guarded
