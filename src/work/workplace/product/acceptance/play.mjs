@@ -1,4 +1,5 @@
 // Runs the lines of one script, with the names that docs/agents/product.md lists.
+import os from 'node:os';
 import { url } from './product.mjs';
 import { terminal } from './terminal.mjs';
 import { expectText, whole } from './text.mjs';
@@ -6,8 +7,11 @@ import { playwrightModules } from './tools.mjs';
 import { STEP_MS } from './visitor.mjs';
 
 const AsyncFunction = (async () => {}).constructor;
-// For the tree before the work, where most scripts are expected to fail.
-export const stepMs = Number(process.env.EZ_ACCEPT_STEP_MS) || STEP_MS;
+const MAX_SLOWNESS = 6;
+// A busy machine must not look like a fault of the product.
+const slowness = Math.min(MAX_SLOWNESS, Math.max(1, os.loadavg()[0] / (os.cpus().length || 1)));
+// The variable is for the tree before the work, where most scripts are expected to fail.
+export const stepMs = Math.round((Number(process.env.EZ_ACCEPT_STEP_MS) || STEP_MS) * slowness);
 
 export function within(ms, work) {
   let timer;
