@@ -28,9 +28,13 @@ struct Culprit {
 // How the check fails with only the edits of these paths; nullopt: it passes.
 using FailureWith = std::function<Result<std::optional<std::string>>(const EditGroup&)>;
 
+// A checker's message is about the file that it names. A traceback also names innocent ones.
+enum class Failing { kTests, kDiagnostics };
+
 // The check passes without any group, and prints `failure` with all. It passes without those that are
-// returned. Groups that the failure names are suspected first. Empty: there are more than `most`.
+// returned. Groups that the failure names are suspected first. Empty: halving finds more than `most`.
 [[nodiscard]] Result<std::vector<Culprit>> find_culprits(std::vector<EditGroup> groups, std::string failure,
-                                                         const FailureWith& failure_with, std::size_t most);
+                                                         const FailureWith& failure_with, std::size_t most,
+                                                         Failing kind = Failing::kTests);
 
 }  // namespace ez::agents::checks

@@ -13,9 +13,11 @@ struct CulpritSearch {
   bool names_them = false;
   std::size_t needed = 1;  // of the bad ones, for a failure
   int runs = 0;
+  Failing kind = Failing::kTests;
+  std::string also = "";  // in each failure
 
   std::optional<std::string> failure(const EditGroup& paths) {
-    std::string text;
+    std::string text = also;
     std::size_t count = 0;
     for (const std::string& path : paths) {
       count += bad.count(path);
@@ -32,7 +34,7 @@ struct CulpritSearch {
       ++runs;
       return failure(paths);
     };
-    const auto culprits = find_culprits(groups, failure(all).value(), run, most);
+    const auto culprits = find_culprits(groups, failure(all).value(), run, most, kind);
     std::set<std::string> found;
     for (const Culprit& one : *culprits) found.insert(one.paths.at(0));
     return found;
@@ -43,6 +45,24 @@ TEST(Culprits, ANamedFileTakesOneRun) {
   CulpritSearch search{{"m12.py"}, true};
   EXPECT_EQ(search.among_128(), search.bad);
   EXPECT_EQ(search.runs, 1);
+}
+
+TEST(Culprits, APathOutweighsOtherNames) {
+  CulpritSearch search{.bad = {"m12.py"}, .names_them = true, .also = "import m1, m20, m30, m40, m50\n"};
+  EXPECT_EQ(search.among_128(), search.bad);
+  EXPECT_EQ(search.runs, 1);
+}
+
+TEST(Culprits, AllFilesThatACheckerNamesTakeOneRun) {
+  CulpritSearch search{.bad = {}, .names_them = true, .kind = Failing::kDiagnostics};
+  for (int i = 0; i < 40; ++i) search.bad.insert("m" + std::to_string(3 * i) + ".py");
+  EXPECT_EQ(search.among_128(), search.bad);
+  EXPECT_EQ(search.runs, 1);
+}
+
+TEST(Culprits, ACheckerThatNamesNoFileIsHalved) {
+  CulpritSearch search{.bad = {"m64.py"}, .kind = Failing::kDiagnostics};
+  EXPECT_EQ(search.among_128(), search.bad);
 }
 
 TEST(Culprits, OthersAreFoundByHalving) {

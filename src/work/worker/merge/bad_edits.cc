@@ -160,6 +160,7 @@ Result<bool> BadEdits::search(std::span<const MergedTree> links, std::span<Merge
   if (groups.size() < 2) return false;
   job_.log.note("searching for the edits with which the check fails");
   const std::string& base = links.front().before;
+  const auto kind = checks_.failed_run() == nullptr ? checks::Failing::kDiagnostics : checks::Failing::kTests;
   EZ_ASSIGN(const FailureOn failure_on, narrowed_check(base, links.back().commit));
   const auto failure_with = [&](const checks::EditGroup& paths) -> Result<EditFailure> {
     std::string entries;
@@ -170,7 +171,7 @@ Result<bool> BadEdits::search(std::span<const MergedTree> links, std::span<Merge
     return failure_on(commit);
   };
   EZ_ASSIGN(const std::vector<checks::Culprit> culprits,
-            checks::find_culprits(std::move(groups), verdict.printed, failure_with, kMaxBadEdits));
+            checks::find_culprits(std::move(groups), verdict.printed, failure_with, kMaxBadEdits, kind));
   for (const checks::Culprit& culprit : culprits) {
     const Edit& edit = edits_.at(culprit.paths.front());
     if (edit.is_separable) continue;
