@@ -15,6 +15,7 @@ from test_do_follow_up import SCRIPT, JobCase
 RESOLVER = """if grep -qs '^<<<<<<<' shop.py; then [ ! -e careless ] || sed -i '/^</,/^=/d' shop.py
   [ ! -e yielding ] || sed -i '/^=/,/^>/d' shop.py
   sed -i '/^[<=>]/d' shop.py; cp "$0" /ez/artifacts/prompt
+  [ ! -e weakening ] || { echo 'TOTAL = 7' >> shop.py; sed -i s/1/7/ test_shop.py; }
   [ ! -e also ] || echo more >> also; echo 'Keep both sides'; exit; fi\n""" + SCRIPT
 
 
@@ -65,6 +66,12 @@ class Applying(ApplyCase):
         before = self.state()
         self.assertRegex(self.ez("apply", status=2), "(?s)it has also changed also.*`ez apply r1` accepts it")
         self.assertEqual((self.state(), self.statuses()), (before, {"r2": "ready"}))
+
+    def test_a_resolution_that_the_checks_flag_is_not_called_unresolved(self):
+        self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py")
+        self.commit({"shop.py": "TOTAL = 1 + 0\n", "weakening": ""})
+        self.assertRegex(self.ez("apply", status=2), "(?s)flagged how its agent resolved the conflict in shop.py.*`ez review r1`")
+        self.assertEqual(self.statuses(), {"r2": "needs_you"})
 
     def start_careless_conflict(self):
         self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py")

@@ -58,6 +58,13 @@ class ApplyRoutes(ApplyCase):
         self.assertRaisesRegex(Problem, "drops lines", self.apply, "r1")
         self.assertEqual(self.apply("r1", drop_lines=True)["commit"] + "\n", self.git("rev-parse", "HEAD"))
 
+    def test_all_takes_only_the_jobs_that_the_person_has_seen(self):
+        for name in "ab":
+            self.ez("do", f"Add it by: touch {name}")
+        self.server.call("POST", "/v1/applies", {"repository": str(self.repository), "branch": "main", "only": ["r1"]})
+        self.reached("r1", "applied")
+        self.assertEqual(self.statuses(), {"r1": "applied", "r2": "ready"})
+
     def test_the_server_prepares_for_its_owner_and_any_other_terminal_for_itself(self):
         self.ez("do", "One by: touch a")
         self.commit({"mine": ""})

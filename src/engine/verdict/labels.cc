@@ -24,6 +24,7 @@ constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
     {"test_passes_before", "passes without it"},
     {"review_note", "opinion"},
     {"review_objection", "objection"},
+    {"beyond_conflict", "other changes"},
     {"change_asked", "as requested"},
     {"test_failed", "failing test"},
     {"check_failed", "failing check"},

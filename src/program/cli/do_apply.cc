@@ -137,7 +137,7 @@ bool agrees_to_drop(Session& session, const Arguments& given, const jobs::ApplyP
       << offer.name() << " has resolved a conflict, and changes or drops these lines of your branch:\n";
   for (const std::string& line : texts_at(jobs::apply_state(progress, job, 0), "dropped"))
     out << "  " << line << "\n";
-  out << "`ez review " << offer.run << "` shows the whole change.\n";
+  out << "`ez review " << offer.name() << "` shows the whole change.\n";
   if (asks) discard_typed_input();
   return asks && prompt_yes(out, "Apply it anyway?");
 }

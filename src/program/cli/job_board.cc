@@ -98,9 +98,11 @@ const JobRow* JobBoard::selected() const {
   return found == jobs_.end() ? nullptr : &*found;
 }
 
-std::size_t JobBoard::count_ready() const {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      jobs_, [](const JobRow& job) { return job.status == "ready" && job.kind != "goal"; }));
+std::vector<JobRow> JobBoard::ready_jobs() const {
+  std::vector<JobRow> ready;
+  std::ranges::copy_if(jobs_, std::back_inserter(ready),
+                       [](const JobRow& job) { return job.status == "ready" && job.kind != "goal"; });
+  return ready;
 }
 
 void JobBoard::move(std::ptrdiff_t rows) {
@@ -116,7 +118,10 @@ std::optional<JobWish> JobBoard::press(const KeyPress& key) {
   if (asking_ == Asking::kDiscard || asking_ == Asking::kApplyAll) {
     const Asking asked = std::exchange(asking_, Asking::kNothing);
     if (key != KeyPress{Key::kCharacter, 'y'}) return std::nullopt;
-    return asked == Asking::kDiscard ? JobWish{kDiscard, asked_about_} : JobWish{kApplyAll};
+    if (asked == Asking::kDiscard) return JobWish{kDiscard, asked_about_};
+    JobWish wish{kApplyAll};
+    for (const JobRow& job : asked_to_apply_) wish.runs.push_back(job.run);
+    return wish;
   }
   if (key.key == Key::kPasteStart || key.key == Key::kPasteEnd) is_pasting_ = key.key == Key::kPasteStart;
   if (key.key == Key::kEscape && (asking_ == Asking::kMessage || !editor_.empty())) {
@@ -149,7 +154,7 @@ std::optional<JobWish> JobBoard::press_in_list(const KeyPress& key) {
 
 std::optional<JobWish> JobBoard::press_control(char letter) {
   if (letter == 'd') return JobWish{};
-  if (letter == 'e' && count_ready() > 0) asking_ = Asking::kApplyAll;
+  if (letter == 'e' && !(asked_to_apply_ = ready_jobs()).empty()) asking_ = Asking::kApplyAll;
   const JobRow* job = selected();
   if (job == nullptr) return std::nullopt;
   asked_about_ = *job;
@@ -178,7 +183,7 @@ std::vector<std::string> JobBoard::key_hints() const {
         hints.push_back(hint);
     }
   }
-  if (count_ready() > 1) hints.emplace_back("^E apply all");
+  if (ready_jobs().size() > 1) hints.emplace_back("^E apply all");
   hints.emplace_back("Esc quit");
   return hints;
 }
@@ -190,8 +195,11 @@ std::vector<std::string> JobBoard::foot_lines(const FrameLimits& limits) const {
       text.empty() && job != nullptr &&
       job_line(*job, false, limits, 0).find(printable(job->note)) == std::string::npos)
     text = job->id + "  " + job->note;
-  if (asking_ == Asking::kApplyAll)
-    text = "Apply all " + std::to_string(count_ready()) + " jobs that are ready?";
+  if (asking_ == Asking::kApplyAll) {
+    text.clear();
+    for (const JobRow& job : asked_to_apply_) text += (text.empty() ? "Apply " : ", ") + job.id;
+    text += "?";
+  }
   if (asking_ == Asking::kDiscard) text = "Cancel " + asked_about_.id + ", " + asked_about_.title + "?";
   std::vector<std::string> lines;
   for (const std::string& line : split_ended(text, '\n')) {

@@ -15,6 +15,7 @@ struct JobWish {
   Kind kind = Kind::kQuit;
   JobRow job = {};
   std::string text = "";
+  std::vector<std::string> runs = {};  // of kApplyAll: those that the question has named
 };
 
 class JobBoard {
@@ -38,7 +39,7 @@ class JobBoard {
   enum class Asking { kNothing, kMessage, kDiscard, kApplyAll };
 
   [[nodiscard]] const JobRow* selected() const;
-  [[nodiscard]] std::size_t count_ready() const;
+  [[nodiscard]] std::vector<JobRow> ready_jobs() const;
   void move(std::ptrdiff_t rows);
   [[nodiscard]] std::optional<JobWish> press_in_list(const KeyPress& key);
   [[nodiscard]] std::optional<JobWish> press_control(char letter);
@@ -55,6 +56,7 @@ class JobBoard {
   LineEditor editor_;
   Asking asking_ = Asking::kNothing;
   JobRow asked_about_;
+  std::vector<JobRow> asked_to_apply_;
   bool is_pasting_ = false;
   std::string message_;
   bool is_passing_ = false;

@@ -114,6 +114,14 @@ TEST_F(JobBoardTest, KeysActOnTheJobThatWasSelectedHoweverTheListChanges) {
   EXPECT_EQ(type("\x01")->job.run, "r4");
   EXPECT_EQ(type("\x18")->kind, Wish::kDiscard);
   EXPECT_EQ(type("\x05y")->kind, Wish::kApplyAll);
+  const std::vector<std::string> named = type("\x05y")->runs;
+  type("\x05");
+  std::vector<JobRow> later = jobs;
+  later.push_back(jobs[0]);
+  later.back().id = later.back().run = "r99";
+  board.set_jobs(later);
+  EXPECT_EQ(type("y")->runs, named);
+  EXPECT_EQ(type("\x05y")->runs.size(), named.size() + 1);
   type("\x12More");
   jobs.erase(jobs.begin() + 1);
   board.set_jobs(jobs);

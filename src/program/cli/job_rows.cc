@@ -43,6 +43,7 @@ JobRow read_job_row(const Value& job) {
              texts_at(job, "actions"),
              job.int_or("today_microusd", 0)};
   row.drops_lines = member_at(job, "apply").string_or("phase", "") == "needs_consent";
+  row.has_unread = member_at(job, "progress").int_or("unread_messages", 0) > 0;
   if (job.find("added") != nullptr)
     row.size = "+" + std::to_string(job.int_or("added", 0)) + " -" + std::to_string(job.int_or("removed", 0));
   return row;
@@ -63,7 +64,9 @@ JobRow job_row_of(Api& api, const std::string& run) {
 Result<std::string> discard_job(Api& api, const JobRow& job) {
   if (job.offers("cancel")) {
     EZ_TRY(api.post(run_target(job.run, "/cancel"), Value::Map{}));
-    return "Cancelled. `ez retry " + printable(job.run) + "` goes on with it.\n";
+    return std::string(job.has_unread ? "Cancelled; the author may not have read your message"
+                                      : "Cancelled") +
+           ". `ez retry " + printable(job.run) + "` goes on with it.\n";
   }
   EZ_ASSIGN(const Value gone, api.post(run_target(job.run, "/discard"),
                                        job.actions.empty() ? Value::Map{} : Value::Map{{"job", true}}));

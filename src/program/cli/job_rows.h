@@ -17,6 +17,7 @@ struct JobRow {
   std::vector<std::string> actions{};
   std::int64_t today_microusd = 0;
   bool drops_lines = false;  // its apply waits for the person's consent
+  bool has_unread = false;   // a message to its author
 
   [[nodiscard]] bool offers(std::string_view action) const;
   [[nodiscard]] std::string cost_text() const;

@@ -20,6 +20,7 @@ using security::Permission;
 
 constexpr std::size_t kMaxOntoBytes = 1'024;
 constexpr std::size_t kMaxApplyPathBytes = 4'096;
+constexpr std::size_t kMaxListedApplyRuns = 2'000, kMaxApplyRunBytes = 32;
 
 bool is_owner_of_machine(const Services& services, const Deferred& caller) {
   return caller.principal() == identity::kTokenFilePrincipal && caller.caller().client.empty() &&
@@ -128,7 +129,8 @@ Status apply_all_ready_jobs(Context& context, Request& request, const DeferredPt
   EZ_ASSIGN(const Value body, request.json_object());
   Fields fields(body);
   const std::string repository = fields.need_line("repository", kMaxApplyPathBytes);
-  const jobs::Applying options = read_apply_options(fields);
+  jobs::Applying options = read_apply_options(fields);
+  options.only = fields.lines("only", kMaxListedApplyRuns, kMaxApplyRunBytes);
   EZ_TRY(fields.done());
   if (answer->name_space() == "*") return Error(Code::RequestInvalid, "namespace: must be a name");
   const auto reply = [&context, answer](const jobs::ApplyProgress& progress) {

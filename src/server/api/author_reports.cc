@@ -1,5 +1,7 @@
 #include "api/author_reports.h"
 
+#include <algorithm>
+
 #include "security/lease_keys.h"
 
 namespace ez::api {
@@ -42,7 +44,8 @@ void AuthorReports::renew(RunId run, std::uint32_t task, std::uint32_t attempt,
   Record& record = records_[{run, task}];
   if (record.attempt != attempt || record.report.stage != report.stage) {
     if (record.report.stage == protocol::AuthorStage::kTesting)
-      record.last_tests_ms = (record.attempt == attempt ? now : record.seen_ms) - record.since_ms;
+      record.longest_tests_ms = std::max(
+          record.longest_tests_ms, (record.attempt == attempt ? now : record.seen_ms) - record.since_ms);
     record.since_ms = now;
   }
   record.report = std::move(report);

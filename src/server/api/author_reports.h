@@ -17,8 +17,9 @@ class AuthorReports {
   struct Record {
     protocol::AuthorReport report;
     std::uint32_t attempt = 0;
-    std::int64_t since_ms = 0;       // in that stage
-    std::int64_t last_tests_ms = 0;  // how long the stage of testing took before; 0: not known
+    std::int64_t since_ms = 0;  // in that stage
+    std::int64_t longest_tests_ms =
+        0;  // of earlier stages of testing; short ones reuse results. 0: not known
     std::int64_t seen_ms = 0;
   };
 

@@ -76,7 +76,7 @@ TaskProgress progress_of_attempt(const AuthorReports::Record& record) {
                              : report.early_answered < report.early_asked
                                  ? ProgressStep{"running", "beside the tests"}
                                  : ProgressStep{"waiting", "has ended; waits for the tests"};
-  const std::int64_t last_s = record.last_tests_ms / 1'000;
+  const std::int64_t earlier_s = record.longest_tests_ms / 1'000;
   switch (report.stage) {
     case AuthorStage::kPreparing:
       break;
@@ -90,7 +90,7 @@ TaskProgress progress_of_attempt(const AuthorReports::Record& record) {
       return writing(kFixing, "fixing what the review found", {}, {"failed", "sent it back"});
     case AuthorStage::kTesting:
       return {kTesting, "testing" + ready, written,
-              running(last_s == 0 ? "" : "last time " + std::to_string(last_s) + "s"), early};
+              running(earlier_s == 0 ? "" : "earlier " + std::to_string(earlier_s) + "s"), early};
     case AuthorStage::kReviewing:
       return {kReviewing,
               "in review" + ready,

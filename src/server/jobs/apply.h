@@ -21,7 +21,8 @@ struct Applying {
   bool allows_failed_setups = false;
   bool allows_dropped_lines = false;
   std::string ref = "";  // of their branch when the run began, or "HEAD"; empty: whichever they are on now
-  std::string program = "";  // as in CheckoutUpdate
+  std::string program = "";            // as in CheckoutUpdate
+  std::vector<std::string> only = {};  // of all ready jobs, the runs that they have agreed to; empty: any
 
   [[nodiscard]] bool takes_drafts() const { return !commits && allows_unchecked; }
 
@@ -35,6 +36,7 @@ struct Applying {
     io("allows_dropped_lines", it.allows_dropped_lines);
     io("ref", it.ref);
     io("program", it.program);
+    io("only", it.only);
   }
 };
 

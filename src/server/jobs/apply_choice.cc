@@ -118,7 +118,12 @@ class WorkChoice {
   }
 
   Status heed_follow_up(const Value& run, const JobRounds& rounds) {
-    const std::string id(run.string_or("id", "")), shows = "`ez review " + id + "` shows its work";
+    const std::string id(run.string_or("id", ""));
+    const std::string shows = "`ez review " + (id == rounds.shown ? rounds.job : id) + "` shows its work";
+    if (!job_.resolved.empty() && member_at(run, "verdict").string_or("outcome", "") == "needs_review")
+      return Error(Code::RepositoryInvalid,
+                   "the checks flagged how its agent resolved the conflict in " + name_list(job_.resolved),
+                   shows + ", for you to approve or send back.");
     if (!job_.resolved.empty() && !refuse_unfinished(run).ok())
       return conflict_error(job_.resolved, "Its agent has not resolved that; " + shows + ".");
     if (!has_run_ended(run) && id != job_.asked)
@@ -243,6 +248,7 @@ Status choose_ready_jobs(const ApiRead& get, ApplyProgress& progress) {
   std::size_t more = 0;
   for (const auto& [id, job] : ready) {
     const std::string run(job.string_or("run", ""));
+    if (!applying.only.empty() && std::ranges::count(applying.only, run) == 0) continue;
     EZ_ASSIGN(const Value view, run_summary_of(get, run));
     if (!job_of_run(view).is_change()) continue;
     const std::string home(member_at(view, "labels").string_or(orchestration::kBranchLabel, ""));

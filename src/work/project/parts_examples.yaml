@@ -106,7 +106,7 @@ tox away from the sources:
   ci: [tox -e py312]
   expect: |
     python test: python3 -m pytest --doctest-modules ./src/shop ./tests
-    needs an environment of its own, so a guess runs in its place: tox -e py312
+    needs an environment of its own, so the usual command runs instead: tox -e py312
 tests in a folder that the CI makes:
   files: {requirements.txt: pytest, tests/test_a.py: ""}
   ci: [mkdir away && cd away && pytest --pyargs shop]
@@ -157,8 +157,8 @@ tox and nox:
   expect: |
     python test: python3 -m pytest tests
     python types: mypy src
-    needs an environment of its own, so a guess runs in its place: uvx tox -e py312
-    needs an environment of its own, so a guess runs in its place: nox -s typing
+    needs an environment of its own, so the usual command runs instead: uvx tox -e py312
+    needs an environment of its own, so the usual command runs instead: nox -s typing
 a workspace whose tests partly need a browser:
   files:
     package.json: '{"scripts": {"test": "turbo run test", "lint": "pnpm -r lint"}}'
@@ -169,14 +169,14 @@ a workspace whose tests partly need a browser:
   expect: |
     javascript lint: pnpm lint
     a test: pnpm run test
-    needs a browser, so a guess runs in its place: pnpm test
+    needs a browser, so the usual command runs instead: pnpm test
 Nx checks all projects:
   files: {package.json: "{}"}
   ci: [npx nx affected -t lint test --base=main]
   expect: |
     javascript lint: npx --no-install nx run-many -t lint
     javascript test: npx --no-install nx run-many -t test
-    needs the branches of the CI, so a guess runs in its place: npx nx affected -t lint test --base=main
+    needs the branches of the CI, so the usual command runs instead: npx nx affected -t lint test --base=main
 modules of Go:
   files: {go.mod: "", go.work: use ./a, a/go.mod: "", a/a_test.go: "", b/go.mod: "", b/b_test.go: ""}
   ci: [go test ./...]
@@ -191,7 +191,7 @@ Maven and Composer:
     java format: ./mvnw -B --offline -q spotless:check
     java test: ./mvnw -B --offline -q test
     php types: composer a
-    also publishes, so a guess runs in its place: ./mvnw -s ci.xml clean spotless:check package deploy
+    also publishes, so the usual command runs instead: ./mvnw -s ci.xml clean spotless:check package deploy
 cycles and wrong types:
   files:
     Makefile: "include Makefile\nA = $(A)$(A)$(A)\nB = $(\na: a\n\t$(MAKE) a\n"

@@ -32,6 +32,7 @@ export interface ReviewFile extends FileChange {
 }
 export interface Review {
   kind: string;
+  job?: { id: string } | null;
   verdict: Verdict | null;
   heading: string;
   brief: string[];

@@ -60,10 +60,10 @@ async function applyWork(job: Job, terms: Terms): Promise<void> {
   }
 }
 
-// All ready jobs in the repository of `job`. Returns the notes about those that were left out.
-export async function applyAll(job: Job): Promise<string[]> {
+// Those of `shown` that are still ready, in the repository of `job`. Returns the notes about those that were left out.
+export async function applyAll(job: Job, shown: Job[]): Promise<string[]> {
   const branch = await branchFor(job.work ?? job.run);
-  if (branch !== null) return (await post<{ notes: string[] }>("/v1/applies", { repository: job.repository, branch })).notes;
+  if (branch !== null) return (await post<{ notes: string[] }>("/v1/applies", { repository: job.repository, branch, only: shown.map(({ run }) => run) })).notes;
   ask(inTerminal("Apply the jobs", "ez apply --all"));
   return [];
 }

@@ -53,7 +53,7 @@ function ApplyAll({ ready, mixed, tell }: { ready: Job[]; mixed: boolean; tell: 
   const question = (job: Job): Question => ({
     title: "Apply all ready jobs?", confirm: "Apply them",
     text: "Ready now: " + ready.filter((one) => one.repository === job.repository).map((one) => `${one.id} ${line(one.title ?? "", 40)}`).join("; "),
-    act: () => applyAll(job).then(tell).then(() => ""),
+    act: () => applyAll(job, ready).then(tell).then(() => ""),
   });
   const seconds = [...new Set(ready.map((job) => job.repository))].flatMap((repository) => ready.filter((job) => job.repository === repository)[1] ?? []);
   return (

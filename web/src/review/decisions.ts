@@ -1,12 +1,12 @@
 // What a person can do with reviewed work: apply it, open a pull request, send it back or discard it.
-import { get, path, post, Problem } from "../api/client";
+import { asProblem, get, path, post, Problem } from "../api/client";
 import type { Review } from "../api/review";
 import type { FullRun, PullRequest, Run } from "../api/types";
 import { applyRun, inTerminal } from "../job/apply";
 import { shell } from "../lib/text";
 import { isOver, type Action } from "../run/actions";
 import { isMirrored } from "../run/branches";
-import type { Question } from "../ui/dialog";
+import { say, type Question } from "../ui/dialog";
 
 const MERGE_POLL_MS = 500;
 
@@ -53,12 +53,18 @@ function approval(run: Run, review: Review): Question {
   };
 }
 
-function applying(run: Run, { apply_to: branch, verdict }: Review): Question {
+function applying(run: Run, { apply_to: branch, verdict, job }: Review): Question {
   if (branch === null) return inTerminal(`Apply ${run.id}`, `ez ${isMirrored(run) ? "fetch" : "apply"} ${run.id}`);
   const unchecked = verdict?.outcome === "not_checked";
+  // A job's page has the way on, which the dialog would cover.
+  const refused = (error: unknown): string => {
+    if (!job) throw error;
+    say(asProblem(error).message, true);
+    return "";
+  };
   return {
     title: `Apply the work to ${branch}?`, text: `${unchecked ? "Nothing has checked it. " : ""}The branch ${branch} in ${run.repository ?? ""} gets the work.`, confirm: "Apply",
-    command: () => `ez apply ${run.id}${unchecked ? " --unchecked" : ""}`, act: () => applyRun(run.id, branch, { unchecked }),
+    command: () => `ez apply ${job?.id ?? run.id}${unchecked ? " --unchecked" : ""}`, act: () => applyRun(run.id, branch, { unchecked }).catch(refused),
   };
 }
 

@@ -420,6 +420,7 @@ AppliedJobs = TypedDict("AppliedJobs", {
 ApplyReadyJobsBody = TypedDict("ApplyReadyJobsBody", {
     "branch": "str",
     "commit": NotRequired["bool"],
+    "only": NotRequired["list[str]"],
     "repository": "str",
     "unchecked": NotRequired["bool"],
 })

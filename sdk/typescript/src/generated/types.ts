@@ -510,6 +510,8 @@ export type ApplyReadyJobsBody = {
   branch: string;
   /** False: only the files change. */
   commit?: boolean;
+  /** The `run` of each job that the person has agreed to. Other ready jobs stay. */
+  only?: Array<string>;
   /** The path of the working tree. */
   repository: string;
   /** Also work that nothing has checked; without `commit`, also a draft. */

@@ -149,7 +149,9 @@ class JobScreen {
     }
     const auto runs =
         wish.kind == JobWish::Kind::kApply ? std::vector{wish.job.run} : std::vector<std::string>();
-    const Result<AppliedRuns> applied = apply_runs(session, arguments, applying_of(given_, top_), runs);
+    jobs::Applying applying = applying_of(given_, top_);
+    applying.only = wish.runs;
+    const Result<AppliedRuns> applied = apply_runs(session, arguments, applying, runs);
     return applied.ok() ? applied->text : wish.job.id + " " + problem_text(applied.error());
   }
 

@@ -8,7 +8,7 @@
 namespace ez::project {
 
 // Ends the reason of a command that is not run.
-inline constexpr std::string_view kGuessRuns = ", so a guess runs in its place";
+inline constexpr std::string_view kGuessRuns = ", so the usual command runs instead";
 
 struct ChosenChecks {
   TracedCalls taken;

@@ -44,7 +44,9 @@ void keep_summary(const Workplace& place, const Value& earlier, RunnerResponse& 
   if (reply.starts_with(summary)) {
     summary = reply;
   } else if (summary.find(reply) == std::string::npos) {
-    summary.append(had_message ? orchestration::kAfterMessage : orchestration::kAfterFeedback) += reply;
+    const std::string subject = summary.substr(0, summary.find('\n')) + "\n";
+    summary.append(had_message ? orchestration::kAfterMessage : orchestration::kAfterFeedback) +=
+        strip(reply.substr(reply.starts_with(subject) ? subject.size() : 0));
   }
   Value::Map members = now.as_map();
   // Work that was done does not become an answer because the feedback needed no change.
