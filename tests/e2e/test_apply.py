@@ -73,6 +73,12 @@ class Applying(ApplyCase):
         self.assertRegex(self.ez("apply", status=2), "(?s)flagged how its agent resolved the conflict in shop.py.*`ez review r1`")
         self.assertEqual(self.statuses(), {"r2": "needs_you"})
 
+    def test_a_summary_that_a_resolution_keeps_is_shown_once(self):
+        self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py; echo Keep both sides; exit")
+        self.commit({"shop.py": "TOTAL = 1 + 0\n"})
+        self.ez("apply")
+        self.assertEqual(json.loads(self.ez("review", "r1", "--json"))["summary"], "Keep both sides")
+
     def start_careless_conflict(self):
         self.ez("do", "One by: echo 'TOTAL = 1 * 1' > shop.py")
         self.commit({"shop.py": "TOTAL = 1 + 0\nLOGIN = True\n", "careless": ""})

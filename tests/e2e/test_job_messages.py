@@ -144,6 +144,17 @@ class Moments(SteeredJob):
         self.finish("r2")
         self.assertEqual(self.steps(), [0, 1, 2, 3])
 
+    def test_the_reviewer_of_a_follow_up_knows_an_earlier_answer(self):
+        self.serve()
+        self.provider.plan = [Step(question=QUESTION, until="answers: PostgreSQL"), *self.obeys()]
+        self.start_job()
+        self.reach("waiting for you")
+        self.reply("PostgreSQL")
+        self.finish(files="one.py")
+        self.assertEqual(self.reply(), ("r2", "follow_up"))
+        self.finish("r2")
+        self.assertRegex(self.reviews[-1], "(?s)Also asked for earlier.*Which database.*PostgreSQL")
+
     def test_a_question_a_blocked_agent_and_refusals(self):
         self.serve()
         self.provider.plan = [Step(question=QUESTION, until="answers: PostgreSQL"), Step(words="EZ-OUTCOME: blocked", until=WISH), Step("touch one.py")]

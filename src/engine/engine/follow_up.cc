@@ -184,11 +184,12 @@ EarlierRounds earlier_rounds(const core::Run& run, const core::Task& task) {
 
 // Adds what people have typed during the work to the requests. Returns what the agent may not have heard.
 std::string carry_messages(const core::Task& task, const std::string& newest, EarlierRounds& rounds) {
-  std::string unheard;
+  std::string unheard, question;
   for (const Value& said : core::said_view(task, 0)) {
     const std::string kind(said.string_or("kind", "")), text(said.string_or("text", ""));
+    if (kind == "question") question = mark_untrusted(text, "the author, as a question") + "\n\n";
     if ((kind != "tell" && kind != "answer") || said.string_or("by", "") == "ez" || text == newest) continue;
-    if (kind == "tell") rounds.add_request(text);
+    rounds.add_request(kind == "answer" ? question + text : text);
     if (said.int_or("number", 0) > core::conversation_of(task).heard())
       unheard += "\n\n" + prompts::text("follow-up/message", {{"text", text}});
   }

@@ -67,6 +67,8 @@ struct Story {
     const Value output = parsed_or_null(task.get().output);
     add_message("author", output.string_or("reply", ""));
     const std::string summary(output.string_or("summary", ""));
+    if (std::ranges::count(summaries, summary) > 0)
+      return;  // a round that only replies keeps the earlier one
     add_once(summaries, only_resolves && !summary.empty() ? "After a conflict: " + summary : summary);
   }
 

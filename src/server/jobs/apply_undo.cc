@@ -108,9 +108,10 @@ class ApplyUndo {
     EZ_ASSIGN(undone, merge_work(git_, {record_.id, update_.at.commit, rest}));
     if (undone.conflicts.empty()) return undone.tree;
     return Error(Code::RepositoryInvalid,
-                 "later commits have changed the lines of " + record_.name() + " in " +
-                     name_list(undone.conflicting_paths()),
-                 "`git revert " + record_.commit.substr(0, 12) + "` lets you resolve that.");
+                 "later commits have changed the lines of " + record_.name() +
+                     ", or those next to them, in " + name_list(undone.conflicting_paths()),
+                 "Undo those first if they are jobs; otherwise `git revert " + record_.commit.substr(0, 12) +
+                     "` lets you resolve that.");
   }
 
   Status plan_commit() {
