@@ -43,6 +43,7 @@ constexpr milliseconds kSetupWait{
 constexpr milliseconds kDeathWait{30'000};    // for the kernel to end all processes of a killed namespace
 constexpr milliseconds kMemoryInterval{200};  // between memory samples while use is low
 constexpr milliseconds kDiskInterval{200};    // between walks of the measured folders, when they are cheap
+constexpr milliseconds kLongDiskInterval{10'000};
 constexpr std::uint64_t kMaxDiskEntries = 2'000'000;
 constexpr std::uint64_t kMiB = 1024 * 1024;
 constexpr std::uint64_t kFileSizeExit = 128 + SIGXFSZ;
@@ -197,8 +198,10 @@ class Warden final : public ProcessHooks {
     outcome.disk_bytes = bytes;
     statvfs_free_ = free;
     last_disk_ = Steady::now();
-    // At most a twentieth of one core goes into walking.
-    next_disk_ = last_disk_ + std::max<Steady::duration>(kDiskInterval, (last_disk_ - begin) * 20);
+    // Shrinking free space brings a walk forward. Otherwise each sandbox spends little of a core on them.
+    const Steady::duration walk = last_disk_ - begin;
+    next_disk_ = last_disk_ + std::max(walk * 20, std::clamp<Steady::duration>(walk * 200, kDiskInterval,
+                                                                               kLongDiskInterval));
     if (!complete) return end(Error(Code::DiskLimit, "too many files, or folders nested too deep"));
     if (bytes > limit) {
       return end(Error(Code::DiskLimit, std::to_string(bytes / kMiB) + " MiB on disk, allowed are " +
