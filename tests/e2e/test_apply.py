@@ -101,6 +101,16 @@ class Applying(ApplyCase):
         self.ez("apply", "--undo")
         self.assertEqual((self.state(), self.statuses()), (before, {"r3": "ready"}))
 
+    def test_a_job_that_is_undone_while_others_are_applied_is_marked(self):
+        self.ez("do", "Zero by: touch a")
+        self.start_careless_conflict()
+        terminal = Terminal([EZ, "apply", "--all"], env=self.variables, cwd=self.repository)
+        self.addCleanup(terminal.close)
+        terminal.wait_for("Apply it anyway?")
+        self.ez("undo", "r1")
+        terminal.press("\r")
+        terminal.wait_for("Do the work of r1 (undone since)")
+
     def test_a_terminal_asks_before_lines_of_the_person_are_dropped(self):
         self.start_careless_conflict()
         for answer, status in (("\r", 2), ("y\r", 0)):

@@ -95,6 +95,15 @@ class WithModel(StepsCase):
         assert_paragraph(self, "feedback/early-examples", self.heard[2])
         self.assertRegex(self.heard[4], "(?s)A reviewer wrote these probes.*AssertionError: too low")
 
+    def test_a_fix_whose_failing_test_came_first_is_not_called_untested(self):
+        probe = {"file": "shop.py", "line": 2, "claim": "It is too low.", "quote": "Add a rate", "script": "python3 -c 'import shop; exit(shop.RATE != 2 and 42)'"}
+
+        def review(call):
+            return Finish(output={"summary": "Low.", "probes": [probe]}) if "# BAD" in call.first_text else in_order()(call)
+        self.beside([Run("echo RATE = 1 '# BAD' >> shop.py; echo 'def test_rate(): assert __import__(\"shop\").RATE == 2' > test_rate.py"), Finish(),
+                     Run("sed -i 's/RATE = 1.*/RATE = 2/' shop.py")], review)
+        self.assertIn("fixed: It is too low", self.ez("show", "r1"))
+
     def test_a_finished_review_of_a_red_tree_is_kept(self):
         self.beside([Run("echo RATE = 1 '# BAD' >> shop.py"), Finish(), Run("sed -i s/BAD/good/ shop.py")], in_order())
         self.assertEqual(self.ez("logs", "r1", "change").count("review, round"), 1)

@@ -184,6 +184,10 @@ Result<AppliedRuns> apply_runs(Session& session, const Arguments& given, const j
     item.set("commit", answer.commit.empty() ? Value() : Value(answer.commit));
     item.set("draft", offer.is_draft);
   }
+  for (const std::size_t i : landing.landed) {
+    EZ_ASSIGN(const auto record, jobs::find_apply(git, landing.offers[i].work.head));
+    if (!record && !landing.answers[i].commit.empty()) progress.jobs[i].notes = {"Undone since."};
+  }
   result.text = jobs::apply_report(progress);
   if (landing.landed.size() == 1 && !given.has("unattended"))
     result.text += "`ez undo " + printable(landing.offers[landing.landed[0]].name()) + "` takes it back.\n";

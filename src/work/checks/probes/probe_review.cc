@@ -379,7 +379,9 @@ void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
     has_fixed_claim = has_fixed_claim || (ran.status == 0 && !finding.fixed && !finding.is_bare_example());
     finding.fixed = ran.status == 0;
     if (!finding.fixed) finding.trial.after = ran;
-    place_.log().note("probe " + std::to_string(finding.trial.number) +
+    const std::int64_t number = finding.trial.number;
+    place_.log().note("probe " +
+                      (number < kFirstEarlierProbe ? std::to_string(number) : "of an earlier round") +
                       (finding.fixed ? " passes now" : " still fails"));
   }
   for (ReproducedProbe& finding : std::exchange(record->findings, {})) {
@@ -396,19 +398,24 @@ void ProbeReview::run_again(const WorkChanges& changes, const CheckRun& check) {
   }
   take_failed_examples(later);
   if (std::ranges::none_of(record->findings, &ReproducedProbe::fixed)) return;
-  const Result<bool> noticed = tests_notice_fix(changes, check);
-  record->fix_is_tested = noticed.ok() ? std::optional(*noticed) : std::nullopt;
+  const Result<std::optional<bool>> noticed = tests_notice_fix(changes, check);
+  record->fix_is_tested = noticed.ok() ? *noticed : std::nullopt;
 }
 
-Result<bool> ProbeReview::tests_notice_fix(const WorkChanges& changes, const CheckRun& check) const {
+// Nullopt: the tests failed before the fix, for this fault or another.
+Result<std::optional<bool>> ProbeReview::tests_notice_fix(const WorkChanges& changes,
+                                                          const CheckRun& check) const {
   EZ_ASSIGN(const WorkChanges fix,
             WorkChanges::read(*place_.workspace().git(), paths_, trials_->work(), changes.work()));
   EZ_ASSIGN(const std::string commit, fix.base_with_new_tests());
-  if (commit == fix.base()) return false;
+  EZ_ASSIGN(const std::string with_all_new_tests, changes.base_with_new_tests());
+  const bool adds_none = commit == fix.base();
+  if (adds_none && with_all_new_tests == changes.base()) return std::optional(false);
   CheckOptions options = limited_by(check.process.duration);
   options.excused = check.excused;
   EZ_ASSIGN(const CheckRun ran, run_clean_check(place_.job(), commit, options));
-  return fails_beyond(ran, check);
+  const bool fails = fails_beyond(ran, check);
+  return fails && adds_none ? std::nullopt : std::optional(fails);
 }
 
 void ProbeReview::ask_again(const WorkChanges& changes, const std::string& flags) {

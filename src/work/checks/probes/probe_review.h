@@ -94,7 +94,8 @@ class ProbeReview {
   void save_progress();
   [[nodiscard]] Status store_record();
   void run_again(const WorkChanges& changes, const CheckRun& check);
-  [[nodiscard]] Result<bool> tests_notice_fix(const WorkChanges& changes, const CheckRun& check) const;
+  [[nodiscard]] Result<std::optional<bool>> tests_notice_fix(const WorkChanges& changes,
+                                                             const CheckRun& check) const;
   void ask_again(const WorkChanges& changes, const std::string& flags);
   [[nodiscard]] Result<ReviewerAnswer> ask(const WorkChanges& changes, const std::string& prompt,
                                            std::string_view schema, const std::string& flags,

@@ -46,7 +46,9 @@ constexpr std::string_view kSearchSchema = R"({
 std::string result_of_checks(const JudgedWork& judged) {
   if (judged.failure) return printable(judged.failure->message());
   if (!judged.steps.failure.empty()) return printable(judged.steps.failure);
-  const std::string passes = judged.work.failures().empty() ? "they pass" : "nothing fails newly";
+  const bool is_green = judged.work.failures().empty() && !judged.work.failed_before &&
+                        std::ranges::none_of(judged.work.suites, &CheckRun::left_out);
+  const std::string passes = is_green ? "they pass" : "nothing fails newly";
   return judged.flags.empty() ? passes : passes + ", but " + printable(judged.flags.front().text);
 }
 
