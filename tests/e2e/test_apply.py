@@ -111,6 +111,14 @@ class Applying(ApplyCase):
         terminal.press("\r")
         terminal.wait_for("Do the work of r1 (undone since)")
 
+    def test_the_question_about_dropped_lines_lapses_when_the_person_changes_their_file(self):
+        self.start_careless_conflict()
+        self.ez("apply", status=2)
+        self.commit({"mine": ""})
+        self.assertEqual(self.statuses(), {"r2": "needs_you"})
+        self.commit({"shop.py": "TOTAL = 1\n"})
+        self.assertEqual(self.statuses(), {"r2": "ready"})
+
     def test_a_terminal_asks_before_lines_of_the_person_are_dropped(self):
         self.start_careless_conflict()
         for answer, status in (("\r", 2), ("y\r", 0)):

@@ -98,9 +98,10 @@ std::optional<ReviewStep> review_step_of(const RunFacts& run) {
 
 std::string examples_text(const ExampleCounts& examples) {
   if (examples.held + examples.failed == 0) return "";
+  if (examples.held == 0)
+    return count_of(examples.failed, "example") + (examples.failed == 1 ? " fails" : " fail");
   return (examples.failed > 0 ? std::to_string(examples.held) + " of " : "") +
-         count_of(examples.held + examples.failed, "example") +
-         (examples.held == 1 || examples.held + examples.failed == 1 ? " holds" : " hold");
+         count_of(examples.held + examples.failed, "example") + (examples.held == 1 ? " holds" : " hold");
 }
 
 void limit_open_points(Verdict& verdict) {

@@ -10,7 +10,7 @@ namespace ez::jobs {
 // call has written.
 void keep_apply_states(const std::string& data, const ApplyProgress& progress,
                        std::vector<std::size_t>& kept);
-// The schema `ApplyState`, or null.
+// The schema `ApplyState`, or null. A question about dropped lines lapses when their files change.
 [[nodiscard]] Value read_apply_state(const std::string& data, const std::string& run);
 // For all runs that show it.
 void forget_apply_state(const std::string& data, const std::string& run);

@@ -99,7 +99,7 @@ export function StartBox() {
   };
   return (
     <div class={open ? "start-box open" : "start-box"}>
-      <Form confirm="Start work" act={start}>
+      <Form confirm="Start work" act={start} loading={open && !data}>
         <textarea name="sentence" aria-label="What should be done" placeholder="What should be done?" rows={open ? 3 : 1} required onFocus={() => setOpen(true)}
                   value={sentence} onInput={(event) => { setSentence(event.currentTarget.value); setOpen(true); }} onKeyDown={submitOnCtrlEnter} />
         <Trouble problem={problem} />

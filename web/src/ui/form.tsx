@@ -81,11 +81,12 @@ export function submitOnCtrlEnter(event: KeyboardEvent & { currentTarget: HTMLTe
   if (event.key === "Enter" && (event.metaKey || event.ctrlKey)) event.currentTarget.form?.querySelector<HTMLElement>("[type=submit]")?.click();
 }
 
-export function Form({ confirm, command, act, quiet = false, children }: {
+export function Form({ confirm, command, act, quiet = false, loading = false, children }: {
   confirm: string;
   command?: (value: FieldValues) => string; // the same in a terminal
   act: (value: FieldValues) => Promise<void>;
   quiet?: boolean;
+  loading?: boolean; // some of its fields are still missing
   children?: ComponentChildren;
 }) {
   const [busy, setBusy] = useState(false);
@@ -104,7 +105,7 @@ export function Form({ confirm, command, act, quiet = false, children }: {
       {children}
       {problem && <div role="alert"><p class="wrong">{plain(problem.message)}</p><p class="soft">{plain(problem.hint)}</p></div>}
       {same !== "" && <Command text={same} />}
-      <button type="submit" class={quiet ? "plain" : "main"} disabled={busy}>{confirm}</button>
+      <button type="submit" class={quiet ? "plain" : "main"} disabled={busy || loading}>{confirm}</button>
     </form>
   );
 }

@@ -16,7 +16,7 @@ constexpr std::size_t kLongestProbeText = 1'600;
 constexpr std::size_t kShortestProbeText = 100;
 constexpr std::string_view kFailedExample = "an example fails: ";
 constexpr std::string_view kRefusalLead = " (not counted: ";
-constexpr std::string_view kNotAskedNote = " (no regression: it also fails without the change)";
+constexpr std::string_view kNotAskedNote = " (not a regression)";
 
 void mark_refused(Finding& claim, std::string_view why) {
   claim.kind = "probe_refused";
