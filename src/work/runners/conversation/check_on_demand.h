@@ -13,11 +13,13 @@
 
 namespace ez::agents {
 
+// After ten seconds it looks less often, because many agents may wait for a joint check.
 inline constexpr std::string_view kAskForCheckScript = R"sh(request=$(mktemp /ez/out/.check-XXXXXXXX) || exit
 answer=/ez/checks/.answers/${request##*/}
+looks=0
 until [ -e "$answer" ]; do
   [ -d /ez/checks/.answers ] || { rm -f "$request"; echo "Not checked: ez takes no requests now."; exit 2; }
-  sleep 0.2
+  if [ $((looks += 1)) -le 50 ]; then sleep 0.2; else sleep 1; fi
 done
 tail -n +2 "$answer"
 exit "$(head -n 1 "$answer")"
