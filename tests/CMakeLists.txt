@@ -15,7 +15,7 @@ foreach(dir sim cluster tidy fuzz mcp brokers)
   endif()
 endforeach()
 ez_python_tests(example_tests tests/examples test_*.py 500)
-set_tests_properties(example_tests PROPERTIES TIMEOUT 2400)  # a product is built and changed twice
+set_tests_properties(example_tests PROPERTIES TIMEOUT 3000)  # a product is built and changed twice
 ez_python_tests(server_tests tests/servers test_*.py 10)
 ez_python_tests(provider_tests tests/provider test_*.py 10)
 # A test for each file: they wait more than they work, and run beside one another.

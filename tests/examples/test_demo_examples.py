@@ -15,7 +15,7 @@ import browser_tools  # noqa: E402
 from harness import ROOT, Sandbox, Server, ez, git, wait_until  # noqa: E402
 from postgres import Postgres  # noqa: E402
 
-PATIENCE = 900.0
+PATIENCE = 1500.0  # a goal takes five minutes of CPU, and shares two cores with four other tests
 RECORD = "Record the requirements"
 needs_postgres = unittest.skipUnless(list(Path("/usr/lib/postgresql").glob("*/bin/postgres")), "PostgreSQL is not installed")
 
