@@ -239,8 +239,8 @@ std::string feedback_prompt(const Error& failure, const std::string& text, bool 
   if (hands_in) {
     out = prompts::text("feedback/refused", {{"reason", reason}, {"advice", details}});
   } else if (failure.code() == Code::CheckRefused) {
-    out = prompts::text("feedback/objection",
-                        {{"reason", std::string(strip(reason, "."))}, {"details", details}});
+    out = prompts::text("feedback/objection", {{"reason", reason.substr(0, reason.find_last_not_of('.') + 1)},
+                                               {"details", details}});
   } else {
     constexpr std::string_view kSaidAlready = "the check failed: ";
     const std::string cause = reason.substr(reason.starts_with(kSaidAlready) ? kSaidAlready.size() : 0);
