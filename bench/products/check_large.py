@@ -1,12 +1,15 @@
-"""Acceptance checks for large.md. Usage: python3 check_large.py http://127.0.0.1:PORT
+"""Acceptance checks for large.md. Usage: python3 check_large.py http://127.0.0.1:PORT [N]
 
+With N, the product has had the first N of large-change-1.md to -5.md.
 Numbers are area.behaviour. Every check gets a fresh team. Refusals are judged by
 their effect, next to something similar that must work.
 """
 
+import sys
+
 import check_office  # noqa: F401  # it adds its checks
 from browser import Mail, address, arguments, has, need, run, uniq
-from firm import DAY, Firm, check, line, payment, same
+from firm import CHANGES, DAY, Firm, check, job_details, line, part_form, payment, same
 
 # ---------------------------------------------------------------- 7. Parts stock
 
@@ -14,7 +17,7 @@ from firm import DAY, Firm, check, line, payment, same
 def _(t):
     part, twin = t.part(), uniq("Twin")
     t.open(part.url).shows({"On hand": 0})
-    t.press("parts/new/", "Save", {"SKU": part.sku.lower(), "Name": twin, "Reorder level": "1"})
+    t.press("parts/new/", "Save", part_form(part.sku.lower(), twin, "1"))
     t.open("parts/").lists(without=[twin]).row(part.sku, part.name)
 
 
@@ -391,7 +394,7 @@ def _(t):
     other.item(), other.part(5)
     theirs, title = other.job(), uniq("Job")
     for ours, url, button, label, name, values in [
-            ("jobs/new/", "jobs/new/", "Save", "Customer", t.regular().name, {"Title": title, "Priority": "Normal"}),
+            ("jobs/new/", "jobs/new/", "Save", "Customer", t.regular().name, job_details(title)),
             (job.url, theirs.url, "Add line", "Item", item.name, {"Quantity": "1"}),
             (job.url, theirs.url, "Use part", "Part", part.name, {"Units": "1"})]:
         page = other.open(url)
@@ -421,5 +424,10 @@ def _(t):
 
 
 if __name__ == "__main__":
+    if len(sys.argv) == 3 and sys.argv[2] in map(str, (0, *CHANGES)):
+        Firm.changes = int(sys.argv.pop())
     base = arguments()
+    if Firm.changes:
+        from check_changes import after_changes
+        check = after_changes(check, Firm.changes)
     run(check, lambda number: Firm(base))

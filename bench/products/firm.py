@@ -7,6 +7,7 @@ from browser import Checks, Mail, Team, address, has, need, uniq
 
 check = Checks()
 DAY, NEXT_DAY, WORKED = "2041-03-12", "2041-03-13", "2024-05-14"
+PART_NUMBERS, CONTACTS, KEPT_RATES, NO_PRIORITIES, CREDITS = CHANGES = range(1, 6)  # large-change-N.md
 
 
 class Record:
@@ -23,8 +24,16 @@ def item_form(name, price="10.00", tax="0", code=None):
     return {"Code": code or uniq("C").upper(), "Name": name, "Unit price": price, "Tax percent": tax}
 
 
+def job_details(title, priority="Normal"):
+    return {"Title": title} if Firm.changes >= NO_PRIORITIES else {"Title": title, "Priority": priority}
+
+
 def job_form(customer, title, priority="Normal"):
-    return {"Customer": customer.name, "Title": title, "Priority": priority}
+    return {"Customer": customer.name, **job_details(title, priority)}
+
+
+def part_form(sku, name, level):
+    return {"Part number" if Firm.changes >= PART_NUMBERS else "SKU": sku, "Name": name, "Reorder level": level}
 
 
 def line(item, quantity="1"):
@@ -43,7 +52,12 @@ def payment(amount, day="2024-03-15"):
     return {"Amount": amount, "Paid on": day}
 
 
+def credit(amount, reason="Goodwill"):
+    return {"Credit amount": amount, "Reason": reason}
+
+
 class Firm(Team):
+    changes = 0  # how many the product has had
     usual = None
 
     def customer(self, name=None, email=None, phone=""):
@@ -53,6 +67,16 @@ class Firm(Team):
     def regular(self):
         self.usual = self.usual or self.customer()
         return self.usual
+
+    def contact(self, customer, kind="Email", detail=None, by=None):
+        detail = detail or address("contact")
+        self.press(customer.url, "Add contact", {"Kind": kind, "Detail": detail}, by)
+        return detail
+
+    def contacts(self, customer):
+        """The rows of the customer's contacts."""
+        page = self.open(customer.url)
+        return [row for row in page.rows() if any("remove contact" in form.button.names for form in page.forms(row))]
 
     def site(self, customer=None):
         customer, name = customer or self.regular(), uniq("Site")
@@ -104,7 +128,7 @@ class Firm(Team):
 
     def part(self, units=0, cost="2.00", level="0"):
         name, sku = uniq("Part"), uniq("K").upper()
-        part = Record(self.create("parts/new/", {"SKU": sku, "Name": name, "Reorder level": level}), name, sku=sku)
+        part = Record(self.create("parts/new/", part_form(sku, name, level)), name, sku=sku)
         if units:
             self.receive(part, units, cost)
         return part
