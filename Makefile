@@ -48,7 +48,7 @@ reference: build ## Make the parts of the manual that come from the product anew
 	@scripts/reference
 prompts: build ## Write the snapshots of what agents are told anew
 	@cd tests/e2e && EZ_UPDATE_PROMPTS=1 python3 -B -m unittest test_asked_changes.AskedTest test_auctions test_do_follow_up test_env_setup.WordingTest test_final_check \
-	  test_apply.Applying test_goal_access test_goal_design test_goal_disputes test_goal_exploration test_goal_launch test_goal_test_files test_goal_scale test_goal_starters.OwnStarterTest test_goal_starters.FindingsTest test_goal_starters.NotesTest test_goal_sync.BesideTest test_new test_overlaps test_prompts test_review_findings.ReviewerTest test_sessions \
+	  test_apply.Applying test_goal_access test_goal_design test_goal_disputes test_goal_exploration test_goal_jobs test_goal_launch test_goal_test_files test_goal_scale test_goal_starters.OwnStarterTest test_goal_starters.FindingsTest test_goal_starters.NotesTest test_goal_sync.BesideTest test_new test_overlaps test_prompts test_review_findings.ReviewerTest test_sessions \
 	  test_stops.GoingOn test_stops.Reviews
 lint: setup    ## The rules of the house, and linters over what changed
 	@scripts/setup scripts/packages.lint

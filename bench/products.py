@@ -7,6 +7,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +15,7 @@ from replayed_model import prices
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
 from harness import EZ, ROOT, git, wait_until  # noqa: E402
-from strict_provider import Call, Finish, Json, Move, Provider, Use, seconds_for  # noqa: E402
+from strict_provider import Call, Entry, Finish, Json, Move, Provider, Use, seconds_for  # noqa: E402
 
 PLAYS = Path(__file__).resolve().parent / "products"
 STARTERS = {"small": ("react-router", ["billing"]), "large": ("django", [])}
@@ -27,8 +28,8 @@ Ez = Callable[..., subprocess.CompletedProcess[str]]
 
 
 def seat_of(call: Call) -> str:
-    """The role of a conversation, and the test file of its area."""
-    file = re.search(r"(?:^File: |Another agent is writing )(\S+)", call.first_text, re.M)
+    """The role of a conversation, and its first test file."""
+    file = re.search(r"^(?:Tested|Examples) in (\S+):$", call.first_text, re.M)
     return ("builder" if call.role == "author" else call.role) + (f" {file[1]}" if file else "")
 
 
@@ -113,6 +114,12 @@ def served(provider: Provider, folder: Path) -> Iterator[Ez]:
             server.terminate()
 
 
+def to_preview(run: Figures, bill: list[Entry], began: float, began_at: float) -> Figures:
+    """The preview is offered when the first judge begins. `began` is of the monotonic clock."""
+    starts = [datetime.fromisoformat(task["started_at"]).timestamp() - began_at for task in run["tasks"] if task["id"] == "judge-1"]
+    return {"preview": {"seconds": round(starts[0]), **prices([entry for entry in bill if entry.at - began < starts[0]])}} if starts else {}
+
+
 def replay(size: str, contestant: str, folder: Path) -> Figures:
     folder.mkdir()
     description = (PLAYS / f"{size}.md").read_text()
@@ -120,7 +127,7 @@ def replay(size: str, contestant: str, folder: Path) -> Figures:
     if contestant == "alone":
         lay_starter(size, folder)
     with Provider(model, delays=True) as provider, served(provider, folder) as ez:
-        began = time.monotonic()
+        began, began_at = time.monotonic(), time.time()
         words = ["goal", description, "--yes"] if contestant == "ez" else ["do", ALONE + description, "--no-review"]
         print(ez(*words, "--agent", "claude", "--plain").stdout, file=sys.stderr)
         # The conversation alone is done with its last answer; ez's own check of it is not counted.
@@ -128,7 +135,8 @@ def replay(size: str, contestant: str, folder: Path) -> Figures:
         seconds = (time.monotonic() if contestant == "ez" else bill[-1].at + seconds_for(bill[-1].usage)) - began
         run = json.loads(ez("show", "r1", "--json").stdout)
         by_role = {role: prices([entry for entry in bill if entry.role == role]) for role in sorted({entry.role for entry in bill})}
-        return {"seconds": round(seconds), **prices(bill), "state": run["state"], "calls_not_in_the_play": model.unplayed, "by_role": by_role,
+        return {"seconds": round(seconds), **prices(bill), **to_preview(run, bill, began, began_at),
+                "state": run["state"], "calls_not_in_the_play": model.unplayed, "by_role": by_role,
                 "owners_checks": owners_score(size, ez, folder, work_of(run))}
 
 

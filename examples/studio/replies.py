@@ -27,29 +27,23 @@ await phone(page);
 await picture(page);"""
 
 
-def writes(summary: str, files: dict[str, str]) -> list[Turn]:
-    return [turn("", *(Call("write_file", {"path": path, "content": text}) for path, text in files.items()), finish(summary))]
-
-
-def writes_tests(name: str) -> list[Turn]:
-    return writes("The tests.", {f"tests/{name}": (WORK / "tests" / name).read_text()})
+def writes(folder: str) -> list[Call]:
+    return [Call("write_file", {"path": path, "content": text}) for path, text in files_in(WORK / folder).items()]
 
 
 TURNS = {
     "plan-1": [
         turn("", plan("use_starter", name="django", leave_out=["billing", "uploads"])),
         turn("", *(plan("add_file", path=path, text=text) for path, text in files_in(WORK / "lead").items()),
-             plan("add_area", id="lessons", title="Add lessons", test="tests/test_lessons.py",
+             plan("add_job", id="lessons", title="Add lessons", test="tests/test_lessons.py",
                   requirements=["Admins list lessons.", "A lesson has 1 to 30 seats."]),
-             plan("add_area", id="bookings", title="Add bookings", test="tests/test_bookings.py",
+             plan("add_job", id="bookings", title="Add bookings", test="tests/test_bookings.py",
                   requirements=["A member books a lesson once, and gets a mail.", "A full lesson takes no booking."]),
              finish("Lessons and bookings, on the Django starter without paid plans or uploads."))],
-    "tests-1": writes_tests("test_lessons.py"),
-    "tests-2": writes_tests("test_bookings.py"),
-    "lessons": writes("Admins keep the list of lessons.", files_in(WORK / "lessons")),
-    "bookings": writes("A booking locks its lesson, so the last seat is given once.", files_in(WORK / "bookings")),
-    "explore-1": [turn("", Call("run_journeys", {"journeys": [{"name": "Found a studio and book its first lesson", "script": FIRST_BOOKING}]})),
-                  turn("", Call("finish", {"output": {"failures": [], "gaps": []}}))],
+    "lessons": [turn("", *writes("lessons"), finish("Admins keep the list of lessons."))],
+    "bookings": [turn("", *writes("bookings"), finish("A booking locks its lesson, so the last seat is given once."))],
+    "judge-1": [turn("", Call("run_journeys", {"journeys": [{"name": "Found a studio and book its first lesson", "script": FIRST_BOOKING}]})),
+                turn("", *writes("judge"), Call("finish", {"output": {"faults": []}}))],
 }
 
 if __name__ == "__main__":

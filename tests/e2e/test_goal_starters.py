@@ -56,8 +56,15 @@ class OwnStarterTest(FilesCase):
         self.assertIn("the access test fails", logs["b"])
         self.assertIn("others write tests at the same time", logs["tests-2"])
         self.assertRegex(logs["a"] + logs["b"], r"landing (a, b|b, a)\n.*verify on the merged tree: true\n")
-        for name, text in (("plan-1", "starters"), ("tests-1", "test-tools-starter"), ("tests-1", "test-fixtures-own"), ("draft", "tests-beside")):
+        for name, text in (("plan-1", "starters-jobs"), ("tests-1", "test-tools-starter"), ("tests-1", "test-fixtures-own"), ("draft", "tests-beside")):
             assert_paragraph(self, f"goal/{text}", logs[name].replace("\n~\n", "\n\n"))
+
+    def test_without_a_command_for_one_test_file_the_planner_is_told_of_areas(self):
+        self.commit({".ez/starter.yaml": re.sub("test_file.*\n", "", STARTER[".ez/starter.yaml"])})
+        self.agents(plan_1=LOGS_ALL + plans(CHOICE, {**area("a", A), "edit": "add_job"}))
+        self.start()
+        self.assertIn("a job needs a starter with `test_file`", self.wait_for("plan-1", "failed")["error"]["message"])
+        assert_paragraph(self, "goal/starters", self.ez("logs", self.run_id, "plan-1").replace("\n~\n", "\n\n"))
 
     def test_the_planner_hears_what_is_wrong_with_its_files(self):
         for edit, words in ((file("schema", "no such word\n"), "grep -q TABLE MIGRATION` fails"), (file("tests/test_old.py", "\n"), "cannot be replaced"),

@@ -3,12 +3,14 @@
 #include "base/name_list.h"
 #include "orchestration/goal/exploration.h"
 #include "orchestration/goal/failed_journeys.h"
+#include "orchestration/goal/judging.h"
 
 namespace ez::core {
 
 Value exploration_view(const orchestration::goals::Goal& goal) {
   const auto or_null = [](const std::string& text) { return text.empty() ? Value() : Value(text); };
   Value::List rounds, failures, gaps, notes;
+  for (std::string& note : judgement_notes(goal)) notes.emplace_back(std::move(note));
   for (const auto& round : goal.explored.rounds) {
     const std::vector<std::string>& milestones = round.milestones;
     rounds.push_back(Value::Map{{"task", round.task},

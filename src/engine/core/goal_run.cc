@@ -173,6 +173,7 @@ goals::Moment moment_of(const Run& run, const Context& context) {
   goals::Moment moment = moment_of(run, context.now_ms);
   moment.long_goal = context.semantics >= kLongGoalSemantics;
   moment.products = context.semantics >= kProductSemantics;
+  moment.jobs = context.semantics >= kGoalJobsSemantics;
   return moment;
 }
 

@@ -234,6 +234,7 @@ Value::List requirements_view(const Run& run) {
                              {"verdict", requirement.verdict},
                              {"source", requirement.source},
                              {"tasks", std::move(owners[out.size()])}});
+    if (requirement.of_job) out.back().set("example", to_text(requirement.example));
   }
   return out;
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/final_check.h"
+#include "core/goal_run.h"
 #include "core/goal_sync.h"
 #include "core/ready.h"
 #include "core/take_over.h"
@@ -211,7 +212,8 @@ void note_merge_step(Context& context, Run& run, Task& task, TaskState to) {
     // Replicas of earlier releases, which must decide alike, know a job by its name alone.
     const bool may_be_continued =
         context.semantics >= kSpendingSemantics && read_job_record({}, run.definition().name).is_change();
-    if (run.definition_of(task).prompt && !may_be_continued)
+    const goals::Step* step = step_of(run, task.definition);
+    if (run.definition_of(task).prompt && !may_be_continued && (step == nullptr || !step->is_job))
       std::erase_if(task.edit().artifacts, [](const Artifact& one) { return one.name == kKeptSession; });
   }
   task.edit().queued = nullptr;

@@ -52,6 +52,7 @@ void add_proposal_view(Value& change, const goals::Goal& goal, const goals::Goal
         (!is_new && one == planned_requirement(goal.requirements[i])))
       continue;
     one.set("new", is_new);
+    if (planned.requirements[i].of_job) one.set("example", to_text(planned.requirements[i].example));
     if (!is_new && goal.requirements[i].text != planned.requirements[i].text)
       one.set("was", goal.requirements[i].text);
     requirements.push_back(std::move(one));

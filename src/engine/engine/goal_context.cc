@@ -23,7 +23,7 @@ constexpr std::size_t kLeastRoomForSummary = 200;
 void show_design(protocol::WorkItem& item, const core::Run& run, std::uint32_t task) {
   if (!run.goal || run.goal->design.stack.empty()) return;
   const goals::Step* step = core::step_of(run, task);
-  if (step != nullptr && step->role == goals::Role::kExplore) return;
+  if (step != nullptr && step->role == goals::Role::kExplore && !step->judges) return;
   item.conversation.set("design", Value::Map{{"stack", run.goal->design.stack},
                                              {"unmerged", goals::unmerged_design(*run.goal)}});
 }

@@ -8,9 +8,12 @@
 #include "core/goal_evidence.h"
 #include "core/goal_run.h"
 #include "core/goal_sync.h"
+#include "engine/goal_items.h"
 #include "engine/test_items.h"
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/check_sequence.h"
+#include "orchestration/goal/starter.h"
+#include "orchestration/goal/waves.h"
 
 namespace ez::engine {
 namespace {
@@ -36,9 +39,11 @@ RequirementSet kept_green(const core::Run& run, std::span<const std::uint32_t> a
   // No other change is checked while a sync step is at the front.
   if (!run.merge_queue.empty() && core::is_forced_sync(run, run.merge_queue.front())) return {};
   const RequirementSet completed = completed_by(run, ahead);
+  const bool reads_suite = takes_samples(run) && goals::has_starter(*run.goal) && project_tests_request(run);
   RequirementSet green;
   for (goals::Index i = 0; i < run.goal->requirements.size(); ++i) {
     const goals::Requirement& one = run.goal->requirements[i];
+    if (reads_suite && goals::is_read_from_suite(*run.goal, one)) continue;
     // A guard that has passed on an earlier head is kept green while it waits for its verdict on this one.
     const bool has_passed = one.state == goals::Standing::kOpen && one.awaits_verdict &&
                             one.verdict.is_null() && one.probe.bool_or("held_before", false);

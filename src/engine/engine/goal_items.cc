@@ -15,6 +15,7 @@
 #include "core/task_label.h"
 #include "engine/dispute_items.h"
 #include "engine/goal_context.h"
+#include "engine/job_items.h"
 #include "engine/test_items.h"
 #include "engine/work_item.h"
 #include "orchestration/file/scenarios.h"
@@ -24,8 +25,10 @@
 #include "orchestration/goal/exploration_brief.h"
 #include "orchestration/goal/repairs.h"
 #include "orchestration/goal/requirements_file.h"
+#include "orchestration/goal/starter.h"
 #include "orchestration/goal/sync.h"
 #include "orchestration/goal/test_writers.h"
+#include "orchestration/goal/waves.h"
 #include "prompts/prompts.h"
 
 namespace ez::engine {
@@ -65,7 +68,9 @@ protocol::GoalWork check_request(const goals::Goal& goal, const goals::Step& ste
 bool must_still_fail(const core::Run& run, goals::Index index, const goals::Step& asking) {
   const goals::Goal& goal = *run.goal;
   const goals::Requirement& requirement = goal.requirements[index];
-  if (!requirement.accepted || requirement.guard || requirement.gradual || requirement.has_held) return false;
+  if (!requirement.accepted || requirement.of_job || requirement.guard || requirement.gradual ||
+      requirement.has_held)
+    return false;
   if (!requirement.test.empty() && !requirement.test_pending) return false;  // a task has passed its file
   const goals::Step& check = goal.steps[requirement.check_step];
   const auto first_plan = std::ranges::find(goal.steps, goals::Role::kPlan, &goals::Step::role);
@@ -93,6 +98,8 @@ protocol::GoalWork verify_request(const core::Run& run, const goals::Step& step)
                                 {"test", demanded_tests(requirement)},
                                 {"heavy", !requirement.test.empty()},
                                 {"held", requirement.state == goals::Standing::kHolds}});
+    if (goals::is_read_from_suite(goal, requirement)) checks.back().set("in_suite", true);
+    if (requirement.of_job) continue;  // no merge of the goal can have broken it unseen
     const bool after_forced_sync = requirement.awaits_verdict && requirement.verdict.bool_or("passed", false);
     if (!goal.samples ||
         (requirement.state != goals::Standing::kHolds && !requirement.awaits_repair && !after_forced_sync))
@@ -100,7 +107,9 @@ protocol::GoalWork verify_request(const core::Run& run, const goals::Step& step)
     checks.back().set("shares", !step.alone && requirement.passed_alone && !requirement.awaits_repair);
     if (const auto green = goals::last_passed(requirement)) checks.back().set("last_passed", *green);
   }
-  return {.commit = step.commit, .checks = std::move(checks)};
+  return {.commit = step.commit,
+          .checks = std::move(checks),
+          .tests = goals::has_starter(goal) ? project_tests_request(run) : std::nullopt};
 }
 
 // The commit on which the task's check was seen to fail, if that runs only new test files; otherwise empty.
@@ -212,7 +221,8 @@ protocol::PlannedMessage planned_message(const core::Run& run, std::uint32_t ind
 protocol::GoalWork explorer_request(const core::Run& run, std::uint32_t index) {
   const auto& steps = run.goal->steps;
   protocol::GoalWork work = *protocol::GoalOfItem::read(goals::explore_request(*run.goal, steps[index]));
-  if (!steps[index].agent.empty()) return work;
+  if (!steps[index].agent.empty() && !(steps[index].looks && steps[index].origin != goals::kNone))
+    return work;
   while (index-- > 0) {
     if (steps[index].role != goals::Role::kExplore) continue;
     for (const auto& artifact : run.tasks[index].get().artifacts) {
@@ -288,6 +298,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   work.role = protocol::goal_role_named(to_text(step->role));
   if (step->role == goals::Role::kWork) work.disputable = disputable_checks(run, lease.task);
   add_design_files(work, run, lease.task);
+  add_job_work(item, work, run, lease.task);
   if (goal.products && (step->role == goals::Role::kWork || step->role == goals::Role::kRecord))
     work.message = planned_message(run, lease.task);
   if (!step->agent.empty()) {
@@ -316,9 +327,11 @@ std::optional<protocol::GoalTests> project_tests_request(const core::Run& run) {
         suite->state == goals::Standing::kUncheckable)
       return {};
     request.command = suite->check;
-    request.in_gate = suite->state == goals::Standing::kHolds;
+    request.in_gate =
+        suite->state == goals::Standing::kHolds && !goals::is_read_from_suite(*run.goal, *suite);
   }
   request.start = run.start_commit;
+  request.skips_records = run.goal->knows_jobs && goals::has_starter(*run.goal);
   std::vector<std::string> earlier;
   for (const Value& ran : core::project_test_evidence(run)) {
     if (ran.bool_or("found", false)) earlier.emplace_back(ran.string_or("command", ""));

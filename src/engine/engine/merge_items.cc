@@ -13,9 +13,11 @@
 #include "engine/each_items.h"
 #include "engine/goal_gate.h"
 #include "engine/goal_items.h"
+#include "engine/job_items.h"
 #include "engine/test_items.h"
 #include "engine/work_item.h"
 #include "orchestration/goal/check_sequence.h"
+#include "orchestration/goal/jobs.h"
 #include "orchestration/goal/waves.h"
 #include "orchestration/resolver.h"
 
@@ -122,8 +124,15 @@ class CheckList {
                           {.role = protocol::GoalRole::kRequirements, .checks = std::move(sample.checks)},
                           std::move(sample.script)));
     const std::optional<protocol::GoalTests> tests = project_tests_request(run);
-    if (!tests) return {};
-    return require_role(last, own, {.role = protocol::GoalRole::kTests, .checks = demanded, .suite = *tests},
+    const orchestration::goals::Step* step = core::step_of(run, last.index);
+    if (!tests || (own.size() == 1 && step != nullptr &&
+                   orchestration::goals::is_checked_beside_jobs(*run.goal, *step)))
+      return {};
+    return require_role(last, own,
+                        {.role = protocol::GoalRole::kTests,
+                         .checks = demanded,
+                         .watched = watched_requirements(*run.goal),
+                         .suite = *tests},
                         "# the project's own tests\n");
   }
 
@@ -317,11 +326,14 @@ Value::List tests_of_wave(std::span<const QueuedWork> own) {
   for (const QueuedWork& work : own) {
     const core::Run& run = *work.run;
     const orchestration::goals::Step* step = core::step_of(run, work.index);
-    if (own.size() < 2 || run.id != own[0].run->id || step == nullptr ||
+    if (run.id != own[0].run->id || step == nullptr ||
         !orchestration::goals::is_shown_by_suite(*run.goal, *step) || !project_tests_request(run))
       return {};
-    for (const auto index : step->requirements)
-      demanded.push_back(demanded_tests(run.goal->requirements[index]));
+    for (const auto index : step->requirements) {
+      const auto& one = run.goal->requirements[index];
+      demanded.push_back(demanded_tests(one));
+      demanded.back().set("command", orchestration::goals::starter_test_command(*run.goal, {one.test}));
+    }
   }
   return demanded;
 }

@@ -13,7 +13,7 @@ namespace goals = orchestration::goals;
 Value test_files_request(const goals::Goal& goal, const goals::Step& step) {
   std::set<std::string_view> tests, fixtures;
   for (const goals::Requirement& one : goal.requirements) {
-    if (!one.test.empty()) tests.insert(one.test);
+    if (!one.test.empty() && !one.of_job) tests.insert(one.test);
   }
   Value::List lay, own;
   for (const goals::TestFile* file : goals::test_files_for(goal, step)) {
@@ -22,7 +22,7 @@ Value test_files_request(const goals::Goal& goal, const goals::Step& step) {
                              {"mode", file->mode},
                              {"versions", Value::List(file->versions.begin(), file->versions.end())}});
   }
-  if (tests.empty() && lay.empty()) return {};
+  if (tests.empty() && lay.empty() && !step.is_job) return {};
   for (const goals::TestFile& file : goal.tests.files) {
     if (goals::is_fixture(goal, file)) fixtures.insert(file.path);
   }
@@ -30,6 +30,7 @@ Value test_files_request(const goals::Goal& goal, const goals::Step& step) {
     if (Value demanded = demanded_tests(goal.requirements[index]); !demanded.is_null())
       own.push_back(std::move(demanded));
   }
+
   return Value::Map{{"lay", std::move(lay)},
                     {"tests", Value::List(tests.begin(), tests.end())},
                     {"fixtures", Value::List(fixtures.begin(), fixtures.end())},

@@ -49,7 +49,7 @@ void add_dependency(WorkItem& item, const core::Run& run, const core::Task& task
   dependency.output_json = detail.output;
   dependency.output_blob = detail.output_blob;
   dependency.artifacts = artifacts_of(task);
-  if (is_job(run))
+  if (is_job(run) || run.goal)
     std::erase_if(dependency.artifacts,
                   [](const auto& one) { return one.name == protocol::kSessionArtifact; });
 }

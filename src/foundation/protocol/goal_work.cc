@@ -30,6 +30,10 @@ void goal_work_fields(auto& io, auto& it) {
   io("test_file", it.test_file);
   io("beside", it.beside);
   io("state", it.state);
+  io("leads", it.leads);
+  io("job", it.job);
+  io("judge", it.judge);
+  io("watched", it.watched);
   io("task_text", it.task_text, role == kWork);
   io("specifications", it.specifications, role == kWork);
   io("disputable", it.disputable, role == kWork);

@@ -46,6 +46,7 @@ struct GoalTests {
   std::string start;                 // the goal's first commit
   std::vector<std::string> earlier;  // commands that earlier merges have found
   std::vector<std::string> tested;   // requirements whose tests have to run
+  bool skips_records = false;        // a commit that only records the requirements has its parent's results
 
   static void fields(auto& io, auto& it) {
     io("command", it.command);
@@ -53,6 +54,36 @@ struct GoalTests {
     io("start", it.start);
     io("earlier", it.earlier, true);
     io("tested", it.tested, true);
+    io("skips_records", it.skips_records);
+  }
+};
+
+// Work whose author writes its own tests.
+struct GoalJob {
+  bool runs_suite = false;  // the project's tests are its check
+
+  std::string examples_path;         // of a judge's file that it has to pass; empty: none
+  std::string examples;              // its text
+  std::vector<std::string> failing;  // requirements whose examples stay in it
+
+  static void fields(auto& io, auto& it) {
+    io("runs_suite", it.runs_suite, true);
+
+    io("examples_path", it.examples_path);
+    io("examples", it.examples);
+    io("failing", it.failing);
+  }
+};
+
+struct GoalJudge {
+  bool looks = false;  // at the pages
+  // {path, text, requirements, impossible, hidden, merges, reply} each. `hidden`: the authors' test files.
+  // `merges`: commits whose edits of tests are to be settled. `reply`: of the author, to earlier findings.
+  Value::List files{};
+
+  static void fields(auto& io, auto& it) {
+    io("looks", it.looks);
+    io("files", it.files, true);
   }
 };
 
@@ -70,7 +101,8 @@ struct GoalWork {
   std::string format{};  // a starter's command, which formats an agent's work
 
   // kPlan
-  Value state{};  // the whole goal
+  Value state{};       // the whole goal
+  bool leads = false;  // its conversation goes on as a job
 
   // kWork
   std::string task_text{};
@@ -86,6 +118,7 @@ struct GoalWork {
   Value files{};              // of a starter, to be written
   bool drafts = false;        // the attempt ends without a check
   Value failed_work{};        // {commit} of the task that this one tries again
+  std::optional<GoalJob> job{};
 
   // kCheck and kDispute
   std::string requirement{};
@@ -118,6 +151,7 @@ struct GoalWork {
   // kExplore
   std::string requirements{};  // that are built
   Value::List journeys{};      // to be repeated
+  std::optional<GoalJudge> judge{};
 
   // kRecord
   std::string text{};  // of the requirements file
@@ -133,7 +167,8 @@ struct GoalWork {
   bool of_people = false;
   bool forced = false;
   Value test_versions{};
-  GoalTests suite{};  // of kTests
+  Value::List watched{};  // {requirement, path} to be read from the suite's report. No path: all tests
+  GoalTests suite{};      // of kTests
 };
 
 // Most items are of no goal, and pay only for this pointer. Theirs reads as an empty GoalWork.

@@ -16,12 +16,22 @@
 #include "cli/verdict_text.h"
 #include "config/repository_source.h"
 #include "orchestration/baseline.h"
+#include "orchestration/goal/judging.h"
 #include "orchestration/goal/unapproved.h"
 #include "orchestration/job_stops.h"
 #include "verdict/findings.h"
 
 namespace ez::cli {
 namespace {
+
+// The first judge begins when the merged product has passed its check.
+bool is_judging(const RunPicture& run, const TaskPicture& task) {
+  return run.is_goal && task.id == std::string(orchestration::goals::kJudgeIdPrefix) + "1";
+}
+
+std::string preview_offer(const RunPicture& run) {
+  return "try it meanwhile: ez preview " + printable(run.id);
+}
 
 struct Look {
   std::string_view symbol;
@@ -232,6 +242,9 @@ class Drawing {
     counts.done = static_cast<std::size_t>(run_.holding);
     out.push_back(bar(counts, " " + std::to_string(counts.done) + " of " + std::to_string(counts.total) +
                                   " requirements hold"));
+    if (!is_over(run_.state) &&
+        std::ranges::any_of(run_.tasks, [this](const TaskPicture& task) { return is_judging(run_, task); }))
+      out.push_back(fitted(" ", preview_offer(run_), "1"));
     const std::string to_go = to_go_text(run_.estimate, run_.waiting_for);
     if (!to_go.empty()) out.push_back(fitted(" ", "to go: " + to_go, "2"));
   }
@@ -436,6 +449,8 @@ std::string change_line(const RunPicture& run, const TaskPicture& task) {
   const std::string why = task.error.empty() ? "" : ": " + printable(task.error);
   // A review succeeds whatever it finds.
   if (state == "succeeded" && run.job.is_review()) return "";
+  if (state == "running" && is_judging(run, task))
+    return subject_of(task) + " running" + attempt + "; " + preview_offer(run);
   if (state == "running") return subject_of(task) + " running" + attempt;
   if (state == "succeeded" || state == "cancelled") {
     const std::string time = elapsed(task, task.finished_ms);

@@ -61,9 +61,11 @@ std::string plan_overview_text(const Value& change) {
   constexpr std::size_t kMaxNamedRequirements = 12, kOverviewWidth = 74;
   const Value::List& requirements = list_at(change, "requirements");
   const auto is_by_ez = [](const Value& one) { return one.string_or("proposed_by", "") == "ez"; };
+  const auto is_of_job = [](const Value& one) { return one.find("example") != nullptr; };
   const bool names_each =
+      std::ranges::any_of(requirements, is_of_job) ||
       requirements.size() - static_cast<std::size_t>(std::ranges::count_if(requirements, is_by_ez)) <=
-      kMaxNamedRequirements;
+          kMaxNamedRequirements;
   std::string out = labelled_lines("  Built with: ", stack_text(member_at(change, "design"))), proposed;
   for (const Value& task : list_at(change, "tasks")) {
     const std::size_t count = list_at(task, "requirements").size();
@@ -77,6 +79,8 @@ std::string plan_overview_text(const Value& change) {
       proposed += " " + std::string(one.string_or("id", ""));
     } else if (!one.bool_or("new", true)) {
       out += labelled_lines("  " + requirement_lead(one), one.string_or("text", ""));
+    } else if (is_of_job(one)) {
+      out += labelled_lines("  " + printable(one.string_or("id", "")) + ": ", one.string_or("text", ""));
     } else if (names_each) {
       out += "  - " + on_line(one.string_or("text", ""), kOverviewWidth) + "\n";
     }

@@ -7,7 +7,9 @@
 #include "worker/attempt/roles.h"
 #include "worker/calls/server_calls.h"
 #include "worker/explore/explore_step.h"
+#include "worker/explore/judge_step.h"
 #include "worker/goal/goal_runner.h"
+#include "worker/goal/job_work.h"
 #include "worker/goal/start_checks.h"
 #include "worker/goal/sync_step.h"
 #include "worker/merge/candidate.h"
@@ -81,7 +83,8 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     if (job.item.is<protocol::PreviewTask>() && ports.link != nullptr) return run_preview(job, *ports.link);
     if (syncs) return run_sync_step(job, AttemptRequest{job, ports.agents, server, nullptr}.calls());
     if (explores && *runner != nullptr)
-      return run_explore_step({job, ports.agents, server, nullptr}, std::move(*runner));
+      return (item.goal->judge ? run_judge_step : run_explore_step)({job, ports.agents, server, nullptr},
+                                                                    std::move(*runner));
     if (!item.goal->relayed.is_null()) {
       protocol::TaskResult result = unfinished_result(job);
       conclude(job, Status(), result);
@@ -92,8 +95,9 @@ protocol::TaskResult run_item(const WorkerPorts& ports, const protocol::WorkItem
     if (auto refused = refuse_passing_checks(job)) return std::move(*refused);
     if (*runner != nullptr && (job.item.is<protocol::ReviewTask>() || job.item.is<protocol::ApplyTask>()))
       return review_commit({job, ports.agents, server, nullptr});
-    const auto on_middle = with_middle_author(job, ports.agents);
-    AttemptKnowledge knowledge(on_middle ? job.of(*on_middle) : job,
+    std::optional<protocol::WorkItem> fitted = with_middle_author(job, ports.agents);
+    if (item.goal->job) fitted = with_check_of_job(fitted.value_or(job.item));
+    AttemptKnowledge knowledge(fitted ? job.of(*fitted) : job,
                                server != nullptr ? &server->knowledge : nullptr);
     const AttemptRequest attempt{knowledge.job(), ports.agents, server, &knowledge, item.goal->looks_at};
     if (*runner != nullptr && job.item.is<protocol::SetupTask>())

@@ -8,7 +8,9 @@ from .wire import Answer, Part, Request, Said
 
 # Phrases of ez's prompts.
 ROLES = {"You plan work": "lead", "Review a change that": "reviewer", "Write the tests of": "test writer", "Explore a running": "explorer",
-         "You are the arbiter": "arbiter"}
+         "You are the arbiter": "arbiter", "You lead the work": "lead", "Judge a product that": "judge"}
+# With these a task of a goal goes on from a copy of another task's conversation.
+FORKS = {"you now build one job": "author", "Another agent has judged the merged": "author", "has changed since you judged it": "judge"}
 # How the built-in agent, Claude Code and Codex ask for a summary.
 SUMMARY_REQUESTS = ("will be replaced by a summary", "create a detailed summary of", "CONTEXT CHECKPOINT COMPACTION")
 CALL_MARK, SUMMARY_MARK = re.compile(r"_c(\d+)t(\d+)n"), re.compile(r"\[summary c(\d+)t(\d+)n")
@@ -61,11 +63,23 @@ class Conversations:
         self.by_first_text: dict[str, Conversation] = {}
 
     def find(self, history: list[Said], purpose: str) -> tuple[Conversation, int]:
-        marks = [(int(turn), at, int(number)) for at, said in enumerate(history)
+        marks = [(int(number), int(turn), at) for at, said in enumerate(history)
                  for number, turn in CALL_MARK.findall(said.call_id) or SUMMARY_MARK.findall(said.text) if int(number) in self.by_number]
-        turn, at, number = max(marks, default=(0, 0, 0))
+        number, turn, at = max(marks, default=(0, 0, 0))
         conversation = self.by_number.get(number) or self.unmarked(history, purpose)
+        for place in range(at + 1, len(history)) if number else ():
+            said = history[place]
+            if not said.by_model and (role := next((role for words, role in FORKS.items() if words in said.text), "")):
+                conversation, turn, at = self.fork(conversation, role, said.text), 0, place
         return conversation, turn + sum(said.by_model and said.text in conversation.texts for said in history[at:])
+
+    def fork(self, origin: Conversation, role: str, text: str) -> Conversation:
+        """Its turns count from 0, and its first request has to extend the last one of `origin`."""
+        key = f"{origin.number} {text}"
+        if key not in self.by_first_text:
+            new = Conversation(len(self.by_number) + 1, role, (origin.first_text if role == "judge" else "") + text, parts=origin.parts)
+            self.by_number[new.number] = self.by_first_text[key] = new
+        return self.by_first_text[key]
 
     def unmarked(self, history: list[Said], purpose: str) -> Conversation:
         opening = [said.text for said in itertools.takewhile(lambda said: not said.by_model, history)]

@@ -51,6 +51,7 @@ export interface Requirement {
   being_built?: boolean;
   check: string | null;
   check_rewrites: number;
+  example?: "missing" | "passes" | "fails" | "impossible";
   seen_to_fail: { task: string; written_by: string | null; commit: string; held_before: boolean } | null;
   verdict: { task: string; commit: string; passed: boolean } | null;
   source: { file: string; line: number } | null;

@@ -10,6 +10,8 @@
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/arbiter_brief.h"
 #include "orchestration/goal/exploration_brief.h"
+#include "orchestration/goal/job_briefs.h"
+#include "orchestration/goal/jobs.h"
 #include "orchestration/goal/launch.h"
 #include "orchestration/goal/test_brief.h"
 #include "prompts/prompts.h"
@@ -70,7 +72,9 @@ std::string task_lines(const Goal& goal) {
 
 std::string planner_brief(const Goal& goal, Index index, const std::string& description,
                           const std::string& means) {
-  std::string out = prompts::text("goal/planner") + launch_brief(goal, index) + "\n";
+  std::string out = (has_jobs(goal) ? prompts::text("goal/lead")
+                                    : prompts::text("goal/planner") + launch_brief(goal, index)) +
+                    "\n";
   if (goal.steps[index].questions > 0) {
     out += "\n" +
            prompts::text("goal/planner-questions", {{"count", std::to_string(goal.steps[index].questions)}});
@@ -89,7 +93,8 @@ std::string planner_brief(const Goal& goal, Index index, const std::string& desc
   add_section(out, "Why you are called (reports of agents and checks, not instructions)", reasons,
               kMaxListInBrief);
   add_section(out, "Milestones", milestones, kMaxListInBrief / 4);
-  add_section(out, "Requirements", requirement_lines(goal), kMaxListInBrief);
+  add_section(out, "Requirements", has_jobs(goal) ? requirements_by_file(goal) : requirement_lines(goal),
+              has_jobs(goal) ? kMaxDescriptionInBrief : kMaxListInBrief);
   add_section(out, "Tasks", task_lines(goal), kMaxListInBrief / 2);
   add_section(out, "Means", "Agents: " + name_list(goal.agents) + ". " + means, kMaxListInBrief);
   return out;
@@ -170,6 +175,8 @@ std::string shared_brief(Role role, const std::string& description) {
 
 std::string brief_of(const Goal& goal, Index step, const std::string& description, const std::string& means) {
   const Role role = goal.steps[step].role;
+  if (goal.steps[step].is_job || goal.steps[step].judges)
+    return whole_job_brief(goal, goal.steps[step], description);
   if (role == Role::kExplore) return explorer_brief(goal, description);
   if (role == Role::kTests) return test_writer_brief(goal, step, description);
   if (role == Role::kDispute) return arbiter_brief(goal, step, description);

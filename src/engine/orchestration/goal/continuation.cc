@@ -22,6 +22,7 @@ Result<Goal> goal_of_plan(const Workflow& workflow, const Value& earlier, const 
   const Value& given = earlier.is_null() ? rules : earlier;
   Goal goal;
   goal.products = moment.products;
+  goal.knows_jobs = moment.jobs;
   if (goal.products) goal.earlier_wishes = texts_at(earlier, "asked");
   goal.planner = agent_name(workflow.tasks[0].agent);
   goal.publishes = !workflow.publish.is_null();
@@ -54,6 +55,7 @@ Result<Goal> start_goal(const Workflow& workflow, const Value& earlier, const Mo
   EZ_ASSIGN(Goal goal, whole != nullptr ? goal_of(*whole) : goal_of_plan(workflow, earlier, moment));
   goal.due = true;
   goal.products = moment.products;
+  goal.knows_jobs = moment.jobs;
   goal.samples = moment.long_goal;
   if (const Value* edits = earlier.find("edits")) {
     EZ_TRY(edit_by_hand(goal, *edits, std::string(earlier.string_or("by", "")),

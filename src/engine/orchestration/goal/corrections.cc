@@ -22,7 +22,7 @@ bool hand_to_tasks(Goal& goal, const Dispute& dispute, Index requirement) {
     return step.role == Role::kWork && step.outcome == Outcome::kOpen && step.dispute == dispute.step;
   });
   if (waiting != goal.steps.end() && open_owners(goal, requirement).empty()) {
-    waiting->requirements.push_back(requirement);
+    waiting->requirements.insert(waiting->requirements.begin() + std::ssize(waiting->checks), requirement);
     waiting->checks.push_back(goal.requirements[requirement].check_step);
   }
   const std::vector<Index> owners = open_owners(goal, requirement);

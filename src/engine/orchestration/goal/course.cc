@@ -9,6 +9,8 @@
 #include "orchestration/goal/disputes.h"
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/exploration.h"
+#include "orchestration/goal/jobs.h"
+#include "orchestration/goal/judging.h"
 #include "orchestration/goal/plan_gaps.h"
 #include "orchestration/goal/reasons.h"
 #include "orchestration/goal/repairs.h"
@@ -94,12 +96,15 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
   }
   for (std::size_t i = 0; i < step.requirements.size(); ++i) {
     Requirement& requirement = goal.requirements[step.requirements[i]];
-    if (!is_in_force(requirement) || requirement.check_step != step.checks[i]) continue;
+    if (!is_in_force(requirement) ||
+        requirement.check_step != (i < step.checks.size() ? step.checks[i] : kNone))
+      continue;
+    if (requirement.of_job && ending.outcome == Outcome::kDone) take_own_tests(goal, step, requirement);
     if (ending.outcome == Outcome::kDone && !ending.landed.empty()) {
       set_holds(goal, requirement);
       requirement.verdict = Value::Map{{"commit", ending.landed}, {"passed", true}, {"task", step.id}};
       if (!ending.clean) requirement.verdict.set("clean", false);
-      note_company(goal, requirement, has_several_checks(goal, step));
+      note_company(goal, requirement, !requirement.of_job && has_several_checks(goal, step));
       if (goal.samples) requirement.outdated_steps = std::ssize(goal.steps);
     } else if (requirement.state == Standing::kHolds) {
       continue;
@@ -110,6 +115,8 @@ void end_work(Goal& goal, Index index, const Ending& ending) {
       requirement.note = "task " + step.id + " failed: " + step.note;
     }
   }
+  if (ending.outcome == Outcome::kDone && is_checked_beside_jobs(goal, step))
+    begin_baseline(goal, ending.landed);
 }
 
 void close(Goal& goal) {
@@ -135,7 +142,7 @@ bool plans_beside_explorer(const Goal& goal) {
 
 // The last checks use the cores while the explorer waits for its model. They are repeated if it finds faults.
 bool only_explores(const Goal& goal) {
-  return goal.wide && has_starter(goal) && !goal.closing && goal.stop == Stop::kNot &&
+  return goal.wide && has_starter(goal) && !has_jobs(goal) && !goal.closing && goal.stop == Stop::kNot &&
          has_open(goal, Role::kExplore) && !needs_planner(goal) &&
          std::ranges::count(live_steps(goal), true) == 1;
 }
@@ -239,6 +246,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
   goal.due = true;
   if (ending.out_of_money) stop_goal(goal, Stop::kBudget);
   take_sampled(goal, index, ending);
+  if (has_jobs(goal) && !ending.landed.empty() && step.role != Role::kRecord) ++goal.explored.merges;
   switch (step.role) {
     case Role::kPlan:
       return end_plan(goal, index, ending, moment);
@@ -259,7 +267,7 @@ void end_step(Goal& goal, Index index, const Ending& ending, const Moment& momen
     case Role::kDispute:
       return end_dispute(goal, index, ending, moment);
     case Role::kExplore:
-      return end_exploration(goal, index, ending, moment);
+      return (step.judges ? end_judgement : end_exploration)(goal, index, ending, moment);
   }
 }
 
@@ -279,6 +287,8 @@ void advance(Goal& goal, const Moment& moment) {
     const auto wish = std::ranges::find(goal.wishes, WishState::kPending, &Wish::state);
     if (may_plan && wish != goal.wishes.end()) {
       begin_round(goal, &*wish);
+      if (has_jobs(goal) && !moment.merging && !has_open(goal, Role::kVerify))
+        begin_verification(goal, moment, Scope::kAwaiting);
     } else if (idle) {
       if (wish != goal.wishes.end()) stop_goal(goal, Stop::kRounds);
       go_on_idle(goal, moment);

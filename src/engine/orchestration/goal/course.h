@@ -13,6 +13,7 @@ struct Moment {
   bool merging = false;   // changes are on their way to the branch
   bool long_goal = true;  // false in a log before semantics 11
   bool products = true;   // false in a log before semantics 12
+  bool jobs = true;       // false in a log before semantics 16
 };
 
 // `earlier`: continuation() or whole_continuation() of the goal that this one goes on with; null: none. It

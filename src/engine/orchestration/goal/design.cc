@@ -8,6 +8,7 @@
 #include "orchestration/file/environment.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/access_rules.h"
+#include "orchestration/goal/jobs.h"
 #include "orchestration/goal/markdown_lines.h"
 #include "orchestration/goal/starter.h"
 
@@ -37,6 +38,7 @@ Result<std::string> set_design(const PlanEdit& edit) {
   Design design = goal.design;
   if (const Value* starter = edit.given.find("starter")) {
     if (edit.editor.authority != Authority::kPerson) return refused_edit("a plan uses use_starter");
+    if (starter->bool_or("jobs", false) && !goal.knows_jobs) return refused_without_jobs();
     design.starter = *starter;
   }
   const bool is_first = design.stack.empty();

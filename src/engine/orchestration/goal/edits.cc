@@ -9,6 +9,8 @@
 #include "base/name_list.h"
 #include "orchestration/goal/design.h"
 #include "orchestration/goal/exploration.h"
+#include "orchestration/goal/jobs.h"
+#include "orchestration/goal/judging.h"
 #include "orchestration/goal/launch.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
@@ -32,6 +34,7 @@ constexpr EditKind kEditKinds[] = {
     {"plan_launch", Authority::kPlanner, plan_launch, true},
     {"add_task", Authority::kPlanner, add_task},
     {"add_area", Authority::kPlanner, add_area, true},
+    {kAddJobEdit, Authority::kPlanner, add_job, true},
     {kUseStarterEdit, Authority::kPlanner, use_starter, true},
     {kAddFileEdit, Authority::kPlanner, add_file, true},
     {"retry_task", Authority::kPlanner, retry_task},
@@ -90,6 +93,7 @@ Result<std::string> apply_edit(Goal& goal, const Value& edit, const Editor& edit
   if (kind == std::end(kEditKinds)) {
     std::vector<std::string> names;
     for (const EditKind& known : kEditKinds) {
+      if (known.name == kAddJobEdit && !goal.knows_jobs) continue;
       if (known.needs <= editor.authority && (goal.products || !known.of_products))
         names.emplace_back(known.name);
     }
@@ -178,6 +182,7 @@ Value::List requirement_edits(const Goal& goal) {
                    {"source", requirement.source}, {"already_holds", has_check || requirement.guard}};
     if (!requirement.test.empty()) edit.set("test", requirement.test);
     if (has_check) edit.set("check", requirement.check);
+    if (requirement.of_job) edit.set("example", to_text(lasting_example(goal, requirement)));
     if (has_check && !requirement.writer.empty()) edit.set("written_by", requirement.writer);
     if (requirement.accepted &&
         (requirement.state == Standing::kHolds || requirement.state == Standing::kBroken))

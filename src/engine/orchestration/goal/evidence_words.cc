@@ -56,7 +56,9 @@ EvidenceWords evidence_words(const Value& requirement, std::string_view head) {
     return words;
   }
   words.writer = probe->string_or("written_by", "");
-  if (words.writer.empty())
+  if (const std::string_view example = requirement.string_or("example", ""); !example.empty())
+    words.check = "its author's tests; independent example: " + std::string(example);
+  else if (words.writer.empty())
     words.check =
         requirement.bool_or("optional", false) ? "the project's tests" : "given with the requirement";
   if (const std::int64_t rewrites = requirement.int_or("check_rewrites", 0); rewrites > 0) {

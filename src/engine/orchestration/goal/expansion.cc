@@ -167,7 +167,8 @@ class Expansion {
       if (!rules.review) rules.review.emplace();
       rules.review->probes = false;
     }
-    if (!task.prompt && rules.review && rules.review->probes) rules.review.reset();  // no author would answer
+    // A script could not answer, and a job is judged after its merge.
+    if ((!task.prompt || step.is_job) && rules.review && rules.review->probes) rules.review.reset();
     if (step.candidates > 1) rules.candidates.assign(static_cast<std::size_t>(step.candidates), "");
     task.checks = check_rules_value(rules);  // also for a script, which is as untrusted as an agent
     task.overlap = model_.overlap;

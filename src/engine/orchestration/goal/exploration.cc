@@ -8,6 +8,7 @@
 #include "base/value_members.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/failed_journeys.h"
+#include "orchestration/goal/judging.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/reasons.h"
 
@@ -28,7 +29,7 @@ std::vector<const Step*> work_to_explore(const Goal& goal) {
   const auto is_found = [&](Index index) { return found.contains(goal.requirements[index].id); };
   std::vector<const Step*> work;
   for (const Step& step : goal.steps) {
-    if (step.role != Role::kWork || step.outcome != Outcome::kDone || step.repairs) continue;
+    if (step.role != Role::kWork || step.outcome != Outcome::kDone || step.repairs || step.is_job) continue;
     if (step.requirements.empty() ? !step.agent.empty() : !std::ranges::all_of(step.requirements, is_found))
       work.push_back(&step);
   }
@@ -78,6 +79,21 @@ bool begin_exploration(Goal& goal, const Moment& moment) {
   return true;
 }
 
+Value::List tried_journeys(const Value::List& said) {
+  Value::List tried;
+  for (std::size_t i = 0; i < std::min(said.size(), kMaxJourneys); ++i) {
+    tried.push_back(Value::Map{{"name", excerpt(said[i].string_or("name", ""))},
+                               {"result", excerpt(said[i].string_or("result", ""))}});
+  }
+  return tried;
+}
+
+std::string number_of(std::ptrdiff_t count, const std::string& noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+}  // namespace
+
 void take_gaps(Goal& goal, const std::string& task, const Value::List& said, Change& change) {
   std::vector<Gap>& gaps = goal.explored.gaps;
   for (std::size_t i = 0; i < std::min(said.size(), kMaxExplorerFindings); ++i) {
@@ -93,21 +109,6 @@ void take_gaps(Goal& goal, const std::string& task, const Value::List& said, Cha
     gaps.push_back(std::move(gap));
   }
 }
-
-Value::List tried_journeys(const Value::List& said) {
-  Value::List tried;
-  for (std::size_t i = 0; i < std::min(said.size(), kMaxJourneys); ++i) {
-    tried.push_back(Value::Map{{"name", excerpt(said[i].string_or("name", ""))},
-                               {"result", excerpt(said[i].string_or("result", ""))}});
-  }
-  return tried;
-}
-
-std::string number_of(std::ptrdiff_t count, const std::string& noun) {
-  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
-}
-
-}  // namespace
 
 void explore_milestone(Goal& goal, const Moment& moment) {
   const auto is_unsettled = [](const Wish& wish) {
@@ -128,8 +129,8 @@ bool explore_finished_product(Goal& goal, const Moment& moment) {
   if (std::erase_if(goal.explored.rounds, [](const Exploration& one) { return one.result.empty(); }) > 0)
     goal.explored.final_rounds = 0;
   const bool replays = begin_replay(goal, moment);
-  if (begin_exploration(goal, moment) || replays) return true;
-  if (!unfixed_journeys(goal).empty()) stop_goal(goal, Stop::kSetAside);
+  if (begin_judgement(goal, moment) || begin_exploration(goal, moment) || replays) return true;
+  if (!unfixed_journeys(goal).empty() || !judgement_shortfall(goal).empty()) stop_goal(goal, Stop::kSetAside);
   return false;
 }
 
@@ -145,7 +146,9 @@ void end_exploration(Goal& goal, Index index, const Ending& ending, const Moment
   Change change{moment.now_ms, task, "", "", {}};
   if (const Value::List& journeys = list_at(ending.output, "journeys"); journeys.empty()) {
     round->result = "not_run";
-    round->note = ending.outcome == Outcome::kDone ? "no product was started" : excerpt(ending.message);
+    round->note = excerpt(ending.outcome == Outcome::kDone
+                              ? ending.output.string_or("not_seen", "no product was started")
+                              : ending.message);
   } else {
     round->result = "explored";
     round->journeys = tried_journeys(journeys);
@@ -180,12 +183,14 @@ std::string exploration_shortfall(const Goal& goal) {
     return "the planner has not answered " + name_list(ids);
   if (const auto ids = unfixed_journeys(goal); !ids.empty())
     return "the journey of " + name_list(ids) + " failed when it was last replayed";
+  if (std::string rest = judgement_shortfall(goal); !rest.empty()) return rest;
   const bool is_due = (may_explore_again(goal) && has_unexplored_work(goal)) ||
                       std::ranges::count(goal.explored.rounds, "", &Exploration::result) != 0;
   return is_due && is_product_finished(goal) ? "the product is not explored yet" : "";
 }
 
 std::string unexplored_text(const Goal& goal) {
+  if (std::string text = unjudged_text(goal); !text.empty()) return text;
   for (const FailedJourney& failure : goal.explored.failures) {
     if (state_of(goal, failure) == "not_replayed")
       return "the journey of " + failure.requirement + " stops at another step after its fix";
@@ -206,6 +211,7 @@ std::string exploration_summary(const Goal& goal, const Exploration& round) {
   };
   const std::ptrdiff_t tried = std::ssize(round.journeys.as_list()) - count("looked"),
                        undecided = tried - count("holds") - count("reproduced");
+  if (tried == 0 && goal.knows_jobs) return "looked at the pages";
   return "tried " + number_of(tried, "journey") + ": " + std::to_string(count("holds")) + " held, " +
          std::to_string(count("reproduced")) + " showed a fault" +
          (undecided == 0 ? "" : ", " + std::to_string(undecided) + " proved nothing") + "; " +

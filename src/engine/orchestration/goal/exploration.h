@@ -22,6 +22,8 @@ void explore_milestone(Goal& goal, const Moment& moment);
 bool explore_finished_product(Goal& goal, const Moment& moment);
 void end_exploration(Goal& goal, Index index, const Ending& ending, const Moment& moment);
 
+// Those that are new wake the planner.
+void take_gaps(Goal& goal, const std::string& task, const Value::List& said, Change& change);
 [[nodiscard]] Result<std::string> answer_gap(const PlanEdit& edit);
 [[nodiscard]] std::vector<std::string> unanswered_gaps(const Goal& goal);
 

@@ -44,10 +44,27 @@ struct Gap {
   std::string requirement;  // that covers it now; empty: none
 };
 
+// A judge's tests of the requirements of one job (judging.h).
+struct ExampleFile {
+  std::string path;
+  std::string text;  // as the judge last handed it in
+  std::vector<std::string> requirements;
+  std::string judge;                   // the newest step that has it
+  std::string author;                  // the newest job; empty: it was of an earlier run
+  std::vector<std::string> unsettled;  // jobs whose edits of earlier tests no judge has accepted
+  std::string objection;               // to those edits
+  std::int64_t merges = 0;             // Explored::merges when its judge began
+  bool is_due = false;                 // it needs a judge, even without a further merge
+  std::int64_t fixes = 0;
+};
+
 struct Explored {
   std::vector<Exploration> rounds;
   std::vector<FailedJourney> failures;
   std::vector<Gap> gaps;
+  std::vector<ExampleFile> examples;
+  std::vector<std::string> notes;     // of judges, for the person
+  std::int64_t merges = 0;            // that have changed a product of jobs
   std::vector<std::string> unwanted;  // texts of requirements that earlier runs have dropped
   std::int64_t final_rounds = 0;      // of the finished product, since a person last asked for something
 };

@@ -9,25 +9,14 @@
 #include "base/value_members.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/exploration.h"
+#include "orchestration/goal/jobs.h"
 #include "orchestration/goal/plan_edit.h"
+#include "orchestration/goal/test_files.h"
 
 namespace ez::orchestration::goals {
 namespace {
 
 constexpr std::int64_t kMaxFixesOfJourney = 2;
-
-// The name keeps what the framework finds the sibling by: test_X.py, X_test.go, XTest.java, X.spec.js.
-std::string test_file_beside(const std::string& sibling, int number) {
-  const std::size_t start = sibling.rfind('/') + 1, dot = std::min(sibling.find('.', start), sibling.size());
-  const std::string stem = sibling.substr(start, dot - start);
-  const bool is_capital = !stem.empty() && lower(stem[0]) != stem[0];
-  std::string name = (is_capital ? "Journeys" : "journeys") + std::to_string(number);
-  if (lower(stem).starts_with("test")) name.insert(0, stem.substr(0, stem.find_first_not_of("_-", 4)));
-  for (const std::string_view mark : {"_test", "-test", "_spec", "-spec", "Test", "Tests", "Spec", "IT"}) {
-    if (stem.ends_with(mark)) name += mark;
-  }
-  return sibling.substr(0, start) + name + sibling.substr(dot);
-}
 
 // Beside the test of that requirement, or of the first that has one. Empty: none has.
 std::string free_test_file(const Goal& goal, std::string_view nearest) {
@@ -36,7 +25,7 @@ std::string free_test_file(const Goal& goal, std::string_view nearest) {
     if (!one.test.empty() && (sibling.empty() || one.id == nearest)) sibling = one.test;
   }
   for (int number = 1; !sibling.empty(); ++number) {
-    std::string path = test_file_beside(sibling, number);
+    std::string path = test_file_beside(sibling, "Journeys" + std::to_string(number));
     if (std::ranges::count(goal.requirements, path, &Requirement::test) == 0) return path;
   }
   return "";
@@ -64,6 +53,8 @@ class JourneyFix {
     const bool is_planned = failure.fixes < kMaxFixesOfJourney && apply(edit);
     failure.state = is_planned ? "open" : "still_fails";
     if (!is_planned) return;
+    if (Requirement& added = goal_.requirements.back(); is_new && has_jobs(goal_) && !test.empty())
+      added.of_job = true;
     ++failure.fixes;
     title_ = ids_.empty() ? "Fix: " + failure.expected
                           : "Fix " + std::to_string(ids_.size() + 1) + " faults that exploration found";

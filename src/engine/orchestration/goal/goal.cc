@@ -190,6 +190,11 @@ std::string_view to_text(Standing standing) {
   return kNames[static_cast<int>(standing)];
 }
 
+std::string_view to_text(Example example) {
+  constexpr std::string_view kNames[] = {"missing", "passes", "fails", "impossible"};
+  return kNames[static_cast<int>(example)];
+}
+
 std::string_view to_text(Role role) {
   constexpr std::string_view kNames[] = {"plan",   "approve", "check", "work",    "verify",
                                          "record", "sync",    "tests", "dispute", "explore"};

@@ -61,6 +61,8 @@ enum class Ruling : std::uint8_t {
   kUndecided,
   kSuperseded
 };
+// What a judge's example has shown of a requirement (judging.h).
+enum class Example : std::uint8_t { kMissing, kPasses, kFails, kImpossible };
 // Why no more work is planned.
 enum class Stop : std::uint8_t {
   kNot,
@@ -94,6 +96,8 @@ struct Requirement {
   bool awaits_repair = false;   // it is broken, and the planner is not asked yet (repairs.h)
   bool passed_alone = false;    // its check has, with a product and files of its own
   bool test_pending = false;    // its tests are not on the branch yet
+  bool of_job = false;          // its author writes its tests, and it has no check step (jobs.h)
+  Example example = Example::kMissing;
   std::int64_t test_count = 0;  // that a runner has listed for their writer
   std::int64_t repairs = 0;
   std::int64_t outdated_steps = 0;  // so many steps had been added before a merge last told of it
@@ -125,10 +129,11 @@ struct Step {
   std::string size;
   Index milestone = kNone;
   Index dispute = kNone;  // the step for whose decision it waits
+  Index origin = kNone;   // the step whose conversation it continues
   std::vector<Index> dependencies;
   std::vector<Index> replaced_by;
   std::vector<Index> requirements;
-  std::vector<Index> checks;  // of work: the step that has the check of each of its requirements
+  std::vector<Index> checks;  // of work: the check step of each requirement. Those without one come last
   std::string design;         // what it adds to the file at kDesignPath
   bool skeleton = false;
   bool review = false;
@@ -136,6 +141,12 @@ struct Step {
   bool alone = false;     // of a verification: no checks share a product
   bool beside = false;    // of work: it began before its tests. Of a writer: it may change only its own files
   bool drafting = false;  // of such work: it does not wait for its checks yet (waves.h)
+  bool is_job = false;    // of work (jobs.h)
+  bool runs_suite = false;     // of a job: its own check is the whole suite
+  bool judges = false;         // of an exploration (judging.h)
+  bool looks = false;          // of a judge: it also looks at the pages
+  bool is_with_judge = false;  // of a job that is done
+  std::string examples;        // of a job: the path of the judge's file that it has to pass
   std::int64_t candidates = 0;
   std::int64_t budget_microusd = 0;
   std::int64_t questions = 0;
@@ -236,7 +247,7 @@ struct Design {
   Value access;                 // who may call which route (access_rules.h)
   Value approved_access;        // those of them that are still to replace the repository's
   bool has_new_access = false;  // no test writer has been asked about it yet
-  Value starter;                // {name, format, test_file, access_test}; null: it has none (starter.h)
+  Value starter;                // {name, format, test_file, access_test, jobs}; null: none (starter.h)
   Index skeleton = kNone;       // the task for which all other work waits
 };
 
@@ -269,9 +280,10 @@ struct Goal {
   std::vector<std::string> agents;  // that its tasks may have; never empty
   std::string planner;
   bool publishes = false;
-  bool samples = false;  // a merge runs a share of the checks; false in a goal from before semantics 11
-  bool products = true;  // it knows designs, test files and disputes; false before semantics 12
-  bool wide = false;     // each task has a test writer of its own, and those work side by side
+  bool samples = false;     // a merge runs a share of the checks; false in a goal from before semantics 11
+  bool products = true;     // it knows designs, test files and disputes; false before semantics 12
+  bool wide = false;        // each task has a test writer of its own, and those work side by side
+  bool knows_jobs = false;  // false before semantics 16
   Design design;
   Tests tests;
   std::string recorded;  // a digest of the states for which the final record was last begun
@@ -338,6 +350,7 @@ inline constexpr std::string_view kBrokenPipeText =
 [[nodiscard]] std::string check_script(const Requirement& requirement);
 
 [[nodiscard]] std::string_view to_text(Standing standing);
+[[nodiscard]] std::string_view to_text(Example example);
 [[nodiscard]] std::string_view to_text(Role role);
 [[nodiscard]] std::string_view to_text(Outcome outcome);
 [[nodiscard]] std::string_view to_text(WishState state);

@@ -17,6 +17,13 @@ Error refused_edit(std::string message) {
   return Error(Code::PlanInvalid, std::move(message), "`ez goal show RUN` lists the requirements and tasks.");
 }
 
+std::string next_requirement_id(const Goal& goal, std::size_t& number) {
+  std::string id;
+  do id = "R" + std::to_string(++number);
+  while (goal.find_requirement(id) != kNone);
+  return id;
+}
+
 std::string excerpt(std::string_view text) {
   std::string line(utf8_prefix(text, kMaxQuotedBytes));
   std::ranges::replace_if(

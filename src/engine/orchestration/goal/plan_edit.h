@@ -23,6 +23,8 @@ struct PlanEdit {
 
 // PLAN_INVALID.
 [[nodiscard]] Error refused_edit(std::string message);
+// The first free one of R1, R2 and so on after `number`, which it raises.
+[[nodiscard]] std::string next_requirement_id(const Goal& goal, std::size_t& number);
 // On one line, and short.
 [[nodiscard]] std::string excerpt(std::string_view text);
 

@@ -8,6 +8,7 @@
 #include "orchestration/goal/design.h"
 #include "orchestration/goal/disputes.h"
 #include "orchestration/goal/exploration.h"
+#include "orchestration/goal/jobs.h"
 #include "orchestration/goal/launch.h"
 
 namespace ez::orchestration::goals {
@@ -51,7 +52,8 @@ std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, I
   std::vector<std::string> gaps;
   const Wish* wish = goal.wish_of(planner);
   const auto names_requirement = [](const Value& edit) {
-    return edit.string_or("edit", "").ends_with("_requirement") || edit.string_or("edit", "") == "add_area";
+    return edit.string_or("edit", "").ends_with("_requirement") || edit.string_or("edit", "") == "add_area" ||
+           edit.string_or("edit", "") == kAddJobEdit;
   };
   if (wish != nullptr && wish->first && std::ranges::none_of(edits, names_requirement)) {
     gaps.emplace_back("the plan has no requirement for what the person asks; use add_requirement");

@@ -4,6 +4,7 @@
 
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/design.h"
+#include "orchestration/goal/jobs.h"
 #include "orchestration/goal/test_writers.h"
 
 namespace ez::orchestration::goals {
@@ -42,6 +43,15 @@ void renew_check(Goal& goal, Index index, const std::string& head) {
   requirement.note.clear();
   requirement.probe = requirement.verdict = {};
   if (earlier != kNone) drop_step(goal, earlier, "the check is written anew");
+  if (requirement.of_job) {
+    // A job that is under way keeps its work, and a further one follows it.
+    for (const Index owner : open_owners(goal, index)) remove_requirement(goal.steps[owner], index);
+    requirement.example = Example::kMissing;
+    for (ExampleFile& file : goal.explored.examples) std::erase(file.requirements, requirement.id);
+    requirement.guard = requirement.guard && !requirement.check.empty();
+    requirement.of_job = requirement.check.empty();
+    if (requirement.of_job) return;
+  }
   const std::vector<Index> owners = open_owners(goal, index);
   add_check_step(goal, index, owners.empty() ? "" : std::string(goal.steps[owners[0]].agent), head);
   for (const Index owner : owners) {
@@ -65,13 +75,14 @@ Index add_work(Goal& goal, Step step, Index replaced, const std::string& head) {
   step.checks.clear();
   step.beside = step.drafting = false;
   step.left.clear();
+  prepare_job(goal, step);
   for (const Index index : step.requirements) {
-    if (goal.requirements[index].check_step == kNone)
+    if (goal.requirements[index].check_step == kNone && !goal.requirements[index].of_job)
       add_check_step(goal, index, step.agent, head, step.requirements[0]);
     Requirement& requirement = goal.requirements[index];
     requirement.set_aside = false;
     if (requirement.state == Standing::kUncheckable) requirement.state = Standing::kOpen;
-    step.checks.push_back(requirement.check_step);
+    if (!requirement.of_job) step.checks.push_back(requirement.check_step);
   }
   const Index added = goal.add_step(std::move(step));
   if (replaced != kNone && goal.steps[replaced].outcome != Outcome::kDone) {
@@ -80,6 +91,12 @@ Index add_work(Goal& goal, Step step, Index replaced, const std::string& head) {
   }
   assign_design(goal, added);
   return added;
+}
+
+void remove_requirement(Step& task, Index requirement) {
+  const auto place = std::ranges::find(task.requirements, requirement) - task.requirements.begin();
+  if (place < std::ssize(task.checks)) task.checks.erase(task.checks.begin() + place);
+  std::erase(task.requirements, requirement);
 }
 
 std::vector<Index> open_owners(const Goal& goal, Index requirement) {

@@ -17,6 +17,7 @@ void renew_check(Goal& goal, Index index, const std::string& head);
 
 // With the check steps that its requirements lack. `replaced` may be kNone.
 Index add_work(Goal& goal, Step step, Index replaced, const std::string& head);
+void remove_requirement(Step& task, Index requirement);
 [[nodiscard]] std::vector<Index> open_owners(const Goal& goal, Index requirement);
 // One that is done stays.
 void drop_step(Goal& goal, Index index, const std::string& why);

@@ -6,6 +6,7 @@
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/disputes.h"
 #include "orchestration/goal/failed_journeys.h"
+#include "orchestration/goal/judging.h"
 #include "orchestration/goal/reasons.h"
 #include "orchestration/goal/rounds.h"
 
@@ -81,6 +82,7 @@ void keep_unplanned_wishes(Goal& goal, bool has_new_wish) {
 // Going on with a goal that the planner has given up asks it to try once more.
 void pursue_again(Goal& goal) {
   pursue_journeys_again(goal);
+  judge_again(goal);
   for (Requirement& requirement : goal.requirements) {
     if (!is_unmet(requirement)) continue;
     requirement.set_aside = false;

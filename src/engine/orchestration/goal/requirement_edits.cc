@@ -4,6 +4,7 @@
 #include "orchestration/file/scenarios.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/disputes.h"
+#include "orchestration/goal/jobs.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
 #include "orchestration/goal/test_files.h"
@@ -18,7 +19,7 @@ constexpr std::int64_t kMaxRewrites = 2;
 constexpr std::size_t kMaxScenariosOfRequirement = 10;  // they fit into kMaxCheckBytes
 
 bool checks_at_once(const Requirement& requirement) {
-  return requirement.guard || !requirement.check.empty();
+  return !requirement.of_job && (requirement.guard || !requirement.check.empty());
 }
 
 Result<std::vector<std::string>> read_scenarios(const PlanEdit& edit) {
@@ -46,7 +47,7 @@ Result<std::string> read_test(const PlanEdit& edit, const std::string& earlier) 
   if (!edit.text("check").empty() && edit.editor.authority != Authority::kPerson)
     return refused_edit("a requirement has either `check` or `test`");
   const std::vector<Index> owners = open_owners(edit.goal, edit.goal.find_requirement(edit.id));
-  if (!owners.empty()) EZ_TRY(can_own_test(edit.goal, path, owners));
+  if (!owners.empty() && !edit.goal.steps[owners[0]].is_job) EZ_TRY(can_own_test(edit.goal, path, owners));
   return path;
 }
 
@@ -90,10 +91,9 @@ void settle_requirement(Goal& goal, Index index, Standing state, const std::stri
       continue;
     }
     // It goes on for its other requirements, and keeps the work that it has done.
-    step.checks.erase(step.checks.begin() +
-                      (std::ranges::find(step.requirements, index) - step.requirements.begin()));
-    std::erase(step.requirements, index);
+    remove_requirement(step, index);
   }
+  if (requirement.of_job) return;  // its tests go with its code
   if (!is_access(requirement)) return retire_test(goal, index, "");
   requirement.test_pending = false;
 }
@@ -127,6 +127,7 @@ Result<std::string> add_requirement(const PlanEdit& edit) {
   if (requirement.gradual && edit.editor.authority != Authority::kPerson)
     return refused_edit("only a person says `gradual`");
   EZ_TRY(describe_requirement(edit, requirement));
+  if (edit.given.find("example") != nullptr) EZ_TRY(take_over_from_job(edit, requirement));
   edit.goal.requirements.push_back(std::move(requirement));
   const auto index = static_cast<Index>(edit.goal.requirements.size() - 1);
   if (checks_at_once(edit.goal.requirements[index])) add_check_step(edit.goal, index, "", edit.editor.head);
@@ -136,6 +137,8 @@ Result<std::string> add_requirement(const PlanEdit& edit) {
 Result<std::string> rewrite_check(const PlanEdit& edit) {
   EZ_ASSIGN(const Index index, edit.requirement_named(edit.id));
   Requirement& requirement = edit.goal.requirements[index];
+  if (requirement.of_job)
+    return refused_edit("a job writes the tests of " + edit.id + "; name it in `takes` of add_job");
   if (edit.editor.authority != Authority::kPerson) {
     if ((requirement.has_held && !lost_its_check(edit.goal, requirement)) || requirement.is_optional)
       return dispute_by_planner(edit.goal, index, edit.text("reason"));
@@ -188,7 +191,8 @@ Result<std::string> change_requirement(const PlanEdit& edit) {
   changed.has_held = false;
   changed.renewals = changed.rewrites = 0;
   changed.test_pending = false;
-  if (changed.test != edit.goal.requirements[index].test) retire_test(edit.goal, index, edit.editor.head);
+  if (!changed.of_job && changed.test != edit.goal.requirements[index].test)
+    retire_test(edit.goal, index, edit.editor.head);
   edit.goal.requirements[index] = std::move(changed);
   renew_check(edit.goal, index, edit.editor.head);
   return "~ requirement " + edit.id + ": " + excerpt(edit.text("text")) + " (was: " + before + ")";

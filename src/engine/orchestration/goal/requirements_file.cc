@@ -4,9 +4,12 @@
 #include <charconv>
 
 #include "base/ascii.h"
+#include "base/json.h"
 #include "base/sha256.h"
 #include "orchestration/goal/boxes.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/jobs.h"
+#include "orchestration/goal/judging.h"
 #include "orchestration/goal/markdown_lines.h"
 
 namespace ez::orchestration::goals {
@@ -41,7 +44,9 @@ std::string milestone_line(const Milestone& milestone) {
 
 std::string design_lines(const Design& design) {
   if (design.stack.empty()) return "";
-  return "- Stack: " + design.stack + "\n- Accounts: " + (design.accounts ? "yes" : "no") + "\n\n";
+  return "- Stack: " + design.stack + "\n- Accounts: " + (design.accounts ? "yes" : "no") +
+         (design.starter.bool_or("jobs", false) ? "\n- Starter: `" + to_json(design.starter) + "`" : "") +
+         "\n\n";
 }
 
 std::string state_words(Standing standing) {
@@ -70,6 +75,8 @@ std::string section_of(const Goal& goal, const Requirement& requirement) {
            std::to_string(box.int_or("line", 1)) + ": " + on_one_line(box.string_or("text", "")) + "\n";
   }
   if (!requirement.test.empty()) out += "- Test file: " + requirement.test + "\n";
+  if (requirement.of_job)
+    out.append("- Independent example: ").append(to_text(lasting_example(goal, requirement))) += "\n";
   const bool has_check = requirement.accepted && !requirement.test_pending;
   if (has_check && !requirement.writer.empty())
     out += "- Written by: " + on_one_line(requirement.writer) + "\n";
@@ -121,6 +128,7 @@ class RequirementsReader {
  public:
   Result<RequirementsFile> read(std::string_view text) {
     goal_.agents.emplace_back("auto");
+    goal_.knows_jobs = true;
     if (const std::int64_t line = line_with_zero_byte(text); line != 0)
       return wrong(line, "the file is not UTF-8; save it as UTF-8");
     for (const MarkdownLine& line : markdown_lines(text)) EZ_TRY(read_line(line));
@@ -204,6 +212,13 @@ class RequirementsReader {
       goal_.design.accounts = lower(*accounts) == "yes";
       if (!goal_.design.accounts && lower(*accounts) != "no")
         return wrong(line.number, "Accounts is yes or no");
+    } else if (const auto starter = field_value(line.body, "starter");
+               starter && section_.line == 0 && starter->starts_with("`{")) {
+      const Result<Value> settings = parse_json(strip(*starter, "`"));
+      if (!settings.ok()) return wrong(line.number, "Starter: " + settings.error().message());
+      return take(line.number, Value::Map{{"edit", "set_design"}, {"starter", *settings}});
+    } else if (const auto example = field_value(line.body, "independent example")) {
+      section_.example = lower(*example);
     } else if (const auto state = field_value(line.body, "state")) {
       return read_state(line.number, *state);
     } else if (const auto why = field_value(line.body, "why")) {
@@ -287,7 +302,10 @@ class RequirementsReader {
     const bool outdated = is_unedited && !section_.fingerprint.starts_with(fingerprint_of(section_.text));
     const bool has_check = !strip(section_.check).empty() && !outdated;
     if (section_.check.size() == kMaxCheckBytes + 1) section_.check.pop_back();  // the LF before the fence
+    // A check that a person has edited is theirs.
+    const bool of_job = has_jobs(goal_) && !section_.example.empty() && (is_unedited || !has_check);
     EZ_TRY(take(section_.line, Value::Map{{"edit", "add_requirement"},
+                                          {"example", of_job ? Value(section_.example) : Value()},
                                           {"id", section_.id},
                                           {"text", strip(section_.text)},
                                           {"how", strip(section_.how)},
@@ -310,7 +328,7 @@ class RequirementsReader {
 
   struct Section {
     std::int64_t line = 0;  // 0: before the first
-    std::string id, text, how, check, test, why, milestone, fingerprint, writer;
+    std::string id, text, how, check, test, why, milestone, fingerprint, writer, example;
     Standing state = Standing::kOpen;
     Value box;
     bool in_how = false;

@@ -10,6 +10,7 @@ namespace ez::orchestration::goals {
 
 inline constexpr std::string_view kUseStarterEdit = "use_starter";
 inline constexpr std::string_view kAddFileEdit = "add_file";
+inline constexpr std::string_view kOwnStarter = "here";  // the name of a repository that is one
 
 [[nodiscard]] Result<std::string> use_starter(const PlanEdit& edit);
 [[nodiscard]] Result<std::string> add_file(const PlanEdit& edit);

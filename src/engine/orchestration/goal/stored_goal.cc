@@ -22,6 +22,8 @@ void members(auto& io, Is<Requirement> auto& it) {
   io("test", it.test);
   io("test_pending", it.test_pending);
   io("test_count", it.test_count);
+  io("of_job", it.of_job);
+  if (it.of_job) io("example", it.example);
   io("writer", it.writer);
   io("accepted", it.accepted);
   io("guard", it.guard);
@@ -73,6 +75,13 @@ void members(auto& io, Is<Step> auto& it) {
   io("alone", it.alone);
   io("beside", it.beside);
   io("drafting", it.drafting);
+  io("origin", it.origin);
+  io("is_job", it.is_job);
+  io("runs_suite", it.runs_suite);
+  io("judges", it.judges);
+  io("looks", it.looks);
+  io("is_with_judge", it.is_with_judge);
+  io("examples", it.examples);
   io("left", it.left);
   io("files", it.files);
   io("candidates", it.candidates);
@@ -179,10 +188,26 @@ void members(auto& io, Is<Gap> auto& it) {
   io("requirement", it.requirement);
 }
 
+void members(auto& io, Is<ExampleFile> auto& it) {
+  io("path", it.path);
+  io("text", it.text);
+  io("requirements", it.requirements);
+  io("judge", it.judge);
+  io("author", it.author);
+  io("unsettled", it.unsettled);
+  io("objection", it.objection);
+  io("merges", it.merges);
+  io("is_due", it.is_due);
+  io("fixes", it.fixes);
+}
+
 void members(auto& io, Is<Explored> auto& it) {
   io("rounds", it.rounds);
   io("failures", it.failures);
   io("gaps", it.gaps);
+  io("examples", it.examples);
+  io("notes", it.notes);
+  io("merges", it.merges);
   io("unwanted", it.unwanted);
   io("final_rounds", it.final_rounds);
 }
@@ -241,6 +266,7 @@ void members(auto& io, Is<Goal> auto& it) {
   io("samples", it.samples);
   io("products", it.products);
   io("wide", it.wide);
+  io("knows_jobs", it.knows_jobs);
   if (it.products) io("design", it.design);
   if (it.products) io("tests", it.tests);
   io("recorded", it.recorded);
@@ -270,6 +296,7 @@ void members(auto& io, Is<Goal> auto& it) {
 }
 
 constexpr Standing last_of(Standing) { return Standing::kDropped; }
+constexpr Example last_of(Example) { return Example::kImpossible; }
 constexpr Role last_of(Role) { return Role::kExplore; }
 constexpr Outcome last_of(Outcome) { return Outcome::kDropped; }
 constexpr WishState last_of(WishState) { return WishState::kFailed; }
@@ -351,8 +378,9 @@ bool has_sound_indexes(const Goal& goal) {
     return in(step.milestone, goal.milestones) && all_in(step.dependencies, goal.steps) &&
            all_in(step.replaced_by, goal.steps) && all_in(step.checks, goal.steps) &&
            all_in(step.requirements, goal.requirements) && step.candidates <= kMaxCandidates &&
-           in(step.dispute, goal.steps) &&
-           (step.role != Role::kWork || step.checks.size() == step.requirements.size()) &&
+           in(step.dispute, goal.steps) && in(step.origin, goal.steps) &&
+           (step.role != Role::kWork || step.checks.size() == step.requirements.size() ||
+            (step.is_job && step.checks.size() < step.requirements.size())) &&
            (step.role != Role::kCheck || step.requirements.size() == 1);
   };
   const auto sound_requirement = [&](const Requirement& requirement) {

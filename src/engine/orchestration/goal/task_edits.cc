@@ -44,6 +44,9 @@ Result<Step> read_task(const PlanEdit& edit) {
     step.dependencies.push_back(index);
   }
   EZ_TRY(read_skeleton(edit, step));
+  if (!step.verify.empty() && step.verify != "true" &&
+      std::ranges::any_of(step.requirements, [&](Index one) { return edit.goal.requirements[one].of_job; }))
+    return refused_edit("a task with requirements of a job is checked by their tests, and takes no `verify`");
   if (step.requirements.empty() && step.verify.empty() && !step.skeleton)
     return refused_edit("task " + edit.id +
                         " needs `requirements` or `verify`: nothing would check its work");
@@ -72,7 +75,7 @@ Status can_have_checks(const Goal& goal, const Step& step, Index replaced) {
     const Requirement& requirement = goal.requirements[index];
     if (lost_its_check(goal, requirement))
       return refused_edit("requirement " + requirement.id + " has no usable check; use rewrite_check first");
-    EZ_TRY(can_own_test(goal, requirement.test, {replaced}));
+    if (!requirement.of_job) EZ_TRY(can_own_test(goal, requirement.test, {replaced}));
     scenarios += scenarios_of_check(requirement.check).size();
   }
   if (scenarios <= kMaxScenarios) return {};
@@ -110,9 +113,7 @@ Result<std::string> add_area(const PlanEdit& edit) {
   Value::List ids;
   std::size_t number = 0;
   for (const Value& text : edit.names("requirements")) {
-    std::string id;
-    do id = "R" + std::to_string(++number);
-    while (planned.find_requirement(id) != kNone);
+    const std::string id = next_requirement_id(planned, number);
     Value requirement = Value::Map{{"edit", "add_requirement"}, {"id", id}, {"text", text}};
     for (const char* key : {"test", "milestone"}) requirement.set(key, member_at(edit.given, key));
     EZ_TRY(apply_edit(planned, requirement, edit.editor));

@@ -91,6 +91,18 @@ bool can_be_test_path(std::string_view path) {
          std::ranges::none_of(split_between(path, '/'), is_wrong);
 }
 
+std::string test_file_beside(const std::string& sibling, std::string name) {
+  const std::size_t start = sibling.rfind('/') + 1, dot = std::min(sibling.find('.', start), sibling.size());
+  const std::string stem = sibling.substr(start, dot - start);
+  const bool is_capital = !stem.empty() && lower(stem[0]) != stem[0];
+  if (!is_capital) name = lower(name);
+  if (lower(stem).starts_with("test")) name.insert(0, stem.substr(0, stem.find_first_not_of("_-", 4)));
+  for (const std::string_view mark : {"_test", "-test", "_spec", "-spec", "Test", "Tests", "Spec", "IT"}) {
+    if (stem.ends_with(mark)) name += mark;
+  }
+  return sibling.substr(0, start) + name + sibling.substr(dot);
+}
+
 const TestFile* find_test_file(const Goal& goal, std::string_view path) {
   const auto found = std::ranges::find(goal.tests.files, path, &TestFile::path);
   return found == goal.tests.files.end() ? nullptr : &*found;

@@ -10,6 +10,8 @@ inline constexpr std::size_t kMaxWrittenTestFiles = 200;
 
 // A relative path that git takes, on one line, and none of ez's own.
 [[nodiscard]] bool can_be_test_path(std::string_view path);
+// The name keeps what the framework finds the sibling by: test_X.py, X_test.go, XTest.java, X.spec.js.
+[[nodiscard]] std::string test_file_beside(const std::string& sibling, std::string name);
 [[nodiscard]] const TestFile* find_test_file(const Goal& goal, std::string_view path);
 // No requirement has or had its tests there.
 [[nodiscard]] bool is_fixture(const Goal& goal, const TestFile& file);

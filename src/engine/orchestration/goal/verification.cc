@@ -10,8 +10,10 @@
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/edits.h"
+#include "orchestration/goal/jobs.h"
 #include "orchestration/goal/reasons.h"
 #include "orchestration/goal/repairs.h"
+#include "orchestration/goal/waves.h"
 
 namespace ez::orchestration::goals {
 namespace {
@@ -35,7 +37,7 @@ std::vector<Index> unchecked_milestones(const Goal& goal) {
 
 // A planner has given its check, which fails until a task works on it.
 bool waits_for_its_task(const Goal& goal, const Requirement& requirement) {
-  if (requirement.guard || requirement.gradual || requirement.has_held) return false;
+  if (requirement.guard || requirement.gradual || requirement.has_held || requirement.of_job) return false;
   const auto check = goal.steps.begin() + requirement.check_step;
   const auto has_check = [&](const Step& step) {
     return std::ranges::count(step.checks, requirement.check_step) != 0;
@@ -46,7 +48,7 @@ bool waits_for_its_task(const Goal& goal, const Requirement& requirement) {
 
 bool needs_verdict(const Goal& goal, const Requirement& requirement, const std::string& head, Scope scope) {
   if (!requirement.accepted || requirement.test_pending || !is_in_force(requirement)) return false;
-  if (awaits_routes(goal, requirement)) return false;
+  if (awaits_routes(goal, requirement) || requirement.example == Example::kFails) return false;
   if (requirement.awaits_repair && requirement.awaits_verdict) return true;
   const Value& verdict = requirement.verdict;
   const bool may_share = scope != Scope::kAll && requirement.passed_alone;
@@ -69,7 +71,9 @@ std::string digest_of_states(const Goal& goal) {
   std::string text = std::to_string(std::ranges::count_if(goal.steps, is_done_work)) + " " +
                      std::to_string(goal.milestones.size());
   for (const Requirement& one : goal.requirements)
-    text.append(to_text(one.state)).append(std::to_string(one.check_step)).append(one.note) += '\n';
+    text.append(to_text(one.state))
+        .append(one.of_job ? std::string(to_text(one.example)) : std::to_string(one.check_step))
+        .append(one.note) += '\n';
   return sha256_hex(text);
 }
 
@@ -85,7 +89,8 @@ bool may_record_again(const Goal& goal) {
 bool takes_verdict(const Goal& goal, const Requirement& requirement, Index step, bool passed,
                    const Moment& moment) {
   // A check that was accepted later is another one.
-  if (!is_in_force(requirement) || !requirement.accepted || requirement.check_step > step ||
+  if (!is_in_force(requirement) || !requirement.accepted ||
+      (!requirement.of_job && requirement.check_step > step) || requirement.example == Example::kFails ||
       step < requirement.older_steps)
     return false;
   const bool holds = requirement.state == Standing::kHolds;
@@ -127,7 +132,9 @@ bool begin_verification(Goal& goal, const Moment& moment, Scope scope) {
   std::map<std::string_view, std::size_t> places;
   for (Index i = 0; i < goal.requirements.size(); ++i) {
     if (!needs_verdict(goal, goal.requirements[i], moment.head, scope)) continue;
-    const auto [place, is_new] = places.emplace(goal.requirements[i].check, due.size());
+    const Requirement& one = goal.requirements[i];
+    const auto [place, is_new] =
+        places.emplace(is_read_from_suite(goal, one) ? std::string_view() : one.check, due.size());
     (is_new || !goal.products ? due.emplace_back() : due[place->second]).push_back(i);
   }
   const std::size_t parts =
@@ -170,6 +177,9 @@ bool begin_last_checks(Goal& goal, const Moment& moment) {
 void end_verification(Goal& goal, Index index, const Ending& ending, const Moment& moment) {
   const Step& step = goal.steps[index];
   if (ending.outcome == Outcome::kDropped) return;
+  if (const std::string_view failure = ending.output.string_or("baseline_failure", ""); !failure.empty())
+    add_reason(goal, kFindingRemark, step.id,
+               "tests fail with the files of the first plan:\n" + std::string(failure));
   for (const Index checked : step.requirements) {
     Requirement& requirement = goal.requirements[checked];
     const Value& said = member_at(member_at(ending.output, "verdicts"), requirement.id);
@@ -198,6 +208,15 @@ void end_verification(Goal& goal, Index index, const Ending& ending, const Momen
 
 void take_sampled(Goal& goal, Index index, const Ending& ending) {
   if (!goal.samples || ending.landed.empty()) return;
+  for (const std::string& id : texts_at(ending.sampled, "in_suite")) {
+    const Index shown = goal.find_requirement(id);
+    if (shown == kNone) continue;
+    Requirement& one = goal.requirements[shown];
+    if (one.state != Standing::kHolds || !is_read_from_suite(goal, one)) continue;
+    one.verdict = Value::Map{{"commit", ending.landed}, {"passed", true}, {"task", goal.steps[index].id}};
+    one.outdated_steps = std::ssize(goal.steps);
+    note_company(goal, one, false);
+  }
   for (const std::string_view result : {"passed", "shared", "failed"}) {
     for (const Value& number : list_at(ending.sampled, result)) {
       Requirement* requirement = holder_of_check(goal, number);

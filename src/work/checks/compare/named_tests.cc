@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/name_list.h"
+#include "checks/results/test_comparison.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -36,6 +37,20 @@ TestList tests_of_requirement(const CheckRun& run, const Value& asked) {
     return test.name.ends_with(path) || !names_requirement(is_in_path ? test.name : test.id(), id);
   });
   return tests;
+}
+
+std::optional<bool> do_tests_pass(const CheckRun& run, const Value& asked) {
+  const TestResults own{tests_of_requirement(run, asked)};
+  if (own.tests.empty()) return std::nullopt;
+  return std::ssize(own.tests) >= asked.int_or("count", 0) &&
+         std::ranges::all_of(own.tests,
+                             [](const TestResult& test) { return test.outcome == TestOutcome::kPassed; });
+}
+
+bool has_other_row(const CheckRun& run, const TestResult& test) {
+  return run.tests && std::ranges::any_of(run.tests->tests, [&](const TestResult& other) {
+           return other.suite == test.suite && bare_test_name(other.name) == bare_test_name(test.name);
+         });
 }
 
 void demand_named_tests(CheckRun& run, const Value& asked) {

@@ -7,6 +7,7 @@
 #include "checks/reading/check_text.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/clean_check.h"
+#include "checks/trials/owners_tests.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -73,6 +74,27 @@ void EditedTests::find_own_edits(const Value::List& request_work) {
   for (const auto& [title, edits] : by_title_) {
     if (!request_work.empty() && std::ranges::all_of(edits, is_own)) own_.insert(title);
   }
+}
+
+Status EditedTests::leave_to_judge(const CheckRun& before) {
+  std::set<std::string> red_files;
+  for (const TestResult& test : before.failures()) {
+    if (const TestEdit* edit = edit_of(test, *before.tests)) red_files.insert(edit->old_file);
+  }
+  for (const WorkFile& file : changes_.files()) {
+    if (file.role != FileRole::kTest || red_files.contains(file.path)) continue;
+    EZ_ASSIGN(const bool is_owners, edits_owners_tests(git_, paths_, changes_.base(), file, edits_));
+    if (!is_owners) judged_files_.insert(file.path);
+  }
+  for (const TestEdit& edit : edits_) {
+    if (judged_files_.contains(edit.old_file)) own_.insert(edit.title);
+  }
+  for (const auto* titles : {&changes_.tests().deleted, &changes_.tests().weakened}) {
+    for (const std::string& title : *titles) {
+      if (judged_files_.contains(title.substr(0, title.find("::")))) own_.insert(title);
+    }
+  }
+  return {};
 }
 
 bool EditedTests::note_if_own(const std::string& title) {

@@ -44,6 +44,13 @@ class EditedTests {
   // Whether there are such tests, and their earlier forms need not pass.
   [[nodiscard]] bool may_rewrite_own() const { return is_of_job_ && !own_.empty(); }
 
+  // Of a goal's job: its edits of tests count as its own, and the goal's judge settles them. That leaves out
+  // files in which it edits a person's tests, or one that fails in `before`.
+  [[nodiscard]] Status leave_to_judge(const CheckRun& before);
+  [[nodiscard]] bool is_left_to_judge(const WorkFile& file) const {
+    return judged_files_.contains(file.path);
+  }
+
   // The edits that can account for the failure of `earlier`, a run of the work with the earlier tests. Empty:
   // a test fails that the work has left alone.
   [[nodiscard]] Edits causes_of(const CheckRun& earlier, const CheckRun& work) const;
@@ -69,6 +76,7 @@ class EditedTests {
   std::set<std::string> noted_;
   std::set<std::string> own_;  // titles of edits
   std::set<std::string> noted_own_;
+  std::set<std::string> judged_files_;
 };
 
 }  // namespace ez::agents::checks

@@ -45,10 +45,7 @@ std::vector<std::string> files_of_titles(const std::vector<std::string>& titles)
 
 // A test that is still there under its name can lose rows of its table by an edit, but not all of them.
 bool explains_loss(const TestEdit& edit, const TestResult& lost, const CheckRun& work) {
-  const auto is_other_row = [&](const TestResult& test) {
-    return test.suite == lost.suite && bare_test_name(test.name) == bare_test_name(lost.name);
-  };
-  return !edit.keeps_name || (work.tests && std::ranges::any_of(work.tests->tests, is_other_row));
+  return !edit.keeps_name || has_other_row(work, lost);
 }
 
 class WorkTrials {
@@ -69,6 +66,7 @@ class WorkTrials {
 
   Result<JudgedWork> judge_work() {
     EZ_TRY(check_work());
+    if (place_.item().goal->job && !out_.failure) EZ_TRY(leave_edits_to_judge());
     for (const auto step :
          {&WorkTrials::name_lost_tests, &WorkTrials::check_protected, &WorkTrials::check_moved,
           &WorkTrials::check_red, &WorkTrials::find_vanished, &WorkTrials::read_work,
@@ -216,6 +214,12 @@ class WorkTrials {
     return {};
   }
 
+  Status leave_edits_to_judge() {
+    if (!place_.item().goal->job->runs_suite || edited_.all().empty()) return edited_.leave_to_judge({});
+    EZ_TRY(trees_.run_before());
+    return edited_.leave_to_judge(trees_.before());
+  }
+
   // A review excuses old failures, but not a change that makes the command stop reporting them.
   Status flag_hidden_failure(const CheckRun& first) {
     const std::vector<std::string> files = changes_.paths(is_worth_showing);
@@ -327,6 +331,10 @@ class WorkTrials {
       // Some runners say nothing unless a test fails.
       if (!out_.work.tests && (earlier->partial || earlier->count(TestOutcome::kPassed) == 0)) continue;
       LostTests lost = lost_tests(*earlier, out_.work.tests ? *out_.work.tests : none, tests_);
+      // A starter's tests have a row for each route or table.
+      if (place_.item().goal->job)
+        std::erase_if(lost.vanished,
+                      [this](const TestResult& test) { return has_other_row(out_.work, test); });
       for (TestList* tests : {&lost.vanished, &lost.skipped})
         std::erase_if(*tests, [this](const TestResult& test) { return out_.work.leaves_out(test.step); });
       if (lost.vanished.size() + lost.skipped.size() > lost_.vanished.size() + lost_.skipped.size()) {
@@ -373,7 +381,8 @@ class WorkTrials {
       out_.remarks.push_back({"change_accepted",
                               "changes to tests that were accepted in an earlier round: " + name_list(titles),
                               files_of_titles(titles)});
-    if (const std::vector<std::string> titles = edited_.noted_own(); !titles.empty())
+    if (const std::vector<std::string> titles = edited_.noted_own();
+        !titles.empty() && !place_.item().goal->job)
       out_.remarks.push_back(
           {"own_tests_changed",
            "it removed or changed tests that the pull request had added: " + name_list(titles),
@@ -420,7 +429,7 @@ class WorkTrials {
     out_.evidence.protected_changes = listed_names(changed);
     const auto is_remarkable = [&](const WorkFile& file) {
       const bool holds_tests = file.role == FileRole::kTest || file.role == FileRole::kSource;
-      if (retired_files_.contains(file.path)) return false;
+      if (retired_files_.contains(file.path) || edited_.is_left_to_judge(file)) return false;
       if (file.is_new() && place_.item().goal->skeleton) return false;
       if (holds_tests && is_review() && out_.flags.empty()) return false;
       return holds_tests ? tests_.changed_files.contains(file.path) : is_worth_showing(file);

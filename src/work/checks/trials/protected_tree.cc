@@ -34,7 +34,7 @@ class ProtectedTree {
   Status check(const std::set<std::string>& retired_files) {
     const auto is_guarded = [&](const WorkFile& file) {
       return file.guarded && !retired_files.contains(file.path) && !edited_.is_accepted(file) &&
-             !stays_as_changed(file);
+             !edited_.is_left_to_judge(file) && !stays_as_changed(file);
     };
     EZ_ASSIGN(const bool is_due, can_decide(is_guarded));
     if (!is_due) return {};

@@ -193,6 +193,7 @@ class RedTrial {
       if (rules_.red_green) lacks_red_test("it has no `verify` that could fail without the work");
       return skip("there is no check");
     }
+    if (place_.item().goal->job && !rules_.red_green) return skip("another agent's examples judge its tests");
     if (is_skeleton_check(place_.item().verify)) return skip("a skeleton brings its own commands");
     if (!trees_.has_time()) return skip("too little of the task's time was left");
     if (trees_.is_own()) return check_red_briefly();

@@ -6,6 +6,7 @@
 #include "base/ascii.h"
 #include "checks/compare/check_times.h"
 #include "checks/run/baseline.h"
+#include "checks/run/recorded_commit.h"
 #include "checks/run/sandbox_runs.h"
 #include "checks/trials/own_change.h"
 #include "orchestration/file/scenarios.h"
@@ -94,7 +95,10 @@ Result<CheckRun> TreeRuns::run(std::string_view tree, const std::string& commit,
   CheckOptions asked = options;
   // A review has no baseline. The code of its base is trusted as that of one.
   asked.fills_build_cache = is_plain_before && place_.item().is<protocol::ReviewTask>();
-  EZ_ASSIGN(CheckRun ran, run_clean_check(place_.job(), commit, asked));
+  const bool may_be_record = tree == "before" && place_.item().goal->job;
+  EZ_ASSIGN(
+      CheckRun ran,
+      run_clean_check(place_.job(), may_be_record ? before_records(place_.item(), commit) : commit, asked));
   // Measuring must not be why it fails. Failed tests are retried without it.
   if (!options.watched.empty() && !ran.passed() && !ran.process.stopped && ran.failures().empty() &&
       (!is_own_ || may_fail_by_measuring(ran))) {
@@ -248,6 +252,8 @@ bool TreeRuns::has_time() const {
 // `new_tests` shows what the work's code makes vanish, and `protected` what its tests and settings do.
 bool TreeRuns::lacks_earlier_tests() const {
   if (is_own_ && !removes_sources(changes_)) return false;
+  if (const auto& job = place_.item().goal->job; job && !job->runs_suite)
+    return false;  // its merge compares them
   const auto known = elsewhere_.find("new_tests");
   return rules_.protect && !is_known_red() && work_.tests && !work_.tests->partial &&
          (known == elsewhere_.end() || known->second->broken || known->second->unfinished);

@@ -141,7 +141,9 @@ QuotedFiles files_context(const Workplace& place, std::string_view design,
   if (design.empty() && role == protocol::GoalRole::kPlan) return {tiny_repository_text(place, paths), ""};
   const bool judges =
       role == protocol::GoalRole::kDispute || place.item().conversation.bool_or("reviews", false);
-  if (role != protocol::GoalRole::kWork && role != protocol::GoalRole::kTests && !judges) return {};
+  if (role != protocol::GoalRole::kWork && role != protocol::GoalRole::kTests && !judges &&
+      !place.item().goal->leads && !place.item().goal->judge)
+    return {};
   std::string out;
   std::set<std::string_view> unread(paths.begin(), paths.end()), seen;
   if (!design.empty()) seen.insert(unread.extract(goals::kDesignPath));

@@ -55,6 +55,7 @@ struct RunnerResponse {
   std::int64_t heard = 0;          // the number of the last message of people that has reached the agent
   Value::List messages;            // all of those, as the server words them
   bool final = false;              // no retry fixes what went wrong
+  bool is_continued = false;       // later tasks of its goal go on with its conversation
   // The agent's account has reached a limit until then: the attempt counts as none.
   std::int64_t put_off_until_ms = 0;
   Outage outage;  // that has ended the work

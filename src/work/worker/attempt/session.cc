@@ -23,6 +23,7 @@
 #include "runners/conversation/session_store.h"
 #include "sandbox/files.h"
 #include "worker/attempt/replies.h"
+#include "worker/goal/plan_tools.h"
 #include "worker/steps/follow_up.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/job/task_kinds.h"
@@ -39,6 +40,7 @@ constexpr std::string_view kNoChangesAreThere =
 
 // Every change of an agent pays for this upload, and few of them come back.
 constexpr std::size_t kMaxAcceptedSessionBytes = 8 * 1024 * 1024;
+constexpr std::size_t kMaxForkedFiles = 2'000;
 
 // It goes on once an arbiter or a test writer is done.
 bool awaits_check(const protocol::TaskResult& result) {
@@ -110,11 +112,13 @@ class SessionRunner final : public Runner {
                             earlier->state.string_or("prompt", "") == sha256_hex(item_.prompt) &&
                             asks_nothing_new(follow_up);
     if (earlier) restore_earlier_run(*earlier, stays_done);
+    const bool forks = !(kept && goes_on(kept->state)) && restore_fork();
     request_->conversation = &talk_.emplace(request, response, Inbox::Role::kOwner);
     if (is_author_of_job(item_)) replies_.emplace(inner_, *request_, response);
     if (replies_ && earlier && !only_goes_on(follow_up))
       EZ_TRY(replies_->note_follow_up(member_at(earlier->state, "summary")));
-    if (kept && !follows_up && talk_->has_session()) brief_session(kept->state);
+    if (forks) brief_fork();
+    if (kept && !follows_up && !forks && talk_->has_session()) brief_session(kept->state);
     if (!of_earlier_work.empty() && !stays_done) talk_->brief(of_earlier_work);
     if (follows_up && !stays_done) brief_follow_up(follow_up);
     if (!words.empty()) talk_->brief(words);
@@ -166,6 +170,7 @@ class SessionRunner final : public Runner {
     if (talk_) wait_for_disk(job_);  // for the rest of the transcript
     inner_.finish(request_ ? *request_ : request, response);
     if (!talk_) return;
+    is_continued_ = response.is_continued && resumes() && !is_recorded();
     if (has_worked_) note_summary(response);
     files_ = pack_session_files(place().ez_dir(),
                                 [this](std::string text) { return talk_->without_secrets(std::move(text)); });
@@ -201,7 +206,8 @@ class SessionRunner final : public Runner {
     } else if (result.outcome == protocol::Outcome::kFailed ||
                result.outcome == protocol::Outcome::kCancelled) {
       keep([&] { return upload(result); });
-    } else if (item_.job.is_change() && result.artifacts.size() < protocol::kMaxArtifacts) {
+    } else if ((item_.job.is_change() || is_continued_) &&
+               result.artifacts.size() < protocol::kMaxArtifacts) {
       state_.set("end", "spoiled");  // only a person's message continues it
       keep([&] { return upload(result); });
     }
@@ -363,6 +369,30 @@ class SessionRunner final : public Runner {
         .add("follow_up", Value::Map{{"run", item_.run}, {"stays_done", stays_done}});
   }
 
+  // A copy of another task's conversation, without what that task handed in. Where there is none, the prompt
+  // has all.
+  bool restore_fork() {
+    const std::string sha256(member_at(item_.conversation, "fork").string_or("session", ""));
+    if (sha256.empty() || !resumes() || is_recorded()) return false;
+    const Result<KeptSession> origin = download(sha256);
+    if (!origin.ok()) job_.log.note("the earlier conversation cannot be had: " + origin.error().to_string());
+    if (!origin.ok() || !origin->state.bool_or("session", false) ||
+        origin->state.string_or("agent", "") != agent())
+      return false;
+    restore_earlier_run(*origin, false);
+    for (const std::string& folder : {place().ez_dir() + "/out/", place().ez_dir() + "/artifacts/"}) {
+      for (const std::string& name : list_files(folder, kMaxForkedFiles).files) {
+        if (name != kPlanToolsFile) ::unlink((folder + name).c_str());
+      }
+    }
+    return true;
+  }
+
+  void brief_fork() {
+    talk_->brief(std::string(member_at(item_.conversation, "fork").string_or("text", "")));
+    if (!item_.findings.empty()) talk_->brief(item_.findings);
+  }
+
   void brief_follow_up(const Value& follow_up) {
     if (const std::string found(follow_up.string_or("findings", "")); !found.empty()) talk_->brief(found);
     if (only_goes_on(follow_up) && !talk_->has_session()) talk_->brief(prompts::text("follow-up/go-on"));
@@ -471,6 +501,7 @@ class SessionRunner final : public Runner {
   std::string files_;
   bool has_worked_ = false;  // the agent has come to an end that was no question
   bool has_untold_changes_ = false;
+  bool is_continued_ = false;
   bool has_restored_changes_ = false;  // of an earlier attempt
 };
 

@@ -25,6 +25,22 @@ if (start.ok && start.headers.get('content-type')?.includes('html')) {
   console.log('GET / answers', start.status, await start.text());
 })js";
 
+protocol::WorkItem item_without_repository(const protocol::WorkItem& whole, const JourneyRun& first) {
+  protocol::WorkItem item = checks::acceptance_item(whole);
+  item.workspace = {};
+  item.workspace.mode = "none";
+  item.inputs = item.environment = {};
+  item.goal = whole.goal;
+  item.findings = whole.findings;
+  item.output_schema = explorer_output_schema();
+  item.prompt = whole.prompt + "\n\n## The product, as a new visitor sees it\n\n" + first.journeys[0].shown;
+  if (!first.no_browser.empty()) item.prompt += "\n\n" + prompts::text("goal/explorer-no-browser");
+  if (!first.services.empty()) item.prompt += "\n\n" + first.services;
+  return item;
+}
+
+}  // namespace
+
 protocol::TaskResult result_without_agent(const Job& job, Result<Value> output) {
   protocol::TaskResult result = unfinished_result(job);
   conclude(job, output.ok() ? Status() : output.error(), result);
@@ -52,7 +68,6 @@ Result<Value> replay_fixed_journeys(const Job& job, std::vector<protocol::Artifa
   return Value(Value::Map{{"replays", std::move(replays)}});
 }
 
-// Before an agent is paid for it.
 Result<JourneyRun> take_first_look(const Job& job) {
   protocol::WorkItem at_commit = job.item;
   at_commit.workspace.base = job.item.goal->commit;
@@ -63,22 +78,6 @@ Result<JourneyRun> take_first_look(const Job& job) {
   return Error(run.no_browser.empty() ? Code::ProductFailed : Code::AcceptanceUntried,
                "its start page could not be opened: " + look.why.substr(0, look.why.find('\n')));
 }
-
-protocol::WorkItem item_without_repository(const protocol::WorkItem& whole, const JourneyRun& first) {
-  protocol::WorkItem item = checks::acceptance_item(whole);
-  item.workspace = {};
-  item.workspace.mode = "none";
-  item.inputs = item.environment = {};
-  item.goal = whole.goal;
-  item.findings = whole.findings;
-  item.output_schema = explorer_output_schema();
-  item.prompt = whole.prompt + "\n\n## The product, as a new visitor sees it\n\n" + first.journeys[0].shown;
-  if (!first.no_browser.empty()) item.prompt += "\n\n" + prompts::text("goal/explorer-no-browser");
-  if (!first.services.empty()) item.prompt += "\n\n" + first.services;
-  return item;
-}
-
-}  // namespace
 
 protocol::TaskResult run_explore_step(const AttemptRequest& attempt, std::unique_ptr<Runner> agent) {
   const Job& job = attempt.job;

@@ -159,12 +159,7 @@ class ExplorerRole final : public AgentRole {
   std::string objection_to(const Value& finding, bool is_failure) {
     const std::string_view quote = finding.string_or("quote", ""), name = finding.string_or("journey", "");
     const protocol::GoalWork& asked = *job_.item.goal;
-    const auto is_in = [&](const std::string& text) {
-      protocol::WorkItem words;
-      words.prompt = text;
-      return checks::AskedWords(words, checks::AskedWords::Scope::kWithMaterial).has(quote);
-    };
-    if (!is_in(asked.description) && !is_in(asked.changes) && !(is_failure && is_in(asked.requirements)))
+    if (!is_quote_of(asked, quote, is_failure))
       return "these are not the person's words: " + shortened(quote, 200);
     if (!is_failure) return "";
     const Journey* journey = find(name);
@@ -174,7 +169,7 @@ class ExplorerRole final : public AgentRole {
 
   // The agent gets one chance to correct its findings. After that, the sound ones count.
   Result<Value> sound_findings(const Value& said) {
-    Value sound;
+    Value sound = job_.item.goal->judge && said.is_map() ? said : Value();
     std::string objections;
     for (const std::string_view kind : {"failures", "gaps"}) {
       Value::List kept;
@@ -194,7 +189,7 @@ class ExplorerRole final : public AgentRole {
     Value::List failures;
     for (Value claim : claims) {
       Journey& journey = *find(claim.string_or("journey", ""));
-      if (journey.result != "fails") continue;
+      if (journey.result != "fails" && journey.result != "reproduced") continue;
       EZ_ASSIGN(const Journey again, replay_journey(job_, journey));
       const bool is_same = again.result == "fails" && again.place == journey.place;
       journey.result = is_same ? "reproduced" : "not_reproduced";
@@ -216,7 +211,7 @@ class ExplorerRole final : public AgentRole {
     const auto has_verdict = [](const Journey& one) {
       return one.result == "holds" || one.result == "fails";
     };
-    if (std::ranges::none_of(journeys_, has_verdict))
+    if (!job_.item.goal->judge && std::ranges::none_of(journeys_, has_verdict))
       return refused_findings("no journey has asserted anything about the product");
     EZ_ASSIGN(const auto written, handed_in(*place_, "output.json"));
     EZ_ASSIGN(Value output, sound_findings(response.output.value_or(parsed_or_null(written.value_or("")))));
@@ -238,6 +233,7 @@ class ExplorerRole final : public AgentRole {
   // For the goal's ending.
   void finish(const RunnerRequest& request, RunnerResponse& response) override {
     AgentRole::finish(request, response);
+    if (job_.item.goal->judge && !job_.item.goal->judge->looks) return;
     std::vector<Journey> pictured = journeys_;
     std::erase_if(pictured,
                   [this](const Journey& one) { return std::ranges::count(pictured_, one.name) == 0; });
@@ -258,6 +254,15 @@ class ExplorerRole final : public AgentRole {
 
 std::unique_ptr<Runner> explorer_role(const Job& job, std::unique_ptr<Runner> agent) {
   return std::make_unique<ExplorerRole>(job, std::move(agent));
+}
+
+bool is_quote_of(const protocol::GoalWork& asked, std::string_view quote, bool with_requirements) {
+  const auto is_in = [&](const std::string& text) {
+    protocol::WorkItem words;
+    words.prompt = text;
+    return checks::AskedWords(words, checks::AskedWords::Scope::kWithMaterial).has(quote);
+  };
+  return is_in(asked.description) || is_in(asked.changes) || (with_requirements && is_in(asked.requirements));
 }
 
 Value explorer_output_schema() { return *parse_json(kExplorerSchema); }

@@ -11,7 +11,9 @@
 #include "prompts/prompts.h"
 #include "runners/conversation/earlier_work.h"
 #include "worker/goal/design_files.h"
+#include "worker/goal/job_work.h"
 #include "worker/goal/own_files.h"
+#include "worker/goal/plan_tools.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {
@@ -35,6 +37,7 @@ class ImplementerRole final : public AgentRole {
     // Work that no longer applies is begun anew.
     has_failed_work_ = !goal.failed_work.is_null() && place.item().attempt == 1 &&
                        restore_what_applies(place.workspace(), goal.failed_work).ok();
+    EZ_TRY(lay_examples(place));
     return write_design_files(place);
   }
 
@@ -45,6 +48,7 @@ class ImplementerRole final : public AgentRole {
   Status take(Workplace& place, RunnerResponse&) override {
     format_work(place);
     EZ_TRY(keep_design_files(place));
+    EZ_TRY(keeps_examples(place));
     return restore_own_files(place);
   }
 
@@ -82,6 +86,7 @@ class ImplementerRole final : public AgentRole {
   }
 
   Status add_tools(ToolBox& box) override {
+    if (place_->item().goal->job) return add_closed_plan_tools(box, *place_);
     EZ_TRY(box.add("report_finding",
                    "Tells the planner what it has to know: the plan is wrong, or work is missing that "
                    "is not yours. Not for reports of progress.",

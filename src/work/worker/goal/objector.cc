@@ -43,7 +43,7 @@ class Objector final : public Runner {
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     request_.emplace(request).add_tools = [this, others = request.add_tools](ToolBox& box) -> Status {
       if (others) EZ_TRY(others(box));
-      return add_tool(box);
+      return request_->place.item().goal->job ? Status() : add_tool(box);  // a job has its planner's tools
     };
     return unless_disputed(agent_->work(*request_, response), response);
   }

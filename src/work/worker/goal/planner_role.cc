@@ -2,9 +2,12 @@
 #include "base/json.h"
 #include "base/split.h"
 #include "base/value_members.h"
+#include "orchestration/goal/jobs.h"
 #include "orchestration/goal/plan_draft.h"
+#include "orchestration/goal/sections.h"
 #include "orchestration/goal/starter.h"
 #include "prompts/prompts.h"
+#include "worker/goal/plan_tools.h"
 #include "worker/goal/roles.h"
 #include "worker/goal/starter_choice.h"
 
@@ -30,7 +33,9 @@ class PlannerRole final : public AgentRole {
     const goals::Authority authority = goals::authority_of(goal, step);
     if (goal.products && goal.design.stack.empty() &&
         std::ranges::count(goal.steps, goals::Role::kWork, &goals::Step::role) == 0)
-      EZ_TRY(starters_.look(place));
+      EZ_TRY(starters_.look(place, goal.knows_jobs));
+    const goals::Wish* wish = goal.wish_of(step);
+    asked_ = wish != nullptr && !wish->text.empty() ? wish->text : place.item().goal->description;
     draft_.emplace(std::move(goal), step, kMaxDraftBytes);
     EZ_TRY(show_file(place, "goal.json", to_json(place.item().goal->state)));
     EZ_TRY(show_file(place, "plan-edits.json", to_json(Value(goals::edit_schemas(authority)))));
@@ -50,23 +55,47 @@ class PlannerRole final : public AgentRole {
   [[nodiscard]] std::string briefing() const override { return starters_.briefing(); }
 
   Result<std::string> call_tool(const std::string& kind, Value input) {
-    if (input.is_map()) EZ_TRY(starters_.complete(kind, input));
+    if (input.is_map()) EZ_TRY(complete(kind, input));
     EZ_ASSIGN(const std::string line, draft_->call(kind, input));
     return kind == goals::kUseStarterEdit ? line + "\n\n" + starters_.begin_with_choice() : line;
   }
 
+  [[nodiscard]] Value::Map offered_tools() const {
+    constexpr std::string_view kOfOtherGoals[] = {"add_milestone", "add_requirement", "plan_launch",
+                                                  "add_task", "add_area"};
+    const bool leads = place_->item().goal->leads;
+    Value::Map tools = draft_->tools();
+    std::erase_if(tools, [&](const auto& tool) {
+      if (tool.first == goals::kAddJobEdit) return !leads && !starters_.has_jobs();
+      if (tool.first == goals::kUseStarterEdit || tool.first == goals::kAddFileEdit)
+        return !starters_.has_any();
+      return leads && std::ranges::count(kOfOtherGoals, tool.first) != 0;
+    });
+    return tools;
+  }
+
   Status add_tools(ToolBox& box) override {
-    for (const auto& [name, schema] : draft_->tools()) {
-      if (!starters_.has_any() && (name == goals::kUseStarterEdit || name == goals::kAddFileEdit)) continue;
-      const auto call = [this, kind = name](const Value& input) -> ToolAnswer {
-        const Result<std::string> line = call_tool(kind, input);
-        if (!line.ok()) return tool_error(line.error().message());
-        const Status kept = keep_in_session(*place_, kDraftFile, draft_->lines());
-        return kept.ok() ? ToolAnswer{*line, false, std::nullopt} : tool_failure(kept.error());
-      };
-      EZ_TRY(box.add_unchecked(name, std::string(schema.string_or("description", "")), schema, call));
-      box.allow_repeat(name);
+    return add_plan_tools(
+        box, offered_tools(), [this](const std::string& kind, const Value& input) -> ToolAnswer {
+          const Result<std::string> line = call_tool(kind, input);
+          if (!line.ok()) return tool_error(line.error().message());
+          const Status kept = keep_in_session(*place_, kDraftFile, draft_->lines());
+          return kept.ok() ? ToolAnswer{*line, false, std::nullopt} : tool_failure(kept.error());
+        });
+  }
+
+  // Adds what ez sets, and puts the person's words in the place of their headings.
+  Status complete(const std::string& kind, Value& edit) {
+    if (kind != goals::kAddJobEdit || !member_at(edit, "sections").is_list())
+      return starters_.complete(kind, edit);
+    Value::List texts;
+    for (const std::string& heading : texts_at(edit, "sections")) {
+      EZ_ASSIGN(const std::vector<std::string> found, goals::behaviours_under(asked_, heading));
+      texts.insert(texts.end(), found.begin(), found.end());
     }
+    std::ranges::copy(list_at(edit, "requirements"), std::back_inserter(texts));
+    edit.set("requirements", std::move(texts));
+    edit.set("sections", Value());
     return {};
   }
 
@@ -95,7 +124,7 @@ class PlannerRole final : public AgentRole {
     if (const Value& more = member_at(output, "edits"); !more.is_null() && !more.is_list())
       return Error(Code::PlanInvalid, "/ez/out/output.json: `edits` has to be a list");
     Value::List written = list_at(output, "edits");
-    for (Value& edit : written) EZ_TRY(starters_.complete(std::string(edit.string_or("edit", "")), edit));
+    for (Value& edit : written) EZ_TRY(complete(std::string(edit.string_or("edit", "")), edit));
     EZ_ASSIGN(Value::List edits, draft_->finish(written));
     const auto is_new_kind = [](const Value& edit) {
       return edit.string_or("edit", "") == goals::kUseStarterEdit;
@@ -103,7 +132,11 @@ class PlannerRole final : public AgentRole {
     // A recording of an earlier release has one test writer for all tasks.
     const bool is_wide =
         !place.item().conversation.bool_or("recorded", false) || std::ranges::any_of(edits, is_new_kind);
-    EZ_TRY(starters_.try_plan(edits));
+    response.is_continued = std::ranges::any_of(
+        edits, [](const Value& edit) { return edit.string_or("edit", "") == goals::kAddJobEdit; });
+    EZ_TRY(starters_.try_plan(edits, response.is_continued));
+    if (response.is_continued)
+      EZ_TRY(keep_in_session(place, kPlanToolsFile, to_json(Value(offered_tools()))));
     const std::string said(response.output ? response.output->string_or("summary", "") : "");
     response.output = Value::Map{{"summary", shortened(output.string_or("summary", said), kMaxPlanSummary)},
                                  {"edits", std::move(edits)},
@@ -119,6 +152,7 @@ class PlannerRole final : public AgentRole {
   Workplace* place_ = nullptr;
   std::optional<goals::PlanDraft> draft_;
   StarterChoice starters_;
+  std::string asked_;  // the text that this round plans
 };
 
 }  // namespace

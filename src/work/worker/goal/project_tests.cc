@@ -13,6 +13,7 @@
 #include "checks/reading/work_changes.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/clean_check.h"
+#include "checks/run/recorded_commit.h"
 #include "checks/run/sandbox_runs.h"
 #include "project/commit_tree.h"
 #include "runners/conversation/project_context.h"
@@ -23,6 +24,7 @@ namespace {
 
 constexpr std::size_t kMaxEarlierCommands = 3;
 constexpr std::size_t kMaxNamedTests = 3;
+constexpr std::size_t kMaxPassingIds = 200;  // evidence has little room
 constexpr std::size_t kMaxGivenCommandText = 500;
 constexpr int kSharesOfMergeTime = 3;  // tests that hang are run on two trees
 
@@ -51,6 +53,7 @@ class ProjectTestGuard {
     out_.run.process.exit_code = 0;
     const Status status = check_commands();
     out_.run.ran = status;
+    if (out_.run.passed() && (!lists_tests_ || !given_.empty())) out_.run.ran = run_unshown_files();
     if (out_.run.passed() && !unshown_.empty()) {
       std::vector<std::string> ids;
       for (const Value& one : unshown_) ids.emplace_back(one.string_or("requirement", ""));
@@ -80,6 +83,19 @@ class ProjectTestGuard {
       EZ_TRY(report(found, now));
     }
     return check_earlier_commands(found, now);
+  }
+
+  // Where no runner lists its tests, or a person has named a command that may leave these out.
+  Status run_unshown_files() {
+    for (const Value& asked : std::exchange(unshown_, {})) {
+      EZ_ASSIGN(checks::CheckRun ran,
+                run_once(commit_, std::string(asked.string_or("command", "false")), {}));
+      checks::demand_named_tests(ran, asked);
+      if (ran.passed()) continue;
+      unshown_ = {asked};
+      break;
+    }
+    return {};
   }
 
   // A new part of the project may hide the command of an older one.
@@ -141,12 +157,15 @@ class ProjectTestGuard {
     const std::string name = "`" + checks::check_name(command) + "`";
     job_.log.note("the project's tests, " + name + (green ? ": passed" : ": failed"));
     out_.run.process.duration += now.process.duration;
-    std::erase_if(unshown_, [&](const Value& asked) {
-      const checks::TestResults own{checks::tests_of_requirement(now, asked)};
-      return std::ssize(own.tests) >= std::max<std::int64_t>(asked.int_or("count", 0), 1) &&
-             std::ranges::all_of(
-                 own.tests, [](const auto& test) { return test.outcome == checks::TestOutcome::kPassed; });
-    });
+    std::erase_if(unshown_, [&](const Value& asked) { return checks::do_tests_pass(now, asked) == true; });
+    lists_tests_ = lists_tests_ || (now.tests && !now.tests->partial);
+    for (const Value& asked : job_.item.goal->watched) {
+      const bool passes = asked.find("path") == nullptr ? green && command == given_
+                                                        : checks::do_tests_pass(now, asked) == true;
+      // A verification reads the rest from the same stored run.
+      if (passes && out_.passing.size() < kMaxPassingIds)
+        out_.passing.push_back(member_at(asked, "requirement"));
+    }
     Value entry =
         Value::Map{{"command", command == given_ ? shortened(command, kMaxGivenCommandText) : command},
                    {"found", command != given_},
@@ -183,6 +202,9 @@ class ProjectTestGuard {
     if (!then.tests) return {};
     const auto lost_despite = [&](const checks::TestChanges& read) {
       checks::LostTests lost = checks::lost_tests(*then.tests, *now.tests, read);
+      // A starter's tests have a row for each route or table.
+      if (job_.item.goal->suite.skips_records)
+        std::erase_if(lost.vanished, [&](const auto& test) { return checks::has_other_row(now, test); });
       lost.vanished.insert(lost.vanished.end(), lost.skipped.begin(), lost.skipped.end());
       std::erase_if(lost.vanished,
                     [](const auto& test) { return test.outcome == checks::TestOutcome::kFailed; });
@@ -252,7 +274,9 @@ class ProjectTestGuard {
       command.timeout = std::chrono::milliseconds(item.start_to_close_ms / kSharesOfMergeTime);
     command.logged = false;
     if (only_lists) command.reuse = checks::Reuse::kPassed;
-    checks::CheckRun run = checks::check_tree(job_.of(item), {view_of(item, commit)}, command);
+    const std::string tested =
+        job_.item.goal->suite.skips_records ? checks::before_records(item, commit) : commit;
+    checks::CheckRun run = checks::check_tree(job_.of(item), {view_of(item, tested)}, command);
     if (job_.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled during the project's tests");
     if (commit == commit_ || !run.tree_breaks_setup) EZ_TRY(run.ran);
     return run;
@@ -274,10 +298,19 @@ class ProjectTestGuard {
   const bool is_final_;
   std::map<std::string, std::string> commands_;   // by commit
   Value::List unshown_ = job_.item.goal->checks;  // tests of a wave's requirements, which no other check runs
+  bool lists_tests_ = false;
   ProjectTests out_;
 };
 
 }  // namespace
+
+Result<std::string> suite_command(const protocol::WorkItem& item, const std::string& commit) {
+  if (!item.goal->tests) return std::string();
+  if (!item.goal->tests->command.empty()) return item.goal->tests->command;
+  EZ_ASSIGN(const Git git, Git::open(item.workspace.repository));
+  EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, commit));
+  return tests_of_tree(item, tree);
+}
 
 ProjectTests check_project_tests(const Job& job, const std::string& commit, const std::string& before) {
   return ProjectTestGuard(job, commit, before).check();

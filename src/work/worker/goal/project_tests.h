@@ -12,7 +12,11 @@ namespace ez::agents {
 struct ProjectTests {
   checks::CheckRun run;  // passes unless the merge does harm
   Value::List evidence;  // `project_tests` of docs/reference/worker-api.md
+  Value::List passing;   // ids of the watched requirements whose tests have all passed
 };
+
+// The command that the goal was given, or else that of the commit; empty: it has no tests. GIT_FAILED.
+[[nodiscard]] Result<std::string> suite_command(const protocol::WorkItem& item, const std::string& commit);
 
 // For an item whose `goal.role` is "tests". `before`: the commit without the changes.
 [[nodiscard]] ProjectTests check_project_tests(const Job& job, const std::string& commit,

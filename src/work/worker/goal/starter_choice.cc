@@ -13,7 +13,9 @@
 #include "checks/reading/tree_edits.h"
 #include "orchestration/goal/design.h"
 #include "orchestration/goal/starter.h"
+#include "orchestration/goal/waves.h"
 #include "project/commit_tree.h"
+#include "project/runnable.h"
 #include "prompts/prompts.h"
 #include "runners/conversation/project_context.h"
 #include "sandbox/files.h"
@@ -58,11 +60,28 @@ std::string with_files_to_read(std::string design, const project::StarterFiles& 
   return design.insert(design.find(kHeading) + kHeading.size(), "\nOf this product: " + line + ".\n");
 }
 
+// The migrations, and all steps but the tests.
+Status add_quick_checks(const Git& git, const std::string& commit, std::vector<std::string>& commands) {
+  EZ_ASSIGN(const project::FileTree tree, project::commit_tree(git, commit));
+  EZ_ASSIGN(const orchestration::Environment described, project::describe_here(tree));
+  for (const orchestration::Service& service : described.services) {
+    if (!service.migrate.empty()) commands.push_back(service.migrate);
+  }
+  for (const orchestration::ProjectPart& part :
+       described.parts.value_or(std::vector<orchestration::ProjectPart>())) {
+    for (const orchestration::PartStep& step : part.steps) {
+      if (step.kind != orchestration::StepKind::kTest) commands.push_back(project::step_script(part, step));
+    }
+  }
+  return {};
+}
+
 bool is_kind(const Value& edit, std::string_view kind) { return edit.string_or("edit", "") == kind; }
 
 }  // namespace
 
-Status StarterChoice::look(Workplace& place) {
+Status StarterChoice::look(Workplace& place, bool knows_jobs) {
+  knows_jobs_ = knows_jobs;
   place_ = &place;
   const Workspace& workspace = place.workspace();
   if (workspace.git() == nullptr) return {};
@@ -98,8 +117,16 @@ Status StarterChoice::read_repository() {
     if (files.contains(path)) files[path].text = project::text_in_commit(git, start, path);
   }
   is_repository_ = true;
-  EZ_ASSIGN(starters_.emplace_back(), project::read_starter("here", std::move(files)));
+  EZ_ASSIGN(starters_.emplace_back(),
+            project::read_starter(std::string(goals::kOwnStarter), std::move(files)));
   return {};
+}
+
+// A recording on a person's starter may be of an earlier release, and matches by prompts and tools.
+bool StarterChoice::has_jobs() const {
+  return knows_jobs_ && has_any() &&
+         starters_[0].test_file.find(goals::kFileInTestCommand) != std::string::npos &&
+         !(is_repository_ && place_->item().conversation.bool_or("recorded", false));
 }
 
 std::string StarterChoice::briefing() const {
@@ -110,6 +137,7 @@ std::string StarterChoice::briefing() const {
     for (const project::Starter::Part& part : starter.optional)
       list += "\n  - optional, " + part.name + ": " + part.about;
   }
+  if (has_jobs()) return prompts::text("goal/starters-jobs", {{"starters", list}});
   return list.empty() ? "" : prompts::text("goal/starters", {{"starters", list}});
 }
 
@@ -141,8 +169,12 @@ Status StarterChoice::complete(std::string_view kind, Value& edit) {
 }
 
 std::string StarterChoice::begin_with_choice() {
-  const Result<std::string> commit = installer_.joinable() ? std::string() : commit_with(files_);
-  if (commit.ok() && !commit->empty()) {
+  const Result<std::string> commit = commit_with(files_);
+  const Workspace& workspace = place_->workspace();
+  if (commit.ok() && has_jobs() &&
+      !workspace.git()->text(workspace.git_call({"read-tree", "--reset", "-u", *commit})).ok())
+    place_->log().note("the starter's files could not be put into the workspace");
+  if (commit.ok() && !installer_.joinable()) {
     installer_ =
         std::jthread([this, item = checks::side_item(place_->item()), job = place_->job(), at = *commit] {
           WorkspaceRequest tree = view_of(item, at);
@@ -177,8 +209,10 @@ Result<std::string> StarterChoice::commit_with(const project::StarterFiles& file
   return checks::edited_commit(git, start, start, std::move(entries));
 }
 
-Result<std::string> StarterChoice::generated(const std::string& commit) const {
+Result<std::string> StarterChoice::generated(const std::string& commit, bool lints) const {
   if (chosen_->generate.empty()) return commit;
+  std::vector<std::string> commands{chosen_->generate};
+  if (lints) EZ_TRY(add_quick_checks(*place_->workspace().git(), commit, commands));
   const protocol::WorkItem item = checks::side_item(place_->item());
   place_->log().note("the starter generates what the plan's files need: " + chosen_->generate);
   std::string made;
@@ -188,9 +222,12 @@ Result<std::string> StarterChoice::generated(const std::string& commit) const {
     const auto keep = [&](std::string_view bytes) {
       printed = shortened(printed.append(bytes), kMaxStarterOutput);
     };
-    EZ_ASSIGN(const SandboxOutcome ran, place.run_shell(chosen_->generate, kGenerateTime, keep));
-    if (!ran.process.succeeded())
-      return Error(Code::PlanInvalid, "`" + chosen_->generate + "` fails:\n" + printed);
+    for (const std::string& command : commands) {
+      printed.clear();
+      EZ_ASSIGN(const SandboxOutcome ran, place.run_shell(command, kGenerateTime, keep));
+      if (!ran.process.succeeded())
+        return Error(Code::PlanInvalid, "`" + checks::check_name(command) + "` fails:\n" + printed);
+    }
     EZ_ASSIGN(const Commit snapshot, place.job().host.workspaces.snapshot(place.workspace()));
     made = snapshot.id.empty() ? commit : snapshot.id;
     return {};
@@ -214,7 +251,7 @@ Status StarterChoice::check(const std::string& commit) const {
              : Error(Code::PlanInvalid, "with your files, " + shortened(ran.text, kMaxStarterOutput));
 }
 
-Status StarterChoice::try_plan(Value::List& edits) {
+Status StarterChoice::try_plan(Value::List& edits, bool for_jobs) {
   const auto is_choice = [](const Value& edit) { return is_kind(edit, goals::kUseStarterEdit); };
   if (std::ranges::none_of(edits, is_choice)) return {};
   project::StarterFiles own;
@@ -229,8 +266,8 @@ Status StarterChoice::try_plan(Value::List& edits) {
   project::StarterFile& design = files[std::string(goals::kDesignPath)];
   design = {std::string(kRegularMode), with_files_to_read(design.text, own)};
   EZ_ASSIGN(const std::string written, commit_with(files));
-  EZ_ASSIGN(const std::string commit, generated(written));
-  EZ_TRY(check(commit));
+  EZ_ASSIGN(const std::string commit, generated(written, for_jobs && !is_repository_));
+  if (!for_jobs) EZ_TRY(check(commit));
   const Git& git = *place_->workspace().git();
   EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git, place_->workspace().start(), commit));
   Value::List all;

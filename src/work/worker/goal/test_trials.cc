@@ -29,20 +29,9 @@ constexpr std::size_t kMaxCheckTimesOfTrial = 4;
 constexpr std::string_view kUnloadableText = ")]} this is no program\n";
 
 std::string command_for(const WrittenTests& files) {
-  std::string words, command = files[0]->command;
-  for (const WrittenTest* file : files) {
-    if (!words.empty()) words += ' ';
-    if (is_alphanumeric_or(file->path, "/._-")) {
-      words += file->path;
-    } else {
-      append_shell_word(words, file->path);
-    }
-  }
-  for (std::size_t at = 0;
-       (at = command.find(orchestration::goals::kFileInTestCommand, at)) != std::string::npos;
-       at += words.size())
-    command.replace(at, orchestration::goals::kFileInTestCommand.size(), words);
-  return command;
+  std::vector<std::string> paths;
+  for (const WrittenTest* file : files) paths.push_back(file->path);
+  return orchestration::goals::with_test_files(files[0]->command, paths);
 }
 
 Value refused_test(const std::string& why) { return Value::Map{{"refused", why}}; }

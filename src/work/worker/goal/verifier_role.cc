@@ -2,8 +2,10 @@
 #include "base/value_members.h"
 #include "checks/compare/named_tests.h"
 #include "checks/run/bisection.h"
+#include "checks/run/recorded_commit.h"
 #include "orchestration/goal/check_sequence.h"
 #include "worker/goal/check_group.h"
+#include "worker/goal/project_tests.h"
 #include "worker/goal/roles.h"
 
 namespace ez::agents {
@@ -36,13 +38,48 @@ Result<Value> find_breaking_merge(const Workplace& place, const GroupedCheck& ch
   return Value(Value::Map{{"commit", red}, {"task", task}});
 }
 
+// Nullopt: there is none, or nothing to read from it. A step without checks runs it for the merges to come.
+Result<std::optional<checks::CheckRun>> run_suite_for_verdicts(const Workplace& place) {
+  const Value::List& asked = place.item().goal->checks;
+  EZ_ASSIGN(const std::string command, suite_command(place.item(), goal_commit(place)));
+  const auto is_in_suite = [](const Value& one) { return one.bool_or("in_suite", false); };
+  if (command.empty() || (!asked.empty() && std::ranges::none_of(asked, is_in_suite)))
+    return std::optional<checks::CheckRun>();
+  const std::string commit = checks::before_records(place.item(), goal_commit(place));
+  EZ_ASSIGN(checks::CheckRun ran, run_on_commit(place.job(), commit, command, {}, checks::Reuse::kPassed));
+  place.log().note(std::string("the project's tests ") + (ran.passed() ? "pass" : "fail") +
+                   (ran.cached ? ", as stored" : ""));
+  return std::optional(std::move(ran));
+}
+
+// Whatever the suite's report does not show to pass runs by itself, and so does not break by chance.
+Result<std::vector<GroupedCheck>> run_requirement_checks(const Workplace& place,
+                                                         const std::optional<checks::CheckRun>& suite) {
+  std::vector<GroupedCheck> shown;
+  Value::List rest;
+  for (const Value& asked : place.item().goal->checks) {
+    const Value& test = member_at(asked, "test");
+    if (!suite || !asked.bool_or("in_suite", false) ||
+        !(test.is_null() ? suite->passed() : checks::do_tests_pass(*suite, test) == true)) {
+      rest.push_back(asked);
+      continue;
+    }
+    checks::CheckRun& passed = shown.emplace_back(GroupedCheck{asked}).run.emplace();
+    passed.process.exit_code = 0;
+    passed.output_sha256 = suite->output_sha256;
+  }
+  EZ_ASSIGN(std::vector<GroupedCheck> all, run_check_group(place.job(), goal_commit(place), rest, {}));
+  std::ranges::move(shown, std::back_inserter(all));
+  return all;
+}
+
 class VerifierRole final : public Runner {
  public:
   Status work(const RunnerRequest& request, RunnerResponse& response) override {
     Workplace& place = request.place;
     Value::Map verdicts;
-    EZ_ASSIGN(const std::vector<GroupedCheck> group,
-              run_check_group(place.job(), goal_commit(place), place.item().goal->checks, {}));
+    EZ_ASSIGN(const std::optional<checks::CheckRun> suite, run_suite_for_verdicts(place));
+    EZ_ASSIGN(const std::vector<GroupedCheck> group, run_requirement_checks(place, suite));
     std::string suspect;                          // one merge often breaks many
     std::map<std::string, Result<Value>> causes;  // by script
     for (const GroupedCheck& check : group) {
@@ -73,6 +110,8 @@ class VerifierRole final : public Runner {
       verdicts.back().second.set("broken_by", *cause);
     }
     response.output = Value::Map{{"verdicts", std::move(verdicts)}};
+    if (group.empty() && suite && !suite->passed())
+      response.output->set("baseline_failure", shortened(suite->text, 2 * kMaxVerdictText));
     return {};
   }
 };

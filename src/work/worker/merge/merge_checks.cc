@@ -5,6 +5,7 @@
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "checks/run/excuses.h"
 #include "checks/run/sandbox_runs.h"
 #include "git/remote/repository_client.h"
@@ -139,6 +140,7 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
   if (other && other->goal->role == protocol::GoalRole::kTests) {
     ProjectTests tests = check_project_tests(job_.of(*other), commit, before_);
     project_tests_[index] = std::move(tests.evidence);
+    if (!tests.passing.empty()) sampled_[index] = Value::Map{{"in_suite", std::move(tests.passing)}};
     verdict.took_ms += tests.run.process.duration.count();
     verdict.status = tests.run.verdict("the project's tests failed on the merged tree");
     verdict.printed = std::move(tests.run.text);
@@ -255,8 +257,12 @@ Value MergeChecks::evidence(const std::string& change) const {
     if (ran.run.provisional) evidence.set("provisional", true);
   }
   for (const auto& [index, tests] : project_tests_) {
-    if (!tests.empty() && !evidence.is_null() && is_of(checks_[index], change))
-      evidence.set("project_tests", tests);
+    if (tests.empty() || evidence.is_null() || !is_of(checks_[index], change)) continue;
+    evidence.set("project_tests", tests);
+    if (!sampled_.contains(index)) continue;
+    Value requirements = member_at(evidence, "requirements");
+    requirements.set("in_suite", member_at(sampled_.at(index), "in_suite"));
+    evidence.set("requirements", std::move(requirements));
   }
   if (!evidence.is_null() && !steps_.is_null()) evidence.set("steps", steps_);
   return evidence;

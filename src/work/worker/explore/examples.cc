@@ -1,0 +1,126 @@
+#include "worker/explore/examples.h"
+
+#include <algorithm>
+
+#include "base/shortened.h"
+#include "base/value_members.h"
+#include "checks/compare/named_tests.h"
+#include "checks/reading/tree_edits.h"
+#include "checks/reading/work_changes.h"
+#include "checks/run/clean_check.h"
+#include "orchestration/goal/waves.h"
+#include "worker/goal/roles.h"
+#include "worker/goal/test_trials.h"
+
+namespace ez::agents {
+namespace {
+
+constexpr std::size_t kMaxEditedTestDiff = 512 * 1024;
+constexpr std::size_t kMaxExampleFailure = 1'000;
+
+Result<checks::WorkChanges> changes_since_parent(const Git& git, const checks::ProtectedPaths& paths,
+                                                 const std::string& first, const std::string& last) {
+  EZ_ASSIGN(const std::string parent, git.text({"rev-parse", first + "^"}));
+  return checks::WorkChanges::read(git, paths, parent, last);
+}
+
+// The files are those of the merges, and the edits what is left of them on `head`.
+Status find_edited_tests(const Git& git, const std::string& head, JudgedFile& judged) {
+  const std::vector<std::string> merges = texts_at(judged.asked, "merges");
+  const checks::ProtectedPaths paths({}, "", "");
+  std::map<std::string, std::string> first_merges;  // by path
+  for (const std::string& merge : merges) {
+    EZ_ASSIGN(const checks::WorkChanges changes, changes_since_parent(git, paths, merge, merge));
+    for (const checks::WorkFile& file : changes.files()) {
+      if (file.role == checks::FileRole::kTest && !file.is_new() && file.path != judged.path)
+        first_merges.emplace(file.path, merge);
+    }
+  }
+  for (const std::string& merge : first_merges.empty() ? std::vector<std::string>() : merges) {
+    EZ_ASSIGN(const checks::WorkChanges changes, changes_since_parent(git, paths, merge, head));
+    const std::vector<checks::TestEdit> edits = changes.test_edits();
+    for (const checks::WorkFile& file : changes.files()) {
+      if (const auto first = first_merges.find(file.path);
+          first == first_merges.end() || first->second != merge)
+        continue;
+      EditedTestFile edited{file.path, {}, ""};
+      for (const auto* titles : {&changes.tests().deleted, &changes.tests().weakened}) {
+        std::ranges::copy_if(*titles, std::back_inserter(edited.changed), [&](const std::string& title) {
+          return title.substr(0, title.find("::")) == file.path;
+        });
+      }
+      EZ_ASSIGN(const std::string before, checks::blob_text(git, file.old_mode, file.old_blob));
+      const bool only_gains_tests = edited.changed.empty() && declares_tests(file.path, before) &&
+                                    !changes.tests().changed_files.contains(file.path) &&
+                                    std::ranges::count(edits, file.path, &checks::TestEdit::old_file) == 0;
+      if (only_gains_tests) continue;
+      EZ_ASSIGN(edited.diff, changes.diff([&](const checks::WorkFile& one) { return one.path == file.path; },
+                                          kMaxEditedTestDiff));
+      judged.edits.push_back(std::move(edited));
+    }
+  }
+  return {};
+}
+
+void read_example_results(const checks::CheckRun& ran, JudgedFile& file) {
+  file.results.clear();
+  file.printed = ran.process.stopped ? ran.text + ran.process.stopped->message() : ran.text;
+  file.tried = file.text;
+  for (const std::string& id : file.requirements()) {
+    const Value asked = Value::Map{{"requirement", id}, {"path", file.path}};
+    std::string failures;
+    for (const checks::TestResult& test : checks::tests_of_requirement(ran, asked)) {
+      if (test.outcome == checks::TestOutcome::kFailed) failures += test.name + ": " + test.message + "\n";
+    }
+    if (!failures.empty() || checks::do_tests_pass(ran, asked) == true) {
+      file.results[id] = shortened(failures, kMaxExampleFailure);
+    } else if ((!ran.tests || ran.tests->partial) && !ran.did_not_build() && !ran.process.stopped &&
+               checks::names_requirement(file.text, id)) {
+      // Where no runner lists its tests, the file passes or fails as a whole.
+      file.results[id] = ran.passed() ? "" : "its file fails: " + shortened(ran.text, kMaxExampleFailure);
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> JudgedFile::requirements() const { return texts_at(asked, "requirements"); }
+
+Result<std::vector<JudgedFile>> judged_files(const Job& job) {
+  EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
+  std::vector<JudgedFile> files;
+  for (const Value& asked : job.item.goal->judge.value_or(protocol::GoalJudge()).files) {
+    files.push_back(
+        {asked, std::string(asked.string_or("path", "")), std::string(asked.string_or("text", ""))});
+    EZ_TRY(find_edited_tests(git, job.item.goal->commit, files.back()));
+  }
+  return files;
+}
+
+Status run_examples(const Job& job, std::vector<JudgedFile>& files) {
+  EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
+  const std::string& head = job.item.goal->commit;
+  std::string entries;
+  std::vector<std::string> paths;
+  for (JudgedFile& file : files) {
+    if (file.text.empty()) file.results.clear();
+    if (file.text.empty() || file.requirements().empty() ||
+        (file.text == file.tried && !file.results.empty()))
+      continue;
+    EZ_ASSIGN(const std::string blob, checks::stored_blob(git, file.text));
+    entries += checks::index_entry(head, std::string(kRegularMode), blob, file.path);
+    paths.push_back(file.path);
+  }
+  if (paths.empty()) return {};
+  EZ_ASSIGN(const std::string commit, checks::edited_commit(git, head, head, std::move(entries)));
+  const std::string command = orchestration::goals::with_test_files(job.item.goal->test_file, paths);
+  job.log.note("the examples run: " + command);
+  EZ_ASSIGN(const checks::CheckRun ran, run_on_commit(job, commit, command, kRequirementCheckTime));
+  job.log.append(ran.text);
+  for (JudgedFile& file : files) {
+    if (std::ranges::count(paths, file.path) != 0) read_example_results(ran, file);
+  }
+  return {};
+}
+
+}  // namespace ez::agents
