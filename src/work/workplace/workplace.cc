@@ -19,6 +19,7 @@
 #include "workplace/environment/project_limits.h"
 #include "workplace/job/disk_watch.h"
 #include "workplace/job/outage_wait.h"
+#include "workplace/kept_database.h"
 #include "workplace/product/product_on_demand.h"
 #include "workplace/steps/inputs.h"
 #include "workplace/steps/tools.h"
@@ -82,7 +83,10 @@ Workplace::Prepared Workplace::prepare() {
                   "; `ez doctor` says why");
   }
   if (plan() != nullptr && !plan()->start.empty()) options_.defers_services = false;  // it may need them
-  prepared.status = resume_services();
+  const bool defers = std::exchange(options_.defers_services, true);
+  prepared.status = resume_services();  // so far only their network and variables
+  options_.defers_services = defers;
+  if (prepared.status.ok() && !defers) prepared.status = start_on_kept_databases(*this, services_, true);
   if (prepared.status.ok()) prepared.status = provide_needs();
   if (prepared.status.ok() && plan() != nullptr && !plan()->start.empty()) {
     const ScriptEnd started = run_script(plan()->start, Code::EnvironmentFailed, "postStartCommand failed");
@@ -165,7 +169,7 @@ Status Workplace::resume_services() {
 Result<bool> Workplace::start_deferred_services() {
   if (!std::exchange(options_.defers_services, false) || plan() == nullptr || plan()->wish.services.empty())
     return false;
-  EZ_TRY(resume_services());
+  EZ_TRY(start_on_kept_databases(*this, services_, false));
   EZ_TRY(provide_needs());
   return true;
 }

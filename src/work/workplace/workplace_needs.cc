@@ -1,5 +1,7 @@
 // What a workplace does once its services answer: it copies the example files, and runs the
 // preparation of the project's CI and the migrations.
+#include "workplace/workplace_needs.h"
+
 #include <algorithm>
 
 #include "base/ascii.h"
@@ -10,6 +12,7 @@
 #include "sandbox/files.h"
 #include "sandbox/sandbox_image.h"
 #include "workplace/environment/example_files.h"
+#include "workplace/kept_database.h"
 #include "workplace/visit.h"
 
 namespace ez::agents {
@@ -51,10 +54,9 @@ trap restore EXIT
 )sh";
 
 // ENVIRONMENT_FAILED with `failure` and the end of the output. Like services, it never has the whole network.
-Status run_beside_services(Workplace& place, const std::string& script, const std::string& failure,
-                           std::chrono::milliseconds limit = kMigrationLimit) {
+Status run_beside_services(Workplace& place, SandboxSpec spec, const std::string& script,
+                           const std::string& failure, std::chrono::milliseconds limit = kMigrationLimit) {
   if (script.empty()) return {};
-  SandboxSpec spec = place.sandbox_spec();
   spec.limits.network = false;
   spec.argv = {shell_of(spec.image), "-ec", script};
   std::string tail;
@@ -71,12 +73,12 @@ Status run_beside_services(Workplace& place, const std::string& script, const st
                failure + ": " + place.job().secrets.masked(std::string(strip(plain_output(tail)))));
 }
 
-Status run_migrations(Workplace& place, const orchestration::Service& service) {
-  return run_beside_services(place, kRestoreTree + ("(\n" + service.migrate + "\n)"),
+}  // namespace
+
+Status run_migrations(Workplace& place, const orchestration::Service& service, SandboxSpec spec) {
+  return run_beside_services(place, std::move(spec), kRestoreTree + ("(\n" + service.migrate + "\n)"),
                              "the migrations of the service " + service.name + " failed");
 }
-
-}  // namespace
 
 // A failure that the run's base commit has too is the environment's. Any other is the work's.
 Result<bool> Workplace::base_migrates(const std::string& service) const {
@@ -107,7 +109,7 @@ Status Workplace::run_preparation() {
     return split_zero(names);
   };
   EZ_ASSIGN(const std::vector<std::string> before, untracked());
-  const Status ran = run_beside_services(*this, kAroundPreparation + lines,
+  const Status ran = run_beside_services(*this, sandbox_spec(), kAroundPreparation + lines,
                                          "a preparing line of the CI failed", kPreparationLimit);
   if (!ran.ok() && ran.error().code() != Code::EnvironmentFailed) return ran;
   if (!ran.ok() && !options_.quiet) log().note(ran.error().message());
@@ -132,13 +134,14 @@ Status Workplace::provide_needs() {
     EZ_TRY(workspace_.keep_out({ignore_pattern_of(file.first)}));
   EZ_ASSIGN(const ExampleFiles files, reserve_examples(item(), workspace_, plan()->wish.files, log()));
   const auto copy_files = [&] {
-    return run_beside_services(*this, copy_examples_script(files, services_.absent),
+    return run_beside_services(*this, sandbox_spec(), copy_examples_script(files, services_.absent),
                                "the `files` of the environment cannot be copied");
   };
   EZ_TRY(copy_files());
   EZ_TRY(run_preparation());
   for (const orchestration::Service* service : services_.with_migrations()) {
-    Status migrated = run_migrations(*this, *service);
+    if (has_kept_database(*this, *service)) continue;
+    Status migrated = run_migrations(*this, *service, sandbox_spec());
     if (migrated.ok()) continue;
     if (migrated.error().code() != Code::EnvironmentFailed) return migrated;
     EZ_ASSIGN(const bool is_new, base_migrates(service->name));
@@ -159,7 +162,9 @@ Status Workplace::provide_needs() {
 std::string Workplace::migrate_for_check() {
   if (workspace_.request().mode != WorkspaceMode::kWrite) return migration_failure_;
   // Only a failure on an empty database proves anything: not every script can run twice.
-  const auto migrates = [this](const auto* service) { return run_migrations(*this, *service).ok(); };
+  const auto migrates = [this](const auto* service) {
+    return run_migrations(*this, *service, sandbox_spec()).ok();
+  };
   if (std::ranges::all_of(services_.with_migrations(), migrates)) migration_failure_.clear();
   return migration_failure_;
 }

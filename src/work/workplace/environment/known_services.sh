@@ -43,6 +43,7 @@ init_postgres_with_locale() {
 run_postgres() {
   find_postgres
   need initdb postgresql 'postgresql-server postgresql-contrib'
+  if [ -d "$data.migrated" ]; then data=$data.migrated; fi # from kept_database.cc
   if [ ! -d "$data" ]; then
     init_postgres_with_locale
     printf '%s' "$sql" | postgres --single -F -D "$data.new" -c exit_on_error=on postgres
