@@ -61,6 +61,20 @@ class Area(unittest.TestCase):
         self.assertIn("4 passed", product.run("test_file", HISTORY))
 
 
+class Template(unittest.TestCase):
+    def test_tests_migrate_again_only_when_a_source_of_the_schema_changes(self):
+        product = Product(self, "django")
+        core, count = product.folder / "apps/core", product.folder / "count"
+        migration = MIGRATION.replace('"kilns", "0001_initial"', '"core", "0002_cache"') % ("migrations.RunPython(step)", [])
+        (core / "migrations/0003_count.py").write_text(f"from ..counting import step\n{migration}")
+        step = "def step(*_): open('count', 'a').write('%s')\n"
+        for file, text, options, expected in (("counting.py", step % "a", "-n2", "a"), ("unrelated.py", "", "", "a"),
+                                              ("counting.py", step % "b", "", "ab"), ("unrelated.py", "", "--create-db", "abb")):
+            (core / file).write_text(text)
+            product.run("test_file", f"tests/test_mail.py {options}")
+            self.assertEqual(count.read_text(), expected)
+
+
 class Parts(unittest.TestCase):
     def test_each_choice_passes_its_check_in_other_words(self):
         for left_out in map(" ".join, itertools.product(("", "billing", "billing teams"), ("", "uploads"))):

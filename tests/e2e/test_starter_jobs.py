@@ -15,7 +15,7 @@ PARALLEL = {
     "conftest.py": "import subprocess, pytest\n@pytest.fixture(scope='session', autouse=True)\ndef database(worker_id):\n"
                    "    subprocess.run(f'dropdb --if-exists {worker_id} && createdb {worker_id}', shell=True, check=True)\n",
     "test_shop.py": "import shop\ndef test_total():\n    assert shop.TOTAL == 1\ndef test_old():\n    assert False\n"}
-CHANGES = {"django": ("config/product.py", ".venv/bin/pytest"), "react-router": ("app/product.ts", "npx vitest run")}
+CHANGES = {"django": ("config/product.py", ".venv/bin/pytest"), "react-router": ("app/product.ts", "vitest run")}
 
 
 class JobCase(EnvironmentCase):
@@ -85,6 +85,7 @@ class PresentStarters(Starters, JobCase):
         super().change_and_preview(name)
         [preview] = json.loads(self.long("preview", "list", "--json"))["items"]
         self.assertIn("prepared earlier", self.long("logs", preview["preview_run"], "product"))
+        self.assertIn("the migrated database", str(self.listed()))
 
 
 class ReleasedStarters(Starters, JobCase):

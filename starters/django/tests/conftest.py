@@ -1,4 +1,5 @@
 import os
+from contextlib import ExitStack
 
 import pytest
 from django.conf import settings as django_settings
@@ -7,6 +8,7 @@ from apps.core.worker import all_jobs
 from apps.mail.models import QueuedMail
 from tests.support.browser import Browser
 from tests.support.factory import Factory
+from tests.support.schema import migrated_database
 
 
 def pytest_xdist_auto_num_workers(config):
@@ -30,6 +32,21 @@ def _upload_folder(tmp_path_factory):
 @pytest.fixture(scope="session", autouse=True)
 def _real_mail_queue(django_test_environment):
     django_settings.EMAIL_BACKEND = "apps.mail.backend.QueueBackend"
+
+
+@pytest.fixture(scope="session")
+def django_db_setup(request, django_test_environment, django_db_modify_db_settings, django_db_blocker):
+    marks = (mark for item in request.session.items for mark in item.iter_markers("django_db"))
+    serializes = any(mark.kwargs.get("serialized_rollback") for mark in marks)
+    if request.config.option.create_db or serializes or len(django_settings.DATABASES) > 1:
+        yield request.getfixturevalue("django_db_setup")  # pytest-django's own, which migrates
+        return
+    stack = ExitStack()
+    with django_db_blocker.unblock():
+        stack.enter_context(migrated_database())
+    yield
+    with django_db_blocker.unblock():
+        stack.close()
 
 
 @pytest.fixture(autouse=True)

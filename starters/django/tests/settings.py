@@ -1,4 +1,10 @@
+import atexit
+import gc
 import os
+
+# By default Python searches Django's many objects for garbage again and again, and once more at the end.
+gc.set_threshold(max(gc.get_threshold()[0], 50_000))
+atexit.register(gc.freeze)
 
 os.environ["DEBUG"] = "true"
 os.environ["SENTRY_DSN"] = ""

@@ -1,8 +1,8 @@
 stack: TypeScript, React Router 7 (framework mode, server-rendered), PostgreSQL with Drizzle, Better Auth, zod, Vitest, Biome
-generate: node db/generate.js && node db/migrate.js && npx biome check --write
-format: npx biome check --write
-test_file: npx vitest run {file}
-access_test: npx vitest run tests/access.test.ts
+generate: node db/generate.js && node db/migrate.js && node_modules/.bin/biome check --write
+format: node_modules/.bin/biome check --write
+test_file: node_modules/.bin/vitest run {file}
+access_test: node_modules/.bin/vitest run tests/access.test.ts
 optional:
   billing:
     about: Paid plans with limits, through Stripe
