@@ -52,7 +52,7 @@ export interface Requirement {
   check: string | null;
   check_rewrites: number;
   example?: "missing" | "passes" | "fails" | "impossible";
-  seen_to_fail: { task: string; written_by: string | null; commit: string; held_before: boolean } | null;
+  seen_to_fail: { task: string; written_by: string | null; commit: string; held_before: boolean; untried?: boolean } | null;
   verdict: { task: string; commit: string; passed: boolean } | null;
   source: { file: string; line: number } | null;
   tasks: string[];

@@ -39,7 +39,7 @@ function Evidence({ goal, one }: { goal: Goal; one: Requirement }) {
   return (
     <Fact name="Evidence">
       {verdict && <p>The check last <b class={verdict.passed ? "good" : "bad"}>{verdict.passed ? "passed" : "failed"}</b>{where(verdict)}.</p>}
-      {first && !one.example && <p>{first.held_before ? "It passed before any work" : "It was seen to fail"}{where(first)}.</p>}
+      {first && !first.untried && <p>{first.held_before ? "It passed before any work" : "It was seen to fail"}{where(first)}.</p>}
       {first?.written_by && <p>The agent {plain(first.written_by)} wrote it{one.example && ", and the code too"}.</p>}
       {one.example && <p>Another agent's example: <b class={one.example === "passes" ? "good" : "bad"}>{one.example}</b>.</p>}
       {one.check_rewrites > 0 && <p>It was written anew {count(one.check_rewrites, "time")}.</p>}

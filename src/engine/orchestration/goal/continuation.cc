@@ -4,6 +4,8 @@
 #include "orchestration/goal/course.h"
 #include "orchestration/goal/edits.h"
 #include "orchestration/goal/exploration.h"
+#include "orchestration/goal/jobs.h"
+#include "orchestration/goal/plan_steps.h"
 #include "orchestration/goal/reopening.h"
 
 namespace ez::orchestration::goals {
@@ -15,6 +17,16 @@ std::string agent_name(const AgentNeed& need) {
 
 Value wish_value(const Wish& wish) {
   return Value::Map{{"text", wish.text}, {"by", wish.by}, {"agreed", wish.agreed}};
+}
+
+// One run then gives the verdicts of the suite and of all requirements.
+void verify_suite_with_the_rest(Goal& goal) {
+  const auto suite = std::ranges::find_if(goal.requirements, &Requirement::is_optional);
+  if (suite == goal.requirements.end()) return;
+  drop_step(goal, suite->check_step, "the requirements' verification runs it");
+  suite->accepted = suite->awaits_verdict = true;
+  suite->probe =
+      Value::Map{{"task", goal.steps[suite->check_step].id}, {"commit", suite->base}, {"untried", true}};
 }
 
 Result<Goal> goal_of_plan(const Workflow& workflow, const Value& earlier, const Moment& moment) {
@@ -38,6 +50,7 @@ Result<Goal> goal_of_plan(const Workflow& workflow, const Value& earlier, const 
   if (goal.products) {
     EZ_ASSIGN(goal.explored, explored_of(member_at(earlier, "explored")));
   }
+  if (has_jobs(goal)) verify_suite_with_the_rest(goal);
   const bool complete = given.bool_or("complete", false) && !lines.empty();
   if (!lines.empty())
     add_change(goal, {moment.now_ms, "", "the goal was started with these", "", std::move(lines)});

@@ -48,6 +48,8 @@ std::optional<protocol::TaskResult> refuse_passing_checks(const Job& job) {
 
 std::optional<protocol::TaskResult> refuse_without_check(const Job& job) {
   constexpr std::size_t kMaxAskedBytes = 60'000;  // of a variable
+  // A product of jobs has passed its tests here, and a verification runs them beside its planner.
+  if (job.item.goal->leads || job.item.goal->job || job.item.goal->judge) return std::nullopt;
   const std::string_view asked = job.item.goal->description;
   if (asked.empty() || !job.item.workspace.run_head.empty() || !learns_from_repository(job.item))
     return std::nullopt;

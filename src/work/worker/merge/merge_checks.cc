@@ -140,7 +140,8 @@ void MergeChecks::run_one(std::size_t index, const std::string& commit, MergeVer
   if (other && other->goal->role == protocol::GoalRole::kTests) {
     ProjectTests tests = check_project_tests(job_.of(*other), commit, before_);
     project_tests_[index] = std::move(tests.evidence);
-    if (!tests.passing.empty()) sampled_[index] = Value::Map{{"in_suite", std::move(tests.passing)}};
+    if (tests.run.passed() && other->goal->suite.skips_records)
+      sampled_[index] = Value::Map{{"in_suite", std::move(tests.passing)}};
     verdict.took_ms += tests.run.process.duration.count();
     verdict.status = tests.run.verdict("the project's tests failed on the merged tree");
     verdict.printed = std::move(tests.run.text);
@@ -257,7 +258,10 @@ Value MergeChecks::evidence(const std::string& change) const {
     if (ran.run.provisional) evidence.set("provisional", true);
   }
   for (const auto& [index, tests] : project_tests_) {
-    if (tests.empty() || evidence.is_null() || !is_of(checks_[index], change)) continue;
+    if (tests.empty() || !is_of(checks_[index], change)) continue;
+    if (evidence.is_null() && sampled_.contains(index))
+      evidence = Value::Map{{"passed", true}, {"took_ms", 1}, {"clean", true}};  // they are its only check
+    if (evidence.is_null()) continue;
     evidence.set("project_tests", tests);
     if (!sampled_.contains(index)) continue;
     Value requirements = member_at(evidence, "requirements");
