@@ -13,8 +13,9 @@ from test_goal_test_files import FIXTURE, SUITE, WORDS, A, B, cases, writes
 DESCRIPTION = "# Words\r\n\r\n## 1. First\r\n\r\n1. The file R1 says yes.\r\n2. The file R2 says yes,\r\n   and no more.\r\n\r\n## Second\r\n\r\n* The file R3 says yes.\r\n"
 CHANGE = "From now on the file R1 says maybe."
 OWNERS = "tests/test_owner.py"
-# Every run of the suite leaves a line.
-COUNTER = "import unittest\n\n\nclass Count(unittest.TestCase):\n    def test_count(self):\n        with open(%r, 'w') as pipe:\n            print('suite', file=pipe)\n"
+# Every run of the suite leaves a line, once the starter is a product.
+COUNTER = ("import os\nimport unittest\n\n\nclass Count(unittest.TestCase):\n    def test_count(self):\n        with open(%r, 'w') as pipe:\n"
+           "            print('' if os.path.exists('.ez/starter.yaml') else 'suite', file=pipe)\n")
 STARTER = {".ez/starter.yaml": "stack: Plain files\ntest_file: python3 -B -m unittest {file}\n", "DESIGN.md": "# Design\n", "tests/__init__.py": "", WORDS: FIXTURE,
            ".ez/environment.yaml": json.dumps({"parts": {"app": {"test": SUITE}}})}
 DONE = Finish("Done.")
@@ -124,7 +125,7 @@ class NewProductTest(JobsCase):
         shown = self.goal(lead=[ONE_JOB], a=[builds(A, R1="yes", R2="yes")], judge=[AGREES])
         self.assertRegex(shown, r"(?s)R1: The file R1 says yes\.\n.*R2: The file R2 says yes,\n +and no more\..*meanwhile: ez preview r1.*The goal is met.*pass for 2 of 2")
         self.assertEqual(self.new_conversations(), ["lead", "judge"])
-        self.assertLessEqual(self.suites(), 3)  # the person's commit, the starter's, and the work
+        self.assertEqual(self.suites(), 2)  # the starter's commit, and the work
         self.assertNotIn("test_a.py", self.calls[-1].last_text)
         self.assertEqual(self.merged(".ez/requirements.md").count("Independent example: passes"), 2)
         self.assert_told("author", "job-fork", "job")
@@ -143,6 +144,15 @@ class NewProductTest(JobsCase):
         self.assertRegex(self.ez("logs", "r1", "a") + self.ez("logs", "r1", "b"), "landing (a, b|b, a)")
         self.assert_told("author", "job-beside", "job-fix")
         self.assert_told("judge", "judge-failing", "judge-again", "judge-edits")
+
+    def test_a_job_that_begins_after_a_retry_still_continues_the_planners_conversation(self):
+        def cancels(_call):
+            self.ez("cancel", "r1")
+            return DONE
+        self.goal(status=1, lead=[first_plan(job("a", A, sections=["First"]), job("b", B, sections=["Second"], dependencies=["a"]))], a=[[cancels]])
+        self.turns = {number: builds(A, R1="yes", R2="yes")[:1] + builds(A, R1="yes", R2="yes") for number in self.turns}
+        self.ez("retry", "r1", "--follow", a=[builds(A, R1="yes", R2="yes")], b=[builds(B, R3="yes")], judge=[AGREES])
+        self.assertEqual(self.new_conversations(), ["judge"])
 
     def test_examples_that_pass_after_the_fix_cost_no_call(self):
         slip = [Run(writes({A: cases(R1="yes", R2="yes").replace("word('R2')", "word('R2').lower()"), "R1": "yes", "R2": "YES"})), DONE]

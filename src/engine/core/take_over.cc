@@ -34,7 +34,10 @@ Task lasting_part(const Task& task, const goals::Step& step) {
   if (step.role == goals::Role::kPlan || step.role == goals::Role::kVerify) {
     detail.output.clear();  // the goal has read it
     detail.output_blob.clear();
-    detail.artifacts.clear();
+    // Jobs continue their planner's conversation.
+    std::erase_if(detail.artifacts, [&](const Artifact& one) {
+      return one.name != kKeptSession || step.outcome != goals::Outcome::kDone;
+    });
   }
   return kept;
 }

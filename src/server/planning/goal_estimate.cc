@@ -27,7 +27,8 @@ TaskEstimate estimate_step(const goals::Step& step, const std::optional<models::
   usual.task = step.id;
   usual.agent = step.agent.empty() ? "exec" : step.agent.substr(0, step.agent.find('/'));
   if (!step.agent.empty()) usual.size = size_of_step(step);
-  usual.reviewed = (reviewed || step.review) && step.role == goals::Role::kWork;
+  // A job's share of its judge counts as its review.
+  usual.reviewed = (reviewed || step.review || step.is_job) && step.role == goals::Role::kWork;
   usual.instances = std::max<std::int64_t>(step.candidates, 1);
   price_task(usual, step.agent.empty() ? models::Price() : price);
   return usual;
@@ -36,7 +37,7 @@ TaskEstimate estimate_step(const goals::Step& step, const std::optional<models::
 StepEffort guessed_effort(const goals::Goal& goal, const goals::Step& step,
                           const orchestration::AgentTypes& types, StepEffort usual) {
   const orchestration::AgentType* type = types.find(step.agent.substr(0, step.agent.find('/')));
-  if (!goal.design.stack.empty() && type != nullptr && type->runner == "llm")
+  if (!goal.design.stack.empty() && !step.is_job && !step.judges && type != nullptr && type->runner == "llm")
     usual.microusd = cost_with_design(usual.microusd);
   return usual;
 }
@@ -146,11 +147,15 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
     const TaskEstimate usual = estimate_step(step, price_of_agent(step.agent, types, prices), reviewed);
     return StepEffort{usual.cost_microusd, std::max<std::int64_t>(usual.minutes, 1) * 60'000};
   };
+  // Jobs begin together, so those that have ended are the smallest.
+  const bool has_open_jobs = std::ranges::any_of(goal.steps, [](const goals::Step& step) {
+    return step.is_job && step.outcome == goals::Outcome::kOpen;
+  });
   std::map<std::pair<goals::Role, std::string>, OwnSamples> samples;
   std::int64_t wait_ms = 0;
   for (std::size_t i = 0; i < progress.steps.size(); ++i) {
     const goals::Step& step = goal.steps[i];
-    if (progress.steps[i].is_sample)
+    if (progress.steps[i].is_sample && !(step.is_job && has_open_jobs))
       samples[{step.role, step.agent}].add(progress.steps[i].spent, usual_effort(step));
     wait_ms = std::max(wait_ms, progress.steps[i].wait_ms);
   }
@@ -164,7 +169,9 @@ Value estimate_goal(const goals::Goal& goal, goals::Index first, const GoalProgr
     const bool is_own = alike != samples.end();
     if (!live[i] || (step.agent.empty() && !is_own)) continue;
     const StepEffort usual = usual_effort(step);
-    const std::optional<StepEffort> seen = is_own ? alike->second.scaled_to(usual) : progress.history(step);
+    const std::optional<StepEffort> seen = is_own        ? alike->second.scaled_to(usual)
+                                           : step.is_job ? std::nullopt
+                                                         : progress.history(step);
     const StepEffort spent = i < progress.steps.size() ? progress.steps[i].spent : StepEffort();
     const StepEffort left = effort_left(seen.value_or(guessed_effort(goal, step, types, usual)), spent);
     undesigned += effort_left(seen.value_or(usual), spent).microusd;

@@ -515,8 +515,8 @@ class CliRunner final : public Runner {
   Status take_said_output(const Workplace& place) {
     const std::size_t start = std::min(said_.find('{'), said_.size());
     Value said = parsed_or_null(std::string_view(said_).substr(start, said_.rfind('}') + 1 - start));
-    if (!place.item().conversation.bool_or("reviews", false) || !said.is_map() ||
-        !schema_->check(said).empty())
+    if (!(place.item().conversation.bool_or("reviews", false) || place.item().goal->judge) ||
+        !said.is_map() || !schema_->check(said).empty())
       return Error(Code::OutputInvalid, "the agent wrote no /ez/out/output.json");
     response_->output = std::move(said);
     return {};
