@@ -48,8 +48,10 @@ class JudgeRole final : public AgentRole {
     const std::string& tree = place.workspace().tree();
     for (JudgedFile& file : files_) {
       for (const std::string& path : texts_at(file.asked, "hidden")) {
-        if (protocol::is_safe_path(path) && !passes_link(tree, path))
-          ::unlink((tree + "/").append(path).c_str());
+        if (!protocol::is_safe_path(path) || passes_link(tree, path)) continue;
+        ::unlink((tree + "/").append(path).c_str());
+        EZ_TRY(place.workspace().git()->text(
+            place.workspace().git_call({"update-index", "--force-remove", "--", path})));
       }
       if (const std::string_view text = drafts.string_or(file.path, file.text); !text.empty())
         EZ_TRY(write_tracked(place.workspace(), file.path, text));
