@@ -282,6 +282,7 @@ Status work(const config::AgentOptions& given) {
   agents::SessionStore sessions(options.workspaces + "/sessions", options.name, options.endpoint.url);
   EZ_ASSIGN(auto repository_client, http::Client::create(client));
   agents::Repositories repositories(std::move(repository_client), options.workspaces + "/repositories");
+  sessions.await_predecessor();
   agents::remove_stale_cgroups();
   if (const std::size_t killed = agents::kill_orphaned_sandboxes(); killed > 0)
     EZ_LOG(kInfo, "agent", "sandboxes of a killed worker were ended", {"count", killed});

@@ -131,8 +131,8 @@ Step& add_judge(Goal& goal, const std::vector<ExampleFile*>& files, const Moment
 void add_new_judges(Goal& goal, const std::vector<ExampleFile*>& files, const Moment& moment) {
   std::size_t total = 0, given = 0;
   for (const ExampleFile* file : files) total += file->requirements.size();
-  const std::size_t judges =
-      std::max<std::size_t>((total + kRequirementsOfJudge - 1) / kRequirementsOfJudge, 1);
+  const std::size_t judges = std::max<std::size_t>((total + kRequirementsOfJudge - 1) / kRequirementsOfJudge,
+                                                   (files.size() + kMaxFilesOfJudge - 1) / kMaxFilesOfJudge);
   const auto first = std::ssize(goal.steps);
   std::vector<ExampleFile*> share;
   std::size_t last_place = 0;

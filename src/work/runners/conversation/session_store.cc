@@ -148,6 +148,15 @@ std::vector<SessionStore::Held> SessionStore::lock_unused(const std::string& pre
   return found;
 }
 
+void SessionStore::await_predecessor() const {
+  const Cancellation never;
+  for (const std::string& folder : folders("")) {
+    if (read_session_record(folder + "/lease.json").string_or("worker", "") != worker_) continue;
+    if (!wait_for_session(folder, never).valid() && ::access(folder.c_str(), F_OK) == 0)
+      return;  // it lives on
+  }
+}
+
 // What fails here costs a session, not the work, which is on its branch.
 void SessionStore::salvage(const std::function<void()>& recover) {
   const std::lock_guard lock(salvage_mutex_);

@@ -53,6 +53,9 @@ class SessionStore {
   void salvage(const std::function<void()>& recover);
   // The items of that agent type which an earlier worker of this name has not finished.
   [[nodiscard]] std::vector<protocol::WorkItem> interrupted(const std::string& agent_type) const;
+  // Before the first salvage(). A killed worker of this name may still hold its folders, which would be
+  // skipped there and then taken up without their files.
+  void await_predecessor() const;
 
   // Around the work on an item, as the server gave it. IO_FAILED, DISK_FULL: nothing is kept then.
   [[nodiscard]] Status open(const protocol::WorkItem& item);

@@ -524,7 +524,7 @@ class CliRunner final : public Runner {
 
   Status take_output(Workplace& place) {
     const std::string folder = place.ez_dir() + "/out";
-    if (has_handed_in_ || !wrote_output(place)) {
+    if ((has_handed_in_ && !schema_) || !wrote_output(place)) {
       if (schema_) return take_said_output(place);
       Value said = read_agent_ending(said_).output();
       if (!gets_checked(place.item())) said.set("verified", false);

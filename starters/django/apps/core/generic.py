@@ -66,7 +66,7 @@ class Scoped(generic.base.ContextMixin, generic.View):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         meta, record = self.model._meta, getattr(self, "object", None)
         title = self.title or self.default_title.format(one=meta.verbose_name, many=meta.verbose_name_plural)
-        shared = {"title": capfirst(title or str(record)), "kind": meta.model_name, "noun": meta.verbose_name}
+        shared = {"title": capfirst(title) or str(record), "kind": meta.model_name, "noun": meta.verbose_name}
         return super().get_context_data(**{**self.parents, **shared, **kwargs})
 
 
