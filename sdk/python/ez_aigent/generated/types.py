@@ -260,6 +260,17 @@ AddForgeBody = TypedDict("AddForgeBody", {
     "url": "str",
     "user": NotRequired["str"],
 })
+AddJobEdit = TypedDict("AddJobEdit", {
+    "edit": "Literal['add_job']",
+    "id": "str",
+    "title": "str",
+    "test": "str",
+    "sections": NotRequired["list[str]"],
+    "requirements": NotRequired["list[str]"],
+    "takes": NotRequired["list[str]"],
+    "prompt": NotRequired["str"],
+    "dependencies": NotRequired["list[str]"],
+})
 AddLessonsAnswer = TypedDict("AddLessonsAnswer", {
     "items": "list[KnowledgeNode]",
     "next_cursor": "str | None",
@@ -296,6 +307,7 @@ AddRequirementEdit = TypedDict("AddRequirementEdit", {
     "already_holds": NotRequired["bool"],
     "written_by": NotRequired["str"],
     "has_held": NotRequired["bool"],
+    "example": NotRequired["Literal['missing', 'passes', 'fails', 'impossible']"],
     "gradual": NotRequired["bool"],
     "source": NotRequired["AddRequirementEdit_Source"],
 })
@@ -2017,7 +2029,7 @@ PlaceBidBody = TypedDict("PlaceBidBody", {
     "task": "str",
     "time_ms": NotRequired["int"],
 })
-PlanEdit: TypeAlias = "SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | UseStarterEdit | AddFileEdit | AddAreaEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit"
+PlanEdit: TypeAlias = "SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | UseStarterEdit | AddFileEdit | AddAreaEdit | AddJobEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit"
 PlanLaunchEdit_Take_Item = TypedDict("PlanLaunchEdit_Take_Item", {
     "item": "Literal['reset', 'payments', 'settings', 'health', 'migrations', 'container', 'readme', 'phone']",
     "test": NotRequired["str"],
@@ -2032,6 +2044,7 @@ PlanLaunchEdit = TypedDict("PlanLaunchEdit", {
 })
 PlannedRequirement = TypedDict("PlannedRequirement", {
     "check": "str | None",
+    "example": NotRequired["Literal['missing', 'passes', 'fails', 'impossible']"],
     "how": "str | None",
     "id": "str",
     "new": "bool",
@@ -2471,6 +2484,7 @@ Requirement = TypedDict("Requirement", {
     "check": "str | None",
     "check_rewrites": "int",
     "disputes": NotRequired["list[Requirement_Disputes_Item]"],
+    "example": NotRequired["Literal['missing', 'passes', 'fails', 'impossible']"],
     "how": "str | None",
     "id": "str",
     "milestone": "str | None",

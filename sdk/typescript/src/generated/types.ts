@@ -286,6 +286,23 @@ export type AddForgeBody = {
   user?: string;
 };
 
+export type AddJobEdit = {
+  edit: "add_job";
+  id: string;
+  title: string;
+  /** The file for the tests of new requirements. */
+  test: string;
+  /** Headings of the person's text. Each list item or paragraph below becomes a requirement. */
+  sections?: Array<string>;
+  /** Texts of further new ones. */
+  requirements?: Array<string>;
+  /** Ids of existing ones. */
+  takes?: Array<string>;
+  /** Only what none of these says. */
+  prompt?: string;
+  dependencies?: Array<string>;
+};
+
 export type AddLessonsAnswer = {
   items: Array<KnowledgeNode>;
   next_cursor: string | null;
@@ -332,6 +349,8 @@ export type AddRequirementEdit = {
   written_by?: string;
   /** For people only: it has held with this check, which no planner may replace. */
   has_held?: boolean;
+  /** Set by ez, when a goal goes on in a new run: a job writes its tests, and this is what a judge's example has shown. */
+  example?: "missing" | "passes" | "fails" | "impossible";
   /** For people only: the tasks before its own may make it true, so its check may pass when that task starts. */
   gradual?: boolean;
   /** For people only: its box in a specification, which is ticked while it holds. */
@@ -2594,7 +2613,7 @@ export type PlaceBidBody = {
   time_ms?: number;
 };
 
-export type PlanEdit = SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | UseStarterEdit | AddFileEdit | AddAreaEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit;
+export type PlanEdit = SetDesignEdit | AddMilestoneEdit | AddRequirementEdit | AddTaskEdit | UseStarterEdit | AddFileEdit | AddAreaEdit | AddJobEdit | RetryTaskEdit | DropTaskEdit | RewriteCheckEdit | SetAsideEdit | AnswerGapEdit | ChangeRequirementEdit | DropRequirementEdit | PlanLaunchEdit | StrikeRequirementEdit | WaiveRequirementEdit;
 
 export type PlanLaunchEdit = {
   edit: "plan_launch";
@@ -2613,6 +2632,8 @@ export type PlanLaunchEdit = {
 
 export type PlannedRequirement = {
   check: string | null;
+  /** Only where a job writes its own tests: what the example of its judge has shown. */
+  example?: "missing" | "passes" | "fails" | "impossible";
   how: string | null;
   id: string;
   new: boolean;
@@ -3208,6 +3229,8 @@ export type Requirement = {
     /** That decides. While the state is `proposed`, a person approves or rejects it. */
     task: string;
   }>;
+  /** Only where a job writes its own tests: what the example of its judge has shown. */
+  example?: "missing" | "passes" | "fails" | "impossible";
   /** How to tell that it holds. */
   how: string | null;
   id: string;
@@ -3218,7 +3241,7 @@ export type Requirement = {
   optional: boolean;
   /** `ez` for what a launch needs. */
   proposed_by?: string | null;
-  /** task, written_by, commit, held_before. */
+  /** task, written_by, commit, held_before. With `untried` it has not run before the work. */
   seen_to_fail: Record<string, unknown> | null;
   /** The planner has given up on it. */
   set_aside: boolean;
