@@ -160,6 +160,20 @@ class NewProductTest(JobsCase):
         self.assertEqual(self.calls[-1].role, "author")
         self.assertEqual(self.merged("tests/test_examples1.py"), cases(R1="yes", R2="yes"))
 
+    def test_no_failing_example_is_lost_and_none_is_emptied(self):
+        path = "tests/test_examples1.py"
+        self.goal(lead=[ONE_JOB], a=[builds(A, R1="yes", R2="yes")],
+                  judge=[[Run(writes({path: cases(R1="yes", R2="yes", More="yes")})), says(),
+                          Run(f"sed -i s/test_more/test_r2_more/ {path}"), faults("R2")], [says()]],
+                  fix=[[Run(f"echo yes > More; echo '# R2' > {path}"), DONE, Run(writes({path: cases(R2="yes")})), DONE]])
+        self.assertIn("has to keep a test of R2", self.heard("author"))
+        self.assertRegex(self.heard("judge"), r"(?s)names none of your requirements.*Edits of earlier tests.*- +def test_r2_more")
+
+    def test_a_judge_that_opens_no_page_leaves_the_goal_partly_checked(self):
+        self.commit({".ez/environment.yaml": json.dumps({"parts": {"app": {"test": SUITE}}, "product": {"run": "python3 -m http.server -b 127.0.0.1 -d /none $PORT"}})})
+        shown = self.goal(lead=[ONE_JOB], a=[builds(A, R1="yes", R2="yes")], judge=[AGREES])
+        self.assertRegex(shown, "(?s)its judge opened no page.*Partly checked")
+
     def test_only_the_judge_withdraws_an_example(self):
         objects = [Run(writes({"tests/test_examples1.py": cases(R1="yes", R2="yes")})), Finish("Nobody asked for capitals.")]
         shown = self.goal(status=1, lead=[ONE_JOB], a=[builds(A, R1="yes", R2="yes")], fix=[objects, objects],
@@ -200,6 +214,29 @@ class LaterChangeTest(JobsCase):
         self.assertEqual([self.merged(name, "r2") for name in ("R1", "R2")], ["maybe", "yes"])
         self.assertEqual(self.new_conversations(), ["lead", "judge"])
         self.assert_told("author", "job-restore")
+
+    def test_an_objection_stands_in_the_record_until_the_owner_waives(self):
+        objects = says(weakened=[{"file": A, "why": "R2 is still wanted."}])
+        self.ez("goal", "change", "r1", CHANGE, "--yes", lead=[CHANGE_PLAN], maybe=[builds(A, R1="maybe", R2="no")], fix=[[DONE], [DONE]],
+                judge=[[examples(R1="maybe"), objects], [objects], [objects]])
+        self.assertIn("the judge objects", self.ez("follow", "r2", status=1))
+        self.assertNotIn("example: passes", self.merged(".ez/requirements.md", "r2"))
+        self.ez("goal", "waive", "r2", "R2", "Let it go.")
+        self.assertIn("overrules the judge's objection", self.ez("follow", "r3"))
+
+    def test_a_change_needs_a_requirement_and_is_not_held_up_by_an_old_failure(self):
+        git(self.repository, "merge", "-q", "ez/r1")
+        self.commit({OWNERS: cases(Mine="never")})
+        shown = self.goal("The file R3 says yes.", judge=[AGREES], b=[builds(B, R3="yes")],
+                          lead=[plan(job("idle", B)) + plan(("drop_task", {"id": "idle", "reason": "Empty."}), job("b", B, requirements=["The file R3 says yes."]))])
+        self.assertIn("give add_job `requirements`", self.heard("lead"))
+        self.assertIn("test_mine_says_it", shown)
+
+    def test_a_job_can_take_a_suite_that_fails(self):
+        git(self.repository, "merge", "-q", "ez/r1")
+        self.commit({OWNERS: cases(Mine="yes")})
+        self.goal("Make my test pass.", lead=[plan(job("b", B, takes=["suite"]))], b=[[DONE, Run("echo yes > Mine"), DONE]])
+        self.assertEqual(self.merged("Mine", "r2"), "yes\n")
 
     def test_no_job_edits_the_owners_tests_or_skips_one(self):
         git(self.repository, "merge", "-q", "ez/r1")

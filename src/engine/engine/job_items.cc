@@ -62,6 +62,10 @@ Value example_file_request(const core::Run& run, const goals::ExampleFile& file)
     (one.example == goals::Example::kImpossible ? impossible : ids).emplace_back(one.id);
     if (std::ranges::count(hidden, Value(one.test)) == 0) hidden.emplace_back(one.test);
   }
+  Value::List retired;
+  for (const std::string& id : file.requirements) {
+    if (std::ranges::count(ids, Value(id)) == 0) retired.emplace_back(id);
+  }
   std::string reply;
   for (const std::string& job : file.unsettled) {
     const goals::Index index = goal.find_step(job);
@@ -74,6 +78,7 @@ Value example_file_request(const core::Run& run, const goals::ExampleFile& file)
                     {"text", file.text},
                     {"requirements", std::move(ids)},
                     {"impossible", std::move(impossible)},
+                    {"retired", std::move(retired)},
                     {"hidden", std::move(hidden)},
                     {"merges", std::move(merges)},
                     {"reply", std::move(reply)}};

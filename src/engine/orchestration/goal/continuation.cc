@@ -24,6 +24,7 @@ void verify_suite_with_the_rest(Goal& goal) {
   const auto suite = std::ranges::find_if(goal.requirements, &Requirement::is_optional);
   if (suite == goal.requirements.end()) return;
   drop_step(goal, suite->check_step, "the requirements' verification runs it");
+  goal.steps[suite->check_step].verify = suite->check;
   suite->accepted = suite->awaits_verdict = true;
   suite->probe =
       Value::Map{{"task", goal.steps[suite->check_step].id}, {"commit", suite->base}, {"untried", true}};

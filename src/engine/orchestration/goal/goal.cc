@@ -94,6 +94,11 @@ bool is_met(const Goal& goal) {
 std::vector<Index> needs_of(const Goal& goal, const Step& step) {
   std::set<Index> seen;
   std::vector<Index> needs = step.drafting ? std::vector<Index>() : step.checks;
+  // Where a verification has run the suite in the place of its check step, that step only holds the script.
+  std::erase_if(needs, [&](Index check) {
+    return goal.knows_jobs && goal.steps[check].outcome == Outcome::kDropped &&
+           !goal.steps[check].verify.empty();
+  });
   std::vector<Index> open(step.dependencies.rbegin(), step.dependencies.rend());
   if (step.dispute != kNone) open.push_back(step.dispute);
   while (!open.empty()) {

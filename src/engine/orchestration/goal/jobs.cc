@@ -13,7 +13,17 @@
 namespace ez::orchestration::goals {
 namespace {
 
-bool is_open_job(const Step& step) { return step.is_job && step.outcome == Outcome::kOpen; }
+// Whose requirement the edit takes; null: there is none.
+Value failed_job_of(const PlanEdit& edit) {
+  const auto is_taken = [&](Index index) {
+    return std::ranges::count(edit.names("takes"), Value(edit.goal.requirements[index].id)) != 0;
+  };
+  for (const Step& step : edit.goal.steps) {
+    if (step.is_job && step.outcome == Outcome::kFailed && std::ranges::any_of(step.requirements, is_taken))
+      return step.id;
+  }
+  return {};
+}
 
 Status can_add_job(const PlanEdit& edit) {
   if (!edit.goal.knows_jobs) return refused_without_jobs();
@@ -70,11 +80,11 @@ std::string own_tests_command(const Goal& goal, const Step& job) {
 }
 
 // A job waits for those of earlier plans, whose code it may have to change, and for one with its test file.
-void order_after_open_jobs(Goal& goal, Index added) {
+void order_after_open_jobs(Goal& goal, Index added, const std::vector<bool>& live) {
   Step& job = goal.steps[added];
-  for (Index i = 0; i < added; ++i) {
+  for (Index i = 0; i < live.size(); ++i) {
     Step& other = goal.steps[i];
-    if (!is_open_job(other)) continue;
+    if (!other.is_job || !live[i]) continue;
     if (unbegun_starter(goal) != nullptr) job.runs_suite = other.runs_suite = false;
     if ((i < goal.tests.begun_steps || other.verify == job.verify) &&
         std::ranges::count(job.dependencies, i) == 0)
@@ -98,12 +108,13 @@ Result<std::string> add_job(const PlanEdit& edit) {
   Value task = Value::Map{{"edit", "add_task"}, {"requirements", std::move(ids)}, {"verify", "true"}};
   for (const char* key : {"id", "title", "dependencies"}) task.set(key, member_at(edit.given, key));
   task.set("prompt", edit.text(edit.text("prompt").empty() ? "title" : "prompt"));
+  task.set("replaces", failed_job_of(edit));
   EZ_ASSIGN(std::string line, apply_edit(planned, task, edit.editor));
   const Index added = planned.find_step(edit.id);
   Step& job = planned.steps[added];
   job.is_job = job.runs_suite = true;
   if (edit.editor.authority != Authority::kPerson) job.origin = last_planner(planned);
-  order_after_open_jobs(planned, added);
+  order_after_open_jobs(planned, added, live_steps(edit.goal));
   edit.goal = std::move(planned);
   return line;
 }

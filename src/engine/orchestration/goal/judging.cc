@@ -5,6 +5,7 @@
 
 #include "base/name_list.h"
 #include "base/shortened.h"
+#include "base/split.h"
 #include "base/value_members.h"
 #include "orchestration/goal/bookkeeping.h"
 #include "orchestration/goal/exploration.h"
@@ -21,7 +22,7 @@ constexpr std::size_t kMaxFilesOfJudge = 5;  // they fit into its output
 constexpr std::int64_t kMaxFixesOfFile = 2;
 constexpr std::size_t kMaxJudgesNotes = 200;
 constexpr std::size_t kMaxToldFailures = 16 * 1024;
-constexpr std::string_view kUnshownFault = "The judge suspects, without a failing example, a fault of ";
+constexpr std::string_view kUnshownFault = "The judge suspects a fault that no requirement's example shows: ";
 
 bool needs_example(const Requirement& one) { return one.of_job && one.accepted && is_in_force(one); }
 
@@ -32,6 +33,11 @@ bool is_new_to_judges(const Step& step) {
 bool is_outdated(const Goal& goal, const ExampleFile& file) {
   return (file.is_due || file.merges != goal.explored.merges) &&
          (!file.unsettled.empty() || !requirements_in(goal, file).empty());
+}
+
+// An objection has the line "PATH: WHY" for each file.
+bool objects_to(const ExampleFile& file, const Requirement& one) {
+  return ("\n" + file.objection).find("\n" + one.test + ": ") != std::string::npos;
 }
 
 const ExampleFile* example_file_of(const Goal& goal, const Requirement& one) {
@@ -270,12 +276,31 @@ void judge_again(Goal& goal) {
   }
 }
 
+void overrule_objections(Goal& goal, const Requirement& waived) {
+  for (ExampleFile& file : goal.explored.examples) {
+    if (!objects_to(file, waived)) continue;
+    std::vector<std::string> rest = split_ended(file.objection, '\n');
+    std::erase_if(rest, [&](const std::string& line) { return line.starts_with(waived.test + ": "); });
+    file.objection = join_texts(rest, "\n");
+    if (rest.empty()) file.unsettled.clear();
+    goal.explored.notes.push_back("The waiver of " + waived.id + " overrules the judge's objection to " +
+                                  waived.test + ".");
+  }
+}
+
 Example lasting_example(const Goal& goal, const Requirement& requirement) {
-  const ExampleFile* file =
-      requirement.example == Example::kPasses ? example_file_of(goal, requirement) : nullptr;
-  return file != nullptr && (file->is_due || file->merges != goal.explored.merges || !file->unsettled.empty())
-             ? Example::kMissing
-             : requirement.example;
+  if (requirement.example != Example::kPasses) return requirement.example;
+  const auto may_have_weakened = [&](const ExampleFile& file) {
+    return file.objection.empty() ? !file.unsettled.empty() : objects_to(file, requirement);
+  };
+  const auto suspects_it = [lead = std::string(kUnshownFault) + requirement.id +
+                                   ":"](const std::string& note) { return note.starts_with(lead); };
+  const ExampleFile* own = example_file_of(goal, requirement);
+  const bool is_doubted = (own != nullptr && is_outdated(goal, *own)) ||
+                          std::ranges::any_of(goal.steps, is_new_to_judges) ||
+                          std::ranges::any_of(goal.explored.examples, may_have_weakened) ||
+                          std::ranges::any_of(goal.explored.notes, suspects_it);
+  return is_doubted ? Example::kMissing : Example::kPasses;
 }
 
 std::string judgement_shortfall(const Goal& goal) {
@@ -308,7 +333,7 @@ std::vector<std::string> judgement_notes(const Goal& goal) {
   for (const ExampleFile& file : goal.explored.examples) {
     for (const Index index : requirements_in(goal, file)) {
       ++all;
-      if (lasting_example(goal, goal.requirements[index]) == Example::kPasses) ++passing;
+      if (goal.requirements[index].example == Example::kPasses && !file.is_due) ++passing;
     }
   }
   if (all > 0)

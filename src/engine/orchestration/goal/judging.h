@@ -14,12 +14,14 @@ inline constexpr std::string_view kJudgeIdPrefix = "judge-";
 // When nothing runs, and all requirements hold. Returns whether it has added a step.
 bool begin_judgement(Goal& goal, const Moment& moment);
 void end_judgement(Goal& goal, Index index, const Ending& ending, const Moment& moment);
+// Those to edits of its test file.
+void overrule_objections(Goal& goal, const Requirement& waived);
 // For a new run of a goal that was given up.
 void judge_again(Goal& goal);
 
 // Those of its requirements that still need it.
 [[nodiscard]] std::vector<Index> requirements_in(const Goal& goal, const ExampleFile& file);
-// For a goal that goes on without the files. An example counts only if it has run after the last merge.
+// For a goal that goes on without the files. One that passes is missing there unless all is settled.
 [[nodiscard]] Example lasting_example(const Goal& goal, const Requirement& requirement);
 // What keeps the goal from being met, and what leaves it partly checked; empty: nothing.
 [[nodiscard]] std::string judgement_shortfall(const Goal& goal);

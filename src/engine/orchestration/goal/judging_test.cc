@@ -119,6 +119,17 @@ TEST(Judging, AChangeFollowsTheJobThatIsUnderWayAndDiscardsNothing) {
       HasSubstr("only a person"));
 }
 
+TEST(Judging, AJobThatTakesTheRequirementsOfAFailedOneGoesBeforeItsDependents) {
+  JobsWorld world({1});
+  EXPECT_EQ(world.refusal(world.job("requirements", {"More."})), "");
+  world.end(world.goal.find_step("starter"));
+  world.end(world.goal.find_step("j1"), Outcome::kFailed);
+  EXPECT_EQ(world.refusal(world.job("takes", {"R1"})), "");
+  EXPECT_THAT(world.ready(), ::testing::Contains(world.goal.find_step("j3")));
+  EXPECT_THAT(needs_of(world.goal, world.goal.steps[world.goal.find_step("j2")]),
+              ::testing::Contains(world.goal.find_step("j3")));
+}
+
 TEST(Judging, InTheRequirementsFileAnEditedTextNeedsAJobAndAnEditedCheckIsThePersons) {
   JobsWorld world({1, 1, 1});
   world.run_until(Role::kPlan);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/name_list.h"
+#include "base/value_members.h"
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/design.h"
 #include "orchestration/goal/disputes.h"
@@ -53,10 +54,12 @@ std::vector<std::string> plan_gaps(const Goal& goal, const Value::List& edits, I
   const Wish* wish = goal.wish_of(planner);
   const auto names_requirement = [](const Value& edit) {
     return edit.string_or("edit", "").ends_with("_requirement") || edit.string_or("edit", "") == "add_area" ||
-           edit.string_or("edit", "") == kAddJobEdit;
+           (edit.string_or("edit", "") == kAddJobEdit &&
+            !(list_at(edit, "requirements").empty() && list_at(edit, "takes").empty()));
   };
   if (wish != nullptr && wish->first && std::ranges::none_of(edits, names_requirement)) {
-    gaps.emplace_back("the plan has no requirement for what the person asks; use add_requirement");
+    gaps.emplace_back(std::string("the plan has no requirement for what the person asks; ") +
+                      (has_jobs(goal) ? "give add_job `requirements`" : "use add_requirement"));
   } else if (wish != nullptr && edits.empty()) {
     gaps.emplace_back("the plan has no edit for what the person asks");
   }

@@ -5,6 +5,7 @@
 #include "orchestration/goal/access.h"
 #include "orchestration/goal/disputes.h"
 #include "orchestration/goal/jobs.h"
+#include "orchestration/goal/judging.h"
 #include "orchestration/goal/plan_edit.h"
 #include "orchestration/goal/plan_steps.h"
 #include "orchestration/goal/test_files.h"
@@ -93,6 +94,7 @@ void settle_requirement(Goal& goal, Index index, Standing state, const std::stri
     // It goes on for its other requirements, and keeps the work that it has done.
     remove_requirement(step, index);
   }
+  if (requirement.of_job && state == Standing::kWaived) overrule_objections(goal, requirement);
   if (requirement.of_job) return;  // its tests go with its code
   if (!is_access(requirement)) return retire_test(goal, index, "");
   requirement.test_pending = false;

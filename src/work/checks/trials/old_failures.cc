@@ -171,6 +171,8 @@ bool may_go_on_failing(const TreeRuns& trees, const TestResult& test) {
   const Workplace& place = trees.place();
   const protocol::WorkItem& item = place.item();
 
+  // The suite is judged as at a goal's merge, and the job's own tests are demanded by name.
+  if (item.goal->job && item.goal->job->runs_suite) return true;
   // A written test and a goal's requirement are red before the work on purpose, and so is a tree to repair.
   const bool repairs = item.checks.find("test_terms") != nullptr;
   // Nobody was told to fix the old failures of a reviewed commit.
@@ -185,7 +187,7 @@ bool may_go_on_failing(const TreeRuns& trees, const TestResult& test) {
 ConfirmedFailures confirm_old_failures(TreeRuns& trees, const CheckOptions& options, const CheckRun& first,
                                        CheckRun& work) {
   const Workplace& place = trees.place();
-  if (!work.passed() || work.old_failures.empty()) return {};
+  if (!work.passed() || work.old_failures.empty() || place.item().goal->job) return {};
   if (trees.accepts_changes()) return {.changed = changed_failures(trees, work.old_failures)};
   if (place.item().checks.find("test_terms") != nullptr || place.item().is<protocol::ReviewTask>()) return {};
   // They have come with the person's newer code.

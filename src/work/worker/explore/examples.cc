@@ -62,6 +62,34 @@ Status find_edited_tests(const Git& git, const std::string& head, JudgedFile& ju
   return {};
 }
 
+// Its author has had the judge's own file, and may have taken something out of it.
+Status find_edited_examples(const Git& git, const std::string& head, JudgedFile& judged) {
+  if (judged.text.empty() || list_at(judged.asked, "merges").empty() ||
+      !git.text({"cat-file", "-e", head + ":" + judged.path}).ok())
+    return {};
+  EZ_ASSIGN(const std::string blob, checks::stored_blob(git, judged.text));
+  EZ_ASSIGN(const std::string given,
+            checks::edited_commit(git, head, head,
+                                  checks::index_entry(head, std::string(kRegularMode), blob, judged.path)));
+  const checks::ProtectedPaths paths({}, "", "");
+  EZ_ASSIGN(const checks::WorkChanges changes, checks::WorkChanges::read(git, paths, given, head));
+  if (changes.tests().deleted.empty() && changes.tests().weakened.empty() && changes.tests().skipped.empty())
+    return {};
+  EZ_ASSIGN(std::string diff, changes.diff([](const checks::WorkFile&) { return true; }, kMaxEditedTestDiff));
+  judged.edits.push_back({judged.path, {}, std::move(diff)});
+  return {};
+}
+
+std::vector<std::string> stray_failures(const checks::CheckRun& ran, const std::vector<std::string>& ids) {
+  std::vector<std::string> strays;
+  for (const checks::TestResult& test : ran.failures()) {
+    if (std::ranges::none_of(ids,
+                             [&](const std::string& id) { return checks::names_requirement(test.id(), id); }))
+      strays.push_back(shortened(test.id() + ": " + test.message, kMaxExampleFailure));
+  }
+  return strays;
+}
+
 void read_example_results(const checks::CheckRun& ran, JudgedFile& file) {
   file.results.clear();
   file.printed = ran.process.stopped ? ran.text + ran.process.stopped->message() : ran.text;
@@ -93,6 +121,7 @@ Result<std::vector<JudgedFile>> judged_files(const Job& job) {
     files.push_back(
         {asked, std::string(asked.string_or("path", "")), std::string(asked.string_or("text", ""))});
     EZ_TRY(find_edited_tests(git, job.item.goal->commit, files.back()));
+    EZ_TRY(find_edited_examples(git, job.item.goal->commit, files.back()));
   }
   return files;
 }
@@ -101,15 +130,17 @@ Status run_examples(const Job& job, std::vector<JudgedFile>& files) {
   EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
   const std::string& head = job.item.goal->commit;
   std::string entries;
-  std::vector<std::string> paths;
+  std::vector<std::string> paths, ids;
   for (JudgedFile& file : files) {
     if (file.text.empty()) file.results.clear();
     if (file.text.empty() || file.requirements().empty() ||
-        (file.text == file.tried && !file.results.empty()))
+        (file.text == file.tried && !file.results.empty() && file.strays.empty()))
       continue;
     EZ_ASSIGN(const std::string blob, checks::stored_blob(git, file.text));
     entries += checks::index_entry(head, std::string(kRegularMode), blob, file.path);
     paths.push_back(file.path);
+    std::ranges::copy(file.requirements(), std::back_inserter(ids));
+    std::ranges::copy(texts_at(file.asked, "retired"), std::back_inserter(ids));
   }
   if (paths.empty()) return {};
   EZ_ASSIGN(const std::string commit, checks::edited_commit(git, head, head, std::move(entries)));
@@ -118,7 +149,9 @@ Status run_examples(const Job& job, std::vector<JudgedFile>& files) {
   EZ_ASSIGN(const checks::CheckRun ran, run_on_commit(job, commit, command, kRequirementCheckTime));
   job.log.append(ran.text);
   for (JudgedFile& file : files) {
-    if (std::ranges::count(paths, file.path) != 0) read_example_results(ran, file);
+    if (std::ranges::count(paths, file.path) == 0) continue;
+    read_example_results(ran, file);
+    file.strays = stray_failures(ran, ids);
   }
   return {};
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/display_text.h"
 #include "base/name_list.h"
 #include "base/shortened.h"
 #include "base/value_members.h"
@@ -73,11 +74,13 @@ void weigh_edits(const protocol::GoalWork& goal, const JudgedFile& file, const V
   for (const EditedTestFile& edit : file.edits) {
     const std::string why = judges_words(said, "weakened", "file", edit.path),
                       quote = judges_words(said, "asked", "file", edit.path, "quote");
-    if (!why.empty()) objection.append(edit.path).append(": ").append(why) += "\n";
+    if (!why.empty()) objection.append(edit.path).append(": ").append(printable(why)) += "\n";
     if (!why.empty() || edit.changed.empty()) continue;
     if (is_quote_of(goal, quote, true)) {
-      changed.emplace_back("Behaviour changed in " + std::to_string(edit.changed.size()) +
-                           " of the tests in " + edit.path + ", as asked: \"" + quote + "\"");
+      changed.emplace_back(
+          "Behaviour changed in " + std::to_string(edit.changed.size()) + " of the tests in " + edit.path +
+          (is_quote_of(goal, quote, false) ? ", as asked: \"" : ", as a requirement says: \"") + quote +
+          "\"");
       continue;
     }
     is_settled = false;
@@ -101,6 +104,12 @@ WeighedFindings weigh_findings(const protocol::GoalWork& goal, const std::vector
     if (file.text != file.asked.string_or("text", "")) result.set("text", file.text);
     weigh_edits(goal, file, said, result, out);
     out.files.set(file.path, std::move(result));
+    for (const std::string& stray : file.strays) {
+      if (std::ranges::count(out.unplaced, Value(stray)) != 0) continue;
+      out.problems.push_back(
+          "a test fails that names none of your requirements; rename, correct or remove it: " + stray);
+      out.unplaced.emplace_back(stray);
+    }
     std::ranges::copy(file.requirements(), std::back_inserter(known));
   }
   for (const Value& fault : list_at(said, "faults")) {

@@ -96,6 +96,11 @@ class JudgeRole final : public AgentRole {
   [[nodiscard]] std::string how_to_fix(const Workplace&) const override { return details_; }
   [[nodiscard]] std::vector<std::string_view> result_files() const override { return {kKeptExamplesFile}; }
 
+  [[nodiscard]] bool has_to_look() const {
+    const auto is_new = [](const JudgedFile& file) { return file.asked.string_or("text", "").empty(); };
+    return job_.item.goal->judge && job_.item.goal->judge->looks && std::ranges::all_of(files_, is_new);
+  }
+
   // Returns the files that cannot be taken.
   Result<std::vector<std::string>> read_files() {
     std::vector<std::string> problems;
@@ -124,6 +129,12 @@ class JudgeRole final : public AgentRole {
     output.set("files", std::move(found.files));
     output.set("unplaced", std::move(found.unplaced));
     if (!not_seen_.empty()) output.set("not_seen", not_seen_);
+    if (not_seen_.empty() && has_to_look() && list_at(output, "journeys").empty()) {
+      problems.emplace_back(
+          "you have run no journey through the pages; without the tool, write {\"journeys\": [{\"name\": …, "
+          "\"script\": …}]} into /ez/out/journeys.json");
+      output.set("not_seen", "its judge opened no page");
+    }
     last_output_ = std::move(output);
     response.output.reset();  // a program writes its next one into a file
     if (!problems.empty()) return Error(Code::CheckRefused, join_texts(problems, "; "));

@@ -1,9 +1,9 @@
 #include "worker/goal/job_work.h"
 
 #include "base/value_members.h"
-#include "checks/compare/named_tests.h"
 #include "worker/goal/own_files.h"
 #include "worker/goal/project_tests.h"
+#include "worker/goal/test_trials.h"
 
 namespace ez::agents {
 
@@ -39,7 +39,8 @@ Status keeps_examples(const Workplace& place) {
   EZ_ASSIGN(const FileText now, text_in_tree(place.workspace(), job->examples_path));
   if (!now) return lay_examples(place);
   for (const std::string& id : job->failing) {
-    if (!checks::names_requirement(*now, id))
+    if (declares_test_of(job->examples_path, job->examples, id) &&
+        !declares_test_of(job->examples_path, *now, id))
       return Error(Code::CheckRefused, job->examples_path + " has to keep a test of " + id);
   }
   return {};
