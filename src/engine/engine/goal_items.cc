@@ -314,7 +314,7 @@ Status add_goal(protocol::WorkItem& item, const core::Run& run, const core::Leas
   item.prompt = goals::brief_of(goal, lease.task, item.goal->description,
                                 step->role == goals::Role::kPlan ? means_text(run, lease.task) : "");
   if (step->role == goals::Role::kPlan) item.prompt = std::string(item.prompt) + summaries_section(run);
-  item.prompt = std::string(item.prompt) + goals::explorer_findings(goal, *step);
+  if (!step->judges) item.prompt = std::string(item.prompt) + goals::explorer_findings(goal, *step);
   return {};
 }
 

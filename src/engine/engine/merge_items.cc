@@ -350,7 +350,9 @@ Status add_checks(protocol::WorkItem& item, const QueuedWork& holder, std::span<
   std::map<RunId, const QueuedWork*> last_of_runs;
   const Value::List of_wave = tests_of_wave(own);
   for (const QueuedWork& work : own) {
-    EZ_TRY(of_wave.empty() ? list.require_own(work) : list.require_nothing(work));
+    // Where the project's tests give the evidence, even `true` would cost a workplace with its services.
+    if (of_wave.empty() || !orchestration::goals::has_jobs(*work.run->goal))
+      EZ_TRY(of_wave.empty() ? list.require_own(work) : list.require_nothing(work));
     last_of_runs[work.run->id] = &work;
   }
   for (const auto& [id, last] : last_of_runs) EZ_TRY(list.require_gate(*last->run, own));

@@ -146,6 +146,7 @@ std::string workspace_text(const protocol::WorkItem& item, const Equipment& equi
   std::string out = item.workspace.mode == "write"  ? prompts::text("task/place-write")
                     : item.workspace.mode == "read" ? prompts::text("task/place-read")
                                                     : prompts::text("task/place-none");
+  if (item.goal->judge) out = "/workspace has the product.";
   if (equipment.is_prepared) out += " " + prompts::text("task/place-prepared");
   out += " " + prompts::text("task/artifacts");
   std::string hosts;

@@ -20,7 +20,7 @@ if (start.ok && start.headers.get('content-type')?.includes('html')) {
   await look();
   const links = await page.$$eval('a[href]', (all) => all.map((link) => link.href.split('#')[0]));
   const own = new Set(links.filter((link) => link.startsWith(`${url}/`) && link !== page.url()));
-  for (const link of [...own].slice(0, 4)) await page.goto(link).then(() => look(), () => {});
+  for (const link of [...own].slice(0, linkedPages)) await page.goto(link).then(() => look(), () => {});
 } else {
   console.log('GET / answers', start.status, await start.text());
 })js";
@@ -72,7 +72,9 @@ Result<JourneyRun> take_first_look(const Job& job) {
   protocol::WorkItem at_commit = job.item;
   at_commit.workspace.base = job.item.goal->commit;
   if (lacks_product(at_commit)) return JourneyRun();
-  EZ_ASSIGN(JourneyRun run, run_journeys(job, {{"", "", std::string(kFirstLook)}}, Patience::kVerdict));
+  const char* setting =
+      job.item.goal->judge ? "const linkedPages = 0;" : "const linkedPages = 4;";  // a judge has the source
+  EZ_ASSIGN(JourneyRun run, run_journeys(job, {{"", setting, std::string(kFirstLook)}}, Patience::kVerdict));
   const Journey& look = run.journeys[0];
   if (look.result != "broken") return run;
   return Error(run.no_browser.empty() ? Code::ProductFailed : Code::AcceptanceUntried,

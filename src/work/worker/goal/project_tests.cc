@@ -276,7 +276,9 @@ class ProjectTestGuard {
     if (only_lists) command.reuse = checks::Reuse::kPassed;
     const std::string tested =
         job_.item.goal->suite.skips_records ? checks::before_records(item, commit) : commit;
-    checks::CheckRun run = checks::check_tree(job_.of(item), {view_of(item, tested)}, command);
+    const bool certain =
+        job_.item.goal->suite.skips_records && commit == commit_;  // it may be the only check
+    checks::CheckRun run = checks::check_tree(job_.of(item), {view_of(item, tested), certain}, command);
     if (job_.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled during the project's tests");
     if (commit == commit_ || !run.tree_breaks_setup) EZ_TRY(run.ran);
     return run;
