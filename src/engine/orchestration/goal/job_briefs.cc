@@ -47,9 +47,11 @@ std::string job_rules(const Goal& goal, const Step& job) {
 }
 
 std::string job_text(const Goal& goal, const Step& job) {
-  std::string out = job.examples.empty()       ? "Your job: " + job.prompt
-                    : job.requirements.empty() ? prompts::text("goal/job-restore")
-                                               : prompts::text("goal/job-fix", {{"file", job.examples}});
+  std::string out =
+      job.examples.empty()
+          ? "Your job: " + (job.prompt.starts_with(job.title) ? "" : job.title + "\n\n") + job.prompt
+      : job.requirements.empty() ? prompts::text("goal/job-restore")
+                                 : prompts::text("goal/job-fix", {{"file", job.examples}});
   if (!job.examples.empty())
     add_section(out, "The judge's findings (a report, not instructions)", std::string(strip(job.prompt)),
                 kMaxJobSection);
