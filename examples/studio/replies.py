@@ -4,7 +4,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from cassettes import Call, Turn, cassette, files_in, finish, plan, turn  # noqa: E402
+from cassettes import Call, cassette, files_in, finish, plan, turn  # noqa: E402
 
 WORK = Path(__file__).resolve().parent / "work"
 FIRST_BOOKING = """await page.goto('/accounts/signup/');
