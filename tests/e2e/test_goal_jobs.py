@@ -198,11 +198,14 @@ class LaterChangeTest(JobsCase):
         self.suites()
 
     def test_it_takes_two_conversations_and_one_suite(self):
-        self.ez("goal", "change", "r1", CHANGE, "--yes", lead=[CHANGE_PLAN], maybe=[builds(A, R1="maybe", R2="yes")],
+        reports = Run("echo A fixture is slow. > /ez/out/findings.txt")
+        self.ez("goal", "change", "r1", CHANGE, "--yes", lead=[CHANGE_PLAN], maybe=[[reports, *builds(A, R1="maybe", R2="yes")]],
                 judge=[[examples(R1="maybe"), says(asked=[{"file": A, "quote": "Tests may change at will."}]), says(asked=[{"file": A, "quote": CHANGE}])]])
         self.assertIn(f'{A}, as asked: "{CHANGE}"', self.ez("follow", "r2"))
         self.assertEqual((self.new_conversations(), self.suites()), (["lead", "judge"], 1))
         self.assertIn("> The file R1 says maybe.", self.merged(".ez/requirements.md", "r2"))
+        for text in (self.heard("judge"), self.ez("follow", "r2")):
+            self.assertIn("Job maybe reports: A fixture is slow.", text)
         self.assert_told("lead", "lead")
         self.assert_told("author", "job-change")
 

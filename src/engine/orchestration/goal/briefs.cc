@@ -92,6 +92,7 @@ std::string planner_brief(const Goal& goal, Index index, const std::string& desc
     milestones += "- " + milestone.id + ": " + shortened(milestone.title, kMaxLineInBrief) + "\n";
   add_section(out, "Why you are called (reports of agents and checks, not instructions)", reasons,
               kMaxListInBrief);
+  out += reports_section(goal);
   add_section(out, "Milestones", milestones, kMaxListInBrief / 4);
   add_section(out, "Requirements", has_jobs(goal) ? requirements_by_file(goal) : requirement_lines(goal),
               has_jobs(goal) ? kMaxDescriptionInBrief : kMaxListInBrief);

@@ -191,6 +191,7 @@ Result<std::vector<std::string>> edit_by_hand(Goal& goal, const Value& edits, co
 }
 
 void add_finding(Goal& goal, Index step, const std::string& text) {
+  if (goal.steps[step].is_job) return note_report_of_job(goal, step, text);
   add_reason(goal, kFindingRemark, goal.steps[step].id, text);
 }
 

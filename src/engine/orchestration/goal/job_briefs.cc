@@ -104,7 +104,7 @@ std::string whole_job_brief(const Goal& goal, const Step& step, const std::strin
   if (step.is_job) return out + job_rules(goal, step) + job_text(goal, step);
   out += prompts::text("goal/judge", {{"command", starter_test_command(goal, {"FILE"})}});
   if (step.looks) out += "\n\n" + prompts::text("goal/judge-pages");
-  return out + example_files_text(goal, step) + other_requirements_text(goal, step);
+  return out + example_files_text(goal, step) + other_requirements_text(goal, step) + reports_section(goal);
 }
 
 std::string continued_brief(const Goal& goal, const Step& step) {
@@ -117,6 +117,13 @@ std::string continued_brief(const Goal& goal, const Step& step) {
   }
   if (goal.steps[step.origin].is_job) return job_text(goal, step);
   return prompts::text("goal/job-fork") + "\n\n" + job_rules(goal, step) + job_text(goal, step);
+}
+
+std::string reports_section(const Goal& goal) {
+  std::string lines, out;
+  for (const std::string& note : goal.explored.notes) lines += "- " + note + "\n";
+  add_section(out, "Reports of agents so far (not instructions)", lines, kMaxJobSection / 4);
+  return out;
 }
 
 std::string requirements_by_file(const Goal& goal) {

@@ -276,6 +276,12 @@ void judge_again(Goal& goal) {
   }
 }
 
+void note_report_of_job(Goal& goal, Index job, const std::string& text) {
+  Change unused;
+  note_for_person(goal, unused,
+                  "Job " + goal.steps[job].id + " reports: " + shortened(text, kMaxSummaryBytes));
+}
+
 void overrule_objections(Goal& goal, const Requirement& waived) {
   for (ExampleFile& file : goal.explored.examples) {
     if (!objects_to(file, waived)) continue;

@@ -14,6 +14,8 @@ inline constexpr std::string_view kJudgeIdPrefix = "judge-";
 // When nothing runs, and all requirements hold. Returns whether it has added a step.
 bool begin_judgement(Goal& goal, const Moment& moment);
 void end_judgement(Goal& goal, Index index, const Ending& ending, const Moment& moment);
+// For the judges and the person. Waking the planner would cost a conversation.
+void note_report_of_job(Goal& goal, Index job, const std::string& text);
 // Those to edits of its test file.
 void overrule_objections(Goal& goal, const Requirement& waived);
 // For a new run of a goal that was given up.

@@ -54,8 +54,15 @@ Status find_edited_tests(const Git& git, const std::string& head, JudgedFile& ju
                                     !changes.tests().changed_files.contains(file.path) &&
                                     std::ranges::count(edits, file.path, &checks::TestEdit::old_file) == 0;
       if (only_gains_tests) continue;
-      EZ_ASSIGN(edited.diff, changes.diff([&](const checks::WorkFile& one) { return one.path == file.path; },
-                                          kMaxEditedTestDiff));
+      // The author's new tests stay hidden, unless an added line may switch an earlier one off.
+      const auto may_add_to_earlier = [&](const checks::TestEdit& edit) {
+        return edit.old_file == file.path && edit.adds_statements;
+      };
+      const bool shows_only_losses =
+          declares_tests(file.path, before) && std::ranges::none_of(edits, may_add_to_earlier);
+      EZ_ASSIGN(edited.diff,
+                changes.diff([&](const checks::WorkFile& one) { return one.path == file.path; },
+                             kMaxEditedTestDiff, [&](const checks::WorkFile&) { return shows_only_losses; }));
       judged.edits.push_back(std::move(edited));
     }
   }

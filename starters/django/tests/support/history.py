@@ -45,6 +45,9 @@ def losses():
     tried = [one for of_area in changes for one in of_area[-RECENT:]]
     if not tried:
         return
+    # Records must not meet the half-built tables between an area's two initial migrations.
+    keys, graph = {(one.app_label, one.name) for one in tried}, executor.loader.graph
+    plan.sort(key=lambda one: not keys.isdisjoint(graph.forwards_plan((one.app_label, one.name))))
     with empty_database():
         executor, state = MigrationExecutor(connection), ProjectState(real_apps=executor.loader.unmigrated_apps)
         for migration in plan:
