@@ -73,7 +73,7 @@ class Scoped(generic.base.ContextMixin, generic.View):
 class List(Scoped, generic.ListView):
     template_name = "generic/list.html"
     default_title = "{many}"
-    paginate_by = 50
+    paginate_by: int | None = 50
     columns = ""
     search = ""
 
