@@ -76,6 +76,7 @@ class Studio(ExampleCase):
         files = git(self.repository, "ls-tree", "-r", "--name-only", "ez/r1")
         self.assertIn("apps/bookings/migrations/0001_initial.py", files)
         self.assertNotIn("billing", files)
+        self.assertEqual(len(list(self.box.data.glob("environments/*/inputs"))), 1, "the packages are installed once")
 
 
 @needs_postgres
