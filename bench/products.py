@@ -11,6 +11,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
+import yaml
 from replayed_model import prices
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests/e2e"))
@@ -18,7 +19,7 @@ from harness import EZ, ROOT, git, wait_until  # noqa: E402
 from strict_provider import Call, Entry, Finish, Json, Move, Provider, Use, seconds_for  # noqa: E402
 
 PLAYS = Path(__file__).resolve().parent / "products"
-STARTERS = {"small": ("react-router", ["billing"]), "large": ("django", [])}
+STARTERS = {"small": ("react-router", ["billing", "uploads"]), "large": ("django", ["uploads"])}
 CHECKS = {"small": ["browser.py", "check_small.py"], "large": ["browser.py", "firm.py", "check_office.py", "check_large.py"]}
 ALONE = "Build this product on the base in this repository (read DESIGN.md), with tests of every numbered behaviour.\n\n"
 UNPLAYED = "The play has no answer to this."
@@ -56,13 +57,13 @@ def lay_starter(size: str, folder: Path) -> None:
     """What ez would begin with, for the conversation alone."""
     name, left_out = STARTERS[size]
     source = ROOT / "starters" / name
-    settings = (source / ".ez/starter.yaml").read_text()
+    optional = yaml.safe_load((source / ".ez/starter.yaml").read_text())["optional"]
+    gone = (".ez/starter.yaml", *(path for part in left_out for path in optional[part]["paths"]))
     for path in git(source, "ls-files").splitlines():
         text = (source / path).read_text()
         for part in left_out:
             text = re.sub(rf"(?ms)^[^\n]*starter:begin {part}.*?starter:end {part}[^\n]*\n", "", text)
-        own = "".join(re.findall(rf"(?ms)^  {part}:\n.*?(?=^  \w|\Z)", settings)[0] for part in left_out)
-        if path != ".ez/starter.yaml" and not any(path.startswith(gone) for gone in re.findall(r"(?m)^ +- (\S+)", own)):
+        if not path.startswith(gone):
             (folder / path).parent.mkdir(parents=True, exist_ok=True)
             (folder / path).write_text(re.sub(r"(?m)^.*starter:(begin|end).*\n", "", text))
             (folder / path).chmod((source / path).stat().st_mode)
