@@ -174,6 +174,7 @@ void SessionStore::salvage(const std::function<void()>& recover) {
 
 std::vector<protocol::WorkItem> SessionStore::interrupted(const std::string& agent_type) const {
   std::vector<protocol::WorkItem> items;
+  const std::lock_guard salvaged(salvage_mutex_);  // workers of other types already open their folders
   for (const Held& each : lock_unused("")) {
     const Value lease = read_session_record(each.folder + "/lease.json");
     auto item = protocol::parse_work_item(lease.string_or("item", ""));
@@ -191,8 +192,10 @@ Status SessionStore::open(const protocol::WorkItem& item) {
   Held held{root_ + "/" + session_prefix(item) + std::to_string(item.fence.value), {}};
   EZ_TRY(make_folders(held.folder));
   held.lock = lock_session(held.folder);
-  if (!held.lock.valid()) return Error(Code::IoFailed, "another process holds " + held.folder);
   salvaged.unlock();
+  // Another worker may be looking through the folders, and a child has our locks until its exec.
+  if (!held.lock.valid()) held.lock = wait_for_session(held.folder, Cancellation());
+  if (!held.lock.valid()) return Error(Code::IoFailed, "another process holds " + held.folder);
   const std::string path = held.folder + "/lease.json";
   const Value lease(Value::Map{{"worker", worker_},
                                {"server", server_},

@@ -89,7 +89,7 @@ class SessionStore {
   const std::string root_;
   const std::string worker_;
   const std::string server_;
-  std::mutex salvage_mutex_;
+  mutable std::mutex salvage_mutex_;
   std::mutex mutex_;
   std::map<Fence, Held> held_;
 };
