@@ -90,7 +90,10 @@ if(EZ_CLIENT)
 endif()
 
 find_package(Boost 1.81 REQUIRED)
-find_package(Protobuf REQUIRED)
+find_package(Protobuf CONFIG QUIET)  # from version 22 on, only its own files name the Abseil libraries that it needs
+if(NOT Protobuf_FOUND)
+  find_package(Protobuf REQUIRED)
+endif()
 find_package(OpenSSL REQUIRED)
 find_package(SQLite3 REQUIRED)
 find_package(CURL 7.88 REQUIRED)

@@ -1,14 +1,16 @@
 # The front door. `make demo` and `make test` are all that a newcomer needs; both install what is missing.
 SHELL := /bin/bash
 PREFIX ?= /usr/local
+FOR_TESTS := scripts/packages.product scripts/packages.test
 .PHONY: client install package prompts reference screenshots pictures help setup dev build asan demo test check lint bench live soak mutate clean sim
 help:          ## This list
 	@grep -E '^[a-z]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*##/\t/' | expand -t 12
-setup:         ## Install missing Debian packages
+setup:         ## Install what the build lacks
 	@scripts/setup
-dev:           ## Fast incremental build: build/release/bin/ez
+dev:           ## As build, without looking for missing packages
 	@scripts/build release ez
-build: setup dev
+build: setup   ## The optimised ez: build/bin/ez
+	@scripts/build release ez
 install: setup ## Install ez, man pages, completions and examples: make install PREFIX=~/.local
 	@scripts/build package ez
 	@scripts/package --install "$(DESTDIR)$(PREFIX)"
@@ -27,21 +29,19 @@ else
 endif
 asan: setup    ## Build with AddressSanitizer and UndefinedBehaviorSanitizer
 	@scripts/build asan
-demo: setup    ## Build, and show a review, two jobs, a change to many files and a product; needs no key
+demo:          ## Build, and show a review, two jobs, a change to many files and a product; needs no key
 	@scripts/demo
 test: setup    ## Build, and run every test but the long ones
-	@scripts/setup scripts/packages.test
-	@scripts/setup scripts/packages.lint
+	@scripts/setup $(FOR_TESTS) scripts/packages.lint
 	@scripts/test
 check: setup   ## Build, lint, and test what the uncommitted and unpushed changes concern
-	@scripts/setup scripts/packages.test
-	@scripts/setup scripts/packages.lint
+	@scripts/setup $(FOR_TESTS) scripts/packages.lint
 	@scripts/test --changed
 screenshots: build ## Every page of the console as PNG, in build/screenshots
-	@scripts/setup scripts/packages.test
+	@scripts/setup $(FOR_TESTS)
 	@EZ_BINARY=build/release/bin/ez tests/console/screenshots.py build/screenshots
 pictures: build ## Run the demo, and draw the README's pictures from its runs
-	@scripts/setup scripts/packages.test
+	@scripts/setup $(FOR_TESTS)
 	@scripts/demo < /dev/null
 	@EZ_BINARY=build/release/bin/ez tests/console/pictures.py
 reference: build ## Make the parts of the manual that come from the product anew
@@ -57,7 +57,7 @@ bench: setup   ## Benchmarks; docs/PERFORMANCE.md says how to read them
 	@scripts/build package ez bench/all
 	@EZ_BINARY=$(CURDIR)/build/package/bin/ez scripts/bench
 live: build    ## The README's table with your own key: make live BUDGET=50 [CLONE=algorithms]; SHOP=web-bench runs goals on public problems
-	@scripts/setup scripts/packages.test
+	@scripts/setup $(FOR_TESTS)
 ifeq ($(SHOP)$(DATA)$(TINYDB),)
 	@python3 -B bench/live_table.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(CLONE),--clone "$(CLONE)") $(if $(AGENT),--agent "$(AGENT)") \
 	  $(if $(PYTHON),--python "$(PYTHON)") $(if $(ROWS),--rows $(ROWS))

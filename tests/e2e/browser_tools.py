@@ -18,7 +18,7 @@ def pinned() -> Path:
 @functools.cache
 def shown() -> str:
     """The value of `ez up --show` for a worker that does acceptance. Skips the test where that cannot be had."""
-    if not shutil.which("chromium"):
+    if not any(map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))):
         raise unittest.SkipTest("chromium is not installed")
     spec = importlib.util.spec_from_file_location("npm_packages", TESTS / "mcp" / "packages.py")
     packages = importlib.util.module_from_spec(spec)

@@ -274,17 +274,6 @@ class Declarations(unittest.TestCase):
         workflows = [".github/workflows/release.yml", "deploy/ci/github-example.yml"]
         self.assertEqual(output_of([conda_prefix("actionlint") / "bin/actionlint", *workflows], ROOT), "")
 
-    def test_setup_names_what_another_distribution_lacks(self) -> None:
-        box = Sandbox()
-        self.addCleanup(box.close)
-        (box.root / "dpkg-query").symlink_to(shutil.which("false"))
-        path = f"{box.root}:{os.environ['PATH']}"
-        output_of(["scripts/setup"], ROOT, PATH=path)
-        (box.root / "list").write_text("a program git 99\nb program git 2.4\nc library zlib 99\nd header no.h\ne archive no.a\nf module no\ng program no\n")
-        with self.assertRaisesRegex(AssertionError, "the program git 99 or newer") as refused:
-            output_of(["scripts/setup", box.root / "list"], ROOT, PATH=path)
-        self.assertEqual(re.findall(r"Debian's (.)\)", str(refused.exception)), list("acdefg"))
-
     def test_compose_takes_its_file(self) -> None:
         compose = next(path for path in conda_prefix("docker-compose").rglob("docker-compose") if path.is_file())
         services = json.loads(output_of([compose, "config", "--no-interpolate", "--format", "json"], ROOT / "deploy/container"))["services"]

@@ -108,6 +108,22 @@ class Soak(InARepository):
         self.assertIn("2 parts passed", self.call("scripts/soak", "kills", "api").stdout)
 
 
+class Delays(InARepository):
+    def test_a_seed_chooses_the_delays_and_other_programs_have_none(self) -> None:
+        def delays(seed: str, name: str) -> list[str]:
+            done = self.call(str(ROOT / "scripts/delayed"), seed, "strace", "-e", "clock_nanosleep", f"./{name}", *["."] * 4)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return re.findall(r"tv_nsec=(\d+)", done.stderr)
+
+        for name in ("ez", "other"):
+            (self.root / name).symlink_to(shutil.which("sync"))
+        first = delays("1", "ez")
+        self.assertTrue(first)
+        self.assertEqual(delays("1", "ez"), first)
+        self.assertNotEqual(delays("2", "ez"), first)
+        self.assertEqual(delays("1", "other"), [])
+
+
 class Affected(InARepository):
     def test_changes_are_unpushed_uncommitted_or_untracked(self) -> None:
         for name in ("same", "edited"):
