@@ -340,10 +340,9 @@ Status work(const config::AgentOptions& given) {
            {"server", options.endpoint.url}, {"capacity", capacity(options.types[i])});
     workers.back()->start();
     if (remotes.contains(options.types[i])) {
-      bidders.emplace_back(remotes.at(options.types[i]), *workers.back(), server_calls,
-                           [](std::string_view line) {
-                             EZ_LOG(kWarning, "agent", "bidding", {"what", line});
-                           });
+      bidders.emplace_back(
+          remotes.at(options.types[i]), *workers.back(), server_calls,
+          [](std::string_view line) { EZ_LOG(kWarning, "agent", "bidding", {"what", line}); });
     }
   }
   EZ_ASSIGN(const auto probes, start_probes(options.probes, workers));

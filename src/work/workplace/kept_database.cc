@@ -171,8 +171,8 @@ Status start_on_kept_databases(Workplace& place, ServicesResponse& services, boo
   place.log().note("the services start again without the kept database");
   services.services.reset();
   services.absent.clear();
-  for (const std::string& key : keys)
-    [[maybe_unused]] const Status unless_in_use = place.job().host.environments->store().remove(key);
+  for (const std::string& key : keys) [[maybe_unused]]
+    const Status unless_in_use = place.job().host.environments->store().remove(key);
   for (const orchestration::Service& service : plan->wish.services)
     EZ_TRY(remove_tree(migrated_folder(place, service)));
   return place.resume_services();

@@ -43,8 +43,7 @@ Result<std::string> set_design(const PlanEdit& edit) {
   }
   const bool is_first = design.stack.empty();
   if (const std::string stack(strip(edit.text("stack"))); !stack.empty()) design.stack = stack;
-  std::ranges::replace_if(
-      design.stack, [](unsigned char c) { return c < ' '; }, ' ');
+  std::ranges::replace_if(design.stack, [](unsigned char c) { return c < ' '; }, ' ');
   const std::string text(strip(edit.text("text")));
   if (strip(design.stack).empty() ||
       (is_first && text.empty() && edit.editor.authority != Authority::kPerson))

@@ -92,8 +92,7 @@ class JourneyFix {
 
 std::string finding_line(const Value& finding, std::string_view key) {
   std::string line(utf8_prefix(finding.string_or(key, ""), kMaxNoteBytes));
-  std::ranges::replace_if(
-      line, [](unsigned char c) { return c < ' '; }, ' ');
+  std::ranges::replace_if(line, [](unsigned char c) { return c < ' '; }, ' ');
   return std::string(strip(line));
 }
 

@@ -26,8 +26,7 @@ std::string next_requirement_id(const Goal& goal, std::size_t& number) {
 
 std::string excerpt(std::string_view text) {
   std::string line(utf8_prefix(text, kMaxQuotedBytes));
-  std::ranges::replace_if(
-      line, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
+  std::ranges::replace_if(line, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
   return line.size() < text.size() ? line + "…" : line;
 }
 

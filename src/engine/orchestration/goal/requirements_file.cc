@@ -33,8 +33,7 @@ std::string quotation(std::string_view text) {
 
 std::string on_one_line(std::string_view text) {
   std::string line(strip(text));
-  std::ranges::replace_if(
-      line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+  std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   return line;
 }
 

@@ -304,10 +304,7 @@ constexpr Ruling last_of(Ruling) { return Ruling::kSuperseded; }
 constexpr Stop last_of(Stop) { return Stop::kInterrupted; }
 
 template <typename T>
-concept IsList = requires {
-  typename T::value_type;
-}
-&&!Is<T, std::string>;
+concept IsList = requires { typename T::value_type; } && !Is<T, std::string>;
 
 // Null: it is left out.
 template <typename T>

@@ -165,7 +165,7 @@ void SessionStore::salvage(const std::function<void()>& recover) {
   recover();
   for (const Held& each : unused) {
     (void)salvage_commit(each.folder);
-    struct stat info {};
+    struct stat info{};
     if (::fstat(each.lock.get(), &info) == 0 &&
         system_clock().now_ms() - info.st_mtime * 1'000 > kUnclaimedSessionMs)
       (void)remove_tree(each.folder);
