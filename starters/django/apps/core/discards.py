@@ -20,6 +20,7 @@ def refuse_undeclared_drops(candidates: Iterable[migrations.Migration]) -> None:
             raise CommandError(
                 f"apps/{migration.app_label}/migrations/{migration.name}.py would drop the data of {', '.join(lost)}. "
                 "For a rename, replace its operations with RenameField or RenameModel. "
+                "To move the data, copy it first, as MIGRATIONS.md shows. "
                 f"To drop the data, add `discards = {lost}` to its class."
             )
 
