@@ -9,6 +9,7 @@
 #include "checks/reading/work_changes.h"
 #include "checks/run/clean_check.h"
 #include "orchestration/goal/waves.h"
+#include "worker/explore/hidden_tests.h"
 #include "worker/goal/roles.h"
 #include "worker/goal/test_trials.h"
 
@@ -63,6 +64,9 @@ Status find_edited_tests(const Git& git, const std::string& head, JudgedFile& ju
       EZ_ASSIGN(edited.diff,
                 changes.diff([&](const checks::WorkFile& one) { return one.path == file.path; },
                              kMaxEditedTestDiff, [&](const checks::WorkFile&) { return shows_only_losses; }));
+      EZ_ASSIGN(const std::string after, checks::blob_text(git, file.new_mode, file.new_blob));
+      edited.diff =
+          without_new_tests(edited.diff, file.path, before, after, texts_at(judged.asked, "requirements"));
       judged.edits.push_back(std::move(edited));
     }
   }
