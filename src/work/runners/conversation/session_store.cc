@@ -39,7 +39,7 @@ std::string session_prefix(const protocol::WorkItem& item) {
 
 Value read_session_record(const std::string& path) {
   const auto text = read_file(path, kMaxSessionBytes);
-  const auto value = parse_json(text.ok() ? *text : "", JsonLimits{kMaxSessionBytes, 4, 100});
+  const auto value = parse_json(text.ok() ? *text : "", JsonLimits{kMaxSessionBytes});
   return value.ok() && value->is_map() ? *value : Value();
 }
 

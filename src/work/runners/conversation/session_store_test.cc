@@ -4,10 +4,24 @@
 
 #include <thread>
 
+#include "runners/conversation/prompt_changes.h"
 #include "sandbox/files.h"
 
 namespace ez::agents {
 namespace {
+
+TEST(SessionStore, TheSessionOfAPromptWithManySectionsIsFound) {
+  const TemporaryFolder root("sessions");
+  protocol::WorkItem item;
+  item.fence = Fence{1};
+  std::string prompt = "A product";
+  for (int area = 0; area < 300; ++area) prompt += "\n\n## Area " + std::to_string(area);
+  const Value state = Value::Map{{"sections", prompt_fingerprint(prompt)}};
+  SessionStore store(root.path(), "local", "");
+  ASSERT_TRUE(store.open(item).ok());
+  ASSERT_TRUE(store.save(item.fence, state, &prompt).ok());
+  EXPECT_TRUE(store.find(item, false).value_or(KeptSession()).state == state);
+}
 
 TEST(SessionStore, AnInterruptedSessionIsFoundWhileWorkersOfOtherTypesLookForTheirs) {
   const TemporaryFolder root("sessions");
