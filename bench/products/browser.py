@@ -402,7 +402,9 @@ class Browser:
         if mail.gained(email):
             for link in mail.links(email):
                 if "confirm" in link:
-                    self.press(link, "Confirm")
+                    page = self.open(link)
+                    if any(plain("Confirm") in form.button.names for form in page.forms()):  # not the page that sends it again
+                        page.press("Confirm")
         if not self.logged_in():
             self.enter("/accounts/login/", email)
             need(self.logged_in(), "could not sign up and log in")
