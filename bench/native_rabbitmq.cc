@@ -5,8 +5,13 @@
 //
 // WINDOW: messages that are not confirmed, or not acknowledged. Prints {"in_per_s":…,"out_per_s":…}.
 // `bench/queue_backends.py` runs it beside `ez queue bench --backend`.
+#if __has_include(<rabbitmq-c/amqp.h>)  // from version 0.12 on
+#include <rabbitmq-c/amqp.h>
+#include <rabbitmq-c/tcp_socket.h>
+#else
 #include <amqp.h>
 #include <amqp_tcp_socket.h>
+#endif
 
 #include <chrono>
 #include <cstdio>

@@ -1,9 +1,16 @@
 #include "queue/rabbitmq/link.h"
 
+#if __has_include(<rabbitmq-c/amqp.h>)  // from version 0.12 on
+#include <rabbitmq-c/amqp.h>
+#include <rabbitmq-c/framing.h>
+#include <rabbitmq-c/ssl_socket.h>
+#include <rabbitmq-c/tcp_socket.h>
+#else
 #include <amqp.h>
 #include <amqp_framing.h>
 #include <amqp_ssl_socket.h>
 #include <amqp_tcp_socket.h>
+#endif
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/socket.h>
