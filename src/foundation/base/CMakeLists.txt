@@ -1,1 +1,2 @@
-ez_module(base LIBS OpenSSL::Crypto re2 TEST_LIBS boost_json)
+pkg_check_modules(RE2 REQUIRED re2)  # newer versions bring Abseil into their headers
+ez_module(base LIBS OpenSSL::Crypto ${RE2_LIBRARIES} TEST_LIBS boost_json)
