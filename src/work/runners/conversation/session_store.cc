@@ -38,8 +38,9 @@ std::string session_prefix(const protocol::WorkItem& item) {
 }
 
 Value read_session_record(const std::string& path) {
+  constexpr std::size_t kMaxValues = 1'000;  // prompt_fingerprint() gives about 600 at most
   const auto text = read_file(path, kMaxSessionBytes);
-  const auto value = parse_json(text.ok() ? *text : "", JsonLimits{kMaxSessionBytes});
+  const auto value = parse_json(text.ok() ? *text : "", JsonLimits{kMaxSessionBytes, 4, kMaxValues});
   return value.ok() && value->is_map() ? *value : Value();
 }
 
