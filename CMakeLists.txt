@@ -51,7 +51,8 @@ endif()
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}/= -ffile-prefix-map=../../=)
 # Warnings are errors with the compilers that the tests use; what a newer one finds must not keep anybody from ez,
 # nor a newer library from the demo.
-if((EZ_TESTS OR EZ_CLIENT) AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)\\.")
+if((EZ_CLIENT OR NOT CMAKE_BUILD_TYPE STREQUAL "Quick")
+   AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)\\.")
   set(EZ_WERROR -Werror)
 endif()
 add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-Wextra>
