@@ -95,6 +95,10 @@ std::string remote_address(const std::string& repository, const std::string& rem
 }
 
 bool has_commit(const std::string& repository) {
+  if (const auto git = agents::Git::open(repository); git.ok()) {
+    if (const auto head = git->commit_of("HEAD"); head.ok()) return !head->empty();
+  }
+  // Whoever opens it next reports why that fails.
   return ask_git(repository, {"rev-parse", "--verify", "--quiet", "HEAD^{commit}"}).has_value();
 }
 

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/own_program.h"
 #include "config/repository_source.h"
+#include "git/workspace/git_lookup.h"
 #include "http/gate.h"
 #include "identity/records.h"
 #include "jobs/apply_prepare.h"
@@ -197,10 +198,7 @@ std::string callers_branch(const Services& services, const Deferred& caller, con
   if (!is_owner_of_machine(services, caller) || run.principal != caller.principal() ||
       config::is_mirrored(run.repository) || git.top().empty())
     return "";
-  agents::GitCall call;
-  call.arguments = {"branch", "--show-current"};
-  call.git_dir = git.own_dir();
-  const Result<std::string> branch = git.text(call);
+  const Result<std::string> branch = agents::checked_out_branch(git);
   return branch.ok() ? *branch : "";
 }
 

@@ -5,6 +5,7 @@
 #include "base/split.h"
 #include "base/value_members.h"
 #include "config/repository_source.h"
+#include "git/workspace/git_lookup.h"
 #include "git/workspace/goal_branch.h"
 #include "orchestration/goal/goal.h"
 #include "orchestration/goal/markdown_lines.h"
@@ -16,10 +17,7 @@ namespace {
 
 // Of `git merge` in the folder for which the run was started. Null: no branch is checked out there.
 Result<Value> merge_outlook(const agents::Git& git, const core::Run& run) {
-  agents::GitCall call;
-  call.git_dir = git.own_dir();
-  call.arguments = {"branch", "--show-current"};
-  EZ_ASSIGN(const std::string into, git.text(call));
+  EZ_ASSIGN(const std::string into, agents::checked_out_branch(git));
   EZ_ASSIGN(const std::string theirs, git.commit_of("HEAD"));
   if (into.empty() || theirs.empty()) return Value();
   const auto outlook = [&](std::string_view state, const std::vector<std::string>& files = {}) {
@@ -30,6 +28,8 @@ Result<Value> merge_outlook(const agents::Git& git, const core::Run& run) {
   if (has_work) return outlook("applied");
   EZ_ASSIGN(const bool is_behind, git.is_ancestor(theirs, run.head));
   if (is_behind) return outlook("fast_forward");
+  agents::GitCall call;
+  call.git_dir = git.own_dir();
   call.arguments = {"merge-tree", "--write-tree", "--name-only", "--no-messages", "-z", theirs, run.head};
   EZ_ASSIGN(const agents::ProcessOutcome merged, git.run(call));
   const std::vector<std::string> parts = split_ended(merged.out, '\0');  // the tree, then the conflicts

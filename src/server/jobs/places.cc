@@ -6,6 +6,7 @@
 
 #include "base/split.h"
 #include "checks/probes/review_memory.h"
+#include "git/workspace/git_lookup.h"
 #include "jobs/applied.h"
 #include "jobs/discards.h"
 
@@ -31,14 +32,21 @@ Result<std::set<std::string>> listed_by_git(const agents::Git& git, std::vector<
 // person's commits, and not those of every job.
 Result<std::set<std::string>> commits_since_oldest(const agents::Git& git, std::vector<JobRun*> runs) {
   std::ranges::stable_sort(runs, {}, &JobRun::created_ms);
-  for (std::size_t from = 0, to = 1; from < runs.size(); from = std::exchange(to, runs.size())) {
-    std::string heads;
-    for (std::size_t i = from; i < to; ++i) heads += runs[i]->facts.head + "\n";
-    EZ_ASSIGN(const auto present, listed_by_git(git, {"cat-file", "--batch-check=%(objectname)"}, heads));
-    for (std::size_t i = from; i < to; ++i) {
-      if (const std::string& head = runs[i]->facts.head; present.contains(head))
-        return listed_by_git(git, {"rev-list", "--ignore-missing", "HEAD", "--not", head + "^@", "--"});
-    }
+  EZ_ASSIGN(const std::string now, git.commit_of("HEAD"));
+  // Work is newer than its base.
+  if (std::ranges::all_of(
+          runs, [&](const JobRun* run) { return run->facts.base == now && run->facts.head != now; }))
+    return std::set<std::string>();
+  const auto since = [&](const std::string& head) {
+    return listed_by_git(git, {"rev-list", "--ignore-missing", "HEAD", "--not", head + "^@", "--"});
+  };
+  EZ_ASSIGN(const std::string oldest, git.commit_of(runs.front()->facts.head));
+  if (!oldest.empty()) return since(oldest);
+  std::string heads;
+  for (const JobRun* run : runs) heads += run->facts.head + "\n";
+  EZ_ASSIGN(const auto present, listed_by_git(git, {"cat-file", "--batch-check=%(objectname)"}, heads));
+  for (const JobRun* run : runs) {
+    if (present.contains(run->facts.head)) return since(run->facts.head);
   }
   return std::set<std::string>();
 }
@@ -74,10 +82,7 @@ Status find_places(const agents::Git& git, const std::vector<JobRun*>& runs) {
   if (unrecorded.empty()) return {};
   // The person may have merged it themselves.
   EZ_ASSIGN(const auto merged, commits_since_oldest(git, unrecorded));
-  agents::GitCall call;
-  call.git_dir = git.own_dir();
-  call.arguments = {"branch", "--show-current"};
-  EZ_ASSIGN(const std::string current, git.text(call));
+  EZ_ASSIGN(const std::string current, agents::checked_out_branch(git));
   for (JobRun* run : unrecorded) {
     const orchestration::JobFacts& facts = run->facts;
     const bool only_looks = current == facts.branch && facts.kind != "goal";

@@ -8,6 +8,7 @@
 
 #include "base/split.h"
 #include "git/workspace/git_changes.h"
+#include "git/workspace/object_cache.h"
 #include "jobs/work.h"
 
 namespace ez::jobs {
@@ -27,13 +28,13 @@ struct Touched {
   }
 };
 
-// `pairs`: a line "TO FROM" for each answer.
+// `pairs`: a line "TO FROM" of ids for each answer.
 Result<std::vector<Touched>> read_touched(const agents::Git& git, std::string pairs) {
   agents::GitCall call;
   call.arguments = {"diff-tree", "--stdin", "--always", "-r", "-z", "--numstat", "-M"};
   call.input = std::move(pairs);
   call.max_output_bytes = kMaxTouchedBytes;
-  EZ_ASSIGN(const std::string text, git.text(call));
+  EZ_ASSIGN(const std::string text, agents::text_about_objects(git, call, {}));
   std::vector<Touched> all;
   for (std::string_view rest = text; !rest.empty();) {
     std::string_view entry = take_until(rest, '\0');

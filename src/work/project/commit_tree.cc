@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 #include "base/split.h"
+#include "git/workspace/git_lookup.h"
 #include "git/workspace/object_cache.h"
 #include "languages/text.h"
 #include "orchestration/file/environment.h"
@@ -27,10 +28,12 @@ std::string text_in_commit(const agents::Git& git, const std::string& commit, co
   return read.ok() && read->starts_with(kOfFile) ? read->substr(kOfFile.size(), kMaxProjectFileBytes) : "";
 }
 
-Result<FileTree> commit_tree(const agents::Git& git, const std::string& commit, TreeScope scope) {
+Result<FileTree> commit_tree(const agents::Git& git, const std::string& name, TreeScope scope) {
+  EZ_ASSIGN(const std::string head, name == "HEAD" ? git.commit_of(name) : std::string());
+  const std::string& commit = head.empty() ? name : head;
   const auto list = [&](const std::vector<std::string>& folders) -> Result<std::vector<std::string>> {
     agents::GitCall call;
-    call.arguments = {"ls-tree", "-z", "--full-tree", commit};
+    call.arguments = {"ls-tree", "-z", "--full-tree", agents::tree_ish(git, commit)};
     if (!folders.front().empty()) {
       call.arguments = {"--literal-pathspecs", "ls-tree", "-z", "--full-tree", commit, "--"};
       call.arguments.insert(call.arguments.end(), folders.begin(), folders.end());

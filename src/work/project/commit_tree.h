@@ -6,7 +6,7 @@
 
 namespace ez::project {
 
-[[nodiscard]] Result<FileTree> commit_tree(const agents::Git& git, const std::string& commit,
+[[nodiscard]] Result<FileTree> commit_tree(const agents::Git& git, const std::string& name,
                                            TreeScope scope = kWithTests);
 
 // The files that `git add -A` would commit, without a .env that is not tracked. Of a bare repository: HEAD.

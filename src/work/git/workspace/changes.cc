@@ -1,5 +1,6 @@
 #include "git/workspace/changes.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 
@@ -61,6 +62,12 @@ std::vector<FileChange> files_of(std::string_view text) {
   return files;
 }
 
+Result<ProcessOutcome> run_diff(const Git& git, const GitCall& call) {
+  EZ_ASSIGN(ProcessOutcome outcome, git.run(call));
+  if (outcome.exit_code != 0) return Error(Code::GitFailed, "git diff: " + outcome.err.substr(0, 512));
+  return outcome;
+}
+
 // The next file's part of a patch. Lines of a file begin with a blank, + or -, so the mark cannot be in one.
 std::string_view take_section(std::string_view& patch) {
   const std::string next = "\n" + std::string(kSection);
@@ -80,14 +87,20 @@ std::string hunks_of(std::string_view section) {
 
 Result<Changes> read_changes(const Git& git, const std::string& from, const std::string& to,
                              std::optional<std::size_t> only) {
-  GitCall list = diff_call({"--raw", "--no-abbrev", "--numstat", "-z"}, from, to);
-  list.max_output_bytes = kMaxListBytes;
-  EZ_ASSIGN(const std::string listed, git.text(list));
+  GitCall list = diff_call({only ? "--raw" : "--patch-with-raw", "--no-abbrev", "--numstat", "-z"}, from, to);
+  list.max_output_bytes = kMaxListBytes + kMaxPatchesBytes;
+  EZ_ASSIGN(ProcessOutcome outcome, run_diff(git, list));
+  // An empty entry ends the list, and the patches follow.
+  const std::size_t list_end = outcome.out.find(std::string(2, '\0'));
+  const std::size_t list_bytes = list_end == std::string::npos ? outcome.out.size() : list_end + 1;
+  if (list_bytes > kMaxListBytes) return Error(Code::GitFailed, "git diff: more output than expected");
   Changes out;
-  out.files = files_of(listed);
-  GitCall patches = diff_call({"--patch"}, from, to);
-  patches.max_output_bytes = kMaxPatchesBytes;
+  out.files = files_of(outcome.out.substr(0, list_bytes));
+  outcome.out.erase(0, list_bytes + 1);
+  outcome.cut = outcome.cut || outcome.out.size() > kMaxPatchesBytes;
+  outcome.out.resize(std::min(outcome.out.size(), kMaxPatchesBytes));
   if (only) {
+    GitCall patches = diff_call({"--patch"}, from, to);
     if (*only >= out.files.size()) return Error(Code::InvalidArgument, "no such file was changed");
     FileChange file = std::move(out.files[*only]);
     out.files.clear();
@@ -95,6 +108,7 @@ Result<Changes> read_changes(const Git& git, const std::string& from, const std:
     patches.arguments.insert(patches.arguments.end(), {"--", file.path});
     if (!file.old_path.empty()) patches.arguments.push_back(file.old_path);
     patches.max_output_bytes = kMaxOnePatchBytes;
+    EZ_ASSIGN(outcome, run_diff(git, patches));
     out.files.push_back(std::move(file));
   }
   for (const FileChange& file : out.files) {
@@ -105,8 +119,6 @@ Result<Changes> read_changes(const Git& git, const std::string& from, const std:
     out.more = out.files.size() - kMaxChangedFiles;
     out.files.resize(kMaxChangedFiles);
   }
-  EZ_ASSIGN(const ProcessOutcome outcome, git.run(patches));
-  if (outcome.exit_code != 0) return Error(Code::GitFailed, "git diff: " + outcome.err.substr(0, 512));
   std::string_view rest = outcome.out;
   for (FileChange& file : out.files) {
     if (rest.empty()) break;

@@ -112,7 +112,7 @@ const char* fsync_method([[maybe_unused]] const std::string& folder) {
 #ifdef EZ_PORTABLE
   return "fsync";
 #else
-  struct statfs info {};
+  struct statfs info{};
   if (::statfs(folder.c_str(), &info) != 0) return "fsync";
   constexpr unsigned long kExt = 0xEF53;
   constexpr unsigned long kXfs = 0x58465342;
@@ -188,7 +188,7 @@ class GitOutputFile final : public ProcessHooks {
 // Why git finds no repository at a path, and the way out.
 Error not_opened(const std::string& path, const std::string& said) {
   const auto says = [&](std::string_view words) { return said.find(words) != std::string::npos; };
-  struct stat info {};
+  struct stat info{};
   if (says("dubious ownership")) {
     const bool known = ::stat(path.c_str(), &info) == 0;
     return Error(
@@ -421,7 +421,8 @@ Result<std::string> Git::text(const GitCall& call, const Cancellation* cancel) c
   if (outcome.exit_code != 0) return failed(call, first_lines(outcome));
   if (outcome.cut) return failed(call, "more output than expected");
   if (!outcome.out.empty() && outcome.out.back() == '\n') outcome.out.pop_back();
-  if (!call.arguments.empty() && call.arguments.front() == "commit-tree") remember_commit(*this, outcome.out);
+  if (call.arguments.size() > 1 && call.arguments[0] == "commit-tree")
+    remember_commit(*this, outcome.out, call.arguments[1]);
   return std::move(outcome.out);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/split.h"
+#include "git/workspace/git_lookup.h"
 #include "git/workspace/object_cache.h"
 
 namespace ez::agents {
@@ -12,9 +13,11 @@ std::vector<std::string> split_zero(std::string_view text) { return split_ended(
 // `git diff-tree -r -z`: ":<mode> <mode> <blob> <blob> <letter>", NUL, path, NUL.
 Result<std::vector<Change>> diff_trees(const Git& git, const std::string& before, const std::string& after,
                                        bool with_folders) {
+  const std::string older = tree_ish(git, before), newer = tree_ish(git, after);
+  if (older == newer && before != after) return std::vector<Change>();
   GitCall call;
   call.arguments = {"diff-tree", "-r", "-z", "--no-renames", "--full-index", "--ignore-submodules=none",
-                    before,      after};
+                    older,       newer};
   if (with_folders) call.arguments.insert(call.arguments.begin() + 1, "-t");
   call.max_output_bytes = 256 * 1024 * 1024;
   EZ_ASSIGN(const std::string out, text_about_objects(git, call, {before, after}));

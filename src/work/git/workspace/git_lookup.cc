@@ -56,9 +56,48 @@ RememberedLookups<bool>& known_commits() {
   return commits;
 }
 
+// By repository and commit.
+RememberedLookups<std::string>& known_trees() {
+  static RememberedLookups<std::string> trees;
+  return trees;
+}
+
+struct LooseHead {
+  std::string branch, id;
+};
+
+// Nullopt unless HEAD names a branch whose own file holds an id; git reads every other form.
+std::optional<LooseHead> loose_head(const Git& git) {
+  constexpr std::string_view kOnBranch = "ref: refs/heads/";
+  constexpr std::size_t kMaxRefBytes = 1024;
+  const Result<std::string> head = read_file(git.own_dir() + "/HEAD", kMaxRefBytes);
+  if (!head.ok() || !head->starts_with(kOnBranch) || head->find("..") != std::string::npos)
+    return std::nullopt;
+  std::string branch(strip(std::string_view(*head).substr(kOnBranch.size())));
+  const std::string file = git.common_dir() + "/refs/heads/" + branch;
+  std::error_code failed;
+  if (!is_regular_file(std::filesystem::symlink_status(file, failed))) return std::nullopt;
+  const Result<std::string> id = read_file(file, kMaxRefBytes);
+  if (!id.ok() || !is_object_id(strip(*id))) return std::nullopt;
+  return LooseHead{std::move(branch), std::string(strip(*id))};
+}
+
 }  // namespace
 
-void remember_commit(const Git& git, const std::string& id) {
+std::string tree_ish(const Git& git, const std::string& commit) {
+  return known_trees().find(git.common_dir() + " " + commit).value_or(commit);
+}
+
+Result<std::string> checked_out_branch(const Git& git) {
+  if (const auto head = loose_head(git)) return head->branch;
+  GitCall call;
+  call.git_dir = git.own_dir();
+  call.arguments = {"branch", "--show-current"};
+  return git.text(call);
+}
+
+void remember_commit(const Git& git, const std::string& id, const std::string& tree) {
+  if (is_object_id(tree)) known_trees().keep(git.common_dir() + " " + id, tree);
   const std::string place = is_object_id(id) ? place_of_object(git.common_dir(), id) : "";
   if (!place.empty()) known_commits().keep(place, true);
 }
@@ -67,14 +106,14 @@ std::string Git::stamp_for(const std::string& repository) const {
   if (repository != top_ && repository != common_dir_) return "";  // a repository may appear in between
   std::string stamp;
   for (const std::string& path : {repository, common_dir_ + "/objects", common_dir_ + "/refs", own_dir_}) {
-    struct stat info {};
+    struct stat info{};
     if (::stat(path.c_str(), &info) != 0 || info.st_uid != ::geteuid()) return "";
     stamp += std::to_string(info.st_ino) + " " + std::to_string(info.st_mode) + " ";
   }
   if (::access((own_dir_ + "/HEAD").c_str(), R_OK) != 0) return "";
   for (const std::string& path : {repository + "/.git", own_dir_ + "/commondir", common_dir_ + "/config",
                                   common_dir_ + "/config.worktree", own_dir_ + "/config.worktree"}) {
-    struct stat info {};
+    struct stat info{};
     stamp += std::to_string(::stat(path.c_str(), &info) == 0 ? info.st_ino : 0) + '\0';
     if (!S_ISREG(info.st_mode)) continue;
     const Result<std::string> text = read_file(path, kMaxStampedConfig);
@@ -94,8 +133,8 @@ Result<Git> Git::open(const std::string& repository) {
 }
 
 Result<std::string> Git::commit_of(const std::string& name) const {
-  const std::string place = is_object_id(name) ? place_of_object(common_dir_, name) : "";
-  if (known_commits().find(place)) return name;
+  const std::string id = name == "HEAD" ? loose_head(*this).value_or(LooseHead{}).id : name;
+  if (is_object_id(id) && known_commits().find(place_of_object(common_dir_, id))) return id;
   GitCall call;
   call.git_dir = own_dir_;
   call.arguments = {"rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}"};

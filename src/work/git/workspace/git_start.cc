@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <vector>
+#include "git/workspace/git_lookup.h"
 #include "git/workspace/packed_refs.h"
 
 namespace ez::agents {
@@ -87,10 +88,7 @@ Error no_such_start(const Git& git, const std::string& base) {
 
 Result<std::string> base_name(const Git& git, const std::string& base) {
   if (!base.empty() && base != "HEAD") return base;
-  GitCall call;
-  call.git_dir = git.own_dir();
-  call.arguments = {"branch", "--show-current"};
-  return git.text(call);
+  return checked_out_branch(git);
 }
 
 Result<std::string> check_start_point(const StartQuestion& question) {

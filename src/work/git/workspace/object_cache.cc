@@ -1,4 +1,5 @@
 #include "git/workspace/object_cache.h"
+#include "git/workspace/git_lookup.h"
 
 #include <algorithm>
 #include <map>
@@ -87,7 +88,7 @@ Result<std::string> merge_base_of(const Git& git, const std::string& one, const 
 
 Result<std::string> top_entries(const Git& git, const std::string& commit) {
   GitCall call;
-  call.arguments = {"ls-tree", "-z", "--full-tree", commit};
+  call.arguments = {"ls-tree", "-z", "--full-tree", tree_ish(git, commit)};
   call.max_output_bytes = std::size_t{64} << 20;
   return text_about_objects(git, call, {commit});
 }

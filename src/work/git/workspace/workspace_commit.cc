@@ -48,7 +48,7 @@ std::string trailers(const WorkspaceRequest& request) {
 }
 
 std::string kind_of(const std::string& path) {
-  struct stat info {};
+  struct stat info{};
   if (::lstat(path.c_str(), &info) != 0) return "it cannot be looked at";
   if (S_ISFIFO(info.st_mode)) return "a pipe";
   if (S_ISSOCK(info.st_mode)) return "a socket";
@@ -68,8 +68,8 @@ bool cannot_store(std::string_view said) {
 bool same_bytes(const std::string& one, const std::string& other) {
   const UniqueFd a(::open(one.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   const UniqueFd b(::open(other.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
-  struct stat of_a {};
-  struct stat of_b {};
+  struct stat of_a{};
+  struct stat of_b{};
   if (!a.valid() || !b.valid() || ::fstat(a.get(), &of_a) != 0 || ::fstat(b.get(), &of_b) != 0 ||
       !S_ISREG(of_a.st_mode) || !S_ISREG(of_b.st_mode) || of_a.st_size != of_b.st_size)
     return false;
@@ -152,7 +152,7 @@ class Taking {
     std::uint64_t sum = 0;
     std::size_t more = 0;
     for (std::size_t i = 0; i < paths.size(); ++i) {
-      struct stat info {};
+      struct stat info{};
       if (::lstat((tree_ + "/" + paths[i]).c_str(), &info) != 0 || !S_ISREG(info.st_mode)) continue;
       const auto size = static_cast<std::uint64_t>(info.st_size);
       if (size <= kMaxOverrunFile && sum + size <= kMaxOverrunSum) {
@@ -336,7 +336,7 @@ class Taking {
     const WorkspaceModule& module = workspace_.modules()[number];
     const std::string folder = tree_ + "/" + module.path;
     if (!module.git) return list_files(folder, kMaxModuleFiles).files;
-    struct stat info {};
+    struct stat info{};
     if (::lstat(folder.c_str(), &info) != 0 || !S_ISDIR(info.st_mode)) return std::vector<std::string>();
     GitCall call = module_call(workspace_, number);
     call.max_output_bytes = kMaxOutput;
@@ -475,6 +475,7 @@ Result<Commit> WorkspaceManager::snapshot(const Workspace& workspace) const {
   EZ_ASSIGN(const std::vector<Change> changed, diff_trees(git, workspace.start_, *tree));
   if (changed.empty()) return commit;
   EZ_ASSIGN(commit.id, git.text({"commit-tree", *tree, "-p", workspace.start_, "-m", "the work so far"}));
+  commit.tree = *tree;
   return commit;
 }
 

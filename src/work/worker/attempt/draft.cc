@@ -17,8 +17,6 @@ Result<Commit> snapshot_of_work(const Workplace& place) {
     EZ_TRY(keep_secrets_out(workspace, job.secrets));
     EZ_ASSIGN(Commit work, job.host.workspaces.snapshot(workspace));
     EZ_TRY(refuse_secrets_in(workspace, job.secrets, work.id));
-    if (work.id.empty()) return work;
-    EZ_ASSIGN(work.tree, workspace.git()->text({"rev-parse", work.id + "^{tree}"}));
     return work;
   });
 }

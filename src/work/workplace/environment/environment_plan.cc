@@ -13,6 +13,7 @@
 #include "environments/devcontainer.h"
 #include "environments/key.h"
 #include "git/workspace/git_diff.h"
+#include "git/workspace/git_lookup.h"
 #include "git/workspace/object_cache.h"
 #include "git/workspace/repository_path.h"
 #include "git/workspace/workspace_parts.h"
@@ -60,7 +61,7 @@ std::vector<TreeEntry> tree_entries(const std::string& listing) {
 Result<std::vector<TreeEntry>> list_tree(const Git& git, const std::string& commit,
                                          const std::vector<std::string>& paths) {
   GitCall call;
-  call.arguments = {"ls-tree", "-z", "--full-tree", commit};
+  call.arguments = {"ls-tree", "-z", "--full-tree", tree_ish(git, commit)};
   if (!paths.empty()) {
     call.arguments = {"--literal-pathspecs", "ls-tree", "-r", "-z", "--full-tree", commit, "--"};
     call.arguments.insert(call.arguments.end(), paths.begin(), paths.end());
