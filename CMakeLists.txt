@@ -86,11 +86,15 @@ include(cmake/EzHardening.cmake)
 
 find_package(Threads REQUIRED)
 include(cmake/EzModule.cmake)
+include(cmake/EzPrecompiled.cmake)
 if(EZ_CLIENT)
   include(cmake/EzClient.cmake)
   return()
 endif()
 
+if(POLICY CMP0167)
+  cmake_policy(SET CMP0167 NEW)  # Boost is found by its own files
+endif()
 find_package(Boost 1.81 REQUIRED)
 find_package(Protobuf CONFIG QUIET)  # from version 22 on, only its own files name the Abseil libraries that it needs
 if(NOT Protobuf_FOUND)

@@ -14,6 +14,7 @@ function(ez_client_part module)
   file(MAKE_DIRECTORY ${EZ_ROOTS}/${module}.gen/${module})
   add_library(ez_${module} OBJECT ${units})
   target_link_libraries(ez_${module} PRIVATE client_libraries)
+  target_precompile_headers(ez_${module} REUSE_FROM headers_client)
   target_link_libraries(ez PRIVATE ez_${module})
   add_dependencies(objects ez_${module})
 endfunction()
@@ -32,6 +33,9 @@ target_link_libraries(client_libraries INTERFACE Boost::headers CLI11::CLI11 Ope
 if(EZ_MACOS_FLAGS)  # of scripts/macos-headers: `objects` are then compiled for macOS, on Linux
   target_compile_options(client_libraries INTERFACE ${EZ_MACOS_FLAGS})
 endif()
+
+ez_precompiled(headers_client "" ${EZ_STANDARD_HEADERS})
+target_link_libraries(headers_client PRIVATE client_libraries)
 
 add_custom_target(objects)
 add_executable(ez)
