@@ -69,6 +69,8 @@ class BlockReader {
       omit_all("needs a secret", tests);
     } else if (contains(out_.text + out_.source->directory, kCiUnknown)) {
       omit_all("needs values that only the CI has", out_.use > CiBlock::Use::kPrepares);
+    } else if (tests && replaces_sources()) {
+      omit_all("tests a package that another job builds", true);
     } else if (downloads_ && out_.use < CiBlock::Use::kInspects) {
       if (out_.use == CiBlock::Use::kPrepares) out_.use = CiBlock::Use::kNothing;  // it unpacks a tool
       omit_all("needs the network", true);
@@ -90,6 +92,20 @@ class BlockReader {
 
   [[nodiscard]] bool has_secret() const {
     return std::ranges::any_of(out_.source->secrets, is_needed_secret);
+  }
+
+  // Up to this step, the job removes a folder of the tree and installs a downloaded package in its place.
+  [[nodiscard]] bool replaces_sources() const {
+    if (std::ranges::count(job_.actions, "actions/download-artifact", &CiAction::name) == 0) return false;
+    bool removes = false, installs = false;
+    for (const CiCommand& one : job_.commands) {
+      const std::string removed = languages::captured(one.script, R"(\brm -\w*r\w* ([\w./-]+))");
+      removes = removes || (!removed.empty() && tree_.has(languages::folder_after(
+                                                    languages::folder_after("", one.folder), removed)));
+      installs = installs || languages::has_match(one.script, R"(\binstall .*\.(?:whl|tar\.gz|tgz|gem)\b)");
+      if (&one == out_.source) break;
+    }
+    return removes && installs;
   }
 
   template <typename Traced>

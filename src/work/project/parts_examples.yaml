@@ -203,6 +203,19 @@ cycles and wrong types:
   expect: |
     javascript
     needs values that only the CI has: echo … ${{
+tests of a built package, without the sources:
+  files:
+    pyproject.toml:
+    shop/a.py:
+    tests/test_a.py:
+    .github/workflows/a.yml: |
+      on: push
+      jobs:
+        a: {steps: [{run: pytest}]}
+        b: {steps: [{uses: actions/download-artifact@v4}, {run: rm -rf shop}, {run: pip install dist/*.whl}, {run: pytest tests}]}
+  expect: |
+    python test: pytest
+    tests a package that another job builds: pytest tests
 tests of a server in the background:
   files: {go.mod: "", a_test.go: ""}
   ci: [go test ./..., "DB=postgres://a/b go run . &", go test ./live/...]
