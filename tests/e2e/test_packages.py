@@ -284,12 +284,24 @@ class Declarations(unittest.TestCase):
             self.assertEqual([word for word in service["command"] if word.startswith("--") and word not in options], [])
 
 
+def assert_four_uses(case: unittest.TestCase, prefix: Path) -> None:
+    done = subprocess.run([ROOT / "scripts/demo", prefix / "bin/ez", prefix.with_name("demo")], stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    case.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+    case.assertRegex(done.stdout, r"(?s)1 of 4.*NaN.*2 of 4.*✔ Checked.*3 of 4.*27 files.*Checked: 4 of 4 requirements hold")
+
+
 @unittest.skipUnless(SYSTEMS and os.geteuid() == 0, "EZ_SYSTEMS=bookworm runs it, as root")
 class Systems(PackageCase):
     own = re.search(r"CODENAME=(\w+)|$", output_of(["cat", "/etc/os-release"], ROOT))[1]
 
     def test_lintian_has_no_complaint(self) -> None:
         self.assertEqual(output_of(["lintian", "--allow-root", "--fail-on", "error,warning", self.deb], self.folder), "")
+
+    def test_the_tarball_does_the_four_uses(self) -> None:
+        prefix = self.folder / "prefix"
+        prefix.mkdir()
+        output_of(["tar", "-xzf", *self.packages.glob("ez-aigent-*.tar.gz"), "--strip-components=1"], prefix)
+        assert_four_uses(self, prefix)
 
     def test_each_system(self) -> None:
         for suite in SYSTEMS:
@@ -351,6 +363,7 @@ class FromAClone(unittest.TestCase):
         shutil.rmtree(box.root / "clone")
         done = output_of(["bash", "-ec", MAIN_JOB], box.root, PATH=f"{box.root}/prefix/bin:{os.defpath}", TMPDIR=box.root)
         self.assertEqual(done, MAIN_JOB_OUTPUT)
+        assert_four_uses(self, box.root / "prefix")
 
 
 @unittest.skipUnless(CROSS_PACKAGES, "after make package ARCH=arm64, EZ_CROSS_PACKAGES=build/packages-arm64 runs it")
