@@ -40,10 +40,10 @@ check: setup   ## Build, lint, and test what the uncommitted and unpushed change
 screenshots: build ## Every page of the console as PNG, in build/screenshots
 	@scripts/setup $(FOR_TESTS)
 	@EZ_BINARY=build/release/bin/ez tests/console/screenshots.py build/screenshots
-pictures: build ## Run the demo, and draw the README's pictures from its runs
+pictures: build ## Draw the README's pictures from the demo and a replayed product
 	@scripts/setup $(FOR_TESTS)
 	@scripts/demo < /dev/null
-	@EZ_BINARY=build/release/bin/ez tests/console/pictures.py
+	@EZ_BINARY=$(CURDIR)/build/release/bin/ez tests/console/pictures.py
 reference: build ## Make the parts of the manual that come from the product anew
 	@scripts/reference
 prompts: build ## Write the snapshots of what agents are told anew
@@ -56,7 +56,7 @@ lint: setup    ## The rules of the house, and linters over what changed
 bench: setup   ## Benchmarks; docs/PERFORMANCE.md says how to read them
 	@scripts/build package ez bench/all
 	@EZ_BINARY=$(CURDIR)/build/package/bin/ez scripts/bench
-live: build    ## The README's table with your own key: make live BUDGET=50 [CLONE=algorithms]; SHOP=web-bench runs goals on public problems
+live: build    ## ez against one agent, with your own key: make live BUDGET=50 [CLONE=algorithms]; SHOP=web-bench runs goals on public problems
 	@scripts/setup $(FOR_TESTS)
 ifeq ($(SHOP)$(DATA)$(TINYDB),)
 	@python3 -B bench/live_table.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(CLONE),--clone "$(CLONE)") $(if $(AGENT),--agent "$(AGENT)") \

@@ -14,13 +14,16 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from review_findings import git
-
 Json = dict[str, Any]
 
 
 class Refused(Exception):
     """The command cannot be carried out; the message says why."""
+
+
+def git(folder: Path, *arguments: str, stdin: bytes = b"") -> bytes:
+    command = ["git", "-C", str(folder), "-c", "user.name=Author", "-c", "user.email=author@example.test", *arguments]
+    return subprocess.run(command, input=stdin, stdout=subprocess.PIPE, check=True).stdout
 
 
 def load(file: Path) -> Any:

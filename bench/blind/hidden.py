@@ -4,9 +4,7 @@ import subprocess
 from pathlib import Path
 from typing import NamedTuple
 
-from review_findings import git
-
-from .cases import Case, Json, apply_patch, digest, load, save
+from .cases import Case, Json, apply_patch, digest, git, load, save
 
 TIMEOUT_S = 300
 

@@ -13,10 +13,9 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from public_work import folders_of
-from review_findings import git
 from strict_provider import Provider
 
-from .cases import Case, Json, Refused, cases_of, save
+from .cases import Case, Json, Refused, cases_of, git, save
 from .played_model import POLL_S, PlayedModel
 
 PLAYER_TIMEOUT = "12h"

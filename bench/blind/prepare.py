@@ -8,9 +8,8 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from public_work import copy_commit
-from review_findings import git
 
-from .cases import Case, Json, Refused, digest, save
+from .cases import Case, Json, Refused, digest, git, save
 from .hidden import label, run_hidden, run_tests
 from .sources import Work
 

@@ -1,9 +1,7 @@
 """What the reader and the classifier are asked."""
 import json
 
-from review_findings import git
-
-from .cases import Case, Json, load
+from .cases import Case, Json, git, load
 from .hidden import label
 from .mailbox import Mailbox
 

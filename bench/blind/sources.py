@@ -7,9 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from review_findings import git
-
-from .cases import digest
+from .cases import digest, git
 
 # In the other runs, agents shared a branch or negotiated who writes what.
 RECORDED_RUN = re.compile(r"logs/[^/]+_(solo|control|msg)(_\d+)*/\w+/(pallets_|samuelcolvin_dirty)[^/]+/\d+/\w+/eval\.json")
