@@ -23,7 +23,7 @@ def make_launcher(launcher: Path, program: Path, libraries: Path, system: Target
 
 def libraries_of(program: Path, system: TargetSystem) -> dict[str, str]:
     """By their names in lib/ez. The loader is `ez`, because processes are named after it."""
-    listed = output_of(*system.ldd, program)
+    listed = output_of("env", "-u", "LD_PRELOAD", *system.ldd, program)  # a preloaded library is listed like the loader
     return {**dict(re.findall(r"(?m)^\s*([^/\s]+) => (/.+) \(", listed)), "ez": re.search(r"(?m)^\s*(?:/\S+ => )?(/.+) \(", listed)[1]}
 
 
