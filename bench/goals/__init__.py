@@ -1,0 +1,1 @@
+"""What the benchmarks of goals and `make live` share."""
