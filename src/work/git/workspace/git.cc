@@ -197,7 +197,7 @@ Error not_opened(const std::string& path, const std::string& said) {
             ", and ez runs as " + user_name(::geteuid()),
         "Run ez as its owner, or allow it: git config --global --add safe.directory '" + path + "'.");
   }
-  if (says("repository extension") || says("repo version")) {
+  if (says("repository extension") || says("repo version") || says("value for 'extensions.")) {
     return Error(Code::RepositoryInvalid,
                  path + " is in a form that the installed git does not know: " + said,
                  "Install a newer git where ez runs.");
