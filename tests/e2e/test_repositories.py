@@ -110,7 +110,7 @@ class RepositoriesTest(unittest.TestCase):
         task, = wait_until(conflict, "a conflict")
         place = self.box.root / "settle"
         git(self.repository, "worktree", "add", "-q", str(place), f"ez/{run}.tasks/{task}.1")
-        subprocess.run(["git", "merge", "-q", f"ez/{run}"], cwd=place, stdout=subprocess.DEVNULL, check=False)
+        subprocess.run(["git", "-c", "user.name=P", "-c", "user.email=p@localhost", "merge", "-q", f"ez/{run}"], cwd=place, stdout=subprocess.DEVNULL, check=False)
         (place / "README.md").write_text("both\n")
         git(place, "commit", "-qam", "settled")
         ez("approve", run, task, data=self.box.data)

@@ -164,7 +164,7 @@ class TlsTest(SecureCase):
         wait_until(lambda: shown() == "second", "the new certificate")
 
     def test_what_cannot_serve_is_said_at_the_start(self) -> None:
-        good, expired = str(self.own_certificate("good")), str(self.own_certificate("expired", days=-1))
+        good, expired = str(self.own_certificate("good")), str(self.own_certificate("expired", days=0))
         for words, arguments in (("expired at", ["--tls-cert", expired, "--tls-key", expired]),
                                  ("not the private key", ["--tls-cert", good, "--tls-key", expired]),
                                  ("go together", ["--tls-cert", good]),
