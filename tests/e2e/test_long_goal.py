@@ -164,7 +164,6 @@ class Day:
         self.provider.outage = None
 
     def rate_limit(self) -> None:
-        self.provider.retry_after_s = 70 if self.round else 2  # the gateway waits out short limits, unseen by the goal
         self.outage(Fault.RATE_LIMIT, "provider")
 
     def overload(self) -> None:
