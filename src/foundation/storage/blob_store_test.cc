@@ -1,6 +1,7 @@
 #include "storage/blob_store.h"
 
 #include <gtest/gtest.h>
+#include <zstd.h>
 
 #include <filesystem>
 #include <thread>
@@ -163,7 +164,7 @@ TEST_F(BlobStoreTest, DamageNeverGivesOtherBytes) {
         EXPECT_EQ(got.error().code(), Code::BlobDamaged) << at << got.error().to_string();
       }
     }
-    EXPECT_LE(unused, 2);  // one with Debian 12's zstd
+    EXPECT_LE(unused, ZSTD_versionNumber() < 10507 ? 1 : 2);
     for (std::size_t size = 0; size < good.size(); ++size) {
       write_file(file_of(put->sha256), good.substr(0, size));
       EZ_EXPECT_CODE(store->get(put->sha256, 1 << 20), BlobDamaged);
