@@ -38,7 +38,7 @@ Index add_dispute_step(Goal& goal, Index requirement, const std::string& title) 
 }
 
 // Tests share fixtures, so their arbiters work one after the other.
-Dispute& open_dispute(Goal& goal, Dispute dispute) {
+Dispute& open_dispute(Goal& goal, Dispute&& dispute) {
   const Requirement& requirement = goal.requirements[dispute.requirement];
   dispute.check_step = requirement.check_step;
   dispute.reason = shortened(dispute.reason, kMaxObjectionBytes);

@@ -1,6 +1,7 @@
 #include "checks/results/junit_reader.h"
 
 #include <expat.h>
+#include "checks/results/xml_position.h"
 
 #include <memory>
 #include <optional>
@@ -103,12 +104,12 @@ Status read_junit(const std::function<std::string_view()>& next, TestCollector& 
       const XML_Error code = XML_GetErrorCode(state.parser);
       return Error(
           Code::InvalidArgument,
-          "it is malformed in line " + std::to_string(XML_GetCurrentLineNumber(state.parser)) + ": " +
+          "it is malformed in line " + std::to_string(xml_line(state.parser)) + ": " +
               (code == XML_ERROR_ABORTED ? "declarations, or too many levels" : XML_ErrorString(code)));
     }
     if (piece.empty()) return {};
     given += static_cast<XML_Index>(piece.size());
-    parsed = std::max(parsed, XML_GetCurrentByteIndex(state.parser));
+    parsed = std::max(parsed, xml_offset(state.parser));
     if (given - parsed > kMaxXmlToken) return Error(Code::InvalidArgument, "one of its tags is too large");
   }
 }

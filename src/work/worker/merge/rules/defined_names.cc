@@ -2,6 +2,7 @@
 
 #include <expat.h>
 #include <yaml.h>
+#include "checks/results/xml_position.h"
 
 #include <memory>
 #include <set>
@@ -81,7 +82,7 @@ DefinedNames read_xml_keys(std::string_view text) {
       },
       [](void* of, const char*) { static_cast<XmlKeys*>(of)->open.pop_back(); });
   if (XML_Parse(keys.parser, text.data(), static_cast<int>(text.size()), 1) != XML_STATUS_OK)
-    return {"invalid XML in line " + std::to_string(XML_GetCurrentLineNumber(keys.parser))};
+    return {"invalid XML in line " + std::to_string(xml_line(keys.parser))};
   return std::move(keys.out);
 }
 
