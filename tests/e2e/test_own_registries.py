@@ -7,6 +7,7 @@ from pathlib import Path
 
 from checkout_case import CheckoutCase
 from fronts import program
+from go_cache import share_build_cache
 from harness import git
 from real_registries import PASSWORD, Devpi, Nginx, Verdaccio, npm_tools, python_tools, tarball, zipped
 
@@ -110,6 +111,7 @@ class CompiledTest(RegistryCase):
         self.commit({})
         self.write({"~/.config/go/env": f"GOPROXY=http://{self.registry.host}\nGONOSUMDB=shop.test\n",
                     "~/.netrc": f"machine 127.0.0.1 login ada password {PASSWORD}\n"})
+        share_build_cache(self.home)
         self.assert_works_after_one_consent({"shop.go": source + "\n// Two\n"}, PASSWORD, "golang.org")
 
     def test_cargo(self):

@@ -4,6 +4,7 @@ import os
 import shutil
 import unittest
 
+from go_cache import share_build_cache
 from harness import EZ, git
 from prompt_snapshots import assert_paragraph
 from terminal import Terminal
@@ -137,6 +138,8 @@ class FactsTest(FindingsCase):
     @unittest.skipUnless(shutil.which("go"), "Go is not installed")
     def test_lines_of_go(self):
         test = {"go.mod": "module cap\n\ngo 1.19\n", "cap_test.go": 'package cap\nimport "testing"\nfunc TestCap(t *testing.T) { if Cap(2) != 2 { t.Fail() } }\n'}
+        share_build_cache(self.box.root / "home")
+        git(self.repository, "rm", "-rq", ".")  # a described environment does not get that cache
         self.assertEqual(self.never_run("cap.go", "package cap\nfunc Cap(n int) int {\n  NEWreturn n\n}\n", test, "go test ./..."), [("cap.go", 4)])
 
 
