@@ -112,7 +112,12 @@ void Call::next() {
     return wait(sooner(soonest_ms, silent_ms));
   }
   const std::int64_t longest_ms = providers_->config.max_wait.count();
-  const bool is_queued = last_error_ && is_short_limit(*last_error_) && soonest_ms <= longest_ms;
+  // A limit that lets no call through is an outage, which the run has to show.
+  const auto serves_others = [&](const PlannedTarget& to) {
+    return providers_->pool(*to.provider).has_served(to.model, now_ms() - longest_ms);
+  };
+  const bool is_queued = last_error_ && is_short_limit(*last_error_) && soonest_ms <= longest_ms &&
+                         std::ranges::any_of(plan_.targets, serves_others);
   if (soonest_ms > 0 && waited_ms_ + soonest_ms <= longest_ms * (is_queued ? kWaitsInQueue : 1))
     return wait(soonest_ms);
   ProviderError error = last_error_ ? *last_error_ : make_error(ErrorKind::kRateLimit, why);

@@ -243,6 +243,16 @@ TEST_F(GatewayTest, WithoutAnotherKeyTheCallWaitsAsOftenAsItIsTold) {
   EXPECT_EQ(settled().microusd, kCost);
 }
 
+TEST_F(GatewayTest, ShortLimitsThatLetNoCallThroughAreNoQueue) {
+  TestUpstream upstream([](UpstreamCall& request) { request.answer(429, "{}", "retry-after-ms: 400\r\n"); });
+  start({provider("one", upstream, 1)},
+        [](ModelsConfig& config) { config.max_wait = std::chrono::milliseconds(700); });
+  const auto client = call(lease(5, 1'000'000));
+  ASSERT_TRUE(client->wait());
+  EXPECT_EQ(client->status, 429);
+  EXPECT_LT(upstream.requests(), 7) << "as many as in a queue";
+}
+
 TEST_F(GatewayTest, AWaitThatIsTooLongIsToldToTheClientWhoIsNotToTryAgain) {
   TestUpstream upstream([](UpstreamCall& request) { request.answer(429, "{}", "retry-after: 3600\r\n"); });
   start({provider("one", upstream, 1)});

@@ -199,6 +199,7 @@ void KeyPool::succeeded(std::size_t index, std::string_view model, const RateLim
   Key& key = keys_[index];
   Model& used = model_of(key, model, now_ms);
   used.rest_ms = 0;
+  used.served_ms = now_ms;
   used.gap_ms = used.gap_ms * 7 / 8;
   key.breaker.succeeded();
   provider_.succeeded();
@@ -294,6 +295,14 @@ std::vector<KeyPool::Figures> KeyPool::figures(std::int64_t now_ms) const {
     out.push_back(std::move(figures));
   }
   return out;
+}
+
+bool KeyPool::has_served(std::string_view model, std::int64_t since_ms) const {
+  std::lock_guard lock(mutex_);
+  return std::ranges::any_of(keys_, [&](const Key& key) {
+    const auto found = key.models.find(model);
+    return key.calls > 0 || (found != key.models.end() && found->second.served_ms >= since_ms);
+  });
 }
 
 bool KeyPool::provider_open(std::int64_t now_ms) const {

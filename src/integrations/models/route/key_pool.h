@@ -82,6 +82,8 @@ class KeyPool {
   };
   [[nodiscard]] std::vector<Figures> figures(std::int64_t now_ms) const;
   [[nodiscard]] bool provider_open(std::int64_t now_ms) const;
+  // Whether a call is under way, or the model has answered one since then.
+  [[nodiscard]] bool has_served(std::string_view model, std::int64_t since_ms) const;
 
  private:
   struct Resting {
@@ -92,6 +94,7 @@ class KeyPool {
     Resting rest;
     std::int64_t rest_ms = 0;  // of the last 429 without a time
     std::int64_t used_ms = 0;
+    std::optional<std::int64_t> served_ms;
     std::int64_t gap_ms = 0;   // between calls, since a 429; each success shortens it
     std::int64_t next_ms = 0;  // the end of the last gap
     RateLimits limits;

@@ -49,6 +49,16 @@ TEST_F(KeyPoolTest, AfterARateLimitCallsGoOneByOne) {
   EXPECT_TRUE(take(kNow + 1'000 + third.wait_ms).key);
 }
 
+TEST_F(KeyPoolTest, ALimitedModelServesOnlyWhileCallsGetThrough) {
+  pool->succeeded(1, "m", {}, kNow);
+  pool->failed(1, "m", error(ErrorKind::kRateLimit, 1'000), kNow + 5);
+  EXPECT_TRUE(pool->has_served("m", kNow));
+  EXPECT_FALSE(pool->has_served("other", kNow));
+  EXPECT_FALSE(pool->has_served("m", kNow + 1));
+  ASSERT_TRUE(take(kNow + 5).key);
+  EXPECT_TRUE(pool->has_served("m", kNow + 1));
+}
+
 TEST_F(KeyPoolTest, AFloodLeavesFreedPlacesToTenantsWhoWait) {
   const auto gets = [&](const char* tenant, std::int64_t now = kNow) {
     return pool->take(now, "m", 10, std::vector<bool>(2, false), tenant).key.has_value();
