@@ -47,9 +47,9 @@ class JointCase(JobCase):
     def log(self, run, task="change"):
         return ez("logs", run, task, data=self.box.data).stdout
 
-    def queue(self, *scripts, options=()):
+    def queue(self, *scripts, options=(), **variables):
         for script in scripts:
-            self.ez("do", f"Work by: {script}", "--agent", "mine", "--detach", "--no-review", *options)
+            self.ez("do", f"Work by: {script}", "--agent", "mine", "--detach", "--no-review", *options, **variables)
             self.runs.append(f"r{len(self.runs) + 1}")
         for run in self.runs[-len(scripts):]:
             wait_until(lambda run=run: re.search(DECIDED, self.log(run)), f"the check of {run}", 240, 0.5)
@@ -135,13 +135,15 @@ class JointCheckVariants(JointCase):
     def test_a_client_that_might_apply_it_unchecked_gets_a_check_of_its_own(self):
         self.ez("account", "add", "ada", "--service", "--role", "admin")
         key = self.ez("key", "create", "ada").split()[0]
+        self.queue("echo ada > held.md", EZ_TOKEN=key)  # only jobs of one account share a check
+        self.queue(change("dates"), EZ_TOKEN=key)
+        self.assertIn("waiting for a joint check", self.log("r3"))
         job = {"tasks": [{"prompt": "Work by: " + change("corn")}], "agent": "mine", "repository": str(self.repository), "review": False}
         self.server.call("POST", "/v1/jobs", job, {"Authorization": "Bearer " + key})
-        self.ez("do", "Work by: " + change("dates"), "--agent", "mine", "--detach", "--no-review", EZ_TOKEN=key)
-        wait_until(lambda: "waiting for a joint check" in self.log("r3"), "the check of r3", 240, 0.5)
-        self.runs.append("r2")
-        self.assertEqual(self.outcomes(), ["checked"])
-        self.assertNotIn("joint check", self.log("r2"))
+        wait_until(lambda: re.search(DECIDED, self.log("r4")), "the check of r4", 240, 0.5)
+        self.runs.append("r4")
+        self.assertEqual(self.outcomes()[-1], "checked")
+        self.assertNotIn("joint check", self.log("r4"))
 
     def test_a_failure_is_halved_down_to_its_job(self):
         self.queue("echo PRICE = 2 > apples.py", *map(change, MODULES[2:]))
