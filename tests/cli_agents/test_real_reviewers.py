@@ -40,10 +40,11 @@ class ClaudeCode(ModelGoalCase):
         self.assert_heard("a", "ZeroDivisionError")
         self.assertGreater(review["cost_microusd"], 0)
 
-    def test_is_stopped_at_its_share(self):
+    def test_is_stopped_at_the_budget(self):
         self.model.output_tokens["review"] = 30_000
-        self.hold("review", 7)
-        self.assertIn("its share", self.review([[shell(f"echo {n}")] for n in range(12)])["reason"])
+        review = self.review([[shell(f"echo {n}")] for n in range(40)])
+        self.assertIn("BUDGET_EXCEEDED", review["reason"])
+        self.assertLessEqual(review["cost_microusd"], 4_000_000)
 
 
 class Codex(ClaudeCode):
