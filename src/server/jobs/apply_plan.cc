@@ -221,9 +221,9 @@ class Applier {
       EZ_ASSIGN(const bool has_base, git_.is_ancestor(work.base, at.commit));
       EZ_ASSIGN(const bool had_work, git_.is_ancestor(work.tip, at.commit));
       EZ_ASSIGN(const bool is_behind, git_.is_ancestor(at.commit, work.tip));
-      if (has_base && !had_work)
-        return PlannedCommit{tree, "Merge branch '" + offer.branch + "'", work.tip,
-                             is_behind ? work.tip : ""};
+      if (has_base && !had_work && is_behind)
+        return PlannedCommit{tree, "Fast-forward to " + offer.branch, work.tip, work.tip};
+      if (has_base && !had_work) return PlannedCommit{tree, "Merge branch '" + offer.branch + "'", work.tip};
     }
     EZ_ASSIGN(std::string message, message_of_work(git_, work));
     return PlannedCommit{tree, std::move(message)};

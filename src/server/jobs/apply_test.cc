@@ -476,7 +476,9 @@ TEST_F(ApplyTest, AKillAtEachStepWithoutACommit) {
 TEST_F(ApplyTest, ARunThatIsNoJobKeepsItsCommits) {
   Offer first = repository.job("touch b"), second = repository.job("touch c");
   first.is_job = second.is_job = false;
-  apply_all({first, second});
+  const std::vector<Applied> answers = apply_all({first, second});
+  EXPECT_EQ(answers.at(0).subject, "Fast-forward to " + first.branch);
+  EXPECT_EQ(answers.at(1).subject, "Merge branch '" + second.branch + "'");
   EXPECT_EQ(shell("git rev-parse HEAD^1 HEAD^2; git status --short"),
             first.work.tip + "\n" + second.work.tip);
 }
