@@ -59,7 +59,7 @@ groups:
 
       - alert: EzModelCallsFailing
         expr: >-
-          100 * sum by (provider) (rate(ez_model_calls_total{outcome!="ok",outcome!="replayed",outcome!="cancelled"}[5m]))
+          100 * sum by (provider) (rate(ez_model_calls_total{outcome!="ok",outcome!="replayed",outcome!="cancelled",outcome!="budget",outcome!="skipped"}[5m]))
           / sum by (provider) (rate(ez_model_calls_total[5m])) > 20
         for: 5m
         labels: {severity: warning}
