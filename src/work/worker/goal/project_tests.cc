@@ -135,6 +135,8 @@ class ProjectTestGuard {
                      .blames = true};
     Status place;  // a run that could not be made must not count against the change
     const auto run = [&](const checks::TestRequest& request) {
+      job_.log.note(std::string("checking the project's tests") +
+                    (request.on_base ? " before the change" : ""));
       Result<checks::CheckRun> ran =
           request.on_base ? run_before(command, request) : run_once(commit_, command, request);
       if (!ran.ok()) place = ran.error();
