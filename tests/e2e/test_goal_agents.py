@@ -148,12 +148,14 @@ class Budget(ModelGoalCase):
     def test_a_task_waits_for_money_that_others_hold_and_goes_on_with_its_session(self):
         gates = [self.hold(name, 0) for name in "bcd"]
         self.model.before["a", 0] = lambda: [self.wait_for_turn(name, 0) for name in "bcd"]
-        self.begin("abcd", {"a": 29}, 0.4)
-        wait_until(lambda: "too small" in json.dumps(self.tasks()["a"]), "the end of its share", LONG, 0.1)
+        self.begin("abcd", {"a": 36}, 0.4)  # more than is left beside the three calls in flight
+        self.wait_for_turn("a", 33)
+        wait_until(lambda: self.server.run(self.run_id)["cost_microusd"] >= 340_000, "the end of the free money", LONG, 0.1)
+        self.assertNotIn(37, self.model.turns("a"))
         for gate in gates:
             gate.set()
         self.assertLessEqual(self.end()["run"]["cost_microusd"], 400_000)
-        self.assertEqual(self.model.turns("a"), list(range(31)))
+        self.assertEqual(self.model.turns("a"), list(range(38)))
 
     def test_a_spent_budget_ends_the_goal_with_what_holds(self):
         self.model.before["a", 0] = lambda: self.wait_for("b", "succeeded")
