@@ -73,7 +73,11 @@ class ScriptedAgents(unittest.TestCase):
         def task() -> dict[str, Any] | None:
             view = self.server.run(self.run_id)["tasks"][0]
             return view if view["state"] in ("succeeded", "failed", "conflict") else None
-        return wait_until(task, f"the end of {self.task}", self.patience)
+        try:
+            return wait_until(task, f"the end of {self.task}", self.patience)
+        except AssertionError as error:
+            error.add_note(ez("logs", self.run_id, self.task, data=self.box.data).stdout)
+            raise
 
     def ez(self, *arguments: str, status: int = 0) -> str:
         done = ez(*arguments, data=self.box.data, timeout=300)
