@@ -78,16 +78,16 @@ class ReviewView(unittest.TestCase):
         self.assertRaisesRegex(Problem, "PERMISSION_DENIED", self.post, "discard", viewer)
         self.git("switch", "-qc", "older", "HEAD~")
         for branch in ("main", "older"):
-            self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch=branch)
+            self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch=branch, unchecked=False)
         self.git("switch", "-q", "main")
-        self.assertRaisesRegex(Problem, "no test or other step has checked", self.post, "apply", branch="main")
+        self.assertRaisesRegex(Problem, "no test or other step has checked", self.post, "apply", branch="main", unchecked=False)
         (mine := self.repository / "a.py").write_text("mine")
-        self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch="main", unchecked=True)
+        self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch="main")
         self.assertEqual((mine.read_text(), self.git("rev-parse", "HEAD")), ("mine", base))
         (self.repository / ".gitignore").write_text("a.py\n")
-        self.assertRaisesRegex(Problem, "ignored files.*a.py", self.post, "apply", branch="main", unchecked=True)
+        self.assertRaisesRegex(Problem, "ignored files.*a.py", self.post, "apply", branch="main")
         mine.unlink()
-        self.assertEqual(self.post("apply", branch="main", unchecked=True)["commit"], self.post("apply", branch="main")["commit"])
+        self.assertEqual(self.post("apply", branch="main")["commit"], self.post("apply", branch="main")["commit"])
         self.assertEqual((mine.read_text(), self.review()["applied"], self.review()["actions"]), ("1\n", True, ["send_back"]))
 
     def test_discarding_deletes_no_work_of_a_person(self):

@@ -25,7 +25,7 @@ export function inTerminal(title: string, command: string): Question {
 const branchFor = async (run: string): Promise<string | null> => (await get<Review>(path`/v1/runs/${run}/review`)).apply_to;
 
 export const applyRun = async (run: string, branch: string, terms: Terms): Promise<string> =>
-  (await post<{ apply: ApplyState }>(path`/v1/runs/${run}/apply`, { branch, ...terms })).apply.text;
+  (await post<{ apply: ApplyState }>(path`/v1/runs/${run}/apply`, { branch, unchecked: false, ...terms })).apply.text;
 
 export async function applyJob(job: Job, terms: Terms = {}): Promise<void> {
   const unsent = terms.commit === false ? 0 : (await unsentRemarks(job.work ?? job.run)).length;
