@@ -16,6 +16,7 @@
 #include "worker/setup/broken_code.h"
 #include "worker/setup/proposal.h"
 #include "workplace/environment/project_limits.h"
+#include "workplace/environment/setup_trouble.h"
 
 namespace ez::agents {
 namespace {
@@ -49,9 +50,7 @@ Result<bool> break_files(Workplace& place, const std::vector<std::string>& paths
   EZ_ASSIGN(const SandboxOutcome copied,
             place.run_shell(
                 "/bin/cp -R /ez/broken/. /workspace", {}, [](std::string_view) {}, true, nullptr,
-                [&](SandboxSpec& spec) {
-                  spec.mounts.push_back({folder, "/ez/broken", false});
-                }));
+                [&](SandboxSpec& spec) { spec.mounts.push_back({folder, "/ez/broken", false}); }));
   EZ_TRY(end_of(copied.process, Code::EnvironmentFailed, "changing the sources failed").status);
   return true;
 }
@@ -92,7 +91,8 @@ class DescriptionTrier {
     const Code code = tried.error().code();
     if (code == Code::SandboxUnavailable || code == Code::DiskFull || code == Code::WorkspaceBudget)
       return tried.error();
-    trial_.problems.push_back({"the environment cannot be built", tried.error().message()});
+    trial_.problems.push_back(
+        {"the environment cannot be built", SetupTrouble::for_setup_agent(tried.error())});
     return std::move(trial_);
   }
 

@@ -16,6 +16,7 @@ namespace {
 constexpr std::size_t kMaxWatchedOutput = 256 * 1024;
 constexpr std::size_t kMaxTroubleWords = 160;
 constexpr std::string_view kTroubleMark = "\n[ez] ";
+constexpr const char* kSetupAdvice = "; `ez env setup` has an agent set the project up";
 
 // The line that most likely says why.
 std::string words_of_failure(const std::string& output) {
@@ -72,7 +73,7 @@ std::string SetupTrouble::cause(const EnvironmentPlan& plan, const std::string& 
       words_of_failure(has_ended && !output_.empty() ? output_ : failure.substr(0, failure.find('\n')));
   if (plan.registries.has_unasked && languages::has_match(output_, R"(\bE?40[134]\b)"))
     return words + "; `ez env allow registries` lets the setup use your logins";
-  return words + "; `ez env setup` has an agent set the project up";
+  return words + kSetupAdvice;
 }
 
 std::string SetupTrouble::text(const EnvironmentPlan& plan, const std::string& failure) const {
@@ -93,6 +94,11 @@ Error SetupTrouble::added_to(const Error& error, const std::string& text) {
 std::string SetupTrouble::of_error(const Error& error) {
   const std::size_t mark = error.message().rfind(kTroubleMark);
   return mark == std::string::npos ? "" : error.message().substr(mark + kTroubleMark.size());
+}
+
+std::string SetupTrouble::for_setup_agent(const Error& error) {
+  const std::string& message = error.message();
+  return message.ends_with(kSetupAdvice) ? message.substr(0, message.rfind(kTroubleMark)) : message;
 }
 
 }  // namespace ez::agents

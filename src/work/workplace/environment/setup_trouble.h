@@ -23,6 +23,8 @@ class SetupTrouble {
   // An error carries it as its last line, also to those who waited for the setup.
   [[nodiscard]] static Error added_to(const Error& error, const std::string& text);
   [[nodiscard]] static std::string of_error(const Error& error);
+  // Its message for the agent of `ez env setup`, without a last line that recommends that command.
+  [[nodiscard]] static std::string for_setup_agent(const Error& error);
 
  private:
   struct Host {
