@@ -78,7 +78,7 @@ class ReviewView(unittest.TestCase):
         self.assertRaisesRegex(Problem, "PERMISSION_DENIED", self.post, "discard", viewer)
         self.git("switch", "-qc", "older", "HEAD~")
         for branch in ("main", "older"):
-            self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch=branch, unchecked=False)
+            self.assertRaisesRegex(Problem, "WRONG_STATE", self.post, "apply", branch=branch)
         self.git("switch", "-q", "main")
         self.assertRaisesRegex(Problem, "no test or other step has checked", self.post, "apply", branch="main", unchecked=False)
         (mine := self.repository / "a.py").write_text("mine")

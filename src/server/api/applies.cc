@@ -114,7 +114,7 @@ Status apply_one_job(Context& context, Request& request, const DeferredPtr& answ
   jobs::Applying options = read_apply_options(fields);
   options.allows_dropped_lines = fields.flag("drop_lines", false);
   // Clients that do not know the field decide with the verdict before them.
-  if (body.find("unchecked") == nullptr && options.commits) options.allows_unchecked = true;
+  options.allows_unchecked_as_shown = body.find("unchecked") == nullptr && options.commits;
   EZ_TRY(fields.done());
   const auto reply = [&context, answer](const jobs::ApplyProgress& progress) {
     answer->result(status_of_apply(progress), answer_of_one_apply(context.services, progress));

@@ -16,8 +16,9 @@ struct Applying {
   std::string repository;  // the top of the person's working tree
   bool squash = false;     // one commit in any case: also of a goal, or of work that began uncommitted
   bool signoff = false;
-  bool commits = true;            // false: only the files change
-  bool allows_unchecked = false;  // they named the check, or decide with the verdict before them
+  bool commits = true;                     // false: only the files change
+  bool allows_unchecked = false;           // they named the check, or decide with the verdict before them
+  bool allows_unchecked_as_shown = false;  // only where their branch gets the tree of that work
   bool allows_failed_setups = false;
   bool allows_dropped_lines = false;
   std::string ref = "";  // of their branch when the run began, or "HEAD"; empty: whichever they are on now
@@ -32,6 +33,7 @@ struct Applying {
     io("signoff", it.signoff);
     io("commits", it.commits, true);
     io("allows_unchecked", it.allows_unchecked);
+    io("allows_unchecked_as_shown", it.allows_unchecked_as_shown);
     io("allows_failed_setups", it.allows_failed_setups);
     io("allows_dropped_lines", it.allows_dropped_lines);
     io("ref", it.ref);
@@ -72,6 +74,8 @@ struct Offer {
 [[nodiscard]] bool has_joint_check(const Value& run);
 // WRONG_STATE unless the run of that view has finished work.
 [[nodiscard]] Status refuse_unfinished(const Value& run);
+[[nodiscard]] Status refuse_unchecked(const Applying& applying, const Value& run);
+
 // `run`: its view, with tasks; `review`: that of its review. WRONG_STATE unless it has succeeded;
 // VERIFY_FAILED when nothing has checked it; REPOSITORY_INVALID when its branch is gone or was rewritten.
 [[nodiscard]] Result<Offer> offer_of(const Applying& applying, const Value& run, const Value& review);

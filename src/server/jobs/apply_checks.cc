@@ -89,6 +89,8 @@ Status describe_merge_check(const ApiRead& get, const agents::Git& git, ApplyPro
           check_of({}, with_changes ? look_at_repository(git.top(), true) : repository);
       if (!present.empty()) checks.commands = {present};
     }
+    if (checks.commands.empty() && progress.landing.applying.allows_unchecked_as_shown)
+      EZ_TRY(refuse_unchecked(progress.landing.applying, run));
     for (const std::string& command : checks.commands) {
       if (std::ranges::count(commands, command) == 0) commands.push_back(command);
     }

@@ -180,7 +180,8 @@ class WorkChoice {
         job.find("work") == nullptr && run.string_or("state", "") == "succeeded" && !rules.allows_unchecked)
       return Error(Code::WrongState, job.string_or("detail", ""), "--unchecked applies it as it is.");
     const Result<ChecksOfRun> checks = checks_of_run(get_, run);  // an error counts once they are needed
-    rules.allows_unchecked = rules.allows_unchecked || (checks.ok() && !checks->commands.empty());
+    rules.allows_unchecked = rules.allows_unchecked || rules.allows_unchecked_as_shown ||
+                             (checks.ok() && !checks->commands.empty());
     EZ_ASSIGN(offer_, offer_of(rules, run, review));
     EZ_ASSIGN(const std::string tip, git_.commit_of("refs/heads/" + offer_.branch));
     job_.had_branch = !tip.empty();

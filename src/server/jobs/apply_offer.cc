@@ -17,17 +17,6 @@ bool was_checked_jointly(const Value& task) {
   return member_at(member_at(task, "merge_check"), "tests").find("joint") != nullptr;
 }
 
-Status refuse_unchecked(const Applying& applying, const Value& run) {
-  const std::string anyway =
-      "`ez apply --unchecked " + std::string(run.string_or("id", "")) + "` applies it anyway.";
-  if (!applying.allows_failed_setups && std::ranges::any_of(list_at(run, "tasks"), has_setup_failures))
-    return Error(Code::VerifyFailed,
-                 "some tests failed before their assertions, so they did not check the change", anyway);
-  if (!applying.allows_unchecked && member_at(run, "verdict").string_or("outcome", "") == "not_checked")
-    return Error(Code::VerifyFailed, "no test or other step has checked the change", anyway);
-  return {};
-}
-
 // A goal leaves its branch behind while that is checked out, and a person may have added to a branch.
 Result<std::string> tip_of_offer(const agents::Git& git, const Offer& offer, const Value& run) {
   const std::string& head = offer.work.head;
@@ -52,6 +41,17 @@ Result<std::string> tip_of_offer(const agents::Git& git, const Offer& offer, con
 
 bool has_joint_check(const Value& run) {
   return std::ranges::any_of(list_at(run, "tasks"), was_checked_jointly);
+}
+
+Status refuse_unchecked(const Applying& applying, const Value& run) {
+  const std::string anyway =
+      "`ez apply --unchecked " + std::string(run.string_or("id", "")) + "` applies it anyway.";
+  if (!applying.allows_failed_setups && std::ranges::any_of(list_at(run, "tasks"), has_setup_failures))
+    return Error(Code::VerifyFailed,
+                 "some tests failed before their assertions, so they did not check the change", anyway);
+  if (!applying.allows_unchecked && member_at(run, "verdict").string_or("outcome", "") == "not_checked")
+    return Error(Code::VerifyFailed, "no test or other step has checked the change", anyway);
+  return {};
 }
 
 Status refuse_unfinished(const Value& run) {

@@ -544,7 +544,7 @@ export type ApplyRunBody = {
   commit?: boolean;
   /** Accepts that a resolved conflict drops lines of yours. */
   drop_lines?: boolean;
-  /** Also work that nothing has checked; without `commit`, also a draft. If absent, finished work without a check is committed; false refuses it. */
+  /** Also work that nothing has checked; without `commit`, also a draft. If absent, finished work without a check is committed if the branch has not moved; false refuses it. */
   unchecked?: boolean;
 };
 
