@@ -121,24 +121,7 @@ function(ez_module name)
   endif()
 endfunction()
 
-# ez_embed(<module> <function> [--gzip] <path>...): files as a part of the program, by the function of that name in the
-# module's namespace. One file is a text; folders are EmbeddedFile entries (cmake/embed.py).
-function(ez_embed module function)
-  set(out "${EZ_ROOTS}/${module}.gen/${module}/${function}.cc")
-  set(paths)
-  foreach(path ${ARGN})
-    if(path STREQUAL "--gzip")
-      list(APPEND paths ${path})
-    else()
-      get_filename_component(path ${path} ABSOLUTE)
-      list(APPEND paths ${path})
-    endif()
-  endforeach()
-  add_custom_command(OUTPUT ${out}
-    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/cmake/embed.py ${out} ez::${module} ${function} ${paths}
-    DEPENDS ${CMAKE_SOURCE_DIR}/cmake/embed.py DEPFILE ${out}.d VERBATIM)
-  target_sources(ez_${module} PRIVATE ${out})
-endfunction()
+include(${CMAKE_CURRENT_LIST_DIR}/EzEmbed.cmake)
 
 add_custom_target(unit_tests)
 

@@ -57,7 +57,8 @@ def main(out: str, space: str, function: str, *paths: str) -> None:
     with open(out, "w", encoding="ascii") as file:
         file.write("\n".join(text))
     if sources != list(paths):  # a new file changes its folder
-        sources += sorted({*paths, *map(os.path.dirname, sources)})
+        folders = sorted({*paths, *map(os.path.dirname, sources)})
+        sources = [path for path in sources if "$" not in os.path.basename(path)] + folders  # ez_embed() names the others
     with open(f"{out}.d", "w", encoding="utf-8") as file:
         file.write(f"{out}: " + " ".join(path.replace(" ", "\\ ") for path in sources) + "\n")
 
