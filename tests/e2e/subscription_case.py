@@ -20,6 +20,7 @@ from talking import LONG
 TYPES = {"claude": "claude-code-subscription", "codex": "codex-subscription", "gemini": "gemini-cli-subscription"}
 FILES = {"claude": ".claude/.credentials.json", "codex": ".codex/auth.json", "gemini": ".gemini/oauth_creds.json"}
 ASKS = {"claude": ["-p"], "codex": ["exec"], "gemini": ["-m", "gemini-3.8-flash", "-p"]}
+ARE_NEWEST = os.environ.get("EZ_SOAK") == "newest_agents"  # else the pinned programs run
 
 
 @functools.cache
@@ -28,7 +29,7 @@ def programs() -> Path:
     if SOAK:
         with contextlib.suppress(unittest.SkipTest):
             browser_tools.shown()
-    return newest_npm_agents() if os.environ.get("EZ_SOAK") == "newest_agents" else npm_agents()
+    return newest_npm_agents() if ARE_NEWEST else npm_agents()
 
 
 def sign_in_text(vendors: Vendors, program: str, seconds: int = HOURS) -> str:
