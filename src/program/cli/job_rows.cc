@@ -27,7 +27,7 @@ JobRow read_job_row(const Value& job) {
              text("kind"),
              text("title"),
              text("repository"),
-             text("status"),
+             text(job.find("shown_status") != nullptr ? "shown_status" : "status"),
              text("detail"),
              text("outcome"),
              job.int_or("cost_microusd", 0),

@@ -273,8 +273,9 @@ Status list_jobs(Context& context, Request& request, const DeferredPtr& answer) 
     if (!query.run.valid()) return Error(Code::RequestInvalid, "run: is no id of a run");
   }
   transfer(context, answer, [&context, answer, query] {
-    const Result<Value::List> items = read_jobs(context, *answer, query);
+    Result<Value::List> items = read_jobs(context, *answer, query);
     if (!items.ok()) return answer->problem(items.error());
+    for (Value& job : *items) jobs::give_review_its_result_status(job);
     answer->json(200, Value(Value::Map{{"items", *items}}));
   });
   return {};

@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/split.h"
+#include "base/value_members.h"
 #include "config/repository_source.h"
 #include "verdict/brief.h"
 
@@ -309,6 +310,16 @@ void add_apply_state(Value& job, const Value& apply) {
   if (phase == "needs_consent") job.set("status", "needs_you");
   if (phase == "resolving" && job.string_or("status", "") == "working")
     job.set("note", "after a conflict: " + std::string(job.string_or("note", "")));
+}
+
+void give_review_its_result_status(Value& job) {
+  const std::vector<std::string> actions = texts_at(job, "actions");
+  if (job.string_or("status", "") != "needs_you" || job.string_or("review", "") != job.string_or("run", "") ||
+      std::ranges::count(actions, "cancel") > 0)
+    return;
+  const std::string_view outcome = job.string_or("outcome", "");
+  job.set("status", outcome == "failed" || outcome == "needs_review" ? "failed" : "done");
+  job.set("shown_status", "needs_you");
 }
 
 bool is_open_status(std::string_view status) {

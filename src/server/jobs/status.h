@@ -47,6 +47,10 @@ struct JobViewing {
 // `apply`: the schema `ApplyState` of its run, or null. It is left out where the job has moved on.
 void add_apply_state(Value& job, const Value& apply);
 
+// Scripts read the `status` of a review with open findings as its result: failed or done.
+// That it needs a person moves to `shown_status`.
+void give_review_its_result_status(Value& job);
+
 // It is at work, or waits for a person.
 [[nodiscard]] bool is_open_status(std::string_view status);
 [[nodiscard]] bool is_open_job(const Value& job);

@@ -267,7 +267,7 @@ std::string run_headline(const Value& run) {
 }
 
 std::string job_status_text(const Value& job) {
-  std::string text = printable(job.string_or("status", ""));
+  std::string text = printable(job.string_or("shown_status", job.string_or("status", "")));
   std::ranges::replace(text, '_', ' ');
   return text;
 }

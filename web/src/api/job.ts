@@ -29,6 +29,7 @@ export interface Job {
   checks: string[];
   work?: string;
   review?: string;
+  shown_status?: "needs_you";
   kind: string;
   title: string | null;
   repository: string;

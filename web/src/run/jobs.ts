@@ -40,7 +40,8 @@ export function lookInJob(run: Run, jobs: Job[] | undefined): Look | undefined {
   return job.runs.indexOf(run.id) < job.runs.indexOf(job.run) ? { tone: "idle", shape: "skipped", word: `continued by ${job.run}` } : undefined;
 }
 
-const read = async (query: Record<string, string | number>, signal: AbortSignal): Promise<Job[]> => (await get<{ items: Job[] }>("/v1/jobs", query, signal)).items;
+const read = async (query: Record<string, string | number>, signal: AbortSignal): Promise<Job[]> =>
+  (await get<{ items: Job[] }>("/v1/jobs", query, signal)).items.map((job) => ({ ...job, status: job.shown_status ?? job.status }));
 
 // An undo, a discard or a commit changes a job and no run, so the stream does not tell of it.
 const AT_REST_MS = 4000;

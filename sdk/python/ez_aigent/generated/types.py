@@ -1542,6 +1542,7 @@ Job = TypedDict("Job", {
     "review": NotRequired["str"],
     "run": "str",
     "runs": "list[str]",
+    "shown_status": NotRequired["str"],
     "status": "str",
     "subscription_microusd": "int",
     "title": "str | None",

@@ -1961,6 +1961,8 @@ export type Job = {
   run: string;
   /** With follow-ups and retries, the oldest first. */
   runs: Array<string>;
+  /** needs_you for a review with open findings, whose status is failed or done. It counts as open. */
+  shown_status?: string;
   /** working, needs_you, ready, applied, failed, discarded, or done when there is nothing to apply. */
   status: string;
   subscription_microusd: number;
