@@ -164,7 +164,17 @@ class BlockReader {
     return run && (run->missing.empty() || run->made == out_.tox_environments);
   }
 
+  // It puts a version manager's toolchain on the path. The environment has chosen one already.
+  [[nodiscard]] bool selects_toolchain(std::string_view pipeline) const {
+    static const RE2 kSelects(
+        R"(^(?:dirname|echo) "?\$\((?:nvm|nodenv|pyenv|rbenv|asdf) (?:which|where|prefix)\b)"
+        R"([^;&|>\n]*>> *"?\$\{?GITHUB_PATH\b)");
+    const auto begin = static_cast<std::size_t>(pipeline.data() - script_.data());
+    return RE2::PartialMatch(re2_text(std::string_view(script_).substr(begin)), kSelects);
+  }
+
   bool is_left_out(std::string_view pipeline) {
+    if (selects_toolchain(pipeline)) return is_shortened_ = true;
     TracedCalls calls = within(calls_, pipeline);
     const std::vector<TracedLine> lines = within(lines_, pipeline);
     const ToolRole named = lines.empty() ? ToolRole::kHarmless : role_by_name(lines[0].text);

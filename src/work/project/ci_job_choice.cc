@@ -61,7 +61,8 @@ bool only_provides(const CiAction& action) {
   static const RE2 kProvides(
       "^(?:actions|docker|github|gradle|pre-commit|step-security|actions-rs)/|setup|install|toolchain|cache|"
       "checkout|/get-|apt|upload|download|artifact|cov|goveralls|report|publish|release|deploy|pages|badge|"
-      "comment|summary|results|annotat|matcher|submission|slack|cancel|filter|poetry|compose|msvc");
+      "comment|summary|results|annotat|matcher|submission|slack|cancel|filter|poetry|compose|msvc|"
+      "^ossf/scorecard-action");
   return action.has_command || RE2::PartialMatch(action.name, kProvides) ||
          !server_kind_named(action.name).empty();
 }

@@ -91,6 +91,20 @@ jobs:
   EXPECT_TRUE(learned.not_run[0].decides);
 }
 
+TEST(LearnedParts, RowsThatOnlyAskAVersionManagerForAnotherToolchainAreOne) {
+  for (const auto& [line, others] : {std::pair(R"sh(dirname "$(nvm which ${{ matrix.v }})")sh", 0U),
+                                     {R"(echo "$(pyenv prefix ${{ matrix.v }})/bin")", 0U},
+                                     {R"(echo "$PWD/backend-${{ matrix.v }}")", 1U}}) {
+    const orchestration::Environment learned = parts_learned_from(
+        {{"package.json", R"({"scripts": {"test": "mocha"}})"},
+         {kExampleWorkflow,
+          "on: push\njobs:\n  a:\n    strategy: {matrix: {v: [18, 20]}}\n    steps:\n      - run: " +
+              std::string(line) + " >> \"$GITHUB_PATH\"\n      - run: npm test\n"}});
+    EXPECT_EQ(learned.not_run.size(), others) << line;
+    EXPECT_EQ(learned.parts->at(0).steps.at(0).command == "npm test", others == 0) << line;
+  }
+}
+
 TEST(LearnedParts, WhatMayHoldOtherTestsLowersTheVerdict) {
   std::string rows = "0";
   for (int i = 1; i < 300; ++i) rows += ", " + std::to_string(i);
@@ -104,6 +118,15 @@ TEST(LearnedParts, WhatMayHoldOtherTestsLowersTheVerdict) {
     EXPECT_TRUE(learned.not_run[0].decides);
     EXPECT_EQ(learned.parts->at(0).steps.size(), 1U);
   }
+}
+
+TEST(LearnedParts, ARatingOfTheRepositoryIsNoCheck) {
+  const auto learned =
+      parts_learned_from({{kExampleWorkflow,
+                           "on: push\njobs:\n  a: {steps: [{run: go test}]}\n"
+                           "  b: {steps: [{uses: actions/checkout@v4}, {uses: ossf/scorecard-action@v2}]}"},
+                          {"go.mod", ""}});
+  EXPECT_TRUE(learned.not_run.empty());
 }
 
 TEST(LearnedParts, TablesCompile) {

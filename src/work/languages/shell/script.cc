@@ -275,8 +275,9 @@ std::optional<std::string> without_pipelines(std::string_view script,
     out.append(script.substr(copied, begin - copied)) += ':';
     if (std::string opener; RE2::Extract(re2_text(pipeline), kDocument, R"(\0)", &opener)) out += opener;
     copied = begin + pipeline.size();
-    // Left by itself, its redirection would empty the file.
-    static const RE2 kOutput(R"(\A([ \t]*>[ \t]*(?:[\w./$~-]+|"[\w./${}-]+"))[ \t]*(?:\n|;|&&|\z))");
+    // Left by itself, its redirection would empty the file, or seem to change the path.
+    static const RE2 kOutput(R"(\A([ \t]*>[ \t]*(?:[\w./$~-]+|"[\w./${}-]+"|> *"?\$GITHUB_PATH"?)))"
+                             R"([ \t]*(?:\n|;|&&|\z))");
     if (std::string output; RE2::PartialMatch(re2_text(script.substr(copied)), kOutput, &output))
       copied += output.size();
   }
