@@ -99,7 +99,7 @@ class MoreExamplesTest(ExamplesCase):
                   + says(probes=[{**CLAIM, "number": 2}], withdrawn=[5], open_points=[{"question": f"{n}?", "chosen": "no"} for n in range(4)]))
         found = self.job(builds(RIGHT) + "echo Numbers only. > /ez/out/probe-1.dispute", critic)
         self.assertRegex(" ".join(text for kind, text in found if kind == "probe_refused"),
-                         "as text.*did not work before.*Refunds.*cannot be loaded.*None raises.*it passes")
+                         "as text.*not a regression.*Refunds.*cannot be loaded.*None raises.*it passes")
         self.assertEqual([kind for kind, _ in found].count("open_point"), 3)
         self.assertEqual((self.evidence["claims"]["told"], self.evidence["findings"][0]["probe"]["dispute"]), (2, "Numbers only."))
         self.assert_examples(2, 2, 2)
