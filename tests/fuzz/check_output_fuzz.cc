@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/check.h"
 #include "base/plain_output.h"
@@ -62,10 +61,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const Diagnostics found = read_diagnostics(text, kPaths, "src");
   EZ_CHECK(compare_diagnostics(found, found, {}).added.empty(), "the same output has a new diagnostic");
 
-  std::vector<ez::agents::FileChange> files(1);
-  files[0].path = "a.py";
-  files[0].patch = "@@ -0,0 +1,2 @@\n+a\n+b\n";
-  if (const auto lines = coverage_of(text, files))
+  if (const auto lines = coverage_of(text, {{"a.py", {1, 2}}}))
     EZ_CHECK(lines->covered + std::ssize(lines->missed) <= 2, "coverage of lines that did not change");
   return 0;
 }
