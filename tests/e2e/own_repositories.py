@@ -142,13 +142,14 @@ def result_of_ez(clone: Path, commit: str, box: Sandbox) -> str:
     (box.root / "output").write_text(said)
     if done.returncode != 0:
         return "waits for review" if "ez approve" in said else f"ez failed: {cause(said)}"
-    partly = re.search(r"Partly checked: .* passes, but (.* did not run)", said)
-    if "Checked: " not in said and not (partly and re.search(r"\(\d+ tests? pass", said)):
+    if partly := re.search(r"Partly checked: .*", said):
+        return f"ez failed: {partly[0]}"
+    if "Checked: " not in said:
         return "ez failed: no tests were found, or nothing was changed"
     different = git(work, "diff", "--name-only", commit, "ez/r1").split()
     if different:
         return f"ez failed: the branch differs from the fix in {', '.join(different[:3])}"
-    return f"merged: partly checked, since {partly[1]}" if partly else "merged"
+    return "merged"
 
 
 def result_of(clone: Path, box: Sandbox) -> str:
