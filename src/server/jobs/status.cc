@@ -318,7 +318,8 @@ void give_review_its_result_status(Value& job) {
       std::ranges::count(actions, "cancel") > 0)
     return;
   const std::string_view outcome = job.string_or("outcome", "");
-  job.set("status", outcome == "failed" || outcome == "needs_review" ? "failed" : "done");
+  const bool is_blocked = job.find("question") != nullptr;
+  job.set("status", is_blocked || outcome == "failed" || outcome == "needs_review" ? "failed" : "done");
   job.set("shown_status", "needs_you");
 }
 

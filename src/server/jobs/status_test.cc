@@ -131,5 +131,20 @@ TEST(JobStatus, AJobCostsWhatAllItsRunsCost) {
   EXPECT_EQ(jobs[0].int_or("cost_microusd", 0), 200);
 }
 
+TEST(JobStatus, ScriptsGetTheResultOfAReviewThatNeedsAPerson) {
+  const auto listed = [](JobRun run, const std::string& question) {
+    run.id = "r1";
+    run.facts.doubts = "a ";
+    run.facts.question = question;
+    Value job = derive_jobs({as("review", run)})[0];
+    give_review_its_result_status(job);
+    return std::string(job.string_or("status", "")) + "|" + std::string(job.string_or("shown_status", ""));
+  };
+  EXPECT_EQ(listed(ended("succeeded", Place::kUnknown, "needs_review"), ""), "failed|needs_you");
+  EXPECT_EQ(listed(ended("succeeded", Place::kUnknown, "checked"), ""), "done|needs_you");
+  EXPECT_EQ(listed(ended("failed", Place::kUnknown, "not_checked"), "Which?"), "failed|needs_you");
+  EXPECT_EQ(listed(live("has a question"), "Which?"), "needs_you|");
+}
+
 }  // namespace
 }  // namespace ez::jobs
