@@ -1,20 +1,26 @@
-# Fuzzers: <name>_fuzz.cc with its seeds in corpus/<name>/. Only in the build whose modules are instrumented for them;
-# scripts/fuzz does it all.
-if(NOT EZ_SANITIZE MATCHES "fuzzer")
-  return()
-endif()
+# Fuzzers: <name>_fuzz.cc with its seeds in corpus/<name>/. scripts/fuzz builds and runs them.
+# Other builds can only compile them, which `make test` does, so that a changed interface is noticed.
+add_custom_target(fuzzer_objects)
 
 # ez_fuzzer(<name> [<module>...] [PARTS <glob>...] [LIBS <lib>...])
 # PARTS are sources below a wing of src/, for a parser whose module would bring much of the program with it.
 function(ez_fuzzer name)
   cmake_parse_arguments(F "" "" "PARTS;LIBS" ${ARGN})
+  file(GLOB roots ${EZ_ROOTS}/*)
+  if(NOT EZ_SANITIZE MATCHES "fuzzer")
+    add_library(${name}_fuzz OBJECT EXCLUDE_FROM_ALL ${name}_fuzz.cc)
+    ez_level(${name}_fuzz test)
+    ez_use_modules(${name}_fuzz base ${F_UNPARSED_ARGUMENTS})
+    target_include_directories(${name}_fuzz PRIVATE ${roots})
+    add_dependencies(fuzzer_objects ${name}_fuzz)
+    return()
+  endif()
   ez_sources_matching(parts ${F_PARTS})
   list(FILTER parts EXCLUDE REGEX "_test\\.cc$")
   ez_suite(${name}_fuzz NO_TEST MODULES base ${F_UNPARSED_ARGUMENTS} LIBS ${F_LIBS} SOURCES ${name}_fuzz.cc)
   if(parts)
     ez_unity(units ${name}_parts ${parts})
     target_sources(${name}_fuzz PRIVATE ${units})
-    file(GLOB roots ${EZ_ROOTS}/*)
     target_include_directories(${name}_fuzz PRIVATE ${roots})
   endif()
   target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
