@@ -209,6 +209,14 @@ class PlainProgram(SteeredJob):
             last, _ = max(pool.map(self.reply, ("wish-b", "wish-c")))
         self.finish(last, "one.py wish-a wish-b wish-c")
 
+    def test_the_progress_says_that_there_is_no_reviewer(self):
+        self.hold.touch()
+        self.start_job()
+        self.reach("diff ready")
+        self.ez("pause", "r1")
+        self.hold.unlink()
+        self.assertEqual(self.reach("paused")["steps"][-1]["text"], "no reviewer is available")
+
     def test_soak_during_the_final_check(self):
         self.hold.touch()
         self.server.call("POST", "/v1/jobs", {"repository": str(self.repository), "agent": "plain", "tasks": [

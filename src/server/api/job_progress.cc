@@ -106,7 +106,9 @@ ProgressStep finished_review(const core::Task& task) {
   if (review.is_null()) return {"done", "not needed"};
   const std::string_view state = review.string_or("state", "");
   if (state == "reviewed") return {"done"};
-  return state == "partly" ? ProgressStep{"done", "read a part"} : ProgressStep{"failed", "gave no answer"};
+  if (state == "partly") return {"done", "read a part"};
+  const bool was_asked = !review.string_or("agent_type", "").empty();
+  return {"failed", was_asked ? "gave no answer" : std::string(review.string_or("reason", ""))};
 }
 
 TaskProgress progress_of_task(const core::Run& run, const core::Task& task,
