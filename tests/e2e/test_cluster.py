@@ -3,6 +3,7 @@ import hashlib
 import json
 import os
 import signal
+import socket
 import unittest
 from pathlib import Path
 
@@ -160,6 +161,12 @@ class Clusters(ClusterCase):
         for member in members:
             line, = (line for line in member.log.read_text().splitlines() if "embedded worker started" in line)
             self.assertNotIn(b"key-of-the-test", Path(f"/proc/{json.loads(line)['pid']}/environ").read_bytes())
+
+    def test_a_server_that_cannot_reach_its_store_says_to_start_it_again(self) -> None:
+        with socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            member = Member(self.cluster.root, "early", ["--cluster", f"postgres://ez@127.0.0.1:{closed.getsockname()[1]}/ez"])
+            self.assertIn("then start ez again", member.refused())
 
     def test_a_name_belongs_to_one_server(self) -> None:
         first, = self.cluster.start(1)

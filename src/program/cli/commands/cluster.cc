@@ -28,7 +28,9 @@ std::string cluster_text(const Value& view) {
     auto& row = rows.emplace_back();
     for (const char* field : {"name", "role", "url", "version"})
       row.push_back(printable(member.string_or(field, "")));
-    for (const char* field : {"semantics", "applied"}) row.push_back(std::to_string(member.int_or(field, 0)));
+    row.push_back(std::to_string(member.int_or("semantics", 0)));
+    const std::int64_t applied = member.int_or("applied", 0);  // 0: it has not reported
+    row.push_back(applied == 0 ? "-" : std::to_string(applied));
     if (const std::string_view trouble = member.string_or("trouble", ""); !trouble.empty())
       notes += "warning: " + row.front() + ": " + printable(trouble) + "\n";
   }

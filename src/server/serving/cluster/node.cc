@@ -75,7 +75,7 @@ class MemberNode {
     const auto give_up = NodeTime::now() + kStoreAtStart;
     for (Status joined = join(); !joined.ok(); joined = join()) {
       if (!joined.error().retry() || NodeTime::now() > give_up || signals_.wait_for(kNodeTurn) != 0)
-        return joined;
+        return as_failed_start(joined.error());
     }
     int signal = 0;
     do {
@@ -143,6 +143,13 @@ class MemberNode {
     make_folder_private(options_.data);
     EZ_ASSIGN(lock_, log::posix_disk().lock(options_.data + "/cluster.lock"));
     return agents::mark_data_directory(options_.data, private_files_of(options_));
+  }
+
+  // The usual hint says that ez goes on by itself.
+  static Error as_failed_start(const Error& error) {
+    if (error.hint() != info(Code::ClusterUnreachable).hint) return error;
+    return Error(error.code(), error.message(),
+                 "Check that the store runs and can be reached, then start ez again.");
   }
 
   Status join() {
