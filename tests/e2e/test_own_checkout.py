@@ -153,6 +153,18 @@ class CiTest(CheckoutCase):
         (self.home / "bin/shoplint").chmod(0o755)
         self.review("failed", 1, PATH=f"{self.home}/bin:/usr/bin:/bin")
 
+    def test_leaving_another_job_to_ci_keeps_the_same_command_here(self):
+        steps = [{"run": "python3 -m unittest"}]
+        jobs = {"plain": {"steps": steps}, "slow": {"env": {"SHOP_MODE": "slow"}, "steps": steps}}
+        self.commit({".github/workflows/ci.yml": json.dumps({"on": "push", "jobs": jobs})})
+        self.write({"shop.py": "TOTAL = 1  # one\n"})
+        self.assertIn("`ez env skip 'CI job slow: python3 -m unittest'` leaves", self.review("partly_checked"))
+        self.assertNotIn("warning", self.ez("env", "skip", "CI job slow: python3 -m unittest"))
+        self.assertIn("left to CI", self.review("checked"))
+        self.write({"shop.py": "TOTAL = 2\n"})
+        self.review("failed", 1)
+        self.assertIn("no tests run here now", self.ez("env", "skip", "unittest"))
+
     def test_preparing_lines_run_and_leave_nothing_in_the_work(self):
         self.commit({"shop.py": "import os\nTOTAL = int(open('made').read()) * (len(os.environ['KEY']) > 1)\n",
                      **ci('echo "KEY=$(date +%s)" >> $GITHUB_ENV', "echo 1 > made\necho TOTAL = 1 > shop.py", "python3 -m unittest")})

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/ascii.h"
+#include "base/script_summary.h"
 #include "base/shell_word.h"
 #include "verdict/steps.h"
 
@@ -40,14 +40,6 @@ std::string commit_of_steps(const RunFacts& run) {
   return run.commit;
 }
 
-// The first words of a long one.
-std::string skip_command_for(std::string_view command) {
-  constexpr std::size_t kLongest = 60;
-  command = command.substr(0, std::min(command.find("\\n"), command.find("…")));
-  if (command.size() > kLongest) command = command.substr(0, command.rfind(' ', kLongest));
-  return "`ez env skip " + pasteable_word(strip(command)) + "`";
-}
-
 // One finding for all steps that lower the outcome because of this machine.
 void add_remedy(const StepsEvidence& steps, const std::set<std::string>& deciding, ProjectSteps& out) {
   std::vector<SkippedCommand> untried;
@@ -65,9 +57,10 @@ void add_remedy(const StepsEvidence& steps, const std::set<std::string>& decidin
                                                                      : "";
   out.findings.push_back(
       {"steps_not_tried", Severity::kNote, "",
-       name_of({first.command}) + " has no result: " + first.reason + ". " + cure +
-           skip_command_for(first.command) + " leaves the step to CI" +
-           (untried.size() > 1 ? " (" + std::to_string(untried.size() - 1) + " more)" : "")});
+       name_of({first.command}) + " has no result: " + first.reason + ". " + cure + "`ez env skip " +
+           pasteable_word(leading_words(first.command)) + "` leaves the step to CI" +
+           (untried.size() > 1 ? " (" + std::to_string(untried.size() - 1) + " more without a result)"
+                               : "")});
 }
 
 }  // namespace

@@ -9,15 +9,20 @@ namespace ez {
 
 std::string script_summary(std::string_view script) {
   static const RE2 kScaffolding(R"([():]?|#.*|\. /ez/ci\.sh .*|ci_step_done .*|set [-+].*)"),
-      kContinued(R"(\s*\\\n\s*)");
+      kContinued(R"(\s*\\\n\s*)"),
+      kTakesNoSemicolon(R"((?:.*;\s*)?(?:then|else|do)|case .* in|.*(?:[{(|&]|[^\\];))");
   std::string text(strip(script));
   if (text.find('\n') == text.npos) return text;
   RE2::GlobalReplace(&text, kContinued, " ");
-  std::vector<std::string> lines;
+  std::string summary;
+  std::string_view separator;
   for (const std::string& line : split_between(text, '\n')) {
-    if (!RE2::FullMatch(re2_text(strip(line)), kScaffolding)) lines.emplace_back(strip(line));
+    const std::string_view command = strip(line);
+    if (RE2::FullMatch(re2_text(command), kScaffolding)) continue;
+    summary.append(separator).append(command);
+    separator = RE2::FullMatch(re2_text(command), kTakesNoSemicolon) ? " " : "; ";
   }
-  return join_texts(lines, "; ");
+  return summary;
 }
 
 std::string script_title(std::string_view script, std::size_t max_characters) {
@@ -29,6 +34,18 @@ std::string script_title(std::string_view script, std::size_t max_characters) {
     if (!later.empty()) title = "… " + later;
   }
   return clipped(printable(title), max_characters);
+}
+
+std::string_view leading_words(std::string_view command) {
+  constexpr std::size_t kLongest = 60;
+  command = command.substr(0, std::min(command.find("\\n"), command.find("…")));
+  return strip(command.size() > kLongest ? command.substr(0, command.rfind(' ', kLongest)) : command);
+}
+
+bool has_words(std::string_view script, std::string_view words) {
+  if (script.find(words) == script.npos) return false;
+  return RE2::PartialMatch(re2_text(script),
+                           R"((?:^|[^\w-]))" + RE2::QuoteMeta(re2_text(words)) + R"((?:$|[^\w-]))");
 }
 
 }  // namespace ez

@@ -215,7 +215,7 @@ class JobChooser {
         out_.uses_containers = out_.uses_containers || one.reason == need_of(ToolRole::kNeedsDocker);
         if (publishes && !is_chosen && !one.tests) continue;
         const bool hides_tests = !out_.has_tests && !languages::contains(one.command, " build");
-        name(block, one.command, one.reason,
+        name(*job.job, block, one.command, one.reason,
              one.decides &&
                  (is_chosen || one.tests || hides_tests || !block.guesses.empty() || reads_project(job)));
       }
@@ -224,9 +224,10 @@ class JobChooser {
       if (block.use == BlockUse::kInspects ? !has_run && (is_chosen || is_new(block)) : is_chosen) {
         take(job, block);
       } else if (!has_run && (tests || (!publishes && !job.omits_tests() && reads_project(job)))) {
-        name(block, block.text, "another job or matrix row runs in place of " + job.job->name, true);
+        name(*job.job, block, block.text, "another job or matrix row runs in place of " + job.job->name,
+             true);
       } else if (!has_run && publishes && block.use == BlockUse::kBuilds) {
-        name(block, block.text, "its job publishes", false);
+        name(*job.job, block, block.text, "its job publishes", false);
       }
     }
     for (const CiAction& action : job.job->actions) {
@@ -246,15 +247,17 @@ class JobChooser {
     const CiJob whole{.file = job.file, .name = job.name, .commands = job.withheld};
     for (const CiBlock& block : blocks_of(tree_, tracer_, whole)) {
       if (block.use == BlockUse::kTests && is_new(block))
-        name(block, block.text, "its job has a deployment environment", true);
+        name(job, block, block.text, "its job has a deployment environment", true);
       for (const CiBlock::Omission& one : block.omissions) {
-        if (one.tests) name(block, one.command, one.reason, true);
+        if (one.tests) name(job, block, one.command, one.reason, true);
       }
     }
   }
 
-  void name(const CiBlock& block, const std::string& command, const std::string& reason, bool decides) {
-    out_.skip({ToolRole::kUnknown, any_ecosystem(), block.folder, script_summary(command)}, reason, decides);
+  void name(const CiJob& job, const CiBlock& block, const std::string& command, const std::string& reason,
+            bool decides) {
+    out_.skip({ToolRole::kUnknown, any_ecosystem(), block.folder, script_summary(command)}, reason, decides,
+              job.name);
   }
 
   // Migrations and agents need these files too, so they are written in every workspace.
@@ -342,7 +345,7 @@ class JobChooser {
     blocks.push_back(&block);
     step.command = JobScript{tree_, *job.job, step.folder, shares}.of(blocks);
     step.block = block.source;
-    if (step.command.size() > kMaxStepBytes) return name(block, block.text, "is too long", true);
+    if (step.command.size() > kMaxStepBytes) return name(*job.job, block, block.text, "is too long", true);
     out_.take(std::move(step));
   }
 

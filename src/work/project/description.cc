@@ -5,6 +5,7 @@
 #include <set>
 #include "base/ascii.h"
 #include "base/re2_text.h"
+#include "base/script_summary.h"
 #include "base/split.h"
 #include "base/value_members.h"
 #include "expression/expression.h"
@@ -135,8 +136,7 @@ Result<orchestration::Environment> describe(const FileTree& tree, const Value& g
 
 bool is_left_to_ci(const orchestration::Environment& environment, std::string_view command) {
   return std::ranges::any_of(environment.not_run, [&](const orchestration::SkippedStep& one) {
-    return one.reason == kLeftToCi &&
-           languages::has_match(command, R"((?:^|[^\w-]))" + RE2::QuoteMeta(one.command) + R"((?:$|[^\w-]))");
+    return one.reason == kLeftToCi && has_words(command, one.command);
   });
 }
 

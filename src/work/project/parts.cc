@@ -92,6 +92,7 @@ class PartLearner {
                             paths_of(place),
                             {},
                             place.steps});
+    checks_.tell_skipped_from_taken();
     out.not_run = checks_.not_run;
     StepBlocks blocks;
     for (const PartPlace& place : places_)
@@ -395,8 +396,7 @@ class PartLearner {
     std::string base = lower(place.folder.empty() ? place.ecosystem->commands.name
                                                   : languages::file_name(strip(place.folder, "/")))
                            .substr(0, kMaxName);
-    std::ranges::replace_if(
-        base, [](char c) { return !is_letter_or_digit(c); }, '-');
+    std::ranges::replace_if(base, [](char c) { return !is_letter_or_digit(c); }, '-');
     if (base.empty() || !is_letter(base[0])) base.insert(0, "part");
     std::string name = base;
     for (int number = 2; std::ranges::count(earlier, name, &ProjectPart::name) > 0; ++number)

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "base/shell_word.h"
 #include "cli/commands/commands.h"
 #include "cli/do_consent.h"
 #include "cli/repository.h"
@@ -64,10 +65,18 @@ Result<int> skip_steps(Session& session, const Arguments& given) {
     return Error(Code::InvalidArgument, "no step has `" + words + "` in its command",
                  "`ez env show` lists the steps.");
   if (commands.empty()) commands.push_back("commit hooks with `" + words + "`");
+  const auto has_tests = [&] {
+    const Result<orchestration::Environment> described = project::describe(own.applied_to(tree));
+    return described.ok() && !project::suites_of(*described).empty();
+  };
+  const bool had_tests = has_tests();
   own.left_to_ci.push_back(words);
   EZ_TRY(own.save(git));
   session.out << "Left to CI, in this clone:\n";
   for (const std::string& command : commands) session.out << "  " << printable(command) << "\n";
+  if (had_tests && !has_tests())
+    session.err << "warning: no tests run here now; `ez env skip " << pasteable_word(words)
+                << " --undo` takes this back\n";
   return kExitOk;
 }
 

@@ -2,7 +2,10 @@
 #include <algorithm>
 #include <filesystem>
 #include "base/ascii.h"
+#include "base/display_text.h"
+#include "base/field_rules.h"
 #include "base/re2_text.h"
+#include "base/script_summary.h"
 #include "base/shell_word.h"
 #include "languages/text.h"
 
@@ -42,12 +45,13 @@ std::string command_from(const std::string& folder, const TracedCall& call) {
   return "(cd " + pasteable_word(strip(way, "/")) + " && " + call.command + ")";
 }
 
-void ChosenChecks::skip(const TracedCall& call, std::string reason, bool decides) {
+void ChosenChecks::skip(const TracedCall& call, std::string reason, bool decides, const std::string& job) {
   static const RE2 kMark(R"(\$EZ_CI_(?:UNKNOWN|SECRET))"), kLong("^(.{160}).+");
   std::string command = command_from("", call);
   std::ranges::replace(command, '\n', ' ');
   RE2::GlobalReplace(&command, kMark, "…");
   RE2::Replace(&command, kLong, R"(\1…)");
+  if (!job.empty() && not_run.size() < kMaxSkippedChecks) jobs_of_skipped[command].insert(job);
   if (const auto same = std::ranges::find(not_run, command, &orchestration::SkippedStep::command);
       same != not_run.end()) {
     same->decides = same->decides || decides;
@@ -56,6 +60,20 @@ void ChosenChecks::skip(const TracedCall& call, std::string reason, bool decides
   if (not_run.size() == kMaxSkippedChecks) not_run.push_back({"more commands of the CI", "too many to list"});
   if (not_run.size() < kMaxSkippedChecks) not_run.push_back({command, std::move(reason)});
   not_run.back().decides = not_run.back().decides || decides;
+}
+
+void ChosenChecks::tell_skipped_from_taken() {
+  constexpr std::size_t kMaxJobName = 30;
+  std::string running;
+  for (const TracedCall& call : taken) running += script_summary(command_from("", call)) + "\n";
+  for (orchestration::SkippedStep& step : not_run) {
+    const std::set<std::string>& jobs = jobs_of_skipped[step.command];
+    if (!step.decides || jobs.empty() || !has_words(running, leading_words(step.command))) continue;
+    const std::string source =
+        jobs.size() == 1 ? "CI job " + std::string(utf8_prefix(printable(*jobs.begin()), kMaxJobName))
+                         : std::to_string(jobs.size()) + " CI jobs";
+    step.command = source + ": " + step.command;
+  }
 }
 
 void ChosenChecks::take(TracedCall step) {
