@@ -56,6 +56,28 @@ class MainPath(SteeredJob):
         self.finish("r1", "one.py")
         self.assertNotIn("diff ready", terminal.wait_for("[a]pply"))
 
+    def test_work_whose_author_has_not_read_a_message_is_applied_only_on_request(self):
+        """The test is the worker, since one of ez misses a message only just before its report."""
+        self.serve()
+        agent = self.server.call("POST", "/v1/agents", {"name": "hand", "type": "mine", "capacity": 1})["agent"]
+        self.run_job("Make one", "--agent", "mine", "--detach", "--no-review", "--verify", "true")
+        [item] = self.server.call("POST", "/v1/work", {"agent": agent, "want": 1, "wait_ms": 20_000})["tasks"]
+        git(self.repository, "switch", "-qc", "work")
+        (self.repository / "one.py").touch()
+        git(self.repository, "add", "one.py")
+        git(self.repository, "commit", "-qm", "Add one")
+        commit = git(self.repository, "rev-parse", "HEAD").strip()
+        git(self.repository, "switch", "-q", "main")
+        self.assertEqual(self.reply(), ("r1", "message"))
+        result = {"fence": item["fence"], "run": "r1", "task": item["task"], "attempt": 1, "outcome": "succeeded", "branch": "work", "commit": commit}
+        self.server.call("POST", "/v1/work", {"agent": agent, "want": 0, "results": [result]})
+        self.assertEqual(self.server.wait_for_run("r1")["state"], "succeeded")
+        for body in ({}, {"unchecked": False}):
+            self.assertRaisesRegex(Problem, "has not read your message", self.server.call, "POST", "/v1/runs/r1/apply", {"branch": "main", **body})
+        self.assertFalse((self.repository / "one.py").exists())
+        self.server.call("POST", "/v1/runs/r1/apply", {"branch": "main", "unchecked": True})
+        self.assertTrue((self.repository / "one.py").exists())
+
     def test_during_the_merge_and_its_follower_goes_along(self):
         self.serve()
         self.may_review.clear()
