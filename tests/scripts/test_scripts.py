@@ -1,4 +1,4 @@
-"""The scripts that decide what is tested, linted and measured."""
+"""The scripts that decide what is built, tested, linted and measured."""
 import os
 import re
 import runpy
@@ -54,6 +54,28 @@ class NewCode(InARepository):
         self.write("new/fresh.h", source("new", "int fresh();"))
         done = self.call(sys.executable, str(ROOT / "scripts/new-code"), "HEAD", "new/moved.cc", "old/stays.cc", "new/edited.cc", "new/fresh.h")
         self.assertEqual(done.stdout.split(), ["new/edited.cc", "new/fresh.h"], done.stderr)
+
+
+class Build(InARepository):
+    def test_it_goes_on_after_an_upgrade_of_a_precompiled_system_header(self) -> None:
+        def build_with(status: int) -> int:
+            self.write("system/status.h", f"enum {{ kStatus = {status} }};")
+            os.utime(self.root / "system/status.h", (status, status))  # as old as its package
+            built = self.call("scripts/build", "quick")
+            self.assertEqual(built.returncode, 0, built.stdout + built.stderr)
+            return self.call("build/quick/program").returncode
+
+        self.copy("scripts/build", "scripts/prerequisites", "cmake/progress.py")
+        self.write("main.cc", "int main() { return kStatus; }")
+        self.write("CMakeLists.txt", """cmake_minimum_required(VERSION 3.25)
+            project(program CXX)
+            include_directories(SYSTEM system)
+            add_executable(program main.cc)
+            target_precompile_headers(program PRIVATE <status.h>)""")
+        self.assertEqual([build_with(3), build_with(4)], [3, 4])
+        linked = (self.root / "build/quick/program").stat().st_mtime_ns
+        self.assertEqual(self.call("scripts/build", "quick").returncode, 0)
+        self.assertEqual((self.root / "build/quick/program").stat().st_mtime_ns, linked)
 
 
 class SoakList(InARepository):
