@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """units_of.py BUILD FILE...: prints what BUILD compiles for these sources; a header counts as its source,
-or without one as the first unit that includes it.
+or without one as the first unit that includes it. With `-` for BUILD, each source is a unit of its own.
 
 A line is "DIGEST PATH". The digest changes with every file of the tree that the unit includes.
-Linters read a unit of several sources (unity_groups.py) nearly as quickly as one source: their time goes into headers.
+clang-tidy spends its time in system headers, so it reads units of several sources (unity_groups.py). cppcheck reads no
+system header, and takes eight times as long for such a unit as for one source.
 """
 import functools
 import hashlib
@@ -36,10 +37,16 @@ def digest(unit: Path) -> str:
     return hashlib.sha256(b"".join(file.read_bytes() for file in sorted(read_by(unit)))).hexdigest()
 
 
-def main(build: Path, files: list[str]) -> None:
+def units_of(build: str) -> list[Path]:
+    if build == "-":
+        return sorted(source.resolve() for folder in ("src", "tests") for source in Path(folder).rglob("*.cc"))
+    commands = json.loads(Path(build, "compile_commands.json").read_text(encoding="utf-8"))
+    return [unit for unit in sorted({Path(command["file"]).resolve() for command in commands}) if unit.is_file()]
+
+
+def main(build: str, files: list[str]) -> None:
     wanted = {Path(file).with_suffix(".cc").resolve() for file in files}
-    commands = json.loads((build / "compile_commands.json").read_text(encoding="utf-8"))
-    units = [unit for unit in sorted({Path(command["file"]).resolve() for command in commands}) if unit.is_file()]
+    units = units_of(build)
     chosen = [unit for unit in units if {unit, *included(unit)} & wanted]
     for file in (Path(name).resolve() for name in files):
         if not any(file in read_by(unit) for unit in chosen):
@@ -49,4 +56,4 @@ def main(build: Path, files: list[str]) -> None:
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]), sys.argv[2:])
+    main(sys.argv[1], sys.argv[2:])

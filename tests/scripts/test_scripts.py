@@ -56,6 +56,15 @@ class NewCode(InARepository):
         self.assertEqual(done.stdout.split(), ["new/edited.cc", "new/fresh.h"], done.stderr)
 
 
+class LintedUnits(InARepository):
+    def test_without_a_build_a_file_is_read_alone_and_a_header_with_one_source(self) -> None:
+        self.copy("cmake/units_of.py")
+        for name, text in {"a.h": "", "a.cc": '#include "a.h"', "b.h": "", "c.cc": '#include "b.h"', "d.cc": '#include "b.h"', "e.cc": ""}.items():
+            self.write(f"src/wing/{name}", text)
+        said = self.call(sys.executable, "cmake/units_of.py", "-", "src/wing/a.h", "src/wing/b.h", "src/wing/e.cc")
+        self.assertEqual(sorted(Path(line).name for line in said.stdout.splitlines()), ["a.cc", "c.cc", "e.cc"], said.stderr)
+
+
 class Build(InARepository):
     def test_it_goes_on_after_an_upgrade_of_a_precompiled_system_header(self) -> None:
         def build_with(status: int) -> int:
