@@ -9,18 +9,6 @@ function(ez_python_tests name folder pattern cost)
     "EZ_BINARY=${CMAKE_BINARY_DIR}/bin/ez;EZ_SOURCE_DIR=${CMAKE_SOURCE_DIR}")
 endfunction()
 
-# A ctest test FOLDER_tests.NAME for each FOLDER/test_NAME.py. Further arguments are properties of each.
-function(ez_python_test_files folder cost)
-  file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/${folder} CONFIGURE_DEPENDS ${folder}/test_*.py)
-  foreach(file ${files})
-    string(REGEX REPLACE "test_(.*)\\.py" "${folder}_tests.\\1" name ${file})
-    ez_python_tests(${name} tests/${folder} ${file} ${cost})
-    if(ARGN)
-      set_tests_properties(${name} PROPERTIES ${ARGN})
-    endif()
-  endforeach()
-endfunction()
-
 foreach(dir sim cluster tidy fuzz mcp brokers)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${dir}/CMakeLists.txt")
     add_subdirectory(${dir})
@@ -30,8 +18,12 @@ ez_python_tests(example_tests tests/examples test_*.py 500)
 set_tests_properties(example_tests PROPERTIES TIMEOUT 3000)  # a product is built and changed twice
 ez_python_tests(server_tests tests/servers test_*.py 10)
 ez_python_tests(provider_tests tests/provider test_*.py 10)
-# They wait more than they work, and run beside one another.
-ez_python_test_files(e2e 15)
+# A test for each file: they wait more than they work, and run beside one another.
+file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/e2e CONFIGURE_DEPENDS e2e/test_*.py)
+foreach(file ${files})
+  string(REGEX REPLACE "test_(.*)\\.py" "\\1" name ${file})
+  ez_python_tests(e2e_tests.${name} tests/e2e ${file} 15)
+endforeach()
 foreach(name addresses cheating_agents cluster cluster_stores conversations crash do environment_inputs environments
              far_workers final_check forge_faults healing judged_work knowledge_neo4j operator pull_requests sessions
              starter_django starter_products starters)
@@ -41,8 +33,8 @@ set_tests_properties(e2e_tests.client PROPERTIES COST 200)  # it compiles the cl
 set_tests_properties(e2e_tests.gitea e2e_tests.judgement e2e_tests.packages PROPERTIES COST 60)
 # The official SDKs of model vendors as clients of the gateway.
 ez_python_tests(conformance_tests tests/conformance test_*.py 60)
-# The console in a browser, and its assets. One at a time, since a browser takes a core.
-ez_python_test_files(console 1000 RESOURCE_LOCK browser)
+# The console in a browser, and its assets.
+ez_python_tests(console_tests tests/console test_*.py 1000)
 # Signing in at real OpenID providers, and with passkeys in a browser.
 ez_python_tests(signin_tests tests/signin test_*.py 60)
 # Real command-line agents over the real binary.
