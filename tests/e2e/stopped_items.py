@@ -7,13 +7,19 @@ from harness import SOAK, git, wait_until
 from stopped_work import AMPLE_DOLLARS, CALL_DOLLARS, SEED, STOPS, StoppedWork
 from strict_provider import Call, Finish, Run
 
-FILES = 27  # three for the first agent, and three batches
+FILES, BATCHES = 27, 3  # three files are the first agent's
 LIST = "grep -l old item*.sh"
+EDIT_WITH_RESULT = re.compile(r"^edited (item\d+\.sh)", re.M)
 
 
 class StoppedItems(StoppedWork):
+    def answer(self, call: Call):
+        self.reported.update(EDIT_WITH_RESULT.findall(call.last_text))
+        return super().answer(call)
+
     def begin(self) -> list[str]:
         super().begin()
+        self.reported = set()  # the files whose edit has run, as the model was told
         for number in range(FILES):
             (self.repository / f"item{number:02}.sh").write_text("old=1\n")
         git(self.repository, "config", "user.name", "Ada")
@@ -34,7 +40,7 @@ class StoppedItems(StoppedWork):
             return Finish("Some items are left.", outcome="blocked")
         thinking = int(CALL_DOLLARS / self.provider.models[call.model].output * 1e6)
         self.steps[left[0]] += 1
-        return Run(f"sed -i s/old/new/ {left[0]}; {look}", thinking=max(0, min(thinking, call.output_limit - 200)))
+        return Run(f"sed -i s/old/new/ {left[0]} && echo edited {left[0]}; {look}", thinking=max(0, min(thinking, call.output_limit - 200)))
 
     def done_in(self, run: dict) -> int:
         return git(self.repository, "diff", "HEAD", run["head"] or "HEAD").count("+new=1")
@@ -44,10 +50,14 @@ class StoppedItems(StoppedWork):
         wait_until(lambda: self.provider.in_flight == 0, "the last call")
         calls = len(self.provider.entries)
         self.said += f"\n$ ez apply\n{self.ez('apply')}"
-        landed = git(self.repository, "show", "HEAD").count("+new=1")
-        self.test.assertGreaterEqual(landed, 0.9 * self.steps.total(), "paid edits were not applied")
+        landed = {file.name for file in self.repository.glob("item*.sh") if git(self.repository, "show", f"HEAD:{file.name}") == "new=1\n"}
+        self.test.assertTrue(self.reported)
+        self.test.assertEqual(self.reported - landed, set(), "finished edits were not applied")
+        # A cancel or a deadline may come between an agent's last answer and its command. A budget lets that command run.
+        cut_off = 0.1 * self.steps.total() if self.stop == "budget" else BATCHES
+        self.test.assertLessEqual(self.steps.total() - len(landed), cut_off, "paid edits were not applied")
         self.test.assertEqual(len(self.provider.entries), calls)
-        self.test.assertIn(f"Partly checked: {landed} of {FILES} items", self.newest()["verdict"]["headline"])
+        self.test.assertIn(f"Partly checked: {len(landed)} of {FILES} items", self.newest()["verdict"]["headline"])
 
     def go_through(self) -> None:
         self.said = self.ez(*self.begin())
