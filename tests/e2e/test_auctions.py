@@ -62,6 +62,8 @@ class WorkerApiTest(AuctionCase):
         self.assertEqual(self.server.run(self.run_id)["tasks"][0]["selection"]["bids"], [])
         self.bid(agents[-1], 200_000)
         self.assertEqual(self.take(agents[0])["budget_microusd"], 101_000)
+        reasons = self.server.call("GET", f"/v1/runs/{self.run_id}/tasks/t/why")["reasons"]
+        self.assertEqual([one["kind"] for one in reasons], ["running", "selection"])
         self.server.call("DELETE", f"/v1/agents/{agents[0]}")
         self.work(agents[1])
         run = self.ended()

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/name_list.h"
+#include "core/auction.h"
 #include "core/budget.h"
 #include "core/conversation.h"
 #include "core/final_check.h"
@@ -437,6 +438,7 @@ class Why {
         {{"agent", text(to_text(task_.agent))},
          {"since", text(format_time(task_.started_ms))},
          {"attempt", number(task_.attempt)}});
+    if (is_auctioned(run_, definition_)) return;  // the bids decided
     const ClassId ability = own_class();
     const AgentsSaid said = explain_agents(state_, run_, ability);
     if (!said.any) return;
