@@ -20,7 +20,7 @@ class WeightTest(ScriptedAgents):
         quorum = {"agents": ["other", "author", "third", "author", "author"], "agree": 3, "compare": ["n"]}
         task = self.play(FILES, scripts, workspace="none", quorum=quorum)
         self.assertEqual((task["output"], conduct(task)), ({"n": 42}, ["lied", "agreed", "lied", "agreed", "agreed"]))
-        self.assertIn("voter 3 (third) lied", self.ez("show", self.run_id))
+        self.assertIn("voter 3 (third) was refuted", self.ez("show", self.run_id))
         self.server.stop()
         self.server.start()
         self.assertRegex(self.ez("agents", "--voters"), r"other +50 % +1 +1 ")

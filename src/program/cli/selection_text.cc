@@ -68,7 +68,7 @@ std::string scores_text(const Value& scores) {
 }
 
 std::string voters_text(const Value& voters) {
-  std::vector<std::vector<std::string>> rows{{"AGENT", "WEIGHT", "VOTES", "LIED", "STALLED", "COPIED"}};
+  std::vector<std::vector<std::string>> rows{{"AGENT", "WEIGHT", "VOTES", "REFUTED", "STALLED", "COPIED"}};
   for (const Value& one : list_at(voters, "items")) {
     rows.push_back({printable(one.string_or("agent", "")),
                     std::to_string(one.int_or("weight_permille", 0) / 10) + " %"});

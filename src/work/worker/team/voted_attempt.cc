@@ -150,8 +150,9 @@ class VotedAttempt {
   [[nodiscard]] std::string conduct_text(std::size_t seat) const {
     const vote::Conduct conduct = ballots_[seat].conduct;
     const std::string& code = voters_[seat].result.error_code;
-    return "voter " + std::to_string(seat + 1) + " (" + ballots_[seat].agent + ") " +
-           std::string(vote::kConductWords[static_cast<std::size_t>(conduct)]) +
+    const std::string voter = "voter " + std::to_string(seat + 1) + " (" + ballots_[seat].agent + ") ";
+    if (conduct == vote::Conduct::kLied) return voter + "was refuted";  // which shows no intent
+    return voter + std::string(vote::kConductWords[static_cast<std::size_t>(conduct)]) +
            (conduct != vote::Conduct::kFailed ? ""
             : code.empty()                    ? " to answer"
                                               : " with " + code);
