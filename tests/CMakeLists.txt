@@ -29,7 +29,6 @@ foreach(name addresses cheating_agents cluster cluster_stores conversations cras
              starter_django starter_products starters)
   set_tests_properties(e2e_tests.${name} PROPERTIES COST 50)
 endforeach()
-set_tests_properties(e2e_tests.client PROPERTIES COST 200)  # it compiles the client, twice
 set_tests_properties(e2e_tests.gitea e2e_tests.judgement e2e_tests.packages PROPERTIES COST 60)
 # The official SDKs of model vendors as clients of the gateway.
 ez_python_tests(conformance_tests tests/conformance test_*.py 60)
