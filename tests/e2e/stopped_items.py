@@ -54,7 +54,7 @@ class StoppedItems(StoppedWork):
         self.test.assertTrue(self.reported)
         self.test.assertEqual(self.reported - landed, set(), "finished edits were not applied")
         # A cancel or a deadline may come between an agent's last answer and its command. A budget lets that command run.
-        cut_off = 0.1 * self.steps.total() if self.stop == "budget" else BATCHES
+        cut_off = 0.1 * self.steps.total() if self.stop == "budget" else BATCHES - 1  # one agent is held in its call
         self.test.assertLessEqual(self.steps.total() - len(landed), cut_off, "paid edits were not applied")
         self.test.assertEqual(len(self.provider.entries), calls)
         self.test.assertIn(f"Partly checked: {len(landed)} of {FILES} items", self.newest()["verdict"]["headline"])
