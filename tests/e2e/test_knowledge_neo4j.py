@@ -63,7 +63,7 @@ class Neo4jStoreTest(StoreConformance, KnowledgeCase):
     def test_a_wrong_password_or_authority_stops_no_run(self) -> None:
         self.addCleanup(self.serve, self.settings)
         self.serve(self.settings_for("bolt+s", PASSWORD, "other-ca.pem"))
-        self.assertIn("certificate", self.refused("KNOWLEDGE_UNAVAILABLE", self.graph))
+        self.assertRegex(self.refused("KNOWLEDGE_UNAVAILABLE", self.graph), r"no connection to bolt\+s://.*certificate")
         self.serve(self.settings_for("bolt", "not-the-password"))
         self.assertIn("password is wrong", self.refused("KNOWLEDGE_UNAVAILABLE", self.graph))
         task = self.end(self.begin("Done while the store is closed"))

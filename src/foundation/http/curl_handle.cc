@@ -105,11 +105,12 @@ void CurlHandle::finish() {
   curl_easy_reset(easy_);
 }
 
-std::string CurlHandle::no_connection(const std::string& url) const {
+std::string CurlHandle::no_connection(const std::string& url, std::string_view scheme) const {
   const Result<CalledHost> host = called_host(url);
   if (!host.ok()) return "no connection";
   const std::string name = host->name.find(':') == std::string::npos ? host->name : "[" + host->name + "]";
-  return "no connection to " + url.substr(0, url.find('/') + 2) + name + ":" + host->port +
+  if (scheme.empty()) scheme = std::string_view(url).substr(0, url.find(':'));
+  return "no connection to " + std::string(scheme) + "://" + name + ":" + host->port +
          (proxy_.url.empty() ? "" : " through the proxy " + proxy_.shown());
 }
 

@@ -29,7 +29,7 @@ class CurlHandle {
   // Ends the transfer, whether it is complete or not.
   void finish();
   // For errors: "no connection to URL through the proxy …".
-  [[nodiscard]] std::string no_connection(const std::string& url) const;
+  [[nodiscard]] std::string no_connection(const std::string& url, std::string_view scheme = {}) const;
 
  private:
   [[nodiscard]] int open_socket(const sockaddr& to);

@@ -51,7 +51,7 @@ Result<short> Wire::wait(short events, const WaitLimits& limits) const {
 }
 
 Result<Wire> Wire::connect(const ServerAddress& address, const ClientOptions& options,
-                           const WaitLimits& limits) {
+                           const WaitLimits& limits, std::string_view scheme) {
   const Proxy proxy = proxy_for(address.url(), options.proxy);
   if (proxy.url.starts_with("https://"))
     return Error(Code::ServerUnreachable, "a tunnel cannot go through the https:// proxy " + proxy.shown());
@@ -62,7 +62,7 @@ Result<Wire> Wire::connect(const ServerAddress& address, const ClientOptions& op
     EZ_TRY(handle.aim("http://" + address.authority(), proxy, options));
     curl_easy_setopt(handle.easy(), CURLOPT_CONNECT_ONLY, 1L);
     curl_easy_setopt(handle.easy(), CURLOPT_HTTPPROXYTUNNEL, 1L);
-    where = handle.no_connection(address.url());
+    where = handle.no_connection(address.url(), scheme);
     if (const Status connected = handle.perform(limits); !connected.ok()) return connected.error().in(where);
     curl_socket_t socket = CURL_SOCKET_BAD;
     curl_easy_getinfo(handle.easy(), CURLINFO_ACTIVESOCKET, &socket);

@@ -32,9 +32,9 @@ class Wire {
 
   // Through a proxy (proxy.h) by CONNECT. Errors: SERVER_UNREACHABLE, CALL_CANCELLED. The look-up of a name
   // may take longer than the deadline: the system's resolver cannot be interrupted. The options outlive it;
-  // by them also TLS_FAILED, ADDRESS_REFUSED.
+  // by them also TLS_FAILED, ADDRESS_REFUSED. Errors name the address with `scheme`, if it is not HTTP's.
   [[nodiscard]] static Result<Wire> connect(const ServerAddress& address, const ClientOptions& options,
-                                            const WaitLimits& limits);
+                                            const WaitLimits& limits, std::string_view scheme = {});
 
   // The server's side of TLS, on a connection that was accepted; gives what came behind the handshake. The
   // context outlives it.

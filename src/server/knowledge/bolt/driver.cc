@@ -51,7 +51,8 @@ Result<Driver::Lease> Driver::lease_at(const std::string& server) {
   }
   EZ_ASSIGN(const auto address,
             http::parse_server_address((options_.address.secure ? "https://" : "http://") + server));
-  EZ_ASSIGN(http::Wire wire, http::Wire::connect(address, transport_, limits(kBoltConnectMs)));
+  EZ_ASSIGN(http::Wire wire, http::Wire::connect(address, transport_, limits(kBoltConnectMs),
+                                                 address.secure ? "bolt+s" : "bolt"));
   Lease lease{server, std::make_unique<Connection>(std::move(wire)), now_us + kConnectionLifeUs};
   Value credentials = Value::Map{{"scheme", "none"}};
   if (!options_.password.empty())
