@@ -66,6 +66,7 @@ class SelectionTest(unittest.TestCase):
     def ladder_and_race(self) -> None:
         said = self.ez("run", self.workflow(), "-i", "what=HARD", "--budget", "10", "--deadline", "24h", "--follow")
         self.assertIn("Forecast: likely $", said)
+        self.assertRegex(said, r"fix attempt \d failed, retries: VERIFY_FAILED")
         self.assertEqual(self.starters("r1"), [[("cheap", "refused")], [("strong", "accepted")]])
         self.assertEqual(git(self.repository, "show", "ez/r1:answer.txt"), "right")
         self.assertRegex(self.ez("why", "r1", "fix"), r"cheap/scripted-cheap +60% +61% +93% +\$0.03 +5m00s +\$4\.\d\d +refused")

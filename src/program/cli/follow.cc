@@ -243,6 +243,20 @@ class RunFollower {
            told_ends_.size() < kMaxLogEnds;
   }
 
+  // Events do not carry errors and messages.
+  void fetch_reason(const std::string& id, const std::string& state) {
+    const auto view = state_.api.get(task_target(state_.run, id));
+    if (!view.ok()) return;
+    if (view->string_or("state", "") == state) {
+      std::lock_guard lock(state_.mutex);
+      state_.picture.take_task(*view);
+    } else if (state == "backoff") {
+      const auto attempts = state_.api.get(task_target(state_.run, id, "/attempts"));
+      std::lock_guard lock(state_.mutex);
+      if (attempts.ok()) state_.picture.take_failure(id, *attempts);
+    }
+  }
+
   // A task has another state: a line about it, and the approval when that was asked for.
   void changed(const std::string& id) {
     std::string state;
@@ -257,11 +271,7 @@ class RunFollower {
       return;
     }
     const bool needs_reason = state == "failed" || state == "backoff" || waits_for_person(state);
-    if (lines() ? needs_reason : wants_reason(state)) {  // events do not carry errors and messages
-      const auto view = state_.api.get(task_target(state_.run, id));
-      std::lock_guard lock(state_.mutex);
-      if (view.ok() && view->string_or("state", "") == state) state_.picture.take_task(*view);
-    }
+    if (lines() ? needs_reason : wants_reason(state)) fetch_reason(id, state);
     if (lines()) {
       std::lock_guard lock(state_.mutex);
       const TaskPicture& changed = *state_.picture.find(id);

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/clock.h"
+#include "base/json.h"
 #include "base/utf8.h"
 #include "cli/text.h"
 
@@ -147,6 +148,15 @@ TEST(Picture, EventsMoveTasksAndBringInstances) {
   EXPECT_EQ(run.state, "succeeded");
   EXPECT_EQ(run.finished_ms, kNow);
   EXPECT_EQ(run.take_event({"4", "task", "no json"}), nullptr);
+}
+
+TEST(Picture, AFailureKeepsItsReasonWhenTheNextAttemptHasBegun) {
+  RunPicture run = picture_of({task_view("fix", "running")});
+  const TaskPicture* task = run.take_event({"1", "task", R"({"task":"fix","state":"backoff","attempt":2})"});
+  ASSERT_NE(task, nullptr);
+  run.take_failure("fix", *parse_json(R"({"items":[{"number":1,"error":{"code":"A","message":"first"}},
+      {"number":2,"error":{"code":"B","message":"second"}},{"number":3,"error":null}]})"));
+  EXPECT_EQ(change_line(run, *task), "fix attempt 2 failed, retries: B: second");
 }
 
 TEST(Summary, SaysWhatFailedAndWhereToLook) {

@@ -205,6 +205,17 @@ void RunPicture::take_task(const Value& view) {
     task->artifacts.emplace_back(artifact.string_or("name", ""));
 }
 
+void RunPicture::take_failure(const std::string& task_id, const Value& attempts) {
+  TaskPicture* task = find(task_id);
+  if (task == nullptr) return;
+  for (const Value& attempt : list_at(attempts, "items")) {
+    if (attempt.int_or("number", 0) != task->attempt || error_text(attempt).empty()) continue;
+    task->error = error_text(attempt);
+    task->error_code.clear();  // it waits no longer, whatever the cause was
+    task->waits_for.clear();
+  }
+}
+
 TaskPicture* RunPicture::take_event(const ApiEvent& event) {
   const auto data = parse_json(event.data);
   if (!data.ok()) return nullptr;

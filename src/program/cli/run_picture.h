@@ -133,6 +133,8 @@ struct RunPicture {
   // replaced.
   void take_run(const Value& view);
   void take_task(const Value& view);
+  // Why the task's attempt failed, from the API's list of its attempts: its view may have moved on.
+  void take_failure(const std::string& task_id, const Value& attempts);
   // Takes over the money, the waits and the requirements of a view of the run.
   void take_figures(const Value& view);
   // Takes over `merge_queue` of a view of the run.
