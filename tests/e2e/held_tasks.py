@@ -18,11 +18,14 @@ class HeldTasks:
         return sorted(agent["name"] for agent in self.server.call("GET", "/v1/agents")["items"] if agent["state"] != "idle")
 
     def finish(self) -> list[int]:
-        """How many attempts each task took."""
+        """The number of each task's last attempt."""
         self.file.touch()
         view = self.server.wait_for_run(self.run)
         assert view["state"] == "succeeded", view
-        return sorted(map(self.attempts_of, view["tasks"]))
+        return sorted(task["attempt"] for task in view["tasks"])
+
+    def attempts_begun(self) -> list[int]:
+        return sorted(map(self.attempts_of, self.server.run(self.run)["tasks"]))
 
     def attempts_of(self, task: dict) -> int:
         """Not the number of the last one: a worker that leaves before its assignment arrives uses up a number, but begins no attempt."""
