@@ -3,7 +3,7 @@ import json
 import secrets
 from pathlib import Path
 
-from harness import Server, wait_until
+from harness import Server
 
 
 class HeldTasks:
@@ -18,18 +18,8 @@ class HeldTasks:
         return sorted(agent["name"] for agent in self.server.call("GET", "/v1/agents")["items"] if agent["state"] != "idle")
 
     def finish(self) -> list[int]:
-        """The number of each task's last attempt."""
+        """How many attempts each task took."""
         self.file.touch()
         view = self.server.wait_for_run(self.run)
         assert view["state"] == "succeeded", view
         return sorted(task["attempt"] for task in view["tasks"])
-
-    def attempts_begun(self) -> list[int]:
-        return sorted(map(self.attempts_of, self.server.run(self.run)["tasks"]))
-
-    def attempts_of(self, task: dict) -> int:
-        """Not the number of the last one: a worker that leaves before its assignment arrives uses up a number, but begins no attempt."""
-        def whole_history() -> list[dict]:
-            attempts = self.server.call("GET", f"/v1/runs/{self.run}/tasks/{task['id']}/attempts")["items"]
-            return attempts if any(one["number"] == task["attempt"] for one in attempts) else []
-        return len(wait_until(whole_history, f"the attempts of {task['id']}"))

@@ -65,6 +65,17 @@ bool Dispatcher::withdraw(const core::State& state, DemandId id) {
   return true;
 }
 
+void Dispatcher::dismiss(const core::State& state, AgentId agent) {
+  std::map<DemandId, Deliver> waiting;
+  for (auto& [id, demand] : demands_) {
+    if (demand.agent == agent && !demand.proposed) waiting[id] = std::move(demand.deliver);
+  }
+  for (const auto& [id, deliver] : waiting) {
+    withdraw(state, id);
+    deliver({});
+  }
+}
+
 bool Dispatcher::takes_nothing(const core::State& state, const core::Agent& agent,
                                std::uint32_t taken) const {
   return taken >= core::free_places(state, agent) || agent.rests_until_ms > now_ms_ ||

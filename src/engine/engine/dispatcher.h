@@ -53,6 +53,8 @@ class Dispatcher {
                                        Deliver deliver);
   // False: it is gone already, or its assignment is on the way (then it ends undelivered).
   bool withdraw(const core::State& state, DemandId id);
+  // Delivers no leases to each demand of the agent, which ends it. One whose assignment is on the way stays.
+  void dismiss(const core::State& state, AgentId agent);
 
   // Fits ready tasks to waiting demands. Each demand that gets some is out of line until ended() is called
   // for it. `now_ms`: the wall clock, by which agents rest (0: the state's).

@@ -160,6 +160,23 @@ TEST(Dispatcher, ANamespaceKeepsItsLimitAlsoWithinOneChoice) {
   EXPECT_EQ(floor.turn(), 16U);
 }
 
+TEST(Dispatcher, DismissesOnlyTheDemandsOfThatAgentWithNothingOnTheWay) {
+  Floor floor;
+  floor.workflow("a", "w", kOne);
+  floor.start("a", "w");
+  const AgentId leaving = floor.world.agent("leaving", 2, "exec", {});
+  const DemandId served = floor.offer(leaving, 1);
+  ASSERT_EQ(floor.dispatcher.choose(floor.world.state).size(), 1U);
+  std::vector<std::size_t> deliveries;
+  const auto note = [&](const std::vector<core::Lease>& leases) { deliveries.push_back(leases.size()); };
+  ASSERT_TRUE(floor.dispatcher.offer(floor.world.state, leaving, 1, note).ok());
+  floor.offer(floor.world.agent("staying", 1, "exec", {}), 1);
+  floor.dispatcher.dismiss(floor.world.state, leaving);
+  EXPECT_EQ(deliveries, std::vector<std::size_t>{0});
+  EXPECT_TRUE(floor.dispatcher.proposed(served));
+  EXPECT_EQ(floor.dispatcher.size(), 2U);
+}
+
 TEST(Dispatcher, DeferredTasksAgeAndAreServed) {
   Floor floor;
   floor.workflow("a", "late", kOne, "priority: deferred\n");

@@ -228,6 +228,7 @@ struct Engine::WorkCall final : Waiting, std::enable_shared_from_this<WorkCall> 
       return finish(Error(Code::AgentNotFound, "no agent " + to_text(request.agent)));
     }
     (void)kernel.heartbeat(request.agent, {});
+    if (request.leaving) kernel.dismiss(request.agent);
     unanswered = request.results.size();
     reported = unanswered > 0;
     auto self = shared_from_this();
@@ -257,6 +258,7 @@ struct Engine::WorkCall final : Waiting, std::enable_shared_from_this<WorkCall> 
 
   void deliver(std::vector<core::Lease> leases) {
     if (over) return engine->kernel_.undelivered(leases);
+    if (leases.empty()) expired = true;  // dismissed
     for (core::Lease& lease : leases) {
       Cow<core::Run> run = engine->kernel_.state().share_run(lease.run);
       if (!run) continue;

@@ -43,6 +43,7 @@ struct WorkRequest {
   AgentId agent;
   std::uint32_t want = 0;
   std::vector<core::pb::ReportResult> results;
+  bool leaving = false;  // the agent's other calls that wait for work are answered now
 };
 
 class ChangeListener;

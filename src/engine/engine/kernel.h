@@ -111,11 +111,12 @@ class Kernel final : public log::LogListener {
   // log's failure.
   void propose(core::pb::Command command, Done done);
 
-  // A waiting agent; see dispatcher.h. `deliver` is called at most once with at least one lease; the caller
-  // must then say delivered() or undelivered() for them.
+  // A waiting agent; see dispatcher.h. `deliver` is called at most once, with at least one lease unless the
+  // agent is dismissed; the caller must then say delivered() or undelivered() for them.
   [[nodiscard]] Result<DemandId> offer(AgentId agent, std::uint32_t want, Dispatcher::Deliver deliver);
   // The agent no longer waits. Leases that were already on their way are given back.
   void withdraw(DemandId id);
+  void dismiss(AgentId agent) { dispatcher_.dismiss(state_, agent); }
   // Whether work for that demand was chosen and waits for the log.
   [[nodiscard]] bool on_its_way(DemandId id) const { return dispatcher_.proposed(id); }
   void set_aside(std::set<AgentId> agents) { dispatcher_.set_aside(std::move(agents)); }

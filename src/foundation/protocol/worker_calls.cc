@@ -50,6 +50,7 @@ void describe(Io& io, Message& request) {
   io.number("want", request.want, 0, kMaxWant);
   io.number("wait_ms", request.wait_ms, 0, kMaxWaitMs);
   io.list("results", request.results, kMaxResults, [](auto& each, auto& result) { describe(each, result); });
+  io.flag("leaving", request.leaving, Unset::kLeftOut);
 }
 
 template <typename Io, Is<WorkReply> Message>

@@ -24,6 +24,7 @@ struct WorkRequest {
   std::int64_t want = 0;
   std::int64_t wait_ms = 0;
   std::vector<TaskResult> results;
+  bool leaving = false;  // the agent's other calls that wait for work are answered now
 };
 
 enum class Acceptance { kAccepted, kDuplicate, kStale };

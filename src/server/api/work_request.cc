@@ -25,6 +25,7 @@ Result<WorkBody> read_work(std::string_view json, const storage::BlobStore& blob
   WorkBody out;
   out.request.agent = parse_agent_id(request.agent).value_or(AgentId{});
   out.request.want = static_cast<std::uint32_t>(request.want);
+  out.request.leaving = request.leaving;
   out.wait_ms = request.wait_ms;
   out.request.results.reserve(request.results.size());
   for (std::size_t i = 0; i < request.results.size(); ++i) {

@@ -3799,6 +3799,7 @@ WorkAnswer = TypedDict("WorkAnswer", {
 })
 WorkBody = TypedDict("WorkBody", {
     "agent": "str",
+    "leaving": NotRequired["bool"],
     "results": NotRequired["list[Result]"],
     "wait_ms": NotRequired["int"],
     "want": NotRequired["int"],

@@ -4860,6 +4860,8 @@ export type WorkAnswer = {
 export type WorkBody = {
   /** Id that registering gave. */
   agent: string;
+  /** The agent's other calls that wait for work are answered now. */
+  leaving?: boolean;
   results?: Array<Result>;
   /** How long to wait for work. */
   wait_ms?: number;

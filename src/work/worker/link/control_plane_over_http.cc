@@ -102,7 +102,8 @@ class HttpControlPlane final : public agents::ControlPlane {
   }
 
   Result<agents::WorkReply> work(const agents::WorkRequest& request) override {
-    EZ_ASSIGN(const std::string answer, post("/v1/work", to_json(request), milliseconds(request.wait_ms)));
+    EZ_ASSIGN(const std::string answer, post("/v1/work", to_json(request), milliseconds(request.wait_ms),
+                                             request.leaving ? kLeaveWait : kCallTimeout));
     return understood(protocol::parse_work_reply(answer));
   }
 
@@ -200,12 +201,13 @@ class HttpControlPlane final : public agents::ControlPlane {
   }
 
   // Calls that wait at the server end with interrupt(); others run to their end.
-  Result<std::string> post(const std::string& target, std::string body, milliseconds wait) {
+  Result<std::string> post(const std::string& target, std::string body, milliseconds wait,
+                           milliseconds timeout = kCallTimeout) {
     http::ClientRequest request;
     request.method = http::Method::kPost;
     request.target = target;
     request.body = std::move(body);
-    request.timeout = kCallTimeout + wait;
+    request.timeout = timeout + wait;
     if (wait.count() > 0) request.cancellation = &waits_;
     EZ_ASSIGN(http::ClientAnswer answer, client_->send(request));
     return std::move(answer.body);

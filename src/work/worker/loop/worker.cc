@@ -63,19 +63,21 @@ class Worker::Impl {
     heart_ = std::thread([this] { heartbeat_loop(); });
   }
 
-  void drain() {
+  // `patience`: how long the poll for work may take to be answered before it is broken off.
+  void drain(milliseconds patience) {
     const std::lock_guard one_at_a_time(stop_mutex_);
     std::unique_lock lock(mutex_);
     if (stopping_) return;
     stopping_ = true;
     changed_.notify_all();
+    await_last_poll(lock, Clock::now() + patience);
     lock.unlock();
     plane_.interrupt();
     if (poller_.joinable()) poller_.join();  // after this no new item comes
   }
 
   void stop() {
-    drain();
+    drain(milliseconds(0));
     const std::lock_guard one_at_a_time(stop_mutex_);
     if (stopped_) return;
     stopped_ = true;
@@ -136,6 +138,21 @@ class Worker::Impl {
   // Called with the lock; waits at most `pause`, less when the worker stops.
   void rest(std::unique_lock<std::mutex>& lock, milliseconds pause) {
     changed_.wait_for(lock, pause, [&] { return stopping_; });
+  }
+
+  // A poll that is broken off loses an answer that is on its way, and with it an attempt. So the server is
+  // asked to answer it, repeatedly, because the request may overtake the poll. An older server refuses that.
+  void await_last_poll(std::unique_lock<std::mutex>& lock, Clock::time_point until) {
+    WorkRequest request;
+    request.agent = agent_;
+    request.leaving = true;
+    while (polling_ && Clock::now() < until) {
+      lock.unlock();
+      const bool heard = plane_.work(request).ok();
+      lock.lock();
+      if (!heard) return;
+      changed_.wait_for(lock, options_.first_pause, [&] { return !polling_; });
+    }
   }
 
   void settle(Fence fence, bool taken) const {
@@ -486,7 +503,7 @@ Worker::Worker(Options options, ControlPlane& plane, Runner runner)
     : impl_(std::make_unique<Impl>(std::move(options), plane, std::move(runner))) {}
 Worker::~Worker() { impl_->stop(); }
 void Worker::start() { impl_->start(); }
-void Worker::drain() { impl_->drain(); }
+void Worker::drain() { impl_->drain(kLeaveWait); }
 void Worker::stop() { impl_->stop(); }
 std::string Worker::agent() const { return impl_->agent(); }
 std::size_t Worker::running() const { return impl_->running(); }

@@ -35,6 +35,7 @@
 namespace ez::agents {
 
 inline constexpr std::size_t kMaxResultsPerCall = 64;
+inline constexpr std::chrono::milliseconds kLeaveWait{5'000};  // for the answer to a draining worker's poll
 
 struct Registration {
   std::string name;
@@ -109,7 +110,7 @@ class Worker {
 
   // Registers (retrying while the server cannot be reached, until stop()) and works in the background.
   void start();
-  // Takes no more work; what runs goes on and is delivered. Idempotent.
+  // Takes no more work; what runs or is already on its way here goes on and is delivered. Idempotent.
   void drain();
   // Ends cleanly; returns when every thread has ended. Idempotent.
   void stop();
