@@ -102,8 +102,8 @@ class HttpControlPlane final : public agents::ControlPlane {
   }
 
   Result<agents::WorkReply> work(const agents::WorkRequest& request) override {
-    EZ_ASSIGN(const std::string answer, post("/v1/work", to_json(request), milliseconds(request.wait_ms),
-                                             request.leaving ? kLeaveWait : kCallTimeout));
+    EZ_ASSIGN(const std::string answer,
+              post("/v1/work", to_json(request), milliseconds(request.wait_ms), request.leaving));
     return understood(protocol::parse_work_reply(answer));
   }
 
@@ -200,15 +200,16 @@ class HttpControlPlane final : public agents::ControlPlane {
     }
   }
 
-  // Calls that wait at the server end with interrupt(); others run to their end.
+  // Calls that wait at the server, and that of a worker that is leaving, end with interrupt(); others run to
+  // their end.
   Result<std::string> post(const std::string& target, std::string body, milliseconds wait,
-                           milliseconds timeout = kCallTimeout) {
+                           bool leaving = false) {
     http::ClientRequest request;
     request.method = http::Method::kPost;
     request.target = target;
     request.body = std::move(body);
-    request.timeout = timeout + wait;
-    if (wait.count() > 0) request.cancellation = &waits_;
+    request.timeout = (leaving ? kLeaveWait : kCallTimeout) + wait;
+    if (wait.count() > 0 || leaving) request.cancellation = &waits_;
     EZ_ASSIGN(http::ClientAnswer answer, client_->send(request));
     return std::move(answer.body);
   }

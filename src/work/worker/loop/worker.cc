@@ -63,25 +63,28 @@ class Worker::Impl {
     heart_ = std::thread([this] { heartbeat_loop(); });
   }
 
-  // `patience`: how long the poll for work may take to be answered before it is broken off.
-  void drain(milliseconds patience) {
+  void drain() {
     const std::lock_guard one_at_a_time(stop_mutex_);
-    std::unique_lock lock(mutex_);
+    const std::lock_guard lock(mutex_);
     if (stopping_) return;
     stopping_ = true;
+    leaving_ = true;
     changed_.notify_all();
-    await_last_poll(lock, Clock::now() + patience);
-    lock.unlock();
-    plane_.interrupt();
-    if (poller_.joinable()) poller_.join();  // after this no new item comes
+    leaver_ = std::thread([this] { leave(); });
   }
 
   void stop() {
-    drain(milliseconds(0));
     const std::lock_guard one_at_a_time(stop_mutex_);
     if (stopped_) return;
     stopped_ = true;
     std::unique_lock lock(mutex_);
+    stopping_ = true;
+    changed_.notify_all();
+    lock.unlock();
+    plane_.interrupt();
+    if (leaver_.joinable()) leaver_.join();
+    if (poller_.joinable()) poller_.join();  // after this no new item comes
+    lock.lock();
     changed_.wait_for(lock, options_.stop_wait, [&] { return running_.empty() && queue_.empty(); });
     killing_ = true;
     for (auto& [fence, lease] : running_) lease->token.cancel();
@@ -109,7 +112,7 @@ class Worker::Impl {
   }
   bool holds_work() const {
     std::lock_guard lock(mutex_);
-    return free_slots() < options_.registration.capacity;
+    return leaving_ || free_slots() < options_.registration.capacity;
   }
 
  private:
@@ -141,18 +144,26 @@ class Worker::Impl {
   }
 
   // A poll that is broken off loses an answer that is on its way, and with it an attempt. So the server is
-  // asked to answer it, repeatedly, because the request may overtake the poll. An older server refuses that.
-  void await_last_poll(std::unique_lock<std::mutex>& lock, Clock::time_point until) {
+  // asked to answer it, repeatedly, because the request may fail or overtake the poll. An older server
+  // ignores it.
+  void leave() {
+    const auto until = Clock::now() + kLeaveWait;
+    std::unique_lock lock(mutex_);
     WorkRequest request;
     request.agent = agent_;
     request.leaving = true;
     while (polling_ && Clock::now() < until) {
       lock.unlock();
-      const bool heard = plane_.work(request).ok();
+      (void)plane_.work(request);
       lock.lock();
-      if (!heard) return;
       changed_.wait_for(lock, options_.first_pause, [&] { return !polling_; });
     }
+    if (polling_) report("the server has not answered the last poll for work; it is broken off");
+    lock.unlock();
+    plane_.interrupt();
+    if (poller_.joinable()) poller_.join();
+    lock.lock();
+    leaving_ = false;
   }
 
   void settle(Fence fence, bool taken) const {
@@ -490,6 +501,7 @@ class Worker::Impl {
   std::map<Fence, Refusals> refused_;  // of results that go alone
   bool polling_ = false;
   bool stopping_ = false;
+  bool leaving_ = false;  // it drains, and its last poll may still bring work
   bool killing_ = false;
   bool slots_ended_ = false;
   Clock::time_point deliver_until_;
@@ -497,13 +509,14 @@ class Worker::Impl {
   std::thread poller_;
   std::thread deliverer_;
   std::thread heart_;
+  std::thread leaver_;
 };
 
 Worker::Worker(Options options, ControlPlane& plane, Runner runner)
     : impl_(std::make_unique<Impl>(std::move(options), plane, std::move(runner))) {}
 Worker::~Worker() { impl_->stop(); }
 void Worker::start() { impl_->start(); }
-void Worker::drain() { impl_->drain(kLeaveWait); }
+void Worker::drain() { impl_->drain(); }
 void Worker::stop() { impl_->stop(); }
 std::string Worker::agent() const { return impl_->agent(); }
 std::size_t Worker::running() const { return impl_->running(); }

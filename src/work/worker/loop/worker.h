@@ -75,8 +75,8 @@ class ControlPlane : public virtual ArtifactPort {
                                                          std::int64_t wait_ms) = 0;
   // The log of an item's attempt. The port is used while the item runs, by one thread.
   [[nodiscard]] virtual std::unique_ptr<LogPort> log_of(const protocol::WorkItem& item) = 0;
-  // Ends waits of work() and heartbeat() early, now and for calls that come later with wait_ms > 0; the
-  // worker drains or stops.
+  // Ends waits of work() and heartbeat() early, now and for calls that come later with wait_ms > 0 or
+  // `leaving`; the worker drains or stops.
   virtual void interrupt() = 0;
   // Transfers of artifacts no longer wait for a server that is away; the worker kills its work.
   virtual void abandon_transfers() {}
@@ -110,14 +110,16 @@ class Worker {
 
   // Registers (retrying while the server cannot be reached, until stop()) and works in the background.
   void start();
-  // Takes no more work; what runs or is already on its way here goes on and is delivered. Idempotent.
+  // Asks for no more work, and returns at once. What runs or is on its way here goes on and is delivered.
+  // Idempotent.
   void drain();
   // Ends cleanly; returns when every thread has ended. Idempotent.
   void stop();
   // The agent's id now; empty before the first registration.
   [[nodiscard]] std::string agent() const;
   [[nodiscard]] std::size_t running() const;
-  // Whether anything runs, or has a result that the control plane has not answered.
+  // Whether anything runs, has a result that the control plane has not answered, or may still arrive during
+  // a drain.
   [[nodiscard]] bool holds_work() const;
 
  private:
