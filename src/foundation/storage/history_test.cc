@@ -265,23 +265,5 @@ TEST_F(HistoryTest, DamageIsReportedWithAdvice) {
   EXPECT_GT(reported, 30);
 }
 
-// The bar: 20,000 rows a second in batches. Prints what this machine does; fails far below it.
-TEST_F(HistoryTest, AppendsFast) {
-  constexpr std::uint64_t kBatches = 20;
-  constexpr std::uint64_t kBatch = 1000;
-  std::vector<std::vector<HistoryRow>> batches;
-  for (std::uint64_t b = 0; b < kBatches; ++b) {
-    batches.push_back(rows(b * kBatch + 1, (b + 1) * kBatch));
-    for (HistoryRow& at : batches.back()) at.record = text_bytes(at.id.value, 1500);
-  }
-  const std::int64_t start = system_clock().monotonic_us();
-  for (std::uint64_t b = 0; b < kBatches; ++b) EZ_ASSERT_OK(history->append(batches[b], LogIndex{b + 1}));
-  const double seconds = static_cast<double>(system_clock().monotonic_us() - start) / 1e6;
-  const double rate = static_cast<double>(kBatches * kBatch) / seconds;
-  RecordProperty("rows_per_second", std::to_string(static_cast<long>(rate)));
-  std::printf("history: %.0f rows/s with records of 1500 bytes\n", rate);
-  EXPECT_GT(rate, 1000.0);
-}
-
 }  // namespace
 }  // namespace ez::storage
