@@ -130,8 +130,12 @@ function(ez_add_test target)
   add_test(NAME ${target} COMMAND ${target}
            --gtest_output=xml:${CMAKE_BINARY_DIR}/reports/${target}.xml
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+  set(limit 900)
+  if(EZ_SANITIZE STREQUAL "thread")
+    set(limit 3600)  # the soak part `threads` also runs the long tests that `make test` leaves out
+  endif()
   # Frames stay on the stack, as with GCC: without optimisation nearly every call would allocate one.
-  set_tests_properties(${target} PROPERTIES TIMEOUT 900 ENVIRONMENT
+  set_tests_properties(${target} PROPERTIES TIMEOUT ${limit} ENVIRONMENT
     "EZ_BINARY=${CMAKE_BINARY_DIR}/bin/ez;EZ_SOURCE_DIR=${CMAKE_SOURCE_DIR};UBSAN_OPTIONS=print_stacktrace=1;ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=0")
 endfunction()
 
