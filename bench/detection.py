@@ -47,6 +47,7 @@ def main() -> None:
     parser.add_argument("--ez", type=Path, default=Path("build/release/bin/ez"))
     parser.add_argument("--files", type=int, default=50_000)
     parser.add_argument("--runs", type=int, default=5)
+    parser.add_argument("--no-bounds", action="store_true", help="do not judge the time, on a busy machine")
     options = parser.parse_args()
     stream = "commit refs/heads/main\ncommitter a <a@example.com> 0 +0000\ndata 0\n"
     for path, text in project_files(options.files).items():
@@ -66,7 +67,7 @@ def main() -> None:
         cpu = (sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - cpu) / options.runs
     median = statistics.median(times)
     print(f"{options.files} files, {len(json.loads(shown)['parts'])} parts: {median:.2f} s, {cpu:.2f} s of CPU")
-    if median >= 1:
+    if median >= 1 and not options.no_bounds:
         raise SystemExit("The target is under 1 s.")
 
 
