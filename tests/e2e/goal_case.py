@@ -10,6 +10,8 @@ from harness import Sandbox, Server, ez, git, make_repository, wait_until
 
 Edit = dict[str, Any]
 LOGS_PROMPT = 'cat "$PROMPT" >&2\n'
+# Marks empty lines, which a log drops. Not on standard error: the answer could be logged between two of sed's writes.
+SHOWS_PROMPT = 'sed "s/^$/~/" "$PROMPT"\n'
 
 
 def requirement(name: str, **more: Any) -> Edit:

@@ -5,7 +5,7 @@ import unittest
 
 from acceptance_case import AcceptanceCase
 from exploration_case import FINDS_NOTHING, explores
-from goal_case import GoalCase, plans, requirement, task
+from goal_case import SHOWS_PROMPT, GoalCase, plans, requirement, task
 from goal_models import shell
 from prompt_snapshots import assert_paragraph
 from scripted_agents import writes
@@ -20,7 +20,6 @@ http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Files).s
 WORDS = "Files that say yes"
 B_FAILS = {"journey": "B after A", "quote": WORDS, "expected": "The file B says yes too."}
 PLAN = [requirement("A", test="tests/test_a.py", how="Hidden hint."), task("a", "A")]
-SHOWS_PROMPT = 'sed "s/^$/~/" "$PROMPT"\n'  # a log has no empty lines
 
 
 def says_yes(name):

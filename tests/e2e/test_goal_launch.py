@@ -1,7 +1,7 @@
 """The requirements that ez proposes for the launch of a web product."""
 import subprocess
 
-from goal_case import LOGS_PROMPT, GoalCase, checked, plans, task
+from goal_case import LOGS_PROMPT, SHOWS_PROMPT, GoalCase, checked, plans, task
 from harness import EZ, Problem
 from prompt_snapshots import assert_paragraph
 from test_goal_test_files import FilesCase, hands_in, writes
@@ -48,14 +48,13 @@ class ApprovalTest(GoalCase):
     def test_each_item_is_decided_and_struck_out_without_the_planner(self):
         taken = [launch("health", "readme", "phone"), task("ship", "launch-health", "launch-readme", "launch-phone"),
                  launch("container", test="tests/test_image.py"), task("image", "launch-container")]
-        logs_blank_lines = 'sed "s/^$/¶/" "$PROMPT" >&2\n'
-        whole = logs_blank_lines + plans(*PRODUCT, *taken, launch(leave_out=["reset", "payments", "settings", "migrations"], reason="It stores nothing."))
+        whole = SHOWS_PROMPT + plans(*PRODUCT, *taken, launch(leave_out=["reset", "payments", "settings", "migrations"], reason="It stores nothing."))
         self.agents(plan_1=plans(*PRODUCT, *taken), plan_2=whole, plan_3=whole, base=LOGS_PROMPT + "exit 1", plan_4=self.until("never"))
         self.start(approve=True)
         self.addCleanup(self.ez, "cancel", self.run_id)
         self.wait_for("approve-1", "approval")
         self.assertIn("plan_launch: reset, payments, settings, migrations", self.tasks()["plan-1"]["error"]["message"])
-        assert_paragraph(self, "goal/launch-planner", self.ez("logs", self.run_id, "plan-2").replace("¶", ""))
+        assert_paragraph(self, "goal/launch-planner", self.ez("logs", self.run_id, "plan-2").replace("\n~\n", "\n\n"))
         for shown in ("proposed by ez", "It stores nothing.", "does not build the image"):
             self.assertIn(shown, " ".join(self.ez("goal", "show", self.run_id).split()))
         self.ez("goal", "strike", self.run_id, "launch-phone")

@@ -3,7 +3,7 @@ import re
 import subprocess
 import unittest
 
-from goal_case import LOGS_PROMPT, GoalCase, checked, plans, requirement, task
+from goal_case import LOGS_PROMPT, SHOWS_PROMPT, GoalCase, checked, plans, requirement, task
 from goal_models import ModelGoalCase, calls, shell
 from harness import EZ, git, wait_until
 from prompt_snapshots import assert_paragraph
@@ -14,7 +14,6 @@ STARTER = {
                         "test_file: python3 -B -m unittest {file}\naccess_test: test ! -e open\noptional: {pay: {about: Payments, paths: [pay/]}}\n",
     "DESIGN.md": "# Design\r\n\r\nOne file for each word.\r\n<!-- starter:begin pay -->\r\nIt takes money.\r\n<!-- starter:end pay -->\r\n",
     "pay/price": "3\n", WORDS: FIXTURE}
-LOGS_ALL = "sed 's/^$/~/' \"$PROMPT\" >&2\n"  # a log drops empty lines
 CHOICE = {"edit": "use_starter", "name": "here", "leave_out": ["pay"]}
 
 
@@ -34,11 +33,11 @@ class OwnStarterTest(FilesCase):
         self.commit(STARTER)
 
     def test_builders_work_beside_their_test_writers_and_land_with_one_check(self):
-        self.agents(plan_1=LOGS_ALL + plans(CHOICE, file("schema", "table a\n"), {"edit": "set_design", "text": "## Words\n\nAll say yes."},
+        self.agents(plan_1=SHOWS_PROMPT + plans(CHOICE, file("schema", "table a\n"), {"edit": "set_design", "text": "## Words\n\nAll say yes."},
                                                area("a", A), area("b", B)),
-                    tests_1=LOGS_ALL + self.until("tests") + writes({A: cases(R1="yes")}),
+                    tests_1=SHOWS_PROMPT + self.until("tests") + writes({A: cases(R1="yes")}),
                     tests_2=self.until("tests") + writes({B: cases(R2="yes"), "tests/more.py": "X = 1\n"}),
-                    a=LOGS_ALL + "echo '  yes' > R1",
+                    a=SHOWS_PROMPT + "echo '  yes' > R1",
                     b=f"if [ -e {B} ]; then rm open; echo broken > {B}; else touch open; fi; echo yes > R2")
         self.start()
         wait_until(lambda: [(one["attempt"], one["state"]) for name, one in self.tasks().items() if name in "ab"] == [(1, "waiting")] * 2, "the drafts")
@@ -61,7 +60,7 @@ class OwnStarterTest(FilesCase):
 
     def test_without_a_command_for_one_test_file_the_planner_is_told_of_areas(self):
         self.commit({".ez/starter.yaml": re.sub("test_file.*\n", "", STARTER[".ez/starter.yaml"])})
-        self.agents(plan_1=LOGS_ALL + plans(CHOICE, {**area("a", A), "edit": "add_job"}))
+        self.agents(plan_1=SHOWS_PROMPT + plans(CHOICE, {**area("a", A), "edit": "add_job"}))
         self.start()
         self.assertIn("a job needs a starter with `test_file`", self.wait_for("plan-1", "failed")["error"]["message"])
         assert_paragraph(self, "goal/starters", self.ez("logs", self.run_id, "plan-1").replace("\n~\n", "\n\n"))
