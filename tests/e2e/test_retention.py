@@ -46,6 +46,25 @@ class RetentionTest(unittest.TestCase):
             server.call("GET", f"/v1/runs/{plain[0]}/tasks/a/attempts/1/logs")
         self.assertEqual(server.call("GET", f"/v1/runs/{plain[-1]}/artifacts")["items"][0]["name"], "out.txt")
 
+    def test_a_removed_run_that_was_the_last_to_end_stays_removed_after_a_restart(self):
+        server = Server(self.box.data, agents=1).start()
+        self.addCleanup(server.stop)
+        server.register(WAITING)
+        older, newer = server.start_run("waiting"), server.start_run("waiting")
+        for run in (newer, older):
+            self.assertEqual(ez("cancel", run, data=self.box.data).returncode, 0)
+            server.wait_for_run(run)
+        server.kill()
+
+        server.extra = ["--retain-runs", "1"]
+        server.start()
+        wait_until(lambda: self.runs(server, "workflow=waiting") == [newer], "only the newer run")
+        server.kill()
+
+        server.extra = []
+        server.start()
+        self.assertEqual(self.runs(server, "workflow=waiting"), [newer])
+
     def test_bad_limits_are_refused(self):
         for option in (["--retain-days", "0"], ["--retain-runs", "many"]):
             answer = ez("up", *option, data=self.box.data)

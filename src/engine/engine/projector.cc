@@ -16,6 +16,16 @@ constexpr std::size_t kBatch = 2'000;
 constexpr std::chrono::milliseconds kGather{250};
 constexpr std::chrono::milliseconds kHistoryRoomPoll{1'000};
 
+// True for a run of a replayed record. Of the record at the position only the first runs may have been
+// written, and retention may have removed some of those since.
+bool was_written(const storage::History& history, RunId id, LogIndex index) {
+  const LogIndex position = history.position();
+  if (index != position) return index < position;
+  if (history.get(id).ok()) return true;
+  const auto removed = history.removed_at_position(id);
+  return removed.ok() && *removed;
+}
+
 }  // namespace
 
 storage::HistoryRow history_row(const core::Run& run) {
@@ -51,9 +61,7 @@ Projector::Projector(storage::History& history, storage::BlobStore* blobs)
     : history_(history), blobs_(blobs) {}
 
 void Projector::finished(const Cow<core::Run>& run, LogIndex index) {
-  // Replayed: it is there already. Of the last record only the first runs may be.
-  const LogIndex position = history_.position();
-  if (index < position || (index == position && history_.get(run->id).ok())) return;
+  if (was_written(history_, run->id, index)) return;
   std::size_t size = 0;
   {
     std::lock_guard lock(mutex_);

@@ -31,5 +31,31 @@ TEST(Projector, KeepsEveryRunOfARecordWhenItWritesBetweenThem) {
   EXPECT_TRUE(projector.recent(1).empty());
 }
 
+TEST(Projector, ReplayOfTheLastRecordAddsWhatIsMissingButNotWhatWasRemoved) {
+  const storage::TemporaryFolder folder;
+  {
+    const auto history = storage::History::open(folder.path());
+    ASSERT_TRUE(history.ok());
+    Projector projector(**history, nullptr);
+    projector.finished(run_for_history(1), LogIndex{7});
+    ASSERT_TRUE(projector.pump().ok());
+    ASSERT_TRUE((*history)->remove(RunId{1}).ok());
+  }
+  const auto history = storage::History::open(folder.path());
+  ASSERT_TRUE(history.ok());
+  Projector projector(**history, nullptr);
+  for (const std::uint64_t id : {2U, 1U}) {
+    projector.finished(run_for_history(id), LogIndex{7});
+    ASSERT_TRUE(projector.pump().ok());
+  }
+  EXPECT_FALSE((*history)->get(RunId{1}).ok());
+  EXPECT_TRUE((*history)->get(RunId{2}).ok());
+
+  ASSERT_TRUE(projector.flush(LogIndex{8}).ok());
+  const auto remembered = (*history)->removed_at_position(RunId{1});
+  ASSERT_TRUE(remembered.ok());
+  EXPECT_FALSE(*remembered);
+}
+
 }  // namespace
 }  // namespace ez::engine

@@ -49,6 +49,14 @@ constexpr char kDigestSchema[] = R"sql(
   CREATE TRIGGER IF NOT EXISTS digests_follow_runs AFTER DELETE ON runs
     BEGIN DELETE FROM digests WHERE id=old.id; END;
 )sql";
+// Optional too: the runs that were removed since the position last changed.
+constexpr char kRemovedSchema[] = R"sql(
+  CREATE TABLE IF NOT EXISTS removed(id INTEGER PRIMARY KEY) STRICT;
+  CREATE TRIGGER IF NOT EXISTS removed_follows_runs AFTER DELETE ON runs
+    BEGIN INSERT OR IGNORE INTO removed VALUES(old.id); END;
+  CREATE TRIGGER IF NOT EXISTS removed_follows_position AFTER UPDATE ON position WHEN new.applied<>old.applied
+    BEGIN DELETE FROM removed; END;
+)sql";
 
 constexpr std::size_t kPackAbove = 512;
 constexpr std::int64_t kRaw = 0;
@@ -277,6 +285,7 @@ Result<std::unique_ptr<History>> History::open(const std::string& folder) {
     const char* const steps[] = {kSearchSchema};
     EZ_TRY(state->writer->ensure_schema(kSchemaVersion, whole.c_str(), steps));
     EZ_TRY(state->writer->execute(kDigestSchema));
+    EZ_TRY(state->writer->execute(kRemovedSchema));
     // Pages that many appends change go back into the file once for all of them: 16 MiB of log.
     // What undoes a single statement stays in memory (some pages): SQLite's temporary file for it, begun by
     // the first statement that splits pages, is written by every later one, which came to 14 times the pages
@@ -542,6 +551,12 @@ Result<std::uint64_t> History::remove(std::span<const RunId> ids) {
   }();
   if (!removed.ok()) return advise(removed.error());
   return removed;
+}
+
+Result<bool> History::removed_at_position(RunId id) const {
+  const State::Reader reader(*state_);
+  EZ_ASSIGN(Statement select, reader->prepare("SELECT 1 FROM removed WHERE id=?"));
+  return select.bind(1, to_sql(id.value)).step();
 }
 
 Status History::each_record(Database& database, const security::Keyring* keys,

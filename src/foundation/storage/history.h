@@ -141,6 +141,8 @@ class History {
   // Removes these runs (those that are there); returns how many. Their space is used again by later appends.
   [[nodiscard]] Result<std::uint64_t> remove(std::span<const RunId> ids);
   [[nodiscard]] Result<std::uint64_t> remove(RunId id) { return remove(std::span(&id, 1)); }
+  // Whether the run was removed since the position last changed.
+  [[nodiscard]] Result<bool> removed_at_position(RunId id) const;
 
   // Reads the whole file: pages, indexes, and that every record unpacks.
   [[nodiscard]] Status check() const;
