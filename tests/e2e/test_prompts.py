@@ -63,9 +63,9 @@ class PromptCase(unittest.TestCase):
         self.server.register(json.dumps({key: value for key, value in workflow.items() if value is not None}))
         return self.server.start_run(self.name)
 
-    def assert_told(self, run: str | None, state: str = "succeeded") -> None:
+    def assert_told(self, run: str | None, state: str = "succeeded", varying: str = "") -> None:
         view = self.server.wait_for_run(run) if run else {"state": state}
-        assert_snapshot(self, self.name, [text_of(request["messages"][-1]["content"]) for request in self.provider.requests])
+        assert_snapshot(self, self.name, [re.sub(varying, "", text_of(request["messages"][-1]["content"])) for request in self.provider.requests])
         self.assertEqual(view["state"], state, view.get("error"))
 
     def commit(self, files: dict[str, str]) -> None:
@@ -228,7 +228,8 @@ class SentPromptsTest(PromptCase):
     def test_goal(self):
         self.assert_told(self.start([FINISH, ("add_requirement", {"id": "A", "text": "There is a word.", "how": "In the file word."}), FINISH,
                                      ("add_task", {"id": "write", "prompt": "Write it.", "requirements": ["A"]}), FINISH,
-                                     shell("echo 'grep -q yes word' > /ez/out/check.sh"), FINISH, shell("echo yes > word"), FINISH], top={"goal": {}}))
+                                     shell("echo 'grep -q yes word' > /ez/out/check.sh"), FINISH, shell("echo yes > word"), FINISH], top={"goal": {}}),
+                         varying=r"(?m) \.ez/$")  # the requirements are recorded there while the first agents start
         shared, own = self.provider.requests[-1]["messages"][0]["content"]
         self.assertEqual(("cache_control" in shared, "Write it." in shared["text"], "Write it." in own["text"]), (True, False, True))
 
