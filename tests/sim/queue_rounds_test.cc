@@ -8,6 +8,7 @@
 #include "bare_core.h"
 #include "base/random.h"
 #include "core/merge_line.h"
+#include "core/view.h"
 
 namespace ez::sim {
 namespace {
@@ -179,6 +180,20 @@ TEST(QueueRounds, ChangesThatALostBatchHasLandedAreLeasedAsCandidates) {
   // A plain merge would give the head of the branch as the change's merge commit.
   const core::Lease lease = server.assign(restarted, server.ready_tasks()).at(0);
   EXPECT_EQ(core::candidate_of(server.state(), lease).own.size(), 1U);
+}
+
+TEST(QueueRounds, ALandingWhoseLeaseWasLostIsNotShownAsAMerge) {
+  Rounds rounds(std::vector<bool>(1), 1);
+  BareCore& server = rounds.server;
+  const core::Lease lease = rounds.next_leases().at(0);
+  core::pb::Command command;
+  command.mutable_land_merge()->set_fence(lease.fence.value);
+  command.mutable_land_merge()->set_head("head");
+  ASSERT_FALSE(server.send(command).error);
+  server.add_agent("worker", "exec", 3, true);  // it has restarted
+  const core::Run& run = *server.state().find_run(lease.run);
+  ASSERT_EQ(run.tasks[lease.task].get().head, "head");
+  EXPECT_EQ(core::task_view(run, lease.task).string_or("merged_head", "none"), "none");
 }
 
 }  // namespace
