@@ -50,4 +50,8 @@ class Api {
   virtual void cancel() = 0;
 };
 
+[[nodiscard]] inline bool is_server_gone(const Error& error) {
+  return error.code() == Code::ServerUnreachable || error.code() == Code::ShuttingDown;
+}
+
 }  // namespace ez::cli

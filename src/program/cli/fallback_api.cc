@@ -49,8 +49,7 @@ class FallbackApi final : public Api {
 
  private:
   Api* fallback_after(const Error& error) {
-    const bool is_gone = error.code() == Code::ServerUnreachable || error.code() == Code::ShuttingDown;
-    if (!is_gone || follows_ || std::chrono::steady_clock::now() >= until_) return nullptr;
+    if (!is_server_gone(error) || follows_ || std::chrono::steady_clock::now() >= until_) return nullptr;
     const std::lock_guard lock(mutex_);
     if (!fallback_) fallback_ = open_();
     return fallback_.get();

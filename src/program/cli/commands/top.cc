@@ -9,13 +9,12 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/stop_signals.h"
-#include "base/value_members.h"
 #include "cli/commands/commands.h"
 #include "cli/full_screen.h"
 #include "cli/keys.h"
 #include "cli/text.h"
+#include "cli/top_look.h"
 #include "cli/top_view.h"
-#include "jobs/stored_workflow.h"
 
 namespace ez::cli {
 namespace {
@@ -24,66 +23,6 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kTopTick{1'000};  // the clock goes on although nothing happens
 constexpr std::size_t kMaxOrders = 16;   // keys faster than the server: more are dropped
-
-// What a look at the server wants to see.
-struct TopLook {
-  bool finished = false;
-  std::string open_run;
-  bool operator==(const TopLook&) const = default;
-};
-
-Value::List top_list(Api& api, const std::string& target, Status& failed) {
-  auto list = list_all(api, target, kTopRows);
-  if (list.ok()) return std::move(list).value();
-  if (failed.ok()) failed = list.error();
-  return {};
-}
-
-Value top_value(Api& api, const std::string& target, Status& failed) {
-  auto value = api.get(target);
-  if (value.ok()) return std::move(value).value();
-  if (failed.ok()) failed = value.error();
-  return {};
-}
-
-// The workflow of a run, for its graph; null when it cannot be had.
-std::shared_ptr<const orchestration::Workflow> workflow_of(Api& api, const Value& run) {
-  const auto found = jobs::stored_workflow(std::bind_front(&Api::get, &api), run);
-  return found.ok() ? *found : nullptr;
-}
-
-// One look. What could not be had is empty; the first reason is in `failure`. `before` keeps what never
-// changes.
-TopData look_at(Api& api, const std::string& server, const TopLook& look, const TopData& before) {
-  TopData data;
-  Status failed;
-  data.server = server;
-  data.status = top_value(api, "/v1/status", failed);
-  if (!failed.ok() && failed.error().code() == Code::ServerUnreachable) {
-    data = before;  // what was seen last, with its time
-    data.failure = failed.error().to_string();
-    return data;
-  }
-  data.runs = top_list(api, look.finished ? "/v1/runs" : "/v1/runs?state=live", failed);
-  data.agents = top_list(api, "/v1/agents", failed);
-  data.namespaces = top_list(api, "/v1/namespaces", failed);
-  data.topics = top_list(api, "/v1/queues?pattern=%23", failed);
-  data.costs = top_value(api, "/v1/costs", failed);
-  data.open_run = look.open_run;
-  if (!look.open_run.empty()) {
-    data.open_view = top_value(api, run_target(look.open_run), failed);
-    if (data.open_view.find("goal") != nullptr)
-      data.open_view.set("estimate",
-                         member_at(top_value(api, run_target(look.open_run, "/goal"), failed), "estimate"));
-    const bool same = before.open_run == look.open_run && before.open_workflow != nullptr &&
-                      before.open_view.int_or("version", 0) == data.open_view.int_or("version", 0);
-    data.open_workflow =
-        same || data.open_view.is_null() ? before.open_workflow : workflow_of(api, data.open_view);
-  }
-  data.at_ms = system_clock().now_ms();
-  if (!failed.ok()) data.failure = failed.error().to_string();
-  return data;
-}
 
 // Looks at the server again and again on a thread of its own, and does what the person orders, so that keys
 // never wait.

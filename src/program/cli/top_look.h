@@ -1,0 +1,23 @@
+// `ez top`: one look at the server.
+#pragma once
+
+#include <string>
+
+#include "cli/api_port.h"
+#include "cli/top_view.h"
+
+namespace ez::cli {
+
+// What a look at the server wants to see.
+struct TopLook {
+  bool finished = false;
+  std::string open_run;
+  bool operator==(const TopLook&) const = default;
+};
+
+// What the server refuses is empty; the first reason is in `failure`. If the server goes away at any request,
+// the result is `before`, with that reason.
+[[nodiscard]] TopData look_at(Api& api, const std::string& server, const TopLook& look,
+                              const TopData& before);
+
+}  // namespace ez::cli
