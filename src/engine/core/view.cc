@@ -9,7 +9,7 @@
 #include "core/final_check.h"
 #include "core/goal_view.h"
 #include "core/held_work.h"
-#include "core/merge_line.h"
+#include "core/merged_head.h"
 #include "core/outage_view.h"
 #include "core/run_digest.h"
 #include "core/selection.h"
@@ -166,14 +166,6 @@ Value signals_view(const Run& run) {
   return Value(std::move(out));
 }
 
-// A landing whose lease was lost may not have reached the branch. The change is then merged again, perhaps as
-// another commit.
-Value merged_head_view(const Task& task) {
-  const TaskDetail& detail = task.get();
-  const bool unconfirmed = is_in_merge_queue(task.state) && detail.head_index == 0;
-  return detail.head.empty() || unconfirmed ? Value() : Value(detail.head);
-}
-
 }  // namespace
 
 Value error_view(const TaskError& error) {
@@ -278,7 +270,7 @@ Value task_view(const Run& run, std::uint32_t index) {
                  {"seeded", Value(task.seeded)},
                  {"branch", detail.branch.empty() ? Value() : Value(detail.branch)},
                  {"commit", detail.commit.empty() ? Value() : Value(detail.commit)},
-                 {"merged_head", merged_head_view(task)},
+                 {"merged_head", merged_head(task).empty() ? Value() : Value(detail.head)},
                  {"changed_files", number(detail.changed_files)},
                  {"conflict", detail.conflict.empty() ? Value() : Value(detail.conflict)},
                  {"resolver", resolution_view(task)},

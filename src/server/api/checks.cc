@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "core/final_check.h"
 #include "core/goal_run.h"
+#include "core/merged_head.h"
 #include "engine/goal_items.h"
 #include "engine/work_item.h"
 
@@ -19,15 +20,16 @@ Result<Value> check_view(const core::Run& run, std::uint32_t index, std::size_t&
   EZ_ASSIGN(protocol::WorkItem item, engine::check_item(run, index));
   const core::Task& task = run.tasks[index];
   const core::TaskDetail& detail = task.get();
+  const std::string head = core::merged_head(task);
   // A person settled a conflict: what was merged is known by its merge only.
-  if (detail.commit.empty()) item.merge.commit = detail.head;
+  if (detail.commit.empty()) item.merge.commit = head;
   const std::string text = to_json(item);
   bytes += text.size();
   EZ_ASSIGN(Value work, parse_json(text));
   const Result<Value> verdict = parse_json(detail.merge_evidence);
   return Value(Value::Map{{"task", Value(run.key_of(task))},
                           {"commit", detail.commit.empty() ? Value() : Value(detail.commit)},
-                          {"merged_head", Value(detail.head)},
+                          {"merged_head", Value(head)},
                           {"merge_check", verdict.ok() ? *verdict : Value()},
                           {"final_check", core::final_verdict(task)},
                           {"work", std::move(work)}});
@@ -102,7 +104,7 @@ Status list_checks(Context& context, Request& request, const DeferredPtr& answer
     std::size_t bytes = 0;
     for (std::uint64_t i = cursor.empty() ? 0 : cursor[0]; i < found->tasks.size(); ++i) {
       const auto index = static_cast<std::uint32_t>(i);
-      if (found->tasks[index].get().head.empty()) continue;
+      if (core::merged_head(found->tasks[index]).empty()) continue;
       if (items.size() == limit || bytes > kCheckPageBytes) {
         answer->list(items, make_cursor('k', {i}));
         return;

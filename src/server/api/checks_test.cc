@@ -3,6 +3,7 @@
 
 #include "api/testing.h"
 #include "base/check.h"
+#include "base/future.h"
 
 namespace ez::api {
 namespace {
@@ -93,6 +94,25 @@ TEST(ApiChecks, ListsMergedTasksWithTheirRenderedChecks) {
   const Answer second = checks("?limit=1&cursor=" + first.text_of("next_cursor"));
   EXPECT_EQ(second.body.find("items")->as_list()[0].string_or("task", ""), "bare");
   EXPECT_EQ(second.text_of("next_cursor"), "");
+}
+
+TEST(ApiChecks, ALandingWhoseLeaseWasLostIsNoMergeYet) {
+  World world;
+  const CheckedRepository repository;
+  world.start_run("merged", repository.source(kMergedSource));
+  TestAgent agent(world, "one", 1);
+  Value result = TestAgent::result(agent.take(), "succeeded");
+  result.set("commit", Value(std::string(40, '1')));
+  ASSERT_EQ(agent.work({result}, 0, 0).status, 200);
+  core::pb::Command landing;
+  landing.mutable_land_merge()->set_fence(static_cast<std::uint64_t>(agent.take().int_or("fence", 0)));
+  landing.mutable_land_merge()->set_head(std::string(40, 'a'));
+  const auto propose = [&](auto done) { world.engine().propose(landing, std::move(done)); };
+  ASSERT_FALSE(must(future_of<core::Reply>(propose).get()).error);
+  ASSERT_EQ(world.call(Method::kDelete, "/v1/agents/" + agent.id).status, 204);
+  EXPECT_TRUE(world.get("/v1/runs/r1/checks").body.find("items")->as_list().empty());
+  const Answer one = world.get("/v1/runs/r1/checks?task=made");
+  EXPECT_EQ(one.body.find("items")->as_list().at(0).string_or("merged_head", "absent"), "");
 }
 
 TEST(ApiChecks, RefusesWhatIsNoRunOrNoCursor) {
