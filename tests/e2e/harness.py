@@ -52,6 +52,26 @@ def wait_until(condition, what: str, patience: float = PATIENCE, pause_s: float 
         pause.wait(max(pause_s, min(waited / 50, 0.25)))
 
 
+def undisturbed(scan):
+    """The result of a scan of files that met none which another process was removing."""
+    def whole():
+        try:
+            return [scan()]
+        except FileNotFoundError:
+            return []
+    return wait_until(whole, "a scan during which no file disappears")[0]
+
+
+def paths_in(folder: Path, pattern: str) -> list[Path]:
+    """For a folder in use: Path.glob fails when a folder that it has just listed is gone."""
+    return undisturbed(lambda: list(folder.glob(pattern)))
+
+
+def contents_in(folder: Path) -> dict[Path, bytes]:
+    """Every file below a folder in use."""
+    return undisturbed(lambda: {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()})
+
+
 class Server:
     """`ez up` on a data directory of its own."""
 

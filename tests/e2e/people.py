@@ -11,7 +11,7 @@ import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 
-from harness import EZ, Problem, Sandbox, Server, wait_until
+from harness import EZ, Problem, Sandbox, Server, contents_in, wait_until
 
 PASSWORD = "four plain wörds here"
 MFA_FOR_APPROVALS = "policy: {mfa: {actions: [approval.decide], within: 10m}}\n"
@@ -127,6 +127,5 @@ class TeamTest(unittest.TestCase):
         return done.stdout.strip()
 
     def assert_never_written(self, *secrets: str) -> None:
-        for path in [self.server.log, *self.box.data.rglob("*")]:
-            content = path.read_bytes() if path.is_file() else b""
+        for path, content in {self.server.log: self.server.log.read_bytes(), **contents_in(self.box.data)}.items():
             self.assertEqual([secret for secret in secrets if secret.encode() in content], [], path)

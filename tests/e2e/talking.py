@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from harness import EZ, PATIENCE, Sandbox, Server, ez, git, make_repository, wait_until
+from harness import EZ, PATIENCE, Sandbox, Server, ez, git, make_repository, paths_in, wait_until
 from pictures import png
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "cli_agents"))
@@ -260,10 +260,10 @@ class Talking(unittest.TestCase):
         self.server.extra = self.server.extra[:2]
         self.start()
         self.begin([Step(f"touch began; until test -e {self.shared}/go; do sleep 0.1; done; touch ended"), Step("echo two > a.txt")])
-        self.wait(lambda: list(self.box.root.glob("one/*/*/began")), "the command")
+        self.wait(lambda: paths_in(self.box.root, "one/*/*/began"), "the command")
         self.server.stop()
         (self.shared / "go").touch()
-        wait_until(lambda: list(self.box.root.glob("one/*/*/ended")), "work without a server")
+        wait_until(lambda: paths_in(self.box.root, "one/*/*/ended"), "work without a server")
         self.server.binary = EZ
         self.server.start()
         self.assert_done(1, [0, 1, 2])

@@ -5,7 +5,7 @@ import unittest
 import zlib
 from pathlib import Path
 
-from harness import ROOT, Sandbox, Server, ez, git, make_repository, wait_until
+from harness import ROOT, Sandbox, Server, ez, git, make_repository, paths_in, wait_until
 
 UP = ("up", "--listen", "127.0.0.1:0", "--agents", "0")
 
@@ -183,7 +183,7 @@ class Backups(unittest.TestCase):
         server.register(json.dumps({"name": "waits", "repository": f"file://{self.box.root}/app", "tasks": [
             {"id": "t", "workspace": "write", "run": "touch begun; until [ -e never ]; do sleep 1; done"}]}))
         server.start_run("waits")
-        wait_until(lambda: list(self.data.glob("workspaces/**/begun")), "the attempt")
+        wait_until(lambda: paths_in(self.data, "workspaces/**/begun"), "the attempt")
         other = self.box.root / "other"
         subprocess.run(["cp", "-a", self.data, other], capture_output=True)  # files may vanish meanwhile
         self.assertIn("server.json is of a server that is gone", ez("doctor", data=other).stdout)

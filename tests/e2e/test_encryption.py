@@ -8,7 +8,7 @@ import sqlite3
 import threading
 import unittest
 
-from harness import PATIENCE, Problem, Server, ez, wait_until
+from harness import PATIENCE, Problem, Server, contents_in, ez, wait_until
 from secure_server import SecureCase
 
 PLANTED = "planted-" + os.urandom(16).hex()
@@ -52,8 +52,8 @@ class EncryptionTest(SecureCase):
         self.assertIn(word, self.ez("queue", "take", "words"))
 
     def on_disk(self, word: str) -> set[str]:
-        return {file.relative_to(self.box.data).parts[0] for file in self.box.data.rglob("*")
-                if file.is_file() and word.encode() in file.read_bytes()}
+        return {file.relative_to(self.box.data).parts[0] for file, content in contents_in(self.box.data).items()
+                if word.encode() in content}
 
     def test_the_disk_shows_nothing_from_then_on_and_everything_stays_readable(self) -> None:
         self.server.start()

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from goal_case import checked, requirement, task, writes_check
 from goal_models import ModelGoalCase, calls, question, shell
-from harness import Server, wait_until
+from harness import Server, paths_in, wait_until
 from talking import LONG
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "conformance"))
@@ -107,7 +107,7 @@ class Kills(ModelGoalCase):
                           complete=True, plan=[checked("A"), task("a", "A")], top={"budget": {"cost_usd": 20}})
                 self.wait_for_turn("a", 0)
                 self.server.call("POST", f"/v1/runs/{self.run_id}/goal/changes", {"text": "also B"})
-                wait_until(lambda: list(self.box.root.glob("one/*/*/began")), "the planner's command", LONG)
+                wait_until(lambda: paths_in(self.box.root, "one/*/*/began"), "the planner's command", LONG)
                 working.set()
                 self.wait_for("a", "succeeded")
                 self.kill(whom)

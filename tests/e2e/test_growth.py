@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 from far_worker import FarWorker, need_namespaces
-from harness import Sandbox, Server, Worker, ez, git, make_repository, wait_until
+from harness import Sandbox, Server, Worker, ez, git, make_repository, paths_in, wait_until
 from old_branches import add_run_branches, loose_run_branches
 
 
@@ -107,7 +107,7 @@ class GrowthTest(unittest.TestCase):
             while self.server.run(run)["state"] == "running":
                 ez("clean", self.address, data=self.box.data).check_returncode()
             self.finish(run)
-        packed = [next(elsewhere.root.rglob("*-sha1.git")), next(self.box.data.glob("mirrors/joint-*.git"))]
+        packed = [paths_in(elsewhere.root, "**/*-sha1.git")[0], next(self.box.data.glob("mirrors/joint-*.git"))]
         wait_until(lambda: all(int(git(one, "count-objects").split()[2]) < 4000 for one in packed), "both are packed", 180, 1)
         self.finish(self.start(folder))
         git(packed[1], "fsck", "--full")

@@ -5,7 +5,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 from far_worker import need_namespaces
-from harness import EZ, Problem, git, wait_until
+from harness import EZ, Problem, git, paths_in, wait_until
 from prompt_snapshots import assert_paragraph
 from steered_job import WISH, SteeredJob
 from talking import QUESTION, Step
@@ -207,7 +207,7 @@ class Moments(SteeredJob):
         self.start_job("--no-review")
         self.reach("diff ready")
         self.assertIn("+x = 1", self.server.call("GET", "/v1/runs/r1/review")["files"][0]["patch"])
-        self.assertTrue(list(self.box.root.rglob("repositories/*.git")))
+        self.assertTrue(paths_in(self.box.root, "**/repositories/*.git"))
         self.finish(files="one.py")
 
 

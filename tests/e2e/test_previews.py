@@ -18,7 +18,7 @@ from clusters import ClusterCase
 from far_worker import FarWorker, need_namespaces
 from forge_case import ForgeCase, script
 from github_stand_in import GitHub
-from harness import ROOT, Problem, Server, Worker, ez, git, wait_until
+from harness import ROOT, Problem, Server, Worker, ez, git, paths_in, wait_until
 from people import PASSWORD, invite
 from preview_case import PRODUCT, PreviewCase, Viewer, make_shop, shop_workflow
 from secure_server import SecureServer
@@ -145,7 +145,7 @@ class Showing(PreviewCase):
         run = self.play("First", environment={"setup": "true"})
         self.ez("env", "rm", "--all")
         self.assertIn("nothing says how the product starts", ez("preview", run, data=self.data).stderr)
-        self.assertEqual(list(self.data.glob("environments/**/commit")), [])
+        self.assertEqual(paths_in(self.data, "environments/**/commit"), [])
 
     def test_a_failure_is_shown_as_text_until_the_preview_is_opened_again(self) -> None:
         self.serve()
@@ -337,7 +337,7 @@ class Kills(PreviewCase):
         run = self.play("First", environment={"product": {"run": f"touch {mark}; {PRODUCT['run']} {mark}"}, "services": {"own": service}})
         for victims in ([self.server, worker], [worker], [self.server]):
             viewer = self.view(run)
-            self.assertTrue(processes_with(mark) and list(self.box.root.rglob(mark)))
+            self.assertTrue(processes_with(mark) and paths_in(self.box.root, f"**/{mark}"))
             with viewer.websocket() as wire:
                 for victim in victims:
                     victim.kill()

@@ -8,7 +8,7 @@ from unittest import mock
 from forge_case import ForgeCase, script, work
 from github_stand_in import GitHub
 from gitlab_stand_in import GitLab
-from harness import ROOT, Problem, git
+from harness import ROOT, Problem, git, paths_in
 from repository_case import pointer
 
 sys.path.append(str(ROOT / "tests/servers"))
@@ -125,7 +125,7 @@ class PullRequestTest(ForgeCase):
             self.reaches("pr-review-1", "signal")
             forge.say(forge.requests[-1], "ada", "DO[tail -f /dev/null]", path="one.txt")
             self.reaches("pr-revise-1", "running")
-            [lease] = self.until(lambda: list(self.box.data.glob(f"*/sessions/{self.run_id}-*/lease.json")))
+            [lease] = self.until(lambda: paths_in(self.box.data, f"*/sessions/{self.run_id}-*/lease.json"))
             item = json.loads(json.loads(lease.read_text())["item"])
             del item["conversation"]["untrusted"]  # what came from the review
             del item["instructions"]["mcp_trust"]  # and from the server

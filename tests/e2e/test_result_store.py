@@ -2,7 +2,7 @@
 import json
 import unittest
 
-from harness import git
+from harness import git, paths_in
 from test_judgement import TEST, JudgementCase, suite
 
 
@@ -32,7 +32,7 @@ class ResultStoreTest(JudgementCase):
         self.assertIn("Ran 2 tests", log := self.ez("logs", "r2", "change"))
         self.assertNotIn("checking lint", log)
 
-        for entry in self.box.root.glob("**/environments/results/*"):
+        for entry in paths_in(self.box.root, "**/environments/results/*"):
             entry.write_bytes(entry.read_bytes().replace(b"Ran 2", b"Ran 3"))
         self.assertIn("Checked", self.ez("review", "HEAD~..HEAD"))
         self.assertIn("work", self.ran("r3"))

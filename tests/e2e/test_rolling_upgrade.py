@@ -10,7 +10,7 @@ import threading
 import unittest
 
 from clusters import ClusterCase, Process
-from harness import EZ, ez, git, make_repository, wait_until
+from harness import EZ, ez, git, make_repository, paths_in, wait_until
 from llm_provider import SECRET, Provider
 
 PREVIOUS = os.environ.get("EZ_PREVIOUS", "")
@@ -76,7 +76,7 @@ class RollingUpgrade(ClusterCase):
         run = self.cluster.leader().start_run(json.dumps({
             "name": "rolling", "repository": f"file://{self.origin}", "defaults": {"on_failure": "fail"}, "tasks": tasks}))
         self.runs.append(run)
-        holding, = wait_until(lambda: list((self.cluster.root / worker).glob("*/*/holding")), f"the agent of {run}", 180)
+        holding, = wait_until(lambda: paths_in(self.cluster.root / worker, "*/*/holding"), f"the agent of {run}", 180)
         yield
         holding.unlink()
         leader = self.cluster.leader()

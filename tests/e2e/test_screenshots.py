@@ -14,7 +14,7 @@ from gitea import Gitea
 from github_stand_in import GitHub
 from gitlab_stand_in import GitLab
 from goal_case import task
-from harness import git, wait_until
+from harness import git, paths_in, wait_until
 from pictures import GIF, png, report_acceptance, sha256, store
 from talking import LONG
 
@@ -161,7 +161,7 @@ class ScreenshotsTest(ForgeCase):
         (self.box.root / "pictures/1.before.png").unlink()
         self.assertIn("1.before.png", self.ez("proof", proof, "--key", key, "--pictures", folder, status=1))
 
-        [blob] = self.box.data.glob(f"**/{sha256(png(1))[2:]}")
+        [blob] = paths_in(self.box.data, f"**/{sha256(png(1))[2:]}")
         kept = blob.read_bytes()
         for stops in (False, True):
             if stops:

@@ -2,7 +2,7 @@
 import json
 import unittest
 
-from harness import Worker, git, make_repository, wait_until
+from harness import Worker, git, make_repository, paths_in, wait_until
 from llm_provider import SECRET, Provider
 from secret_case import MARK, PLANTED, SecretCase, digest
 
@@ -73,7 +73,7 @@ echo .npmrc > .gitignore; echo "$TOKEN" > .npmrc; rm numbers.txt
         self.addCleanup(worker.stop)
         run = self.start_task(self.repository, secrets=["word"], retry={"max_attempts": 2, "backoff": "1ms"},
                               run="test $EZ_ATTEMPT = 2 || { echo $WORD > .env; touch written; tail -f /dev/null; }")
-        wait_until(lambda: list(worker.workspaces.glob("*/*/written")), "the task's file")
+        wait_until(lambda: paths_in(worker.workspaces, "*/*/written"), "the task's file")
         worker.kill()
         worker.start()
         self.log_at_end(run)

@@ -11,7 +11,7 @@ import urllib.error
 import urllib.request
 
 from github_stand_in import GitHub
-from harness import EZ, Server, git, wait_until
+from harness import EZ, Server, contents_in, git, wait_until
 from test_do import DoCase
 
 WAIT = {"id": "wait", "wait": {"signal": "go"}}
@@ -78,8 +78,8 @@ class Terminals(DoCase):
         self.ez("follow", "r4", status=1)
         self.assertEqual(set(self.keys), {"key-of-terminal-2"})
         self.assertNotIn("shell3", self.ez("agents"))
-        for path in self.box.data.rglob("*"):
-            self.assertFalse(path.is_file() and b"key-of-terminal" in path.read_bytes(), path)
+        for path, content in contents_in(self.box.data).items():
+            self.assertFalse(b"key-of-terminal" in content, path)
 
     def test_checks_and_merges_have_the_tools_of_the_second_terminal(self):
         self.ez("run", self.workflow(WAIT), **self.terminal(1))

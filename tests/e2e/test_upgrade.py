@@ -11,7 +11,7 @@ from pathlib import Path
 from unittest import mock
 
 import harness
-from harness import EZ, ROOT, Sandbox, Server, Worker, ez, git, make_repository, wait_until
+from harness import EZ, ROOT, Sandbox, Server, Worker, ez, git, make_repository, paths_in, wait_until
 
 PREVIOUS = os.environ.get("EZ_PREVIOUS", "")
 ROLLING = """name: rolling
@@ -171,7 +171,7 @@ class TwoVersions(UpgradeCase):
             return worker
 
         def place_of(task: str, worker: Worker) -> Path:
-            return wait_until(lambda: list(worker.workspaces.glob(f"*/*/{task}")), f"{task} at {worker.name}", 180)[0].parent
+            return wait_until(lambda: paths_in(worker.workspaces, f"*/*/{task}"), f"{task} at {worker.name}", 180)[0].parent
 
         repository = make_repository(self.box.root / "repo")
         self.server.binary = PREVIOUS

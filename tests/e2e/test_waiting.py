@@ -8,7 +8,7 @@ import unittest
 from environment_case import EnvironmentCase
 from goal_case import checked, task
 from goal_models import SECRET, shell
-from harness import EZ, Server, wait_until
+from harness import EZ, Server, paths_in, wait_until
 from outage_case import NO_CREDIT, OVERLOADED, REFUSED, TWO_TURNS, OutageCase, Trouble
 from sinks import Sink
 from talking import LONG
@@ -83,7 +83,7 @@ class BuiltIn(OutageCase):
             {"id": "a", "run": self.until("a") + "echo a > A"},
             {"id": "b", "run": "echo b | tee A\n" + self.until("b"), "verify": "test -s A", "resolver": resolver}]}))
         self.run_id = self.server.start_run("w")
-        wait_until(lambda: list(self.box.root.glob("one/*/*/A")), "the work of b", LONG)
+        wait_until(lambda: paths_in(self.box.root, "one/*/*/A"), "the work of b", LONG)
         self.release("a")
         self.wait_for("a", "succeeded")
         self.release("b")
