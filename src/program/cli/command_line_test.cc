@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "base/json.h"
+#include "cli/testing.h"
 #include "cli/workflow_file.h"
 
 namespace ez::cli {
@@ -24,7 +25,7 @@ struct Desk {
   std::vector<std::string> asked;
 };
 
-class DeskApi final : public Api {
+class DeskApi final : public FakeApi {
  public:
   explicit DeskApi(Desk& desk) : desk_(desk) {}
   Result<Value> get(const std::string& target) override { return answer("GET " + target); }
@@ -41,11 +42,6 @@ class DeskApi final : public Api {
     (void)sink("printed\n");
     return {};
   }
-  Status stream(const std::string&, const std::string&,
-                const std::function<bool(const ApiEvent&)>&) override {
-    return {};
-  }
-  void cancel() override {}
 
  private:
   Result<Value> answer(const std::string& call) {

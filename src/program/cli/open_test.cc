@@ -10,6 +10,7 @@
 
 #include "base/json.h"
 #include "cli/command_line.h"
+#include "cli/testing.h"
 
 namespace ez::cli {
 namespace {
@@ -17,22 +18,13 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-class OneRunApi final : public Api {
+class OneRunApi final : public FakeApi {
  public:
   Result<Value> get(const std::string& target) override {
     if (target == "/v1/status" || target == "/v1/status?namespace=team-a") return Value(Value::Map{});
     if (target == "/v1/runs/r7?tasks=false") return parse_json(R"({"id":"r7"})");
     return Error(Code::RunNotFound, "nothing at " + target);
   }
-  Result<Value> post(const std::string& target, const Value&) override { return get(target); }
-  Result<Value> remove(const std::string& target) override { return get(target); }
-  Status put_file(const std::string&, const std::string&) override { return {}; }
-  Status download(const std::string&, const Sink&) override { return {}; }
-  Status stream(const std::string&, const std::string&,
-                const std::function<bool(const ApiEvent&)>&) override {
-    return {};
-  }
-  void cancel() override {}
 };
 
 class OpenTest : public testing::Test {
@@ -82,7 +74,7 @@ TEST_F(OpenTest, TheBrowserIsGivenAFileThatOnlyItsOwnerReads) {
   ::unsetenv("BROWSER");
   EXPECT_THAT(out_.str(), Not(HasSubstr("s3cr3t")));
   const std::string page = folder_ + "/console.html";
-  struct stat found {};
+  struct stat found{};
   ASSERT_EQ(::stat(page.c_str(), &found), 0);
   EXPECT_EQ(found.st_mode & 0777, 0600u);
   std::ifstream file(page);

@@ -1,6 +1,7 @@
 #include "cli/top_look.h"
 
 #include <functional>
+#include <optional>
 
 #include "base/clock.h"
 #include "base/value_members.h"
@@ -19,21 +20,21 @@ class TopRequests {
   Value::List list(const std::string& target) {
     return gone_ ? Value::List() : or_empty(list_all(api_, target, kTopRows));
   }
-  [[nodiscard]] bool found_server_gone() const { return gone_; }
+  [[nodiscard]] const std::optional<Error>& gone() const { return gone_; }
   [[nodiscard]] const std::string& failure() const { return failure_; }
 
  private:
   template <typename T>
   T or_empty(Result<T> answer) {
     if (answer.ok()) return std::move(answer).value();
-    gone_ = is_server_gone(answer.error());
-    if (gone_ || failure_.empty()) failure_ = answer.error().to_string();
+    if (is_server_gone(answer.error())) gone_ = answer.error();
+    if (failure_.empty()) failure_ = answer.error().to_string();
     return {};
   }
 
   Api& api_;
   std::string failure_;
-  bool gone_ = false;
+  std::optional<Error> gone_;
 };
 
 // The workflow of a run, for its graph; null when it cannot be had.
@@ -44,7 +45,7 @@ std::shared_ptr<const orchestration::Workflow> workflow_of(Api& api, const Value
 
 }  // namespace
 
-TopData look_at(Api& api, const std::string& server, const TopLook& look, const TopData& before) {
+Result<TopData> look_at(Api& api, const std::string& server, const TopLook& look, const TopData& before) {
   TopRequests ask(api);
   TopData data;
   data.server = server;
@@ -64,9 +65,17 @@ TopData look_at(Api& api, const std::string& server, const TopLook& look, const 
     data.open_workflow =
         same || data.open_view.is_null() ? before.open_workflow : workflow_of(api, data.open_view);
   }
+  if (const auto& gone = ask.gone()) return *gone;
   data.at_ms = system_clock().now_ms();
-  if (ask.found_server_gone()) data = before;  // what was seen last, with its time
   data.failure = ask.failure();
+  return data;
+}
+
+TopData look_again(Api& api, const std::string& server, const TopLook& look, const TopData& before) {
+  auto seen = look_at(api, server, look, before);
+  if (seen.ok()) return std::move(seen).value();
+  TopData data = before;
+  data.failure = seen.error().to_string();
   return data;
 }
 

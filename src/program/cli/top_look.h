@@ -15,9 +15,12 @@ struct TopLook {
   bool operator==(const TopLook&) const = default;
 };
 
-// What the server refuses is empty; the first reason is in `failure`. If the server goes away at any request,
-// the result is `before`, with that reason.
-[[nodiscard]] TopData look_at(Api& api, const std::string& server, const TopLook& look,
-                              const TopData& before);
+// What the server refuses is empty; the first reason is in `failure`. Fails if the server goes away at any
+// request.
+[[nodiscard]] Result<TopData> look_at(Api& api, const std::string& server, const TopLook& look,
+                                      const TopData& before);
+// For a screen: where look_at fails, the result is `before`, with its time and that reason.
+[[nodiscard]] TopData look_again(Api& api, const std::string& server, const TopLook& look,
+                                 const TopData& before);
 
 }  // namespace ez::cli

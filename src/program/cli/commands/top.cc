@@ -74,7 +74,7 @@ class TopFeed {
       lock.unlock();
       std::string message;
       for (const TopWish& wish : orders) message = carry_out(wish);
-      auto data = std::make_shared<const TopData>(look_at(api_, server_, look, *before));
+      auto data = std::make_shared<const TopData>(look_again(api_, server_, look, *before));
       lock.lock();
       data_ = std::move(data);
       if (!message.empty()) message_ = message;
@@ -147,8 +147,9 @@ Result<int> top(Session& session, const Arguments& arguments) {
   const bool json = arguments.has("json");
   const bool live = is_live_terminal() && ::isatty(STDIN_FILENO) == 1;
   if (live && !json && !arguments.has("once")) return watch(*api, endpoint.url, milliseconds(interval_ms));
-  EZ_TRY(api->get("/v1/status"));  // a snapshot of a server that does not answer is an error
-  const TopData data = look_at(*api, endpoint.url, {arguments.has("all"), ""}, {});
+  EZ_TRY(api->get("/v1/status"));  // a caller whom the server refuses gets an error
+  EZ_ASSIGN(const TopData data, look_at(*api, endpoint.url, {arguments.has("all"), ""}, {}));
+  if (!data.failure.empty()) session.err << "The snapshot is incomplete: " << printable(data.failure) << "\n";
   if (json) {
     session.out << to_json(snapshot_value(data)) << "\n";
   } else {
