@@ -118,6 +118,19 @@ class Gitea:
         form |= {"commit_choice": "direct", "commit_message": html.unescape(re.findall(r'name="commit_message"[^>]*>([^<]*)', page)[0])}
         browser.open(address, urlencode(form).encode(), timeout=90).close()
 
+    def merge(self, number: int, way: str = "merge", **options: Any) -> None:
+        """Waits while Gitea looks for conflicts. After a push it can begin with that when it has called the request mergeable already."""
+        def is_accepted() -> bool:
+            try:
+                self.call("POST", f"~/pulls/{number}/merge", {"Do": way, **options})
+            except AssertionError as refusal:
+                if "Please try again later" not in str(refusal):
+                    raise
+                return False
+            return True
+
+        wait_until(is_accepted, "Gitea's search for conflicts", 90)
+
     def call(self, method: str, path: str, body: Any = None, user: str = "ada") -> Any:
         request = urllib.request.Request(
             self.url + "/api/v1" + path.replace("~", "/repos/ada/app"), body and json.dumps(body).encode(), method=method,

@@ -67,7 +67,7 @@ class GiteaTest(ForgeCase):
         forge.call("POST", "~/contents/one.txt", {"content": base64.b64encode(b"by hand\n").decode()})
         self.reaches("pr-review-4", "signal")
         self.until(lambda: (now := forge.call("GET", "~/pulls/2"))["mergeable"] and "pr-update-3" in now["body"])
-        forge.call("POST", "~/pulls/2/merge", {"Do": "merge", "delete_branch_after_merge": True})
+        forge.merge(2, delete_branch_after_merge=True)
         self.succeeds()
 
         bare = self.box.root / "gitea/data/gitea-repositories/ada/app.git"

@@ -172,7 +172,7 @@ class PullRequestTest(ForgeCase):
         head = self.server.run("r1")["head"]
         self.until(lambda: f"passed on the final tree, {head[:12]}" in (now := forge.call("GET", "~/pulls/2"))["body"] and now["mergeable"])
         self.assertEqual(self.until(statuses), [("ez/goal", "success")])
-        forge.call("POST", "~/pulls/2/merge", {"Do": "merge"})
+        forge.merge(2)
         self.succeeds()
         self.assertRegex(self.ez("proof", "r1", "--rerun"), f"(?s)passed on the final tree, {head[:12]}.*1 passed, 0 failed, all on {head[:12]}")
 

@@ -3,7 +3,6 @@ import base64
 import json
 import subprocess
 import unittest
-from typing import Any
 
 from forge_case import ForgeCase, work
 from forge_stand_in import Item, Json, stamp
@@ -261,14 +260,6 @@ class EveryWay(OutcomeCase):
 
 
 class OnGitea(OutcomeCase):
-    def accepted(self, *call: Any) -> bool:
-        try:
-            self.forge.call(*call)
-        except AssertionError as refusal:
-            self.assertIn(" 405 ", str(refusal))  # it still looks for conflicts
-            return False
-        return True
-
     def test_its_buttons_and_webhooks(self) -> None:
         forge = Gitea(self.box.root / "gitea")
         self.addCleanup(forge.process.stop)
@@ -283,7 +274,7 @@ class OnGitea(OutcomeCase):
             forge.call("POST", f"~/contents/hand{number}", {**content, "branch": "main" if update else forge.call("GET", f"~/pulls/{number}")["head"]["ref"]})
             if update:
                 forge.call("POST", f"~/pulls/{number}/update?style={update}")
-            self.until(lambda number=number, way=way: self.accepted("POST", f"~/pulls/{number}/merge", {"Do": way, "delete_branch_after_merge": True}))
+            forge.merge(number, way, delete_branch_after_merge=True)
             words = MERGED if update else CHANGED
             self.assertIn(words, self.ends("The pull request"), way)
             for expected in (REVERTED, words):
