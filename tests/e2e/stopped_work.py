@@ -14,7 +14,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 from harness import EZ, SOAK, Sandbox, git, make_repository, wait_until
-from strict_provider import Call, Entry, Fault, Finish, Provider, Run, Say
+from strict_provider import Call, Fault, Finish, Provider, Run, Say
 
 SEED = int(os.environ.get("EZ_STOP_SEED", 1))
 PATIENCE_S = 400
@@ -28,7 +28,6 @@ VERIFY = '. ./shop.sh; test "$(total 1 2)" = 3'
 BREAK, FIX = "sed -i 's/2:-0/2:-1/' shop.sh", "sed -i 's/2:-1/2:-00/' shop.sh"
 PROBE = "echo '. ./shop.sh; got=$(total 1); echo expected 1, got $got; [ $got = 1 ] || exit 42' | /ez/probe"
 CLAIM = "One price alone gets a surcharge."
-HAND_IN = "nearly used up, so answer now"
 MARK = re.compile(r"did-\w+|Probe \d+, reproduced|expected 1, got 2")
 
 
@@ -41,7 +40,6 @@ class StoppedWork:
         self.variables = {"HOME": str(self.box.root), "EZ_DATA": str(self.box.data), "EZ_PERSONAL_SETUP": "off", **variables}
         self.is_signed_in = agent.endswith("-subscription")
         self.steps = collections.Counter()
-        self.broken_off: dict[int, Entry] = {}  # by conversation
         self.calls, self.rounds, self.said = 0, 0, ""
         self.has_reproduced = self.is_written = self.is_reviewed = self.is_stopped = False
         self.budget = round(CALL_DOLLARS * (at + self.dice.uniform(0.3, 1)), 2) if stop == "budget" else AMPLE_DOLLARS
@@ -56,23 +54,12 @@ class StoppedWork:
     def summarise(self, call: Call) -> Say:
         return Say("So far: " + "; ".join(MARK.findall(call.text)))
 
-    def note_broken_off(self, call: Call) -> None:
-        """ez stops a program to ask it to hand in. On a sign-in, a call that is under way then is billed, but the program never tells of it."""
-        if self.is_signed_in and HAND_IN in call.last_text:
-            for one in self.provider.entries[:call.number - 1]:
-                if (one.conversation, one.turn) == (call.conversation, call.turn):
-                    self.broken_off.setdefault(call.conversation, one)
-
-    def countable_dollars(self) -> float:
-        return self.provider.dollars - sum(one.dollars for one in self.broken_off.values())
-
     def answer(self, call: Call):
-        self.note_broken_off(call)
         self.has_reproduced |= "expected 1, got 2" in call.text
         if self.stop == "deadline" and self.rounds == 0:  # only a retry takes a deadline
             return self.interrupt("cancel")
         # On a sign-in, the next call may begin before ez has counted the last. ez has to break it off, and its input is billed.
-        if self.is_signed_in and self.rounds == 0 and self.countable_dollars() > self.budget:
+        if self.is_signed_in and self.rounds == 0 and self.provider.dollars > self.budget:
             wait_until(lambda: self.rounds > 0, "the stop at the budget", PATIENCE_S)
             return Fault.RESET_IN_ANSWER
         if self.calls == self.at and not self.is_stopped and self.stop != "budget":
@@ -92,7 +79,7 @@ class StoppedWork:
 
     def move(self, call: Call):
         thinking = int(CALL_DOLLARS / self.provider.models[call.model].output * 1e6)
-        is_hurried = self.hands_in and call.text.rfind(HAND_IN) > call.text.rfind("has been lifted")
+        is_hurried = self.hands_in and call.text.rfind("nearly used up, so answer now") > call.text.rfind("has been lifted")
         if call.role == "reviewer":
             version = "fixed" if "2:-00" in call.first_text else "broken"
             steps = {f"read_{version}": "true", f"probe_{version}": PROBE, f"search_{version}": "true"}
@@ -157,7 +144,7 @@ class StoppedWork:
             if self.rounds == 1:
                 wait_until(lambda: self.provider.in_flight == 0, "the bill of the last call")
                 one_turn = max((one.dollars for one in self.provider.bill), default=0) if self.is_signed_in else 0
-                self.test.assertLessEqual(self.countable_dollars(), self.budget + one_turn)
+                self.test.assertLessEqual(self.provider.dollars, self.budget + one_turn)
             if self.is_finished(run := self.newest()):
                 break
             command = self.command_in(printed, run)
