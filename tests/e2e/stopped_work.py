@@ -58,7 +58,7 @@ class StoppedWork:
         self.has_reproduced |= "expected 1, got 2" in call.text
         if self.stop == "deadline" and self.rounds == 0:  # only a retry takes a deadline
             return self.interrupt("cancel")
-        # On a sign-in, the next call may begin before ez has counted the last. ez has to break it off, and its input is billed.
+        # On a sign-in, the next call may begin if the program is late to record the last. ez has to break it off, and its input is billed.
         if self.is_signed_in and self.rounds == 0 and self.provider.dollars > self.budget:
             wait_until(lambda: self.rounds > 0, "the stop at the budget", PATIENCE_S)
             return Fault.RESET_IN_ANSWER

@@ -92,6 +92,7 @@ class Egress::Impl {
         setting_(rules.setting),
         refusal_(rules.refusal),
         on_connect_(rules.on_connect),
+        admit_(rules.admit),
         registries_(rules.registries),
         site_(rules.site),
         direct_{true, rules.direct_host, rules.direct_port},
@@ -188,8 +189,9 @@ class Egress::Impl {
     if (by_proxy ? !open_by_proxy(client, server.get(), *request) : !open(client, server.get(), *request))
       return;
     if (on_connect_) on_connect_(request->host, request->port, true);
+    const auto admit = [&] { return !admit_ || admit_(request->host, request->port, stop_.descriptor()); };
     const bool has_lasted = relay(client, server.get(), stop_.descriptor(), limits_.idle,
-                                  request->tunnel ? RelayWay::kNoLimit : request->body_bytes);
+                                  request->tunnel ? RelayWay::kNoLimit : request->body_bytes, admit);
     if (on_connect_ && !has_lasted) on_connect_(request->host, request->port, false);
   }
 
@@ -246,8 +248,7 @@ class Egress::Impl {
 
   // Many clients show nothing but the status line: the reason is in it.
   void answer(int client, std::string status, const std::string& why) const {
-    std::replace_if(
-        status.begin(), status.end(), [](char c) { return c < ' ' || c > '~'; }, '?');
+    std::replace_if(status.begin(), status.end(), [](char c) { return c < ' ' || c > '~'; }, '?');
     const std::string body = "ez: " + why + "\n";
     if (!send_all(client,
                   "HTTP/1.1 " + status + "\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: " +
@@ -279,6 +280,7 @@ class Egress::Impl {
   const std::string setting_;
   const decltype(EgressRules::refusal) refusal_;
   const decltype(EgressRules::on_connect) on_connect_;
+  const decltype(EgressRules::admit) admit_;
   const std::shared_ptr<const RegistryProxy> registries_;
   const EgressSite site_;
   const ProxyRequest direct_;

@@ -52,6 +52,9 @@ struct EgressRules {
   // Not empty: the listener is at the loopback address of that registry, and its clients know of no proxy.
   std::string direct_host = "";
   std::uint16_t direct_port = 0;
+  // Called before each request to an allowed host, as relay() tells them apart; from any thread. It may wait
+  // until `stop` is readable, and false ends the connection. May be empty.
+  std::function<bool(const std::string& host, std::uint16_t port, int stop)> admit = {};
 };
 
 struct EgressLimits {

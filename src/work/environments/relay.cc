@@ -34,11 +34,13 @@ bool RelayWay::push(int into) {
   return true;
 }
 
-bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit) {
+bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit,
+           const std::function<bool()>& admit) {
   constexpr short kReadable = POLLIN | POLLHUP | POLLERR;
   RelayWay there(limit);
   RelayWay back;
   bool has_answered = false, is_dropped = false;
+  std::uint64_t unanswered = 0;  // bytes from `a`
   const auto wanted = [](int fd, const RelayWay& in, const RelayWay& out) {
     short events = 0;
     if (in.wants_read()) events |= POLLIN;
@@ -51,8 +53,15 @@ bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t
     const int ready = ::poll(fds.data(), fds.size(), static_cast<int>(idle.count()));
     if (ready < 0 && errno == EINTR) continue;
     if (ready <= 0 || fds[2].revents != 0) return true;
-    if ((fds[0].revents & kReadable) != 0 && there.wants_read() && !there.pull(a)) return true;
-    if ((fds[1].revents & kReadable) != 0 && back.wants_read() && !back.pull(b)) return there.over();
+    const bool reads_a = (fds[0].revents & kReadable) != 0 && there.wants_read();
+    const bool reads_b = (fds[1].revents & kReadable) != 0 && back.wants_read();
+    if (reads_a && !there.pull(a)) return true;
+    if (reads_b && !back.pull(b)) return there.over();
+    if (reads_b && !back.empty()) unanswered = 0;
+    if (admit && reads_a && unanswered < kRequestBytes) {
+      unanswered += there.size();
+      if (unanswered >= kRequestBytes && !admit()) return true;
+    }
     has_answered = has_answered || !back.empty();
     if (!there.push(b)) return false;
     if (!back.push(a)) return true;

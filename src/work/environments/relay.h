@@ -1,10 +1,11 @@
 // Bytes carried between two sockets, one way never waiting for the other: each has a buffer of kRelayBuffer,
-// and whoever sends more is read no further until it has gone. Nothing is kept back and nothing is looked at.
+// and whoever sends more is read no further until it has gone. Nothing is looked at.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,8 @@
 namespace ez::environments {
 
 inline constexpr std::size_t kRelayBuffer = 64 * 1024;
+// Fewer bytes than a request to a model has, and more than a ping or a window update.
+inline constexpr std::size_t kRequestBytes = 256;
 
 // One direction. For sockets that may block or not. Not thread-safe.
 class RelayWay {
@@ -22,6 +25,7 @@ class RelayWay {
   static constexpr std::uint64_t kNoLimit = std::numeric_limits<std::uint64_t>::max();
 
   [[nodiscard]] bool empty() const { return begin_ == end_; }
+  [[nodiscard]] std::size_t size() const { return end_ - begin_; }
   [[nodiscard]] bool wants_read() const { return !read_over_ && left_ > 0 && empty(); }
   [[nodiscard]] bool over() const { return write_over_; }
   // What is there now, from one socket and to the other. False: the connection is broken.
@@ -39,7 +43,10 @@ class RelayWay {
 
 // Until both sides have ended, one is broken, nothing has moved for `idle`, or `stop` is readable. At most
 // `limit` bytes go from `a` to `b`. False: `b` has broken the connection, or has ended it without a byte.
-bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit = RelayWay::kNoLimit);
+// `admit`, if given, is called before the bytes that make kRequestBytes since `b` last sent any. Both ways
+// wait for it, and false ends the relay.
+bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit = RelayWay::kNoLimit,
+           const std::function<bool()>& admit = {});
 
 // Whether `fd` can be read before `end`, and before `stop` can.
 [[nodiscard]] bool wait_readable(int fd, int stop, std::chrono::steady_clock::time_point end);

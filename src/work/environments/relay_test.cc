@@ -4,7 +4,9 @@
 #include <sys/socket.h>
 
 #include <array>
+#include <atomic>
 #include <future>
+#include <string>
 
 #include "base/unique_fd.h"
 
@@ -41,6 +43,34 @@ TEST(Relay, TellsWhetherTheServerBrokeTheConnection) {
   EXPECT_TRUE(lasts_if_server(true, true));
   EXPECT_FALSE(lasts_if_server(true, false));
   EXPECT_FALSE(lasts_if_server(false, true));
+}
+
+TEST(Relay, AsksOnceBeforeEachRequestAndNeverForAFewBytes) {
+  constexpr std::chrono::minutes kPatience{1};
+  auto [client, near] = joined_sockets();
+  auto [far, server] = joined_sockets();
+  std::atomic<int> asked = 0;
+  auto ended = std::async(std::launch::async, [&, a = std::move(near), b = std::move(far)]() mutable {
+    const UniqueFd one = std::move(a), other = std::move(b);
+    return relay(one.get(), other.get(), -1, kPatience, RelayWay::kNoLimit, [&] { return ++asked < 3; });
+  });
+  const auto arrives = [&](const UniqueFd& from, const UniqueFd& to, std::size_t size) {
+    std::string bytes(size, 'x');
+    return send_all(from.get(), bytes, kPatience) &&
+           ::recv(to.get(), bytes.data(), size, MSG_WAITALL) == std::ssize(bytes);
+  };
+  for (int request = 0; request < 2; ++request) {
+    EXPECT_TRUE(arrives(client, server, kRequestBytes - 1));
+    EXPECT_EQ(asked, request);
+    EXPECT_TRUE(arrives(client, server, 1));
+    EXPECT_TRUE(arrives(client, server, 4 * kRequestBytes));
+    EXPECT_EQ(asked, request + 1);
+    EXPECT_TRUE(arrives(server, client, 1));
+  }
+  EXPECT_FALSE(arrives(client, server, kRequestBytes));
+  client.reset();
+  server.reset();
+  EXPECT_TRUE(ended.get());
 }
 
 }  // namespace

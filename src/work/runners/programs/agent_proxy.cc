@@ -15,7 +15,8 @@ namespace ez::agents {
 Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place,
                                                                 const orchestration::AgentType& type,
                                                                 pid_t inside,
-                                                                environments::HostRecord& vendor) {
+                                                                environments::HostRecord& vendor,
+                                                                CallGate* gate) {
   environments::EgressRules rules;
   rules.allow = place.item().sandbox.hosts;
   rules.refusal = [](const std::string& authority) {
@@ -46,6 +47,10 @@ Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place
             config::NetworkList::parse({rules.allow.end() - std::ssize(type.cli.hosts), rules.allow.end()}));
   rules.on_connect = [of_vendor, &vendor](const std::string& host, std::uint16_t port, bool reached) {
     if (of_vendor.allows(host, port)) vendor.note(host, reached);
+  };
+  rules.admit = [of_vendor, gate](const std::string& host, std::uint16_t port, int stop) {
+    return gate == nullptr || !of_vendor.allows(host, port) ||
+           gate->wait(stop, environments::EgressLimits().idle);
   };
   EZ_ASSIGN(const ProcessNetwork network, ProcessNetwork::of(inside));
   EZ_ASSIGN(UniqueFd listener, environments::listen_in(network.door(), kProxyDoorPort));

@@ -118,7 +118,7 @@ class CliRunner final : public Runner {
     if (usage_) line.set("usage", usage_value(*usage_));
     if (!place.item().model_gateway.url.empty() && (type_.cli.sign_in.empty() || asks_gateway(type_.cli)) &&
         !place.cancel().cancelled())
-      reconcile(place, line);
+      log_->note(reconcile_usage(ports_.web, place.item(), place.cancel(), usage_, line));
     transcript_->add("end", std::move(line));
     // Where the gateway metered anything, this is not counted (core/budget.h).
     // UsageMeter has reported what a subscription was used for.
@@ -364,11 +364,13 @@ class CliRunner final : public Runner {
     EZ_TRY(meter.open(type_, filled("{model}", item, ""), spec));
     EZ_TRY(sign_in_->show_in(spec));
     EZ_ASSIGN(auto ways_out, doors(item));
+    CallGate gate;
     std::unique_ptr<environments::Egress> proxy;
     spec.prepared = [&](int inside) -> Status {
       for (const auto& door : ways_out) EZ_TRY(door->open(inside));
       if (!has_proxy_) return {};
-      EZ_ASSIGN(proxy, serve_agent_proxy(place, type_, inside, outages_->vendor_hosts()));
+      EZ_ASSIGN(proxy, serve_agent_proxy(place, type_, inside, outages_->vendor_hosts(),
+                                         meter.counts_turns() && !type_.cli.acp ? &gate : nullptr));
       return {};
     };
     Value::List words;
@@ -412,7 +414,9 @@ class CliRunner final : public Runner {
     bool lingered = false;
     spec.watch = [&]() -> Status {
       EZ_TRY(sign_in_->follow());
+      const auto looked = CallGate::Clock::now();
       EZ_TRY(meter.watch(events->report()));
+      if (!meter.is_at_limit() || events->report().ended) gate.note_counted(looked);
       outages_->watch(events->report());
       EZ_TRY(outages_->stop_retries(events->report(), session_->resumes()));
       const auto quiet = acp ? acp->quiet() : CliClock::now() - last;
@@ -422,7 +426,7 @@ class CliRunner final : public Runner {
       }
       // A long answer is no silence, and the gateway ends one that stalls.
       if (quiet <= milliseconds(type_.cli.silence_ms) || talk_->inbox().server().under_way > 0)
-        return session_->watch(events->report(), std::chrono::duration_cast<milliseconds>(quiet));
+        return session_->watch(events->report(), std::chrono::duration_cast<milliseconds>(quiet), gate);
       return Error(Code::AgentSilent,
                    (acp ? "the agent sent no ACP message for " : "the agent printed nothing for ") +
                        std::to_string(type_.cli.silence_ms / 1000) + " s");
@@ -540,20 +544,6 @@ class CliRunner final : public Runner {
     if (!misfits.empty()) return Error(Code::OutputInvalid, "/ez/out/output.json: " + misfits[0]);
     response_->output = std::move(*value);
     return {};
-  }
-
-  void reconcile(Workplace& place, Value& line) {
-    auto gateway = ask_usage(ports_.web, place.item(), place.cancel());
-    if (!gateway.ok()) {
-      log_->note("usage: the gateway could not be asked: " + gateway.error().to_string());
-      return;
-    }
-    log_->note(compared(usage_, *gateway));
-    Value figures = usage_value(gateway->usage);
-    figures.set("calls", gateway->calls);
-    figures.set("failed_calls", gateway->failed_calls);
-    line.set("gateway", std::move(figures));
-    if (usage_) line.set("differs", differs(*usage_, *gateway));
   }
 
   const RunnerPorts ports_;

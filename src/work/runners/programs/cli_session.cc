@@ -16,6 +16,8 @@ using std::chrono::milliseconds;
 constexpr milliseconds kSessionFlush{300};  // programs write their session a moment after they print
 constexpr milliseconds kAcpIdleTurn{
     5'000};  // without a tool or a model call, after which a message interrupts
+// With less left, one turn may reach the budget, so each request waits for the program's record of that turn.
+constexpr std::int64_t kShortOfMicrousd = 1'000'000;
 constexpr std::int64_t kNamedRepeats = 3;
 constexpr std::int64_t kHopelessRepeats = 20;
 constexpr std::string_view kWhatHoldsUp = " What holds you up? Say it, then go on in another way.";
@@ -187,13 +189,33 @@ CliUsage CliSession::usage_of_life(CliUsage counted) {
   return counted;
 }
 
-// Without the gateway only its events say so, and its next call of a model may be under way already.
-bool CliSession::is_at_turn(const CliReport& report, const Inbox::Server& server) {
-  const bool answered = std::exchange(life_.results, report.results) < report.results;
+bool CliSession::has_reason_to_stop(const CliReport& report) const {
   const bool has_news = life_.near_limit || !talk_.inbox().empty();
-  if (report.ended || (!talk_.has_asked() && (!can_resume_ || !has_news))) return false;
+  return !report.ended && (talk_.has_asked() || (can_resume_ && has_news));
+}
+
+// Without the gateway only its events say so, and its next call of a model may be under way already.
+bool CliSession::is_at_turn(const CliReport& report, milliseconds quiet) {
+  watch_limits(report);
+  const Inbox::Server server = talk_.inbox().server();
+  const bool answered = std::exchange(life_.results, report.results) < report.results;
+  if (!has_reason_to_stop(report) || (server.held && quiet < kSessionFlush)) return false;
   if (uses_gateway_ && server.talks) return server.held && server.under_way == 0;
   return answered && report.results >= report.calls;
+}
+
+// The first request after the results of its tools is the next turn. Admits what is no reason to stop.
+bool CliSession::is_at_gate(const CliReport& report, CallGate& gate) {
+  const bool is_short = report.calls > 0 && !report.ended &&
+                        talk_.inbox().server().spare_microusd.value_or(kShortOfMicrousd) < kShortOfMicrousd;
+  const milliseconds hold = is_short ? kSessionFlush : milliseconds(0);
+  if (!gate.has_held(hold)) return false;
+  watch_limits(report);
+  if (has_reason_to_stop(report) && life_.results < report.results && report.results >= report.calls)
+    return gate.has_held(kSessionFlush);
+  life_.results = report.results;
+  gate.admit(hold);
+  return false;
 }
 
 // The request is no message of the inbox, which would start an agent again that has finished meanwhile.
@@ -205,14 +227,13 @@ void CliSession::watch_limits(const CliReport& report) {
   if (life_.near_limit) talk_.inbox().set_hold(Inbox::Hold::kAlways);
 }
 
-Status CliSession::watch(const CliReport& report, milliseconds quiet) {
+Status CliSession::watch(const CliReport& report, milliseconds quiet, CallGate& gate) {
   note_progress(report);
-  watch_limits(report);
-  const Inbox::Server server = talk_.inbox().server();
-  if (is_at_turn(report, server) && (!server.held || quiet >= kSessionFlush)) {
+  if (gate.is_used() ? is_at_gate(report, gate) : is_at_turn(report, quiet)) {
     life_.stop = Stop::kAtTurn;
     return Error(Code::AgentFailed, "the agent was stopped between two turns");
   }
+  const Inbox::Server server = talk_.inbox().server();
   const auto now = std::chrono::steady_clock::now();
   if (std::exchange(life_.calls, server.calls) != server.calls || server.under_way > 0 || server.away ||
       report.ended)

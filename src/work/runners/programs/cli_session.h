@@ -8,6 +8,7 @@
 
 #include "orchestration/agent_types/agent_types.h"
 #include "runners/conversation/conversation.h"
+#include "runners/programs/call_gate.h"
 #include "runners/programs/cli_events.h"
 
 namespace ez::agents {
@@ -29,7 +30,7 @@ class CliSession {
 
   // For a Life: before the program starts, while it runs (an error stops it), after each event.
   [[nodiscard]] Status show_in(SandboxSpec& spec) const;
-  [[nodiscard]] Status watch(const CliReport& report, std::chrono::milliseconds quiet);
+  [[nodiscard]] Status watch(const CliReport& report, std::chrono::milliseconds quiet, CallGate& gate);
   void note_progress(const CliReport& report);
   [[nodiscard]] bool has_progressed() const { return life_.progressed; }
   // This life has failed for a token that is renewed now.
@@ -62,7 +63,9 @@ class CliSession {
   void find_acp_session();
   void keep_acp_files();
   void confirm();
-  [[nodiscard]] bool is_at_turn(const CliReport& report, const Inbox::Server& server);
+  [[nodiscard]] bool has_reason_to_stop(const CliReport& report) const;
+  [[nodiscard]] bool is_at_turn(const CliReport& report, std::chrono::milliseconds quiet);
+  [[nodiscard]] bool is_at_gate(const CliReport& report, CallGate& gate);
   void watch_limits(const CliReport& report);
   [[nodiscard]] Status watch_repeats(const CliReport& report);
   [[nodiscard]] Status watch_silence(const CliReport& report, std::chrono::milliseconds idle,

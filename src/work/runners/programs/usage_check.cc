@@ -67,6 +67,18 @@ Result<GatewayUsage> ask_usage(http::Web& web, const protocol::WorkItem& item, c
   }
 }
 
+std::string reconcile_usage(http::Web& web, const protocol::WorkItem& item, const Cancellation& cancel,
+                            const std::optional<CliUsage>& agent, Value& line) {
+  const auto gateway = ask_usage(web, item, cancel);
+  if (!gateway.ok()) return "usage: the gateway could not be asked: " + gateway.error().to_string();
+  Value figures = usage_value(gateway->usage);
+  figures.set("calls", gateway->calls);
+  figures.set("failed_calls", gateway->failed_calls);
+  line.set("gateway", std::move(figures));
+  if (agent) line.set("differs", differs(*agent, *gateway));
+  return compared(agent, *gateway);
+}
+
 Result<std::string> ask_for_model(http::Web& web, const protocol::WorkItem& item, const std::string& model,
                                   const std::string& agent_type, const Cancellation& cancel) {
   const std::string query =

@@ -29,6 +29,10 @@ struct GatewayUsage {
 [[nodiscard]] std::string compared(const std::optional<CliUsage>& agent, const GatewayUsage& gateway);
 [[nodiscard]] bool differs(const CliUsage& agent, const GatewayUsage& gateway);
 [[nodiscard]] Value usage_value(const CliUsage& usage);
+// Asks the gateway and adds its figures to `line` of the transcript. Returns a note for the log.
+[[nodiscard]] std::string reconcile_usage(http::Web& web, const protocol::WorkItem& item,
+                                          const Cancellation& cancel, const std::optional<CliUsage>& agent,
+                                          Value& line);
 
 // MODEL_NOT_FOUND when the gateway says that no provider with a key serves that model; with an `agent_type`,
 // MODEL_NOT_ALLOWED when it would refuse that agent's work; no other error.

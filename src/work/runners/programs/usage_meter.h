@@ -42,6 +42,8 @@ class UsageMeter {
   void line(std::string_view text);
   // Errors: BUDGET_EXCEEDED.
   [[nodiscard]] Status watch(const CliReport& report);
+  [[nodiscard]] bool counts_turns() const { return turns_.has_value(); }
+  [[nodiscard]] bool is_at_limit() const { return !stop_.empty(); }
   // `sum`: what it said at its end.
   void close(const std::optional<CliUsage>& sum);
 
