@@ -87,14 +87,14 @@ class SubscriptionCase(AcceptanceCase):
         asked = self.in_terminal()
         self.assertEqual(asked.returncode, 0, asked.stdout)
 
-    def begin(self, scripts: dict[str, list], **keys: Any) -> str:
+    def begin(self, scripts: dict[str, list], workflow: dict[str, Any] | None = None, **keys: Any) -> str:
         """A run with a task for each script."""
         self.model.scripts |= {"nothing": [], **scripts}
         if not hasattr(self, "server"):
             self.serve()
         keys |= {} if "workspace" in keys else {"verify": "true"}
         name = f"s{next(self.numbers)}"
-        self.server.register(json.dumps({"name": name, "repository": str(self.repository), "tasks": [
+        self.server.register(json.dumps({"name": name, "repository": str(self.repository), **(workflow or {}), "tasks": [
             {"id": task, "agent": {"type": self.agent}, "prompt": f"Do {task}.", "on_failure": "fail",
              "retry": {"max_attempts": 1}, "timeout": {"heartbeat": "2m"}, **keys} for task in scripts]}))
         self.run_id = self.server.start_run(name)

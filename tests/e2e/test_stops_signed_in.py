@@ -1,11 +1,14 @@
 """The stops of test_stops.py that no gateway sees, with the real programs on a sign-in."""
 import contextlib
 import unittest
+from unittest import mock
 
-from harness import SOAK
+from goal_models import shell
+from harness import SOAK, wait_until
 from stopped_work import StoppedWork, chosen_stops
-from strict_provider import Call, Run
+from strict_provider import Call, Run, transport
 from subscription_case import SubscriptionCase
+from talking import LONG
 
 
 class ToldWork(StoppedWork):
@@ -25,7 +28,7 @@ class ToldWork(StoppedWork):
         return Run(f"echo step {self.calls}")
 
 
-class ClaudeCode(SubscriptionCase):
+class AnyProgram:
     def test_a_reset_connection_and_a_spent_budget(self):
         self.sign_in()
         for stop in chosen_stops(["reset", "budget"]):
@@ -35,22 +38,55 @@ class ClaudeCode(SubscriptionCase):
                 failure = work.play()
                 self.assertFalse(bool(failure), failure)
 
-    def test_messages_leave_no_call_uncounted(self):
+    def do(self, work: StoppedWork) -> tuple[str, dict]:
+        """What `ez do` printed, and its run. Asserts that ez counted what the vendor billed."""
         self.sign_in()
-        work = ToldWork(self, 8 if SOAK else 2, self.agent, self.variables)
         self.vendors.provider = work.provider
         with contextlib.closing(work.box), work.provider:
             try:
                 printed, run = work.ez(*work.begin()), work.newest()
             finally:
                 work.ez("down")
-        self.assertEqual((run["verdict"]["outcome"], work.told), ("checked", work.messages), printed)
-        self.assertEqual({one.outcome for one in work.provider.entries}, {"answered"})
+        self.assertEqual({one.outcome for one in work.provider.entries}, {"answered"}, printed)
         # ez rounds each part of a call's price.
         self.assertAlmostEqual(run["subscription_microusd"], work.provider.dollars * 1e6, delta=5 * len(work.provider.entries))
+        return printed, run
+
+    def test_messages_leave_no_call_uncounted(self):
+        work = ToldWork(self, 8 if SOAK else 2, self.agent, self.variables)
+        printed, run = self.do(work)
+        self.assertEqual((run["verdict"]["outcome"], work.told), ("checked", work.messages), printed)
+
+    def test_no_call_begins_after_another_agent_has_spent_the_budget(self):
+        self.sign_in()
+        answer, go = self.hold("b", 0), self.scripts / "go"
+        self.begin({"a": [[shell(f"until [ -e {go} ]; do sleep 0.1; done")]], "b": [[shell(f"echo {n}")] for n in range(100)]},
+                   workflow={"budget": {"cost_usd": 0.004}})
+        wait_until(lambda: self.model.turns("a") and self.model.turns("b"), "the first calls", LONG)
+        answer.set()
+        for task in "ba":
+            wait_until(lambda task=task: self.tasks()[task]["state"] != "running", f"the stop of {task}", LONG)
+            go.touch()
+        self.assertEqual((self.model.turns("a"), self.server.run(self.run_id)["state"]), ([0], "paused"))
 
 
-class Codex(ClaudeCode):
+class ClaudeCode(AnyProgram, SubscriptionCase):
+    def test_an_answer_whose_input_spends_the_budget_is_counted_whole(self):
+        work = StoppedWork(self, "job", "budget", 0, self.agent, self.variables)
+        work.budget, send = 0.01, transport.send_events
+
+        def send_the_end_late(http, *events, is_last=False):
+            if is_last:
+                send(http, *events[:-2])
+                wait_until(lambda: work.newest().get("subscription_microusd"), "the count of the input", LONG)
+            send(http, *events[-2:], is_last=is_last)
+
+        with mock.patch.object(transport, "send_events", send_the_end_late):
+            self.do(work)
+        self.assertEqual(len(work.provider.entries), 1)
+
+
+class Codex(AnyProgram, SubscriptionCase):
     program = "codex"
 
 

@@ -18,9 +18,14 @@ bool CallGate::wait(int stop, std::chrono::milliseconds patience) {
   return is_admitted;
 }
 
-bool CallGate::has_held(std::chrono::milliseconds time) const {
+std::optional<CallGate::Clock::time_point> CallGate::held_since() const {
   const std::lock_guard lock(mutex_);
-  return !held_.empty() && held_.front()->since + time <= counted_;
+  return held_.empty() ? std::nullopt : std::optional(held_.front()->since);
+}
+
+bool CallGate::has_held(std::chrono::milliseconds time) const {
+  const auto since = held_since();
+  return since && *since + time <= counted_;
 }
 
 void CallGate::admit(std::chrono::milliseconds time) {

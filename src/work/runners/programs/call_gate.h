@@ -8,10 +8,14 @@
 #include <chrono>
 #include <list>
 #include <mutex>
+#include <optional>
 
 #include "base/wake.h"
 
 namespace ez::agents {
+
+// Programs write their session a moment after they print.
+inline constexpr std::chrono::milliseconds kSessionFlush{300};
 
 class CallGate {
  public:
@@ -20,6 +24,8 @@ class CallGate {
   // Until the request is admitted. False: `stop` became readable first, or `patience` is over.
   [[nodiscard]] bool wait(int stop, std::chrono::milliseconds patience);
 
+  // Of the oldest request that waits.
+  [[nodiscard]] std::optional<Clock::time_point> held_since() const;
   // What the program had recorded at that moment is counted, and within its limits.
   void note_counted(Clock::time_point moment) { counted_ = moment; }
   // Whether a request had waited so long at that moment.

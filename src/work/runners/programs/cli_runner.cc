@@ -414,9 +414,7 @@ class CliRunner final : public Runner {
     bool lingered = false;
     spec.watch = [&]() -> Status {
       EZ_TRY(sign_in_->follow());
-      const auto looked = CallGate::Clock::now();
-      EZ_TRY(meter.watch(events->report()));
-      if (!meter.is_at_limit() || events->report().ended) gate.note_counted(looked);
+      EZ_TRY(meter.watch(events->report(), gate, session_->is_short_of_money(events->report())));
       outages_->watch(events->report());
       EZ_TRY(outages_->stop_retries(events->report(), session_->resumes()));
       const auto quiet = acp ? acp->quiet() : CliClock::now() - last;

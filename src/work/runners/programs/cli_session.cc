@@ -13,7 +13,6 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds kSessionFlush{300};  // programs write their session a moment after they print
 constexpr milliseconds kAcpIdleTurn{
     5'000};  // without a tool or a model call, after which a message interrupts
 // With less left, one turn may reach the budget, so each request waits for the program's record of that turn.
@@ -204,11 +203,14 @@ bool CliSession::is_at_turn(const CliReport& report, milliseconds quiet) {
   return answered && report.results >= report.calls;
 }
 
+bool CliSession::is_short_of_money(const CliReport& report) const {
+  return report.calls > 0 && !report.ended &&
+         talk_.inbox().server().spare_microusd.value_or(kShortOfMicrousd) < kShortOfMicrousd;
+}
+
 // The first request after the results of its tools is the next turn. Admits what is no reason to stop.
 bool CliSession::is_at_gate(const CliReport& report, CallGate& gate) {
-  const bool is_short = report.calls > 0 && !report.ended &&
-                        talk_.inbox().server().spare_microusd.value_or(kShortOfMicrousd) < kShortOfMicrousd;
-  const milliseconds hold = is_short ? kSessionFlush : milliseconds(0);
+  const milliseconds hold = is_short_of_money(report) ? kSessionFlush : milliseconds(0);
   if (!gate.has_held(hold)) return false;
   watch_limits(report);
   if (has_reason_to_stop(report) && life_.results < report.results && report.results >= report.calls)

@@ -32,6 +32,8 @@ class CliSession {
   [[nodiscard]] Status show_in(SandboxSpec& spec) const;
   [[nodiscard]] Status watch(const CliReport& report, std::chrono::milliseconds quiet, CallGate& gate);
   void note_progress(const CliReport& report);
+  // Whether its next turn may be beyond the budget.
+  [[nodiscard]] bool is_short_of_money(const CliReport& report) const;
   [[nodiscard]] bool has_progressed() const { return life_.progressed; }
   // This life has failed for a token that is renewed now.
   void note_renewal() {

@@ -19,6 +19,7 @@ constexpr std::chrono::milliseconds kReportRetry{500};
 constexpr std::chrono::seconds kReportTimeout{5};
 constexpr std::chrono::seconds kReportPatience{120};  // a restart of the server
 constexpr std::chrono::seconds kLastTurnGrace{1};
+constexpr std::chrono::seconds kLastToolGrace{10};
 
 std::vector<std::string> session_folders(const orchestration::CliAgent& cli, const SandboxSpec& spec) {
   std::vector<std::string> folders;
@@ -62,20 +63,33 @@ void UsageMeter::line(std::string_view text) {
   if (turns_) turns_->line(text);
 }
 
-Status UsageMeter::watch(const CliReport& report) {
+Status UsageMeter::watch(const CliReport& report, CallGate& gate, bool is_short) {
   if (!turns_) return {};
   const Moment now = std::chrono::steady_clock::now();
-  if (const Value::List turns = unsent_.empty() ? turns_->take() : Value::List(); !turns.empty())
-    queue(turns);
+  const std::optional<Moment> held = gate.held_since();
+  // Others may have spent the budget, or raised it, since the server last answered.
+  const bool asks = (is_short || !stop_.empty()) && held && reported_at_ < *held;
+  if (unsent_.empty()) {
+    if (const Value::List turns = turns_->take(); asks || !turns.empty()) queue(turns);
+  }
   if (now >= retry_at_ && !send_all({}).ok()) retry_at_ = std::chrono::steady_clock::now() + kReportRetry;
+  if (stop_.empty() || report.ended) gate.note_counted(now);
   if (stop_.empty()) {
     within_at_ = now;
     calls_within_ = report.results;
     return {};
   }
+  if (gate.is_used()) return is_over_at_gate(report, held, now) ? stopped() : Status();
   // A turn without a tool call is probably its last, and that work is paid for.
   const bool may_end = report.calls <= calls_within_ && now - within_at_ < kLastTurnGrace;
   return report.ended || may_end ? Status() : stopped();
+}
+
+// It cannot begin another call. An answer that is broken off would be billed and not counted, and tools may
+// run while the answer still arrives.
+bool UsageMeter::is_over_at_gate(const CliReport& report, std::optional<Moment> held, Moment now) {
+  if (report.results >= report.calls) within_at_ = now;
+  return !report.ended && ((held && now - *held >= kSessionFlush) || now - within_at_ >= kLastToolGrace);
 }
 
 void UsageMeter::close(const std::optional<CliUsage>& sum) {
@@ -88,6 +102,7 @@ void UsageMeter::close(const std::optional<CliUsage>& sum) {
 void UsageMeter::queue(Value::List turns) {
   for (Value& turn : turns)
     turn.set("model", place_.job().secrets.masked(turn.string_or("model", "")).substr(0, kMaxReportedModel));
+  reported_at_ = std::chrono::steady_clock::now();
   const std::vector<std::string>& shared = ports_.subscriptions->terms.shared_with;
   auto from = turns.begin();
   do {

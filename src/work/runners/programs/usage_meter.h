@@ -9,6 +9,7 @@
 #include <semaphore>
 
 #include "config/subscriptions.h"
+#include "runners/programs/call_gate.h"
 #include "runners/programs/usage_turns.h"
 #include "runners/work/runner.h"
 
@@ -40,10 +41,9 @@ class UsageMeter {
   [[nodiscard]] Status open(const orchestration::AgentType& type, const std::string& model,
                             const SandboxSpec& spec);
   void line(std::string_view text);
-  // Errors: BUDGET_EXCEEDED.
-  [[nodiscard]] Status watch(const CliReport& report);
+  // `is_short`: little of the budget is left. Errors: BUDGET_EXCEEDED.
+  [[nodiscard]] Status watch(const CliReport& report, CallGate& gate, bool is_short);
   [[nodiscard]] bool counts_turns() const { return turns_.has_value(); }
-  [[nodiscard]] bool is_at_limit() const { return !stop_.empty(); }
   // `sum`: what it said at its end.
   void close(const std::optional<CliUsage>& sum);
 
@@ -53,6 +53,7 @@ class UsageMeter {
   void queue(Value::List turns);
   Status send_next();
   Status send_all(std::chrono::seconds patience);
+  [[nodiscard]] bool is_over_at_gate(const CliReport& report, std::optional<Moment> held, Moment now);
   Error stopped();
 
   const RunnerPorts& ports_;
@@ -62,8 +63,9 @@ class UsageMeter {
   std::optional<UsageTurns> turns_;
   std::deque<std::string> unsent_;  // bodies; one that is sent twice counts once
   Moment retry_at_;
+  Moment reported_at_;
   std::string stop_;               // why it has to
-  Moment within_at_;               // when it was last within its limits
+  Moment within_at_;               // when it was last within its limits; with a gate, also between tools
   std::int64_t calls_within_ = 0;  // of tools, that were over then
 };
 
