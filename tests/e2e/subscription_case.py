@@ -92,7 +92,7 @@ class SubscriptionCase(AcceptanceCase):
         self.model.scripts |= {"nothing": [], **scripts}
         if not hasattr(self, "server"):
             self.serve()
-        keys |= {} if "workspace" in keys else {"verify": "true"}
+        keys |= {} if keys.keys() & {"workspace", "verify"} else {"verify": "true"}
         name = f"s{next(self.numbers)}"
         self.server.register(json.dumps({"name": name, "repository": str(self.repository), **(workflow or {}), "tasks": [
             {"id": task, "agent": {"type": self.agent}, "prompt": f"Do {task}.", "on_failure": "fail",

@@ -85,6 +85,16 @@ class ClaudeCode(AnyProgram, SubscriptionCase):
             self.do(work)
         self.assertEqual(len(work.provider.entries), 1)
 
+    def test_a_budget_that_is_raised_in_time_saves_the_running_tool(self):
+        self.sign_in()
+        outlasts_its_grace = "timeout 13 tail -f /dev/null; touch made"
+        microusd = 200  # between the input of the first call and all of it, so that no later report finds the new budget
+        self.begin({"a": [[shell(outlasts_its_grace)]]}, workflow={"budget": {"cost_usd": microusd / 1e6}}, verify="test -f made")
+        wait_until(lambda: self.server.run(self.run_id).get("subscription_microusd", 0) > microusd, "the count of its first turn", LONG)
+        self.ez("budget", self.run_id, "--add", "20")
+        self.assert_succeeds()
+        self.assertEqual((self.tasks()["a"]["attempt"], self.model.turns("a")), (1, [0, 1]))
+
 
 class Codex(AnyProgram, SubscriptionCase):
     program = "codex"

@@ -68,7 +68,9 @@ Status UsageMeter::watch(const CliReport& report, CallGate& gate, bool is_short)
   const Moment now = std::chrono::steady_clock::now();
   const std::optional<Moment> held = gate.held_since();
   // Others may have spent the budget, or raised it, since the server last answered.
-  const bool asks = (is_short || !stop_.empty()) && held && reported_at_ < *held;
+  const Moment grace_end = within_at_ + kLastToolGrace;
+  const bool asks = ((is_short || !stop_.empty()) && held && reported_at_ < *held) ||
+                    (!stop_.empty() && reported_at_ < grace_end && grace_end <= now);
   if (unsent_.empty()) {
     if (const Value::List turns = turns_->take(); asks || !turns.empty()) queue(turns);
   }
