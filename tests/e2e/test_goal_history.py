@@ -90,25 +90,68 @@ class SlowTests(FilesCase, CountingCase):
         with mock.patch.dict(os.environ, EZ_SLOW_CHECK="1ms"):
             super().setUpClass()
 
-    def test_the_runs_of_six_tasks_and_36_requirements(self):
+    def setUp(self):
+        super().setUp()
         self.scripts = self.shown
-        ids = {name: [f"{name.upper()}{number}" for number in range(6)] for name in "abcdef"}
-        counts = f"\n\ndef setUpModule():\n    print('suite' if 'discover' in sys.argv else __name__[-1], file=open('{self.pipe_path}', 'w'), flush=True)\n"
-        files = {f"tests/test_{name}.py": "import sys\n" + cases(**dict.fromkeys(own, "yes")) + counts for name, own in ids.items()}
+        for released in self.scripts.glob("*.released"):
+            released.unlink()
+
+    def begin(self, ids, dependencies, set_up):
+        """A task and a test file for each list of requirements. Each agent waits until it is released."""
+        files = {f"tests/test_{name}.py": "import os, sys\n" + cases(**dict.fromkeys(own, "yes")) + f"\n\ndef setUpModule():\n    {set_up}\n"
+                 for name, own in ids.items()}
         self.commit({WORDS: FIXTURE})
         self.agents(plan_1=plans(DESIGN, *(requirement(one, test=f"tests/test_{name}.py") for name, own in ids.items() for one in own),
-                                 *(task(name, *own, dependencies=["a"] if name > "c" else []) for name, own in ids.items())),
+                                 *(task(name, *own, dependencies=dependencies.get(name, [])) for name, own in ids.items())),
                     **{f"tests_{number}": hands_in({path: text}) for number, (path, text) in enumerate(files.items(), 1)},
-                    **{name: "echo yes | tee " + " ".join(own) for name, own in ids.items()})
+                    **{name: "echo at-work >&2\n" + self.until(name) + "echo yes | tee " + " ".join(own) for name, own in ids.items()})
         # Without the variable that start() sets: tasks share no verdicts once a variable names a shown folder.
         self.server.register(json.dumps({"name": self.name, "repository": str(self.repository), "goal": {"agents": ["author", "other"]},
                                          "tasks": [{"id": "goal", "agent": {"type": "author"}, "prompt": "Files that say yes."}]}))
         self.run_id = self.server.start_run(self.name)
+
+    def wait_for_agent(self, name):
+        self.wait_for(name, "running")
+        wait_until(lambda: "at-work" in self.ez("logs", self.run_id, name), f"the agent of {name}", 120)
+
+    def release_together(self, names):
+        """So the branch does not move while one of them starts."""
+        for name in names:
+            self.wait_for_agent(name)
+        for name in names:
+            self.release(name)
+
+    def test_the_runs_of_six_tasks_and_36_requirements(self):
+        ids = {name: [f"{name.upper()}{number}" for number in range(6)] for name in "abcdef"}
+        self.begin(ids, dict.fromkeys("def", ["a", "b", "c"]),
+                   f"print('suite' if 'discover' in sys.argv else __name__[-1], file=open('{self.pipe_path}', 'w'), flush=True)")
+        self.release_together("abc")
+        self.release_together("def")
         self.assertEqual(self.end()["verdict"]["outcome"], "checked")
         runs = Counter(self.runs())
         # For its writer, on the work, and on the final tree; at most also before its task or in a first sample, and at its merge.
         self.assertEqual([name for name in ids if not 3 <= runs[name] <= 5], [], runs)
         self.assertLessEqual(runs["suite"], sum(range(7)) + 6)  # the files of each merged tree, and of the final one
+
+    def test_a_merge_while_a_task_starts_costs_one_run_on_the_tree_where_its_work_began(self):
+        held = self.until("first-run").strip()
+        self.begin({name: [name.upper()] for name in "abc"}, {"c": ["a"]},
+                   "tree = ''.join(filter(os.path.exists, 'ABC')) or '-'\n"
+                   "    if 'discover' in sys.argv or __name__[-1] != 'c': return\n"
+                   f"    print(tree, file=open('{self.pipe_path}', 'w'), flush=True)\n"
+                   f"    if tree == 'A': os.system({held!r})")
+        self.wait_for("check-c", "succeeded")
+        self.wait_for_agent("b")
+        self.release_together("a")
+        trees = []
+        wait_until(lambda: trees.extend(self.runs()) or "A" in trees, "the run before c", 120)
+        self.release("b")
+        self.wait_for("b", "succeeded")
+        self.release("first-run")
+        self.release("c")
+        self.assertEqual(self.end()["verdict"]["outcome"], "checked")
+        # For its writer, before its task, on the work, where the work began, and on the final tree.
+        self.assertEqual(sorted(trees + self.runs()), ["-", "A", "AB", "ABC", "ABC"])
 
 
 class Models(ModelGoalCase):
