@@ -89,15 +89,16 @@ TEST_F(MaliciousModel, AFullDiskEndsTheAttemptAndIsNotCommitted) {
   EXPECT_EQ(done.error_code, "DISK_LIMIT");
   EXPECT_EQ(done.commit, "");
   EXPECT_EQ(asked, 1U);
-  // The same through the tool that writes files.
+  // The same through the tool that writes files. Each request repeats all earlier ones, so they are small.
+  work.sandbox.disk_mb = 2;
   std::vector<std::string> turns;
   for (int i = 0; i < 30; ++i) {
     turns.push_back(
-        call("write_file", {{"path", "f" + std::to_string(i)}, {"content", std::string(1'000'000, 'x')}}));
+        call("write_file", {{"path", "f" + std::to_string(i)}, {"content", std::string(100'000, 'x')}}));
   }
   const protocol::TaskResult written = play(work, turns);
   EXPECT_EQ(written.error_code, "DISK_LIMIT");
-  EXPECT_LT(asked, 25U);
+  EXPECT_EQ(asked, 21U);  // twenty files fit
 }
 
 TEST_F(MaliciousModel, HooksAndConfigurationOfGitAreOutOfReach) {
