@@ -28,6 +28,7 @@ constexpr milliseconds kLongestReadyPause{100};
 constexpr milliseconds kLongestAnswer{10'000};  // a development server compiles at the first request
 constexpr milliseconds kLongestOtherAnswer{500};
 constexpr milliseconds kWrongPortPatience{10'000};  // the right one may follow a port for metrics
+constexpr milliseconds kLongestOutputWait{5'000};
 
 std::string how_it_ended(const ProcessOutcome& process, const protocol::SandboxLimits& limits) {
   if (!process.stopped) return "ended with status " + std::to_string(process.exit_code);
@@ -92,11 +93,20 @@ void RunningProduct::launch(SandboxSpec spec) {
     process_ = init;
     return Status();
   };
+  spec.watch = [this, watch = std::move(spec.watch)] {
+    {
+      const std::lock_guard lock(mutex_);
+      ++ticks_;
+    }
+    ticked_.notify_all();
+    return watch ? watch() : Status();
+  };
   thread_ = std::thread([this, spec = std::move(spec)] {
     const auto ran = run(spec, end_);
     const std::lock_guard lock(mutex_);
     how_ended_ = ran.ok() ? how_it_ended(ran->process, spec.limits) : "did not run: " + ran.error().message();
     ended_ = true;
+    ticked_.notify_all();
   });
 }
 
@@ -150,8 +160,10 @@ Status RunningProduct::wait_until_ready(const orchestration::Product& product) {
     if (job_.cancel.cancelled()) return Error(Code::TaskCancelled, "cancelled while the product started");
     if (const auto left = job_.time_left(); left && left->count() <= 0) return job_.timed_out();
     if (ended_) return Error(Code::ProductFailed, "before it was ready, " + report());
-    if (Steady::now() >= until || (wrong_since && Steady::now() - *wrong_since >= kWrongPortPatience))
+    if (Steady::now() >= until || (wrong_since && Steady::now() - *wrong_since >= kWrongPortPatience)) {
+      await_output();
       return Error(Code::ProductFailed, "the product " + problem + output_section());
+    }
     std::this_thread::sleep_for(pause);
   }
 }
@@ -209,6 +221,13 @@ int RunningProduct::ask(LocalPort port, const std::string& host, const std::stri
   return status;
 }
 
+// What it has printed may still be in the pipe. That is read between any two ticks.
+void RunningProduct::await_output() const {
+  std::unique_lock lock(mutex_);
+  const std::uint64_t enough = ticks_ + 2;
+  ticked_.wait_for(lock, kLongestOutputWait, [&] { return ended_ || ticks_ >= enough; });
+}
+
 std::string RunningProduct::output_section() const {
   const std::lock_guard lock(mutex_);
   if (output_.empty()) return ". It has printed nothing.";
@@ -217,6 +236,7 @@ std::string RunningProduct::output_section() const {
 }
 
 std::string RunningProduct::report() const {
+  await_output();
   std::string state = "is running";
   if (const std::lock_guard lock(mutex_); ended_) state = how_ended_;
   return "the product " + state + output_section();

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <atomic>
+#include <condition_variable>
 #include <memory>
 #include <mutex>
 #include <set>
@@ -36,7 +37,7 @@ class RunningProduct {
   // A blocking TCP connection to it. PRODUCT_FAILED, SANDBOX_UNAVAILABLE.
   [[nodiscard]] Result<UniqueFd> connect() { return connect_to(port_); }
   [[nodiscard]] bool ended() const { return ended_; }
-  // For people: how it has ended, if it has, and the end of its output.
+  // For people: how it has ended, if it has, and the end of its output. Waits until that has been read.
   [[nodiscard]] std::string report() const;
   // Gives a command its address.
   void show_in(SandboxSpec& spec) const;
@@ -52,6 +53,7 @@ class RunningProduct {
   // The status of the answer to a GET; 0: there is none, or it is not HTTP.
   [[nodiscard]] int ask(LocalPort port, const std::string& host, const std::string& path,
                         std::chrono::milliseconds patience);
+  void await_output() const;
   [[nodiscard]] std::string output_section() const;
 
   const Job job_;
@@ -63,11 +65,13 @@ class RunningProduct {
   Cancellation end_;
   std::atomic<int> process_{0};
   std::atomic<bool> ended_{false};
-  mutable std::mutex mutex_;  // guards the following four
+  mutable std::mutex mutex_;  // guards the following five
   std::set<LocalPort> ports_of_others_;
   std::string output_;
   std::string how_ended_;
   std::vector<UniqueFd> spare_sockets_[2];  // by LocalPort::six; a process has to be started to get some
+  std::uint64_t ticks_ = 0;                 // of the thread that reads its output
+  mutable std::condition_variable ticked_;  // also when it ends
   std::thread thread_;
 };
 
