@@ -90,10 +90,12 @@ class MergeQueueTest(unittest.TestCase):
 
     def test_a_mistyped_check_stops_the_items_after_the_first_three_and_a_retry_takes_them(self):
         self.worker(slots=6, kind="exec,author")
-        run = self.start([self.items_task(f"{self.shown}/check ${{{{ item }}}}")])
+        check = self.shown / "x1" / "fix2"  # its path, which the failure prints, has the names of two items in it
+        check.parent.mkdir()
+        run = self.start([self.items_task(f"{check} ${{{{ item }}}}")])
         errors = [task["error"]["message"] for name, task in self.end(run).items() if name != "item"]
         self.assertEqual(sum("not begun, since the first 3 items failed in the same way" in error for error in errors), 3, errors)
-        (self.shown / "check").symlink_to("/bin/cat")
+        check.symlink_to("/bin/cat")
         self.assertEqual(ez("retry", run, "--follow", data=self.box.data).returncode, 0)
         self.assertEqual(len(self.landed()), 6)
 

@@ -4,8 +4,8 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
-#include "base/re2_text.h"
 #include "base/shortened.h"
+#include "checks/results/test_comparison.h"
 #include "checks/run/run_check.h"
 #include "workplace/job/outage_wait.h"
 #include "workplace/job/task_kinds.h"
@@ -21,13 +21,42 @@ constexpr std::size_t kMaxStopReason = 600;
 
 std::string text_of_item(const Value& item) { return item.is_string() ? item.as_string() : to_json(item); }
 
-std::string without_item(std::string text, const Value& item) {
+std::vector<std::string> names_of_item(const Value& item) {
+  std::vector<std::string> names;
   for (const Value& one : item.is_list() ? item.as_list() : Value::List{item})
-    RE2::GlobalReplace(&text, RE2::QuoteMeta(text_of_item(one)), "");
-  return text;
+    names.push_back(text_of_item(one));
+  return names;
 }
 
-// Empty where it passes, is the same for all items, or names its own.
+// The length of the longest name that `text` starts with, or 0.
+std::size_t leading_name(std::string_view text, const std::vector<std::string>& names) {
+  std::size_t longest = 0;
+  for (const std::string& name : names) {
+    if (text.starts_with(name)) longest = std::max(longest, name.size());
+  }
+  return longest;
+}
+
+// A name is skipped only where the other text has its own: item 1 also occurs in "status 1".
+bool differ_only_in_items(const ItemOutput& one, const ItemOutput& other) {
+  if (one.text == other.text) return true;
+  const auto left_names = names_of_item(one.item), right_names = names_of_item(other.item);
+  std::string_view left = one.text, right = other.text;
+  while (!left.empty() && !right.empty()) {
+    const std::size_t in_left = leading_name(left, left_names), in_right = leading_name(right, right_names);
+    const bool both_name = in_left > 0 && in_right > 0;
+    if (!both_name && left[0] != right[0]) return false;
+    left.remove_prefix(both_name ? in_left : 1);
+    right.remove_prefix(both_name ? in_right : 1);
+  }
+  return left.empty() && right.empty();
+}
+
+bool names_its_item(const ItemOutput& output) {
+  return checks::has_whole_word(output.text, text_of_item(output.item));
+}
+
+// Empty where it passes or is the same for all items.
 std::string untouched_failure(const Job& job) {
   const protocol::WorkItem& item = job.item;
   const std::string own = text_of_item(item.item);
@@ -39,7 +68,7 @@ std::string untouched_failure(const Job& job) {
   if (!start.ok() || start->empty()) return "";
   const checks::CheckRun ran = checks::check_tree(job, {.tree = view_of(item, *start), .quiet = true},
                                                   {item.verify, kTrialCheckTime, false, checks::Reuse::kAny});
-  return ran.failed_with && ran.text.find(own) == std::string::npos ? std::string(strip(ran.text)) : "";
+  return ran.failed_with ? std::string(strip(ran.text)) : "";
 }
 
 std::string printed_by_check(const protocol::TaskResult& result) {
@@ -47,12 +76,12 @@ std::string printed_by_check(const protocol::TaskResult& result) {
   return at == std::string::npos ? "" : std::string(strip(std::string_view(result.findings).substr(at + 1)));
 }
 
-std::optional<std::string> failure_of_item(const protocol::TaskResult& result, const Value& item) {
+std::optional<ItemOutput> failure_of_item(const protocol::TaskResult& result, const Value& item) {
   if (result.outcome != protocol::Outcome::kFailed) return std::nullopt;
   const std::string printed = printed_by_check(result);
   // A check that prints nothing shows no cause.
-  if (result.error_code != "VERIFY_FAILED" || printed.empty()) return "";
-  return without_item(result.error_message + printed, item);
+  if (result.error_code != "VERIFY_FAILED" || printed.empty()) return ItemOutput{item, ""};
+  return ItemOutput{item, result.error_message + printed};
 }
 
 }  // namespace
@@ -61,15 +90,18 @@ bool ItemGroup::is_stopped() const { return !is_open_ && failures_.size() >= kFi
 
 bool ItemGroup::may_begin() const {
   if (is_open_) return true;
-  return untouched_.size() == kComparedChecks && (untouched_[0].empty() || untouched_[0] != untouched_[1]);
+  if (untouched_.size() < kComparedChecks) return false;
+  // A check that lists the work of all items prints the same for each, and is not mistyped.
+  return untouched_[0].text.empty() || untouched_[0].text != untouched_[1].text ||
+         std::ranges::all_of(untouched_, names_its_item);
 }
 
-Status ItemGroup::enter(const std::function<std::string()>& try_check, const Cancellation& cancel) {
+Status ItemGroup::enter(const std::function<ItemOutput()>& try_check, const Cancellation& cancel) {
   std::unique_lock lock(mutex_);
   const std::size_t number = entered_++;
   if (number < kComparedChecks && !is_open_) {
     lock.unlock();
-    std::string printed = try_check();
+    ItemOutput printed = try_check();
     lock.lock();
     untouched_.push_back(std::move(printed));
     changed_.notify_all();
@@ -83,9 +115,10 @@ Status ItemGroup::enter(const std::function<std::string()>& try_check, const Can
                                        " items failed in the same way: " + reason_);
 }
 
-bool ItemGroup::leave(const std::optional<std::string>& failure, const std::string& reason) {
+bool ItemGroup::leave(const std::optional<ItemOutput>& failure, const std::string& reason) {
   const std::lock_guard lock(mutex_);
-  if (!failure || failure->empty() || (!failures_.empty() && failures_[0] != *failure)) {
+  if (!failure || failure->text.empty() ||
+      (!failures_.empty() && !differ_only_in_items(failures_[0], *failure))) {
     is_open_ = true;
   } else if (failures_.size() < kFirstItems) {
     failures_.push_back(*failure);
@@ -111,7 +144,8 @@ protocol::TaskResult EqualFailures::guard(const Job& job,
   if (item.item.is_null() || item.prompt.empty() || item.verify.empty() || item.attempt > 1) return attempt();
   const std::shared_ptr<ItemGroup> group = group_of(item);
   const auto since = LeaseWaits::Clock::now();
-  const Status entered = group->enter([&] { return untouched_failure(job); }, job.cancel);
+  const Status entered =
+      group->enter([&] { return ItemOutput{item.item, untouched_failure(job)}; }, job.cancel);
   if (job.waits != nullptr) job.waits->add(since);
   if (!entered.ok()) {
     protocol::TaskResult result = unfinished_result(job);

@@ -15,15 +15,21 @@ namespace ez::agents {
 
 inline constexpr std::size_t kMaxWatchedGroups = 256;
 
-// The items of one for_each. Texts are compared without the item's own value.
+// What a check has printed for one item.
+struct ItemOutput {
+  Value item;
+  std::string text;
+};
+
+// The items of one for_each. Two failures are equal if they differ only where each names its own item.
 class ItemGroup {
  public:
   // Returns when the item may begin, or why it must not. `try_check` gives what its check prints where it
   // fails on the untouched tree, and is called for the first two.
-  [[nodiscard]] Status enter(const std::function<std::string()>& try_check, const Cancellation& cancel);
-  // Once for each that has begun. `failure`: none if it has succeeded; empty if it is like no other. Returns
-  // whether the group is stopped.
-  bool leave(const std::optional<std::string>& failure, const std::string& reason);
+  [[nodiscard]] Status enter(const std::function<ItemOutput()>& try_check, const Cancellation& cancel);
+  // Once for each that has begun. `failure`: none if it has succeeded; no text if it is like no other.
+  // Returns whether the group is stopped.
+  bool leave(const std::optional<ItemOutput>& failure, const std::string& reason);
 
  private:
   [[nodiscard]] bool may_begin() const;
@@ -32,8 +38,8 @@ class ItemGroup {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::size_t entered_ = 0;
-  std::vector<std::string> untouched_;
-  std::vector<std::string> failures_;  // the first ones
+  std::vector<ItemOutput> untouched_;
+  std::vector<ItemOutput> failures_;  // the first ones
   std::string reason_;
   bool is_open_ = false;  // one has succeeded, or two have failed in different ways
 };
