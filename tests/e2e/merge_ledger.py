@@ -5,6 +5,7 @@ from pathlib import Path
 
 from clusters import Member
 from harness import git, wait_until
+from mirror_packing import packing_held
 
 TASKS = 3
 
@@ -62,4 +63,5 @@ class Ledger:
         wrong = [f"{commit} is lost" for commit in self.commits if fails("rev-list", "--objects", commit)]
         wrong += [f"{run} lacks its merge {head}" for run, head in self.merges if fails("merge-base", "--is-ancestor", head, f"ez/{run}")]
         wrong += [f"{run} lacks t{n}" for run, word in self.words.items() for n in range(TASKS) if fails("grep", word, f"ez/{run}", "--", f"t{n}")]
-        return wrong + (["git fsck fails"] if fails("fsck", "--strict") else [])
+        with packing_held(mirror):
+            return wrong + (["git fsck fails"] if fails("fsck", "--strict") else [])

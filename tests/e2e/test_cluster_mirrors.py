@@ -10,6 +10,7 @@ from pathlib import Path
 
 from clusters import ClusterCase, Member
 from harness import EZ, Problem, Server, ez, git, make_repository, wait_until
+from mirror_packing import packing_held
 
 WORKER = ("--agents", "1", "--agent-types", "exec")
 DAY = 24 * 3600
@@ -124,7 +125,8 @@ class Upkeep(MirrorCase):
         refs = git(mirror, "for-each-ref")
         restored = mirror_of(self.replace(first))
         self.assertEqual(git(restored, "for-each-ref"), refs)
-        git(restored, "fsck", *commits)
+        with packing_held(restored):
+            git(restored, "fsck", *commits)
 
     def test_work_leaves_the_store_after_its_branch_and_its_run_and_then_the_mirror_does(self) -> None:
         first = self.member(*WORKER)
@@ -178,7 +180,8 @@ class Moves(MirrorCase):
         first.start().wait().ez("import", file)
         second = self.replace(first, *WORKER)
         self.finish(second, run)
-        git(mirror_of(second), "fsck", unnamed)
+        with packing_held(restored := mirror_of(second)):
+            git(restored, "fsck", unnamed)
 
     @unittest.skipUnless(os.environ.get("EZ_PREVIOUS"), "needs the previous version")
     def test_leaders_of_both_versions_take_turns_on_a_shared_volume(self) -> None:

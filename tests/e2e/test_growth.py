@@ -1,5 +1,4 @@
 """What months of use leave behind is packed or removed by the rules of docs/operate/deploy.md, and nothing else is."""
-import fcntl
 import json
 import os
 import unittest
@@ -7,6 +6,7 @@ from pathlib import Path
 
 from far_worker import FarWorker, need_namespaces
 from harness import Sandbox, Server, Worker, ez, git, make_repository, paths_in, wait_until
+from mirror_packing import packing_held
 from old_branches import add_run_branches, loose_run_branches
 
 
@@ -81,12 +81,10 @@ class GrowthTest(unittest.TestCase):
         for first in range(100, 300, 40):
             add_run_branches(mirror, "origin/main", range(first, first + 40))
         before, packs = objects(mirror), set(mirror.glob("objects/pack/*.pack"))
-        backup = os.open(mirror.parent, os.O_RDONLY)
-        fcntl.flock(backup, fcntl.LOCK_SH)
-        self.assertIn("backed up", ez("clean", self.address, "--unmerged", data=self.box.data).stderr)
-        self.assertEqual(set(mirror.glob("objects/pack/*.pack")), packs)
+        with packing_held(mirror):
+            self.assertIn("backed up", ez("clean", self.address, "--unmerged", data=self.box.data).stderr)
+            self.assertEqual(set(mirror.glob("objects/pack/*.pack")), packs)
         self.assertGreaterEqual(len(packs), 5)
-        os.close(backup)
         self.assertEqual(ez("clean", self.address, data=self.box.data).stderr, "")
         self.assertEqual((len(list(mirror.glob("objects/pack/*.pack"))), objects(mirror), branches(mirror)), (1, before, set()))
         git(mirror, "fsck", "--full")
@@ -110,7 +108,8 @@ class GrowthTest(unittest.TestCase):
         packed = [paths_in(elsewhere.root, "**/*-sha1.git")[0], next(self.box.data.glob("mirrors/joint-*.git"))]
         wait_until(lambda: all(int(git(one, "count-objects").split()[2]) < 4000 for one in packed), "both are packed", 180, 1)
         self.finish(self.start(folder))
-        git(packed[1], "fsck", "--full")
+        with packing_held(packed[1]):
+            git(packed[1], "fsck", "--full")
 
     def test_a_mirror_with_packed_branches_fetches_commits_and_tags(self) -> None:
         git(self.repository, "tag", "-am", "one", "v1")
