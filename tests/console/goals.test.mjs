@@ -20,6 +20,27 @@ async function edit(button, fields = {}) {
   await dialog.waitFor({ state: "detached" });
 }
 
+// The page's requests for the goal are answered only after `body`.
+async function whileGoalIsLate(body) {
+  let release;
+  const held = new Promise((resolve) => { release = resolve; });
+  await page.route("**/goal?*", (route) => held.then(() => route.continue()));
+  try {
+    await body();
+  } finally {
+    release();
+    await page.unrouteAll({ behavior: "wait" });
+  }
+}
+
+// The page reads the list of what waits one request at a time, so at a second answer it has taken in the first.
+async function approvalIsListed(run) {
+  const lists = async (answer) => answer.url().includes("/v1/waiting?") && (await answer.json()).items.some((item) => item.run === run && item.kind === "approval");
+  const read = () => Promise.all([page.waitForResponse(lists), page.evaluate(() => dispatchEvent(new Event("online")))]);
+  await read();
+  await read();
+}
+
 const hostile = `/runs/${runs.hostile}`;
 testAccess([
   ...["/goal", "/runs", `/runs/${runs.waiting}`, `${hostile}/goal/R1`, `${hostile}/plan/schema`, `${hostile}/tasks`].map((path) => opened(path)),
@@ -62,7 +83,11 @@ test("a change is sent back, asks a question, and is approved with a key; its ta
   await press("Plan again");
   assert.match((await asks({ text: "With a header line?", choices: ["yes", "no"], default: "yes" })).prompt, /With semicolons/);
   await confirm("no", "Answer");
-  await plans("Semicolons.", { edit: "add_requirement", id: "R5", text: "CSV with semicolons." }, { edit: "add_task", id: "export", prompt: "Export.", requirements: ["R5"] });
+  await whileGoalIsLate(async () => {
+    await plans("Semicolons.", { edit: "add_requirement", id: "R5", text: "CSV with semicolons." }, { edit: "add_task", id: "export", prompt: "Export.", requirements: ["R5"] });
+    await approvalIsListed(runs.goal);
+    assert.equal(await page.locator(".decision .kind").getByText("Approval").count(), 0, "the change is shown as a proposal or not at all");
+  });
   await see("requirement R5: CSV with semicolons.");
   await page.getByRole("button", { name: "Approve", exact: true }).waitFor();
   await page.keyboard.press("a");

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { useRunRights } from "../account/rights";
 import type { Edit, Goal, GoalChange } from "../api/goal";
-import type { FullRun } from "../api/types";
+import type { Awaited, FullRun } from "../api/types";
 import { refresh } from "../lib/refresh";
 import { line, money, plain, words } from "../lib/text";
 import { Decision, type Waits } from "../pages/waiting";
@@ -60,8 +60,10 @@ function Proposal({ run, change, task, editor }: { run: FullRun; change: GoalCha
 export function Decisions({ run, goal, waiting, editor }: { run: FullRun; goal: Goal; waiting: Waits; editor: Editor }) {
   const asking = goal.tasks.filter((task) => task.state === "question").map((task) => task.id);
   useEffect(waiting.again, [asking.join(), run.waiting_for_person]);
-  const approvals = new Set(goal.tasks.filter((task) => task.role === "approve").map((task) => task.id));
-  const others = waiting.data?.items.filter((item) => item.run === run.id && !approvals.has(item.task)) ?? [];
+  // The list of what waits can be newer than the goal, so an approval that the goal does not have yet may be a proposal's.
+  const roles = new Map(goal.tasks.map((task) => [task.id, task.role]));
+  const ofProposal = ({ task, kind }: Awaited): boolean => (roles.has(task) ? roles.get(task) === "approve" : kind === "approval");
+  const others = waiting.data?.items.filter((item) => item.run === run.id && !ofProposal(item)) ?? [];
   const proposed = goal.changes.find((change) => change.state === "proposed");
   if (isOver(run.state) || (others.length === 0 && !proposed)) return null;
   return (
