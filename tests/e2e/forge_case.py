@@ -51,7 +51,9 @@ class ForgeCase(unittest.TestCase):
 
     def settings(self, forge: Any) -> Json:
         (self.box.data / "forge-token").write_text(forge.token + "\r\n")
-        return {"type": forge.kind, "url": forge.url, "token_file": "forge-token", "poll": "300ms"}
+        # Gitea drops the rest of a call whose client hangs up: a request that takes longer to open than `timeout` gets no CI run.
+        waits = {} if isinstance(forge, StandIn) else {"timeout": "5m"}
+        return {"type": forge.kind, "url": forge.url, "token_file": "forge-token", "poll": "300ms", **waits}
 
     def up(self, forge: Any, others: Json | None = None, **settings: Any) -> None:
         self.forge = forge
@@ -77,7 +79,7 @@ class ForgeCase(unittest.TestCase):
         return done.stdout + done.stderr
 
     def until(self, condition: Callable[[], Any]) -> Any:
-        deadline = time.monotonic() + 90
+        deadline = time.monotonic() + 300
         while not (value := condition()):
             if time.monotonic() > deadline:
                 self.fail((self.ez("show", self.run_id) if self.run_id else "") + self.server.tail())
