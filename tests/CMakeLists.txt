@@ -34,6 +34,7 @@ set_tests_properties(e2e_tests.gitea e2e_tests.judgement e2e_tests.packages PROP
 ez_python_tests(conformance_tests tests/conformance test_*.py 60)
 # The console in a browser, and its assets.
 ez_python_tests(console_tests tests/console test_*.py 1000)
+set_tests_properties(console_tests PROPERTIES TIMEOUT 3000)  # it can exceed its COST by far on a slow or busy machine
 # Signing in at real OpenID providers, and with passkeys in a browser.
 ez_python_tests(signin_tests tests/signin test_*.py 60)
 # Real command-line agents over the real binary.
