@@ -202,7 +202,8 @@ class StandbyBehind(RecordsCase):
         away.ez("approve", live, "ask")
         self.assertEqual([finish_a_run(away), away.start_run(ASKS)], ["r3", "r4"])
         act(away, "lost-act")
-        wait_until(lambda: len(away.call("GET", "/v1/runs", None, STALE)["items"]) == 4, "the follower")
+        for member in members:  # the loss is reported as far as the first to notice it has seen
+            wait_until(lambda: len(member.call("GET", "/v1/runs", None, STALE)["items"]) == 4, f"all runs at {member.name}")
         away.stop()
         self.postgres.fail_over()
         self.assertEqual(finish_a_run(running[0]), "r1005")
