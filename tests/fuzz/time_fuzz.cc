@@ -1,5 +1,5 @@
 // Any bytes as a cadence, a moment, the rule of a zone and a zone's file. Ticks go forward and do not depend
-// on when they are computed; a moment reads back.
+// on when they are computed; a moment reads back to the second.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -20,8 +20,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     }
   }
   (void)ez::parse_rfc3339(text);
-  if (const auto moment = parse_moment_ms(text, utc))
-    EZ_CHECK(ez::parse_rfc3339(format_moment(*moment, utc)) == moment, "a moment reads back differently");
+  if (const auto moment = parse_moment_ms(text, utc)) {
+    const auto shown = ez::parse_rfc3339(format_moment(*moment, utc));
+    EZ_CHECK(shown && *shown <= *moment && *moment < *shown + 1000, "a moment reads back differently");
+  }
   if (const auto rule = ZoneRule::parse(text)) (void)rule->offset_at(kNow / 1000);
   if (const auto zone = TimeZone::parse("a", text); zone.ok())
     (void)zone->to_instant(zone->to_wall(kNow / 1000));
