@@ -15,6 +15,7 @@ from test_untrusted_outputs import FRAMED
 
 FINISH = ("finish", {"summary": "Done."})
 PAGE = "<h1>Shop</h1><button onclick='this.innerText = `Sold`'>Buy</button>"
+RECORD_FOLDER = r"(?m) \.ez/$"  # in a goal's map of the repository: the requirements are recorded there while the first agents start
 
 
 def shell(command: str) -> tuple:
@@ -223,13 +224,14 @@ class SentPromptsTest(PromptCase):
         writes = "echo '%s' > /ez/out/output.json"
         edits = json.dumps([{"edit": "add_requirement", "id": "A", "text": "There is a 7.", "already_holds": True}])
         self.assert_told(self.start([shell(writes % "[]"), FINISH, shell(writes % edits), FINISH,
-                                     shell("echo 'grep -q 7 numbers.txt' > /ez/out/check.sh"), FINISH], top={"goal": {}}))
+                                     shell("echo 'grep -q 7 numbers.txt' > /ez/out/check.sh"), FINISH], top={"goal": {}}),
+                         varying=RECORD_FOLDER)
 
     def test_goal(self):
         self.assert_told(self.start([FINISH, ("add_requirement", {"id": "A", "text": "There is a word.", "how": "In the file word."}), FINISH,
                                      ("add_task", {"id": "write", "prompt": "Write it.", "requirements": ["A"]}), FINISH,
                                      shell("echo 'grep -q yes word' > /ez/out/check.sh"), FINISH, shell("echo yes > word"), FINISH], top={"goal": {}}),
-                         varying=r"(?m) \.ez/$")  # the requirements are recorded there while the first agents start
+                         varying=RECORD_FOLDER)
         shared, own = self.provider.requests[-1]["messages"][0]["content"]
         self.assertEqual(("cache_control" in shared, "Write it." in shared["text"], "Write it." in own["text"]), (True, False, True))
 
