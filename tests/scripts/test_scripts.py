@@ -138,6 +138,14 @@ class Soak(InARepository):
                                    'case $EZ_SOAK in api) timeout 60 cat meeting;; *) echo met | timeout 60 tee meeting;; esac\n')
         self.assertIn("2 parts passed", self.call("scripts/soak", "kills", "api").stdout)
 
+    def test_the_crash_of_a_fuzzer_is_a_failure_though_it_has_the_status_of_a_skip(self) -> None:
+        self.copy("scripts/soak", "scripts/fuzz")
+        for name in ("scripts/setup", "scripts/build", "tests/fuzz/a_fuzz.cc"):
+            self.write(name, "#!/bin/sh\n")
+        for status, counts in ((0, "1 parts passed, 0 failed, 0 skipped"), (77, "0 parts passed, 1 failed, 0 skipped")):
+            self.write("build/fuzz/tests/fuzz/a_fuzz", f"#!/bin/sh\nexit {status}\n")
+            self.assertIn(counts, self.call("scripts/soak", "fuzz").stdout)
+
 
 class Delays(InARepository):
     def test_a_seed_chooses_the_delays_and_other_programs_have_none(self) -> None:
