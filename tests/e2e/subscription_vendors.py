@@ -166,11 +166,13 @@ class Vendors:
         self.model.send_events(call, [(name, {"type": name, **data}) for name, data in responses_events(body["model"], text, calls)])
 
     def answer_codex(self, call: BaseHTTPRequestHandler, body: dict[str, Any]) -> None:
-        """Its current models reach every tool through one, which runs JavaScript."""
+        """Its current models reach every tool but those for subagents through one, which runs JavaScript."""
         text, calls = self.model.answer({"exec_command": {"properties": {"cmd": {}}}}, 0, json.dumps(body["input"]))
         number = next(self.numbers)
         items = [{"type": "message", "role": "assistant", "id": f"msg_{number}", "content": [{"type": "output_text", "text": text}]}]
-        if calls:
+        items += [{"type": "function_call", "call_id": f"call_{number}_{index}", "namespace": "collaboration", "name": name, "arguments": json.dumps(given)}
+                  for index, (name, given) in enumerate(calls) if name == "spawn_agent"]
+        if calls := [one for one in calls if one[0] != "spawn_agent"]:
             items.append({"type": "custom_tool_call", "call_id": f"call_{number}", "name": "exec", "input": (
                 f'// @exec: {{"yield_time_ms": 300000}}\nfor (const [name, input] of {json.dumps(calls)})\n'
                 "  text(await tools[ALL_TOOLS.find(tool => tool.name.endsWith(name)).name](input));")})

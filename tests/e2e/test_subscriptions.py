@@ -219,6 +219,16 @@ class ClaudeCode(SingleUse, SubscriptionCase):
 class Codex(SingleUse, SubscriptionCase):
     program = "codex"
 
+    def test_the_calls_of_its_subagents_are_counted(self):
+        self.sign_in()
+        for name in "bc":
+            self.hold(name, 1)  # so each gets one answer
+        spawn = [("spawn_agent", {"task_name": name, "message": f"Do {name}.", "fork_turns": "none"}) for name in "bc"]
+        self.model.before["a", 1] = lambda: [self.wait_for_turn(name, 1) for name in "bc"]
+        self.begin({"a": [spawn]})
+        self.assert_succeeds()
+        self.assertEqual((self.model.turns("a"), json.loads(self.ez("cost", self.run_id, "--json"))["calls"]), ([0, 1], 4))
+
 
 class GeminiCli(AnyVendor, SubscriptionCase):
     """It renews only by the clock, so a token that ends early is a revoked one."""

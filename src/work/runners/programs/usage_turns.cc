@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::size_t kMaxUsageFiles = 2'000;
 constexpr std::size_t kMaxUsageCalls = 100'000;
+constexpr std::size_t kMaxModelBytes = 4096;
 constexpr std::int64_t kMaxUsageFileBytes = 1 << 30;
 constexpr std::int64_t kMaxTokensOfTurn = 10'000'000'000;
 constexpr std::array<std::string_view, 5> kTokenMembers{
@@ -58,7 +59,7 @@ void UsageTurns::line(std::string_view text) {
     knows_billing_ = true;
   }
   if (event->string_or("type", "") == "user" || turns_.size() > 1) knows_billing_ = true;
-  record(*event);
+  record(*event, model_);
 }
 
 Value::List UsageTurns::take() {
@@ -88,16 +89,16 @@ void UsageTurns::read_files() {
   for (const std::string& folder : folders_) {
     for (const std::string& name : list_files(folder, kMaxUsageFiles).files) {
       const std::string path = folder + "/" + name;
-      if (!name.ends_with(".jsonl") || (offsets_.size() >= kMaxUsageFiles && !offsets_.contains(path)))
-        continue;
+      if (!name.ends_with(".jsonl") || (files_.size() >= kMaxUsageFiles && !files_.contains(path))) continue;
       if (const auto file = open_beneath(folder, name); file.ok())
-        read_file_from(file->get(), offsets_[path]);
+        read_file_from(file->get(), files_.try_emplace(path, SessionFile{0, model_}).first->second);
     }
   }
 }
 
-void UsageTurns::read_file_from(int fd, std::int64_t& offset) {
-  struct stat info {};
+void UsageTurns::read_file_from(int fd, SessionFile& file) {
+  std::int64_t& offset = file.offset;
+  struct stat info{};
   if (::fstat(fd, &info) != 0) return;
   if (info.st_size < offset) offset = 0;  // it was written anew
   while (offset < std::min<std::int64_t>(info.st_size, kMaxUsageFileBytes)) {
@@ -106,35 +107,36 @@ void UsageTurns::read_file_from(int fd, std::int64_t& offset) {
     std::size_t at = 0;
     for (std::size_t end = bytes.find('\n'); end != bytes.npos; at = end + 1, end = bytes.find('\n', at)) {
       if (const auto event = parse_event(std::string_view(bytes).substr(at, end - at), false); event.ok())
-        record(*event);
+        record(*event, file.model);
     }
     if (at == 0 && bytes.size() < kMaxEventBytes) return;  // the line is not complete yet
     offset += static_cast<std::int64_t>(at == 0 ? bytes.size() : at);
   }
 }
 
-void UsageTurns::record(const Value& event) {
+void UsageTurns::record(const Value& event, std::string& model) {
   const Value* message = map_of(&event, "message");
   if (const Value* usage = map_of(message, "usage"); usage != nullptr && events_ == "claude-code") {
-    add_call(message->string_or("id", ""), message->string_or("model", model_),
+    add_call(message->string_or("id", ""), message->string_or("model", model),
              {count_of(usage, "input_tokens"), count_of(usage, "cache_read_input_tokens"),
               count_of(usage, "cache_creation_input_tokens"),
               count_of(map_of(usage, "cache_creation"), "ephemeral_1h_input_tokens"),
               count_of(usage, "output_tokens")});
   } else if (const Value* tokens = map_of(&event, "tokens"); tokens != nullptr && events_ == "gemini-cli") {
     const std::int64_t input = count_of(tokens, "input");
-    add_call(event.string_or("id", ""), event.string_or("model", model_),
+    add_call(event.string_or("id", ""), event.string_or("model", model),
              {input - count_of(tokens, "cached"), count_of(tokens, "cached"), 0, 0,
               std::max(count_of(tokens, "output"), count_of(tokens, "total") - input)});
   } else if (const Value* payload = map_of(&event, "payload"); payload != nullptr && events_ == "codex") {
-    codex_record(*payload);
+    codex_record(*payload, model);
   }
 }
 
 // Newer versions tell a call at once (token_usage_record), and all tell it after its tools (token_count).
-// After a compaction, the totals of the two differ.
-void UsageTurns::codex_record(const Value& payload) {
-  model_ = std::string(payload.string_or("model", model_));
+// After a compaction, the totals of the two differ. A call is known by its thread and that thread's totals.
+void UsageTurns::codex_record(const Value& payload, std::string& model) {
+  if (const auto named = payload.string_or("model", ""); !named.empty())
+    model_ = model = named.substr(0, kMaxModelBytes);
   if (const Value* limits = map_of(&payload, "rate_limits")) extra_usage_ = spends_credits(*limits);
   const Value* info = map_of(&payload, "info");
   const Value* last = info != nullptr ? map_of(info, "last_token_usage") : map_of(&payload, "usage");
@@ -145,9 +147,10 @@ void UsageTurns::codex_record(const Value& payload) {
   const std::int64_t read = count_of(last, "cached_input_tokens");
   const std::int64_t written = count_of(last, "cache_write_input_tokens");
   add_call(
-      std::to_string(count_of(total, "input_tokens")) + " " +
+      std::string(payload.string_or("thread_id", "")) + " " +
+          std::to_string(count_of(total, "input_tokens")) + " " +
           std::to_string(count_of(total, "output_tokens")),
-      model_,
+      model,
       {count_of(last, "input_tokens") - read - written, read, written, 0, count_of(last, "output_tokens")});
 }
 
@@ -165,7 +168,7 @@ void UsageTurns::add_call(std::string_view id, std::string_view model, const Tok
 }
 
 void UsageTurns::add_turn(std::string_view model, std::int64_t calls, const Tokens& tokens) {
-  std::string name(model.substr(0, 4096));
+  std::string name(model.substr(0, kMaxModelBytes));
   std::erase_if(name, [](char c) { return c <= ' ' || c > '~'; });
   Value turn(Value::Map{
       {"provider", std::string(vendor_of_events(events_))}, {"model", std::move(name)}, {"calls", calls}});

@@ -25,11 +25,16 @@ class UsageTurns {
 
  private:
   using Tokens = std::array<std::int64_t, 5>;  // input, cache read, cache write, of that for an hour, output
+  // Each of Codex's subagents has a file, and may have a model of its own.
+  struct SessionFile {
+    std::int64_t offset = 0;
+    std::string model;
+  };
 
   void read_files();
-  void read_file_from(int fd, std::int64_t& offset);
-  void record(const Value& event);
-  void codex_record(const Value& payload);
+  void read_file_from(int fd, SessionFile& file);
+  void record(const Value& event, std::string& model);
+  void codex_record(const Value& payload, std::string& model);
   // A call may be told several times, with growing counts.
   void add_call(std::string_view id, std::string_view model, const Tokens& tokens);
   void add_turn(std::string_view model, std::int64_t calls, const Tokens& tokens);
@@ -37,8 +42,8 @@ class UsageTurns {
   const std::string events_;
   std::string model_;
   const std::vector<std::string> folders_;
-  std::map<std::string, std::int64_t> offsets_;  // by path
-  std::map<std::size_t, Tokens> calls_;          // by the hash of their id
+  std::map<std::string, SessionFile> files_;  // by path
+  std::map<std::size_t, Tokens> calls_;       // by the hash of their id
   Tokens seen_{};
   Value::List turns_;
   bool resumed_ = false;

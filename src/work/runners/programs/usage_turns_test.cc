@@ -11,7 +11,9 @@ namespace {
 
 class UsageTurnsTest : public testing::Test {
  protected:
-  void append(const std::string& text) { std::ofstream(folder_.path() + "/s.jsonl", std::ios::app) << text; }
+  void append(const std::string& text, const std::string& name = "s") {
+    std::ofstream(folder_.path() + "/" + name + ".jsonl", std::ios::app) << text;
+  }
   // "calls input cached output" of each turn, with a $ for extra usage.
   static std::string told(const Value::List& turns) {
     std::string text;
@@ -52,6 +54,24 @@ TEST_F(UsageTurnsTest, CodexsEarlierLivesAndRepeatsAreLeftOut) {
          "\n");
   counted("27");
   EXPECT_EQ(told(turns.take_last(CliUsage{15, 12, 0, 6, {}})), "1 5 4 2 $;");
+}
+
+TEST_F(UsageTurnsTest, CodexsSubagentsCountWithEqualTotalsAndEachAtItsOwnModel) {
+  UsageTurns turns("codex", "m", {folder_.path()});
+  const auto models_after_call = [&](const std::string& thread, const std::string& total) {
+    append(R"({"payload":{"thread_id":")" + thread +
+               R"(","usage":{"input_tokens":9},"thread_token_usage":{"input_tokens":)" + total + "}}}\n",
+           thread);
+    std::string models;
+    for (const Value& turn : turns.take()) models += std::string(turn.string_or("model", "")) + ";";
+    return models;
+  };
+  append("{\"payload\":{\"model\":\"large\"}}\n", "parent");
+  EXPECT_EQ(models_after_call("parent", "9"), "large;");
+  append("{\"payload\":{\"model\":\"small\"}}\n", "child");
+  EXPECT_EQ(models_after_call("child", "9"), "small;");
+  EXPECT_EQ(models_after_call("child", "9"), "");
+  EXPECT_EQ(models_after_call("parent", "18"), "large;");
 }
 
 TEST_F(UsageTurnsTest, GeminisThoughtsAreOutputAlsoBehindAHugeLine) {
