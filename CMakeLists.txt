@@ -1,13 +1,20 @@
 # Ez Aigent: the build of the one binary `ez`, its tests and its benchmarks.
 # Every module declares its dependencies with ez_module(); see cmake/EzModule.cmake.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 file(READ "${CMAKE_CURRENT_SOURCE_DIR}/VERSION" EZ_VERSION)
 string(STRIP "${EZ_VERSION}" EZ_VERSION)
 project(ez_aigent VERSION ${EZ_VERSION} LANGUAGES C CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+   OR (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22))
+  message(FATAL_ERROR "ez needs GCC 16 or Clang 22, and ${CMAKE_CXX_COMPILER} is version "
+                      "${CMAKE_CXX_COMPILER_VERSION}; scripts/toolchain installs GCC 16.")
+endif()
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and the scan reads each source once more
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 add_compile_options(-fPIE)  # libraries too: they are all linked into programs
 
@@ -44,7 +51,7 @@ if(CCACHE)
 endif()
 find_program(MOLD mold)
 if(MOLD AND NOT APPLE)
-  add_link_options(-fuse-ld=mold)
+  set(CMAKE_LINKER_TYPE MOLD)
 endif()
 
 # Builds on other machines must not depend on where the clone lives, and no machine path enters the binary.
@@ -52,16 +59,12 @@ add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}/= -ffile-prefix-map=..
 # Warnings are errors with the compilers that the tests use; what a newer one finds must not keep anybody from ez,
 # nor a newer library from the demo.
 if((EZ_CLIENT OR NOT CMAKE_BUILD_TYPE STREQUAL "Quick")
-   AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)\\.")
+   AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16|Clang 22)\\.")
   set(EZ_WERROR -Werror)
 endif()
 add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-Wextra>
   $<$<CXX_COMPILER_ID:GNU>:-Wshadow=local> $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor>
-  $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual> $<$<COMPILE_LANGUAGE:CXX>:${EZ_WERROR}>
-  # GCC 12 reports false positives of these two inside the standard library (GCC bugs 105329, 105651).
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict> $<$<CXX_COMPILER_ID:GNU>:-Wno-error=maybe-uninitialized>)
-# Clang reports what the standard library of GCC 12 uses itself, in std::stable_sort.
-add_compile_options($<$<AND:$<CXX_COMPILER_ID:Clang>,$<CONFIG:Sanitize,Quick>>:-Wno-deprecated-declarations>)
+  $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual> $<$<COMPILE_LANGUAGE:CXX>:${EZ_WERROR}>)
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
   # Bytes and sums as on x86-64: a log is replayed on either.
   add_compile_options(-fsigned-char -ffp-contract=off)
@@ -74,9 +77,6 @@ endif()
 if(EZ_SANITIZE)
   add_compile_options(-fsanitize=${EZ_SANITIZE} -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${EZ_SANITIZE})
-  if(EZ_SANITIZE MATCHES "thread")
-    add_compile_definitions($<$<COMPILE_LANGUAGE:CXX>:__SANITIZE_THREAD__=1>)  # tests ask for it, and clang 19 does not define it
-  endif()
   if(EZ_SANITIZE MATCHES "undefined")
     # A third of the build for what the address sanitizer, the compiler's warnings or the processor report as well.
     add_compile_options(-fno-sanitize=null,alignment,vptr,object-size,nonnull-attribute,returns-nonnull-attribute)
@@ -92,9 +92,6 @@ if(EZ_CLIENT)
   return()
 endif()
 
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)  # Boost is found by its own files
-endif()
 find_package(Boost 1.81 REQUIRED)
 find_package(Protobuf CONFIG QUIET)  # from version 22 on, only its own files name the Abseil libraries that it needs
 if(NOT Protobuf_FOUND)

@@ -49,7 +49,7 @@ ez_client_part(expression *.cc)
 ez_client_part(protocol *.cc)
 ez_client_part(verdict *.cc)
 ez_client_part(prompts *.cc)
-ez_client_part(orchestration *.cc)
+ez_client_part(orchestration *.cc BUT cadence.cc time_zone.cc)  # macOS has no std::chrono::time_zone
 ez_client_part(security *.cc BUT audit_log.cc)
 ez_client_part(storage zstd_stream.cc)
 ez_client_part(http chunked.cc client.cc curl_handle.cc endpoint.cc markup.cc message.cc parser.cc problem.cc proxy.cc sse_client.cc

@@ -41,16 +41,6 @@ set(EZ_LEVEL_hottest -O3)
 set(EZ_LEVEL_test -O0 -g0 -U_FORTIFY_SOURCE)  # unit tests run under the sanitizers; here they only have to be built quickly
 if(EZ_PACKAGE)
   set(EZ_LEVEL_cold -O2)
-elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # These warnings rely on what the optimiser proves, and guess when it proves little.
-  list(APPEND EZ_LEVEL_cold -Wno-maybe-uninitialized)
-  foreach(warning uninitialized array-bounds stringop-overflow stringop-overread stringop-truncation format-overflow
-                  format-truncation free-nonheap-object nonnull)
-    list(APPEND EZ_LEVEL_cold -Wno-error=${warning})
-  endforeach()
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 12)
-    list(APPEND EZ_LEVEL_cold -Wno-error=dangling-pointer -Wno-error=use-after-free)
-  endif()
 endif()
 
 # Sets `out` to the files of the entries. An entry that matches nothing is an error: a renamed file would lose its speed.

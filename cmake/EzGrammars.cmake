@@ -12,7 +12,7 @@ string(TOUPPER ${CMAKE_BUILD_TYPE} kind)
 set(CMAKE_C_FLAGS_${kind} "")
 add_library(tree_sitter STATIC ${runtime}/src/lib.c)
 set_target_properties(tree_sitter PROPERTIES INCLUDE_DIRECTORIES ""
-  COMPILE_OPTIONS "-std=gnu11;-O2;-fPIE;-w;-DNDEBUG;${EZ_HARDENING};SHELL:${EZ_FORTIFY}")
+  COMPILE_OPTIONS "-O2;-fPIE;-w;-DNDEBUG;${EZ_HARDENING};SHELL:${EZ_FORTIFY}")
 if(CCACHE)
   set_target_properties(tree_sitter PROPERTIES C_COMPILER_LAUNCHER "env;CCACHE_DEPEND=1;${CCACHE}")
 endif()

@@ -2,8 +2,8 @@
 
 # Parsed once for each level instead of once for each unit. Headers of the tree do not belong here.
 set(EZ_STANDARD_HEADERS <algorithm> <array> <atomic> <charconv> <chrono> <cmath> <condition_variable> <deque>
-  <filesystem> <fstream> <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <string> <string_view>
-  <thread> <unordered_map> <variant> <vector>)
+  <expected> <filesystem> <format> <fstream> <functional> <map> <memory> <mutex> <optional> <ranges> <set> <span> <sstream>
+  <string> <string_view> <thread> <unordered_map> <variant> <vector>)
 
 # Defines the target `name`, which precompiles the headers given after the compiler's `options`.
 function(ez_precompiled name options)
@@ -22,7 +22,7 @@ endfunction()
 
 if(EZ_UNITY)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # Only beside -MD, which compile_commands.json leaves out: GCC 12 crashes on this option alone.
+    # Beside -MD, so that it stays out of compile_commands.json: Clang's tools do not know it.
     string(APPEND CMAKE_DEPFILE_FLAGS_CXX " -fpch-deps")
     add_compile_options(-Wno-error=invalid-pch)  # GCC then reads the headers themselves
   elseif(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")

@@ -1,4 +1,4 @@
-// Any bytes as a cadence, a moment, the rule of a zone and a zone's file. Ticks go forward and do not depend
+// Any bytes as a cadence, a moment and the name of a zone. Ticks go forward and do not depend
 // on when they are computed; a moment reads back to the second.
 #include <cstddef>
 #include <cstdint>
@@ -24,8 +24,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto shown = ez::parse_rfc3339(format_moment(*moment, utc));
     EZ_CHECK(shown && *shown <= *moment && *moment < *shown + 1000, "a moment reads back differently");
   }
-  if (const auto rule = ZoneRule::parse(text)) (void)rule->offset_at(kNow / 1000);
-  if (const auto zone = TimeZone::parse("a", text); zone.ok())
-    (void)zone->to_instant(zone->to_wall(kNow / 1000));
+  if (const auto zone = TimeZone::named(text); zone.ok()) (void)zone->to_instant(zone->to_wall(kNow / 1000));
   return 0;
 }

@@ -51,6 +51,14 @@ class Setup(InARepository):
         self.assertEqual(refused.returncode, 1)
         self.assertIn("the program git 99 or newer", refused.stderr)
 
+    def test_a_missing_or_older_toolchain_is_one_sentence_before_anything_is_installed(self) -> None:
+        self.write("bin/ez-cc", "#!/bin/sh\necho 'ez-cc (Debian 12.2.0-14) 12.2.0'\n")
+        refused = self.setup("toolchain program ez-cc 16", "toolchain program git 2", "toolchain program ez-make 4.4", "ez-new program ez-new")
+        self.assertEqual((refused.returncode, refused.stderr),
+                         (1, "setup: ez needs ez-cc 16 or newer (found 12.2.0), ez-make 4.4 or newer (found none); "
+                             "run scripts/toolchain, which installs the toolchain without root.\n"))
+        self.assertFalse((self.root / "installed").exists())
+
     def test_without_apt_it_names_each_kind_of_need(self) -> None:
         self.write("bin/apt-get", FAILS)
         self.write("bin/apt-cache", FAILS)

@@ -19,7 +19,7 @@ Status plan_one(const core::Schedule& schedule, Zones& zones, std::int64_t now_m
   request.now_ms = now_ms;
   request.jitter_ms = schedule.jitter_ms;
   const orchestration::Plan plan = orchestration::plan_ticks(
-      cadence, *zone, request, [&](std::uint64_t bound) { return random.below(bound); });
+      cadence, zone, request, [&](std::uint64_t bound) { return random.below(bound); });
   for (const auto& tick : plan.ticks) {
     auto* slot = out.add_ticks();
     slot->set_instant_ms(tick.instant_ms);

@@ -1,14 +1,10 @@
-// Time zones by name, from the system's tzdata: $TZDIR, else /usr/share/zoneinfo. UTC needs no file.
-//
-// Thread-safe. What was read is kept for an hour, so that an update of tzdata is seen without a restart; at
-// most kMaxZones are kept, then all are read again.
+// Time zones by name. Thread-safe. It looks at tzdata once an hour, so that an update is seen without a
+// restart.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
-#include <map>
-#include <memory>
-#include <mutex>
-#include <string>
+#include <string_view>
 
 #include "base/clock.h"
 #include "base/result.h"
@@ -16,22 +12,15 @@
 
 namespace ez::engine {
 
-inline constexpr std::size_t kMaxZones = 1000;
-
 class Zones {
  public:
   explicit Zones(Clock& clock) : clock_(clock) {}
-  // Errors: INVALID_ARGUMENT when there is no such zone or its file cannot be used.
-  [[nodiscard]] Result<std::shared_ptr<const orchestration::TimeZone>> find(const std::string& name);
+  // Errors: INVALID_ARGUMENT when there is no such zone.
+  [[nodiscard]] Result<orchestration::TimeZone> find(std::string_view name);
 
  private:
-  struct Known {
-    std::shared_ptr<const orchestration::TimeZone> zone;
-    std::int64_t read_us = 0;
-  };
   Clock& clock_;
-  std::mutex mutex_;
-  std::map<std::string, Known> known_;
+  std::atomic<std::int64_t> next_look_us_{0};
 };
 
 }  // namespace ez::engine

@@ -4,7 +4,7 @@
 #include <array>
 #include <set>
 
-#include "base/display_text.h"
+#include "base/columns.h"
 #include "base/utf8.h"
 #include "orchestration/dag.h"
 
@@ -222,8 +222,8 @@ std::string draw_layers(const Workflow& workflow, const Annotate& annotate, cons
       if (task.for_each) line.left += limits.unicode ? " ×n" : " xn";
       line.left = one_line(line.left, width * 3 / 5, more);
       line.annotation = annotate ? one_line(annotate(task), width / 4, more) : std::string();
-      left_width = std::max(left_width, count_code_points(line.left));
-      annotation_width = std::max(annotation_width, count_code_points(line.annotation));
+      left_width = std::max(left_width, columns_of(line.left));
+      annotation_width = std::max(annotation_width, columns_of(line.annotation));
       lines.push_back(std::move(line));
     }
   }

@@ -2,8 +2,9 @@
 
 #include <array>
 #include <chrono>
-#include <cstdio>
 #include <ctime>
+
+#include "base/formatted.h"
 
 namespace ez {
 namespace {
@@ -36,13 +37,10 @@ std::string format_time(std::int64_t unix_ms) {
   }
   // Most times that a thread writes are of the same second as the one before.
   static thread_local std::int64_t known_second = 0;
-  static thread_local std::array<char, 80> known{};
+  static thread_local std::array<char, 40> known{};
   if (known[0] == 0 || seconds != known_second) {
-    const auto time = static_cast<std::time_t>(seconds);
-    std::tm parts{};
-    gmtime_r(&time, &parts);
-    std::snprintf(known.data(), known.size(), "%04d-%02d-%02dT%02d:%02d:%02d.000Z", parts.tm_year + 1900,
-                  parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec);
+    const std::chrono::sys_seconds time{std::chrono::seconds(seconds)};
+    known[formatted("{:%FT%T}.000Z", time).copy(known.data(), known.size() - 1)] = 0;
     known_second = seconds;
   }
   std::string text = known.data();

@@ -1,7 +1,6 @@
 #include "base/display_text.h"
 
-#include <cstdio>
-
+#include "base/formatted.h"
 #include "base/utf8.h"
 
 namespace ez {
@@ -15,9 +14,7 @@ std::string size_text(std::uint64_t bytes) {
     amount /= 1024;
     ++unit;
   }
-  char text[32];
-  std::snprintf(text, sizeof text, "%.1f %s", amount, kUnits[unit]);
-  return text;
+  return formatted("{:.1f} {}", amount, kUnits[unit]);
 }
 
 std::string printable(std::string_view text) {
@@ -37,13 +34,6 @@ std::string clipped(std::string_view text, std::size_t width) {
   std::string out;
   for (std::size_t i = 0; i + 1 < width; ++i) append_utf8(out, take_code_point(text));
   if (width > 0) out += "…";
-  return out;
-}
-
-std::string padded(std::string_view text, std::size_t width) {
-  std::string out(text);
-  const std::size_t have = count_code_points(text);
-  if (have < width) out.append(width - have, ' ');
   return out;
 }
 

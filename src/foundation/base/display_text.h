@@ -11,10 +11,8 @@ namespace ez {
 [[nodiscard]] std::string size_text(std::uint64_t bytes);
 // Without control characters, which could make a terminal do things; line ends become blanks.
 [[nodiscard]] std::string printable(std::string_view text);
-// At most `width` code points, the last an ellipsis when something was cut.
+// At most `width` code points, the last an ellipsis when something was cut. This bounds a text's size;
+// base/columns.h fits it to a screen.
 [[nodiscard]] std::string clipped(std::string_view text, std::size_t width);
-
-// Filled with blanks to `width` code points.
-[[nodiscard]] std::string padded(std::string_view text, std::size_t width);
 
 }  // namespace ez

@@ -1,10 +1,9 @@
-// Result<T>: a value or an Error, shaped like std::expected (C++23), which this compiler lacks in C++20.
+// Result<T>: a std::expected<T, Error> that converts from an Error, so that `return Error(...)` works.
 // Status is Result<void>. Ignoring one is a compile error; reading the wrong side is a broken invariant.
 #pragma once
 
-#include <new>
+#include <expected>
 #include <optional>
-#include <type_traits>
 #include <utility>
 
 #include "base/check.h"
@@ -13,87 +12,47 @@
 namespace ez {
 
 template <typename T>
-class [[nodiscard]] Result {
+class [[nodiscard]] Result : public std::expected<T, Error> {
+  using Expected = std::expected<T, Error>;
+
  public:
-  Result(T value) : value_(std::move(value)), ok_(true) {}       // NOLINT: implicit on purpose
-  Result(Error error) : error_(std::move(error)), ok_(false) {}  // NOLINT: implicit on purpose
+  Result(T value) : Expected(std::in_place, std::move(value)) {}      // NOLINT: implicit on purpose
+  Result(Error error) : Expected(std::unexpect, std::move(error)) {}  // NOLINT: implicit on purpose
 
-  Result(const Result& other) requires std::is_copy_constructible_v<T> { construct(other); }
-  Result(Result&& other) noexcept { construct(std::move(other)); }
-  Result& operator=(Result other) noexcept {
-    destroy();
-    construct(std::move(other));
-    return *this;
-  }
-  ~Result() { destroy(); }
+  [[nodiscard]] bool ok() const { return this->has_value(); }
 
-  [[nodiscard]] bool ok() const { return ok_; }
-  explicit operator bool() const { return ok(); }
-
+  // These hide the standard's, which throw or are undefined on the wrong side.
   [[nodiscard]] const T& value() const& {
     EZ_CHECK(ok(), "value() of a failed Result");
-    return value_;
+    return *Expected::operator->();
   }
   [[nodiscard]] T& value() & {
     EZ_CHECK(ok(), "value() of a failed Result");
-    return value_;
+    return *Expected::operator->();
   }
-  [[nodiscard]] T&& value() && {
-    EZ_CHECK(ok(), "value() of a failed Result");
-    return std::move(value_);
-  }
+  [[nodiscard]] T&& value() && { return std::move(value()); }
   [[nodiscard]] const T& operator*() const& { return value(); }
   [[nodiscard]] T& operator*() & { return value(); }
-  [[nodiscard]] T&& operator*() && { return std::move(*this).value(); }
+  [[nodiscard]] T&& operator*() && { return std::move(value()); }
   [[nodiscard]] const T* operator->() const { return &value(); }
   [[nodiscard]] T* operator->() { return &value(); }
-
   [[nodiscard]] const Error& error() const {
     EZ_CHECK(!ok(), "error() of a successful Result");
-    return error_;
+    return Expected::error();
   }
-
- private:
-  template <typename Other>
-  void construct(Other&& other) {
-    ok_ = other.ok_;
-    if (ok_) {
-      new (&value_) T(std::forward<Other>(other).value_);
-    } else {
-      new (&error_) Error(std::forward<Other>(other).error_);
-    }
-  }
-  void destroy() {
-    if (ok_) {
-      value_.~T();
-    } else {
-      error_.~Error();
-    }
-  }
-
-  // Not a std::variant, which takes long to compile, and would for each T in each source.
-  union {
-    T value_;
-    Error error_;
-  };
-  bool ok_;
 };
 
 template <>
-class [[nodiscard]] Result<void> {
+class [[nodiscard]] Result<void> : public std::expected<void, Error> {
  public:
   Result() = default;
-  Result(Error error) : error_(std::move(error)) {}  // NOLINT: implicit on purpose
+  Result(Error error) : expected(std::unexpect, std::move(error)) {}  // NOLINT: implicit on purpose
 
-  [[nodiscard]] bool ok() const { return !error_.has_value(); }
-  explicit operator bool() const { return ok(); }
+  [[nodiscard]] bool ok() const { return has_value(); }
   [[nodiscard]] const Error& error() const {
     EZ_CHECK(!ok(), "error() of a successful Status");
-    return *error_;
+    return expected::error();
   }
-
- private:
-  std::optional<Error> error_;
 };
 
 using Status = Result<void>;

@@ -55,7 +55,7 @@ template <typename T>
 Value write_fields(const T& from) {
   if constexpr (std::convertible_to<T, Value>) {
     return from;
-  } else if constexpr (requires { from.has_value(); }) {
+  } else if constexpr (std::constructible_from<T, std::nullopt_t>) {
     return from ? write_fields(*from) : Value();
   } else if constexpr (requires { from.begin(); }) {
     Value::List list;
@@ -84,7 +84,7 @@ bool read_fields(const Value& value, T& into) {
   } else if constexpr (std::same_as<T, std::string>) {
     if (!value.is_string()) return false;
     into = value.as_string();
-  } else if constexpr (requires { into.has_value(); }) {
+  } else if constexpr (std::constructible_from<T, std::nullopt_t>) {
     if (!read_fields(value, into.emplace())) into.reset();
   } else if constexpr (requires { into.begin(); }) {
     if (!value.is_list()) return false;

@@ -17,11 +17,6 @@ constexpr std::string_view kReserved[] = {"as",        "break",  "const",  "cont
                                           "namespace", "return", "var",    "void",     "while"};
 constexpr std::string_view kKeywords[] = {"true", "false", "null", "in"};
 
-template <std::size_t N>
-bool is_among(const std::string_view (&words)[N], std::string_view word) {
-  return std::find(std::begin(words), std::end(words), word) != std::end(words);
-}
-
 constexpr std::pair<std::string_view, Op> kRelations[] = {{"==", Op::kEqual},     {"!=", Op::kNotEqual},
                                                           {"<=", Op::kLessEqual}, {">=", Op::kGreaterEqual},
                                                           {"<", Op::kLess},       {">", Op::kGreater}};
@@ -248,7 +243,7 @@ bool Parser::parse_name(Node& out) {
     token_.text = name;
     return fail_here("a value");
   }
-  if (is_among(kReserved, name)) return fail(offset, "'" + name + "' is a reserved word");
+  if (std::ranges::contains(kReserved, name)) return fail(offset, "'" + name + "' is a reserved word");
   if (!advance()) return false;
   if (name == "null") return true;
   if (name == "true" || name == "false") {
@@ -312,7 +307,7 @@ bool Parser::parse_selection(Node& out) {
       out = binary(Op::kIndex, offset, std::move(out), std::move(index));
     } else if (token_.is(".")) {
       if (!advance()) return false;
-      const bool name = token_.kind == TokenKind::kName && !is_among(kKeywords, token_.text);
+      const bool name = token_.kind == TokenKind::kName && !std::ranges::contains(kKeywords, token_.text);
       if (!name && token_.kind != TokenKind::kSelector) return fail_here("the name of a field");
       const bool plain = token_.kind == TokenKind::kName;
       const std::string field = std::move(token_.text);

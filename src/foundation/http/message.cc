@@ -1,10 +1,11 @@
 #include "http/message.h"
 
-#include <ctime>
+#include <chrono>
 #include <iterator>
 
 #include "base/ascii.h"
 #include "base/check.h"
+#include "base/formatted.h"
 
 namespace ez::http {
 namespace {
@@ -152,18 +153,7 @@ bool list_contains(std::string_view list, std::string_view wanted) {
 }
 
 std::string http_date(std::int64_t unix_s) {
-  // Not strftime: day and month names must not follow the locale.
-  static constexpr const char* kDays[] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
-  static constexpr const char* kMonths[] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
-                                            "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-  const std::time_t time = unix_s;
-  std::tm parts{};
-  EZ_CHECK(::gmtime_r(&time, &parts) != nullptr, "a time outside of the calendar");
-  char digits[64];
-  std::snprintf(digits, sizeof digits, "%s, %02d %s %04d %02d:%02d:%02d GMT", kDays[parts.tm_wday],
-                parts.tm_mday, kMonths[parts.tm_mon], parts.tm_year + 1900, parts.tm_hour, parts.tm_min,
-                parts.tm_sec);
-  return digits;
+  return formatted("{:%a, %d %b %Y %T} GMT", std::chrono::sys_seconds(std::chrono::seconds(unix_s)));
 }
 
 }  // namespace ez::http

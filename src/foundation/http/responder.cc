@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "base/check.h"
+#include "base/unique_fd.h"
 #include "http/exchange.h"
 #include "http/message.h"
 #include "http/problem.h"
@@ -17,27 +18,16 @@ constexpr std::size_t kLastWordBytes = 1024;
 }
 
 Source file_source(int fd, std::uint64_t offset, std::uint64_t size) {
-  // Shared because a std::function is copyable; the copies read from one position.
-  struct File {
-    File(int descriptor, std::uint64_t from, std::uint64_t bytes)
-        : fd(descriptor), offset(from), left(bytes) {}
-    ~File() { ::close(fd); }
-    File(const File&) = delete;
-    File& operator=(const File&) = delete;
-    const int fd;
-    std::uint64_t offset, left;
-  };
-  auto file = std::make_shared<File>(fd, offset, size);
-  return [file](std::size_t limit) -> Result<std::string> {
-    std::string bytes(static_cast<std::size_t>(std::min<std::uint64_t>(limit, file->left)), '\0');
+  return [file = UniqueFd(fd), offset, left = size](std::size_t limit) mutable -> Result<std::string> {
+    std::string bytes(static_cast<std::size_t>(std::min<std::uint64_t>(limit, left)), '\0');
     ssize_t n = 0;
     do {
-      n = ::pread(file->fd, bytes.data(), bytes.size(), static_cast<off_t>(file->offset));
+      n = ::pread(file.get(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
     } while (n < 0 && errno == EINTR);
     if (n < 0) return system_error(Code::IoFailed, Code::IoFailed, "read a file to send", errno);
     bytes.resize(static_cast<std::size_t>(n));
-    file->offset += bytes.size();
-    file->left -= bytes.size();
+    offset += bytes.size();
+    left -= bytes.size();
     return bytes;
   };
 }

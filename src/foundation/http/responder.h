@@ -27,7 +27,7 @@ class Wire;
 
 // Gives the next at most `limit` bytes of a body; empty at the end. Called on the I/O thread whenever the
 // client can take more, with a limit of 64 KiB: a file or memory, not something that waits.
-using Source = std::function<Result<std::string>(std::size_t limit)>;
+using Source = std::move_only_function<Result<std::string>(std::size_t limit)>;
 
 // `size` bytes of an open file from `offset` on. Closes the descriptor with the last copy.
 [[nodiscard]] Source file_source(int fd, std::uint64_t offset, std::uint64_t size);

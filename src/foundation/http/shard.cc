@@ -5,13 +5,13 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstdio>
 #include <iterator>
 #include <limits>
 #include <utility>
 
 #include "base/check.h"
 #include "base/clock.h"
+#include "base/formatted.h"
 #include "base/random.h"
 #include "http/limiter.h"
 #include "http/wire.h"
@@ -27,11 +27,11 @@ std::int64_t us(std::chrono::milliseconds duration) { return duration.count() * 
 
 class Call final : public LoopTask {
  public:
-  explicit Call(std::function<void()> call) : call_(std::move(call)) {}
+  explicit Call(std::move_only_function<void()> call) : call_(std::move(call)) {}
   void run_on_loop() override { call_(); }
 
  private:
-  std::function<void()> call_;
+  std::move_only_function<void()> call_;
 };
 
 // Carries an accepted socket to its loop; closes it when it never gets there.
@@ -64,10 +64,7 @@ Shard::Shard(std::shared_ptr<EventLoop> loop, ServerShared& shared)
       rechecks_(us(shared.options.recheck)) {
   loop_->set_stream_limit(shared.options.max_stream_bytes /
                           static_cast<std::size_t>(shared.options.io_threads));
-  char prefix[20];
-  std::snprintf(prefix, sizeof prefix, "%010llx-",
-                static_cast<unsigned long long>(system_random().next() & 0xffffffffffULL));
-  id_prefix_ = prefix;
+  id_prefix_ = formatted("{:010x}-", system_random().next() & 0xffffffffffULL);
 }
 
 Shard::~Shard() = default;
@@ -109,9 +106,9 @@ void Shard::hand_over(int fd, bool beyond_limit) {
 
 std::function<void(Wire)> Shard::way_back() {
   return [this, loop = loop_](Wire wire) {
-    // Shared because a std::function is copyable. `this` is used only by a loop that still runs.
-    (void)loop->post(std::make_shared<Call>([this, held = std::make_shared<Wire>(std::move(wire))] {
-      auto [fd, tls] = std::move(*held).release();
+    // `this` is used only by a loop that still runs.
+    (void)loop->post(std::make_shared<Call>([this, wire = std::move(wire)]() mutable {
+      auto [fd, tls] = std::move(wire).release();
       ++shared_.connections;
       adopt(fd, false, std::move(tls));
     }));

@@ -497,12 +497,10 @@ StreamClient::CallId StreamClient::call(StreamCall request, std::shared_ptr<Stre
   call->id = id;
   call->request = std::move(request);
   call->sink = sink;
-  // Shared only because a task is copyable.
-  auto held = std::make_shared<std::unique_ptr<Impl::Call>>(std::move(call));
   // libcurl adds no handle while one of its own callbacks is running.
   if (impl->on_thread_now() && !impl->in_curl) {
-    impl->begin(std::move(*held));
-  } else if (!impl->post([impl, held] { impl->begin(std::move(*held)); })) {
+    impl->begin(std::move(call));
+  } else if (!impl->post([impl, call = std::move(call)]() mutable { impl->begin(std::move(call)); })) {
     --impl->open_count;
     sink->ended(CallEnd::kRefused, "stopped");
   }
@@ -532,10 +530,9 @@ bool StreamClient::post(Task task) { return impl_->post(std::move(task)); }
 bool StreamClient::post_after(std::chrono::milliseconds delay, Task task) {
   Impl* const impl = impl_.get();
   const std::int64_t due_us = now_us() + in_us(delay);
-  auto held = std::make_shared<Task>(std::move(task));
-  return impl->post([impl, due_us, held] {
-    if (impl->timers.size() >= impl->options.max_calls) return (*held)();
-    impl->timers.emplace(due_us, std::move(*held));
+  return impl->post([impl, due_us, task = std::move(task)]() mutable {
+    if (impl->timers.size() >= impl->options.max_calls) return task();
+    impl->timers.emplace(due_us, std::move(task));
   });
 }
 

@@ -77,7 +77,7 @@ struct StreamClientOptions {
 class StreamClient {
  public:
   using CallId = std::uint64_t;
-  using Task = std::function<void()>;
+  using Task = std::move_only_function<void()>;
 
   // Errors: INTERNAL (libcurl does not start), IO_FAILED (no descriptors).
   [[nodiscard]] static Result<std::unique_ptr<StreamClient>> start(StreamClientOptions options);

@@ -1,10 +1,10 @@
 #include "log/format.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <cstring>
 
 #include "base/check.h"
+#include "base/formatted.h"
 #include "base/read_integer.h"
 #include "log/crc32c.h"
 
@@ -102,11 +102,7 @@ Result<SegmentHeader> decode_segment_header(std::string_view sector) {
   return header;
 }
 
-std::string segment_name(std::uint64_t sequence) {
-  char text[40];
-  std::snprintf(text, sizeof text, "log-%010llu.seg", static_cast<unsigned long long>(sequence));
-  return text;
-}
+std::string segment_name(std::uint64_t sequence) { return formatted("log-{:010}.seg", sequence); }
 
 std::optional<std::uint64_t> parse_segment_name(std::string_view name) {
   if (!name.starts_with(kNamePrefix) || !name.ends_with(kNameSuffix)) return std::nullopt;

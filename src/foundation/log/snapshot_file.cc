@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstdio>
 
+#include "base/formatted.h"
 #include "log/crc32c.h"
 #include "log/format.h"
 
@@ -148,11 +148,7 @@ class Reader final : public SnapshotReader {
 
 }  // namespace
 
-std::string snapshot_name(std::uint64_t index) {
-  char text[48];
-  std::snprintf(text, sizeof text, "snapshot-%020llu.snap", static_cast<unsigned long long>(index));
-  return text;
-}
+std::string snapshot_name(std::uint64_t index) { return formatted("snapshot-{:020}.snap", index); }
 
 std::optional<std::uint64_t> parse_snapshot_name(std::string_view name) {
   constexpr std::string_view kPrefix = "snapshot-";

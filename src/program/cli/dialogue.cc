@@ -162,9 +162,9 @@ std::vector<std::string> Dialogue::draw(const FrameLimits& limits) const {
   const bool is_for_author = run_.takes_replies() && !to.is_reply;
   const std::string prompt = is_for_author ? "Message to " + (has_several ? name : "the author") : name;
   std::vector<std::string> lines = editor_.rows(
-      clipped(prompt, limits.width / 3) + (is_for_author ? ": " : "> "), limits.width, limits.color);
+      fitted(prompt, limits.width / 3) + (is_for_author ? ": " : "> "), limits.width, limits.color);
   if (to.is_reply)
-    lines.insert(lines.begin(), colored(clipped(request_hint(*request_), limits.width), "33;1", limits));
+    lines.insert(lines.begin(), colored(fitted(request_hint(*request_), limits.width), "33;1", limits));
   lines.emplace(lines.begin());
   const std::string help = to.is_reply        ? "Ctrl-D decides later; "
                            : to.tasks.empty() ? ""
@@ -175,8 +175,8 @@ std::vector<std::string> Dialogue::draw(const FrameLimits& limits) const {
   if (has_diff) keys += can_apply_ && !to.is_reply ? "^O diff  ^T try in my files  " : "^O diff  ";
   keys += "Esc back  /cancel stop";
   lines.push_back(
-      colored(clipped(run_.takes_replies() ? keys : "  " + help + "/cancel stops the run; Ctrl-C detaches",
-                      limits.width),
+      colored(fitted(run_.takes_replies() ? keys : "  " + help + "/cancel stops the run; Ctrl-C detaches",
+                     limits.width),
               "2", limits));
   return lines;
 }

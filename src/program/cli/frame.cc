@@ -8,7 +8,6 @@
 
 #include "base/clock.h"
 #include "base/split.h"
-#include "base/utf8.h"
 #include "base/value_members.h"
 #include "cli/each_text.h"
 #include "cli/goal_figures.h"
@@ -145,7 +144,7 @@ class Drawing {
     for (const TaskPicture& task : run.tasks) {
       if (!task.group.empty()) instances_[task.group].push_back(&task);
       const std::size_t indent = task.group.empty() ? 0 : 2;
-      id_width_ = std::max(id_width_, count_code_points(label_of(task)) + indent + (task.is_group ? 5 : 0));
+      id_width_ = std::max(id_width_, columns_of(label_of(task)) + indent + (task.is_group ? 5 : 0));
     }
     id_width_ = std::min(id_width_, std::max<std::size_t>(12, limits.width * (run.is_goal ? 6 : 5) / 10));
   }
@@ -177,15 +176,15 @@ class Drawing {
 
  private:
   // Cuts to the width before colours are put in.
-  std::string fitted(std::string_view mark, const std::string& text, std::string_view color) const {
+  std::string marked(std::string_view mark, const std::string& text, std::string_view color) const {
     if (limits_.width < 3) return std::string(mark);
     const std::size_t room = limits_.width - 2;
-    return std::string(mark) + " " + colored(clipped(text, room), color, limits_);
+    return std::string(mark) + " " + colored(fitted(text, room), color, limits_);
   }
 
   // A line below its task, indented.
   std::string below(const std::string& text, std::string_view color) const {
-    return colored(clipped("    " + text, limits_.width), color, limits_);
+    return colored(fitted("    " + text, limits_.width), color, limits_);
   }
 
   std::string head() const {
@@ -200,7 +199,7 @@ class Drawing {
       text += "  " + money_text(run_.cost_microusd) + run_.cost_note;
     if (run_.budget_microusd != 0) text += " of " + money_text(run_.budget_microusd);
     if (run_.is_goal) text += "  " + printable(run_.title);
-    return colored(clipped(text, limits_.width), "1", limits_);
+    return colored(fitted(text, limits_.width), "1", limits_);
   }
 
   std::string job_head() const {
@@ -208,10 +207,8 @@ class Drawing {
                               money_text(run_.earlier_microusd + run_.cost_microusd) + run_.cost_note;
     const std::size_t room =
         std::max(limits_.width / 3, limits_.width - std::min(limits_.width, columns_of(right)));
-    const std::string name = clipped(run_.job_name, room);
-    return colored(
-        clipped(name + std::string(room - std::min(room, columns_of(name)), ' ') + right, limits_.width), "1",
-        limits_);
+    const std::string name = fitted(run_.job_name, room);
+    return colored(fitted(padded(name, room) + right, limits_.width), "1", limits_);
   }
 
   void add_job_steps(const TaskPicture& author) {
@@ -225,12 +222,12 @@ class Drawing {
       const std::string text = padded(printable(step.string_or("name", "")), 10) +
                                (detail.empty() ? time : join_texts({time, detail}, "; "));
       lines_.push_back(
-          {fitted(symbol(state == "done" ? "succeeded" : state, limits_), text, ""), kRankAlive});
+          {marked(symbol(state == "done" ? "succeeded" : state, limits_), text, ""), kRankAlive});
       if (state == "running" && !author.activity.latest.empty())
         lines_.push_back({below(author.activity.latest, "2"), kRankOutput});
     }
     if (run_.progress.int_or("unread_messages", 0) > 0)
-      lines_.push_back({fitted(" ", "The author reads your message after this step.", "33"), kRankAlive});
+      lines_.push_back({marked(" ", "The author reads your message after this step.", "33"), kRankAlive});
     if (author.state == "backoff" && author.waits_for.empty())
       lines_.push_back({below(printable(author.error), "33"), kRankTrouble});
     if (waits_for_person(author.state) && !limits_.asks_here) add_request(author);
@@ -244,16 +241,16 @@ class Drawing {
                                   " requirements hold"));
     if (!is_over(run_.state) &&
         std::ranges::any_of(run_.tasks, [this](const TaskPicture& task) { return is_judging(run_, task); }))
-      out.push_back(fitted(" ", preview_offer(run_), "1"));
+      out.push_back(marked(" ", preview_offer(run_), "1"));
     const std::string to_go = to_go_text(run_.estimate, run_.waiting_for);
-    if (!to_go.empty()) out.push_back(fitted(" ", "to go: " + to_go, "2"));
+    if (!to_go.empty()) out.push_back(marked(" ", "to go: " + to_go, "2"));
   }
 
   void add_waits(std::vector<std::string>& out) const {
     if (is_over(run_.state)) return;
-    for (const std::string& line : run_.past_waits) out.push_back(fitted(" ", "waited " + line, "2"));
+    for (const std::string& line : run_.past_waits) out.push_back(marked(" ", "waited " + line, "2"));
     for (const Value& outage : run_.waiting_for) {
-      out.push_back(fitted(symbol("timer", limits_), "waits " + present_wait_text(outage, now_ms_), "33;1"));
+      out.push_back(marked(symbol("timer", limits_), "waits " + present_wait_text(outage, now_ms_), "33;1"));
       const std::string why =
           word_wrapped(wait_reason_text(outage), std::max<std::size_t>(limits_.width, 24) - 4);
       for (const std::string& line : split_ended(why, '\n')) out.push_back(below(line, "33"));
@@ -275,7 +272,7 @@ class Drawing {
     std::ranges::stable_partition(coming, [](const TaskPicture* task) { return task->state != "waiting"; });
     for (std::size_t i = 0; i < std::min(coming.size(), kNamed); ++i) add(*coming[i], 0);
     if (coming.size() > kNamed)
-      lines_.push_back({fitted(" ", "and " + std::to_string(coming.size() - kNamed) + " more to come", "2"),
+      lines_.push_back({marked(" ", "and " + std::to_string(coming.size() - kNamed) + " more to come", "2"),
                         kRankWaiting});
   }
 
@@ -297,8 +294,8 @@ class Drawing {
   }
 
   std::string bar(const Counts& counts, const std::string& words) const {
-    const std::size_t used = count_code_points(words);
-    if (limits_.width < used + 12) return clipped(words, limits_.width);
+    const std::size_t used = columns_of(words);
+    if (limits_.width < used + 12) return fitted(words, limits_.width);
     const std::size_t length = std::min<std::size_t>(limits_.width - used - 1, 40);
     const std::size_t full = counts.total == 0 ? 0 : length * counts.done / counts.total;
     std::string done, rest;
@@ -314,7 +311,7 @@ class Drawing {
       return;
     }
     std::string text = std::string(indent, ' ') +
-                       padded(clipped(label_of(task), id_width_ - indent), id_width_ - indent) + "  " +
+                       padded(fitted(label_of(task), id_width_ - indent), id_width_ - indent) + "  " +
                        padded(state_word(task), 9);
     const std::string time = elapsed(task, now_ms_);
     text += "  " + padded(time, 6);
@@ -336,7 +333,7 @@ class Drawing {
         !is_asked_here && task.waits_for.empty())
       text += (is_at_work(task) ? "  earlier: " : "  ") + printable(task.error);
     while (!text.empty() && text.back() == ' ') text.pop_back();
-    lines_.push_back({fitted(symbol(task.waits_for.empty() ? task.state : "timer", limits_), text,
+    lines_.push_back({marked(symbol(task.waits_for.empty() ? task.state : "timer", limits_), text,
                              task.state == "failed" ? "31" : ""),
                       rank_of(task)});
     if (is_at_work(task) && task.waits_for.empty()) add_activity(task.activity);
@@ -353,7 +350,7 @@ class Drawing {
       const std::int64_t ms = now_ms_ - activity.since_ms;
       const std::string time = ms < 1'000 ? "" : " (" + duration_text(ms) + ")";
       const std::size_t room = limits_.width - std::min(limits_.width, time.size() + 4);
-      lines_.push_back({below(clipped(activity.step, room) + time, "36"), kRankStep});
+      lines_.push_back({below(fitted(activity.step, room) + time, "36"), kRankStep});
     }
     if (!activity.latest.empty()) lines_.push_back({below(activity.latest, "2"), kRankOutput});
   }
@@ -362,14 +359,14 @@ class Drawing {
     Counts counts;
     for (const TaskPicture* instance : instances) counts.add(*instance);
     std::string text =
-        padded(clipped(task.id + (limits_.unicode ? " ×" : " x") + std::to_string(counts.total), id_width_),
+        padded(fitted(task.id + (limits_.unicode ? " ×" : " x") + std::to_string(counts.total), id_width_),
                id_width_) +
         "  " + std::to_string(counts.done) + "/" + std::to_string(counts.total) + " done";
     if (counts.running > 0) text += ", " + std::to_string(counts.running) + " running";
     if (counts.queued > 0) text += ", " + std::to_string(counts.queued) + " to merge";
     if (counts.failed > 0) text += ", " + std::to_string(counts.failed) + " failed";
     if (counts.person > 0) text += ", " + std::to_string(counts.person) + " waiting for a person";
-    lines_.push_back({fitted(symbol(task.state, limits_), text, ""), rank_of(task)});
+    lines_.push_back({marked(symbol(task.state, limits_), text, ""), rank_of(task)});
     for (const TaskPicture* instance : instances) {
       if (rank_of(*instance) >= kRankTrouble) add(*instance, 2);
     }
@@ -393,8 +390,8 @@ class Drawing {
     const std::size_t folded = lines_.size() - left;
     if (folded > 0 && out.size() < limits_.height) {
       out.push_back(
-          colored(clipped("  … " + std::to_string(folded) + " more lines; `ez show " + run_.id + "` has all",
-                          limits_.width),
+          colored(fitted("  … " + std::to_string(folded) + " more lines; `ez show " + run_.id + "` has all",
+                         limits_.width),
                   "2", limits_));
     }
     if (out.size() > limits_.height) out.resize(limits_.height);
@@ -425,9 +422,9 @@ std::string step_text(const RunPicture& run, const TaskPicture& task, const LogS
   const std::string name = is_alone ? "" : short_label_of(task) + ": ";
   if (step.kind == LogStep::Kind::kWords) return word_wrapped("  " + name + step.text, limits.width);
   if (step.kind == LogStep::Kind::kProblem)
-    return colored(clipped("    " + name + step.text, limits.width), "33", limits);
+    return colored(fitted("    " + name + step.text, limits.width), "33", limits);
   return symbol(step.kind == LogStep::Kind::kCheck ? "signal" : "running", limits) + " " +
-         clipped(name + step.text, std::max<std::size_t>(limits.width, 2) - 2);
+         fitted(name + step.text, std::max<std::size_t>(limits.width, 2) - 2);
 }
 
 std::string stop_line(const RunPicture& run, const TaskPicture& task) {

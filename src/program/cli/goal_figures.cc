@@ -37,7 +37,7 @@ std::string not_estimated_text(const Value& estimate) {
 }  // namespace
 
 std::string on_line(std::string_view text, std::size_t width) {
-  return clipped(printable(strip(text)), width);
+  return fitted(printable(strip(text)), width);
 }
 
 std::string holding_text(const Value& run) {

@@ -52,8 +52,8 @@ std::string present_tasks_text(const Value& view, const FrameLimits& limits) {
                              : is_to_come(state)        ? " (next)"
                                                         : " (waits)";
     out += padded(i == 0 ? "now" : "", kStatusNameWidth) + state_mark(waits ? "timer" : state, limits) + " " +
-           clipped(label_in(*tasks[i]),
-                   std::max<std::size_t>(limits.width, 40) - kStatusNameWidth - 2 - word.size()) +
+           fitted(label_in(*tasks[i]),
+                  std::max<std::size_t>(limits.width, 40) - kStatusNameWidth - 2 - word.size()) +
            word + "\n";
   }
   if (tasks.size() <= kMaxPresentTasks) return out;

@@ -42,7 +42,7 @@ std::string job_cell(std::string_view text, std::size_t width, bool unicode) {
   std::string_view rest = text;
   std::string cell(take_columns(rest, width, false));
   if (!rest.empty()) cell = std::string(take_columns(text, width - 1, false)) + (unicode ? "…" : "~");
-  return cell + std::string(width - std::min(width, columns_of(cell)), ' ');
+  return padded(cell, width);
 }
 
 std::string job_line(const JobRow& job, bool is_selected, const FrameLimits& limits, std::int64_t now_ms) {
@@ -239,7 +239,7 @@ std::vector<std::string> JobBoard::list_lines(const FrameLimits& limits, std::in
   }
   if (jobs_.empty())
     rows = {{nullptr, ""},
-            {nullptr, clipped("No jobs yet. Describe a change, and press Enter.", limits.width)}};
+            {nullptr, fitted("No jobs yet. Describe a change, and press Enter.", limits.width)}};
   const std::size_t room = rows.size() > height && height > 1 ? height - 1 : height;
   const std::size_t first = at < room ? 0 : at + 1 - room;
   std::vector<std::string> lines;

@@ -68,7 +68,7 @@ std::string LineEditor::take() {
 
 std::vector<std::string> LineEditor::rows(const std::string& prompt, std::size_t width, bool color) const {
   std::vector<std::string> all{prompt};
-  std::size_t used = count_code_points(prompt), cursor_row = 0;
+  std::size_t used = columns_of(prompt), cursor_row = 0;
   const auto break_row = [&] {
     all.emplace_back("  ");
     used = 2;
@@ -76,13 +76,17 @@ std::vector<std::string> LineEditor::rows(const std::string& prompt, std::size_t
   const std::string text = text_ + " ";  // a place for the cursor
   for (std::string_view rest = text; !rest.empty();) {
     const std::size_t at = text.size() - rest.size();
-    const std::uint32_t point = take_code_point(rest);
-    const std::string shown = printable(text.substr(at, text.size() - rest.size() - at));
-    if (used + most_columns_of(point) > width) break_row();
-    used += most_columns_of(point);
-    if (at == cursor_) cursor_row = all.size() - 1;
-    all.back() += at == cursor_ && color ? "\x1b[7m" + shown + "\x1b[0m" : shown;
-    if (point == '\n') break_row();
+    // A letter with its combining marks, or else a wide character.
+    std::string_view character = first_columns(rest, 1);
+    if (character.empty()) character = first_columns(rest, 2);
+    rest.remove_prefix(character.size());
+    const std::string shown = printable(character);
+    const bool has_cursor = at <= cursor_ && cursor_ < at + character.size();
+    if (used + columns_of(shown) > width) break_row();
+    used += columns_of(shown);
+    if (has_cursor) cursor_row = all.size() - 1;
+    all.back() += has_cursor && color ? "\x1b[7m" + shown + "\x1b[0m" : shown;
+    if (character.ends_with('\n')) break_row();
   }
   all.resize(std::min(all.size(), std::max(cursor_row + 1, kMaxEditorRows)));
   return {all.end() - static_cast<std::ptrdiff_t>(std::min(all.size(), kMaxEditorRows)), all.end()};

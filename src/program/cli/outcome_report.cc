@@ -1,7 +1,6 @@
 #include "cli/outcome_report.h"
 
-#include <cstdio>
-
+#include "base/formatted.h"
 #include "base/value_members.h"
 #include "cli/text.h"
 
@@ -9,10 +8,8 @@ namespace ez::cli {
 namespace {
 
 std::string one_decimal_text(double number) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%.1f", number);
-  const std::string_view shown = text;
-  return std::string(shown.substr(0, shown.rfind(".0")));
+  const std::string text = formatted("{:.1f}", number);
+  return text.substr(0, text.rfind(".0"));
 }
 
 std::string outcome_cell(const Value& figures, std::string_view key) {

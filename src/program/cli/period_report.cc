@@ -1,7 +1,7 @@
 #include "cli/period_report.h"
 
 #include <cmath>
-#include <cstdio>
+#include "base/formatted.h"
 #include "base/value_members.h"
 #include "cli/text.h"
 
@@ -29,9 +29,7 @@ std::string report_figure_text(const Value& figure) {
   const std::string_view unit = figure.string_or("unit", "");
   if (unit == "seconds") return duration_text(std::llround(value * 1e3));
   if (unit == "usd") return money_text(std::llround(value * 1e6));
-  char text[32];
-  std::snprintf(text, sizeof text, "%.4g", value * 100);
-  return unit == "share" ? std::string(text) + "%" : std::to_string(std::llround(value));
+  return unit == "share" ? formatted("{:.4g}%", value * 100) : std::to_string(std::llround(value));
 }
 
 std::vector<std::vector<std::string>> report_rows(const Value& report) {

@@ -1,8 +1,6 @@
 #include "cli/selection_text.h"
 
-#include <iomanip>
-#include <sstream>
-
+#include "base/formatted.h"
 #include "base/value_members.h"
 #include "cli/text.h"
 
@@ -20,11 +18,7 @@ std::string money_cell(const Value& of, std::string_view key) {
 
 }  // namespace
 
-std::string decimal_text(double number, int decimals) {
-  std::ostringstream text;
-  text << std::fixed << std::setprecision(decimals) << number;
-  return text.str();
-}
+std::string decimal_text(double number, int decimals) { return formatted("{:.{}f}", number, decimals); }
 
 std::string choices_text(const Value& selection) {
   std::string text;

@@ -1,7 +1,6 @@
 #include "cli/test_report.h"
 
-#include <cstdio>
-
+#include "base/formatted.h"
 #include "cli/text.h"
 #include "http/markup.h"
 
@@ -14,12 +13,7 @@ std::string at(const TestedFile& file, int line, int column) {
 
 Value number(std::size_t value) { return Value(static_cast<std::int64_t>(value)); }
 
-std::string seconds(std::int64_t us) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%lld.%06lld", static_cast<long long>(us / 1'000'000),
-                static_cast<long long>(us % 1'000'000));
-  return text;
-}
+std::string seconds(std::int64_t us) { return formatted("{}.{:06}", us / 1'000'000, us % 1'000'000); }
 
 }  // namespace
 

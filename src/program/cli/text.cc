@@ -1,61 +1,34 @@
 #include "cli/text.h"
 
 #include <algorithm>
-#include <cstdio>
-#include <ctime>
 
 #include "base/ascii.h"
+#include "base/formatted.h"
 #include "base/rfc3339.h"
 #include "base/split.h"
-#include "base/utf8.h"
 
 namespace ez::cli {
-namespace {
-
-template <typename... Parts>
-std::string formatted(const char* format, Parts... parts) {
-  char buffer[64];
-  const int size = std::snprintf(buffer, sizeof buffer, format, parts...);
-  return {buffer, static_cast<std::size_t>(std::clamp(size, 0, static_cast<int>(sizeof buffer) - 1))};
-}
-
-}  // namespace
 
 std::string duration_text(std::int64_t ms) {
   ms = std::max<std::int64_t>(ms, 0);
-  const long long seconds = ms / 1000;
-  if (ms < 1000) return formatted("%lldms", static_cast<long long>(ms));
-  if (seconds < 10) return formatted("%lld.%llds", seconds, static_cast<long long>(ms % 1000 / 100));
-  if (seconds < 60) return formatted("%llds", seconds);
-  if (seconds < 3600) return formatted("%lldm%02llds", seconds / 60, seconds % 60);
-  if (seconds < 86400) return formatted("%lldh%02lldm", seconds / 3600, seconds / 60 % 60);
-  return formatted("%lldd%02lldh", seconds / 86400, seconds / 3600 % 24);
+  const std::int64_t seconds = ms / 1000;
+  if (ms < 1000) return formatted("{}ms", ms);
+  if (seconds < 10) return formatted("{}.{}s", seconds, ms % 1000 / 100);
+  if (seconds < 60) return formatted("{}s", seconds);
+  if (seconds < 3600) return formatted("{}m{:02}s", seconds / 60, seconds % 60);
+  if (seconds < 86400) return formatted("{}h{:02}m", seconds / 3600, seconds / 60 % 60);
+  return formatted("{}d{:02}h", seconds / 86400, seconds / 3600 % 24);
 }
 
 std::int64_t parse_time(std::string_view text) { return parse_rfc3339(text).value_or(0); }
 
 std::string clock_text(std::int64_t unix_ms) {
-  const long long seconds = unix_ms / 1000 % 86400;
-  return formatted("%02lld:%02lld:%02lld", seconds / 3600, seconds / 60 % 60, seconds % 60);
-}
-
-std::size_t most_columns_of(std::uint32_t point) {
-  return point < 0x1100 || (point >= 0x1160 && point < 0x2300) ? 1 : 2;
-}
-
-std::size_t columns_of(std::string_view text) {
-  std::size_t columns = 0;
-  while (!text.empty()) columns += most_columns_of(take_code_point(text));
-  return columns;
+  const std::int64_t seconds = unix_ms / 1000 % 86400;
+  return formatted("{:02}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
 }
 
 std::string_view take_columns(std::string_view& text, std::size_t width, bool between_words) {
-  std::size_t end = 0, used = 0;
-  for (std::string_view rest = text; !rest.empty();) {
-    used += most_columns_of(take_code_point(rest));
-    if (used > width) break;
-    end = text.size() - rest.size();
-  }
+  std::size_t end = first_columns(text, width).size();
   const std::size_t blank = text.substr(0, end).rfind(' ');
   if (between_words && end < text.size() && blank != text.npos && blank > end / 2) end = blank + 1;
   return std::exchange(text, text.substr(end)).substr(0, end);
@@ -64,7 +37,7 @@ std::string_view take_columns(std::string_view& text, std::size_t width, bool be
 void add_key_hints(std::vector<std::string>& rows, const std::vector<std::string>& hints, std::size_t width) {
   for (const std::string& hint : hints) {
     if (&hint == hints.data() || rows.back().size() + 2 + hint.size() > width) {
-      rows.push_back(clipped(hint, width));
+      rows.push_back(fitted(hint, width));
     } else {
       rows.back() += "  " + hint;
     }
@@ -91,7 +64,7 @@ std::string word_wrapped(std::string_view text, std::size_t width) {
     const bool is_prose = !fenced && !line.starts_with("    ") && !strip(line).starts_with("ez do ");
     std::size_t used = 0;
     for (const std::string_view word : split_between<std::string_view>(line, ' ')) {
-      const std::size_t size = word.starts_with('\x1b') ? 1 : count_code_points(word);  // a coloured mark
+      const std::size_t size = word.starts_with('\x1b') ? 1 : columns_of(word);  // a coloured mark
       if (is_prose && used > 2 && used + size > width) {
         out.back() = '\n';
         out += "  ";
@@ -110,7 +83,7 @@ std::string table_text(const std::vector<std::vector<std::string>>& rows) {
   std::vector<std::size_t> widths;
   for (const auto& row : rows) {
     widths.resize(std::max(widths.size(), row.size()));
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], count_code_points(row[i]));
+    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], columns_of(row[i]));
   }
   std::string out;
   for (const auto& row : rows) {

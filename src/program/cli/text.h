@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/columns.h"
 #include "base/display_text.h"
 #include "base/money_text.h"
 
@@ -18,10 +19,6 @@ namespace ez::cli {
 // "16:48:00" (UTC) of it.
 [[nodiscard]] std::string clock_text(std::int64_t unix_ms);
 
-// East Asian scripts and emoji take two columns. Too many only break a row early.
-[[nodiscard]] std::size_t most_columns_of(std::uint32_t point);
-
-[[nodiscard]] std::size_t columns_of(std::string_view text);
 // The start of the text that fits, which is removed from it.
 std::string_view take_columns(std::string_view& text, std::size_t width, bool between_words);
 // In new rows, as many in each as fit.

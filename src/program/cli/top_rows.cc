@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/cost_text.h"
-#include "base/utf8.h"
+#include "base/formatted.h"
 #include "base/value_members.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
@@ -145,10 +145,6 @@ TopTable cost_table(const TopData& data) {
   return table;
 }
 
-bool contains(const std::vector<std::size_t>& list, std::size_t value) {
-  return std::find(list.begin(), list.end(), value) != list.end();
-}
-
 }  // namespace
 
 TopTable top_table(const TopData& data, TopTab tab, std::int64_t now_ms) {
@@ -167,10 +163,10 @@ TopTable top_table(const TopData& data, TopTab tab, std::int64_t now_ms) {
 
 std::vector<std::string> table_lines(const TopTable& table, std::size_t width) {
   std::vector<std::size_t> widths;
-  for (const std::string& cell : table.head) widths.push_back(count_code_points(cell));
+  for (const std::string& cell : table.head) widths.push_back(columns_of(cell));
   for (const TopTable::Row& row : table.rows) {
     for (std::size_t i = 0; i < row.cells.size(); ++i)
-      widths[i] = std::max(widths[i], count_code_points(row.cells[i]));
+      widths[i] = std::max(widths[i], columns_of(row.cells[i]));
   }
   std::size_t used = kColumnGap * (widths.size() - 1);
   for (const std::size_t one : widths) used += one;
@@ -180,13 +176,13 @@ std::vector<std::string> table_lines(const TopTable& table, std::size_t width) {
   const auto add = [&](const std::vector<std::string>& cells) {
     std::string line;
     for (std::size_t i = 0; i < cells.size(); ++i) {
-      const std::string cell = clipped(cells[i], widths[i]);
-      const std::size_t blank = widths[i] - std::min(widths[i], count_code_points(cell));
+      const std::string cell = fitted(cells[i], widths[i]);
       if (i > 0) line.append(kColumnGap, ' ');
-      line += contains(table.numbers, i) ? std::string(blank, ' ') + cell : cell + std::string(blank, ' ');
+      line += std::ranges::contains(table.numbers, i) ? formatted("{:>{}}", cell, widths[i])
+                                                      : padded(cell, widths[i]);
     }
     while (!line.empty() && line.back() == ' ') line.pop_back();
-    lines.push_back(clipped(line, width));
+    lines.push_back(fitted(line, width));
   };
   add(table.head);
   for (const TopTable::Row& row : table.rows) add(row.cells);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <sstream>
 
-#include "base/utf8.h"
 #include "base/value_members.h"
 #include "cli/run_picture.h"
 #include "cli/text.h"
@@ -205,7 +204,7 @@ std::vector<std::string> help_lines() {
 std::vector<std::string> open_lines(const TopState& state, const TopData& data, std::int64_t now_ms,
                                     const FrameLimits& limits) {
   if (data.open_run != state.open_run || data.open_view.is_null())
-    return {clipped("Looking at " + state.open_run + " …", limits.width)};
+    return {fitted("Looking at " + state.open_run + " …", limits.width)};
   RunPicture picture;
   picture.take_run(data.open_view);
   picture.estimate = member_at(data.open_view, "estimate");
@@ -222,7 +221,7 @@ std::vector<std::string> open_lines(const TopState& state, const TopData& data, 
     return found == nullptr ? "" : found->state;
   };
   std::istringstream text(orchestration::draw_layers(*data.open_workflow, annotate, drawing));
-  for (std::string line; std::getline(text, line);) lines.push_back(clipped(line, limits.width));
+  for (std::string line; std::getline(text, line);) lines.push_back(fitted(line, limits.width));
   return lines;
 }
 
@@ -241,7 +240,7 @@ void add_list(std::vector<std::string>& out, TopState& state, const TopData& dat
   const std::vector<std::string> lines = table_lines(table, width);
   out.push_back(colored("    " + lines[0], "1", limits));
   if (table.rows.empty()) {
-    if (room > 1) out.push_back("    " + clipped(data.at_ms == 0 ? "Looking …" : table.nothing, width));
+    if (room > 1) out.push_back("    " + fitted(data.at_ms == 0 ? "Looking …" : table.nothing, width));
     return;
   }
   std::vector<std::string> ids;
@@ -262,18 +261,18 @@ void add_list(std::vector<std::string>& out, TopState& state, const TopData& dat
 
 std::string foot_line(const TopState& state, const TopData& data, std::int64_t now_ms,
                       const FrameLimits& limits) {
-  if (state.question) return colored(clipped(state.question->text, limits.width), "1;33", limits);
-  if (!state.message.empty()) return colored(clipped(printable(state.message), limits.width), "1", limits);
+  if (state.question) return colored(fitted(state.question->text, limits.width), "1;33", limits);
+  if (!state.message.empty()) return colored(fitted(printable(state.message), limits.width), "1", limits);
   if (!data.failure.empty()) {
     std::string text = printable(data.failure);
     if (data.at_ms != 0 && now_ms - data.at_ms > kStaleMs)
       text = "as of " + duration_text(now_ms - data.at_ms) + " ago; " + text;
-    return colored(clipped(text, limits.width), "31;1", limits);
+    return colored(fitted(text, limits.width), "31;1", limits);
   }
   const std::string keys = !state.open_run.empty()
                                ? "Esc back  t graph/tasks  p pause/resume  c cancel  ? help  q quit"
                                : "Enter open  p pause/resume  c cancel  a all  Tab next  ? help  q quit";
-  return colored(clipped(keys, limits.width), "2", limits);
+  return colored(fitted(keys, limits.width), "2", limits);
 }
 
 }  // namespace
@@ -340,13 +339,13 @@ std::vector<std::string> draw_top(TopState& state, const TopData& data, std::int
   if (narrow) limits.color = false;  // lines are cut as they are, so there may be nothing but text in them
   std::vector<std::string> out;
   const std::vector<std::string> figures = top_figures(data, now_ms);
-  out.push_back(colored(clipped(figures[0], limits.width), "1", limits));
-  out.push_back(clipped(figures[1], limits.width));
+  out.push_back(colored(fitted(figures[0], limits.width), "1", limits));
+  out.push_back(fitted(figures[1], limits.width));
   out.push_back(tabs_line(state, limits));
   const std::size_t room = limits.height > 4 ? limits.height - 4 : 0;
   if (state.help) {
     for (const std::string& line : help_lines()) {
-      if (out.size() < 3 + room) out.push_back(clipped(line, limits.width));
+      if (out.size() < 3 + room) out.push_back(fitted(line, limits.width));
     }
   } else if (room > 0 && !state.open_run.empty()) {
     add_open(out, state, data, now_ms, limits, room);
@@ -357,7 +356,7 @@ std::vector<std::string> draw_top(TopState& state, const TopData& data, std::int
   out.resize(body);
   if (limits.height > 0) out.push_back(foot_line(state, data, now_ms, limits));
   for (std::string& line : out) {
-    if (narrow) line = clipped(line, limits.width);
+    if (narrow) line = fitted(line, limits.width);
   }
   return out;
 }

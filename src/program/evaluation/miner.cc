@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/ascii.h"
+#include "base/columns.h"
 #include "base/display_text.h"
 #include "base/json.h"
 #include "base/sha256.h"
@@ -170,7 +171,7 @@ class Miner {
     broken_ = is_broken(found) ? broken_ + 1 : 0;
     if (!is_broken(found)) working_.insert(task.check.verify);
     unusable_ = found == Finding::kUsable ? 0 : unusable_ + 1;
-    progress_ << task.name() << "  " << padded(clipped(printable(task.subject()), 50), 50) << "  ";
+    progress_ << task.name() << "  " << padded(fitted(printable(task.subject()), 50), 50) << "  ";
     if (found == Finding::kUsable) {
       progress_ << "task " << mined.tasks.size() + 1;
       if (task.check.verify != request_.verify) progress_ << ", checked by " << printable(task.check.verify);

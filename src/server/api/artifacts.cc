@@ -44,11 +44,10 @@ Result<storage::BlobInfo> store(storage::BlobStore& blobs, const std::string& sh
 
 Status put_artifact(Context& context, Request& request, const DeferredPtr& answer) {
   EZ_ASSIGN(const std::string sha256, sha256_of(request));
-  const auto upload = std::make_shared<http::UploadedFile>(std::move(request.file));
-  transfer(context, answer, [&context, answer, sha256, upload] {
+  transfer(context, answer, [&context, answer, sha256, upload = std::move(request.file)]() mutable {
     storage::BlobStore& blobs = context.services.blobs;
     const bool known = blobs.stat(sha256).ok();
-    const Result<storage::BlobInfo> stored = store(blobs, sha256, *upload);
+    const Result<storage::BlobInfo> stored = store(blobs, sha256, upload);
     if (!stored.ok()) return answer->problem(stored.error());
     answer->responder().header("Location", "/v1/artifacts/" + sha256);
     answer->json(known ? 200 : 201,
@@ -86,9 +85,8 @@ Status get_artifact(Context& context, Request& request, const DeferredPtr& answe
                                                                 download != nullptr && *download == "true"));
   }
   const std::uint64_t size = reader.bytes();
-  const auto shared = std::make_shared<storage::BlobReader>(std::move(reader));  // a http::Source is copyable
   responder.source(200, content_type_of(name == nullptr ? "" : *name), size,
-                   [shared](std::size_t limit) { return shared->read(limit); });
+                   [reader = std::move(reader)](std::size_t limit) mutable { return reader.read(limit); });
   return {};
 }
 

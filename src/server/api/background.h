@@ -16,7 +16,7 @@ namespace ez::api {
 
 class Background {
  public:
-  using Task = std::function<void()>;
+  using Task = std::move_only_function<void()>;
   // Each thread takes up to `batch` tasks at a time: many for short ones, 1 for long ones. `name` (static, at
   // most 15 characters) is what its threads are called.
   Background(const char* name, int threads, std::size_t capacity, std::size_t batch);

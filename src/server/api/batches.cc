@@ -170,8 +170,8 @@ void walk(Context& context, const BatchPtr& batch, RunId before) {
   scan_live(
       context, before, kBatchPiece, [batch](const core::Run& run) { return batch->where.matches(run); },
       [&context, batch](std::vector<Cow<core::Run>> runs) {
-        auto piece = std::make_shared<std::vector<Cow<core::Run>>>(std::move(runs));
-        if (!context.renders.post([&context, batch, piece] { look_at(context, batch, *piece); }))
+        if (!context.renders.post(
+                [&context, batch, runs = std::move(runs)] { look_at(context, batch, runs); }))
           finish(context, batch, overloaded("too many answers wait to be written"));
       });
 }

@@ -162,12 +162,12 @@ std::string over_text(RunId run, core::RunState state) {
 
 Error overloaded(std::string_view what) { return Error(Code::Overloaded, std::string(what)); }
 
-void render(Context& context, const DeferredPtr& answer, std::function<void()> task) {
+void render(Context& context, const DeferredPtr& answer, Background::Task task) {
   if (!context.renders.post(std::move(task)))
     answer->problem(overloaded("too many answers wait to be written"));
 }
 
-void transfer(Context& context, const DeferredPtr& answer, std::function<void()> task) {
+void transfer(Context& context, const DeferredPtr& answer, Background::Task task) {
   if (!context.transfers.post(std::move(task)))
     answer->problem(overloaded("too many requests wait for the disk"));
 }

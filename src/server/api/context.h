@@ -182,9 +182,9 @@ void propose(Context& context, const DeferredPtr& answer, core::pb::Command comm
              std::function<void(const core::Reply&)> done);
 
 // Runs it on the render thread, or answers OVERLOADED.
-void render(Context& context, const DeferredPtr& answer, std::function<void()> task);
+void render(Context& context, const DeferredPtr& answer, Background::Task task);
 // The same for what takes longer or waits for the disk.
-void transfer(Context& context, const DeferredPtr& answer, std::function<void()> task);
+void transfer(Context& context, const DeferredPtr& answer, Background::Task task);
 
 [[nodiscard]] Error overloaded(std::string_view what);
 // "r4 is over: it was cancelled".

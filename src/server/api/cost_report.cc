@@ -16,13 +16,13 @@ constexpr std::size_t kMaxCostGroups = 200;  // people, or repositories
 struct CostPeriod {
   std::string name_space;  // empty: all
   std::string zone_name;
-  std::shared_ptr<const orchestration::TimeZone> zone;
+  orchestration::TimeZone zone;
   std::int64_t from_ms = 0;
   std::int64_t before_ms = 0;
 
-  [[nodiscard]] std::int64_t day_of(std::int64_t ms) const { return zone->to_wall(ms / 1000) / kCostDayS; }
+  [[nodiscard]] std::int64_t day_of(std::int64_t ms) const { return zone.to_wall(ms / 1000) / kCostDayS; }
   [[nodiscard]] std::int64_t start_ms(std::int64_t day) const {
-    return std::max<std::int64_t>(0, zone->to_instant(day * kCostDayS) * 1000);
+    return std::max<std::int64_t>(0, zone.to_instant(day * kCostDayS) * 1000);
   }
   [[nodiscard]] bool counts(const core::Run& run) const {
     return run.cost_microusd > 0 && run.created_ms >= from_ms && run.created_ms < before_ms &&
@@ -44,7 +44,7 @@ Result<CostPeriod> read_cost_period(Context& context, const http::Query& query,
   const auto bound = [&](const std::string& name, std::int64_t fallback_day) -> Result<std::int64_t> {
     const std::string* text = query.find(name);
     if (text == nullptr) return period.start_ms(fallback_day);
-    if (const auto ms = orchestration::parse_moment_ms(*text, *period.zone)) return *ms;
+    if (const auto ms = orchestration::parse_moment_ms(*text, period.zone)) return *ms;
     return Error(Code::RequestInvalid, name + ": is not a time",
                  "Give a day (2026-11-22) or a time (2026-11-22T16:48:00Z).");
   };
@@ -107,8 +107,8 @@ class CostReport {
     Value::List days;
     for (const auto& [day, group] : days_)
       days.push_back(group.view(format_time(day * kCostDayS * 1000).substr(0, 10)));
-    return Value::Map{{"from", orchestration::format_moment(period_.from_ms, *period_.zone)},
-                      {"before", orchestration::format_moment(period_.before_ms, *period_.zone)},
+    return Value::Map{{"from", orchestration::format_moment(period_.from_ms, period_.zone)},
+                      {"before", orchestration::format_moment(period_.before_ms, period_.zone)},
                       {"zone", period_.zone_name},
                       {"runs", all_.runs},
                       {"cost_microusd", all_.microusd},

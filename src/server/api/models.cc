@@ -123,7 +123,7 @@ void start_call(Context& context, models::CallRequest request, const std::shared
   client->link()->set(context.services.gateway->start(std::move(request), std::move(receiver)));
 }
 
-// On the thread for large requests; `request` is shared because a task is copyable.
+// On the thread for large requests; `request` is shared because a refusal needs it too.
 void start_later(Context& context, const std::shared_ptr<models::CallRequest>& request,
                  const std::shared_ptr<ModelClient>& client) {
   const bool taken = context.model_calls.post(

@@ -98,11 +98,6 @@ class Reader {
   RunFilter filter;
 };
 
-template <typename Names>
-bool is_one_of(const Names& names, std::string_view name) {
-  return std::find(std::begin(names), std::end(names), name) != std::end(names);
-}
-
 bool is_in_state(const core::Run& run, std::string_view state) {
   if (state == "live") return !core::is_terminal(run.state);
   if (state == "finished") return core::is_terminal(run.state);
@@ -174,13 +169,13 @@ Result<RunFilter> read_run_filter(const Request& request, std::initializer_list<
   Reader reader;
   reader.filter.name_space = request.name_space();
   for (const auto& [name, value] : request.query.all()) {
-    if (is_one_of(kTexts, name)) {
+    if (std::ranges::contains(kTexts, name)) {
       EZ_TRY(reader.text(name, value));
-    } else if (is_one_of(kTimes, name)) {
+    } else if (std::ranges::contains(kTimes, name)) {
       EZ_TRY(reader.time(name, value));
     } else if (name.starts_with("label[") && name.ends_with("]")) {
       EZ_TRY(reader.label(std::string_view(name).substr(6, name.size() - 7), value));
-    } else if (name != "namespace" && !is_one_of(further, name)) {
+    } else if (name != "namespace" && !std::ranges::contains(further, name)) {
       // The answer to a misspelt filter must not be everything.
       return Error(Code::RequestInvalid, "there is no parameter '" + name.substr(0, 64) + "' here");
     }

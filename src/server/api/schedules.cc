@@ -43,7 +43,7 @@ Value full_view(Context& context, const core::Schedule& schedule) {
   const auto cadence = orchestration::Cadence::parse(schedule.cadence);
   const auto zone = context.services.engine.zones().find(schedule.zone);
   if (!schedule.paused && cadence.ok() && zone.ok())
-    view.set("next", next_view(*cadence, **zone, context.services.clock.now_ms()));
+    view.set("next", next_view(*cadence, *zone, context.services.clock.now_ms()));
   return view;
 }
 
@@ -173,7 +173,7 @@ Status set_schedule(Context& context, Request& request, const DeferredPtr& answe
     const core::pb::SetSchedule& wanted = command.set_schedule();
     const auto zone = context.services.engine.zones().find(wanted.zone());
     if (!zone.ok()) return answer->problem(zone.error());
-    Value next = next_view(cadence, **zone, context.services.clock.now_ms());
+    Value next = next_view(cadence, *zone, context.services.clock.now_ms());
     if (next.as_list().empty())
       return answer->problem(Error(Code::InvalidArgument, "cron: '" + wanted.cadence() + "' never comes",
                                    "No day of the next ten years matches."));
@@ -284,8 +284,8 @@ Result<std::vector<std::int64_t>> find_ticks(Context& context, const core::Sched
                                              const Backfill& wanted) {
   EZ_ASSIGN(const auto cadence, orchestration::Cadence::parse(schedule.cadence));
   EZ_ASSIGN(const auto zone, context.services.engine.zones().find(schedule.zone));
-  const auto from = orchestration::parse_moment_ms(wanted.from, *zone);
-  const auto to = orchestration::parse_moment_ms(wanted.to, *zone);
+  const auto from = orchestration::parse_moment_ms(wanted.from, zone);
+  const auto to = orchestration::parse_moment_ms(wanted.to, zone);
   if (!from || !to) {
     return Error(Code::RequestInvalid, std::string(from ? "to" : "from") + ": is no time",
                  "Write 2026-03-01, 2026-03-01T03:00 (both in the schedule's zone) or 2026-03-01T03:00:00Z.");
@@ -296,7 +296,7 @@ Result<std::vector<std::int64_t>> find_ticks(Context& context, const core::Sched
   }
   std::vector<std::int64_t> ticks;
   std::int64_t at = *from - 1;
-  while (const auto next = cadence.next_ms(at, *to - 1, *zone)) {
+  while (const auto next = cadence.next_ms(at, *to - 1, zone)) {
     at = *next;
     if (ticks.size() == core::kMaxBacklog) {
       return Error(Code::InvalidArgument,

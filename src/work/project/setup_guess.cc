@@ -21,11 +21,6 @@ constexpr std::size_t kMaxPassedOver = 10;   // that are named
 constexpr std::size_t kMaxLookedFolders = 40;
 constexpr std::size_t kMaxCalledScripts = 10;  // of one part
 
-template <typename List>
-bool is_among(const List& list, std::string_view name) {
-  return std::find(std::begin(list), std::end(list), name) != std::end(list);
-}
-
 std::string with_end_slash(const std::string& folder) { return folder.empty() ? "" : folder + "/"; }
 
 // Its commands, then the shell scripts and the recipes of make and just that they name.
@@ -47,7 +42,7 @@ std::string steps_with_scripts(const FileTree& tree, const orchestration::Projec
       if (word.ends_with(".sh") || !languages::contains(word, ".")) called = folder.text(word);
       if (called.empty() && languages::contains(recipes, std::string(word) + ":"))
         called = languages::captured(recipes, "^" + std::string(word) + R"(:(.*(?:\n[ \t].*)*))");
-      if (!called.empty() && !is_among(texts, called)) texts.push_back(std::move(called));
+      if (!called.empty() && !std::ranges::contains(texts, called)) texts.push_back(std::move(called));
     }
   }
   return all;
@@ -72,15 +67,15 @@ class Guesser {
     for (const std::string& path : tree_.files()) {
       const std::string folder = path.substr(0, path.rfind('/') + 1);
       const std::string name = path.substr(folder.size());
-      if (is_among(without_installer, name) && !is_side_folder(folder)) unknown.push_back(path);
-      if (is_among(locks_, name) || is_outermost_manifest(folder, name)) folders.insert(folder);
+      if (std::ranges::contains(without_installer, name) && !is_side_folder(folder)) unknown.push_back(path);
+      if (std::ranges::contains(locks_, name) || is_outermost_manifest(folder, name)) folders.insert(folder);
     }
     for (const auto& part : steps_) folders.insert(part.first);
     for (const std::string& folder : folders) look_into(folder);
     drop_unused_installers();
     for (const Ecosystem& ecosystem : languages::all_ecosystems()) add_tools(ecosystem);
     for (const std::string& path : unknown) {
-      if (!is_among(out_.key, path)) pass_over(path, "ez knows no installer for it");
+      if (!std::ranges::contains(out_.key, path)) pass_over(path, "ez knows no installer for it");
     }
     write_scripts();
     write_renewal();
@@ -109,7 +104,7 @@ class Guesser {
   }
 
   [[nodiscard]] bool is_outermost_manifest(const std::string& folder, std::string_view name) const {
-    if (!is_among(manifests_, name) || is_side_folder(folder)) return false;
+    if (!std::ranges::contains(manifests_, name) || is_side_folder(folder)) return false;
     return std::ranges::any_of(languages::all_ecosystems(), [&](const Ecosystem& one) {
       return is_listed(one.manifests, name) &&
              (one.installer == nullptr ? is_entered(folder) : !is_inside_project(folder, one));
@@ -124,7 +119,7 @@ class Guesser {
   void pass_over_folder(const std::string& folder, const std::string& why) {
     const auto name = [&](std::string_view file) {
       const std::string path = folder + std::string(file);
-      const bool passed = tree_.has(path) && !is_among(out_.key, path);
+      const bool passed = tree_.has(path) && !std::ranges::contains(out_.key, path);
       if (passed) pass_over(path, why);
       return passed;
     };
@@ -221,7 +216,7 @@ class Guesser {
       if (!found) continue;
       Installer& one = *found;
       if (!one.locked && is_inside_project(folder, ecosystem) && !stands_alone(folder, ecosystem)) continue;
-      if (is_among(out_.key, folder + one.file)) continue;  // a list of the project around it
+      if (std::ranges::contains(out_.key, folder + one.file)) continue;  // a list of the project around it
       projects_[&ecosystem].push_back(folder);
       const Lent lent = from_.borrow ? from_.borrow(ecosystem, folder, one) : Lent::kNothing;
       if (lent == Lent::kNothing && from_.shorten) from_.shorten(folder, one);
@@ -270,7 +265,7 @@ class Guesser {
   bool provide_program(const std::string& folder, const Installer& one) {
     if (from_.has_program(one.program)) return true;
     if (from_.can_install && from_.can_install(one.program)) {
-      if (!is_among(out_.programs, one.program)) out_.programs.push_back(one.program);
+      if (!std::ranges::contains(out_.programs, one.program)) out_.programs.push_back(one.program);
       return true;
     }
     out_.notes.push_back(folder + one.file + " asks for " + one.program +
@@ -280,7 +275,7 @@ class Guesser {
   }
 
   void add_key(const std::string& path) {
-    if (tree_.has(path) && !is_among(out_.key, path)) out_.key.push_back(path);
+    if (tree_.has(path) && !std::ranges::contains(out_.key, path)) out_.key.push_back(path);
   }
 
   void write_scripts() {
@@ -295,7 +290,7 @@ class Guesser {
       out_.title += (out_.title.empty() ? "" : "; ") + one.title + (folder.empty() ? "" : " in " + folder);
       out_.build_leaves_programs = out_.build_leaves_programs || one.leaves_programs;
       for (const std::string_view entry : languages::words_of(one.network, ", ")) {
-        if (!is_among(out_.network, entry)) out_.network.emplace_back(entry);
+        if (!std::ranges::contains(out_.network, entry)) out_.network.emplace_back(entry);
       }
       out_.offline.insert(out_.offline.end(), one.offline.begin(), one.offline.end());
     }
@@ -320,7 +315,7 @@ class Guesser {
       out_.setup += line;
       if (!out_.renewal.command.empty()) out_.renewal.command += line;
       out_.title += (out_.title.empty() ? "the hook " : "; the hook ") + tool.name;
-      if (!is_among(out_.network, tool.registry)) out_.network.push_back(tool.registry);
+      if (!std::ranges::contains(out_.network, tool.registry)) out_.network.push_back(tool.registry);
     }
   }
 

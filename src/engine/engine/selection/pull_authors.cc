@@ -1,8 +1,8 @@
 #include "engine/selection/pull_authors.h"
 
 #include <algorithm>
-#include <cstdio>
 
+#include "base/formatted.h"
 #include "base/json.h"
 #include "base/value_members.h"
 #include "core/outcomes.h"
@@ -99,9 +99,7 @@ std::vector<std::string> outcome_texts(const core::Experience& experience, const
     std::string& text =
         texts.emplace_back("The pull request " + pull->url() + " was " + ending_text(*pull) + ".");
     for (const auto& shift : pull->lesson().shifts()) {
-      char change[32];
-      std::snprintf(change, sizeof change, "%+.3f", shift.rating());
-      text += " That changed the rating of " + shift.agent() + " by " + change + ".";
+      text += formatted(" That changed the rating of {} by {:+.3f}.", shift.agent(), shift.rating());
     }
   }
   const auto estimate = estimate_check(experience, run, task, check_before_work(run, task));

@@ -17,10 +17,6 @@ constexpr std::array<std::string_view, 5> kVariables{"inputs", "tasks", "run", "
 constexpr std::size_t kMaxCyclesShown = 10;
 constexpr std::size_t kMaxCycleTasksShown = 20;
 
-bool contains(std::span<const std::string_view> list, std::string_view word) {
-  return std::find(list.begin(), list.end(), word) != list.end();
-}
-
 // Reads "column N: " or "line L, column N: " off the front of an expression error.
 bool take_place(std::string_view& message, int& line, int& column) {
   std::string_view rest = message;
@@ -186,7 +182,7 @@ void Decoder::check_path(const std::vector<std::string>& path, const std::string
     }
     const std::size_t at = offset_in(path[1]);
     task_references.push_back(TaskReference{scope.task, node, at, path[1]});
-    if (path.size() > 2 && !contains(kTaskFields, path[2])) {
+    if (path.size() > 2 && !std::ranges::contains(kTaskFields, path[2])) {
       error_in(node, at, "a task has no field " + in_quotes(path[2]) + did_you_mean(path[2], kTaskFields),
                "Fields of a task are state, output, outputs, attempt, error, artifacts, instances and "
                "finished.");
@@ -202,7 +198,7 @@ void Decoder::check_path(const std::vector<std::string>& path, const std::string
              "the input " + in_quotes(path[1]) + " is not declared" + did_you_mean(path[1], names),
              input_names(inputs));
   }
-  if (root == "run" && !contains(kRunFields, path[1])) {
+  if (root == "run" && !std::ranges::contains(kRunFields, path[1])) {
     error_in(node, offset_in(path[1]),
              "a run has no field " + in_quotes(path[1]) + did_you_mean(path[1], kRunFields),
              "Fields of a run are id, workflow, version, namespace, created_at and scheduled_at.");

@@ -1,9 +1,9 @@
 #include "orchestration/file/yaml_text.h"
 
 #include <algorithm>
-#include <cstdio>
 
 #include "base/ascii.h"
+#include "base/formatted.h"
 #include "base/json.h"
 #include "base/split.h"
 #include "base/utf8.h"
@@ -34,9 +34,7 @@ std::string yaml_scalar(const Value& value, bool compact) {
   std::string out;
   for (std::string_view rest = json; !rest.empty();) {
     if (const std::uint32_t point = take_code_point(rest); needs_yaml_escape(point)) {
-      char escape[16];
-      std::snprintf(escape, sizeof escape, "\\u%04x", point);
-      out += escape;
+      out += formatted("\\u{:04x}", point);
     } else {
       append_utf8(out, point);
     }

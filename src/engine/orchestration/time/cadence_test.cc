@@ -30,16 +30,7 @@ std::vector<std::string> ticks(const std::string& cadence, const std::string& fr
 
 using Texts = std::vector<std::string>;
 
-// Berlin without a file: a rule alone.
-TimeZone berlin() {
-  std::string bytes = "TZif2" + std::string(15, '\0');
-  const std::string counts = std::string(16, '\0') + std::string("\0\0\0\1\0\0\0\1", 8);
-  const std::string type("\0\0\x0e\x10\0\0\0", 7);
-  bytes += counts + type + "TZif2" + std::string(15, '\0') + counts + type + "\nCET-1CEST,M3.5.0,M10.5.0/3\n";
-  auto zone = TimeZone::parse("Test/Berlin", bytes);
-  EXPECT_TRUE(zone.ok()) << (zone.ok() ? "" : zone.error().message());
-  return zone.ok() ? std::move(zone).value() : TimeZone();
-}
+TimeZone berlin() { return *TimeZone::named("Europe/Berlin"); }
 
 TEST(Cron, Fields) {
   EXPECT_EQ(ticks("0 3 * * *", "2026-11-25T03:00:00Z", 2), (Texts{"2026-11-26T03:00", "2026-11-27T03:00"}));

@@ -5,67 +5,23 @@
 namespace ez::orchestration {
 namespace {
 
-void big(std::string& out, std::int64_t value, int size) {
-  for (int i = size - 1; i >= 0; --i)
-    out += static_cast<char>(static_cast<std::uint64_t>(value) >> (8 * i) & 0xff);
-}
-
-struct Transition {
-  std::int64_t at;
-  int type;
-};
-
-// A TZif file of version 2 with an empty first block.
-std::string tzif(const std::vector<std::int64_t>& offsets, const std::vector<Transition>& transitions,
-                 const std::string& footer, char version = '2') {
-  std::string out;
-  const auto block = [&](const std::vector<Transition>& times, int size) {
-    out += "TZif";
-    out += version;
-    out.append(15, '\0');
-    for (const std::size_t count :
-         {std::size_t{0}, std::size_t{0}, std::size_t{0}, times.size(), offsets.size(), std::size_t{4}}) {
-      big(out, static_cast<std::int64_t>(count), 4);
-    }
-    for (const Transition& transition : times) big(out, transition.at, size);
-    for (const Transition& transition : times) out += static_cast<char>(transition.type);
-    for (const std::int64_t offset : offsets) {
-      big(out, offset, 4);
-      out.append(2, '\0');
-    }
-    out += std::string("XYZ\0", 4);
-  };
-  if (version == '\0') {
-    block(transitions, 4);
-    return out;
-  }
-  block({}, 4);
-  block(transitions, 8);
-  return out + "\n" + footer + "\n";
-}
-
-// As in Berlin: two transitions in the file, the rule after them.
-TimeZone berlin() {
-  auto zone = TimeZone::parse("Test/Berlin", tzif({3600, 7200}, {{1'711'846'800, 1}, {1'729'990'800, 0}},
-                                                  "CET-1CEST,M3.5.0,M10.5.0/3"));
-  EXPECT_TRUE(zone.ok()) << (zone.ok() ? "" : zone.error().message());
-  return zone.ok() ? std::move(zone).value() : TimeZone();
-}
+TimeZone berlin() { return *TimeZone::named("Europe/Berlin"); }
 
 std::int64_t utc(const char* text) { return parse_moment_ms(text, TimeZone()).value_or(-1) / 1000; }
 
+std::int64_t offset_in(const char* zone, const char* moment) {
+  return TimeZone::named(zone)->to_wall(utc(moment)) - utc(moment);
+}
+
 TEST(TimeZones, OffsetsBeforeBetweenAndAfterTheTransitions) {
-  const TimeZone zone = berlin();
-  EXPECT_EQ(zone.offset_at(utc("1980-07-01")), 3600);
-  EXPECT_EQ(zone.offset_at(1'711'846'799), 3600);
-  EXPECT_EQ(zone.offset_at(1'711'846'800), 7200);
-  EXPECT_EQ(zone.offset_at(1'729'990'799), 7200);
-  EXPECT_EQ(zone.offset_at(1'729'990'800), 3600);
-  // By the rule, to the second.
-  EXPECT_EQ(zone.offset_at(utc("2026-03-29T00:59:59Z")), 3600);
-  EXPECT_EQ(zone.offset_at(utc("2026-03-29T01:00:00Z")), 7200);
-  EXPECT_EQ(zone.offset_at(utc("2199-10-27T00:59:59Z")), 7200);
-  EXPECT_EQ(zone.offset_at(utc("2199-10-27T01:00:00Z")), 3600);
+  EXPECT_EQ(offset_in("Europe/Berlin", "1975-07-01"), 3600);
+  EXPECT_EQ(offset_in("Europe/Berlin", "2026-03-29T00:59:59Z"), 3600);
+  EXPECT_EQ(offset_in("Europe/Berlin", "2026-03-29T01:00:00Z"), 7200);
+  EXPECT_EQ(offset_in("Europe/Berlin", "2199-10-27T00:59:59Z"), 7200);
+  EXPECT_EQ(offset_in("Europe/Berlin", "2199-10-27T01:00:00Z"), 3600);
+  EXPECT_EQ(offset_in("Australia/Sydney", "2026-10-03T15:59:59Z"), 36'000);
+  EXPECT_EQ(offset_in("Australia/Sydney", "2026-10-03T16:00:00Z"), 39'600);
+  EXPECT_EQ(offset_in("Asia/Calcutta", "2026-01-01"), 19'800);  // a link to another zone
 }
 
 TEST(TimeZones, AWallTimeThatIsShownTwiceIsTheFirst) {
@@ -81,63 +37,18 @@ TEST(TimeZones, AWallTimeThatIsSkippedIsTheJump) {
 }
 
 TEST(TimeZones, ASkippedDayIsItsEnd) {
-  // As Samoa at the end of 2011.
-  const auto zone = TimeZone::parse("Test/Day", tzif({-36'000, 50'400}, {{1'325'239'200, 1}}, "<+14>-14"));
+  const auto zone = TimeZone::named("Pacific/Apia");
   ASSERT_TRUE(zone.ok());
   EXPECT_EQ(zone->to_instant(utc("2011-12-30T12:00:00Z")), 1'325'239'200);
   EXPECT_EQ(format_moment(1'325'239'199'000, *zone), "2011-12-29T23:59:59-10:00");
   EXPECT_EQ(format_moment(1'325'239'200'000, *zone), "2011-12-31T00:00:00+14:00");
 }
 
-TEST(TimeZones, RulesOfTheSouthAndOfOtherForms) {
-  const auto sydney = ZoneRule::parse("AEST-10AEDT,M10.1.0,M4.1.0/3");
-  ASSERT_TRUE(sydney);
-  EXPECT_EQ(sydney->offset_at(utc("2026-01-15")), 39'600);
-  EXPECT_EQ(sydney->offset_at(utc("2026-06-15")), 36'000);
-  EXPECT_EQ(sydney->offset_at(utc("2026-10-03T15:59:59Z")), 36'000);
-  EXPECT_EQ(sydney->offset_at(utc("2026-10-03T16:00:00Z")), 39'600);
-  const auto julian = ZoneRule::parse("<-03>3<-02>,J60/-2:30,J300/25");
-  ASSERT_TRUE(julian);
-  // 1 March in leap years too, two and a half hours before its midnight.
-  EXPECT_EQ(julian->offset_at(utc("2024-03-01T00:29:59Z")), -10'800);
-  EXPECT_EQ(julian->offset_at(utc("2024-03-01T00:30:00Z")), -7'200);
-  const auto always = ZoneRule::parse("XXX3EDT4,0/0,J365/23");
-  ASSERT_TRUE(always);
-  for (const char* text : {"2025-01-01", "2025-07-01", "2025-12-31T23:30:00Z"})
-    EXPECT_EQ(always->offset_at(utc(text)), -14'400) << text;
-  EXPECT_EQ(ZoneRule::parse("UTC0")->offset_at(0), 0);
-}
-
-TEST(TimeZones, WhatIsNoRuleIsRefused) {
-  for (const char* text :
-       {"", "CE", "CET", "CET-25", "CET-1CEST", "CET-1CEST,M3.5.0", "CET-1CEST,M13.5.0,M10.5.0",
-        "CET-1CEST,M3.6.0,M10.5.0", "CET-1CEST,M3.5.7,M10.5.0", "CET-1CEST,J0,J10", "CET-1CEST,366,1",
-        "CET-1CEST,M3.5.0,M10.5.0/168", "CET-1CEST,M3.5.0,M10.5.0x", "<+01-1", "CET-1:60"}) {
-    EXPECT_FALSE(ZoneRule::parse(text)) << text;
-  }
-}
-
-TEST(TimeZones, DamagedFilesAreRefusedWhereverTheyEnd) {
-  const std::string whole = tzif({3600, 7200}, {{1'711'846'800, 1}}, "CET-1CEST,M3.5.0,M10.5.0/3");
-  for (std::size_t size = 0; size < whole.size(); ++size)
-    EXPECT_FALSE(TimeZone::parse("Test/Cut", whole.substr(0, size)).ok()) << size;
-  std::string wrong_type = whole;
-  wrong_type[2 * 44 + 2 * 6 + 4 + 8] = 2;
-  EXPECT_FALSE(TimeZone::parse("Test/Type", wrong_type).ok());
-  EXPECT_FALSE(TimeZone::parse("Test/Order", tzif({0, 60}, {{10, 1}, {10, 0}}, "")).ok());
-  EXPECT_FALSE(TimeZone::parse("Test/Offset", tzif({100'000}, {}, "")).ok());
-  EXPECT_FALSE(TimeZone::parse("Test/Footer", tzif({0}, {}, "what")).ok());
-  const auto old = TimeZone::parse("Test/Old", tzif({-3600, 0}, {{-100, 1}}, "", '\0'));
-  ASSERT_TRUE(old.ok());
-  EXPECT_EQ(old->offset_at(-101), -3600);
-  EXPECT_EQ(old->offset_at(-100), 0);
-}
-
 TEST(TimeZones, NamesAreNotPaths) {
   for (const char* good : {"UTC", "Europe/Berlin", "America/Argentina/Buenos_Aires", "Etc/GMT+5"})
-    EXPECT_TRUE(is_zone_name(good)) << good;
+    EXPECT_TRUE(is_zone_name(good) && TimeZone::named(good).ok()) << good;
   for (const char* bad : {"", "/etc/passwd", "Europe/", "Europe//Berlin", "../x", "a.b", "Europe/Ber lin"})
-    EXPECT_FALSE(is_zone_name(bad)) << bad;
+    EXPECT_FALSE(is_zone_name(bad) || TimeZone::named(bad).ok()) << bad;
 }
 
 TEST(Moments, AreReadInTheZoneOrWithAnOffset) {

@@ -1,9 +1,9 @@
 #include "queue/broker/options.h"
 
 #include <charconv>
-#include <cstdio>
 
 #include "base/ascii.h"
+#include "base/formatted.h"
 #include "base/random.h"
 
 namespace ez::queue::broker {
@@ -56,10 +56,6 @@ Status check_options(const BrokerOptions& options) {
   return {};
 }
 
-std::string random_digits() {
-  char text[17];
-  std::snprintf(text, sizeof text, "%016llx", static_cast<unsigned long long>(system_random().next()));
-  return text;
-}
+std::string random_digits() { return formatted("{:016x}", system_random().next()); }
 
 }  // namespace ez::queue::broker

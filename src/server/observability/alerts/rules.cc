@@ -1,8 +1,8 @@
 #include "observability/alerts/rules.h"
 
 #include <cmath>
-#include <cstdio>
 #include "base/ascii.h"
+#include "base/formatted.h"
 #include "security/security_file.h"
 
 namespace ez::observability {
@@ -71,9 +71,7 @@ std::optional<std::string> fill_template(std::string_view text, const Labels& la
 
 std::string short_number(double value) {
   const bool large = std::abs(value) >= 100;
-  char text[32];
-  std::snprintf(text, sizeof text, "%.*g", large ? 12 : 3, large ? std::round(value) : value);
-  return text;
+  return formatted("{:.{}g}", large ? std::round(value) : value, large ? 12 : 3);
 }
 
 }  // namespace ez::observability

@@ -12,6 +12,7 @@
 #include <sstream>
 
 #include "base/clock.h"
+#include "base/formatted.h"
 #include "base/sha256.h"
 #include "git/mirror/bare.h"
 #include "git/workspace/linked_content.h"
@@ -110,13 +111,13 @@ Status ReplicatedMirror::read_manifest() {
 }
 
 Status ReplicatedMirror::commit(Manifest next) {
-  std::ostringstream out;
-  out << kMirrorManifestFormat << ' ' << store_.new_name() << ' ' << next.id_digits << ' ' << next.changed_ms
-      << ' ' << next.base_ms << ' ' << next.joined_bytes << ' ' << next.layers.size() << '\n';
+  std::string text =
+      formatted("{} {} {} {} {} {} {}\n", kMirrorManifestFormat, store_.new_name(), next.id_digits,
+                next.changed_ms, next.base_ms, next.joined_bytes, next.layers.size());
   for (const Layer& layer : next.layers)
-    out << layer.name << ' ' << layer.entry_bytes << ' ' << layer.bytes << '\n';
-  EZ_TRY(store_.replace_manifest(name_, manifest_text_, out.str()));
-  manifest_text_ = out.str();
+    text += formatted("{} {} {}\n", layer.name, layer.entry_bytes, layer.bytes);
+  EZ_TRY(store_.replace_manifest(name_, manifest_text_, text));
+  manifest_text_ = std::move(text);
   manifest_ = std::move(next);
   return {};
 }
@@ -424,10 +425,10 @@ Status ReplicatedMirror::compact(std::int64_t oldest_run_ms) {
     const std::uint64_t base = manifest_.layers.front().bytes;
     std::uint64_t above = 0;
     for (std::size_t i = 1; i < manifest_.layers.size(); ++i) above += manifest_.layers[i].bytes;
-    const bool has_expired = manifest_.base_ms + kBaseRestMs < system_clock().now_ms() &&
-                             std::ranges::any_of(entries_, [=](const auto& entry) {
-                               return is_expired_pin(entry, oldest_run_ms);
-                             });
+    const bool has_expired =
+        manifest_.base_ms + kBaseRestMs < system_clock().now_ms() &&
+        std::ranges::any_of(
+            entries_, [=](const auto& entry) { return is_expired_pin(entry, oldest_run_ms); });
     if (has_expired || manifest_.layers.size() > kLayersBeforeJoining || above > base + kSmallLayerBytes) {
       const bool with_base = has_expired || manifest_.joined_bytes + above + kSmallLayerBytes > base;
       has_garbage_ = true;

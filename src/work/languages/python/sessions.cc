@@ -225,8 +225,8 @@ std::optional<Expansion> pyproject_task(Invocation call) {
                         : "taskipy.tasks";
   const Value tasks = setting_at(call.files().document("pyproject.toml"), "tool." + table);
   Value task = member_at(tasks, name);
-  if (task.is_null())
-    return runs ? std::optional(Expansion{{{name + call.rest(2), call.folder}}, true}) : std::nullopt;
+  if (task.is_null() && !runs) return std::nullopt;
+  if (task.is_null()) return Expansion{{{name + call.rest(2), call.folder}}, true};
   for (const char* key : {"cmd", "shell", "composite", "sequence"}) {
     if (task.find(key) != nullptr) task = Value(member_at(task, key));
   }

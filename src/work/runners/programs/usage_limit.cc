@@ -3,11 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cstdio>
 #include <vector>
 
+#include "base/formatted.h"
 #include "base/rfc3339.h"
-#include "base/zone_file.h"
 #include "orchestration/time/time_zone.h"
 #include "sandbox/files.h"
 
@@ -235,20 +234,13 @@ When read_when(const std::vector<Word>& words) {
 }
 
 TimeZone zone_of(const std::string& name) {
-  if (name == "UTC") return {};
   // Without a name it is what the program sees of this machine.
-  const auto bytes = name.empty() ? read_file("/etc/localtime", orchestration::kMaxZoneBytes)
-                                  : read_zone_file(name, orchestration::kMaxZoneBytes);
-  if (!bytes.ok()) return {};
-  auto zone = TimeZone::parse(name.empty() ? "localtime" : name, *bytes);
-  return zone.ok() ? std::move(*zone) : TimeZone();
+  return name.empty() ? TimeZone::of_machine() : TimeZone::named(name).value_or(TimeZone());
 }
 
 std::optional<std::int64_t> midnight_of(int year, int month, int day) {
-  char text[40];
-  std::snprintf(text, sizeof text, "%04d-%02d-%02dT00:00:00Z", year, month, day);
-  const auto ms = parse_rfc3339(text);
-  return ms ? std::optional(*ms / 1000) : std::nullopt;
+  const auto ms = parse_rfc3339(formatted("{:04}-{:02}-{:02}T00:00:00Z", year, month, day));
+  return ms.transform([](std::int64_t at_ms) { return at_ms / 1000; });
 }
 
 std::optional<std::int64_t> instant_ms(const When& when, std::int64_t now_ms) {
