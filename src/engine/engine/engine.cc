@@ -19,7 +19,6 @@ Engine::Engine(KernelOptions options, std::unique_ptr<log::Log> log, storage::Hi
                storage::BlobStore* blobs, Clock& clock, Random& random)
     : log_(std::move(log)),
       history_(history),
-      blobs_(blobs),
       projector_(history, blobs),
       kernel_(options, *log_, clock, random, *this) {}
 

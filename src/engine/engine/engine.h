@@ -158,7 +158,6 @@ class Engine final : private KernelListener {
   std::function<void(Fence)> on_lease_over_;
   std::vector<ChangeListener*> listeners_;
   storage::History& history_;
-  storage::BlobStore* const blobs_;
   Projector projector_;
   EventHub events_;
   Kernel kernel_;
