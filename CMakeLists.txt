@@ -83,6 +83,7 @@ if(EZ_SANITIZE)
   endif()
 endif()
 include(cmake/EzHardening.cmake)
+include(cmake/EzRuntime.cmake)
 
 find_package(Threads REQUIRED)
 include(cmake/EzModule.cmake)
