@@ -17,10 +17,13 @@ jobs:
     timeout-minutes: 240
     container: debian:12
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make npm python3-venv
-      - uses: actions/checkout@v4
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none, generate-run-shell: false}
+      - run: scripts/toolchain "$RUNNER_TEMP/toolchain" && echo "$RUNNER_TEMP/toolchain/bin" >> "$GITHUB_PATH"
       - name: Build
         env:
           HAS_KEY: ${{ secrets.EZ_SIGNING_KEY != '' }}
@@ -34,7 +37,7 @@ jobs:
           mkdir build/artifact
           mv ${{ matrix.packages }} build/artifact/packages
           mv ${{ matrix.binary }} build/artifact/ez
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.arch }}
           path: build/artifact
@@ -52,14 +55,17 @@ jobs:
       image: debian:12
       options: --privileged # the tests make sandboxes and root file systems
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends busybox ca-certificates git npm python3-venv
-      - uses: actions/checkout@v4
+      - run: apt-get update && apt-get install -y --no-install-recommends busybox ca-certificates git
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: ${{ matrix.arch }}
           path: build
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none, generate-run-shell: false}
+      - run: scripts/toolchain "$RUNNER_TEMP/toolchain" && echo "$RUNNER_TEMP/toolchain/bin" >> "$GITHUB_PATH"
       - run: scripts/setup && chmod +x build/ez
       - name: Test
         working-directory: tests/e2e
@@ -73,10 +79,13 @@ jobs:
     env:
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           path: build
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none, generate-run-shell: false}
+      - run: scripts/toolchain "$RUNNER_TEMP/toolchain" && echo "$RUNNER_TEMP/toolchain/bin" >> "$GITHUB_PATH"
       - name: Sign the packages of both processors
         env:
           KEY: ${{ secrets.EZ_SIGNING_KEY }}

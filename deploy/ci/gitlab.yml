@@ -3,7 +3,7 @@
 #   include:
 #     - remote: https://HOST/OWNER/REPOSITORY/raw/v0.1.0/deploy/ci/gitlab.yml
 #   ez-review:
-#     image: python:3.13
+#     image: python:3.15
 #     variables: {EZ_PACKAGE: https://HOST/OWNER/REPOSITORY/releases/download/v0.1.0/ez-aigent-0.1.0-linux-x86_64.tar.gz}
 ez-review:
   # GitLab starts no pipeline for .post alone, so this job only joins the project's own pipelines. A merge request
