@@ -23,5 +23,6 @@ def target_system(sysroot: str | None) -> TargetSystem:
     # qemu's default processor authenticates pointers, which is slow to emulate.
     run = ("qemu-aarch64", "-cpu", "cortex-a72", f"{root}/lib/ld-linux-aarch64.so.1", "--library-path", ":".join(libraries))
     dpkg = ("env", f"DPKG_ADMINDIR={root}/var/lib/dpkg", "DEB_HOST_ARCH=arm64")
-    compiler = ("clang-19", "--target=aarch64-linux-gnu", f"--sysroot={root}")
+    compiler = ("clang-22", "--target=aarch64-linux-gnu", f"--sysroot={root}",
+                *(f"--gcc-install-dir={folder}" for folder in root.glob("opt/gcc/lib/gcc/*/*")))
     return TargetSystem(root, "aarch64", "aarch64-linux-gnu-strip", libraries, run, dpkg, (*run, "--list"), compiler)
