@@ -1,9 +1,9 @@
 # ez_sbom(<module> <function>): the bill of materials as a part of the program (cmake/sbom.py). It lists the LIBS of
-# all modules declared so far, the libraries that are only headers, and the allocator.
+# all modules declared so far, the libraries that are only headers, the allocator and GCC's runtime.
 function(ez_sbom module function)
   find_file(CLI11_HEADER CLI/CLI.hpp REQUIRED)
   find_file(TOML_HEADER toml++/toml.h REQUIRED)
-  set(parts stdc++ ${CLI11_HEADER} ${TOML_HEADER} ${Boost_INCLUDE_DIRS}/boost/beast.hpp)
+  set(parts ${EZ_RUNTIME} ${CLI11_HEADER} ${TOML_HEADER} ${Boost_INCLUDE_DIRS}/boost/beast.hpp)
   if(NOT EZ_SANITIZE)
     list(APPEND parts jemalloc)
   endif()

@@ -2,8 +2,8 @@
 """sbom.py OUT.json SOURCE_DIR COMPILER --sysroot=[FOLDER] PART...: what `ez` is made of, as CycloneDX 1.5.
 
 A PART is a library as the linker is told it, or a header. Each is traced to its file, the file to its Debian package, and
-so are the shared libraries that those load. Where there is no dpkg, the files themselves are listed. The same parts give
-the same bytes. OUT.json.d tells the build what it was made from.
+so are the shared libraries that those load. Where there is no dpkg, the files themselves are listed. GCC's runtime is
+listed with its release, wherever it comes from. The same parts give the same bytes. OUT.json.d tells the build what it was made from.
 """
 import json
 import os
@@ -18,6 +18,10 @@ from target_system import TargetSystem, target_system
 
 # The packages of web/ that end up in the console; the others only build and test it.
 CONSOLE = ("preact", "@fontsource-variable/geist", "@fontsource-variable/geist-mono")
+# GCC's runtime: what is linked into ez (cmake/EzRuntime.cmake), and what the system's libraries load.
+STATIC_RUNTIME = ("libstdc++.a", "libgcc.a")
+SHARED_RUNTIME = ("libstdc++.so.6", "libgcc_s.so.1")
+RUNTIME_LICENSE = "GPL-3.0-or-later WITH GCC-exception-3.1"
 
 
 def output_of(*command: str) -> str:
@@ -41,7 +45,18 @@ def file_of(part: str, compiler: str, target: TargetSystem) -> str:
 
 def loaded_by(files: set[str], target: TargetSystem) -> set[str]:
     shared = [file for file in files if ".so" in os.path.basename(file)]
-    return {os.path.realpath(path) for file in shared for path in re.findall(r"=> (/.+) \(", output_of(*target.ldd, file))}
+    paths = {path for file in shared for path in re.findall(r"=> (/.+) \(", output_of(*target.ldd, file))}
+    return {systems_own(path, target) for path in paths}
+
+
+def systems_own(library: str, target: TargetSystem) -> str:
+    """The file of a shared library. Where the loader prefers a compiler's runtime, it is the one that the system's package has."""
+    name = os.path.basename(library)
+    if name not in SHARED_RUNTIME:
+        return os.path.realpath(library)
+    files = {os.path.realpath(file) for folder in ("lib", "usr/lib")
+             for file in (target.root / folder / f"{target.machine}-linux-gnu").glob(f"{name}*")}
+    return min(packages_of(files, target), default=os.path.realpath(library))
 
 
 def packages_of(files: set[str], target: TargetSystem) -> dict[str, str]:
@@ -70,12 +85,32 @@ def debian_components(packages: set[str], target: TargetSystem) -> dict[str, dic
     return components
 
 
+def runtime_component(archive: str, package: dict | None) -> dict:
+    """Its release is that of Debian's package, else the one that GCC wrote into its objects, else the name of its folder."""
+    name = Path(archive).stem
+    if package:
+        version = re.match(r"[\d.]+", package["version"])[0]
+    else:
+        found = re.search(rb"GCC: \(.*?\) (\d[\d.]*)", Path(archive).read_bytes()) or re.search(rb"/gcc/[^/]+/([\d.]+)/", os.fsencode(archive))
+        if not found:
+            sys.exit(f"sbom.py: {archive} does not say which GCC it belongs to")
+        version = found[1].decode()
+    return {**component(name, version, f"pkg:generic/gcc/{quote(name)}@{version}"), "licenses": [{"expression": RUNTIME_LICENSE}],
+            "description": "GCC's runtime, linked statically"}
+
+
 def library_components(files: set[str], target: TargetSystem) -> dict[str, dict]:
     """By file."""
     owners = packages_of(files, target)
     known = debian_components(set(owners.values()), target)
-    return {file: known.get(owners.get(file, ""))
-            or {"type": "library", "bom-ref": os.path.basename(file), "name": os.path.basename(file)} for file in files}
+    components = {}
+    for file in files:
+        name, package = os.path.basename(file), known.get(owners.get(file, ""))
+        if name in STATIC_RUNTIME:
+            components[file] = runtime_component(file, package)
+        else:
+            components[file] = package or {"type": "library", "bom-ref": name, "name": name}
+    return components
 
 
 def console_components(manifest: Path) -> list[dict]:

@@ -6,7 +6,7 @@ import shutil
 from pathlib import Path
 
 from layout import DOCUMENTS, HERE, SBOM, output_of, write
-from sbom import debian_components, packages_of
+from sbom import debian_components, packages_of, systems_own
 from target_system import TargetSystem
 
 # Each with the other names under which it is started.
@@ -24,7 +24,8 @@ def make_launcher(launcher: Path, program: Path, libraries: Path, system: Target
 def libraries_of(program: Path, system: TargetSystem) -> dict[str, str]:
     """By their names in lib/ez. The loader is `ez`, because processes are named after it."""
     listed = output_of("env", "-u", "LD_PRELOAD", *system.ldd, program)  # a preloaded library is listed like the loader
-    return {**dict(re.findall(r"(?m)^\s*([^/\s]+) => (/.+) \(", listed)), "ez": re.search(r"(?m)^\s*(?:/\S+ => )?(/.+) \(", listed)[1]}
+    libraries = {name: systems_own(path, system) for name, path in re.findall(r"(?m)^\s*([^/\s]+) => (/.+) \(", listed)}
+    return {**libraries, "ez": re.search(r"(?m)^\s*(?:/\S+ => )?(/.+) \(", listed)[1]}
 
 
 def declare(packages: set[str], prefix: Path, system: TargetSystem) -> None:

@@ -28,6 +28,7 @@ def arrange(root: Path, name: str, version: str) -> None:
         os.renames(file, root / ("lib/systemd/system" if file.suffix == ".service" else "etc/ez") / file.name)
     documents = (usr / DOCUMENTS).rename(usr / "share/doc" / name)
     (documents / "LICENSE").unlink()
+    (documents / "licenses/GPL-3").unlink()  # both are in /usr/share/common-licenses
     write(documents / "copyright", (HERE / "debian/copyright").read_bytes())
     write(usr / "share/lintian/overrides" / name, (HERE / "debian/lintian-overrides").read_bytes())
     write(usr / "share/ez/apparmor/ez-aigent", (HERE / "debian/apparmor").read_bytes())
