@@ -35,6 +35,18 @@ sed -i s/2/3/ doubling.py
 ez review --no-review {VERIFY} || echo "status $?"
 """
 JOBS_OUTPUT = r"(?s)✔ Checked: .*\nChecked: .*test_doubling.*\nstatus 1\n$"
+# The same for a system without Python, and with `ez apply`.
+PLAIN_VERIFY = "--verify 'grep -q 2 shop.py && ! grep -s 3 doubling.py'"
+PLAIN_JOBS = f"""
+ez do 'Add twice()' --agent model --plain {PLAIN_VERIFY}
+test ! -e doubling.py
+ez apply r1
+git log -1 --format='%an committed' --name-only
+ez review HEAD --reviewer model {PLAIN_VERIFY}
+sed -i s/2/3/ doubling.py
+ez review --no-review {PLAIN_VERIFY} || echo "status $?"
+"""
+PLAIN_JOBS_OUTPUT = r"(?s)✔ Checked: .*\nAda committed\n\ndoubling.py\n.*\nChecked: .*\nstatus 1\n$"
 
 
 def installers() -> Path:

@@ -17,7 +17,7 @@ from pathlib import Path
 
 from arm64_machine import on_arm64
 from conda import conda_prefix
-from first_use import BEGIN, DO, INSTALL, JOBS, JOBS_OUTPUT, packages_in, prepare
+from first_use import BEGIN, DO, INSTALL, JOBS, JOBS_OUTPUT, PLAIN_JOBS, PLAIN_JOBS_OUTPUT, packages_in, prepare
 from harness import EZ, ROOT, Sandbox, Server, Worker, git, make_repository
 from npm_registry import Registry
 from root_file_systems import APT, MAIN_JOB, MAIN_JOB_OUTPUT, NOBODY, bare_root, bootstrapped, inside, workstation
@@ -89,6 +89,10 @@ class PackageCase(unittest.TestCase):
         cls.folder.chmod(0o755)
         cls.deb = next(cls.packages.glob("ez-aigent_*.deb"))
 
+    def assert_do_apply_and_review(self, root: Path) -> None:
+        with closing(prepare(root / "srv/given")):
+            self.assertRegex(inside(root, self.packages, f"GIVEN=/srv/given{BEGIN}{PLAIN_JOBS}", USERS[-1]), PLAIN_JOBS_OUTPUT)
+
 
 class Packages(PackageCase):
     kinds = ("deb", "tarball", "npm", "wheel", "debug")
@@ -99,6 +103,7 @@ class Packages(PackageCase):
         self.assertIn('"/opt/e z/lib/ez/ez"', inside(root, self.packages, "ez doctor --apparmor"))
         for user in USERS:
             self.assertEqual(inside(root, self.packages, MAIN_JOB, user), MAIN_JOB_OUTPUT)
+        self.assert_do_apply_and_review(root)
         inside(root, self.packages, "mv /usr/bin/git /opt")  # the person still has it, and ez does not
         self.assertEqual(inside(root, self.packages, "hash -p /opt/git git" + MAIN_JOB), MAIN_JOB_OUTPUT)
 
@@ -129,6 +134,8 @@ class Packages(PackageCase):
         output_of(["dpkg-deb", "--raw-extract", self.deb, root], self.folder)
         self.assertRegex((root / "DEBIAN/control").read_text(), r"Depends: .*libsqlite3-0 \(>=.*bubblewrap \(>= 0\.5\)")
         self.assertFalse((root / "etc/apparmor.d").exists())
+        self.assertNotRegex(output_of(["readelf", "--dynamic", "usr/bin/ez"], root), r"PATH|libstdc\+\+")
+        self.assertIn("GCC RUNTIME LIBRARY EXCEPTION", (root / "usr/share/doc/ez-aigent/licenses/GCC-exception-3.1").read_text())
         rules = (root / "usr/share/ez/apparmor/ez-aigent").read_text().split(" flags=")[1]
         self.assertIn(f'"{root}/usr/bin/ez" flags={rules}', output_of(["usr/bin/ez", "doctor", "--apparmor"], root))
         self.assertIn(rb"\-\-nack", gzip.decompress((root / "usr/share/man/man1/ez-queue-take.1.gz").read_bytes()))
@@ -142,8 +149,9 @@ class Packages(PackageCase):
         self.assertRaises(AssertionError, output_of, ["sh", "-c", f"sed 1d SHA256SUMS | {verify}"], self.packages)
         with tarfile.open(next(self.packages.glob("ez-aigent-*.tar.gz"))) as tarball:
             bundled = set(re.findall(r"libraries/(\S+)\.copyright", " ".join(tarball.getnames())))
+            self.assertEqual(re.findall(r"ez-aigent/licenses/(\S+)", " ".join(tarball.getnames())), ["GCC-exception-3.1", "GPL-3"])
         listed = {one["name"] for one in json.loads(next(self.packages.glob("*.cdx.json")).read_text())["components"]}
-        self.assertLess({"libc6", "git", "bubblewrap", "slirp4netns"}, bundled)
+        self.assertLess({"libc6", "libstdc++6", "libgcc-s1", "git", "bubblewrap", "slirp4netns"}, bundled)
         self.assertEqual(bundled - listed, set())
 
 
@@ -316,6 +324,18 @@ class Systems(PackageCase):
                 inside(root, self.packages, f"dpkg --purge {name} && test -d /var/lib/ez/log -a ! -e /etc/apparmor.d/ez-aigent && {UNPACK}")
                 for user in USERS:
                     self.assertEqual(inside(root, self.packages, MAIN_JOB, user), MAIN_JOB_OUTPUT)
+
+    def test_do_apply_and_review_on_a_bare_debian_12(self) -> None:
+        deb = "ez-aigent" if self.own == "bookworm" else "ez-aigent-bundled"
+        for kind, install in ("deb", f"{APT} install /mnt/{deb}_*.deb"), ("tarball", f"{APT} install git && {UNPACK}"):
+            with self.subTest(kind):
+                root = self.folder / f"bare-{kind}"
+                output_of(["cp", "-a", bootstrapped("bookworm"), root], self.folder)
+                inside(root, self.packages, f"{APT} update && {install}")
+                self.assertEqual(inside(root, self.packages, "command -v cc gcc clang || true"), "")
+                self.assertRegex(inside(root, self.packages, "dpkg-query -W -f '${Version}' libstdc++6"), r"^12\.")
+                self.assert_do_apply_and_review(root)
+                shutil.rmtree(root)
 
     def first_use(self, root: Path, installer: str, script: str, namespaces: bool = True) -> str:
         install = f"OPENSSL_CONF=/dev/null {INSTALL[installer]}"  # conda's Node.js looks for it where it was first installed

@@ -21,6 +21,13 @@ class Sbom(unittest.TestCase):
         for compiled_in in ("preact", "archive", "boost", "cli", "tree-sitter@", "tree-sitter-bash@"):
             self.assertIn(compiled_in, " ".join(references).lower())
 
+    def test_it_names_the_runtime_that_is_linked_in(self) -> None:
+        release = subprocess.check_output(["g++", "-dumpfullversion"], text=True).strip()
+        for name in ("libstdc++", "libgcc"):
+            runtime, = (one for one in self.sbom["components"] if one["name"] == name)
+            self.assertEqual((runtime["version"], runtime["licenses"]), (release, [{"expression": "GPL-3.0-or-later WITH GCC-exception-3.1"}]))
+            self.assertIn(runtime["bom-ref"], self.sbom["dependencies"][0]["dependsOn"])
+
     @unittest.skipUnless(shutil.which("dpkg-query"), "there is no dpkg to ask")
     def test_it_names_every_library_that_the_binary_loads(self) -> None:
         packages = [one["name"] for one in self.sbom["components"] if one["bom-ref"].startswith("pkg:deb/")]
