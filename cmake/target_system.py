@@ -8,7 +8,7 @@ class TargetSystem(NamedTuple):
     root: Path = Path("/")
     machine: str = platform.machine()
     strip: str = "strip"
-    libraries: tuple[str, ...] = ()  # folders that this machine's tools do not search
+    libraries: tuple[str, ...] = (f"/lib/{platform.machine()}-linux-gnu",)  # where its packages have them; a compiler's folder comes later
     run: tuple[str, ...] = ()  # goes before a program of that system
     dpkg: tuple[str, ...] = ()  # goes before a tool of dpkg
     ldd: tuple[str, ...] = ("ldd",)
