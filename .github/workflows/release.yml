@@ -17,7 +17,7 @@ jobs:
     timeout-minutes: 240
     container: debian:12
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates dpkg-dev git make
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
