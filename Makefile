@@ -39,15 +39,15 @@ check: setup   ## Build, lint, and test what the uncommitted and unpushed change
 	@scripts/test --changed
 screenshots: build ## Every page of the console as PNG, in build/screenshots
 	@scripts/setup $(FOR_TESTS)
-	@EZ_BINARY=build/release/bin/ez tests/console/screenshots.py build/screenshots
+	@EZ_BINARY=build/release/bin/ez scripts/python tests/console/screenshots.py build/screenshots
 pictures: build ## Draw the README's pictures from the demo and a replayed product
 	@scripts/setup $(FOR_TESTS)
 	@scripts/demo < /dev/null
-	@EZ_BINARY=$(CURDIR)/build/release/bin/ez tests/console/pictures.py
+	@EZ_BINARY=$(CURDIR)/build/release/bin/ez scripts/python tests/console/pictures.py
 reference: build ## Make the parts of the manual that come from the product anew
 	@scripts/reference
 prompts: build ## Write the snapshots of what agents are told anew
-	@cd tests/e2e && EZ_UPDATE_PROMPTS=1 python3 -B -m unittest test_asked_changes.AskedTest test_auctions test_do_follow_up test_env_setup.WordingTest test_final_check \
+	@cd tests/e2e && EZ_UPDATE_PROMPTS=1 ../../scripts/python -m unittest test_asked_changes.AskedTest test_auctions test_do_follow_up test_env_setup.WordingTest test_final_check \
 	  test_apply.Applying test_goal_access test_goal_design test_goal_disputes test_goal_exploration test_goal_jobs test_goal_launch test_goal_test_files test_goal_scale test_goal_starters.OwnStarterTest test_goal_starters.FindingsTest test_goal_starters.NotesTest test_goal_sync.BesideTest test_new test_overlaps test_prompts test_review_findings.ReviewerTest test_sessions \
 	  test_stops.GoingOn test_stops.Reviews
 lint: setup    ## The rules of the house, and linters over what changed
@@ -59,10 +59,10 @@ bench: setup   ## Benchmarks; docs/PERFORMANCE.md says how to read them
 live: build    ## ez against one agent, with your own key: make live BUDGET=50 [CLONE=algorithms]; SHOP=web-bench runs goals on public problems
 	@scripts/setup $(FOR_TESTS)
 ifeq ($(SHOP)$(DATA)$(TINYDB),)
-	@python3 -B bench/live_table.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(CLONE),--clone "$(CLONE)") $(if $(AGENT),--agent "$(AGENT)") \
+	@scripts/python bench/live_table.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(CLONE),--clone "$(CLONE)") $(if $(AGENT),--agent "$(AGENT)") \
 	  $(if $(PYTHON),--python "$(PYTHON)") $(if $(ROWS),--rows $(ROWS))
 else
-	@python3 -B bench/live.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(DATA),--data "$(DATA)") $(if $(TINYDB),--tinydb "$(TINYDB)") \
+	@scripts/python bench/live.py $(if $(BUDGET),--budget "$(BUDGET)") $(if $(DATA),--data "$(DATA)") $(if $(TINYDB),--tinydb "$(TINYDB)") \
 	  $(if $(SHOP),--shop "$(SHOP)") $(if $(AGENT),--agent "$(AGENT)") $(if $(PYTHON),--python "$(PYTHON)") $(if $(PROBLEMS),--problems $(PROBLEMS))
 endif
 soak: setup    ## Long runs, several hours: sanitizers, fuzzing, kills; resumes; PARTS="kills neo4j" for some, SMALL=1 for the smallest sizes

@@ -1,9 +1,9 @@
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
+set(test_python ${CMAKE_SOURCE_DIR}/scripts/python)
 
 # Python tests (unittest) of one folder, as one ctest test that leaves a report beside those of googletest. ctest begins
 # with those that take longest (COST, in seconds), so that none is left to run alone at the end.
 function(ez_python_tests name folder pattern cost)
-  add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/tests/run_python.py
+  add_test(NAME ${name} COMMAND ${test_python} ${CMAKE_SOURCE_DIR}/tests/run_python.py
            ${CMAKE_SOURCE_DIR}/${folder} ${pattern} ${CMAKE_BINARY_DIR}/reports/${name}.xml)
   set_tests_properties(${name} PROPERTIES TIMEOUT 1500 COST ${cost} ENVIRONMENT
     "EZ_BINARY=${CMAKE_BINARY_DIR}/bin/ez;EZ_SOURCE_DIR=${CMAKE_SOURCE_DIR}")

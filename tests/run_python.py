@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the unittest files of one folder, as far as soak.txt lets it, and leaves a report that scripts/test adds up.
 
-usage: run_python.py FOLDER PATTERN REPORT.xml
+usage: scripts/python tests/run_python.py FOLDER PATTERN REPORT.xml
 """
 import sys
 import time

@@ -21,7 +21,7 @@ def schemathesis() -> Path:
     def install(folder: Path):
         run([sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-deps",
              "--target", str(folder / "site"), "-r", str(HERE / "schemathesis.txt")], folder, 300)
-    return installed("schemathesis", HERE / "schemathesis.txt", install) / "site"
+    return installed(f"schemathesis-{sys.implementation.cache_tag}", HERE / "schemathesis.txt", install) / "site"
 
 
 @unittest.skipUnless(SECONDS, "EZ_SCHEMATHESIS_SECONDS=60 runs it for so long")

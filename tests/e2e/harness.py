@@ -1,6 +1,8 @@
 """Starts the real binary on free ports in temporary directories, and stops it by the process id that started it."""
+import ctypes
 import json
 import os
+import select
 import shutil
 import signal
 import subprocess
@@ -11,6 +13,7 @@ import time
 import urllib.error
 import urllib.request
 from pathlib import Path
+from typing import Self
 
 ROOT = Path(os.environ.get("EZ_SOURCE_DIR", Path(__file__).resolve().parents[2]))
 EZ = str(Path(os.environ.get("EZ_BINARY", ROOT / "build/release/bin/ez")).resolve())
@@ -70,6 +73,35 @@ def paths_in(folder: Path, pattern: str) -> list[Path]:
 def contents_in(folder: Path) -> dict[Path, bytes]:
     """Every file below a folder in use."""
     return undisturbed(lambda: {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()})
+
+
+class OtherProcess:
+    """A process that is no child of this one, held by a descriptor, which cannot come to mean another as its id can.
+
+    By system calls, since a Python that was built for old kernels, as conda-forge's is, has no os.pidfd_open."""
+    PIDFD_SEND_SIGNAL, PIDFD_OPEN = 424, 434  # on x86-64 and arm64 alike
+
+    def __init__(self, pid: int) -> None:
+        self.descriptor = self._call(self.PIDFD_OPEN, pid, 0)
+
+    @staticmethod
+    def _call(*numbers: int) -> int:
+        result: int = ctypes.CDLL(None, use_errno=True).syscall(*map(ctypes.c_long, numbers))
+        if result < 0:
+            raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+        return result
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        os.close(self.descriptor)
+
+    def kill(self) -> None:
+        self._call(self.PIDFD_SEND_SIGNAL, self.descriptor, signal.SIGKILL, 0, 0)
+
+    def ends_within(self, seconds: float) -> bool:
+        return bool(select.select([self.descriptor], [], [], seconds)[0])
 
 
 class Server:

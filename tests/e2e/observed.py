@@ -24,7 +24,7 @@ FAILED = {"outcome": "failed", "error": {"code": "VERIFY_FAILED", "message": "it
 
 def library(name: str) -> ModuleType:
     try:
-        folder = installed("telemetry-" + "-".join(LIBRARIES).replace("==", "-"),
+        folder = installed(f"telemetry-{sys.implementation.cache_tag}-" + "-".join(LIBRARIES).replace("==", "-"),
                            lambda target: [sys.executable, "-m", "pip", "install", "-q", "--target", target, *LIBRARIES])
     except Unavailable as reason:
         raise unittest.SkipTest(str(reason)) from None

@@ -6,6 +6,7 @@ import json
 import shutil
 import ssl
 import subprocess
+import sys
 import tarfile
 import unittest
 import urllib.request
@@ -42,7 +43,7 @@ def npm_tools() -> Path:
 
 
 def python_tools() -> Path:
-    return installed("-".join(PYTHON_TOOLS), ["python3", "-m", "venv", "."], ["bin/pip", "install", *PYTHON_TOOLS]) / "bin"
+    return installed("-".join([sys.implementation.cache_tag, *PYTHON_TOOLS]), [sys.executable, "-m", "venv", "."], ["bin/pip", "install", *PYTHON_TOOLS]) / "bin"
 
 
 def tarball(files: dict[str, str]) -> bytes:

@@ -61,7 +61,7 @@ def build_typescript(folder: Path) -> Path:
 
 def python_tools() -> Path:
     pinned = Path(__file__).with_name("sdk_tools.txt")
-    return installed("python-sdk", pinned, lambda folder: run([*PIP_INSTALL, "--target", "site", "-r", str(pinned)], folder, 600)) / "site"
+    return installed(f"python-sdk-{sys.implementation.cache_tag}", pinned, lambda folder: run([*PIP_INSTALL, "--target", "site", "-r", str(pinned)], folder, 600)) / "site"
 
 
 class SdkCase(unittest.TestCase):

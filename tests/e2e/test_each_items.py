@@ -51,8 +51,10 @@ class ItemCase(EachCase):
 
 
 def python_tools():
-    script = 'python3 -m venv "$0" && "$0/bin/pip" install -q ruff==0.17.8 mypy==2.5.0'
-    return installed("lists-ruff-0.17.8-mypy-2.5.0", lambda folder: ["sh", "-c", script, folder]) / "bin"
+    packages = ["ruff==0.17.9", "mypy==2.5.0"]
+    script = '"$1" -m venv "$0" && shift && "$0/bin/pip" install -q "$@"'
+    name = "-".join(["lists", sys.implementation.cache_tag, *packages]).replace("==", "-")
+    return installed(name, lambda folder: ["sh", "-c", script, folder, sys.executable, *packages]) / "bin"
 
 
 def node_tools():

@@ -4,6 +4,7 @@ import hashlib
 import json
 import re
 import subprocess
+import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -221,7 +222,8 @@ class PythonToolsTest(FinishedCase):
     TEST = "import unittest, shop\nclass T(unittest.TestCase):\n    def test_total(self):\n        self.assertEqual(shop.TOTAL, 1)\n"
 
     def tox_tools(self):
-        return installed("tox-4-flit", ["python3", "-m", "venv", "."], ["bin/pip", "install", "tox>=4,<5"], ["bin/pip", "download", "-d", "wheels", "flit_core<4"])
+        return installed(f"tox-4-flit-{sys.implementation.cache_tag}", [sys.executable, "-m", "venv", "."], ["bin/pip", "install", "tox>=4,<5"],
+                         ["bin/pip", "download", "-d", "wheels", "flit_core<4"])
 
     def test_tox_tests_the_checked_tree_in_its_own_environment(self):
         tools = self.tox_tools()

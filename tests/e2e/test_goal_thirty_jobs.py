@@ -2,15 +2,13 @@
 import json
 import os
 import re
-import select
-import signal
 import subprocess
 import threading
 import unittest
 from collections import defaultdict
 from contextlib import closing
 
-from harness import EZ, Sandbox, git, make_repository, wait_until
+from harness import EZ, OtherProcess, Sandbox, git, make_repository, wait_until
 from recorded_case import ROUNDING_USD
 from recorded_jobs import JOBS, Replay
 from strict_provider import Call, Entry, Finish, Move, Provider, Run, Say, Use
@@ -129,10 +127,9 @@ class ThirtyJobs(unittest.TestCase):
                 wait_until(lambda: self.team.holds.is_set() or client.poll() is not None, "a job's call", PATIENCE_S)
                 self.assertIsNone(client.poll(), log.read_text()[-4000:])
                 self.finished_before_kill = [task["id"] for task in self.view("r2")["tasks"] if task["state"] == "succeeded" and task["id"] in RECORDED]
-                server = os.pidfd_open(json.loads((self.box.data / "server.json").read_text())["pid"])
-                self.addCleanup(os.close, server)
-                signal.pidfd_send_signal(server, signal.SIGKILL)
-                select.select([server], [], [], PATIENCE_S)
+                with OtherProcess(json.loads((self.box.data / "server.json").read_text())["pid"]) as server:
+                    server.kill()
+                    self.assertTrue(server.ends_within(PATIENCE_S))
             finally:
                 client.kill()
         self.team.released.set()

@@ -1,5 +1,4 @@
 """The program behind `make live`, with a stand-in for the model and a tiny problem."""
-import importlib.util
 import json
 import os
 import shutil
@@ -32,7 +31,6 @@ def checkpoint(name, check, program, path="greet.py"):
             ("write_file", {"path": path, "content": program}), ("finish", {"summary": "Written."})]
 
 
-@unittest.skipUnless(importlib.util.find_spec("pytest"), "needs pytest")
 class LiveTest(unittest.TestCase):
     def setUp(self):
         self.box = Sandbox()

@@ -21,7 +21,7 @@ def node_modules() -> Path:
 
 def python_site() -> Path:
     command = [*PIP_INSTALL, "--target", "site", "-r", str(HERE / "pip.txt")]
-    return installed("mcp-sdks-pip", HERE / "pip.txt", lambda folder: run(command, folder, 600)) / "site"
+    return installed(f"mcp-sdks-{sys.implementation.cache_tag}", HERE / "pip.txt", lambda folder: run(command, folder, 600)) / "site"
 
 
 class SdkClientsTest(EmptyHome):

@@ -1,9 +1,6 @@
 """Runs on a background server use the tools and keys of the command that started them."""
 import http.server
 import json
-import os
-import select
-import signal
 import subprocess
 import threading
 import unittest
@@ -11,7 +8,7 @@ import urllib.error
 import urllib.request
 
 from github_stand_in import GitHub
-from harness import EZ, Server, contents_in, git, wait_until
+from harness import EZ, OtherProcess, Server, contents_in, git, wait_until
 from test_do import DoCase
 
 WAIT = {"id": "wait", "wait": {"signal": "go"}}
@@ -105,10 +102,9 @@ class Terminals(DoCase):
         self.may_answer.clear()
         self.ez("run", self.workflow(ASK | {"retry": {"max_attempts": 2, "backoff": "1ms"}}), **self.terminal(1))
         wait_until(lambda: self.keys, "the call")
-        process = os.pidfd_open(self.server()["pid"])
-        self.addCleanup(os.close, process)
-        signal.pidfd_send_signal(process, signal.SIGKILL)
-        select.select([process], [], [], 120)
+        process = self.enterContext(OtherProcess(self.server()["pid"]))
+        process.kill()
+        self.assertTrue(process.ends_within(120))
         self.assertIn("r1 is paused", self.ez("run", self.workflow(WAIT), **self.terminal(2)))
         self.assertNotEqual(json.loads(self.ez("show", "r1", "--json"))["tasks"][0]["state"], "running")
         self.assertEqual(set(self.keys), {"key-of-terminal-1"})
@@ -185,10 +181,9 @@ class Terminals(DoCase):
 
     def test_the_server_ends_after_its_last_run(self):
         self.ez("run", self.workflow(WAIT, {"id": "slow", "wait": {"for": "3s"}}, TOOL), EZ_IDLE_SECONDS="1", **self.terminal(1))
-        process = os.pidfd_open(self.server()["pid"])
-        self.addCleanup(os.close, process)
+        process = self.enterContext(OtherProcess(self.server()["pid"]))
         self.ez("signal", "r1", "go")
-        self.assertTrue(select.select([process], [], [], 120)[0])
+        self.assertTrue(process.ends_within(120))
         self.assertEqual(json.loads(self.ez("show", "r1", "--json"))["state"], "succeeded")
 
 

@@ -105,7 +105,8 @@ def jira_operations(cloud: bool) -> Iterator[Json]:
 @functools.cache
 def cache() -> Path:
     try:
-        folder = installed("trackers-" + hashlib.sha256(Path(__file__).read_bytes()).hexdigest()[:16], lambda target: [sys.executable, "-B", __file__, target])
+        version = hashlib.sha256(Path(__file__).read_bytes()).hexdigest()[:16]
+        folder = installed(f"trackers-{sys.implementation.cache_tag}-{version}", lambda target: [sys.executable, "-B", __file__, target])
     except Unavailable as reason:
         raise unittest.SkipTest(str(reason)) from None
     sys.path.insert(0, str(folder / "site"))

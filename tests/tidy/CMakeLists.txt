@@ -1,9 +1,8 @@
 # The rules of the house and the tests of the program that checks them.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-add_test(NAME tidy_rules COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${CMAKE_SOURCE_DIR})
-add_test(NAME tidy_tests COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.py)
+add_test(NAME tidy_rules COMMAND ${test_python} ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${CMAKE_SOURCE_DIR})
+add_test(NAME tidy_tests COMMAND ${test_python} ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.py)
 # What the manual says of commands, fields, settings and errors is what the product has.
-add_test(NAME tidy_reference COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/scripts/reference --check $<TARGET_FILE:ez>)
+add_test(NAME tidy_reference COMMAND ${test_python} ${CMAKE_SOURCE_DIR}/scripts/reference --check $<TARGET_FILE:ez>)
 set_tests_properties(tidy_rules tidy_tests tidy_reference PROPERTIES TIMEOUT 120)
 # The scripts that choose what is tested and linted.
 ez_python_tests(script_tests tests/scripts test_*.py 15)
