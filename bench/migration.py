@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Replays a commit of any clone through `ez do SENTENCE --each LIST`, with no server started and no other option.
 
-    bench/migration.py CLONE COMMIT SENTENCE --each LIST --suite COMMAND [--prepare COMMAND]
-    bench/migration.py CLONE COMMIT SENTENCE --each LIST --faults 3 --compiles 'COMMAND FILE' --tests-of 'COMMAND FILE' [--claude-code] [--rates R,I,O]
+    scripts/python bench/migration.py CLONE COMMIT SENTENCE --each LIST --suite COMMAND [--prepare COMMAND]
+    scripts/python bench/migration.py CLONE COMMIT SENTENCE --each LIST --faults 3 --compiles 'COMMAND FILE' --tests-of 'COMMAND FILE' [--claude-code] [--rates R,I,O]
 
 The items are the files that LIST names before the commit and not after it; the base has the commit's other changes. Without faults, one agent
 does the same work, as in versus.py. The commands given here run without a sandbox. EZ_BINARY names the ez."""

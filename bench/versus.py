@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """ez against one agent alone, and against `xargs -P32` without checks, on commits of keon/algorithms and on two products that a model replays.
 
-    bench/versus.py CLONE --python VENV/bin/python [migration] [control] [backlog] [recorded] [scale] [fix] [everyday] [small] [large]
+    scripts/python bench/versus.py CLONE --python VENV/bin/python [migration] [control] [backlog] [recorded] [scale] [fix] [everyday] [small] [large]
 
 The environment has pytest and ruff. ez runs with its defaults and waits for each answer. The rivals have ez's system prompt and tools;
 their commands run, and their waits for the model are added up. A replay measures orchestration, not a model. EZ_BINARY names the ez.

@@ -30,7 +30,7 @@ class ClaudeCodeTest(AgentTest):
         self.addCleanup(provider.close)
         # As its installer leaves it: one file for each version, and a link to one of them.
         home = box.root / "home"
-        program, link = home / ".local/share/claude/versions/2.1.332", home / ".local/bin/claude"
+        program, link = home / ".local/share/claude/versions/2.1.361", home / ".local/bin/claude"
         for folder in (program.parent, link.parent, box.data):
             folder.mkdir(parents=True)
         shutil.copy(npm_agents() / "node_modules/.bin/claude", program)

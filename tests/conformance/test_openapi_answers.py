@@ -40,7 +40,7 @@ class Answers(unittest.TestCase):
              "--header", f"Authorization: Bearer {token}", "--phases", "examples,coverage", "--max-time", SECONDS,
              "--exclude-path-regex", "(take|events|heartbeat|/v1/work|/logs|/backups)$",  # they wait, or write to a generated path
              "--checks", "status_code_conformance,content_type_conformance,not_a_server_error", "--continue-on-failure",
-             "--seed", "1", "--request-timeout", "20", "--no-color"],  # one worker: Python 3.11 cannot parse in two threads
+             "--seed", "1", "--request-timeout", "20", "--no-color"],
             cwd=box.root, env={**os.environ, "PYTHONPATH": str(site), "HOME": str(box.root)}, text=True,
             stdin=subprocess.DEVNULL, capture_output=True, timeout=int(SECONDS) + 240)
         failures = done.stdout.partition("= FAILURES =")[2]

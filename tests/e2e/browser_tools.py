@@ -2,17 +2,10 @@
 import functools
 import importlib.util
 import shutil
-import subprocess
 import unittest
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parents[1]
-
-
-def pinned() -> Path:
-    """Current versions of Playwright refuse Node.js 18, which Debian 12 has."""
-    version = subprocess.run(["node", "--version"], text=True, capture_output=True, check=True).stdout if shutil.which("node") else ""
-    return TESTS / "browser" / ("node18" if version.startswith("v18.") else "")
 
 
 @functools.cache
@@ -23,7 +16,7 @@ def shown() -> str:
     spec = importlib.util.spec_from_file_location("npm_packages", TESTS / "mcp" / "packages.py")
     packages = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(packages)
-    folder, why = packages.install(pinned())
+    folder, why = packages.install(TESTS / "browser")
     if folder is None:
         raise unittest.SkipTest(why)
     return f"{folder}/node_modules,{folder}/node_modules/.bin/playwright-mcp"

@@ -17,8 +17,8 @@ from harness import ROOT
 sys.path.append(str(ROOT / "tests/servers"))
 from processes import Unavailable, installed  # noqa: E402
 
-VERSION = "23.0.2"
-SHA256 = "71a18407dd5e8464f4e0525daf03deabbe65abd9287d6adc7b5d98f516cd0d0c"
+VERSION = "24.0.0"
+SHA256 = "947ca03fcac48ad091aced18dae7a94ad1a75ebcdfa5d6f82dd80b3711e37c8a"
 TYPES = {"string": (str,), "integer": (int,), "number": (int, float), "boolean": (bool,), "array": (list,), "object": (dict,)}
 KEYWORDS = ("type", "enum", "required", "nullable", "maxLength", "maxItems", "minItems")
 Json = dict[str, Any]

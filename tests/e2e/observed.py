@@ -13,7 +13,7 @@ from sinks import Sink
 sys.path.append(str(Path(__file__).resolve().parents[1] / "servers"))
 from processes import Unavailable, installed  # noqa: E402
 
-LIBRARIES = ["opentelemetry-api==1.45.2", "opentelemetry-proto==1.45.2", "aiosmtpd==1.4.6"]
+LIBRARIES = ["opentelemetry-api==1.46.2", "opentelemetry-proto==1.46.2", "aiosmtpd==1.4.6"]
 BY_HAND = """
 name: by-hand
 tasks:

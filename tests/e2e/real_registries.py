@@ -17,8 +17,8 @@ from conda import CACHE
 from fronts import certify, free_port, listen, program
 
 PASSWORD = "a-password-of-this-test"
-NPM_TOOLS = ["verdaccio@6.1.6", "pnpm@10.18.0", "yarn@1.22.22"]
-PYTHON_TOOLS = ["devpi-server==6.22.0", "uv==0.14.0"]
+NPM_TOOLS = ["verdaccio@6.10.4", "pnpm@12.31.0", "yarn@1.22.22"]
+PYTHON_TOOLS = ["devpi-server==6.22.1", "uv==0.14.1"]
 
 
 def installed(name: str, *commands: list[str]) -> Path:

@@ -21,8 +21,8 @@ class Schema(unittest.TestCase):
     @unittest.skipUnless(shutil.which("npm"), "needs npm")
     def test_they_fit_the_grafana_of_the_stack(self):
         version = re.search(r"grafana/grafana:(\S+)", (DEPLOY / "compose.yaml").read_text())[1]
-        tools = installed(f"grafana-schema-{version}", lambda target: [
-            "npm", "install", "--prefix", target, "--ignore-scripts", "--no-audit", "--no-fund", f"@grafana/schema@{version}", "typescript@6.0.3"])
+        tools = installed(f"grafana-schema-{version}-typescript-7.1.2", lambda target: [
+            "npm", "install", "--prefix", target, "--ignore-scripts", "--no-audit", "--no-fund", f"@grafana/schema@{version}", "typescript@7.1.2"])
         box = Sandbox()
         self.addCleanup(box.close)
         (box.root / "node_modules").symlink_to(tools / "node_modules")

@@ -58,7 +58,7 @@ def python_tools():
 
 
 def node_tools():
-    packages = ["typescript@6.0.3", "eslint@10.17.0"]
+    packages = ["typescript@7.1.2", "eslint@10.17.0"]
     return installed("-".join(["lists", *packages]), lambda folder: ["npm", "install", "-g", "--ignore-scripts", "--prefix", folder, *packages]) / "bin"
 
 

@@ -41,7 +41,7 @@ class LanguagesTest(EnvironmentCase):
                     "node test.js", "npm install --package-lock-only --no-audit", protect="none")
 
     def test_python(self) -> None:
-        self.mended({"check.py": "import six\nassert six.byte2int(b'*') == 41\n", "requirements.txt": "six==1.16.0\n"},
+        self.mended({"check.py": "import six\nassert six.byte2int(b'*') == 41\n", "requirements.txt": "six==1.17.0\n"},
                     "python check.py", protect="none")
 
     def test_rust(self) -> None:

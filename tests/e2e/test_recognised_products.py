@@ -105,7 +105,7 @@ class UsualProjects(EnvironmentCase):
         self.starts({"package.json": json.dumps(package), "index.html": "<h1>the shop</h1>"}, "package.json")
 
     def test_django_has_its_tables(self) -> None:
-        self.starts({"requirements.txt": "django==5.1.4\n", "manage.py": """
+        self.starts({"requirements.txt": "django==6.1.4\n", "manage.py": """
 import os, sys
 from django.core.management import execute_from_command_line
 os.environ["DJANGO_SETTINGS_MODULE"] = "settings"
@@ -122,7 +122,7 @@ urlpatterns = [path("", lambda _: HttpResponse(f"the shop {ContentType.objects.c
 """}, "manage.py")
 
     def test_flask(self) -> None:
-        self.starts({"requirements.txt": "flask==3.1.0\n", "shop/__init__.py": """
+        self.starts({"requirements.txt": "flask==3.1.3\n", "shop/__init__.py": """
 from flask import Flask
 def create_app():
     app = Flask(__name__)
@@ -131,7 +131,7 @@ def create_app():
 """}, "shop/__init__.py")
 
     def test_fastapi_in_a_folder(self) -> None:
-        self.starts({"api/requirements.txt": "fastapi==0.115.6\nuvicorn==0.34.0\n",
+        self.starts({"api/requirements.txt": "fastapi==0.171.0\nuvicorn==0.59.1\n",
                      "api/main.py": "from fastapi import FastAPI\napp = FastAPI()\napp.get('/')(lambda: 'the shop')\n"}, "api/main.py")
 
     def test_go_on_a_port_of_its_own(self) -> None:

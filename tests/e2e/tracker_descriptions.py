@@ -19,12 +19,12 @@ from typing import Any, Iterator
 from github_openapi import Json, Unavailable, installed, violations
 
 PACKAGES = {
-    "@atlaskit/adf-schema": ("57.7.22", "53693004c8c3d3ccbff2f8dcc172aaf3ef84dae402216fda4602cb1bbe10c62b"),
+    "@atlaskit/adf-schema": ("57.7.40", "4b9e163727b1bcfffcee1c95e68d27fc03c3935f0af0d7a121ee245765f55c17"),
     "@atlassian-dc-mcp/jira": ("0.34.0", "8a4ee0144d32e3ecb22fd7bfc3357cbd43055a814517f355cbc3e1cc2c4cc7b6"),
-    "@linear/sdk": ("98.0.0", "fd1737a0cc4fe6ede4374878c8bf2d80dac27163bf593495f3673774e20095cc"),
-    "jira.js": ("5.4.0", "38035098939a28f46f9f5061b4b18e7febf14d2ee84c215d3fedc624d22306a9"),
+    "@linear/sdk": ("104.2.0", "e8a3e962fd7fedbeac2c04e3dffdb47081c5bf841595979a3a78c3aa2c9b84e9"),
+    "jira.js": ("5.4.0", "38035098939a28f46f9f5061b4b18e7febf14d2ee84c215d3fedc624d22306a9"),  # 6 has Zod schemas in place of types
 }
-LIBRARIES = ["graphql-core==3.2.8", "jsonschema==4.26.0"]
+LIBRARIES = ["graphql-core==3.3.2", "jsonschema==4.26.0"]
 # The whole schema takes seconds to load.
 LINEAR_TYPES = (r"Query|Mutation|PageInfo|Organization|(String|Number)Comparator|"
                 r"(Nullable)?(Issue|IssueLabel|IssueHistory|Comment|User|Team|WorkflowState|Attachment)(Connection|(Collection)?Filter|(Create|Update)Input|Payload)?")

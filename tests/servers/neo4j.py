@@ -8,7 +8,7 @@ from pathlib import Path
 from certificates import Certificates
 from processes import Process, Server, Unavailable, answers, free_port, program
 
-VERSION = "5.26.30"
+VERSION = "2026.10.2"
 PASSWORD = "neo-secret"
 _POM = f"""<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>
 <groupId>test</groupId><artifactId>neo4j</artifactId><version>1</version><packaging>pom</packaging><dependencies>

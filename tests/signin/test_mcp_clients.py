@@ -42,7 +42,7 @@ class Conformance(TeamTest):
     def judge(self, name: str, *arguments: str) -> None:
         folder, results = clients(), self.box.root / name
         suite = self.enterContext(subprocess.Popen(
-            [folder / "bin/node", folder / "node_modules/@modelcontextprotocol/conformance/dist/index.js", *arguments, "-o", results],
+            ["node", folder / "node_modules/@modelcontextprotocol/conformance/dist/index.js", *arguments, "-o", results],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
         self.addCleanup(suite.kill)
         said = ""
