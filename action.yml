@@ -26,7 +26,7 @@ runs:
     # Under other events a cache belongs to the default branch, where a fork's code must leave nothing.
     - name: Restore what the last review has prepared
       if: github.event_name == 'pull_request'
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v6
       with:
         path: ${{ runner.temp }}/ez/cache.tar
         key: ez-${{ runner.os }}-${{ runner.arch }}-${{ github.job }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -40,7 +40,7 @@ runs:
       run: '"$GITHUB_ACTION_PATH/deploy/ci/github" review'
     - name: Keep it for the next review
       if: ${{ !cancelled() && github.event_name == 'pull_request' }}
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v6
       with:
         path: ${{ runner.temp }}/ez/cache.tar
         key: ez-${{ runner.os }}-${{ runner.arch }}-${{ github.job }}-${{ github.run_id }}-${{ github.run_attempt }}

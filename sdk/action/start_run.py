@@ -1,4 +1,4 @@
-"""The step of action.yml."""
+"""The step of action.yml. It and the SDK run here with the runner's `python3`, so they have to stay portable: 3.11 and later."""
 import json
 import os
 import signal

@@ -50,8 +50,8 @@ def build_typescript(folder: Path) -> Path:
         shutil.copy(ROOT / "package.json", tools)
         run([*NPM_INSTALL, "--ignore-scripts"], tools, 600)
 
-    if not shutil.which("npm") or int(output_of(["node", "-p", "parseInt(process.versions.node)"], ROOT)) < 20:
-        raise unittest.SkipTest("the TypeScript SDK needs npm and Node 20")
+    if not shutil.which("npm"):
+        raise unittest.SkipTest("npm is not installed")
     copy_sources(folder)
     (folder / "node_modules").symlink_to(installed("typescript-sdk", ROOT / "package.json", install) / "node_modules")
     for project in ("sdk/typescript", "sdk/typescript/test"):

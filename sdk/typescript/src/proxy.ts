@@ -1,4 +1,5 @@
-// Requests through the proxy of the environment, by the rules of docs/operate/deploy.md. Node 20 ignores its variables.
+// Requests through the proxy of the environment, by the rules of docs/operate/deploy.md.
+// Node's own `proxyEnv` has other rules: no networks or bare domains in NO_PROXY, and no exception for loopback.
 import http from "node:http";
 import https from "node:https";
 import { BlockList, isIP } from "node:net";

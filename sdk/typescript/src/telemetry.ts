@@ -4,12 +4,7 @@ import { PrometheusExporter } from "@opentelemetry/exporter-prometheus";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
 import { resourceFromAttributes } from "@opentelemetry/resources";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
-import {
-  BasicTracerProvider,
-  BatchSpanProcessor,
-  ParentBasedSampler,
-  TraceIdRatioBasedSampler,
-} from "@opentelemetry/sdk-trace-base";
+import { BatchSpanProcessor, ParentBasedSampler, TraceIdRatioBasedSampler, TracerProvider } from "@opentelemetry/sdk-trace";
 import { enter, traceparentOf } from "./trace-context.js";
 
 export interface TelemetryOptions {
@@ -26,16 +21,16 @@ export interface TelemetryOptions {
 /** OpenTelemetry for the program that drives ez, so that its spans and those of its runs make one trace. */
 export class TelemetryService {
   readonly meter: Meter;
-  private readonly traces: BasicTracerProvider;
+  private readonly traces: TracerProvider;
   private readonly metrics: MeterProvider;
 
   constructor({ serviceName, exporters = [], samplingRate = 1 }: TelemetryOptions) {
     const resource = resourceFromAttributes({ "service.name": serviceName });
     const sendsSpans = exporters.includes("jaeger") || exporters.includes("otlp");
-    this.traces = new BasicTracerProvider({
+    this.traces = new TracerProvider({
       resource,
       sampler: new ParentBasedSampler({ root: new TraceIdRatioBasedSampler(samplingRate) }),
-      spanProcessors: sendsSpans ? [new BatchSpanProcessor(new OTLPTraceExporter())] : [],
+      spanProcessors: sendsSpans ? [new BatchSpanProcessor({ exporter: new OTLPTraceExporter() })] : [],
     });
     const host = process.env.OTEL_EXPORTER_PROMETHEUS_HOST || "127.0.0.1";
     const readers = exporters.includes("prometheus") ? [new PrometheusExporter({ host })] : [];
