@@ -1,4 +1,7 @@
-"""Writes as LCOV which of the lines in lines.txt have run. It imports nothing that Python has not loaded at its start."""
+"""Writes as LCOV which of the lines in lines.txt have run. It imports nothing that Python has not loaded at its start.
+
+It runs with the project's Python, so it has to stay portable: 3.8 and later.
+"""
 from __future__ import annotations
 
 import os

@@ -1,6 +1,7 @@
 """Reports the tests of pytest and unittest to ez, without a change to their options or output.
 
 Only the outermost run reports: the hooks leave the environment when it begins. Nothing is imported before a runner is.
+It runs with the project's Python, so it has to stay portable: 3.7 and later.
 """
 from __future__ import annotations
 

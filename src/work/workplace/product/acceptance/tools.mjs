@@ -1,4 +1,5 @@
 // Finds what acceptance needs on the worker. The workspace is never searched: the work under test could put its own there.
+// The scripts of this folder run with the task's Node.js, which the project chooses, so they have to stay portable: 18 and later.
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
