@@ -74,6 +74,10 @@ def npm_agents() -> Path:
     return npm_folder("cli-agents", HERE, place_claude_code)
 
 
+def claude_code_with_table() -> Path:
+    return npm_folder("claude-code-table", HERE / "model_table", place_claude_code)
+
+
 def newest_npm_agents() -> Path:
     """The same three as the registry has them now."""
     folder = npm_folder("newest-cli-agents", HERE, lambda _: None)

@@ -6,7 +6,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from packages import npm_agents
+from packages import claude_code_with_table, npm_agents
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "e2e"))
 from cloud_stand_in import CloudCase  # noqa: E402
@@ -18,9 +18,9 @@ PRICES = {name: row for row in json.loads((ROOT / "src/foundation/config/model_c
 UNPRICED = re.compile(r"claude-3-|gemini-(3-pro-preview|3-flash$|embedding-|.*computer-use)")  # superseded, or not for coding
 
 
-def found_in(files: str, pattern: bytes) -> list[str]:
+def found_in(folder: Path, files: str, pattern: bytes) -> list[str]:
     found = []
-    for path in (npm_agents() / "node_modules").glob(files):
+    for path in (folder / "node_modules").glob(files):
         with open(path, "rb") as file, mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as content:
             found += [match.decode("latin-1") for match in re.findall(pattern, content, re.S)]
     assert found, f"{files} no longer has its table in this form"
@@ -28,7 +28,7 @@ def found_in(files: str, pattern: bytes) -> list[str]:
 
 
 def claude_models() -> list[dict]:
-    literal = found_in("@anthropic-ai/claude-code/bin/claude.exe", rb"pricing_tiers:\{tier_.{1,99999}?(?=,aliases:)")[0]
+    literal = found_in(claude_code_with_table(), "@anthropic-ai/claude-code/bin/claude.exe", rb"pricing_tiers:\{tier_.{1,99999}?(?=,aliases:)")[0]
     quoted = re.sub(r'"[^"]*"|(\w+):', lambda part: f'"{part[1]}":' if part[1] else part[0], literal)
     table = json.loads("{" + quoted.replace(":!0", ":true").replace(":!1", ":false") + "}")
     return [{**model, "pricing": table["pricing_tiers"][model["pricing"]]} for model in table["models"] if not UNPRICED.match(model["id"])]
@@ -61,8 +61,8 @@ class ModelTables(CloudCase):
 
     def test_codex_and_gemini_cli(self) -> None:
         """Their tables have names, but no prices."""
-        codex = found_in("@openai/codex-*/vendor/*/bin/codex", rb'"slug": *"(gpt-\d[^"]*)"')
-        gemini = found_in("@google/gemini-cli/bundle/chunk-*.js", rb'_MODEL = "(gemini-[^"]+)"')
+        codex = found_in(npm_agents(), "@openai/codex-*/vendor/*/bin/codex", rb'"slug": *"(gpt-\d[^"]*)"')
+        gemini = found_in(npm_agents(), "@google/gemini-cli/bundle/chunk-*.js", rb'_MODEL = "(gemini-[^"]+)"')
         self.assert_defaults_among("codex", codex)
         self.assert_defaults_among("gemini-cli", gemini)
         for name in {name for name in codex + gemini if not UNPRICED.match(name)}:
