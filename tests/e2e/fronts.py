@@ -49,6 +49,7 @@ def certify(folder: Path) -> Path:
     folder.mkdir(exist_ok=True)
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
                     "-keyout", "key.pem", "-out", "fullchain.pem", "-subj", "/CN=front",
+                    "-addext", "basicConstraints=critical,CA:FALSE",  # rustls, as in pnpm, refuses an authority's for a server
                     "-addext", f"subjectAltName=DNS:{NAME},DNS:localhost"], cwd=folder, check=True, capture_output=True)
     return folder / "fullchain.pem"
 

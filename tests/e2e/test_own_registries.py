@@ -59,6 +59,7 @@ class NpmTest(RegistryCase):
         self.assertIn("is not used unasked", self.review("not_checked", 3))
 
     def test_pnpm(self):
+        self.commit({"pnpm-workspace.yaml": "fetchRetries: 0\n"})  # of .npmrc it reads only registries and logins
         self.install_by("pnpm install")
 
     def test_yarn(self):

@@ -22,7 +22,7 @@ PACKAGES = {
     "@atlaskit/adf-schema": ("57.7.40", "4b9e163727b1bcfffcee1c95e68d27fc03c3935f0af0d7a121ee245765f55c17"),
     "@atlassian-dc-mcp/jira": ("0.34.0", "8a4ee0144d32e3ecb22fd7bfc3357cbd43055a814517f355cbc3e1cc2c4cc7b6"),
     "@linear/sdk": ("104.2.0", "e8a3e962fd7fedbeac2c04e3dffdb47081c5bf841595979a3a78c3aa2c9b84e9"),
-    "jira.js": ("5.4.0", "38035098939a28f46f9f5061b4b18e7febf14d2ee84c215d3fedc624d22306a9"),  # 6 has Zod schemas in place of types
+    "jira.js": ("6.6.0", "e86134bf11dd0551a295604ec9fea85a5d6087b969c7da0905b37566a2b73b5f"),
 }
 LIBRARIES = ["graphql-core==3.3.2", "jsonschema==4.26.0"]
 # The whole schema takes seconds to load.
@@ -45,6 +45,30 @@ def declared_types(text: str, indent: int) -> dict[str, dict[str, str]]:
     """The members of each TypeScript type. "" is the type that it extends."""
     return {name: {**({"": base} if base else {}), **dict(re.findall(rf"^ {{{indent}}}'?(\w+)'?\??: ?(.*?);? *$", body, re.M))} for name, base, body in
             re.findall(r"^(?:export )?(?:type|interface) (\w+)(?: extends (?:Omit<|Partial<)?(\w+))?[^\n{]*\{\n(.*?)^\}", text, re.M | re.S)}
+
+
+def zod_types(text: str) -> dict[str, dict[str, str]]:
+    """As declared_types, of Zod's schemas."""
+    def type_of(schema: str) -> str:
+        schema = schema.removeprefix("nonNullOutput(")
+        if item := re.match(r"z\.array\((.*)", schema):
+            return type_of(item[1]) + "[]"
+        if re.match(r"z\.(string|url|email|coerce\.date)\(|openEnum\(", schema):
+            return "string"
+        named = re.match(r"z\.(number|boolean)\(|\(?(?:z\.lazy\(.*?=>)?(\w+?)Schema", schema)
+        return named[1] or named[2] if named else "any"
+
+    types = {}
+    for name, schema in re.findall(r"^export const (\w+)Schema\b[^=\n]*=\s(.*?);$", text, re.M | re.S):
+        indent = min(re.findall(r"^( +)'?\w+'?: ", schema, re.M), default="  ")
+        members = re.findall(rf"^{indent}'?(\w+)'?: (.*?)(?=^{indent}'?\w|\Z)", schema, re.M | re.S)
+        types[name] = {member: type_of(re.sub(r"\s", "", value)) for member, value in members}
+        if base := re.match(r"\s*(?:z\s*\.object\(|z\.union\(\[z\.array\()?([A-Z]\w*)Schema", schema):
+            types[name][""] = base[1]
+        elif item := re.match(r"\s*pageSchema\((\w+)Schema", schema):
+            types[name] = {**dict.fromkeys(("maxResults", "startAt", "total"), "number"), "isLast": "boolean", "nextPage": "string",
+                           "self": "string", "values": item[1] + "[]"}
+    return types
 
 
 def linear_schema() -> str:
@@ -80,26 +104,26 @@ def schema_of(types: dict[str, dict[str, str]], text: str, depth: int = 5) -> Js
 
 def jira_operations(cloud: bool) -> Iterator[Json]:
     if cloud:
-        text = package_text("jira.js", r"src/version3/\w+\.ts")
-        types = declared_types(package_text("jira.js", r"src/version3/(models|parameters)/\w+\.ts"), 2)
-        types["Fields"]["security"] = "any"  # each site has its own fields
+        text = package_text("jira.js", r"src/cloud/api/\w+\.ts")
+        text = re.sub(r"(parameters\??: \w+)(?:(?!\nexport ).)*?const config: ", r"\1 ", text, flags=re.S)  # without detours to version 2
+        types = zod_types(package_text("jira.js", r"src/cloud/(models|parameters)/\w+\.ts"))
     else:
         text = package_text("@atlassian-dc-mcp/jira", r"src/jira-client/(services|models)/\w+\.ts")
         types = declared_types(text, 4)
         types["EntityPropertyBean"]["value"] = "any"  # raw JSON, which is described as a string
-    for method in re.split(r"\n  async |public static ", text):
+    for method in re.split(r"\nexport |public static ", text):
         def part(pattern: str, method: str = method) -> str:
             return found[1] if (found := re.search(pattern, method, re.S)) else ""
 
         if not (path := part(r"url: ['`](?:/rest)?/api/\d(/(?:issue/|search|user|my|project/\S*/statuses|attachment)[^'`]*)")):
             continue
-        body = schema_of(types, part(r"Parameters\.(\w+)" if cloud else r"requestBody\??: (\w+)"))
+        body = schema_of(types, part(r"parameters\??: (\w+)" if cloud else r"requestBody\??: (\w+)"))
         if cloud:
-            body = {"properties": {name: body.get("properties", {}).get(name, {}) for name in re.findall(r"^ +(\w+)", part(r"data: \{(.*?)\}"), re.M)}}
+            body = {"properties": {name: body.get("properties", {}).get(name, {}) for name in re.findall(r"^ +(\w+)", part(r"body: \{(.*?)\}"), re.M)}}
         in_prose = ["expand"] if path.endswith("/transitions") else []  # Data Center describes it only there
         yield {"call": part(r"method: '(\w+)") + " " + re.sub(r"\$?\{.*?\}", "[^/]+", path), "body": body,
-               "query": in_prose + re.findall(r"^ +'?(\w+)", part(r"(?:params|query): \{(.*?)\}"), re.M),
-               "answer": schema_of(types, part(r"(?:<T = Models\.|CancelablePromise<)(\w+)"))}
+               "query": in_prose + re.findall(r"^ +'?(\w+)", part(r"(?:searchParams|query): \{(.*?)\}"), re.M),
+               "answer": schema_of(types, part(r"schema: (?:z\.array\()?(\w+)Schema" if cloud else r"CancelablePromise<(\w+)"))}
 
 
 @functools.cache

@@ -55,7 +55,7 @@ class Neo4j(Server):
             "server.bolt.tls_level=OPTIONAL", "dbms.ssl.policy.bolt.enabled=true", "dbms.ssl.policy.bolt.base_directory=tls",
             "dbms.ssl.policy.bolt.private_key=server.key", "dbms.ssl.policy.bolt.public_certificate=server.pem",
             "dbms.ssl.policy.bolt.client_auth=NONE", ""]))
-        command = [program("java"), *_QUICK, "-Xms256m", "-Xmx512m", "-cp", f"{installed}/lib/*", "org.neo4j.server.CommunityEntryPoint",
+        command = [program("java"), *_QUICK, "-Xms256m", "-Xmx512m", "-cp", f"{installed}/lib/*", "org.neo4j.server.Neo4jCommunity",
                    f"--home-dir={self.folder}", f"--config-dir={self.folder}/conf"]
         self.nodes = [Process(command, self.folder / "node.log", cwd=self.folder)]
 
