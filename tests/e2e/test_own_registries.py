@@ -59,7 +59,8 @@ class NpmTest(RegistryCase):
         self.assertIn("is not used unasked", self.review("not_checked", 3))
 
     def test_pnpm(self):
-        self.commit({"pnpm-workspace.yaml": "fetchRetries: 0\n"})  # of .npmrc it reads only registries and logins
+        # Of .npmrc it reads only registries and logins, and it fails for a package's script that nobody has decided on.
+        self.commit({"pnpm-workspace.yaml": "updateNotifier: false\nfetchRetries: 0\nallowBuilds: {'@shop/words': true}\n"})
         self.install_by("pnpm install")
 
     def test_yarn(self):

@@ -33,7 +33,8 @@ export class TelemetryService {
       spanProcessors: sendsSpans ? [new BatchSpanProcessor({ exporter: new OTLPTraceExporter() })] : [],
     });
     const host = process.env.OTEL_EXPORTER_PROMETHEUS_HOST || "127.0.0.1";
-    const readers = exporters.includes("prometheus") ? [new PrometheusExporter({ host })] : [];
+    const port = Number(process.env.OTEL_EXPORTER_PROMETHEUS_PORT) || 9464;
+    const readers = exporters.includes("prometheus") ? [new PrometheusExporter({ host, port })] : [];
     this.metrics = new MeterProvider({ resource, readers });
     this.meter = this.metrics.getMeter(serviceName);
   }
