@@ -139,8 +139,9 @@ class Toolchain(unittest.TestCase):
         line = output_of([ROOT / "scripts/toolchain", "toolchain"], self.folder)
         self.assertEqual(output_of([ROOT / "scripts/toolchain", "toolchain"], self.folder), line)
         path = output_of(["bash", "-ec", f"{line}echo $PATH"], self.folder, PATH=os.defpath).strip()
-        versions = output_of(["bash", "-ec", "c++ -dumpversion; cmake --version; python3 --version; node --version; npm --version"], self.folder, PATH=path)
-        self.assertRegex(versions, r"(?s)^16\..*version 4\.4\..*Python 3\.15\..*\nv26\.")
+        versions = output_of(["bash", "-ec", "c++ -dumpversion; cmake --version; python3 --version; node --version; npm --version; mvn --version"],
+                             self.folder, PATH=path)
+        self.assertRegex(versions, r"(?s)^16\..*version 4\.4\..*Python 3\.15\..*\nv26\..*Maven 3\.10\..*Java version: 25")
         probe = built_probe(self.folder, PATH=path)
         assert_carries_runtime(self, probe)
         remove_run_path(probe, TargetSystem())
