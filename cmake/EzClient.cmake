@@ -60,7 +60,7 @@ ez_client_part(jobs applied.cc stored_workflow.cc)
 ez_client_part(mcp *.cc)
 ez_client_part(project product_guess.cc project.cc trees.cc)
 ez_client_part(sandbox files.cc machine.cc process.cc process_portable.cc system_program.cc
-               tool_chains.cc tool_files.cc tool_versions.cc)
+               tool_*.cc)
 ez_client_part(git file_lock.cc git.cc git_locks.cc git_lookup.cc spool.cc)
 ez_client_part(languages syntax.cc
                dependencies.cc ecosystem.cc installer.cc packages.cc products.cc runners.cc toolchain.cc  # of each folder that has them

@@ -105,6 +105,30 @@ class ToolChains(unittest.TestCase):
                         "".join(f"test ! -e {path}\n" for path in private))
         self.assertIn("node 98.1.0\npython 3.98.1\ncargo stable\ngo 1.98.0\nbun 9.1.0\nmaven 3.98.0\npnpm 98\ngreet of pipx\nuv 0.98\n", log)
 
+    def test_a_compiler_behind_wrappers_and_links_comes_with_its_installation(self):
+        self.write("sdk/gcc-98/libexec/gcc/version", "cc 98\n")
+        self.program("sdk/gcc-98/bin/x-gcc", 'cat "$(dirname "$(readlink -f "$0")")/../libexec/gcc/version"')
+        self.link("sdk/current", "gcc-98")
+        self.program("scripts/my-cc", 'TOP=$HOME/sdk/current\n"$TOP/bin/x-gcc" "$@"')
+        self.link(".local/bin/my-cc", "../../scripts/my-cc")
+        self.program(".local/bin/cc", f'exec my-cc --hook {self.program("scripts/deploy", "echo made-up")} "$@"')
+        self.program(".local/bin/cargo", "echo cargo starts $(cc)")
+        self.folders = [".local/bin"]
+        private = [self.write(name, "made-up") for name in ("sdk/gcc-98/etc/token", "sdk/notes", "scripts/deploy", ".local/share/cc/token")]
+        log = self.task(f"cargo; ! touch {self.home}/sdk/gcc-98/bin/x-gcc || exit 9\n" + "".join(f"test ! -e {path}\n" for path in private))
+        self.assertIn("cargo starts cc 98\n", log)
+
+    @unittest.skipUnless(shutil.which("cc"), "needs a C compiler")
+    def test_a_linked_program_comes_with_the_libraries_that_it_loads(self):
+        private = self.write("kit/lib/token", "made-up")
+        self.write("kit/bin/main.c", "void greet(void); int main(void) { greet(); }")
+        self.write("kit/bin/greet.c", '#include <stdio.h>\nvoid greet(void) { puts("ninja 98"); }')
+        subprocess.run("cc -shared -fPIC greet.c -o ../lib/libgreet.so && cc main.c -o ninja -L../lib -lgreet '-Wl,-rpath,$ORIGIN/../lib'",
+                       shell=True, cwd=self.home / "kit/bin", check=True)
+        self.link("bin/ninja", "../kit/bin/ninja")
+        self.folders = ["bin"]
+        self.assertIn("ninja 98\n", self.task(f"ninja; test ! -e {private}; test ! -e {self.home}/kit/bin/main.c"))
+
     def test_version_files_choose_the_tool_and_the_environment(self):
         self.nvm("98.1.0", "96.2.0", "96.10.0")
         keys = {"environment": {"setup": "node > ~/made-with"}}
@@ -148,7 +172,8 @@ class ToolChains(unittest.TestCase):
 
     def test_the_real_tools_of_this_machine_are_those_of_the_shell(self):
         commands = [command for command in ("python3 --version", "node --version", "go version", "cargo --version", "javac -version",
-                                            "chromium --version") if shutil.which(command.split()[0])]
+                                            "chromium --version", "cmake --version", "cc --version", "c++ --version", "gcov --version")
+                    if shutil.which(command.split()[0])]
         outside = subprocess.run(["sh", "-ec", "\n".join(commands)], cwd=self.repository, capture_output=True, text=True, check=True)
         self.variables = {name: os.environ.get(name, "") for name in ("PATH", *NO_MANAGERS)} | {"HOME": str(Path.home())}
         self.assertIn(outside.stdout, self.task("{\n" + "\n".join(commands) + "\n} 2> /dev/null"))

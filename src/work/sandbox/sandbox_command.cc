@@ -118,7 +118,7 @@ class MachineFolders {
       if (is_due(path)) add({"--symlink", target, path});
     }
     for (const auto& [path, text] : tools.scripts) {
-      if (is_due(path) && command_.held.size() < kMaxShownFiles)
+      if (is_due(path) && hidden_.holder_of(path).empty() && command_.held.size() < kMaxShownFiles)
         EZ_TRY(add_memory_file(command_, path, text, "0555"));
     }
     for (const auto& [path, text] : substitutes) EZ_TRY(substitute(path, text));

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/tree_file.h"
 #include "languages/ecosystem.h"
@@ -10,6 +11,8 @@
 #include "sandbox/files.h"
 #include "sandbox/process.h"
 #include "sandbox/tool_files.h"
+#include "sandbox/tool_script.h"
+#include "sandbox/tool_system.h"
 #include "sandbox/tool_versions.h"
 
 namespace ez::agents {
@@ -22,6 +25,9 @@ constexpr std::size_t kMaxToolViews = 32;
 constexpr std::size_t kMaxVersionFileBytes = 64 * 1024;
 constexpr std::size_t kMaxInterpreters = 6;    // among which one program chooses
 constexpr std::size_t kMaxPackagedTools = 40;  // of pipx and `uv tool`
+constexpr std::size_t kMaxStartedNames = 40;   // that the chosen scripts look for on PATH
+constexpr std::string_view kVersionManagers = "asdf mise pyenv rbenv nodenv goenv jenv fnm volta direnv";
+constexpr std::string_view kCompilerCaches = "ccache sccache distcc";
 
 bool is_system_folder(const ChainPath& folder) {
   return folder == "/usr/bin" || folder == "/bin" || folder == "/usr/local/bin";
@@ -31,19 +37,34 @@ bool is_in_virtual_environment(const ChainPath& folder) {
   return !real_path_of(folder.parent_path() / "pyvenv.cfg").empty();
 }
 
-// A wrapper that looks into the home folder would find that of the task.
+// A wrapper that looks into the home folder would find that of the task. show_tool_files() corrects that for
+// the path of a program, but a version manager also has its settings there.
 bool needs_home(const ChainPath& program) {
   if (!interpreter_of_script(program).ends_with("sh")) return false;
-  return std::ranges::any_of(words_between(head_of_file(program), "\n"), [](const std::string& line) {
-    const auto has = [&](const char* text) { return line.find(text) != std::string::npos; };
-    return has("exec ") && (has("$HOME") || has("${HOME") || has(" ~/"));
-  });
+  const auto starts_from_home = [](const std::string& line) {
+    return line.contains("exec ") &&
+           (line.contains("$HOME") || line.contains("${HOME") || line.contains(" ~/"));
+  };
+  if (std::ranges::none_of(words_between(head_of_file(program), "\n"), starts_from_home)) return false;
+  const auto is_manager = [](const ChainPath& file) {
+    return is_manager_proxy(file) || languages::is_listed(kVersionManagers, file.filename().string());
+  };
+  if (std::ranges::any_of(targets_of_script(program).files, is_manager)) return true;
+  ToolView trial;
+  show_tool_files(program, trial);
+  return !trial.scripts.contains(real_path_of(program));
+}
+
+// A link with a compiler's name, as in /usr/lib/ccache. It starts the next program of that name on PATH.
+bool is_cache_before_compiler(const ChainPath& file) {
+  const std::string name = real_path_of(file).filename();
+  return name != file.filename() && languages::is_listed(kCompilerCaches, name);
 }
 
 ChainPath first_program(const std::vector<ChainPath>& folders, const std::string& name) {
   for (const ChainPath& folder : folders) {
     ChainPath file = folder / name;
-    if (!is_program_file(file)) continue;
+    if (!is_program_file(file) || is_cache_before_compiler(file)) continue;
     if (folder == "/snap/bin") file = "/snap/" + name + "/current/bin/" + name;
     // An active virtual environment gives its interpreter; packages are those that the project declares.
     if ((name.starts_with("python") || name == "pip" || name == "pip3") &&
@@ -63,17 +84,25 @@ std::vector<ChainPath> folders_to_search(bool use_path) {
   return folders;
 }
 
-// Makes `name` in kLaunchers. Shell scripts look for their files beside $0, so no link will do for them.
+bool reads_own_path(const ChainPath& program) {
+  if (!interpreter_of_script(program).ends_with("sh")) return false;
+  const std::string text = head_of_file(program);
+  std::error_code failed;
+  return text.size() != std::filesystem::file_size(program, failed) || text.contains("$0") ||
+         text.contains("${0") || text.contains("BASH_SOURCE");
+}
+
+// Makes `name` in kLaunchers. No link will do for a shell script that looks for its files beside $0.
 std::string add_launcher(const std::string& name, const ChainPath& program, const std::string& prelude,
                          const ChainPath& interpreter, ToolView& view) {
   const ChainPath real = real_path_of(program);
   std::string path = std::string(kLaunchers) + "/" + name;
-  if (prelude.empty() && interpreter.empty() && !interpreter_of_script(real).ends_with("sh")) {
+  if (prelude.empty() && interpreter.empty() && !reads_own_path(real)) {
     view.links[path] = real;
   } else {
     view.scripts[path] = "#!/bin/sh\n" + prelude + "exec " +
                          (interpreter.empty() ? "" : quoted_for_launcher(interpreter) + " ") +
-                         quoted_for_launcher(real) + " \"$@\"\n";
+                         quoted_for_launcher(started_path_of(program)) + " \"$@\"\n";
   }
   return path;
 }
@@ -88,14 +117,17 @@ class ToolSearch {
     for (const VersionWish& wish : wishes) follow(wish);
     if (!use_path_) return std::move(view_);
     if (!asked_.empty()) choose_programs(asked_);
+    choose_started_programs();
     for (const auto& [name, program] : view_.programs) show_tool_files(program, view_);
     make_path();
+    show_files_behind_folder("/usr/local/bin", false, view_);
+    show_files_behind_folder("/usr/bin", true, view_);
     for (const auto& tool : managed_tools()) {
       if (!tool.home_variable.empty()) set_home(std::string(tool.program), std::string(tool.home_variable));
     }
     for (const auto& [name, program] : view_.programs) make_reachable(name, program);
-    const auto is_launcher = [](const auto& link) { return link.first.starts_with(kLaunchers); };
-    if (!view_.scripts.empty() || std::ranges::any_of(view_.links, is_launcher))
+    const auto is_launcher = [](const auto& entry) { return entry.first.starts_with(kLaunchers); };
+    if (std::ranges::any_of(view_.scripts, is_launcher) || std::ranges::any_of(view_.links, is_launcher))
       view_.path = std::string(kLaunchers) + ":" + view_.path;
     return std::move(view_);
   }
@@ -132,6 +164,30 @@ class ToolSearch {
       if (found.empty() || (is_bound && is_replaced(found.parent_path()))) continue;
       const std::string shown = find_program(name, shown_path_);
       if (shown.empty() || real_path_of(shown) == real_path_of(found)) view_.programs.emplace(name, found);
+    }
+  }
+
+  // Those that the chosen scripts look for on PATH: `exec gcc-16 "$@"`, `#!/usr/bin/env lua`.
+  void choose_started_programs() {
+    std::vector<ChainPath> open;
+    for (const auto& [name, program] : view_.programs) open.emplace_back(program);
+    std::set<ChainPath> seen;
+    const std::size_t most = view_.programs.size() + kMaxStartedNames;
+    while (!open.empty() && seen.size() < 4 * most) {
+      const ChainPath program = std::move(open.back());
+      open.pop_back();
+      if (!seen.insert(program).second) continue;
+      const ScriptTargets targets = targets_of_script(started_path_of(program));
+      open.insert(open.end(), targets.files.begin(), targets.files.end());
+      for (const std::string& name : targets.names) {
+        if (view_.programs.contains(name) || view_.programs.size() == most) continue;
+        const ChainPath found = first_program(folders_, name);
+        if (found.empty() || found.parent_path() == "/usr/bin" || found.parent_path() == "/bin" ||
+            !find_program(name, shown_path_).empty())
+          continue;
+        view_.programs.emplace(name, found);
+        open.push_back(found);
+      }
     }
   }
 
@@ -208,7 +264,7 @@ class ToolSearch {
                           (of_system && !asked_.contains(name) && is_system_folder(by_path.parent_path()) &&
                            !is_manager_proxy(by_path));
     if (!is_found || !prelude.empty()) add_launcher(name, program, prelude, {}, view_);
-    struct stat info {};
+    struct stat info{};
     if ((!is_found || !real.string().starts_with("/usr/") || !of_system) &&
         ::stat(real.c_str(), &info) == 0) {
       view_.stamp += name + " " + real.string() + " " + std::to_string(info.st_size) + " " +

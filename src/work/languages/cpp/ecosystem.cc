@@ -50,9 +50,22 @@ std::vector<Ecosystem> ecosystems() {
   out.result_lines = {make_lines<CtestLines>};
   out.found_no_tests = "^No tests were found";
   out.build_failures = "undefined reference to";
-  out.programs = "cmake ctest ninja meson";
-  out.installations = {{"share/cmake-*", "bin share"}};
-  out.libraries = {{"cmake", "share/cmake-*"}};
+  // Cargo, cgo and the installers of Python and Node.js start the compilers too.
+  out.programs =
+      "cmake ctest ninja meson make cc c++ gcc g++ clang clang++ as ld ar ld.lld mold ccache pkg-config gcov "
+      "clang-format clang-tidy";
+  constexpr std::string_view kPrefix = "bin lib lib64 libexec include share";
+  out.installations = {{"share/cmake-*", "bin share"},
+                       {"libexec/gcc", kPrefix},
+                       {"lib/gcc", kPrefix},
+                       {"lib/clang", kPrefix},
+                       {"conda-meta/history", "bin lib libexec include share ssl/cacert.pem ssl/cert.pem"}};
+  constexpr std::string_view kOfGcc = "lib/gcc libexec/gcc include/c++ lib64/libstdc++* lib64/libgcc_s*";
+  out.libraries = {{"cmake", "share/cmake-*"},
+                   {"gcc", kOfGcc},
+                   {"g++", kOfGcc},
+                   {"c++", kOfGcc},
+                   {"clang", "lib/clang include/c++"}};
   out.build_caches = {{".cache/ccache", ""}};
   return {out};
 }
