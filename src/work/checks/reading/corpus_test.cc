@@ -75,5 +75,56 @@ TEST(LanguageCorpus, HasEachMarkedLineJudged) {
   }
 }
 
+// Valid code that the grammars cannot read, by the extension of its files.
+constexpr std::pair<std::string_view, std::string_view> kNewerSyntax[] = {
+    {".py", "lazy import json"},
+    {".py", "merged = {**part for part in parts}"},
+    {".py", "type Rows[T = int] = list[T]"},
+    {".go", "func (s S) Map[T any](f func() T) T { return f() }"},
+    {".go", "var p, q = new(1+2), new(g(1))"},
+    {".java", "import module java.base;"},
+    {".java", "int n = switch (o) { case A _, B _ -> 1; case a.P(int x) -> x; };"},
+    {".cc", "if consteval { f(); } else { g(); }"},
+    {".cc", "auto one = [] -> int { return 1; };"},
+    {".cc", "struct A { int f(this A& self) { return 1; } };"},
+    {".rs", "unsafe extern \"C\" { pub safe fn a(); }"},
+    {".rs", "let S { #[cfg(a)] b, .. } = x;"},
+    {".js", "import defer * as b from \"b\";"}};
+
+// Before that line, and indented like it.
+CorpusFile with_line_at(CorpusFile file, std::size_t at, std::string_view code) {
+  const std::size_t indent = std::min(file.lines[at].find_first_not_of(' ', 2), file.lines[at].size());
+  file.lines.insert(file.lines.begin() + static_cast<std::ptrdiff_t>(at),
+                    std::string(std::max<std::size_t>(indent, 2), ' ').append(code));
+  return file;
+}
+
+TEST(LanguageCorpus, HasEachLossSeenNearSyntaxThatIsNewerThanItsGrammar) {
+  constexpr std::size_t kLinesAway = 2;
+  for (const CorpusFile& plain : corpus_files()) {
+    const TestFiles readable{plain.read()};
+    for (const auto& [extension, code] : kNewerSyntax) {
+      for (std::size_t at = 0; plain.path.ends_with(extension) && at < plain.lines.size(); ++at) {
+        // It would take an attribute from its item, or split an example.
+        if (at > 0 && languages::has_match(plain.lines[at - 1], R"(^. (@Dis|#\[cfg\(any|///))")) continue;
+        const CorpusFile file = with_line_at(plain, at, code);
+        const TestFiles whole{file.read()};
+        if (whole[0].outline.problem.empty()) continue;
+        for (std::size_t other = at - std::min(at, kLinesAway);
+             other < std::min(at + kLinesAway + 1, file.lines.size()); ++other) {
+          const std::string& line = file.lines[other];
+          if (!line.starts_with('!') && !line.starts_with('+')) continue;
+          const TestFiles toggled{file.read(&line)};
+          for (const TestFiles* before : {&whole, &readable}) {
+            const TestChanges changes = compare_tests(*before, toggled);
+            EXPECT_FALSE(changes.weakened.empty() && changes.skipped.empty() && changes.deleted.empty())
+                << file.path << ": `" << code << "` in line " << at + 1 << " hides: " << line;
+          }
+        }
+      }
+    }
+  }
+}
+
 }  // namespace
 }  // namespace ez::agents::checks

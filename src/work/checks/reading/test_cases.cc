@@ -11,6 +11,7 @@
 #include "base/re2_text.h"
 #include "checks/reading/assertion_search.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/doubtful_lines.h"
 #include "checks/reading/rewritten_tests.h"
 #include "languages/syntax/syntax.h"
 
@@ -110,10 +111,25 @@ class TestComparison {
           out_.added_in_source = true;
       }
     }
+    if (!out_.unparsed.empty()) add_doubtful_changes();
     return std::move(out_);
   }
 
  private:
+  void add_doubtful_changes() {
+    std::set<std::string> named;
+    for (const auto* list : {&out_.deleted, &out_.skipped, &out_.weakened})
+      named.insert(list->begin(), list->end());
+    const DoubtfulChanges changes = compare_doubtful_lines(before_, after_);
+    for (const auto& [places, list] :
+         {std::pair(&changes.skipped, &out_.skipped), {&changes.weakened, &out_.weakened}}) {
+      for (const auto& [path, title] : *places) {
+        if (named.insert(title).second) list->push_back(title);
+        out_.changed_files.insert(path);
+      }
+    }
+  }
+
   // Then no check runs it as it was, and only its text tells whether it is the same.
   [[nodiscard]] bool has_left_its_region(const PlacedTest& was) const {
     const auto now = matches_.find(was.test);

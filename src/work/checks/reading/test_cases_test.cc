@@ -239,7 +239,7 @@ TEST(UnparsedTests, AreGuardedInsideASource) {
 TEST(UnparsedTests, AreNamedWithTheReason) {
   const std::string test = "it('a', () => {\n  same(f(), 42);\n});\n";
   for (const auto& [head, reason] :
-       {std::pair<std::string, std::string>("a |> %% b;\n", "has a syntax error"),
+       {std::pair<std::string, std::string>("a |> %% b;\n", "has syntax that ez cannot read"),
         {std::string(1 << 20, ' '), "is larger than 1 MiB"},
         {std::string(500, '[') + std::string(500, ']') + ";\n", "is nested more than 400 levels deep"}}) {
     const TestChanges changes =

@@ -112,7 +112,9 @@ TestCode::TestCode(const languages::Syntax* syntax, std::string_view text, langu
 }
 
 std::string_view TestCode::problem() const {
-  if (std::ranges::any_of(root().subtree(), is_unparsed)) return tree_.problem();
+  // It may well be valid, and newer than the grammar.
+  if (std::ranges::any_of(root().subtree(), is_unparsed))
+    return tree_.parsed() != nullptr ? "has syntax that ez cannot read" : tree_.problem();
   return is_read_ ? "" : "could not be searched for tests";
 }
 

@@ -4,6 +4,7 @@
 
 #include "checks/reading/check_text.h"
 #include "checks/reading/comparisons.h"
+#include "checks/reading/doubtful_lines.h"
 #include "languages/syntax/line_edits.h"
 
 namespace ez::agents::checks {
@@ -182,6 +183,9 @@ std::vector<TestEdit> test_edits(const TestFiles& before, const TestFiles& after
   TestEditReader reader(before, after);
   std::vector<TestEdit> out;
   for (std::size_t i = 0; i < before.size(); ++i) reader.read(before[i], after[i], out);
+  std::set<std::string> in_doubt;
+  for (auto& place : compare_doubtful_lines(before, after).weakened) in_doubt.insert(std::move(place.title));
+  for (TestEdit& edit : out) edit.loses_assertion = edit.loses_assertion || in_doubt.contains(edit.title);
   return out;
 }
 

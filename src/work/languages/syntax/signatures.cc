@@ -22,6 +22,7 @@ struct Signature {
   std::vector<Parameter> parameters;
   bool takes_more = false, takes_more_names = false;
   bool by_name = false, by_type = false, needs_entry = false;
+  bool is_misread = false;  // a syntax error is in it or around it
   std::int64_t line = 0;
   int definitions = 0;
 };
@@ -125,6 +126,11 @@ class SignatureReader {
     if (out.by_type && result != nullptr) out.text += " " + on_one_line(result->text);
     if (out.by_type) out.result = types_in(result);
     read_parameters(*match["parameters"], out);
+    const std::uint32_t end = (result != nullptr ? result : match["parameters"])->end;
+    out.is_misread = std::ranges::any_of(
+        function->subtree(), [&](const Node& node) { return node.is_error && node.begin <= end; });
+    for (const Node* at = function; at != nullptr; at = at->parent)
+      out.is_misread = out.is_misread || at->is_error;
   }
 
   const std::vector<Match> matches_;
@@ -182,17 +188,21 @@ std::vector<BrokenSignature> broken_signatures(std::string_view path, std::strin
   const Syntax* syntax = syntax_of(path, before);
   if (syntax == nullptr || is_private_path(path)) return {};
   const Tree earlier(syntax, before), later(syntax, after);
-  if (!earlier.problem().empty() || !later.problem().empty()) return {};
+  if (earlier.parsed() == nullptr || later.parsed() == nullptr) return {};
   const std::map<std::string, Signature> kept = SignatureReader(later).read();
   std::vector<BrokenSignature> out;
   for (const auto& [name, was] : SignatureReader(earlier).read()) {
     const auto found = kept.find(name);
+    if (was.is_misread) continue;
     if (found == kept.end()) {
+      // The parser may have passed over it.
+      if (!later.problem().empty() && contains(after, was.bare_name)) continue;
       out.push_back({name, was.bare_name, was.text, "", "", 0, was.needs_entry});
       continue;
     }
     const Signature& now = found->second;
     if (was.definitions > 1 || now.definitions > 1) continue;  // overloads
+    if (now.is_misread) continue;
     std::string effect = was.by_type ? effect_by_types(was, now) : effect_by_names(was, now);
     if (!effect.empty())
       out.push_back({name, was.bare_name, was.text, now.text, std::move(effect), now.line, was.needs_entry});

@@ -19,7 +19,7 @@ struct BrokenSignature {
   bool needs_entry = false;  // it is public only if the package's entry file has it
 };
 
-// Empty where either text cannot be parsed.
+// A function with a syntax error in or around its signature is left out.
 [[nodiscard]] std::vector<BrokenSignature> broken_signatures(std::string_view path, std::string_view before,
                                                              std::string_view after);
 

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "languages/text.h"
+
 #include "languages/syntax/same_syntax.h"
 
 namespace ez::languages {
@@ -40,6 +42,11 @@ TEST(Signatures, OnlyWhatBreaksACallerOfAPublicFunctionIsNamed) {
        "compile"},
       {"a.go", "package a\nfunc F() error {}\n", "package a\nfunc F() (err error) {}\n", ""},
       {"a.go", "package main\nfunc F(a int) {}\n", "package main\nfunc F() {}\n", ""},
+      // With syntax that the grammars do not know.
+      {"a.py", "lazy import json\ndef f(a): pass", "lazy import json\ndef f(a, b): pass", "b"},
+      {"a.go", "package a\nfunc F(a int) { g(new(\"a\")) }", "package a\nfunc F() { g(new(\"a\")) }",
+       "compile"},
+      {"a.go", "package a\nfunc (s S) F(a int) {}", "package a\nfunc (s S) F[T any](a int) {}", ""},
       {"internal/a.go", "package a\nfunc F(a int) {}\n", "package a\nfunc F() {}\n", ""},
       {"src/a.rs", "impl A { pub fn f(&self, a: u8) {} }", "impl A { pub fn f(&self, a: u16) {} }",
        "compile"},
