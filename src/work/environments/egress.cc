@@ -321,7 +321,9 @@ Variables egress_variables(std::uint16_t port, const Variables& given) {
   for (const char* scheme : {"http", "https"}) {
     java += std::string("-D") + scheme + ".proxyHost=127.0.0.1 -D" + scheme + ".proxyPort=" + number + " ";
   }
-  java += "-Daether.connector.http.useSystemProperties=true";
+  // The setting has a new name since Maven 3.10.
+  java +=
+      "-Daether.connector.http.useSystemProperties=true -Daether.transport.apache.useSystemProperties=true";
   Variables out =
       {{"HTTPS_PROXY", url},       {"HTTP_PROXY", url},         {"https_proxy", url},
        {"http_proxy", url},        {"NO_PROXY", none},          {"no_proxy", none},

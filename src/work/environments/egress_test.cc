@@ -386,6 +386,9 @@ TEST(EgressVariablesTest, ProgramsFindTheProxyAndKeepWhatTheyWereGiven) {
   EXPECT_EQ(found.at("no_proxy"), "localhost,127.0.0.1,::1");
   EXPECT_FALSE(found.contains("HTTP_PROXY"));
   EXPECT_THAT(found.at("JAVA_TOOL_OPTIONS"), HasSubstr("-Dhttps.proxyPort=17880 "));
+  for (const char* of_maven : {"connector.http", "transport.apache"})
+    EXPECT_THAT(found.at("JAVA_TOOL_OPTIONS"),
+                HasSubstr(std::string(of_maven) + ".useSystemProperties=true"));
   EXPECT_THAT(found.at("JAVA_TOOL_OPTIONS"), testing::EndsWith(" -Xmx1g"));
 }
 
