@@ -19,33 +19,60 @@ std::set<std::string> crates_without_source(const std::string& lock) {
   return names;
 }
 
-// One run of the compiler or of a build script. All its outputs have its hash in their names.
+// One run of the compiler or of a build script. Its outputs are in build/PACKAGE/HASH. Older versions of
+// Cargo spread them over several folders, with the hash in their names.
 struct CargoUnit {
   std::vector<std::string> paths;
+  std::vector<std::string> logs;  // of a build script
   bool is_own = false;
   std::filesystem::file_time_type built = {};
 };
 
+// False: it is no folder of units.
+bool add_units_of_package(const std::filesystem::path& profile, const std::string& package, bool is_own,
+                          std::vector<CargoUnit>& units, FolderContents& out) {
+  static const RE2 kHash("[0-9a-f]{16}");
+  std::error_code failed;
+  const std::string folder = "build/" + package + "/";
+  if (!std::filesystem::is_directory(std::filesystem::symlink_status(profile / "build" / package, failed)))
+    return false;
+  for (const std::string& hash : names_in_folder(profile / folder)) {
+    const std::string path = folder + hash;
+    if (!RE2::FullMatch(hash, kHash)) {
+      out.hidden.insert(path);
+      continue;
+    }
+    units.push_back(
+        {{path},
+         {path + "/run/stdout", path + "/run/stderr"},
+         is_own,
+         std::filesystem::last_write_time(profile / path / "fingerprint/invoked.timestamp", failed)});
+  }
+  return true;
+}
+
 std::vector<CargoUnit> cargo_units(const std::filesystem::path& profile, const std::set<std::string>& own,
                                    FolderContents& out) {
   static const RE2 kHashed(R"((.*)-([0-9a-f]{16})(?:\..*)?)");
+  std::vector<CargoUnit> units;
   std::map<std::string, CargoUnit> by_hash;
   for (const std::string folder : {".fingerprint", "build", "deps", "examples"}) {
     for (const std::string& name : names_in_folder(profile / folder)) {
       std::string crate, hash;
       if (!RE2::FullMatch(name, kHashed, &crate, &hash)) {
-        out.hidden.insert(folder + "/" + name);
+        if (folder != "build" || !add_units_of_package(profile, name, own.contains(name), units, out))
+          out.hidden.insert(folder + "/" + name);
         continue;
       }
       CargoUnit& unit = by_hash[hash];
       unit.paths.push_back(folder + "/" + name);
+      if (folder == "build") unit.logs = {"build/" + name + "/output", "build/" + name + "/stderr"};
       if (folder != ".fingerprint" || !own.contains(crate)) continue;
       std::error_code failed;
       unit.is_own = true;
       unit.built = std::filesystem::last_write_time(profile / folder / name / "invoked.timestamp", failed);
     }
   }
-  std::vector<CargoUnit> units;
   for (auto& entry : by_hash) units.push_back(std::move(entry.second));
   std::ranges::sort(units, std::greater(), &CargoUnit::built);
   return units;
@@ -56,11 +83,9 @@ FolderContents cargo_profile_contents(const std::set<std::string>& own, const st
                                       const FolderUse& use) {
   FolderContents out = only_entries(profile, R"(\.fingerprint|build|deps|examples|incremental)");
   for (const CargoUnit& unit : cargo_units(profile, own, out)) {
-    std::vector<std::string> files;
+    std::vector<std::string> files = unit.is_own ? std::vector<std::string>() : unit.logs;
     for (const std::string& path : unit.paths) {
       if (unit.is_own) std::ranges::move(files_below(profile, path), std::back_inserter(files));
-      if (!unit.is_own && path.starts_with("build/"))
-        files.insert(files.end(), {path + "/output", path + "/stderr"});
     }
     // Its records name each variable that was compiled in, with the value.
     const auto has_secret = [&](const std::string& file) { return use.has_secret(profile / file); };
@@ -102,7 +127,9 @@ bool add_cargo_profiles(const WorkSearch& search, const std::string& lock, Finis
   for (const std::filesystem::path& entry : entries_of_folder(search.checkout.path("target"))) {
     const std::string name = "target/" + entry.filename().string();
     for (const std::string& profile : {name, name + "/debug", name + "/release"}) {
-      if (!search.has_own_folder(profile + "/.fingerprint")) continue;
+      const bool has_units = search.has_own_folder(profile + "/build") &&
+                             is_present(search.checkout.path(profile + "/.cargo-lock"));
+      if (!has_units && !search.has_own_folder(profile + "/.fingerprint")) continue;
       FinishedFolder folder{FolderKind::kBuild, search.checkout.path(profile), search.in_sandbox(profile),
                             std::bind_front(cargo_profile_contents, own)};
       folder.goes_by_times = out.needs_own_path = true;
