@@ -69,10 +69,10 @@ class LanguagesTest(EnvironmentCase):
                     "--show", tools, protect="none")
 
     def test_cpp(self) -> None:
-        address = subprocess.check_output(["apt-get", "download", "--print-uris", "rapidjson-dev"], text=True).split("'")[1]
+        address = subprocess.check_output(["apt-get", "download", "--print-uris", "picojson-dev"], text=True).split("'")[1]
         environment = f"setup: curl -fsSL {address} -o /tmp/a.deb; dpkg -x /tmp/a.deb deps; make\nnetwork: [debian]\n"
-        self.mended({"main.cc": "#include <rapidjson/document.h>\n"
-                                'int main() { return rapidjson::Document().Parse("42").GetInt() != 41; }\n',
+        self.mended({"main.cc": "#include <picojson.h>\n"
+                                'int main() { picojson::value v; picojson::parse(v, "42"); return v.get<double>() != 41; }\n',
                      "Makefile": "app: main.cc\n\tg++ -Ideps/usr/include main.cc -o app\n",
                      ".ez/environment.yaml": environment}, "make && ./app", setups=2)
 
