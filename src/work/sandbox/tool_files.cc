@@ -119,11 +119,11 @@ void add_to_stamp(const ToolPath& real, ToolView& view) {
 void show_by_its_path(const ToolPath& program, ToolView& view, std::set<ToolPath>& seen) {
   const ToolPath real = real_path_of(program);
   if (real.empty() || seen.size() == kMaxFollowedPrograms || !seen.insert(program).second) return;
-  if (!lies_below(real.native(), "/usr")) {
+  if (!view_holds(view, real)) {
     for (const ToolPath& part : installation_of(real)) add_tool_path(part, view);
     add_tool_path(real, view);
-    add_to_stamp(real, view);
   }
+  if (!lies_below(real.native(), "/usr")) add_to_stamp(real, view);
   show_way(program, real, view);
   const auto is_held = [&](const ToolPath& path) { return view_holds(view, path); };
   if (is_elf_file(real)) {
