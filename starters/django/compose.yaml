@@ -35,13 +35,13 @@ x-backup: &backup
 
 services:
   db:
-    image: postgres:17
+    image: postgres:18
     restart: unless-stopped
     logging: {driver: local}
     environment:
       POSTGRES_USER: app
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?Set it in .env}
-    volumes: ["db:/var/lib/postgresql/data"]
+    volumes: ["db:/var/lib/postgresql"]
     healthcheck:
       test: [CMD, pg_isready, --host=127.0.0.1, --username=app]
       interval: 5s

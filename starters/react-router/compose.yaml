@@ -42,12 +42,12 @@ x-backup: &backup
 services:
   db:
     <<: *service
-    image: postgres:17
+    image: postgres:18
     environment:
       POSTGRES_USER: app
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD}
     volumes:
-      - database:/var/lib/postgresql/data
+      - database:/var/lib/postgresql
     healthcheck:
       test: pg_isready -h 127.0.0.1 -U app
       interval: 5s
@@ -74,7 +74,7 @@ services:
 
   proxy:
     <<: *service
-    image: caddy:2.10-alpine
+    image: caddy:2-alpine
     environment:
       DOMAIN: ${DOMAIN:?Set DOMAIN in .env}
     ports:

@@ -2,8 +2,8 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 
 export default defineConfig({
-  resolve: { alias: { "~": `${import.meta.dirname}/app` } },
-  esbuild: { jsxDev: false },
+  resolve: { tsconfigPaths: true },
+  oxc: { jsx: { development: false } },
   test: {
     include: ["tests/**/*.test.ts"],
     globalSetup: "tests/support/global-setup.ts",

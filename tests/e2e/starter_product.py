@@ -22,7 +22,7 @@ sys.path.append(str(ROOT / "tests/servers"))
 from postgres import Postgres  # noqa: E402
 from processes import Process, Unavailable, answers, free_port  # noqa: E402
 
-RELEASED = "1a8b6e23"  # the commit with the first released starters
+FIRST_RELEASE, LAST_RELEASE = "1a8b6e23", "fe492fe1"  # commits with released starters
 
 
 def copy_starter(name: str, target: Path) -> None:
@@ -33,10 +33,10 @@ def copy_starter(name: str, target: Path) -> None:
             shutil.copy(starter / path, target / path)
 
 
-def copy_released_starter(name: str, target: Path) -> None:
-    archive = subprocess.run(["git", "-C", ROOT, "archive", f"{RELEASED}:starters/{name}"], capture_output=True)
+def copy_released_starter(name: str, target: Path, commit: str = FIRST_RELEASE) -> None:
+    archive = subprocess.run(["git", "-C", ROOT, "archive", f"{commit}:starters/{name}"], capture_output=True)
     if archive.returncode != 0:
-        raise unittest.SkipTest(f"this clone lacks the commit {RELEASED}")
+        raise unittest.SkipTest(f"this clone lacks the commit {commit}")
     target.mkdir(exist_ok=True)
     subprocess.run(["tar", "-xC", target], input=archive.stdout, check=True)
 

@@ -2,11 +2,12 @@
 import json
 import unittest
 import urllib.request
+from pathlib import Path
 
 from environment_case import EnvironmentCase
 from harness import ez
 from preview_case import Viewer
-from starter_product import copy_released_starter, copy_starter
+from starter_product import LAST_RELEASE, copy_released_starter, copy_starter
 from starter_visitor import Visitor
 
 PARALLEL = {
@@ -88,7 +89,12 @@ class PresentStarters(Starters, JobCase):
         self.assertIn("the migrated database", str(self.listed()))
 
 
-class ReleasedStarters(Starters, JobCase):
+class LastReleasedStarters(PresentStarters):
+    def copy(self, name: str, target: Path) -> None:
+        copy_released_starter(name, target, LAST_RELEASE)
+
+
+class FirstReleasedStarters(Starters, JobCase):
     copy = staticmethod(copy_released_starter)
 
     def sign_in(self, person: Visitor):

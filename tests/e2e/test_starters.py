@@ -184,6 +184,26 @@ class Starter:
         return page.path
 
 
+class Versions(unittest.TestCase):
+    """No test here starts a container, so none would notice an image that differs from what the product is tested with."""
+
+    def images(self, starter: str, name: str) -> set[str]:
+        files = ("Dockerfile", "deploy/Dockerfile", "compose.yaml", ".github/workflows/ci.yml")
+        text = "".join((ROOT / "starters" / starter / file).read_text() for file in files)
+        return set(re.findall(rf"(?:FROM|image:) {name}:([\d.]+)", text))
+
+    def test_the_image_has_the_interpreter_that_development_and_ci_use(self) -> None:
+        self.assertEqual(self.images("django", "python"), {(ROOT / "starters/django/.python-version").read_text().strip()})
+        package = json.loads((ROOT / "starters/react-router/package.json").read_text())
+        self.assertEqual(self.images("react-router", "node"), {package["engines"]["node"].removeprefix(">=")})
+
+    def test_the_database_has_the_version_of_its_backups_and_its_data_on_a_volume(self) -> None:
+        for starter in ("django", "react-router"):
+            self.assertEqual(len(self.images(starter, "postgres")), 1, starter)
+            [volume] = yaml.safe_load((ROOT / "starters" / starter / "compose.yaml").read_text())["services"]["db"]["volumes"]
+            self.assertEqual(volume.partition(":")[2], "/var/lib/postgresql", "the image keeps its data in VERSION/docker there")
+
+
 class Newest(Starter):
     """With the lock files made anew: pip's without any bound, npm's within the ranges of package.json."""
 

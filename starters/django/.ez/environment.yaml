@@ -5,7 +5,7 @@ setup: |
 # The first run of mypy fills its cache with Django's types, which saves most of its time in each check.
 # That of pytest compiles its plugins.
 warm: .venv/bin/mypy || true; .venv/bin/pytest --help > /dev/null || true
-key: [requirements.txt, requirements-dev.txt]
+key: [.python-version, requirements.txt, requirements-dev.txt]
 services:
   postgres:
     user: app

@@ -1,4 +1,4 @@
-stack: Django 5.2 on Python 3.11 with PostgreSQL, server-rendered templates, django-allauth and pytest
+stack: Django 6.1 on Python 3.15 with PostgreSQL, server-rendered templates, django-allauth and pytest
 generate: .venv/bin/python manage.py generate
 format: .venv/bin/ruff check --fix-only --quiet && .venv/bin/ruff format --quiet
 test_file: .venv/bin/pytest {file}

@@ -2,6 +2,7 @@
 
 from email.utils import formataddr
 from pathlib import Path
+from urllib.parse import unquote, urlsplit
 
 import environ
 from django.core.exceptions import ImproperlyConfigured
@@ -99,7 +100,6 @@ DATABASES = {
     }
 }
 DATABASES["default"].setdefault("OPTIONS", {}).setdefault("connect_timeout", 5)
-DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
 # The sign-in limits count here. All processes share the counts, and a small cache would evict them.
 CACHES = {
     "default": {
@@ -140,9 +140,25 @@ ACCOUNT_RATE_LIMITS = {
 PASSWORD_RESET_TIMEOUT = 2 * 3600
 OPERATOR_EMAILS = env.str("OPERATOR_EMAILS", default="").lower().replace(",", " ").split()
 
-EMAIL_BACKEND = "apps.mail.backend.QueueBackend"
 DEFAULT_FROM_EMAIL = env.str("MAIL_FROM", default="") or formataddr((product.NAME, f"no-reply@{HOSTNAME}"))
-SMTP_URL = required("SMTP_URL", "")
+# All mail goes to the queue. Only the worker uses "smtp".
+MAILERS: dict = {"default": {"BACKEND": "apps.mail.backend.QueueBackend"}}
+if smtp_url := required("SMTP_URL", ""):
+    smtp = urlsplit(smtp_url)
+    if not smtp.hostname:
+        raise ImproperlyConfigured("SMTP_URL has no host. Write it as smtp://USER:PASSWORD@HOST:587.")
+    implicit_tls = smtp.scheme == "smtps"
+    MAILERS["smtp"] = {
+        "OPTIONS": {
+            "host": smtp.hostname,
+            "port": smtp.port or (465 if implicit_tls else 587),
+            "username": unquote(smtp.username or ""),
+            "password": unquote(smtp.password or ""),
+            "use_ssl": implicit_tls,
+            "use_tls": bool(smtp.username) and not implicit_tls,  # a password never travels unencrypted
+            "timeout": 20,
+        }
+    }
 
 # starter:begin billing
 STRIPE_SECRET_KEY = env.str("STRIPE_SECRET_KEY", default="")

@@ -31,7 +31,7 @@ def _upload_folder(tmp_path_factory):
 # starter:end uploads
 @pytest.fixture(scope="session", autouse=True)
 def _real_mail_queue(django_test_environment):
-    django_settings.EMAIL_BACKEND = "apps.mail.backend.QueueBackend"
+    django_settings.MAILERS = {"default": {"BACKEND": "apps.mail.backend.QueueBackend"}}
 
 
 @pytest.fixture(scope="session")

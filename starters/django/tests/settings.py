@@ -7,13 +7,12 @@ gc.set_threshold(max(gc.get_threshold()[0], 50_000))
 atexit.register(gc.freeze)
 
 os.environ["DEBUG"] = "true"
-os.environ["SENTRY_DSN"] = ""
+os.environ["SENTRY_DSN"] = os.environ["SMTP_URL"] = ""
 
 from config.settings import *  # noqa: E402, F403
 
 PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
 ACCOUNT_EMAIL_VERIFICATION = "mandatory"  # as in production
-SMTP_URL = ""
 # starter:begin billing
 STRIPE_SECRET_KEY = STRIPE_WEBHOOK_SECRET = ""
 # starter:end billing

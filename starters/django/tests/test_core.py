@@ -48,9 +48,11 @@ def test_forms_work_in_a_preview(host):
     assert "Confirm your address" in page.submit("Sign up", email="ann@example.com", password=PASSWORD)
 
 
-@pytest.mark.parametrize("name", ["SECRET_KEY", "DOMAIN", "DATABASE_URL", "SMTP_URL"])
-def test_production_names_a_missing_setting(name, monkeypatch, settings):
-    for variable, value in {**PRODUCTION, name: ""}.items():
+@pytest.mark.parametrize(
+    "name, wrong", [("SECRET_KEY", ""), ("DOMAIN", ""), ("DATABASE_URL", ""), ("SMTP_URL", ""), ("SMTP_URL", "mail")]
+)
+def test_production_names_a_missing_setting(name, wrong, monkeypatch, settings):
+    for variable, value in {**PRODUCTION, name: wrong}.items():
         monkeypatch.setenv(variable, value)
     with pytest.raises(ImproperlyConfigured, match=name):
         runpy.run_path(str(settings.BASE_DIR / "config/settings.py"))

@@ -1,3 +1,4 @@
+import runpy
 import socket
 
 import pytest
@@ -21,12 +22,13 @@ class Inbox(list):
 
 
 @pytest.fixture
-def smtp(settings):
+def smtp(settings, monkeypatch):
     """An SMTP server that is down until the test starts it."""
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         port = probe.getsockname()[1]
-    settings.SMTP_URL = f"smtp://127.0.0.1:{port}"
+    monkeypatch.setenv("SMTP_URL", f"smtp://127.0.0.1:{port}")
+    settings.MAILERS = runpy.run_path(str(settings.BASE_DIR / "config/settings.py"))["MAILERS"]
     server = Controller(Inbox(), hostname="127.0.0.1", port=port)
     yield server
     server.stop(no_assert=True)
@@ -53,6 +55,13 @@ def test_a_refused_address_holds_up_no_other(smtp, mails):
     deliver_due()
     assert smtp.handler == ["ann@example.com"]
     assert [bool(mail.due_at) for mail in mails()] == [False, True, False]
+
+
+def test_names_and_domains_need_not_be_ascii(smtp):
+    smtp.start()
+    send_mail("Grüße", "Text", "Töpferei <no-reply@töpferei.example>", ["Zoë <zoe@bücher.example>"])
+    deliver_due()
+    assert smtp.handler == ["zoe@xn--bcher-kva.example"]
 
 
 def test_retries_end(smtp):

@@ -1,4 +1,4 @@
-stack: TypeScript, React Router 7 (framework mode, server-rendered), PostgreSQL with Drizzle, Better Auth, zod, Vitest, Biome
+stack: TypeScript on Node.js 26, React Router 8 (framework mode, server-rendered), PostgreSQL with Drizzle, Better Auth, zod, Vitest, Biome
 generate: node db/generate.js && node db/migrate.js && node_modules/.bin/biome check --write
 format: node_modules/.bin/biome check --write
 test_file: node_modules/.bin/vitest run {file}

@@ -2,6 +2,5 @@
 export async function loadSamples() {
   process.env.NODE_ENV = "development";
   const { runnerImport } = await import("vite");
-  const alias = { "~": `${process.cwd()}/app` };
-  return (await runnerImport("./tests/support/samples.ts", { resolve: { alias } })).module;
+  return (await runnerImport("./tests/support/samples.ts", { resolve: { tsconfigPaths: true } })).module;
 }

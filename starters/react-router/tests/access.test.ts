@@ -25,9 +25,7 @@ beforeEach(() => {
   site.plans = site.plans.map((plan) => ({ ...plan, limits: {} }));
   // starter:end billing
   vi.spyOn(auth.api, "getSession").mockImplementation((({ headers }: { headers: Headers }) => {
-    const cookie = headers.get("Cookie");
-    if (!lookups.has(cookie)) lookups.set(cookie, getSession({ headers }));
-    return lookups.get(cookie);
+    return lookups.getOrInsertComputed(headers.get("Cookie"), () => getSession({ headers }));
   }) as never);
 });
 

@@ -24,7 +24,7 @@ def close_account(user: User) -> None:
         for membership in user.memberships.order_by("team"):
             membership.end()
         # starter:end teams
-    except (ProtectedError, RestrictedError):
+    except ProtectedError, RestrictedError:
         raise ValidationError("Others still use some of your records, so the account cannot be deleted.") from None
     EmailAddress.objects.filter(user=user).delete()
     user.email, user.is_active = f"deleted-{user.pk}@account.invalid", False

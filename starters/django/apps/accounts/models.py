@@ -47,11 +47,11 @@ class User(AbstractBaseUser):
 
     # starter:end teams
     @classmethod
-    def sample(cls) -> "User | None":
+    def sample(cls) -> User | None:
         return cls.objects.filter(email=SAMPLE_EMAIL).first() if settings.DEVELOPMENT else None
 
     @classmethod
-    def of(cls, request: Request) -> models.QuerySet["User"]:
+    def of(cls, request: Request) -> models.QuerySet[User]:
         """The users that a select may offer."""
         # starter:begin teams
         if hasattr(request, "team"):

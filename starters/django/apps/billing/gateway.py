@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from typing import Any
 
 from django.conf import settings
+lazy import stripe
 
 UNAVAILABLE = "The payment service is unavailable. Please try again later."
 
@@ -20,8 +21,6 @@ def is_live() -> bool:
 
 @contextmanager
 def stripe_api() -> Iterator[Any]:
-    import stripe
-
     try:
         yield stripe.StripeClient(
             settings.STRIPE_SECRET_KEY,
@@ -38,12 +37,10 @@ def list_all(service: Any, **filters: Any) -> list[Any]:
 
 
 def verified_event(payload: bytes, signature: str) -> dict[str, Any] | None:
-    import stripe
-
     if not settings.STRIPE_WEBHOOK_SECRET:
         return None
     try:
         stripe.WebhookSignature.verify_header(payload.decode(), signature, settings.STRIPE_WEBHOOK_SECRET, 300)
         return dict(json.loads(payload))
-    except (ValueError, stripe.SignatureVerificationError):
+    except ValueError, stripe.SignatureVerificationError:
         return None

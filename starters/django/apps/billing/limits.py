@@ -1,6 +1,6 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import unquote, urlsplit
 
 from django.apps import apps
@@ -12,8 +12,6 @@ from django.views.generic import CreateView
 
 from apps.billing.plans import plans
 from apps.teams.scope import current_team
-
-M = TypeVar("M", bound=Model)
 
 
 class LimitReached(ValidationError):
@@ -32,7 +30,7 @@ class LimitedQuerySet(QuerySet):
             return super().update(**kwargs)
 
 
-class LimitedManager(Manager[M]):
+class LimitedManager[M: Model](Manager[M]):
     _queryset_class = LimitedQuerySet
 
 

@@ -20,7 +20,7 @@ from apps.core.links import may_open
 def label(record: Model, name: str) -> str:
     try:
         return capfirst(str(record._meta.get_field(name).verbose_name))  # type: ignore[union-attr]
-    except (FieldDoesNotExist, AttributeError):
+    except FieldDoesNotExist, AttributeError:
         return capfirst(name.replace("_", " "))
 
 

@@ -47,7 +47,7 @@ class Scoped(generic.base.ContextMixin, generic.View):
         names = {name.replace("_", ""): value for name, value in self.kwargs.items()}
         try:
             return self.get_queryset().get(pk=names.get(self.model._meta.model_name, names.get("pk")))
-        except (self.model.DoesNotExist, ValueError):
+        except self.model.DoesNotExist, ValueError:
             raise Http404 from None
 
     def route(self, suffix: str) -> str:
@@ -195,7 +195,7 @@ class Delete(Confirm):
     def perform(self, record: Any) -> None:
         try:
             record.delete()
-        except (ProtectedError, RestrictedError):
+        except ProtectedError, RestrictedError:
             raise ValidationError(f"{record} is still in use, so it cannot be deleted.") from None
 
 

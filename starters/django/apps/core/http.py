@@ -1,16 +1,16 @@
 from collections.abc import Callable
 from functools import wraps
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponseBase
 
-if TYPE_CHECKING:
-    from apps.accounts.models import User
+lazy from apps.accounts.models import User
 
-    # starter:begin teams
-    from apps.teams.models import Membership, Team
-    # starter:end teams
+# starter:begin teams
+lazy from apps.teams.models import Membership, Team
+
+# starter:end teams
 
 View = Callable[..., HttpResponseBase]
 Guard = Callable[[View], View]
@@ -19,10 +19,10 @@ Guard = Callable[[View], View]
 class Request(HttpRequest):
     """For annotations: a request that has passed the middleware."""
 
-    user: "User"
+    user: User
     # starter:begin teams
-    team: "Team"
-    membership: "Membership"
+    team: Team
+    membership: Membership
     scopes: Any  # an ExitStack that ends with the request
     # starter:end teams
 

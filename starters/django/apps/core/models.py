@@ -47,7 +47,7 @@ class Record(models.Model):
     def find(cls, request: Request, pk: int | str) -> Self:
         try:
             return cls.of(request).get(pk=pk)
-        except (models.ObjectDoesNotExist, ValueError):
+        except models.ObjectDoesNotExist, ValueError:
             raise Http404 from None
 
     @classmethod

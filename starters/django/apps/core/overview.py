@@ -31,7 +31,7 @@ def _open_list(request: Request, url: str) -> Any:
     inner.GET, inner.resolver_match, inner._messages = QueryDict(), match, BaseStorage(inner)
     try:
         view: Any = getattr(match.func(inner), "context_data", {}).get("view")
-    except (PermissionDenied, Http404):
+    except PermissionDenied, Http404:
         return None
     return view if hasattr(view, "object_list") and view.model else None
 

@@ -1,4 +1,5 @@
 from collections.abc import Sequence
+from email.policy import SMTP
 
 from django.core.mail import EmailMessage
 from django.core.mail.backends.base import BaseEmailBackend
@@ -19,7 +20,7 @@ class QueueBackend(BaseEmailBackend):
     # starter:end teams
     def send_messages(self, email_messages: Sequence[EmailMessage]) -> int:
         for message in email_messages:
-            raw = message.message().as_bytes(linesep="\r\n")  # type: ignore[call-arg]
+            raw = message.message(policy=SMTP).as_bytes()
             subject, body = str(message.subject), str(message.body)
             QueuedMail.objects.bulk_create(
                 QueuedMail(sender=message.from_email, to=to, subject=subject, body=body, raw=raw)

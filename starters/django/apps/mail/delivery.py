@@ -1,11 +1,9 @@
 import logging
 import smtplib
 from datetime import timedelta
-from urllib.parse import unquote, urlsplit
 
-from django.conf import settings
+from django.core.mail import mailers
 from django.core.mail.backends.smtp import EmailBackend
-from django.core.mail.message import sanitize_address
 from django.db import transaction
 from django.utils import timezone
 
@@ -30,10 +28,10 @@ def _attempt(mail: QueuedMail) -> bool:
     reached = False
     mail.attempts += 1
     try:
-        with _server() as server:
+        with mailers["smtp"] as server:
             reached = True
-            assert server.connection
-            sender, to = (sanitize_address(address, "utf-8") for address in (mail.sender, mail.to))
+            assert isinstance(server, EmailBackend) and server.connection
+            sender, to = map(server.prep_address, (mail.sender, mail.to))
             server.connection.sendmail(sender, [to], bytes(mail.raw))
             mail.sent_at, mail.due_at, mail.error = timezone.now(), None, ""
     except (OSError, ValueError) as error:
@@ -51,17 +49,3 @@ def _postpone(mail: QueuedMail, error: Exception) -> None:
     mail.due_at = None if refused or mail.attempts >= MAX_ATTEMPTS else timezone.now() + pause
     mail.error = repr(error)
     logger.warning("Mail %s %s: %s", mail.pk, "will be retried" if mail.due_at else "was given up", mail.error)
-
-
-def _server() -> EmailBackend:
-    url = urlsplit(settings.SMTP_URL)
-    implicit_tls = url.scheme == "smtps"
-    return EmailBackend(
-        host=url.hostname,
-        port=url.port or (465 if implicit_tls else 587),
-        username=unquote(url.username or ""),
-        password=unquote(url.password or ""),
-        use_ssl=implicit_tls,
-        use_tls=bool(url.username) and not implicit_tls,  # a password never travels unencrypted
-        timeout=20,
-    )

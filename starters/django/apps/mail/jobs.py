@@ -1,6 +1,6 @@
 from datetime import timedelta
 
-from django.conf import settings
+from django.core.mail import mailers
 from django.utils import timezone
 
 from apps.core.worker import every
@@ -10,7 +10,7 @@ from apps.mail.models import QueuedMail
 
 @every(seconds=2, atomic=False)
 def deliver() -> None:
-    if settings.SMTP_URL:
+    if "smtp" in mailers:
         deliver_due()
 
 

@@ -46,7 +46,7 @@ class Team(Record):
         super().save(*args, **kwargs)
 
     @classmethod
-    def of(cls, request: Request) -> models.QuerySet["Team"]:
+    def of(cls, request: Request) -> models.QuerySet[Team]:
         return cls.objects.filter(memberships__user=request.user)
 
     def enter(self, request: Request) -> None:

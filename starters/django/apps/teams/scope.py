@@ -3,26 +3,24 @@
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django.db import Error, connection
 from django.utils import timezone
 
 from apps.core import currency
-
-if TYPE_CHECKING:
-    from apps.teams.models import Team
+lazy from apps.teams.models import Team
 
 ROLE = "team_scope"
-_scope: ContextVar[tuple["Team | None", int | None]] = ContextVar("scope", default=(None, None))
+_scope: ContextVar[tuple[Team | None, int | None]] = ContextVar("scope", default=(None, None))
 
 
-def current_team() -> "Team | None":
+def current_team() -> Team | None:
     return _scope.get()[0]
 
 
 @contextmanager
-def in_team(team: "Team", user_id: int | None = None) -> Iterator[None]:
+def in_team(team: Team, user_id: int | None = None) -> Iterator[None]:
     """Queries see only this team and this user. Times and amounts follow the team's settings."""
     token = currency.active.set(team.currency)
     try:
@@ -40,7 +38,7 @@ def across_teams() -> Iterator[None]:
 
 
 @contextmanager
-def _switched(team: "Team | None", user_id: int | None) -> Iterator[None]:
+def _switched(team: Team | None, user_id: int | None) -> Iterator[None]:
     token = _scope.set((team, user_id))
     try:
         _apply()

@@ -41,7 +41,7 @@ def _template():
             server.execute(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
             with patch.dict(connection.settings_dict, TEST=connection.settings_dict["TEST"] | {"NAME": name}):
                 try:
-                    connection.creation.create_test_db(verbosity=0, serialize=False)
+                    connection.creation.create_test_db(verbosity=0)
                 finally:
                     connection.close()
             server.execute(f'ALTER DATABASE "{name}" ALLOW_CONNECTIONS false')

@@ -74,8 +74,7 @@ const lookups = new WeakMap<object, Promise<User | null>>();
 
 /** The signed-in user. The loaders of one request share the lookup. */
 export function currentUser({ request, context }: RouteArgs): Promise<User | null> {
-  const lookup =
-    lookups.get(context) ??
+  return lookups.getOrInsertComputed(context, () =>
     auth.api.getSession({ headers: request.headers }).then(
       (session) =>
         session && {
@@ -84,7 +83,6 @@ export function currentUser({ request, context }: RouteArgs): Promise<User | nul
           name: session.user.name,
           emailVerified: session.user.emailVerified,
         },
-    );
-  lookups.set(context, lookup);
-  return lookup;
+    ),
+  );
 }

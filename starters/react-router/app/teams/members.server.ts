@@ -55,9 +55,7 @@ const lookups = new WeakMap<object, ReturnType<typeof findTeams>>();
 
 /** The signed-in user's teams. The loaders of one request share the lookup. */
 export function teamsOf({ context }: RouteArgs, user: User) {
-  const lookup = lookups.get(context) ?? findTeams(user.id);
-  lookups.set(context, lookup);
-  return lookup;
+  return lookups.getOrInsertComputed(context, () => findTeams(user.id));
 }
 
 export async function membersOf(teamId: string) {

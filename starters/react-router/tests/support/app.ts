@@ -46,7 +46,7 @@ async function createHandler(route?: Route) {
       url: "/manifest.js",
       version: "test",
     },
-    future: config.future,
+    future: {},
     allowedActionOrigins: config.allowedActionOrigins,
     ssr: true,
     prerender: [],
@@ -59,13 +59,11 @@ const handlers = new Map<Route | undefined, ReturnType<typeof createHandler>>();
 const matches = new Map<string, Route | undefined>();
 
 export function routeOf(pathname: string): Route | undefined {
-  if (!matches.has(pathname)) matches.set(pathname, matchRoutes(routes as never[], pathname)?.[0].route);
-  return matches.get(pathname);
+  return matches.getOrInsertComputed(pathname, () => matchRoutes(routes as never[], pathname)?.[0].route);
 }
 
 export async function handle(request: Request): Promise<Response> {
   const route = routeOf(new URL(request.url).pathname);
-  const handler = handlers.get(route) ?? createHandler(route);
-  handlers.set(route, handler);
-  return (await handler)(request, new RouterContextProvider() as never);
+  const handler = await handlers.getOrInsertComputed(route, createHandler);
+  return handler(request, new RouterContextProvider());
 }
