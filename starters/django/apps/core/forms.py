@@ -2,7 +2,7 @@ from typing import Any
 
 from django import forms
 from django.core.exceptions import ImproperlyConfigured
-from django.db.models import BLANK_CHOICE_DASH
+from django.db.models.fields import BLANK_CHOICE_LABEL
 
 from apps.core.http import Request
 
@@ -20,8 +20,8 @@ def _check_size(file: Any) -> None:
 
 
 def _name_blank_choice(field: forms.Field) -> None:
-    """In place of Django's row of dashes."""
-    [blank], label = BLANK_CHOICE_DASH, "Choose…" if field.required else "None"
+    """Django's own label asks for a choice even where none is needed."""
+    blank, label = ("", BLANK_CHOICE_LABEL), "Choose…" if field.required else "None"
     if isinstance(field, forms.ModelChoiceField) and field.empty_label == blank[1]:
         field.empty_label = label
     elif isinstance(field, forms.TypedChoiceField):
