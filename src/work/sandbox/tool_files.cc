@@ -3,10 +3,10 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <format>
 #include <set>
 
 #include "base/ascii.h"
+#include "base/formatted.h"
 #include "languages/ecosystem.h"
 #include "sandbox/tool_binary.h"
 #include "sandbox/tool_installation.h"
@@ -111,7 +111,7 @@ void pin_home_in_wrapper(const ToolPath& wrapper, const ScriptTargets& targets, 
 void add_to_stamp(const ToolPath& real, ToolView& view) {
   struct stat info{};
   if (::stat(real.c_str(), &info) != 0) return;
-  const std::string line = std::format("{} {} {}\n", real.string(), info.st_size, info.st_mtime);
+  const std::string line = formatted("{} {} {}\n", real.string(), info.st_size, info.st_mtime);
   if (!view.stamp.contains(line)) view.stamp += line;
 }
 

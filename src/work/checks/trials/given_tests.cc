@@ -195,7 +195,8 @@ bool mentions_file(std::string_view text, std::string_view path) {
   const std::string_view name = file_name(path);
   const std::string stem = RE2::QuoteMeta(re2_text(name.substr(0, name.rfind('.'))));
   const RE2 import(R"((?m)["']\.\.?/(?:[\w.-]+/)*)" + stem +
-                   R"((?:\.\w+)?["']|^\s*(?:from|import|use|mod|require\w*) [^\n{]*\b)" + stem + R"(\b)");
+                   R"((?:\.\w+)?["']|^\s*(?:lazy|from|import|use|mod|require\w*) [^\n{]*\b)" + stem +
+                   R"(\b)");
   return !stem.empty() && RE2::PartialMatch(re2_text(text), import);
 }
 

@@ -310,8 +310,8 @@ class VenvComparison {
     if (modules.empty()) return {};
     const std::string lines =
         trees_.search(in_base,
-                      "^[[:space:]]*(import|from) +(" + join_texts({modules.begin(), modules.end()}, "|") +
-                          ")([^[:alnum:]_]|$)",
+                      "^[[:space:]]*(lazy +)?(import|from) +(" +
+                          join_texts({modules.begin(), modules.end()}, "|") + ")([^[:alnum:]_]|$)",
                       "*.py");
     std::set<std::string> imported;
     for (const std::string_view word : words_of(lines, " \t\r\n.,;")) {

@@ -46,7 +46,7 @@ std::optional<ProductGuess> flask_or_fastapi_product(const FileTree& folder) {
       continue;  // a project of its own
     const std::string text = folder.text(name);
     const std::string framework = captured(text, R"(^[^#>\n]*= *(?:\w+\.)?(Flask|FastAPI)\()");
-    if (framework.empty() || !has_match(text, "^(from|import) (flask|fastapi)")) continue;
+    if (framework.empty() || !has_match(text, "^(lazy )?(from|import) (flask|fastapi)")) continue;
     std::string variable = captured(text, R"(^(\w+)(?:: *\w+)? *= *(?:\w+\.)?)" + framework + R"(\()");
     if (variable.empty()) variable = captured(text, R"(^(app|application)(?:: *\w+)? *= *\w+\(\))");
     if (variable.empty() && !has_match(text, R"(^def create_app\()")) continue;
