@@ -14,8 +14,8 @@
 
 #include "base/credential.h"
 #include "base/result.h"
+#include "http/call_timeouts.h"
 #include "http/header_list.h"
-#include "http/stream_client.h"
 #include "models/cassette/cassette.h"
 #include "models/cloud/cloud.h"
 #include "models/dialect/chat/chat.h"
