@@ -96,6 +96,8 @@ class PythonTest(CheckoutCase):
     def test_a_package_that_only_this_checkout_has_does_not_pass(self):
         self.write({"src/shop/__init__.py": "from spare import ONE as TOTAL\n"})
         self.review("failed", 1)
+        self.write({"src/shop/__init__.py": "lazy from spare import ONE\nTOTAL = ONE\n"})
+        self.assertRegex(self.review("failed", 1), "ModuleNotFoundError|ImportError")
 
     def test_a_package_that_is_no_longer_declared_does_not_pass(self):
         self.commit({"src/shop/__init__.py": "TOTAL = __import__('words').ONE\n"})
