@@ -31,7 +31,7 @@ class ClaudeCode(RolesCase):
         self.provider.script = script
         self.player.variables["CLAUDE_CODE_EFFORT_LEVEL"] = "low"
         self.do("--agent", "claude-code//xhigh")
-        self.assert_used(author="claude-opus-5-5 xhigh", reviewer="claude-sonnet-5-6 high")
+        self.assert_used(author="claude-opus-5-6 xhigh", reviewer="claude-sonnet-5-6 high")
         self.assertEqual(own_tools(self.provider.bill[0]), TOOLS)
         self.assertIn("run_command", self.provider.bill[-1].tools)
         for result in ("Count in cents.", "Nothing was found.", "It is in line two."):
@@ -49,7 +49,7 @@ class Codex(RolesCase):
 
 
 class SignedInClaudeCode(RolesCase):
-    agent, middle, own = "claude-code-subscription", "claude-sonnet-5-5", "claude-opus-5-5"
+    agent, middle, own = "claude-code-subscription", "claude-sonnet-5-6", "claude-opus-5-6"
 
     def setUp(self):
         super().setUp()

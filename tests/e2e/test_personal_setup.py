@@ -5,7 +5,7 @@ import unittest
 from goal_case import checked, task
 from goal_models import calls, shell
 from harness import EZ, git
-from subscription_case import ARE_NEWEST, SubscriptionCase
+from subscription_case import SubscriptionCase
 from subscription_vendors import HOURS
 
 GATEWAY = "www.googleapis.com"  # a name of the private network that is not these vendors'
@@ -59,8 +59,8 @@ class AnyProgram:
 
 class ClaudeCode(AnyProgram, SubscriptionCase):
     instructions = "CLAUDE.md"
-    middle = middle_on_key = "claude-sonnet-5-6" if ARE_NEWEST else "claude-sonnet-5-5"
-    strong = "claude-opus-5-6" if ARE_NEWEST else "claude-opus-5-5"
+    middle = middle_on_key = "claude-sonnet-5-6"
+    strong = "claude-opus-5-6"
 
     def use_gateway(self):
         self.file.with_name("settings.json").write_text(json.dumps({"model": "sonnet", "hooks": {"Stop": []}, "env": {
@@ -81,8 +81,7 @@ class ClaudeCode(AnyProgram, SubscriptionCase):
 class Codex(AnyProgram, SubscriptionCase):
     program = "codex"
     instructions = "AGENTS.md"
-    middle_on_key = "gpt-6.2-sol"
-    middle = middle_on_key if ARE_NEWEST else "gpt-6.1-sol"
+    middle = middle_on_key = "gpt-6.2-sol"
 
     def use_gateway(self):
         self.file.with_name("config.toml").write_text(

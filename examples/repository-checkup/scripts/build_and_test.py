@@ -167,8 +167,8 @@ class Build:
 
 
 def count_ctest(tail):
-    match = re.search(r"(\d+)% tests passed, (\d+) tests failed out of (\d+)", tail)
-    return {"run": int(match.group(3)), "failed": int(match.group(2))} if match else None
+    match = re.search(r"% tests passed(?:, (\d+) tests failed)? out of (\d+)", tail)  # CTest 4.4 leaves out "0 tests failed"
+    return {"run": int(match.group(2)), "failed": int(match.group(1) or 0)} if match else None
 
 
 def count_automake(tail):
