@@ -35,8 +35,7 @@ class AnyProgram:
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertNotIn("WebSearch", [tool.get("name") for _, body in self.vendors.requests for tool in body.get("tools", [])])
         self.assertNotIn("not reviewed", done.stdout)
-        middle = self.middle_on_key if by_hand[0] == GATEWAY else self.middle
-        of_reviewer = (by_hand[0], middle, by_hand[2], "high", False)  # reviewers get no instruction files
+        of_reviewer = (by_hand[0], self.middle, by_hand[2], "high", False)  # reviewers get no instruction files
         self.assertEqual(self.take_requests(), {by_hand, of_reviewer}, done.stdout)
         self.assertRegex(done.stdout, rf"\naccount +.* at {by_hand[0]}\nmodel +{by_hand[1]}\b")
         return done.stdout
@@ -59,7 +58,7 @@ class AnyProgram:
 
 class ClaudeCode(AnyProgram, SubscriptionCase):
     instructions = "CLAUDE.md"
-    middle = middle_on_key = "claude-sonnet-5-6"
+    middle = "claude-sonnet-5-6"
     strong = "claude-opus-5-6"
 
     def use_gateway(self):
@@ -81,7 +80,7 @@ class ClaudeCode(AnyProgram, SubscriptionCase):
 class Codex(AnyProgram, SubscriptionCase):
     program = "codex"
     instructions = "AGENTS.md"
-    middle = middle_on_key = "gpt-6.2-sol"
+    middle = "gpt-6.2-sol"
 
     def use_gateway(self):
         self.file.with_name("config.toml").write_text(

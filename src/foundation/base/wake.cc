@@ -32,6 +32,7 @@ void Wake::notify() const {
 
 void Wake::drain() const {
   std::uint64_t notes[64];
+  // NOLINTNEXTLINE(bugprone-sizeof-expression): both are numbers of bytes
   while (::read(descriptor(), notes, sizeof notes) == sizeof notes) {
   }
 }

@@ -108,8 +108,9 @@ class WrapperReader {
   std::string next_word(std::string_view& text, int depth) const {
     std::string word;
     bool quoted = false;
-    while (!text.empty() && (quoted || !std::string_view(" \t\n;&|()<>").contains(text[0]))) {
+    while (!text.empty()) {
       const char c = text[0];
+      if (!quoted && std::string_view(" \t\n;&|()<>").contains(c)) break;
       if (c == '`' && depth > 0) break;
       text.remove_prefix(1);
       if (c == '"') {
