@@ -1,7 +1,6 @@
 """Tries one route against its rule. It knows nothing of the views' own guards."""
 
 import re
-from posixpath import commonpath
 from urllib.parse import urlsplit
 
 from django.db.models import Model
@@ -11,6 +10,10 @@ from tests.support.filling import filled
 from tests.support.forms import Form
 from tests.support.rules import PARAMETER, ROLES
 from tests.support.world import OURS, THEIRS
+
+
+def common_start(one, another):
+    return next(one[:end] for end in range(len(one), -1, -1) if another.startswith(one[:end]))
 
 
 def refused(page):
@@ -123,7 +126,7 @@ class Trial:
 
     def _check_search(self, form):
         """Searches for what the texts of both customers begin with."""
-        words = {name: commonpath([OURS, THEIRS]) for name, f in form.fields.items() if f.kind in ("search", "text")}
+        words = {name: common_start(OURS, THEIRS) for name, f in form.fields.items() if f.kind in ("search", "text")}
         if words and self.rule.get != ["public"]:
             person = self._allowed(self.rule.get)[0]
             self._check_leaks(person, "get", self.world.attempt(person, "get", self.path, form.data(words)), (THEIRS,))
@@ -213,7 +216,7 @@ class Trial:
 
     def _other_pages(self):
         """Where the button of a route without a page of its own may be, the nearest first."""
-        for rule in sorted(self.rules, key=lambda rule: -len(commonpath([rule.path, self.rule.path]))):
+        for rule in sorted(self.rules, key=lambda rule: -len(common_start(rule.path, self.rule.path))):
             entry = (rule.path, *self.state.items())
             if entry not in self.page_cache:
                 try:
