@@ -10,6 +10,7 @@ TEST(Columns, WideCharactersTakeTwoAndCombiningMarksNone) {
   EXPECT_EQ(columns_of("a {} b"), 6U);
   EXPECT_EQ(columns_of("日本語"), 6U);
   EXPECT_EQ(columns_of("ที่นี่"), 2U);
+  EXPECT_EQ(columns_of("น้ำ ທຳ"), 5U);
   EXPECT_EQ(columns_of("✔ done…"), 7U);
   EXPECT_EQ(columns_of("👍🏽"), 2U);
   EXPECT_EQ(columns_of("\xff\xfe"), 2U);
@@ -19,6 +20,7 @@ TEST(Columns, WideCharactersTakeTwoAndCombiningMarksNone) {
 TEST(Columns, PaddingAlignsEveryScript) {
   EXPECT_EQ(padded("日本", 6), "日本  ");
   EXPECT_EQ(padded("ที่นี่", 6), "ที่นี่    ");
+  EXPECT_EQ(padded("ทำ", 4), "ทำ  ");
   EXPECT_EQ(padded("longer", 3), "longer");
   EXPECT_EQ(padded("", 0), "");
 }
@@ -28,6 +30,7 @@ TEST(Columns, ACutKeepsCharactersWhole) {
   EXPECT_EQ(fitted("日本語", 5), "日本…");
   EXPECT_EQ(fitted("日本語", 4), "日…");
   EXPECT_EQ(fitted("ที่นี่มี", 2), "ที่…");
+  EXPECT_EQ(fitted("ทำทำ", 3), "ทำ…");
   EXPECT_EQ(fitted("ab", 1), "…");
   EXPECT_EQ(fitted("ab", 0), "");
   EXPECT_EQ(first_columns("語", 1), "");

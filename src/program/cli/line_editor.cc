@@ -12,20 +12,23 @@ namespace {
 constexpr std::size_t kMaxEditedBytes = 64 * 1024;  // far more than the server takes, so no cut text is sent
 constexpr std::size_t kMaxEditorRows = 4;
 
-bool continues_character(char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; }
+// A letter with its combining marks, or else a wide character.
+std::string_view first_character(std::string_view text) {
+  const std::string_view narrow = first_columns(text, 1);
+  return narrow.empty() ? first_columns(text, 2) : narrow;
+}
 
 }  // namespace
 
 std::size_t LineEditor::previous() const {
-  std::size_t at = cursor_ == 0 ? 0 : cursor_ - 1;
-  while (at > 0 && continues_character(text_[at])) --at;
-  return at;
+  std::size_t start = 0;
+  for (std::size_t at = 0; at < cursor_; at += first_character(std::string_view(text_).substr(at)).size())
+    start = at;
+  return start;
 }
 
 std::size_t LineEditor::next() const {
-  std::size_t at = std::min(cursor_ + 1, text_.size());
-  while (at < text_.size() && continues_character(text_[at])) ++at;
-  return at;
+  return cursor_ + first_character(std::string_view(text_).substr(cursor_)).size();
 }
 
 std::size_t LineEditor::word_start() const {
@@ -76,9 +79,7 @@ std::vector<std::string> LineEditor::rows(const std::string& prompt, std::size_t
   const std::string text = text_ + " ";  // a place for the cursor
   for (std::string_view rest = text; !rest.empty();) {
     const std::size_t at = text.size() - rest.size();
-    // A letter with its combining marks, or else a wide character.
-    std::string_view character = first_columns(rest, 1);
-    if (character.empty()) character = first_columns(rest, 2);
+    const std::string_view character = first_character(rest);
     rest.remove_prefix(character.size());
     const std::string shown = printable(character);
     const bool has_cursor = at <= cursor_ && cursor_ < at + character.size();
