@@ -204,7 +204,7 @@ Status RedisPublish::forget(const Chunk& chunk, const std::vector<std::string_vi
   for (const char* window : {"ids", "ids-before"}) {
     const std::string key = chunk.base + window;
     Words words{"SREM", key};
-    words.insert(words.end(), ids.begin(), ids.end());
+    words.append_range(ids);
     EZ_TRY(by->ask(words));
   }
   return {};
