@@ -19,6 +19,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT runtime_folders MATCHES "${GCC
   set(runtime_folders ${gcc_folder} ${library_folder})
 endif()
 
+# A GCC that was configured for glibc before 2.30, such as conda-forge's, times every wait by the wall clock. Setting that
+# clock back would then stop the server for as long.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1 _GLIBCXX_USE_PTHREAD_MUTEX_CLOCKLOCK=1
+                        _GLIBCXX_USE_PTHREAD_RWLOCK_CLOCKLOCK=1)
+
 set(EZ_RUNTIME)  # the two archives, for the bill of materials
 foreach(name libstdc++.a libgcc.a)
   unset(archive)

@@ -1,4 +1,4 @@
-// std::format, with its formatting code compiled once: a direct call adds about two seconds to each unit.
+// std::format, with its formatting code compiled once: a direct call adds seconds to each unit.
 #pragma once
 
 #include <format>
