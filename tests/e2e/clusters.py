@@ -75,6 +75,16 @@ class Member(Process):
         self.token = (self.data / "token").read_text().strip()
         return self
 
+    def shift_clock(self, seconds: int) -> None:
+        """Its wall clock runs that far ahead of the system's. The first call comes before the start."""
+        clock, step = self.data.parent / "clock.so", self.data.with_suffix(".step")
+        if not clock.exists():
+            subprocess.run(["cc", "-shared", "-fPIC", "-o", clock, Path(__file__).with_name("stepped_clock.c")], check=True)
+        step.touch()
+        with step.open("r+b") as file:  # in place, since a running member has it mapped
+            file.write(seconds.to_bytes(8, "little", signed=True))
+        self.env.update(LD_PRELOAD=str(clock), CLOCK_STEP_FILE=str(step), ASAN_OPTIONS="verify_asan_link_order=0")
+
     def wipe(self) -> None:
         self.kill()
         shutil.rmtree(self.data, ignore_errors=True)

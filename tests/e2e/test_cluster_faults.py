@@ -3,12 +3,10 @@ once; with EZ_CLUSTER_SECONDS they go on for so long, in an order that EZ_CLUSTE
 import os
 import random
 import signal
-import struct
 import subprocess
 import time
 import unittest
 from collections.abc import Callable
-from pathlib import Path
 
 from cluster_checker import Clients, Notes, check
 from clusters import Cluster, Etcd, Member, Postgres, started
@@ -59,9 +57,7 @@ class Faults(unittest.TestCase):
     def endure(self, faults: list[Fault], *options: str) -> None:
         self.cluster = Cluster(*options)
         self.addCleanup(self.cluster.close)
-        clock = self.cluster.root / "clock.so"
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", clock, Path(__file__).with_name("stepped_clock.c")], check=True)
-        members = [self.add_member(clock) for _ in range(3)]
+        members = [self.add_member() for _ in range(3)]
         self.clients = Clients([member.wait() for member in members])
         self.addCleanup(self.clients.stopped.set)
         end, count = time.monotonic() + SECONDS, 0
@@ -78,16 +74,15 @@ class Faults(unittest.TestCase):
         self.clients.stop()
         for member in members:
             member.kill()
-        newcomer = self.add_member(clock).wait()
+        newcomer = self.add_member().wait()
         self.assertEqual(self.clients.verdict(newcomer), [])
         self.assertTrue(self.clients.notes.own_reads, "no follower has answered by itself")
         print(f"{count} faults, epoch {self.cluster.status()['epoch']},", {kind: len(noted) for kind, noted in vars(self.clients.notes).items()})
 
-    def add_member(self, clock: Path) -> Member:
+    def add_member(self) -> Member:
         member = self.cluster.add(host=self.network.add_machine())
         member.command[:0] = self.network.on(member.host)
-        member.data.with_suffix(".step").write_bytes(bytes(8))
-        member.env.update(LD_PRELOAD=str(clock), CLOCK_STEP_FILE=str(member.data.with_suffix(".step")))
+        member.shift_clock(0)
         member.data.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1g", "member", member.data], check=True)
         self.addCleanup(subprocess.run, ["umount", "-l", member.data])
@@ -120,8 +115,7 @@ class Faults(unittest.TestCase):
 
     def step_clock(self, leader: Member) -> None:
         for seconds in (300, -300, 0):
-            with open(leader.data.with_suffix(".step"), "r+b") as file:
-                file.write(struct.pack("q", seconds))
+            leader.shift_clock(seconds)
             self.work_goes_on()
 
     def fill_disk(self, leader: Member) -> None:

@@ -3,8 +3,6 @@ import hashlib
 import json
 import os
 import shutil
-import struct
-import subprocess
 import unittest
 from pathlib import Path
 
@@ -102,11 +100,8 @@ class Caches(MirrorCase):
 class Upkeep(MirrorCase):
     def later(self, days: int, *options: str) -> Member:
         """A new member whose clock is ahead."""
-        clock, step = self.cluster.root / "clock.so", self.cluster.root / "step"
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", clock, Path(__file__).with_name("stepped_clock.c")], check=True)
-        step.write_bytes(struct.pack("q", days * DAY))
         member = self.cluster.add(*options)
-        member.env.update(LD_PRELOAD=str(clock), CLOCK_STEP_FILE=str(step))
+        member.shift_clock(days * DAY)
         return member.start().wait()
 
     def test_layers_are_joined_above_a_large_base(self) -> None:

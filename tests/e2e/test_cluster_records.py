@@ -2,11 +2,9 @@
 import json
 import os
 import shutil
-import subprocess
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 from clusters import ASKS, STALE, ClusterCase, Member, started
 from harness import EZ, Problem, ez, make_repository, wait_until
@@ -154,14 +152,11 @@ class OneChain(RecordsCase):
 class Years(RecordsCase):
     def age(self, member: Member, settings: str, closed: Callable[[], int]) -> None:
         """One act on each of several days; `closed` counts the segments that were closed."""
-        clock, step = self.cluster.root / "clock.so", self.cluster.root / "step"
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", clock, Path(__file__).with_name("stepped_clock.c")], check=True)
-        member.env.update(LD_PRELOAD=str(clock), CLOCK_STEP_FILE=str(step), ASAN_OPTIONS="verify_asan_link_order=0")
         member.data.mkdir()
         (member.data / "security.yaml").write_text(settings)
         for number, day in enumerate((0, 2, 300, 410)):
             member.stop()
-            step.write_bytes((day * 86400).to_bytes(8, "little"))
+            member.shift_clock(day * 86400)
             member.start().wait()
             if number < 3:
                 wait_until(lambda: closed() >= number, "a closed segment")
@@ -182,6 +177,15 @@ class Years(RecordsCase):
         [packed] = wait_until(lambda: list(single.data.glob("audit/*.zst")), "a packed file")
         packed.write_bytes(packed.read_bytes()[:-9])
         self.assertIn(f"{packed.name}:1: ", ez("audit", "verify", data=single.data).stdout)
+
+    def test_no_wait_depends_on_the_wall_clock(self) -> None:
+        """A deadline that the system sees a day later is what setting the clock back makes of it."""
+        single = self.single_server()
+        single.shift_clock(86400)
+        run = single.start().wait().start_run("name: waits\ntasks: [{id: a, wait: {for: 1s}}]\n")
+        # Without a request, which would wake the engine.
+        wait_until(lambda: '"run finished"' in single.tail(), "the end of the run")
+        self.assertEqual(single.call("GET", f"/v1/runs/{run}")["state"], "succeeded")
 
     def test_a_cluster_archives(self) -> None:
         self.age(self.cluster.add(), "", lambda: self.keys("audit/segment/"))
