@@ -141,6 +141,7 @@ std::vector<BinaryPath> libraries_of_binary(const BinaryPath& program,
     if (needs.loader.starts_with('/') && !is_at_hand(needs.loader)) add(needs.loader);
     for (const std::string& name : needs.libraries) {
       if (name.contains('/')) continue;
+      // In each folder, since the order of the search depends on which file asks.
       for (const BinaryPath& folder : folders) add(folder / name);
     }
   }

@@ -22,11 +22,33 @@ constexpr std::size_t kMaxFollowedPrograms = 64;
 constexpr int kMaxLinkSteps = 40;  // as in Linux
 constexpr int kMaxWrapperLibraries = 100;
 
-void add_tool_path(const ToolPath& path, ToolView& view) {
+// Where a sandbox has that path, if it lies in another name of an installation.
+ToolPath behind_other_name(const ToolPath& path, const ToolView& view) {
+  for (const auto& [link, target] : view.links) {
+    if (link != path && lies_below(path.native(), link))
+      return real_path_of(link).native() + path.native().substr(link.size());
+  }
+  return path;
+}
+
+void add_tool_path(const ToolPath& named, ToolView& view) {
+  const ToolPath path = behind_other_name(named, view);
   if (view_holds(view, path) || !languages::is_present(path)) return;
   std::erase_if(view.shown, [&](const std::string& one) { return lies_below(one, path.native()); });
   std::erase_if(view.links, [&](const auto& link) { return lies_below(link.first, path.native()); });
   view.shown.push_back(path);
+}
+
+// It stays a link, since tox and others store the real path of a program and compare it later. The link is
+// relative, so that bubblewrap can mount through it.
+void add_other_name(const ToolPath& name, ToolView& view) {
+  const auto lies_in_it = [&](std::string_view path) { return lies_below(path, name.native()); };
+  std::vector<std::string> moved;
+  std::ranges::copy_if(view.shown, std::back_inserter(moved), lies_in_it);
+  std::erase_if(view.shown, lies_in_it);
+  std::erase_if(view.links, [&](const auto& link) { return lies_in_it(link.first); });
+  view.links[name] = real_path_of(name).lexically_relative(name.parent_path());
+  for (const std::string& path : moved) add_tool_path(path, view);
 }
 
 // Whether a sandbox has the machine's own entry at that path, so that a link there is a link there too.
@@ -52,12 +74,14 @@ ToolPath after_first_link(const ToolPath& path, const ToolView& view) {
 // Makes `path` lead to `real`, which is shown.
 void show_way(ToolPath path, const ToolPath& real, ToolView& view) {
   for (int i = 0; i < kMaxLinkSteps && !path.empty() && path != real; ++i) {
-    const ToolPath top = path.parent_path().parent_path();
-    // A virtual environment, or another name of an installation.
+    path = behind_other_name(path, view);
+    const ToolPath top = path.parent_path().parent_path(), real_top = real_path_of(top);
     if (!view_holds(view, path) && path.parent_path().filename() == "bin" &&
-        (lies_below(real.native(), real_path_of(top).native()) ||
-         languages::is_present(top / "pyvenv.cfg"))) {
-      for (const ToolPath& part : parts_of_installation(top)) add_tool_path(part, view);
+        (lies_below(real.native(), real_top.native()) || languages::is_present(top / "pyvenv.cfg"))) {
+      const std::vector<ToolPath> parts = parts_of_installation(top);
+      if (!parts.empty() && top != real_top && !view_holds(view, top)) add_other_name(top, view);
+      for (const ToolPath& part : parts) add_tool_path(part, view);
+      path = behind_other_name(path, view);
     }
     if (!view_holds(view, path) && !lies_below(path.native(), "/etc/alternatives")) {
       view.links[path] = real;

@@ -116,8 +116,28 @@ TEST_F(ToolFiles, ACondaEnvironmentComesWithoutItsSettingsAndOtherEnvironments) 
   EXPECT_EQ(shown_for(program("home/c/bin/make")), "home/c/bin home/c/lib home/c/ssl/cacert.pem");
 }
 
-TEST_F(ToolFiles, WrappersAreReadAsPeopleWriteThem) {
+TEST_F(ToolFiles, TheLibrariesAreThoseThatTheRealLoaderOpensAndTheirNamesakes) {
+  spill(at("build.sh"), "export PATH=" + kept_["PATH"] + R"(
+    mkdir -p kit/bin kit/lib kit/deep kit/later
+    library() { echo "$2" | cc -xc - -shared -fPIC -o kit/$1 "${@:3}"; }
+    library deep/libb.so 'int b(void) { return 0; }'
+    library lib/liba.so 'int b(void); int a(void) { return b(); }' -Lkit/deep -lb -Wl,-rpath,'$ORIGIN/../deep'
+    library lib/libunused.so 'int c;'
+    cp kit/lib/liba.so kit/later
+    echo 'int a(void); int main(void) { return a(); }' |
+      cc -xc - -o kit/bin/tool -Lkit/lib -la -Wl,$1,-rpath,'$ORIGIN/../lib':$PWD/kit/later
+    ldd kit/bin/tool | grep -o "$PWD/[^ ]*" | xargs realpath -s | sort | cut -c$((${#PWD} + 2))- | xargs)");
+  for (const std::string tags : {"--enable-new-dtags", "--disable-new-dtags"}) {
+    const std::string loaded = user_shell(dir_.path(), "bash -e build.sh " + tags);
+    EXPECT_EQ(loaded, "kit/deep/libb.so kit/lib/liba.so");
+    EXPECT_EQ(shown_for(at("kit/bin/tool")),
+              "kit/bin/tool kit/deep/libb.so kit/later/liba.so kit/lib/liba.so");
+  }
+}
+
+TEST_F(ToolFiles, WrappersAreReadAsTheRealShellRunsThem) {
   compiler("opt/gcc");
+  program("opt/gcc/bin/x-gcc", "#!/bin/sh\necho reached\n");
   for (const char* text : {
            R"(exec ROOT/opt/gcc/bin/x-gcc --sysroot=/ "$@")",
            R"('ROOT/opt/gcc/bin/x-gcc' "$@" 2>&1)",
@@ -129,8 +149,10 @@ TEST_F(ToolFiles, WrappersAreReadAsPeopleWriteThem) {
            R"(exec "${0%/*}/../opt/gcc/bin/x-${0##*/}" "$@")",
            R"(if true; then exec -a cc env LANG=C nice -n 5 ROOT/opt/gcc/bin/x-gcc "$@"; fi)",
            "export PATH=ROOT/opt/gcc/bin:$PATH\nexec x-gcc \"$@\"",
-       })
+       }) {
     EXPECT_EQ(shown_for(wrapper("w/gcc", text)), std::string(kMadeUpGcc) + " w/gcc") << text;
+    EXPECT_EQ(user_shell(dir_.path(), "bash " + at("w/gcc")), "reached") << text;
+  }
 }
 
 TEST_F(ToolFiles, WhatAScriptOnlyMentionsStaysHidden) {
@@ -163,8 +185,19 @@ TEST_F(ToolFiles, ALinkedFolderInAShownOneLeadsToItsProgram) {
   link("opt/current", "gcc");
   link("sdk/lib/cc", at("opt/current"));
   shown_for(wrapper("sdk/bin/sdk", "exec ROOT/sdk/lib/cc/bin/x-gcc"));
-  EXPECT_TRUE(view_holds(view_, at("opt/current/bin/x-gcc")));
-  EXPECT_FALSE(view_holds(view_, at("opt/current/etc/token")));
+  EXPECT_EQ(view_.links, (std::map<std::string, std::string>{{at("opt/current"), "gcc"}}));
+  EXPECT_TRUE(view_holds(view_, at("opt/gcc/bin/x-gcc")));
+  EXPECT_FALSE(view_holds(view_, at("opt/gcc/etc/token")));
+}
+
+TEST_F(ToolFiles, AnotherNameOfAnInstallationStaysALink) {
+  compiler("opt/gcc");
+  program("opt/gcc/lib/libx.so");
+  link("home/versions/16", at("opt/gcc"));
+  shown_for(program("w/tool", made_up_binary(at("home/versions/16/lib"), {"libx.so"})));
+  show_tool_files(wrapper("w/gcc", "exec ROOT/home/versions/16/bin/x-gcc"), view_);
+  EXPECT_EQ(shown(view_), std::string(kMadeUpGcc) + " w/gcc w/tool");
+  EXPECT_EQ(view_.links, (std::map<std::string, std::string>{{at("home/versions/16"), "../../opt/gcc"}}));
 }
 
 TEST_F(ToolFiles, AnInterpreterGetsItsScript) {
