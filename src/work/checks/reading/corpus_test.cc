@@ -105,8 +105,9 @@ TEST(LanguageCorpus, HasEachLossSeenNearSyntaxThatIsNewerThanItsGrammar) {
     const TestFiles readable{plain.read()};
     for (const auto& [extension, code] : kNewerSyntax) {
       for (std::size_t at = 0; plain.path.ends_with(extension) && at < plain.lines.size(); ++at) {
-        // It would take an attribute from its item, or split an example.
-        if (at > 0 && languages::has_match(plain.lines[at - 1], R"(^. (@Dis|#\[cfg\(any|///))")) continue;
+        // It would take a decorator or an attribute from its item, or split an example.
+        if (at > 0 && languages::has_match(plain.lines[at - 1], R"(^. (@Dis|@\w+\.|#\[cfg\(any|///))"))
+          continue;
         const CorpusFile file = with_line_at(plain, at, code);
         const TestFiles whole{file.read()};
         if (whole[0].outline.problem.empty()) continue;

@@ -1,9 +1,9 @@
 #include "checks/reading/doubtful_lines.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
+#include <set>
 #include <unordered_map>
+#include <utility>
 
 #include "base/ascii.h"
 #include "checks/reading/test_code.h"
@@ -110,17 +110,11 @@ class LinesInDoubt {
   std::vector<Line> lines_;
 };
 
-bool may_skip_tests(const std::string& code) {
-  static const RE2 kSkips(
-      R"((?i:skip|xfail|disabled|ignore|assum(e|ption)|pending|expectedFailure)|\.(only|todo)\b)"
-      R"(|\b(x(it|test|describe)|_?[eE]xit)\(|\breturn($|\})|^#(if|!?\[cfg)|__test__)",
-      RE2::Latin1);
-  return RE2::PartialMatch(code, kSkips);
-}
+bool has_words(const LinesInDoubt::Line& line) { return std::ranges::any_of(line.code, is_word_byte); }
 
 }  // namespace
 
-DoubtfulChanges compare_doubtful_lines(const TestFiles& before, const TestFiles& after) {
+std::vector<DoubtfulPlace> compare_doubtful_lines(const TestFiles& before, const TestFiles& after) {
   struct Versions {
     const TestFile& earlier;
     LinesInDoubt was, now;
@@ -133,22 +127,26 @@ DoubtfulChanges compare_doubtful_lines(const TestFiles& before, const TestFiles&
     for (const auto& line : file.was.lines()) ++fewer[line.code];
     for (const auto& line : file.now.lines()) --fewer[line.code];
   }
-  DoubtfulChanges out;
+  std::vector<DoubtfulPlace> out;
   for (const auto& [earlier, was, now] : files) {
-    const auto add = [&](const TestCase* test, std::vector<DoubtfulChanges::Place>& list) {
+    const auto add = [&](const TestCase* test) {
       std::string title = test == nullptr ? earlier.path : PlacedTest{&earlier, test}.title();
-      if (list.empty() || list.back().title != title) list.push_back({earlier.path, std::move(title)});
+      if (out.empty() || out.back().title != title) out.emplace_back(earlier.path, std::move(title));
     };
     for (const auto& line : was.lines()) {
-      if (line.is_doubtful && fewer[line.code] > 0 && std::ranges::any_of(line.code, is_word_byte))
-        add(line.test, out.weakened);
+      if (line.is_doubtful && fewer[line.code] > 0 && has_words(line)) add(line.test);
     }
     std::set<std::string_view> names;
     for (const TestCase& test : earlier.outline.cases) names.insert(test.name);
+    bool follows_new_line = false;
     for (const auto& line : now.lines()) {
-      const bool is_of_new_test = names.empty() || (line.test != nullptr && !names.contains(line.test->name));
-      if (line.is_doubtful && fewer[line.code] < 0 && !is_of_new_test && may_skip_tests(line.code))
-        add(line.test, out.skipped);
+      if (!line.is_doubtful || (line.test != nullptr && !names.contains(line.test->name))) {
+        follows_new_line = false;
+      } else if (fewer[line.code] < 0) {
+        follows_new_line = follows_new_line || has_words(line);
+      } else if (has_words(line) && std::exchange(follows_new_line, false) && !names.empty()) {
+        add(line.test);
+      }
     }
   }
   return out;

@@ -12,17 +12,14 @@
 
 namespace ez::agents::checks {
 
-// Titles of tests, or paths where a line is in no test that was recognised.
-struct DoubtfulChanges {
-  struct Place {
-    std::string path;
-    std::string title;
-  };
-  std::vector<Place> weakened;  // such a line was changed or removed
-  std::vector<Place> skipped;   // such a line is new, and has a word with which tests are skipped
+struct DoubtfulPlace {
+  std::string path;
+  std::string title;  // of the test; the path, where the line is in no test that was recognised
 };
 
-// Only files whose outline has a problem are parsed again.
-[[nodiscard]] DoubtfulChanges compare_doubtful_lines(const TestFiles& before, const TestFiles& after);
+// Where such a line was changed or removed, or follows a new one, which might keep it from running. Only
+// files whose outline has a problem are parsed again.
+[[nodiscard]] std::vector<DoubtfulPlace> compare_doubtful_lines(const TestFiles& before,
+                                                                const TestFiles& after);
 
 }  // namespace ez::agents::checks

@@ -36,14 +36,17 @@ TEST(DoubtfulLines, ALazyImportLeavesTheTestsOfItsFileAsTheyAre) {
   EXPECT_EQ(file.verdict_on("def test_b():\n    assert g()\n", ""), "deleted");
   EXPECT_EQ(file.verdict_on("import os\n", "lazy import re\n"), "");
   EXPECT_EQ(file.verdict_on("[1]", "(1,)"), "");
+  EXPECT_NE(file.verdict_on("def test_b", "@unless({**one for one in rows})\ndef test_b"), "");
   EXPECT_EQ(file.verdict_on("g()\n", "g()\n@pytest.mark.skip\ndef test_c():\n    assert h()\n"), "");
 }
 
-TEST(DoubtfulLines, ATestWithUnknownSyntaxMayGrowButNotLeaveEarly) {
+TEST(DoubtfulLines, ATestWithUnknownSyntaxMayGrowOnlyAtItsEnd) {
   const DoubtfulFile file{"tests/a.py",
                           "def test_a():\n    all = {**one for one in rows}\n    assert all == 2\n"};
-  EXPECT_EQ(file.verdict_on("    assert", "    return\n    assert"), "skipped");
-  EXPECT_EQ(file.verdict_on("    assert", "    # return\n    assert all\n    assert"), "");
+  EXPECT_EQ(file.verdict_on("    assert", "    return\n    assert"), "weakened");
+  EXPECT_EQ(file.verdict_on("    assert", "    leave()\n    assert"), "weakened");
+  EXPECT_EQ(file.verdict_on("    assert", "    # return\n    assert"), "");
+  EXPECT_EQ(file.verdict_on("== 2\n", "== 2\n    assert not skipped(all)\n"), "");
   EXPECT_EQ(file.verdict_on("all == 2", "all==2  # two"), "");
   EXPECT_EQ(file.verdict_on("in rows", "in []"), "weakened");
   const std::vector<TestEdit> edits = test_edits(file.with(), file.with("in rows", "in []"));
@@ -69,7 +72,7 @@ TEST(DoubtfulLines, AFileMayMove) {
   const TestFile none("tests/a_test.go", "", TestHost::kTestFile, false);
   const TestFile moved("tests/b/a_test.go", file.text, TestHost::kTestFile, false);
   const TestFiles before{file.with()[0], TestFile(moved.path, "", TestHost::kTestFile, false)};
-  EXPECT_TRUE(compare_doubtful_lines(before, {none, moved}).weakened.empty());
+  EXPECT_TRUE(compare_doubtful_lines(before, {none, moved}).empty());
 }
 
 }  // namespace

@@ -120,13 +120,9 @@ class TestComparison {
     std::set<std::string> named;
     for (const auto* list : {&out_.deleted, &out_.skipped, &out_.weakened})
       named.insert(list->begin(), list->end());
-    const DoubtfulChanges changes = compare_doubtful_lines(before_, after_);
-    for (const auto& [places, list] :
-         {std::pair(&changes.skipped, &out_.skipped), {&changes.weakened, &out_.weakened}}) {
-      for (const auto& [path, title] : *places) {
-        if (named.insert(title).second) list->push_back(title);
-        out_.changed_files.insert(path);
-      }
+    for (const auto& [path, title] : compare_doubtful_lines(before_, after_)) {
+      if (named.insert(title).second) out_.weakened.push_back(title);
+      out_.changed_files.insert(path);
     }
   }
 

@@ -42,6 +42,13 @@ std::string verdict_of(const std::string& path, const std::string& before, const
   return verdict_of(compare_tests({file_of_test(path, before)}, {file_of_test(path, after)}));
 }
 
+TEST(TestCases, ATestInAMacroMayGrowButNotLeaveEarly) {
+  const std::string rust = "macro_rules! t { ($t:ident) => { #[test] fn $t() { assert!(a()) } } }\nt!(b);\n";
+  EXPECT_EQ(verdict_of("tests/a.rs", rust, with_part(rust, "a())", "a()); assert!(b());")), "");
+  for (const char* before : {"return; assert", "if true { return } assert", "#[cfg(never)] assert"})
+    EXPECT_NE(verdict_of("tests/a.rs", rust, with_part(rust, "assert", before)), "") << before;
+}
+
 TEST(TestCases, SetUpThatCannotAssertMayChange) {
   const std::string python =
       "def same(a):\n    got = total(a)\n    assert got == 1\ndef other(got):\n    assert got > 0\n"

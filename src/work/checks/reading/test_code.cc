@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <unordered_map>
+#include <utility>
 
 #include "base/check.h"
 #include "checks/reading/check_text.h"
@@ -32,6 +33,7 @@ TestCode::Roles role_of_capture(std::string_view name) {
       {"skip.file", kSkipFile},
       {"condition", kCondition},
       {"block", kBlock},
+      {"block.tokens", kTokens},
       {"call", kCall},
       {"effect", kEffect},
       {"plain", kPlain},
@@ -164,8 +166,9 @@ TestCode::Parts TestCode::parts_of(NodeRange nodes, const Node& self) const {
   std::size_t calls_end = 0;
   for (std::size_t at = 0; at < nodes.size();) {
     const Node& node = nodes[at];
-    const bool is_nested = &node > &self && (has(node, kBlock | kEffect | kGuard) || is_unparsed(node) ||
-                                             (node.is_named && has(*node.parent, kBlock)));
+    const bool is_nested =
+        &node > &self && (has(node, kBlock | kTokens | kEffect | kGuard) || is_unparsed(node) ||
+                          (node.is_named && has(*node.parent, kBlock)));
     if (is_nested) {
       parts.nested.push_back({&node, node.begin < calls_end});
     } else if (has(node, kIgnore)) {
@@ -215,8 +218,21 @@ void TestCode::add_assertion(const Parts& parts, std::vector<Statement>& out) co
   for (const Node* node : following) add_statement(node->subtree(), *node, out);
 }
 
+void TestCode::add_token_statements(const Node& block, std::vector<Statement>& out) const {
+  std::size_t begin = block.begin + 1;
+  const auto add_up_to = [&](std::size_t end) {
+    std::string text = without_layout({std::exchange(begin, end + 1), end});
+    if (is_more_than_signs(text)) out.push_back({std::move(text), Assertion::kPossible});
+  };
+  for (const Node* node = &block + 1; node < &block + block.size; node += node->size) {
+    if (node->text == ";") add_up_to(node->begin);
+  }
+  add_up_to(block.end - 1);
+}
+
 void TestCode::add_statement(NodeRange nodes, const Node& self, std::vector<Statement>& out) const {
   if (has(self, kIgnore)) return;
+  if (has(self, kTokens)) return add_token_statements(self, out);
   const Parts parts = parts_of(nodes, self);
   if (is_unparsed(self)) return out.push_back({without_layout(parts.span), Assertion::kUnparsed});
   if (has(self, kGuard))

@@ -47,7 +47,8 @@ class TestCode {
     kGuard = 1U << 23,
     kOutput = 1U << 24,
     kIgnore = 1U << 25,
-    kHeading = 1U << 26,  // no capture: see hide_heading()
+    kTokens = 1U << 26,
+    kHeading = 1U << 27,  // no capture: see hide_heading()
     kItem = kTest | kTestIfAsserts | kTestInTestFile | kFunction | kScope | kLink,
   };
 
@@ -90,6 +91,7 @@ class TestCode {
   [[nodiscard]] Parts parts_of(NodeRange nodes, const Node& self) const;
   void add_statement(NodeRange nodes, const Node& self, std::vector<Statement>& out) const;
   void add_assertion(const Parts& parts, std::vector<Statement>& out) const;
+  void add_token_statements(const Node& block, std::vector<Statement>& out) const;
   void add_lines(TextSpan span, const Parts& parts, std::vector<Statement>& out) const;
 
   languages::Tree tree_;

@@ -184,7 +184,7 @@ std::vector<TestEdit> test_edits(const TestFiles& before, const TestFiles& after
   std::vector<TestEdit> out;
   for (std::size_t i = 0; i < before.size(); ++i) reader.read(before[i], after[i], out);
   std::set<std::string> in_doubt;
-  for (auto& place : compare_doubtful_lines(before, after).weakened) in_doubt.insert(std::move(place.title));
+  for (auto& place : compare_doubtful_lines(before, after)) in_doubt.insert(std::move(place.title));
   for (TestEdit& edit : out) edit.loses_assertion = edit.loses_assertion || in_doubt.contains(edit.title);
   return out;
 }

@@ -11,6 +11,8 @@
 
 ; The arguments of a macro, such as proptest!, are only tokens.
 (token_tree "fn" @function @open . [(identifier) (metavariable)] @name)
+((token_tree "fn" . [(identifier) (metavariable)] . (token_tree) . (token_tree) @block.tokens)
+  (#match? @block.tokens "^\\{"))
 (token_tree "#" @attribute . (token_tree) @attribute)
 (token_tree "async" @attribute)
 (token_tree "mod" @link @name . (identifier) @name . ";")
