@@ -13,7 +13,7 @@ struct ModelVendor {
   std::string agent;                            // the built-in agent's type for its models
   std::string program;                          // its command-line agent; may be empty
   std::vector<std::string> strong, middle;      // the preferred one, then those for accounts that lack it
-  std::vector<std::string> newer_than_program;  // unknown to the tested version of the program
+  std::vector<std::string> newer_than_program;  // unknown to older versions of the program
 };
 
 [[nodiscard]] const std::vector<ModelVendor>& model_vendors();

@@ -193,7 +193,7 @@ class CommitReview {
     if (!failure.empty()) return failure;
     const std::string other = setup.trouble();
     return cause + "\n" +
-           (other.empty() ? "--verify names another, and `ez env setup` sets the project up" : other);
+           (other.empty() ? "`--verify` names another check, and `ez env setup` sets the project up" : other);
   }
 
   // Records it as the check of a merge is recorded, and gives the failures that are due to the change.
