@@ -111,6 +111,7 @@ class CallingEz(unittest.TestCase):
         self.environment["CODEX_HOME"] = str(self.home / "work")
         self.settings("work/config.toml", f"""model = "scripted-1"  # the stand-in
 model_provider = "one"
+features.omit_skill_descriptions = false  # by default it offers a skill by its name alone
 web_search = "disabled"
 analytics.enabled = false
 features.plugins = false

@@ -249,6 +249,7 @@ class Warden final : public ProcessHooks {
     if (end_reason_) return now < end_at_ ? Status() : end(*end_reason_);
     Status wish = spec_.watch();
     if (wish.ok()) return {};
+    if (spec_.grace.count() == 0) return end(wish.error());
     end_reason_ = wish.error();
     end_at_ = now + spec_.grace;
     signal_descendants(init_, SIGTERM, max_processes_ + 2);

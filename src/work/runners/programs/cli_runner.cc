@@ -411,6 +411,8 @@ class CliRunner final : public Runner {
       cutter.feed(bytes);
     };
     spec.errors = [&](std::string_view bytes) { heard(err, bytes); };
+    // At SIGTERM, Gemini CLI takes all turns since its last prompt out of its session.
+    if (type_.cli.events == "gemini-cli") spec.grace = {};
     bool lingered = false;
     spec.watch = [&]() -> Status {
       EZ_TRY(sign_in_->follow());
