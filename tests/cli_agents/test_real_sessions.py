@@ -65,6 +65,10 @@ class GeminiCli(ClaudeCode):
     agent = "gemini-cli"
     dialect = "openai-chat"
 
+    def test_follow_up_with_screenshots(self) -> None:
+        self.provider.opens_images = True  # Gemini CLI 0.72 attaches no image that a prompt names
+        self.play_follow_up()
+
 
 if __name__ == "__main__":
     unittest.main()

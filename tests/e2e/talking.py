@@ -53,6 +53,8 @@ class Planned(Provider):
         self.plan: list[Step] = []
         self.bill: list[Paid] = []
         self.side_tokens: list[int] = []  # of calls that are no step: titles, summaries, reviews
+        self.opens_images = False  # as the prompt asks of a model that does not see them
+        self.opened: set[str] = set()
         self.call = threading.local()
 
     def serve(self, handler: Any, path: str, body: dict) -> None:
@@ -79,6 +81,11 @@ class Planned(Provider):
         if shell is None:
             self.side_tokens.append(tokens)
             return "A title", []
+        for name in re.findall(r"\(open (\S+\.png) if", text) if self.opens_images else []:
+            if name not in self.opened:
+                self.opened.add(name)
+                self.side_tokens.append(tokens)
+                return "I look.", [("read_file", {"file_path": name})]
         number = next((n for n, step in enumerate(self.plan) if not re.search(step.until or f"step-{n}-ran", text)), len(self.plan))
         step = [*self.plan, Step()][number]
         self.bill.append(Paid(number, text, tokens, self.call.whole))
