@@ -5,6 +5,7 @@
 #include "base/name_list.h"
 #include "base/sha256.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/test_reader.h"
 #include "checks/reading/work_changes.h"
 #include "checks/results/runner_commands.h"
 #include "checks/results/test_comparison.h"
@@ -134,7 +135,8 @@ class KeptTests {
     const TestChanges in_text = read;
     read.deleted.clear();
     read.skipped.clear();
-    const LostTests lost = lost_tests(*earlier, now, read);
+    const LostTests lost =
+        lost_tests(*earlier, now, read, std::bind_front(may_have_words, std::cref(git_), commit));
     for (const TestList* tests : {&lost.vanished, &lost.skipped}) {
       for (const TestResult& test : *tests) {
         if (is_kept(test) || lists_test(by_merge_, test) || lists_test(check_.lost, test)) continue;

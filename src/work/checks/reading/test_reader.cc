@@ -148,4 +148,12 @@ Result<bool> has_inline_tests(const Git& git, const ProtectedPaths& paths, const
   return commit_mentions(git, commit, forms + (doctests ? "|>>> |iex>)" : ")"), {":(exclude)*.md"});
 }
 
+bool may_have_words(const Git& git, const std::string& commit, const std::vector<std::string_view>& words) {
+  GitCall call;
+  call.arguments = {"grep", "-qwIF", "-f", "-", commit, "--"};
+  for (const std::string_view word : words) call.input.append(word) += '\n';
+  const Result<ProcessOutcome> found = git.run(call);
+  return !found.ok() || found->exit_code != 1;
+}
+
 }  // namespace ez::agents::checks

@@ -43,4 +43,8 @@ using BlobTexts = std::map<std::string, std::string>;
 [[nodiscard]] Result<bool> has_inline_tests(const Git& git, const ProtectedPaths& paths,
                                             const std::string& commit);
 
+// Whether that commit has one of them as a whole word. True also where git cannot tell.
+[[nodiscard]] bool may_have_words(const Git& git, const std::string& commit,
+                                  const std::vector<std::string_view>& words);
+
 }  // namespace ez::agents::checks

@@ -13,6 +13,17 @@ TestResults results_in_output(std::string_view output) {
   return reader.listed.finish();
 }
 
+TEST(LostTests, OnlyAComputedNameIsMadeUpForAndNotByAFile) {
+  const auto lost = [](const char* new_name, bool is_written) {
+    const TestResults earlier{{{"a.test.js", "label"}}}, now{{{"a.test.js", new_name}}};
+    return ids_of(lost_tests(earlier, now, {}, [=](const auto&) { return is_written; }).vanished);
+  };
+  EXPECT_THAT(lost("other", false), testing::IsEmpty());
+  EXPECT_THAT(lost("other", true), testing::ElementsAre("a.test.js::label"));
+  EXPECT_THAT(lost("a.test.js", false), testing::ElementsAre("a.test.js::label"));
+  EXPECT_THAT(lost("group > label", true), testing::IsEmpty());
+}
+
 TEST(RunnerCommands, OutputThatTheScriptReadsStaysAsItIs) {
   for (const char* script :
        {"go test | grep ok", "go test > out", "(go test; true) | cat", "x=$(cd a; go test)",

@@ -7,6 +7,7 @@
 #include "checks/reading/check_text.h"
 #include "checks/reading/word_set.h"
 #include "languages/ecosystem.h"
+#include "languages/syntax/syntax.h"
 
 namespace ez::agents::checks {
 
@@ -76,7 +77,8 @@ bool is_among_titles(const std::vector<std::string>& titles, const TestResult& t
   return std::ranges::any_of(titles, [&](const std::string& title) { return names_test(title, test); });
 }
 
-LostTests lost_tests(const TestResults& earlier, const TestResults& now, const TestChanges& read) {
+LostTests lost_tests(const TestResults& earlier, const TestResults& now, const TestChanges& read,
+                     const IsWritten& is_written) {
   LostTests lost;
   if (now.partial) return lost;
   std::multimap<std::string_view, const TestResult*> appeared;
@@ -101,10 +103,15 @@ LostTests lost_tests(const TestResults& earlier, const TestResults& now, const T
       (same == nullptr ? lost.vanished : lost.skipped).push_back(test);
     }
   }
-  // Names that are computed change without a trace in the text. A test that the work adds makes up for none.
-  const auto others = std::ranges::count_if(
-      appeared, [&](const auto& one) { return !is_among_titles(read.added, *one.second); });
-  if (others >= std::ssize(lost.vanished)) lost.vanished.clear();
+  // Names that are computed change without a trace in the text. A test that the work adds makes up for none,
+  // and neither does a file that a runner lists in place of the tests that it did not reach.
+  const auto others = std::ranges::count_if(appeared, [&](const auto& one) {
+    return !is_among_titles(read.added, *one.second) && !languages::is_program(one.second->name);
+  });
+  if (lost.vanished.empty() || others < std::ssize(lost.vanished)) return lost;
+  std::vector<std::string_view> names;
+  for (const TestResult& test : lost.vanished) names.push_back(bare_test_name(test.name));
+  if (!is_written(names)) lost.vanished.clear();
   return lost;
 }
 

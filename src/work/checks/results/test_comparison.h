@@ -1,6 +1,8 @@
 // What follows from the tests of two runs of a check. Pure.
 #pragma once
 
+#include <functional>
+
 #include "checks/reading/test_cases.h"
 #include "checks/results/test_results.h"
 
@@ -10,10 +12,12 @@ struct LostTests {
   TestList vanished;
   TestList skipped;
 };
-// The tests that ran in `earlier` and not in `now`. Left out are those that only have another file, name or
-// parameter, and those of which the text of the tests (`read`) has told already.
+// Whether one of these names of tests stands in the text of the earlier tree, so that it is not computed.
+using IsWritten = std::function<bool(const std::vector<std::string_view>& names)>;
+// The tests that ran in `earlier` and not in `now`. Left out are those that only have another file or
+// parameter, or another computed name, and those of which the text of the tests (`read`) has told already.
 [[nodiscard]] LostTests lost_tests(const TestResults& earlier, const TestResults& now,
-                                   const TestChanges& read);
+                                   const TestChanges& read, const IsWritten& is_written);
 
 // Whether one of these "path::name" stands for the test.
 [[nodiscard]] bool is_among_titles(const std::vector<std::string>& titles, const TestResult& test);

@@ -10,6 +10,7 @@
 #include "checks/plan/request_words.h"
 #include "checks/reading/check_text.h"
 #include "checks/reading/merged_tests.h"
+#include "checks/reading/test_reader.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/excuses.h"
 #include "checks/run/sandbox_runs.h"
@@ -330,7 +331,9 @@ class WorkTrials {
     for (const auto& [tree, earlier] : trees_.elsewhere()) {
       // Some runners say nothing unless a test fails.
       if (!out_.work.tests && (earlier->partial || earlier->count(TestOutcome::kPassed) == 0)) continue;
-      LostTests lost = lost_tests(*earlier, out_.work.tests ? *out_.work.tests : none, tests_);
+      LostTests lost =
+          lost_tests(*earlier, out_.work.tests ? *out_.work.tests : none, tests_,
+                     std::bind_front(may_have_words, std::cref(*place_.workspace().git()), changes_.base()));
       // A starter's tests have a row for each route or table.
       if (place_.item().goal->job)
         std::erase_if(lost.vanished,

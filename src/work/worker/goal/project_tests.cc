@@ -10,6 +10,7 @@
 #include "checks/compare/regression.h"
 #include "checks/compare/test_report.h"
 #include "checks/plan/check_time.h"
+#include "checks/reading/test_reader.h"
 #include "checks/reading/work_changes.h"
 #include "checks/results/test_comparison.h"
 #include "checks/run/clean_check.h"
@@ -203,7 +204,8 @@ class ProjectTestGuard {
                        is_all_green(now) && job_.item.attempt > 1));
     if (!then.tests) return {};
     const auto lost_despite = [&](const checks::TestChanges& read) {
-      checks::LostTests lost = checks::lost_tests(*then.tests, *now.tests, read);
+      checks::LostTests lost = checks::lost_tests(
+          *then.tests, *now.tests, read, std::bind_front(checks::may_have_words, std::cref(git), earlier));
       // A starter's tests have a row for each route or table.
       if (job_.item.goal->suite.skips_records)
         std::erase_if(lost.vanished, [&](const auto& test) { return checks::has_other_row(now, test); });
