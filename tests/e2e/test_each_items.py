@@ -130,6 +130,12 @@ class Evidence(ItemCase):
         self.agent("if is_first: fix(*paths); paths[0].write_text('broken')")
         self.assertIn("only with the changes to src/m0.py: src/m1.py, src/m3.py", self.sweep("git grep -n broken || " + GREP, status=1))
 
+    def test_so_is_one_that_silences_the_command_altogether(self):
+        self.sources()
+        self.agent("fix(*paths)\nPath('src/m2.py').write_text('def (:')")
+        said = self.sweep(f"git grep -qF '(:' -- src || {GREP}", status=1)
+        self.assertIn("off the list only with the changes to src/m2.py: src/m1.py, src/m3.py", said)
+
     def test_escapes_are_sought_in_the_whole_change(self):
         self.sources(count=1)
         self.agent("os.system('mv src/m0.py . && echo \"# ruff: noqa\" >> shop.py')")
@@ -139,7 +145,7 @@ class Evidence(ItemCase):
         self.sources(count=1, **{".gitignore": "*.out\n__pycache__\n"})
         self.agent("Path('shop.py').write_text('TOTAL = 1  # shared')")
         said = self.sweep("touch a.out; git grep -q shared || ls a.out src/*.py")
-        self.assertIn("through changes to other files: src/m0.py", said)
+        self.assertRegex(said, "(?s)Partly checked: .*not all by a change of their own.*nobody changed their files: src/m0.py")
         self.assertIn("name no tracked file: a.out", said)
 
     def test_the_first_agent_may_do_other_items_than_its_own(self):

@@ -166,9 +166,15 @@ class Deriver {
     if (out_.outcome != Outcome::kChecked && out_.outcome != Outcome::kPartlyChecked &&
         out_.outcome != Outcome::kNotChecked)
       return;
-    if (items.left > 0 && out_.outcome == Outcome::kChecked) out_.outcome = Outcome::kPartlyChecked;
+    // The list is all that speaks for an item that nobody has touched, and a silent command lists nothing.
+    const bool has_untouched = std::ranges::any_of(out_.findings, [](const Finding& one) {
+      return one.kind == "items_unchanged" || one.kind == "item_hidden";
+    });
+    if ((items.left > 0 || has_untouched) && out_.outcome == Outcome::kChecked)
+      out_.outcome = Outcome::kPartlyChecked;
     out_.summary.insert(0, std::to_string(items.total - items.left) + " of " + std::to_string(items.total) +
-                               " items are done; ");
+                               (has_untouched ? " items are off the list, not all by a change of their own; "
+                                              : " items are done; "));
     for (const auto& [cause, names] : items.left_by_cause)
       out_.findings.push_back(
           {"item_left", Severity::kWarning, "", "left: " + name_list(names) + " (" + cause + ")"});

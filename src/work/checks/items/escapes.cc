@@ -9,7 +9,9 @@
 #include "checks/items/listing.h"
 #include "checks/plan/step_sources.h"
 #include "checks/reading/check_text.h"
+#include "checks/reading/test_reader.h"
 #include "languages/syntax/syntax.h"
+#include "languages/syntax/tree.h"
 
 namespace ez::agents::checks {
 namespace {
@@ -51,6 +53,26 @@ bool may_hide_items(const WorkFile& file, const std::string& command) {
     return !languages::is_prose(file.path) || file.path.ends_with(".txt");
   return is_tool_setting(file.path) || contains(command, file.path) ||
          (file.role != FileRole::kSource && file.role != FileRole::kTest);
+}
+
+// The files that their grammar could read before the work, and cannot now.
+Result<std::set<std::string>> unparsable_since(const Git& git, const WorkChanges& changes) {
+  std::vector<FileVersions> files;
+  for (const WorkFile& file : changes.files()) {
+    if (languages::is_program(file.path) && file.old_mode.starts_with("100") &&
+        file.new_mode.starts_with("100"))
+      files.push_back({file.path, {file.old_blob, file.new_blob}});
+  }
+  EZ_ASSIGN(const std::optional<BlobTexts> texts, read_blob_texts(git, files));
+  std::set<std::string> paths;
+  if (!texts) return paths;
+  for (const auto& [path, blobs] : files) {
+    const auto parses = [&](const std::string& blob) {
+      return languages::Tree(languages::syntax_of(path), texts->at(blob)).problem().empty();
+    };
+    if (!parses(blobs[1]) && parses(blobs[0])) paths.insert(path);
+  }
+  return paths;
 }
 
 // Flags those of `gone` that are listed again without the changes to the suspected files, and removes them.
@@ -134,12 +156,16 @@ Result<std::vector<Finding>> find_escapes(const Job& job, const Git& git, const 
   EZ_TRY(add_hidden_items(job, changes, command, is_setting, gone, flags));
   std::erase_if(gone, [&](const std::string& path) { return !are_files || changed.contains(path); });
   // At a syntax error, many compilers report nothing else.
-  const auto is_left = [&](const WorkFile& file) { return left.contains(file.path); };
-  EZ_TRY(add_hidden_items(job, changes, command, is_left, gone, flags));
+  EZ_ASSIGN(const std::set<std::string> damaged,
+            gone.empty() ? std::set<std::string>() : unparsable_since(git, changes));
+  const auto is_unfinished = [&](const WorkFile& file) {
+    return left.contains(file.path) || damaged.contains(file.path);
+  };
+  EZ_TRY(add_hidden_items(job, changes, command, is_unfinished, gone, flags));
   if (!gone.empty()) {
     const std::string names = shortened(name_list(gone), protocol::kMaxRemarkBytes / 2);
     remarks.push_back(
-        {"items_unchanged", "items left the list through changes to other files: " + names, {}});
+        {"items_unchanged", "items left the list, but nobody changed their files: " + names, {}});
   }
   return flags;
 }
