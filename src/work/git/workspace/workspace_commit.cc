@@ -96,6 +96,7 @@ class Taking {
   // The tree of all that can be taken.
   Result<std::string> take(bool overrun) {
     EZ_TRY(remove_planted());
+    EZ_TRY(add_owners_excludes(git_, workspace_, call_));
     if (overrun) EZ_TRY(leave_out_large());
     EZ_ASSIGN(const bool has_large, take_large(git_, workspace_, call_.git_dir));
     EZ_TRY(add());

@@ -20,6 +20,9 @@ inline constexpr std::size_t kMaxKnownRepositories = 1024;
 // Only what git worktree itself would have made may be removed from a repository.
 [[nodiscard]] bool is_our_git_dir(const std::string& git_dir, const std::string& common_dir);
 
+// Makes the call ignore what the owner of the repository ignores everywhere (core.excludesFile).
+[[nodiscard]] Status add_owners_excludes(const Git& git, const Workspace& workspace, GitCall& call);
+
 // A call on the files of the submodule of that number, with the index that tells what was changed in it.
 [[nodiscard]] GitCall module_call(const Workspace& workspace, std::size_t number);
 

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/environment_text.h"
 #include "environments/borrowed.h"
 #include "environments/copy.h"
 #include "environments/hazards.h"
@@ -91,7 +92,7 @@ Result<std::string> take_whiteouts(const std::string& changes) {
        it.increment(failed)) {
     const fs::path& path = it->path();
     const std::string name = path.filename().string();
-    struct stat info {};
+    struct stat info{};
     char opaque = 0;
     if (::lstat(path.c_str(), &info) != 0) continue;
     if (S_ISDIR(info.st_mode)) {  // removed and made again?
@@ -111,6 +112,26 @@ Result<std::string> take_whiteouts(const std::string& changes) {
 }
 
 }  // namespace
+
+Status add_owners_excludes(const Git& git, const Workspace& workspace, GitCall& call) {
+  if (git.is_cache()) return {};
+  const std::string settings = environment_text("XDG_CONFIG_HOME");
+  GitCall ask;
+  ask.as_owner = true;
+  ask.arguments = {"config", "--type=path",
+                   "--default=" + (settings.empty() ? "~/.config" : settings) + "/git/ignore",
+                   "core.excludesFile"};
+  EZ_ASSIGN(const std::string named, git.text(ask));
+  const auto file = std::filesystem::path(git.top()) / named;
+  if (std::error_code failed; !std::filesystem::is_regular_file(file, failed)) return {};
+  EZ_ASSIGN(std::string lines, read_file(file, kMaxExcludeBytes));
+  if (!call.excludes.empty()) {
+    EZ_ASSIGN(const std::string own, read_file(call.excludes, 2 * kMaxExcludeBytes));
+    lines += "\n" + own;
+  }
+  call.excludes = workspace.root() + "/exclude-with-owners";
+  return write_file(call.excludes, lines);
+}
 
 GitCall Workspace::git_call(std::vector<std::string> arguments) const {
   GitCall call;
@@ -270,6 +291,7 @@ Result<std::string> WorkspaceManager::tree_of_changes(const Workspace& workspace
   if (::access((workspace.root_ + "/exclude").c_str(), F_OK) == 0)
     call.excludes = workspace.root_ + "/exclude";
   const Git& git = *workspace.git_;
+  EZ_TRY(add_owners_excludes(git, workspace, call));
   EZ_ASSIGN(const std::vector<std::string> planted, nested_git(call.work_tree));
   for (const std::string& path : planted) EZ_TRY(remove_tree(call.work_tree + "/" + path));
   ::unlink((call.work_tree + "/.git").c_str());
