@@ -19,6 +19,7 @@
 #include "base/wake.h"
 #include "config/network_list.h"
 #include "environments/proxy_request.h"
+#include "environments/read_only_host.h"
 #include "environments/registry_proxy.h"
 #include "environments/relay.h"
 
@@ -48,6 +49,10 @@ HeadEnd read_head(int from, int stop, milliseconds patience, std::string& out) {
     if (close != std::string::npos) return HeadEnd::kWhole;
     if (out.size() > kMaxProxyHead) return HeadEnd::kTooLarge;
   }
+}
+
+bool is_ecosystem(const std::string& entry) {
+  return std::ranges::contains(config::ecosystems(), entry, &config::Ecosystem::name);
 }
 
 // A name that is looked up, by a thread that nobody has to wait for: name servers may take their time.
@@ -81,12 +86,19 @@ Status check_site(const EgressSite& site) {
   return {};
 }
 
+bool EgressRules::intercepts() const {
+  return (registries && registries->ends_tls()) ||
+         (reads_ecosystems_only && std::ranges::any_of(allow, is_ecosystem));
+}
+
 class Egress::Impl {
  public:
-  Impl(UniqueFd listener, NetworkList allow, NetworkList internal, std::optional<ProxyAddress> proxy,
-       const EgressRules& rules, Report report, const EgressLimits& limits, EgressOutside outside)
+  Impl(UniqueFd listener, NetworkList allow, NetworkList writable, NetworkList internal,
+       std::optional<ProxyAddress> proxy, const EgressRules& rules, Report report, const EgressLimits& limits,
+       EgressOutside outside)
       : listener_(std::move(listener)),
         allow_(std::move(allow)),
+        writable_(std::move(writable)),
         internal_(std::move(internal)),
         proxy_(std::move(proxy)),
         setting_(rules.setting),
@@ -141,13 +153,20 @@ class Egress::Impl {
     }
   }
 
-  void serve_registry(int client, const ProxyRequest& request) {
-    const auto report = [&](const std::string& trouble, bool is_refusal) {
+  [[nodiscard]] InterceptedClient::Connection intercepted(int client, const ProxyRequest& request) {
+    const auto report = [this, &request](const std::string& trouble, bool is_refusal) {
       if (on_connect_ && !is_refusal) on_connect_(request.host, request.port, trouble.empty());
       if (!trouble.empty()) tell(request, (is_refusal ? "refused: " : "not reached: ") + trouble);
     };
-    registries_->serve({client, stop_.descriptor(), request, allow_.allows(request.host, request.port), site_,
-                        limits_, report});
+    return {client, stop_.descriptor(), request, site_, limits_, report};
+  }
+
+  void serve_registry(int client, const ProxyRequest& request) {
+    registries_->serve(intercepted(client, request), allow_.allows(request.host, request.port));
+  }
+
+  [[nodiscard]] bool confirm_tunnel(int client, const ProxyRequest& request) const {
+    return !request.tunnel || send_all(client, "HTTP/1.1 200 Connection established\r\n\r\n", limits_.head);
   }
 
   void serve(int client) {
@@ -161,8 +180,7 @@ class Egress::Impl {
     if (!request.ok()) return answer(client, "400 Bad Request", request.error().message());
     const bool is_listed = allow_.allows(request->host, request->port);
     if (registries_ && registries_->answers_for(*request, is_listed)) {
-      if (!request->tunnel || send_all(client, "HTTP/1.1 200 Connection established\r\n\r\n", limits_.head))
-        serve_registry(client, *request);
+      if (confirm_tunnel(client, *request)) serve_registry(client, *request);
       return;
     }
     if (!is_listed) {
@@ -170,6 +188,10 @@ class Egress::Impl {
       return refuse(client, *request,
                     request->host + " is not in " + setting_ + ": add " +
                         config::network_entry_for(request->host, request->port));
+    }
+    if (!writable_.allows(request->host, request->port)) {
+      if (confirm_tunnel(client, *request)) serve_read_only_host(intercepted(client, *request));
+      return;
     }
     const bool may_be_inside = internal_.allows(request->host, request->port);
     const bool by_proxy = proxy_ && !may_be_inside;
@@ -275,6 +297,7 @@ class Egress::Impl {
 
   const UniqueFd listener_;
   const NetworkList allow_;
+  const NetworkList writable_;  // those of them to which anything may be sent
   const NetworkList internal_;
   const std::optional<ProxyAddress> proxy_;
   const std::string setting_;
@@ -302,14 +325,17 @@ Result<std::unique_ptr<Egress>> Egress::serve(UniqueFd listener, const EgressRul
                                               const EgressLimits& limits, EgressOutside outside) {
   EZ_TRY(check_site(rules.site));
   EZ_ASSIGN(NetworkList allow, NetworkList::parse(rules.allow));
+  std::vector<std::string> named = rules.allow;
+  if (rules.reads_ecosystems_only) std::erase_if(named, is_ecosystem);
+  EZ_ASSIGN(NetworkList writable, NetworkList::parse(named));
   EZ_ASSIGN(NetworkList internal, NetworkList::parse(rules.site.internal));
   std::optional<ProxyAddress> proxy;
   if (!rules.site.proxy.empty()) {
     EZ_ASSIGN(proxy, parse_proxy_address(rules.site.proxy));
   }
   return std::unique_ptr<Egress>(new Egress(
-      std::make_unique<Impl>(std::move(listener), std::move(allow), std::move(internal), std::move(proxy),
-                             rules, std::move(report), limits, std::move(outside))));
+      std::make_unique<Impl>(std::move(listener), std::move(allow), std::move(writable), std::move(internal),
+                             std::move(proxy), rules, std::move(report), limits, std::move(outside))));
 }
 
 Variables egress_variables(std::uint16_t port, const Variables& given) {

@@ -55,6 +55,11 @@ struct EgressRules {
   // Called before each request to an allowed host, as relay() tells them apart; from any thread. It may wait
   // until `stop` is readable, and false ends the connection. May be empty.
   std::function<bool(const std::string& host, std::uint16_t port, int stop)> admit = {};
+  // The hosts that only an ecosystem allows can be read, and get no upload and no login (read_only_host.h).
+  bool reads_ecosystems_only = true;
+
+  // Whether its clients have to trust intercepting_authority().
+  [[nodiscard]] bool intercepts() const;
 };
 
 struct EgressLimits {

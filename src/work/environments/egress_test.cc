@@ -11,6 +11,7 @@
 #include <mutex>
 #include <thread>
 
+#include "environments/read_only_host.h"
 #include "environments/registry_proxy.h"
 
 namespace ez::environments {
@@ -125,6 +126,19 @@ class RegistryEgressTest : public EgressTest {
     return request;
   }
 };
+
+TEST(ReadOnlyHost, TheOnlyPostsAreAFetchFromGitHubAndAnAuditOfNpm) {
+  const auto posts = [](const char* host, const std::string& path, std::uint64_t bytes = 1) {
+    return why_not_reading({false, host, 443, "POST", path, "", bytes}).empty();
+  };
+  EXPECT_TRUE(posts("github.com", "/a/b.git/git-upload-pack"));
+  EXPECT_TRUE(posts("registry.npmjs.org", "/-/npm/v1/security/advisories/bulk"));
+  EXPECT_FALSE(posts("github.com", "/a/b.git/git-upload-pack", 9 << 20));
+  EXPECT_FALSE(posts("github.com", "/a/b.git/git-receive-pack"));
+  EXPECT_FALSE(posts("github.com", "/a/b.git/git-receive-pack?/git-upload-pack"));
+  EXPECT_FALSE(posts("storage.googleapis.com", "/a/b/git-upload-pack"));
+  EXPECT_FALSE(posts("storage.googleapis.com", "/-/npm/v1/security/audits"));
+}
 
 TEST_F(RegistryEgressTest, TheLoginGoesToTheRegistryAloneAndNeverComesBack) {
   auto moved = get("/npm/words");

@@ -1,48 +1,24 @@
 #include "environments/registry_proxy.h"
 
-#include <poll.h>
 #include <re2/re2.h>
-#include <sys/socket.h>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 
 #include "base/ascii.h"
 #include "base/base64.h"
-#include "base/clock.h"
 #include "base/split.h"
 #include "environments/registry_lists.h"
-#include "environments/relay.h"
 #include "environments/web_reader.h"
 #include "http/proxy.h"
-#include "http/tls.h"
 
 namespace ez::environments {
 namespace {
 
 constexpr std::uint64_t kMaxRegistryAnswer = 4ULL << 30;
-constexpr std::int64_t kProxyCertificateMs = 365LL * 24 * 3'600'000;
 constexpr std::size_t kShortestGuardedLogin = 16;  // shorter texts turn up in packages by chance
 constexpr std::size_t kMaxListBytes = 64 << 20;
 constexpr std::size_t kMaxNamedBytes = 32 << 20;
 constexpr int kMaxListRedirects = 3;
-constexpr char kTlsHandshake = 0x16;
-
-security::CertifiedKey certified(security::CertificateOrder order, const security::CertifiedKey* issuer) {
-  security::CertifiedKey out{security::Key::generate(security::KeyType::kP256), {}};
-  order.now_ms = system_clock().now_ms();
-  order.lifetime_ms = kProxyCertificateMs;
-  auto issued = security::issue_certificate(order, out.key, issuer == nullptr ? out : *issuer);
-  if (issued.ok()) out.chain.push_back(std::move(*issued));
-  return out;
-}
-
-const security::CertifiedKey& proxy_authority() {
-  static const security::CertifiedKey authority =
-      certified({security::CertificateOrder::Use::kAuthority, "ez registry proxy"}, nullptr);
-  return authority;
-}
 
 Result<ProxyRequest> request_for(const std::string& url) {
   const bool is_secure = url.starts_with("https://");
@@ -78,33 +54,22 @@ void overwrite_each(std::string& text, const std::string& what, const std::strin
     text.replace(at, what.size(), with);
 }
 
-std::string status_head(int status, std::string reason) {
-  std::ranges::replace_if(
-      reason, [](char c) { return c < ' ' || c > '~'; }, '?');
-  return "HTTP/1.1 " + std::to_string(status) + " " + reason + "\r\n";
-}
-
 }  // namespace
 
 // One connection of a client.
 class RegistryProxy::Session {
  public:
-  Session(const RegistryProxy& proxy, const Client& client)
-      : proxy_(proxy), client_(client), reader_(site(), [this] { return is_stopped(); }) {
+  Session(const RegistryProxy& proxy, const InterceptedClient::Connection& client, bool is_listed)
+      : proxy_(proxy), client_(client), is_listed_(is_listed), talk_(client), reader_(site(), [this] {
+          return talk_.is_stopped();
+        }) {
     reader_.trust(proxy.rules_.authorities);
   }
 
   void run() {
-    if (!client_.first.tunnel) {
-      answer(client_.first);
-    } else {
-      while (const std::optional<ProxyRequest> request = next_request()) {
-        if (!answer(*request)) break;
-      }
+    while (const std::optional<ProxyRequest> request = talk_.next_request()) {
+      if (!answer(*request)) break;
     }
-    std::string wire;
-    if (tls_) tls_->close(wire);
-    std::ignore = send_all(client_.socket, wire, client_.limits.head);
   }
 
  private:
@@ -116,50 +81,6 @@ class RegistryProxy::Session {
         site.internal.push_back(route.at.authority());
     }
     return site;
-  }
-
-  [[nodiscard]] bool is_stopped() const {
-    pollfd stop{client_.stop, POLLIN, 0};
-    return ::poll(&stop, 1, 0) > 0;
-  }
-
-  bool receive(std::chrono::steady_clock::time_point end) {
-    std::array<char, 4096> piece{};
-    if (!wait_readable(client_.socket, client_.stop, end)) return false;
-    const ssize_t got = ::recv(client_.socket, piece.data(), piece.size(), 0);
-    if (got <= 0) return false;
-    if (!std::exchange(has_begun_, true) && piece[0] == kTlsHandshake) {
-      context_ = proxy_.context_for(client_.first.host);
-      if (!context_) return false;
-      tls_.emplace(*context_, "");
-    }
-    const std::string_view came(piece.data(), static_cast<std::size_t>(got));
-    if (!tls_) {
-      received_ += came;
-      return true;
-    }
-    std::string wire;
-    const Status read = tls_->receive(came, received_, wire);
-    return send_all(client_.socket, wire, client_.limits.head) && read.ok() && !tls_->closed_by_peer();
-  }
-
-  std::optional<ProxyRequest> next_request() {
-    const auto end = std::chrono::steady_clock::now() + client_.limits.head;
-    while (received_.find("\r\n\r\n") == std::string::npos) {
-      if (received_.size() > kMaxProxyHead || !receive(end)) return std::nullopt;
-    }
-    std::string head = received_.substr(0, received_.find("\r\n\r\n") + 4);
-    received_.erase(0, head.size());
-    const std::size_t target = head.find(' ') + 1;
-    if (head[target] != '/') return std::nullopt;
-    auto request = parse_proxy_request(head.insert(target, "http://" + client_.first.authority()));
-    return request.ok() ? std::optional(std::move(*request)) : std::nullopt;
-  }
-
-  bool send(std::string_view bytes) {
-    std::string wire;
-    if (tls_ && !tls_->send(bytes, wire)) return false;
-    return send_all(client_.socket, tls_ ? wire : bytes, client_.limits.idle);
   }
 
   [[nodiscard]] std::string without_path_tokens(std::string text) const {
@@ -179,21 +100,11 @@ class RegistryProxy::Session {
   }
 
   bool send_whole(const std::string& head, const std::string& body) {
-    return send(without_path_tokens(head) + connection_line() + "Content-Length: " +
-                std::to_string(body.size()) + "\r\n\r\n" + (is_head_ ? "" : without_path_tokens(body)));
+    return talk_.send(without_path_tokens(head) + talk_.connection_line() + "Content-Length: " +
+                      std::to_string(body.size()) + "\r\n\r\n" + (is_head_ ? "" : without_path_tokens(body)));
   }
 
-  [[nodiscard]] std::string connection_line() const {
-    return client_.first.tunnel ? "" : "Connection: close\r\n";
-  }
-
-  // Many clients show nothing but the status line: the reason is in it.
-  bool fail(int status, const std::string& why) {
-    client_.report(without_path_tokens(why), status < 500);
-    send_whole(status_head(status, why) + (client_.first.tunnel ? "Connection: close\r\n" : ""),
-               "ez: " + why + "\n");
-    return false;
-  }
+  bool fail(int status, const std::string& why) { return talk_.fail(status, without_path_tokens(why)); }
 
   // False: the connection ends.
   bool answer(ProxyRequest request) {
@@ -208,7 +119,7 @@ class RegistryProxy::Session {
     signer_ = signer_for(request);
     const Route* route = signer_.route;
     if (route != nullptr && !route->registry.withheld.empty()) return fail(403, route->registry.withheld);
-    if (route == nullptr && !client_.is_listed)
+    if (route == nullptr && !is_listed_)
       return fail(
           403, "that path of " + request.host + " is outside of your registries, and none of them lists it");
     std::vector<std::string> headers;
@@ -321,20 +232,17 @@ class RegistryProxy::Session {
     if (gives_login_away(held_)) return Error(Code::PermissionDenied, "the answer has the login in it");
     std::string out;
     if (!std::exchange(is_streaming_, true)) {
-      out = status_head(200, "OK") + reader_.current().about_body + connection_line() +
+      out = status_head(200, "OK") + reader_.current().about_body + talk_.connection_line() +
             "Transfer-Encoding: chunked\r\n\r\n";
     }
     std::size_t longest = guarded_.empty() ? 0 : guarded_[0].size();
     for (const auto& token : proxy_.rules_.path_tokens) longest = std::max(longest, token.first.size());
     const std::size_t kept = is_end ? 0 : std::min(held_.size(), longest);
-    if (const std::size_t size = held_.size() - kept; size > 0 && !is_head_) {
-      std::array<char, 20> digits{};
-      out.append(digits.data(), std::to_chars(digits.begin(), digits.end(), size, 16).ptr);
-      out.append("\r\n").append(held_, 0, size) += "\r\n";
-    }
+    if (held_.size() > kept && !is_head_)
+      out += InterceptedClient::chunk(std::string_view(held_).substr(0, held_.size() - kept));
     held_.erase(0, held_.size() - kept);
-    if (is_end && !is_head_) out += "0\r\n\r\n";
-    return send(out) ? Status() : Status(Error(Code::TaskCancelled, "the client has gone"));
+    if (is_end && !is_head_) out += InterceptedClient::chunk("");
+    return talk_.send(out) ? Status() : Status(Error(Code::TaskCancelled, "the client has gone"));
   }
 
   // Only a clear "not here" lets the name go on to the next index.
@@ -363,12 +271,10 @@ class RegistryProxy::Session {
   }
 
   const RegistryProxy& proxy_;
-  const Client& client_;
+  const InterceptedClient::Connection& client_;
+  const bool is_listed_;
+  InterceptedClient talk_;
   WebReader reader_;
-  std::shared_ptr<http::TlsContext> context_;
-  std::optional<http::TlsSession> tls_;
-  bool has_begun_ = false;
-  std::string received_;
   // Of the request that is being answered:
   Signer signer_;
   bool is_head_ = false;
@@ -438,23 +344,10 @@ std::vector<std::pair<std::string, std::uint16_t>> RegistryProxy::on_loopback() 
   return found;
 }
 
-std::string RegistryProxy::authority() const {
-  return std::ranges::any_of(routes_, &Route::is_secure) ? proxy_authority().chain.at(0).pem() : "";
-}
+bool RegistryProxy::ends_tls() const { return std::ranges::any_of(routes_, &Route::is_secure); }
 
-std::shared_ptr<http::TlsContext> RegistryProxy::context_for(const std::string& host) const {
-  const std::lock_guard lock(mutex_);
-  std::shared_ptr<http::TlsContext>& context = contexts_[host];
-  if (context) return context;
-  const security::CertifiedKey key =
-      certified({.use = security::CertificateOrder::Use::kServer, .common_name = "registry", .hosts = {host}},
-                &proxy_authority());
-  if (key.chain.empty()) return nullptr;
-  context = http::TlsContext::for_server(proxy_authority().chain.at(0));
-  context->present(key);
-  return context;
+void RegistryProxy::serve(const InterceptedClient::Connection& client, bool is_listed) const {
+  Session(*this, client, is_listed).run();
 }
-
-void RegistryProxy::serve(const Client& client) const { Session(*this, client).run(); }
 
 }  // namespace ez::environments

@@ -1,7 +1,6 @@
 // Answers a sandbox in the name of a person's package registries, and adds their logins on the way, so that
 // nothing inside holds one (docs/adr/sandbox.md). It only reads: GET and HEAD, below a registry's address
 // and of the files that its lists name.
-// For https:// it shows a certificate of an authority that lives as long as this process.
 //
 // Bounds: those of Egress, 4 GiB of an answer, 64 MiB of a list and 32 MiB of named paths. Thread-safe.
 #pragma once
@@ -9,12 +8,7 @@
 #include <map>
 #include <mutex>
 
-#include "environments/egress.h"
-#include "environments/proxy_request.h"
-
-namespace ez::http {
-class TlsContext;
-}
+#include "environments/intercepted_client.h"
 
 namespace ez::environments {
 
@@ -38,26 +32,16 @@ struct RegistryRules {
 
 class RegistryProxy {
  public:
-  struct Client {
-    int socket;
-    int stop;                   // readable when it has to end
-    const ProxyRequest& first;  // a tunnel is open already
-    bool is_listed;             // the sandbox may ask this host for anything
-    const EgressSite& site;
-    const EgressLimits& limits;
-    std::function<void(const std::string& trouble, bool is_refusal)> report;  // empty: it was reached
-  };
-
   explicit RegistryProxy(RegistryRules rules);
 
   // One that is withheld stays as reachable as any other host.
   [[nodiscard]] bool answers_for(const ProxyRequest& request, bool is_listed) const;
   // Host and port of those that programs ask without a proxy.
   [[nodiscard]] std::vector<std::pair<std::string, std::uint16_t>> on_loopback() const;
-  // What clients have to trust, as PEM; empty: no registry has https://.
-  [[nodiscard]] std::string authority() const;
-  // Until the client ends.
-  void serve(const Client& client) const;
+  // Whether one has https://, so that clients have to trust intercepting_authority().
+  [[nodiscard]] bool ends_tls() const;
+  // Until the client ends. `is_listed`: the sandbox may read anything of this host.
+  void serve(const InterceptedClient::Connection& client, bool is_listed) const;
 
  private:
   class Session;
@@ -75,12 +59,10 @@ class RegistryProxy {
   void add_named(const std::string& url, Signer signer) const;
   [[nodiscard]] Signer signer_of_named(const ProxyRequest& request) const;
   [[nodiscard]] std::vector<const Route*> routes_to(const ProxyRequest& request) const;
-  [[nodiscard]] std::shared_ptr<http::TlsContext> context_for(const std::string& host) const;
 
   const RegistryRules rules_;
   std::vector<Route> routes_;  // the longest path first
   mutable std::mutex mutex_;
-  mutable std::map<std::string, std::shared_ptr<http::TlsContext>> contexts_;
   // By authority and path. When they outgrow their bound they are dropped, and lists are read again.
   mutable std::map<std::string, Signer> named_, named_with_markers_;
   mutable std::size_t named_bytes_ = 0;

@@ -14,6 +14,7 @@ namespace ez::environments {
 namespace {
 
 constexpr int kMaxRedirects = 5;
+constexpr std::size_t kMaxAnswerHeaders = 200;
 constexpr long kConnectS = 30;
 constexpr long kSilenceS = 60;
 
@@ -83,6 +84,11 @@ class WebReader::Impl {
 
   Result<WebAnswer> get_once(const std::string& url, const std::vector<std::string>& headers,
                              std::uint64_t limit, const Sink& sink) {
+    return ask({"GET", url, headers, ""}, limit, sink, false);
+  }
+
+  Result<WebAnswer> ask(const WebRequest& request, std::uint64_t limit, const Sink& sink, bool sinks_all) {
+    const auto& [method, url, headers, body] = request;
     const auto host = host_of(url);
     if (!host) return Error(Code::InvalidArgument, "this address cannot be read: " + url.substr(0, 200));
     CURL* call = call_.get();
@@ -95,9 +101,15 @@ class WebReader::Impl {
     taken_ = 0;
     problem_.reset();
     sink_ = &sink;
+    sinks_all_ = sinks_all;
     curl_slist* list = nullptr;
     for (const std::string& one : headers) list = ::curl_slist_append(list, one.c_str());
     ::curl_easy_setopt(call, CURLOPT_URL, url.c_str());
+    ::curl_easy_setopt(call, CURLOPT_NOBODY, method == "HEAD" ? 1L : 0L);
+    if (method == "POST") {
+      ::curl_easy_setopt(call, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
+      ::curl_easy_setopt(call, CURLOPT_POSTFIELDS, body.data());
+    }
     ::curl_easy_setopt(call, CURLOPT_PROTOCOLS_STR, "http,https");
     ::curl_easy_setopt(call, CURLOPT_HTTPHEADER, list);
     ::curl_easy_setopt(call, CURLOPT_USERAGENT, "ez");
@@ -158,7 +170,7 @@ class WebReader::Impl {
       problem_ = Error(Code::InvalidArgument, "an answer has more than " + std::to_string(limit_) + " bytes");
       return false;
     }
-    if (*sink_ && status() == 200) {
+    if (*sink_ && (sinks_all_ || status() == 200)) {
       const Status sunk = (*sink_)(bytes);
       if (!sunk.ok()) problem_ = sunk.error();
       return sunk.ok();
@@ -174,6 +186,9 @@ class WebReader::Impl {
   void read_header(std::string_view line) {
     while (!line.empty() && (line.back() == '\n' || line.back() == '\r')) line.remove_suffix(1);
     answer_.status = status();
+    // Those before were of a proxy's answer, or of a provisional one.
+    if (line.starts_with("HTTP/")) return answer_.headers.clear();
+    if (line.contains(':') && answer_.headers.size() < kMaxAnswerHeaders) answer_.headers.emplace_back(line);
     if (starts_without_case(line, "content-type:") || starts_without_case(line, "content-encoding:"))
       answer_.about_body.append(line) += "\r\n";
     constexpr std::string_view kAuthentication = "www-authenticate:";
@@ -204,6 +219,7 @@ class WebReader::Impl {
   std::unique_ptr<CURL, void (*)(CURL*)> call_{nullptr, ::curl_easy_cleanup};  // it keeps its connections
   // Of the call that is going on:
   const Sink* sink_ = nullptr;
+  bool sinks_all_ = false;
   bool any_address_ = false;
   bool refused_ = false;
   std::uint64_t limit_ = 0;
@@ -224,6 +240,10 @@ Result<WebAnswer> WebReader::get(const std::string& url, const std::vector<std::
 Result<WebAnswer> WebReader::get_once(const std::string& url, const std::vector<std::string>& headers,
                                       std::uint64_t limit, const Sink& sink) {
   return impl_->get_once(url, headers, limit, sink);
+}
+
+Result<WebAnswer> WebReader::pass_on(const WebRequest& request, std::uint64_t limit, const Sink& sink) {
+  return impl_->ask(request, limit, sink, true);
 }
 
 const WebAnswer& WebReader::current() const { return impl_->current(); }

@@ -19,10 +19,18 @@ namespace ez::environments {
 
 struct WebAnswer {
   int status = 0;
-  std::string body;            // unless a sink took it
-  std::string authentication;  // WWW-Authenticate
-  std::string about_body;      // its lines Content-Type and Content-Encoding
-  std::string location;        // of a redirect, as a whole address
+  std::string body;                  // unless a sink took it
+  std::string authentication;        // WWW-Authenticate
+  std::string about_body;            // its lines Content-Type and Content-Encoding
+  std::string location;              // of a redirect, as a whole address
+  std::vector<std::string> headers;  // all its lines "Name: value"
+};
+
+struct WebRequest {
+  std::string method;  // GET, HEAD or POST
+  std::string url;
+  std::vector<std::string> headers;
+  std::string body;
 };
 
 class WebReader {
@@ -42,6 +50,8 @@ class WebReader {
   // The same without following a redirect.
   [[nodiscard]] Result<WebAnswer> get_once(const std::string& url, const std::vector<std::string>& headers,
                                            std::uint64_t limit, const Sink& sink = {});
+  // Likewise, and the sink gets the body whatever the status is.
+  [[nodiscard]] Result<WebAnswer> pass_on(const WebRequest& request, std::uint64_t limit, const Sink& sink);
   // For a sink: the answer that it is getting.
   [[nodiscard]] const WebAnswer& current() const;
   // In place of those of this process, as PEM.

@@ -19,6 +19,7 @@ Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place
                                                                 CallGate* gate) {
   environments::EgressRules rules;
   rules.allow = place.item().sandbox.hosts;
+  rules.reads_ecosystems_only = place.item().secrets.empty();
   rules.refusal = [](const std::string& authority) {
     return "the agent asked for " + authority +
            ", which its type does not name (`hosts`), nor its task (`sandbox.network`)";

@@ -6,6 +6,7 @@
 #include "base/environment_text.h"
 #include "base/json.h"
 #include "config/agent_name.h"
+#include "environments/intercepted_client.h"
 #include "http/proxy.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "runners/programs/personal_account.h"
@@ -143,7 +144,8 @@ class SetupBringer {
     }
     if (!setup_.key.headers.empty()) setup_.left_out.emplace_back("custom headers (they may hold a key)");
     if (!setup_.authorities.empty()) {
-      text_named(cli_.files, ".authorities.pem", authorities_with(setup_.authorities));
+      text_named(cli_.files, ".authorities.pem",
+                 authorities_with(setup_.authorities) + "\n" + environments::intercepting_authority());
       for (const char* name : {"NODE_EXTRA_CA_CERTS", "SSL_CERT_FILE"})
         set_variable(name, "/home/ez/.authorities.pem");
     }

@@ -94,6 +94,7 @@ Status SetupScripts::run(SetupWatch& watch, const SetupSecrets& secrets,
     environments::EgressRules rules{hosts, "environment.network", {}};
     rules.on_connect = on_connect;
     rules.registries = plan.registries.proxy;
+    rules.reads_ecosystems_only = secrets.get() == nullptr;  // a secret may be the login for one
     return SharedNetwork::open(make_spec().place, std::move(rules), log,
                                [this](const std::string& line) { trouble.note_network(line); });
   };

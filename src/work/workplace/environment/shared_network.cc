@@ -3,14 +3,17 @@
 #include <cstdlib>
 
 #include "base/authorities.h"
+#include "base/formatted.h"
 #include "environments/registry_proxy.h"
 #include "languages/ecosystem.h"
 #include "sandbox/machine.h"
+#include "workplace/environment/java_trust_store.h"
 
 namespace ez::agents {
 namespace {
 
 constexpr const char* kAuthoritiesFile = "/ez/authorities.pem";
+constexpr const char* kJavaAuthoritiesFile = "/ez/authorities.jks";
 
 // Empty where the worker trusts the system's alone.
 std::string authorities_of_worker() {
@@ -38,11 +41,13 @@ Result<SharedNetwork> SharedNetwork::open(const PlaceDoor& door, environments::E
   rules.site = environments::site_of_process();
   EZ_ASSIGN(out.proxy_, environments::Egress::serve(std::move(listener), rules, report));
   out.authorities_ = authorities_of_worker();
+  out.has_own_authority_ = rules.intercepts();
+  if (out.has_own_authority_) {
+    out.authorities_ = (out.authorities_.empty() ? authorities_with({}) : out.authorities_) + "\n" +
+                       environments::intercepting_authority();
+    out.java_authorities_ = java_trust_store(out.authorities_);
+  }
   if (!rules.registries) return out;
-  const std::string own = rules.registries->authority();
-  out.has_own_authority_ = !own.empty();
-  if (out.has_own_authority_)
-    out.authorities_ = (out.authorities_.empty() ? authorities_with({}) : out.authorities_) + "\n" + own;
   for (const auto& address : rules.registries->on_loopback()) {
     std::tie(rules.direct_host, rules.direct_port) = address;
     EZ_ASSIGN(listener, environments::listen_in(inside, rules.direct_port));
@@ -63,8 +68,14 @@ void SharedNetwork::join(SandboxSpec& spec) const {
   // At the front: what the task says itself holds.
   for (const std::string_view name : languages::list_of_all(&languages::Ecosystem::authority_variables))
     spec.environment.emplace(spec.environment.begin(), name, kAuthoritiesFile);
+  if (!has_own_authority_) return;
   // A `cafile` in npm's settings would replace those.
-  if (has_own_authority_) spec.environment.emplace_back("npm_config_cafile", kAuthoritiesFile);
+  spec.environment.emplace_back("npm_config_cafile", kAuthoritiesFile);
+  spec.files.emplace_back(kJavaAuthoritiesFile, java_authorities_);
+  for (auto& [name, value] : spec.environment) {
+    if (name == "JAVA_TOOL_OPTIONS")
+      value.insert(0, formatted("-Djavax.net.ssl.trustStore={} ", kJavaAuthoritiesFile));
+  }
 }
 
 }  // namespace ez::agents

@@ -34,7 +34,7 @@ class SharedNetwork {
   std::optional<environments::Place> own_;
   std::unique_ptr<environments::Egress> proxy_;
   std::vector<std::unique_ptr<environments::Egress>> registries_;  // at their addresses on loopback
-  std::string authorities_;
+  std::string authorities_, java_authorities_;
   bool has_own_authority_ = false;  // that of the registries' proxy is among them
 };
 

@@ -32,8 +32,9 @@ std::vector<const orchestration::Service*> ServicesResponse::with_migrations() c
 
 Status open_network(const Job& job, const SandboxSpec& command, ServicesResponse& response) {
   if (response.network) return {};
-  EZ_ASSIGN(SharedNetwork network,
-            SharedNetwork::open(command.place, {job.item.sandbox.hosts, "sandbox.network", {}}, job.log));
+  environments::EgressRules rules{job.item.sandbox.hosts, "sandbox.network", {}};
+  rules.reads_ecosystems_only = job.item.secrets.empty();  // a secret may be the login for one
+  EZ_ASSIGN(SharedNetwork network, SharedNetwork::open(command.place, std::move(rules), job.log));
   response.network.emplace(std::move(network));
   return {};
 }
