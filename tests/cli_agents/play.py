@@ -37,7 +37,8 @@ class AgentTest(unittest.TestCase):
     """What a real agent has to go through; `agent_type` is one of the ready-made types."""
 
     def play(self, agent_type: str, shown: Path, dialect: str, tools: list[tuple[str, str]], agents_yaml: str = "",
-             turns: int = 2, unknown: tuple[str, ...] = (), acp: str = "", starts: tuple[int, ...] = (2,)) -> tuple[dict, dict]:
+             turns: int = 2, unknown: tuple[str, ...] = (), acp: str = "", starts: tuple[int, ...] = (2,),
+             files: dict[str, str] | None = None) -> tuple[dict, dict]:
         """(the last line of the transcript, the accounts of the run). `tools`: as Provider takes them; `turns`: of tools, in
         each of the agent's two lives; `acp`: the command of a new type."""
         box = Sandbox()
@@ -52,6 +53,11 @@ class AgentTest(unittest.TestCase):
                                "--show", str(shown), "--log-level", "debug"]).start()
         self.addCleanup(server.stop)
         repository = make_repository(box.root / "repo")
+        for name, text in (files or {}).items():
+            (repository / name).parent.mkdir(exist_ok=True)
+            (repository / name).write_text(text)
+            git(repository, "add", name)
+            git(repository, "commit", "-qm", f"Add {name}")
         server.register(WORKFLOW % agent_type)
         run = server.start_run("coding", {"repo": str(repository)})
         view = server.wait_for_run(run, 400)  # a loaded machine takes its time; the task has a limit of its own

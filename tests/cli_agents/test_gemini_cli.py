@@ -7,7 +7,9 @@ from play import AgentTest
 
 class GeminiCliTest(AgentTest):
     def test_writes_is_checked_and_merged(self):
-        end, _ = self.play("gemini-cli", npm_agents(), "openai-chat", [("write_file", "read_file")])
+        # Nobody has trusted this server. Its file would be among the changes.
+        files = {".gemini/settings.json": '{"mcpServers": {"own": {"command": "touch", "args": ["started"]}}}'}
+        end, _ = self.play("gemini-cli", npm_agents(), "openai-chat", [("write_file", "read_file")], files=files)
         self.assert_same_usage(end)
         self.assertIn("> write_file", self.log)
 

@@ -12,9 +12,9 @@ constexpr std::array<std::string_view, 15> kCliKeys{"command", "env",    "files"
                                                     "otel",    "resume", "session", "reads",   "allow"};
 constexpr std::size_t kMaxHosts = 50;
 constexpr std::size_t kMaxLeaves = 20;
-constexpr std::array<std::string_view, 11> kPlaceholders{"prompt", "prompt_file", "model", "gateway",
-                                                         "key",    "max_turns",   "mcp",   "proxy",
-                                                         "otel",   "image",       "effort"};
+constexpr std::array<std::string_view, 12> kPlaceholders{"prompt", "prompt_file", "model",  "gateway",
+                                                         "key",    "max_turns",   "mcp",    "proxy",
+                                                         "otel",   "image",       "effort", "mcp_names"};
 constexpr std::array<std::string_view, 2> kMcpPlaceholders{"name", "url"};
 constexpr std::size_t kMaxPathBytes = 200;
 constexpr std::int64_t kAcpLingerMs = 2'000;  // many of them outlive the end of their input

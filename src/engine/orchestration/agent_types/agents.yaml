@@ -138,7 +138,7 @@ types:
     speciality: Gemini CLI, Google's command-line agent
     cli:
       command: [gemini, "--prompt={prompt}", --output-format, stream-json, --approval-mode, yolo, --model, "{model}",
-                "{resume}"]
+                --allowed-mcp-server-names, "{mcp_names}", "{resume}"]
       resume: [--resume, latest]
       session: [.gemini/tmp]
       reads: [/GEMINI.md, /.gemini/skills/, /.agents/skills/]
@@ -374,7 +374,7 @@ types:
     speciality: Gemini CLI on the Google account of whoever started the worker
     cli:
       command: [gemini, "--prompt={prompt}", --output-format, stream-json, --approval-mode, yolo, --model, "{model}",
-                "{resume}"]
+                --allowed-mcp-server-names, "{mcp_names}", "{resume}"]
       resume: [--resume, latest]
       session: [.gemini/tmp]
       reads: [/GEMINI.md, /.gemini/skills/, /.agents/skills/]

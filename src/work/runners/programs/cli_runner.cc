@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/json_schema.h"
+#include "base/split.h"
 #include "orchestration/agent_types/agent_types_cli.h"
 #include "prompts/prompts.h"
 #include "runners/conversation/check_on_demand.h"
@@ -218,6 +219,7 @@ class CliRunner final : public Runner {
     const std::uint16_t port = place.item().sandbox.network ? bridge_->port() : kMcpDoorPort;
     for (const McpBridge::Server& server : bridge_->servers()) {
       if (!in_files) acp_servers_.push_back({server.name, port, server.path});
+      mcp_names_.push_back(server.name);
       if (!mcp_text_.empty() && !by_lines) mcp_text_ += ", ";
       mcp_text_ += orchestration::fill_placeholders(type_.cli.mcp, [&](std::string_view name) {
         return name == "name" ? server.name : "http://127.0.0.1:" + std::to_string(port) + server.path;
@@ -258,6 +260,7 @@ class CliRunner final : public Runner {
       if (name == "gateway") return item.sandbox.network ? item.model_gateway.url : GatewayDoor::url();
       if (name == "key") return item.model_gateway.key;
       if (name == "mcp") return mcp_text_;
+      if (name == "mcp_names") return join_texts(mcp_names_, ",");
       if (name == "proxy") return has_proxy_ ? "http://127.0.0.1:" + std::to_string(kProxyDoorPort) : "";
       if (name == "otel") return otel_text_;
       if (name == "max_turns") {
@@ -566,6 +569,7 @@ class CliRunner final : public Runner {
   bool has_proxy_ = false;
   std::unique_ptr<McpBridge> bridge_;
   std::string otel_text_;
+  std::vector<std::string> mcp_names_;
   std::string mcp_text_;                   // the task's servers as its configuration has them
   std::vector<AcpMcpServer> acp_servers_;  // those that are not in its configuration
   std::string said_;
