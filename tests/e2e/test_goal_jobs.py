@@ -190,6 +190,25 @@ class NewProductTest(JobsCase):
         shown = self.ez("retry", "r1", "--follow", judge=[[says(impossible=[{"requirement": "R2", "why": "It is a matter of taste."}])]])
         self.assertRegex(shown, "(?s)a matter of taste.*Partly checked.*no independent example can show R2")
 
+    def test_an_example_without_an_assertion_counts_for_nothing(self):
+        def idle(call):
+            path = re.search(r"Examples in (\S+):", call.first_text)[1]
+            return Run(writes({path: cases(R1="yes") + "\n    def test_r2_allows_it(self):\n        print(open('R2').read())\n"}) + "ls tests")
+        shown = self.goal(status=1, lead=[ONE_JOB], a=[builds(A, R1="yes", R2="yes")], judge=[[idle, says()]])
+        self.assertRegex(self.heard("judge"), "the examples of R2 in .* have no assertion")
+        self.assertIn("The goal is not met: no judge has given an example of R2", shown)
+
+    def test_only_the_first_ending_has_the_commands_that_make_secrets(self):
+        self.commit({".ez/environment.yaml": json.dumps({"parts": {"app": {"test": SUITE}}, "product": {"run": "python3 -m http.server $PORT"}})})
+        readme = Run(writes({"README.md": "## Put it online\n```sh\nmake secrets\n```\n## Update it\n```sh\ngit pull\n```\n"}))
+        shown = self.goal(lead=[ONE_JOB], a=[[readme, *builds(A, R1="yes", R2="yes")]], judge=[AGREES])
+        self.assertRegex(shown, "To put it online.*\n +make secrets\n$")
+        self.ez("goal", "change", "r1", CHANGE, "--yes", lead=[CHANGE_PLAN], maybe=[builds(A, R1="maybe", R2="yes")],
+                judge=[[examples(R1="maybe"), says(asked=[{"file": A, "quote": CHANGE}])]])
+        shown = self.ez("follow", "r2")
+        self.assertRegex(shown, "To update it.*\n +git pull\n")
+        self.assertNotIn("make secrets", shown)
+
 
 class LaterChangeTest(JobsCase):
     def setUp(self):

@@ -72,6 +72,13 @@ void add_ways_to_go_on(const Value& run, NextSteps& steps) {
     steps.push_back({"ez goal waive " + id + " ID REASON", "lets the goal succeed without a requirement"});
 }
 
+std::string readme_advice(const std::string& purpose, const std::vector<std::string>& commands) {
+  if (commands.empty()) return "";
+  std::string text = "\n  " + purpose + ", as its README explains:\n";
+  for (const std::string& line : commands) text += "    " + printable(line) + "\n";
+  return text;
+}
+
 }  // namespace
 
 std::string goal_next_steps(Api& api, const Value& view, const FrameLimits& limits) {
@@ -84,7 +91,8 @@ std::string goal_next_steps(Api& api, const Value& view, const FrameLimits& limi
     const auto handover = api.get(run_target(run.string_or("id", ""), "/handover"));
     add_ways_to_the_work(view, handover.ok() ? *handover : Value(), steps);
     if (handover.ok() && run.string_or("state", "") == "succeeded") {
-      for (const std::string& line : texts_at(*handover, "deploy")) online += "    " + printable(line) + "\n";
+      online = readme_advice("To put it online", texts_at(*handover, "deploy")) +
+               readme_advice("To update it where it is online", texts_at(*handover, "update"));
     }
     merge = handover.ok() ? join_texts(texts_at(*handover, "notes"), "\n")
                           : "It is not known whether the work merges cleanly: " + handover.error().message();
@@ -96,7 +104,7 @@ std::string goal_next_steps(Api& api, const Value& view, const FrameLimits& limi
   return "\n" +
          indented_lines(table_text(steps) + word_wrapped(merge, std::max<std::size_t>(limits.width, 30) - 2),
                         "  ") +
-         (online.empty() ? "" : "\n  To put it online, as its README explains:\n" + online);
+         online;
 }
 
 std::string goal_ending_text(Api& api, const Value& view) {

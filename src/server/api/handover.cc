@@ -72,14 +72,14 @@ Value::List handover_notes(const core::Run& run, const Value& facts) {
   return notes;
 }
 
-// The first code block under the heading that starters have for it.
-Value::List deploy_commands(const std::string& readme) {
+// The first code block under a heading of the starters.
+Value::List readme_commands(const std::string& readme, std::string_view heading) {
   using Kind = orchestration::goals::MarkdownLine::Kind;
   constexpr std::size_t kMaxDeployLines = 12;
   Value::List lines;
   bool is_inside = false;
   for (const orchestration::goals::MarkdownLine& line : orchestration::goals::markdown_lines(readme)) {
-    if (line.kind == Kind::kHeading) is_inside = line.body == "Put it online";
+    if (line.kind == Kind::kHeading) is_inside = line.body == heading;
     if (is_inside && line.kind == Kind::kClosingFence) break;
     if (is_inside && line.kind == Kind::kCode && lines.size() < kMaxDeployLines)
       lines.emplace_back(orchestration::goals::plain_line(line.text));
@@ -94,7 +94,15 @@ Result<Value> handover_facts(const Services& services, const core::Run& run) {
   EZ_ASSIGN(const agents::Git git, open_repository_of(services, run));
   EZ_ASSIGN(const bool has_product, teamwork::has_product(git, run, run.head));
   view.set("has_product", has_product);
-  if (has_product) view.set("deploy", deploy_commands(project::text_in_commit(git, run.head, "README.md")));
+  if (has_product) {
+    // The first deployment makes the secrets, so its commands are not for a product that may be online.
+    const std::string& start = run.start_commit.empty() ? run.base : run.start_commit;
+    const bool is_changed =
+        !readme_commands(project::text_in_commit(git, start, "README.md"), "Put it online").empty();
+    const std::string readme = project::text_in_commit(git, run.head, "README.md");
+    view.set("deploy", is_changed ? Value::List() : readme_commands(readme, "Put it online"));
+    view.set("update", is_changed ? readme_commands(readme, "Update it") : Value::List());
+  }
   if (config::is_mirrored(run.repository)) return view;
   if (run.goal && core::is_terminal(run.state)) EZ_TRY(agents::finish_landing(git, run.branch));
   EZ_ASSIGN(const std::string tip, git.commit_of("refs/heads/" + run.branch));

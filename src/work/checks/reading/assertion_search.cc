@@ -48,11 +48,13 @@ bool AssertionSearch::asserts_nothing(const TestCase& test) const {
   static const RE2 kLooksForCrash(
       R"((?i)smoke|^(?:benchmark|example|fuzz|testmain$)|accept|allow|compile)"
       R"(|(?:no|not|n'?t|never|without)[ _]?(?:raise|throw|crash|panic|fail|err|exc|hang))");
+  return !RE2::PartialMatch(test.name, kLooksForCrash) && has_no_assertion(test);
+}
+
+bool AssertionSearch::has_no_assertion(const TestCase& test) const {
   static const RE2 kCalled(R"((?:^|[^\w.])(\w+)[(!])");
   static const RE2 kUsed(R"((\w+)[(!.])");
-  if (!readable_ || test.kind != TestKind::kCase || !test.marks.empty() ||
-      RE2::PartialMatch(test.name, kLooksForCrash))
-    return false;
+  if (!readable_ || test.kind != TestKind::kCase || !test.marks.empty()) return false;
   WordSet fixtures;
   const auto has_any = [](const WordSet& names, const WordSet& wanted) {
     return std::ranges::any_of(wanted, [&](const std::string& name) { return names.contains(name); });

@@ -10,6 +10,7 @@ class AssertionSearch {
  public:
   explicit AssertionSearch(const TestFile& file);
 
+  [[nodiscard]] bool has_no_assertion(const TestCase& test) const;
   // False too when its name says that it only looks for a crash.
   [[nodiscard]] bool asserts_nothing(const TestCase& test) const;
 

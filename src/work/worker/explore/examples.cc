@@ -1,10 +1,12 @@
 #include "worker/explore/examples.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/shortened.h"
 #include "base/value_members.h"
 #include "checks/compare/named_tests.h"
+#include "checks/reading/assertion_search.h"
 #include "checks/reading/tree_edits.h"
 #include "checks/reading/work_changes.h"
 #include "checks/run/clean_check.h"
@@ -101,6 +103,22 @@ std::vector<std::string> stray_failures(const checks::CheckRun& ran, const std::
   return strays;
 }
 
+// A pass shows nothing where no example of the requirement has an assertion.
+void drop_passes_without_assertion(JudgedFile& file) {
+  const checks::TestFile read(file.path, file.text, checks::TestHost::kTestFile, false);
+  const checks::AssertionSearch search(read);
+  file.unasserted.clear();
+  for (const std::string& id : file.requirements()) {
+    auto examples = read.outline.cases | std::views::filter([&](const checks::TestCase& test) {
+                      return checks::names_requirement(test.name, id);
+                    });
+    const auto is_idle = [&](const checks::TestCase& test) { return search.has_no_assertion(test); };
+    if (!file.passes(id) || examples.empty() || !std::ranges::all_of(examples, is_idle)) continue;
+    file.results.erase(id);
+    file.unasserted.push_back(id);
+  }
+}
+
 void read_example_results(const checks::CheckRun& ran, JudgedFile& file) {
   file.results.clear();
   file.printed = ran.process.stopped ? ran.text + ran.process.stopped->message() : ran.text;
@@ -162,6 +180,7 @@ Status run_examples(const Job& job, std::vector<JudgedFile>& files) {
   for (JudgedFile& file : files) {
     if (std::ranges::count(paths, file.path) == 0) continue;
     read_example_results(ran, file);
+    drop_passes_without_assertion(file);
     file.strays = stray_failures(ran, ids);
   }
   return {};

@@ -24,6 +24,7 @@ struct JudgedFile {
   std::string printed = "";                     // by that run
   std::string tried = "";                       // the text that it had
   std::vector<std::string> strays = {};         // failed tests of that run that name none of its requirements
+  std::vector<std::string> unasserted = {};     // requirements whose examples pass and assert nothing
   std::vector<std::string> failed_before = {};  // requirements, when its judge was asked again
 
   [[nodiscard]] std::vector<std::string> requirements() const;

@@ -27,7 +27,7 @@ std::string judges_words(const Value& said, std::string_view list, std::string_v
 // A failure goes to the author even if the judge does not explain it.
 Value weigh_examples(const JudgedFile& file, const Value& said, WeighedFindings& out) {
   Value examples{Value::Map{}};
-  std::vector<std::string> missing, unexpected, unshown;
+  std::vector<std::string> missing, unexpected, unshown, unasserted;
   std::string failures;
   for (const std::string& id : texts_at(file.asked, "impossible"))
     examples.set(id, Value::Map{{"result", "impossible"}});
@@ -49,11 +49,14 @@ Value weigh_examples(const JudgedFile& file, const Value& said, WeighedFindings&
     } else if (!excuse.empty()) {
       examples.set(id, Value::Map{{"result", "impossible"}, {"why", excuse}});
     } else {
-      missing.push_back(id);
+      (std::ranges::contains(file.unasserted, id) ? unasserted : missing).push_back(id);
     }
   }
   if (!missing.empty())
     out.problems.push_back("no example of " + name_list(missing) + " ran in " + file.path);
+  if (!unasserted.empty())
+    out.problems.push_back("the examples of " + name_list(unasserted) + " in " + file.path +
+                           " have no assertion, so they show nothing");
   if (!unshown.empty())
     out.problems.push_back("`faults` names " + name_list(unshown) + ", whose examples pass");
   if (!unexpected.empty()) {
