@@ -1,4 +1,4 @@
-"""A plain `ez do` asks at $20 in a terminal, and otherwise says that it has no budget."""
+"""A plain `ez do` asks at $20 in a terminal, and otherwise stops there."""
 import json
 import signal
 import unittest
@@ -75,26 +75,22 @@ class WithKey(AtTerminal):
         self.assertEqual((terminal.wait(), self.steps()), (1, [0, 1, 2]))
         self.assertNotIn("[y/N]", terminal.screen)
 
-    def test_an_unattended_job_has_no_budget_until_a_follow_up_in_a_terminal(self):
+    def test_an_unattended_job_stops_at_the_same_amount_and_keeps_its_work(self):
         self.costs(5)
         done = ez("do", "Work", "--agent", self.agent, "--no-review", data=self.box.data, cwd=self.repository)
-        self.assertIn("no budget", done.stdout)
-        self.assertEqual((done.returncode, self.server.run("r1")["cost_microusd"]), (0, 30_000_000))
-        self.provider.plan += [Step(f"touch {n}") for n in range(4)]
-        terminal = self.do("--continue")
-        terminal.wait_for(QUESTION)
-        terminal.press("yes\r")
-        self.assertEqual(terminal.wait(), 0, terminal.screen)
-        self.assertEqual(self.steps()[5:], [4, 5, 6, 7, 8])
+        self.assertRegex(done.stdout, r"(?s)at most \$20.*ez retry r1 --budget")
+        self.assertEqual((done.returncode, self.server.run("r1")["cost_microusd"]), (1, 18_000_000))
+        done = ez("retry", "r1", "--budget", "20", "--follow", data=self.box.data, cwd=self.repository)
+        self.assertEqual((done.returncode, self.steps()), (0, [0, 1, 2, 3, 4]), done.stdout + done.stderr)
 
-    def test_options_that_ask_nothing_set_no_budget(self):
+    def test_options_that_ask_nothing_set_the_same_budget(self):
         self.costs(1)
         for number, (option, variables) in enumerate([("--yes", {}), ("--json", {}), ("--plain", {"CI": "1"}), ("--detach", {})], 1):
             terminal = self.do(option, **variables)
             self.assertEqual(terminal.wait(), 0, terminal.screen)
             if option != "--json":
-                self.assertIn("no budget", terminal.screen)
-            self.assertIsNone(self.server.run(f"r{number}").get("budget_microusd"))
+                self.assertIn("at most $20", terminal.screen)
+            self.assertEqual(self.server.run(f"r{number}")["budget_microusd"], 20_000_000)
 
 
 class WithSignIn(DoCase):

@@ -49,13 +49,9 @@ bool may_ask_for_budget(const Arguments& given) {
 }
 
 void say_job_budget(Session& session, const Arguments& given, std::int64_t budget_microusd) {
-  if (given.has("json")) return;
-  std::string text = "no budget, so only time limits this job; --budget USD sets one";
-  if (budget_microusd > 0) {
-    text = may_ask_for_budget(given) ? "asks before it spends more than " : "at most ";
-    text += money_text(budget_microusd);
-  }
-  session.out << "budget   " << text << std::endl;
+  if (given.has("json") || budget_microusd == 0) return;
+  session.out << "budget   " << (may_ask_for_budget(given) ? "asks before it spends more than " : "at most ")
+              << money_text(budget_microusd) << std::endl;
 }
 
 bool has_budget_error(const Value& view) {

@@ -38,8 +38,7 @@ Result<Value> post_job_reply(Api& api, const Arguments& given, const EarlierJob&
   Value body = Value::Map{{"text", message.changes.front().sentence},
                           {"files", std::move(files)},
                           {"task", given.text("task")},
-                          {"network", Value::List(hosts.begin(), hosts.end())},
-                          {"usual_budget", may_ask_for_budget(given)}};
+                          {"network", Value::List(hosts.begin(), hosts.end())}};
   if (given.text("agent", job.agent) != job.agent) body.set("agent", given.text("agent"));
   if (given.has("apply") || given.has("squash") || given.has("signoff")) body.set("checkout", top);
   EZ_TRY(add_run_terms(given, body));

@@ -11,6 +11,7 @@
 #include "base/json.h"
 #include "base/sha256.h"
 #include "config/network_list.h"
+#include "config/usual_budget.h"
 #include "core/conversation.h"
 #include "models/gateway/gateway.h"
 #include "orchestration/file/agent_network.h"
@@ -113,7 +114,8 @@ Result<FollowUpStart> permitted_follow_up(const Services& services, const Deferr
     EZ_ASSIGN(made, follow_up_command(services, run, tasks, true, order.follow_up, order.checkout));
   }
   core::pb::StartRun& start = made.command;
-  if (run.budget_microusd != 0) start.mutable_terms()->set_budget_microusd(run.granted_microusd());
+  start.mutable_terms()->set_budget_microusd(run.budget_microusd != 0 ? run.granted_microusd()
+                                                                      : config::kUsualBudgetMicrousd);
   start.mutable_terms()->MergeFrom(order.terms);
   start.set_principal(caller.principal());
   start.set_client(caller.caller().client);

@@ -12,7 +12,6 @@
 #include "base/json.h"
 #include "base/sha256.h"
 #include "base/value_members.h"
-#include "config/usual_budget.h"
 #include "core/conversation.h"
 #include "engine/found_run.h"
 
@@ -29,7 +28,6 @@ struct JobReply {
   RunId named;
   FollowUpOrder order;
   bool answers = true;  // an open question
-  bool takes_usual_budget = false;
 
   RunId told_run = {};
   std::map<std::uint32_t, std::uint32_t> told =
@@ -172,8 +170,6 @@ class ReplyDelivery {
   Result<Value> follow_up(const core::Run& run) {
     FollowUpOrder order = reply_.order;
     order.interrupts = true;
-    if (reply_.takes_usual_budget && run.budget_microusd == 0 && order.terms.budget_microusd() == 0)
-      order.terms.set_budget_microusd(config::kUsualBudgetMicrousd);
     EZ_ASSIGN(const Value started, start_follow_up(context_, caller_, run, order));
     return Value(Value::Map{{"run", member_at(started, "run")},
                             {"taken_as", "follow_up"},
@@ -204,7 +200,7 @@ Status reply_to_job(Context& context, Request& request, const DeferredPtr& answe
   EZ_ASSIGN(const Value body, request.json_object());
   Fields fields(body);
   reply.answers = fields.flag("answers", true);
-  reply.takes_usual_budget = fields.flag("usual_budget", false);
+  (void)fields.flag("usual_budget", true);  // there is no follow-up without a budget
   EZ_ASSIGN(reply.order, read_follow_up(fields));
   reply.order.digest = sha256_hex(to_json(body));
   with_run(context, answer, reply.named, security::Permission::kRunControl,

@@ -30,9 +30,8 @@ struct DefaultsRow {
 constexpr DefaultsRow kDefaultsTable[] = {
     // work               asker                budget           review registries hosts  after first
     {asks_for<Changes>,   Asker::kPerson,     {kWorkBudget,     true,  true,      true,  false}},
-    {asks_for<Changes>,   Asker::kDetached,   {0,               true,  true,      true,  false}},
-    {asks_for<Changes>,   Asker::kUnattended, {0,               true,  true,      false, false}},
-    {asks_for<Changes>,   Asker::kProgram,    {kWorkBudget,     true,  true,      false, false}},
+    {asks_for<Changes>,   Asker::kDetached,   {kWorkBudget,     true,  true,      true,  false}},
+    {asks_for<Changes>,   kAnyAsker,          {kWorkBudget,     true,  true,      false, false}},
     {asks_for<Each>,      Asker::kPerson,     {kWorkBudget,     true,  true,      true,  true}},
     {asks_for<Each>,      Asker::kDetached,   {kWorkBudget,     true,  true,      true,  false}},
     {asks_for<Each>,      kAnyAsker,          {kWorkBudget,     true,  true,      false, false}},

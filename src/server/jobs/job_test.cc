@@ -92,7 +92,7 @@ TEST(Job, AnIssueGetsRegistriesOnlyWhenTheyAreNamed) {
 
 // For a program, a person, one who has detached, and nobody.
 template <typename T>
-std::vector<T> default_by_asker(decltype(Request::work) work, T Defaults::*member) {
+std::vector<T> default_by_asker(decltype(Request::work) work, T Defaults::* member) {
   Request request;
   request.work = std::move(work);
   std::vector<T> all;
@@ -103,9 +103,9 @@ std::vector<T> default_by_asker(decltype(Request::work) work, T Defaults::*membe
   return all;
 }
 
-TEST(JobDefaults, OnlyAChangeOfACommandThatCannotAskHasNoBudget) {
+TEST(JobDefaults, EveryJobWithAnAgentHasABudget) {
   const auto budget = &Defaults::budget_microusd;
-  EXPECT_THAT(default_by_asker(Changes(), budget), testing::ElementsAre(20'000'000, 20'000'000, 0, 0));
+  EXPECT_THAT(default_by_asker(Changes(), budget), testing::Each(20'000'000));
   EXPECT_THAT(default_by_asker(Each(), budget), testing::Each(20'000'000));
   EXPECT_THAT(default_by_asker(Goal(), budget), testing::Each(20'000'000));
   EXPECT_THAT(default_by_asker(Issue(), budget), testing::Each(10'000'000));

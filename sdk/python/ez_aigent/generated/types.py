@@ -1117,6 +1117,7 @@ GetHandoverAnswer = TypedDict("GetHandoverAnswer", {
     "has_product": "bool",
     "merge": "GetHandoverAnswer_Merge_1 | None",
     "notes": "list[str]",
+    "update": NotRequired["list[str]"],
 })
 GetHealthAnswer = TypedDict("GetHealthAnswer", {
     "status": "str",

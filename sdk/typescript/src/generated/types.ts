@@ -1436,7 +1436,7 @@ export type GetHandoverAnswer = {
   branch_has_more: boolean;
   /** The run's branch lacks its head. */
   branch_is_behind: boolean;
-  /** With a product: at most 12 lines of the first code block under "Put it online" in its README.md. */
+  /** For a product that the run has made: at most 12 lines of the first code block under "Put it online" in its README.md. */
   deploy?: Array<string>;
   /** A preview has something to start. */
   has_product: boolean;
@@ -1450,6 +1450,8 @@ export type GetHandoverAnswer = {
   } | null;
   /** About the merge and the branch, for people. */
   notes: Array<string>;
+  /** For a product that was there before the run: the same, under "Update it". */
+  update?: Array<string>;
 };
 
 export type GetHealthAnswer = {
@@ -3078,7 +3080,7 @@ export type ReplyToJobBody = {
   task?: string;
   /** As an answer, the number of a choice stands for that choice. */
   text: string;
-  /** A follow-up of a job without a budget gets $20. */
+  /** Has no effect: every follow-up has a budget. */
   usual_budget?: boolean;
 };
 
