@@ -86,7 +86,12 @@ def by_mcp_review(case, script):
 
 
 def by_push(case, script):
-    status = case.status_of(case.push(case.propose("echo Notes > NOTES.md"), script))
+    commit = case.push(case.propose("echo Notes > NOTES.md"), script)
+    status = case.status_of(commit)
+    if asked_for := re.search("comment (/ez dismiss .*)", status["description"]):
+        case.assertEqual(status["status"], "failure")
+        case.forge.call("POST", f"~/issues/{case.task('pr-open')['output']['requests'][0]['number']}/comments", {"body": asked_for[1]})
+        status = case.until(lambda: (now := case.status_of(commit))["status"] == "success" and now)
     case.ez("cancel", case.run_id)
     return {"outcome": case.verdict(status["target_url"].rpartition("/")[2])["outcome"], "lands": status["status"] == "success"}
 
@@ -139,7 +144,10 @@ class EntrancesTest(EntranceCase):
         return {"outcome": outcome}
 
     def status_of(self, commit, repository="~"):
-        [status] = self.until(lambda: self.forge.call("GET", f"{repository}/commits/{commit}/status")["statuses"])
+        def final():
+            return [one for one in self.forge.call("GET", f"{repository}/commits/{commit}/status")["statuses"] or [] if one["status"] != "pending"]
+
+        [status] = self.until(final)
         self.assertEqual(status["context"], "ez/change")
         return status
 
@@ -153,6 +161,22 @@ class EntrancesTest(EntranceCase):
                 with self.subTest(entrance=entrance.__name__, change=name):
                     found = entrance(self, change.script)
                     self.assertEqual(found, {field: getattr(change, field) for field in found})
+
+    def test_pushes_are_checked_after_the_run_of_a_job_has_ended(self):
+        self.run_id = self.finished_job(ADDS_FEE, "--pr")["id"]
+        branch = self.task("pr-open")["output"]["branch"]
+        commit = self.push(branch, BREAKS_TOTAL)
+        self.assertEqual(self.status_of(commit)["status"], "failure")
+        told = self.forge.call("GET", f"~/commits/{commit}/statuses")
+        self.assertEqual([one["status"] for one in sorted(told, key=lambda one: one["id"])], ["pending", "failure"])
+        self.server.stop()
+        commit = self.push(branch, SKIPS_TOTAL)
+        self.server.start()
+        self.assertIn(f"comment /ez dismiss {commit[:12]}", self.status_of(commit)["description"])
+        self.forge.call("POST", "~/issues/1/comments", {"body": f"/ez dismiss {commit}"}, "mallory")
+        self.forge.call("POST", "~/issues/1/comments", {"body": "/ez dismiss 0123456789ab"}, "bot")
+        self.forge.call("POST", "~/issues/1/comments", {"body": f"/ez dismiss {commit}"})
+        self.assertEqual(self.until(lambda: re.search("accepted by (.*)", self.status_of(commit)["description"]))[1], "ada")
 
     def test_a_push_to_a_fork_needs_a_decision_where_an_agent_would(self):
         fork = self.forge.call("POST", "~/forks", {"name": "app"}, "bot")

@@ -34,6 +34,10 @@ void Teamwork::start(const std::string& own_url,
       look_at(*run);
       return true;
     });
+    for (const auto& [key, pull] : state.experience.pulls) {
+      if (const RunId run{pull->run()}; pull->state() == "open" && !state.share_run(run))
+        publisher_.look_at(run, true);
+    }
     if (!state.experience.pulls.empty()) outcomes_.wake();
     live_ = true;
   });

@@ -8,6 +8,7 @@
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
 #include "teamwork/publishing/derived_runs.h"
+#include "teamwork/publishing/dismissals.h"
 #include "teamwork/publishing/pull_records.h"
 #include "telemetry/log.h"
 
@@ -94,6 +95,13 @@ bool awaits_reopening(const core::Run& run) {
          system_clock().now_ms() < std::min(end_of_following(run), run.finished_ms + kReopeningMs);
 }
 
+bool awaits_pushes(const core::Run& run) {
+  return run.state == core::RunState::kSucceeded && run.definition().job.is_change() && !run.goal &&
+         !list_at(last_record(run), "requests").empty() &&
+         run.find(orchestration::review_task(1)) == UINT32_MAX &&
+         system_clock().now_ms() < end_of_following(run);
+}
+
 Jobs::Pause Follower::turn() {
   if (const Jobs::Pause left = backoff_.left()) return left;
   const Result<Jobs::Pause> pause = advance();
@@ -121,13 +129,17 @@ Result<Jobs::Pause> Follower::advance() {
   const core::Run& run = **found;
   const std::int64_t now_ms = system_clock().now_ms();
   const WaitingTask waiting = run.state == core::RunState::kRunning ? waiting_task(run) : WaitingTask();
-  if (waiting.task == nullptr && (is_resumed_ || !awaits_reopening(run))) return Jobs::Pause();
+  checks_pushes_ = awaits_pushes(run);
+  if (waiting.task == nullptr && (is_done_ || (!awaits_reopening(run) && !checks_pushes_)))
+    return Jobs::Pause();
   begin_wait(run, waiting.task != nullptr ? *waiting.task : run.tasks[run.find(orchestration::kOpenTask)]);
   const Jobs::Pause due = watchlist_.take_turn(id_);
   if (due == Jobs::Pause(0) || now_ms >= look_at_ms_) {
     look_at_ms_ = INT64_MAX;
     problem_.clear();
-    EZ_TRY(waiting.task == nullptr ? watch_closed(run) : serve(*found, waiting));
+    EZ_TRY(waiting.task != nullptr ? serve(*found, waiting)
+           : checks_pushes_        ? watch_pushes(*found)
+                                   : watch_closed(run));
     return Jobs::Pause(0);
   }
   // A failure is left to the next look, which knows what to make of it.
@@ -193,9 +205,8 @@ bool Follower::may_pass(const Error& error) {
   return now_ms - refused_since_ms_ < std::min(longest_ms, kRefusedPolls * poll_ms_);
 }
 
-Result<Follower::Step> Follower::look(const Cow<core::Run>& run, std::uint32_t round) {
-  if (round == 0 && is_issue_closed(ports_, *run))
-    return Step{Step::Kind::kCancel, std::string(orchestration::kStoppedByIssue) + "was closed"};
+// True: it was current, and `review_` still is.
+Result<bool> Follower::renew_publication(const Cow<core::Run>& run) {
   bool is_current = review_ && publication_->run().head == run->head;
   if (is_current) {
     EZ_ASSIGN(is_current, publication_->refresh());
@@ -205,6 +216,20 @@ Result<Follower::Step> Follower::look(const Cow<core::Run>& run, std::uint32_t r
     EZ_TRY(publication_.emplace(ports_, run, run->definition().publish).publish());
   }
   EZ_TRY(record_pulls(ports_, outcomes_, *publication_));
+  return is_current;
+}
+
+Status Follower::check_heads() {
+  EZ_TRY(checks_.report());
+  EZ_TRY(publication_->read_checks());
+  EZ_TRY(take_dismissals(ports_, *publication_));
+  return checks_.start(*publication_);
+}
+
+Result<Follower::Step> Follower::look(const Cow<core::Run>& run, std::uint32_t round) {
+  if (round == 0 && is_issue_closed(ports_, *run))
+    return Step{Step::Kind::kCancel, std::string(orchestration::kStoppedByIssue) + "was closed"};
+  EZ_ASSIGN(const bool is_current, renew_publication(run));
   if (round == 0) return Step{Step::Kind::kSignal, publication_->record()};
   if (!is_current) review_.emplace(ports_, *publication_, round);
   watch_proposals();
@@ -219,9 +244,7 @@ Result<Follower::Step> Follower::look(const Cow<core::Run>& run, std::uint32_t r
     return end_following();
   closed_since_ms_ = 0;
   if (!is_over) look_by(end_ms);
-  EZ_TRY(checks_.report());
-  EZ_TRY(publication_->read_checks());
-  EZ_TRY(checks_.start(*publication_));
+  EZ_TRY(check_heads());
   auto step = publication_->is_queued() ? Result<Step>(Step()) : next_round();
   for (const std::string& text : {answered.ok() ? "" : answered.error().message(), publication_->problem(),
                                   checks_.problem(), review_->problem()}) {
@@ -291,7 +314,22 @@ Status Follower::watch_closed(const core::Run& run) {
   EZ_ASSIGN(const auto open, open_recorded(ports_, run));
   if (open.empty()) return {};
   EZ_TRY(resume_following(ports_, run));
-  is_resumed_ = true;
+  is_done_ = true;
+  return {};
+}
+
+Status Follower::watch_pushes(const Cow<core::Run>& run) {
+  // First, since a publication would make this run the newest of the pull request again.
+  EZ_ASSIGN(const auto open, open_recorded(ports_, *run));
+  is_done_ = std::ranges::all_of(
+      open, [&](const RecordedRequest& each) { return names_later_run(each.now, run->id); });
+  if (is_done_) return {};
+  EZ_ASSIGN(const bool is_current, renew_publication(run));
+  if (!is_current) review_.emplace(ports_, *publication_, 1);
+  watch_proposals();
+  look_by(end_of_following(*run));
+  EZ_TRY(check_heads());
+  problem_ = checks_.problem();
   return {};
 }
 

@@ -2,7 +2,7 @@
 //
 // Each look derives the next step from the run and from what the forge says now. A refusal is retried for a
 // while and then pauses the task. A paused task gets the same looks, and goes on once one of them succeeds.
-// One thread at a time; blocks.
+// It outlives a run that awaits a reopening or pushes. One thread at a time; blocks.
 #pragma once
 
 #include "teamwork/outcomes/outcome_watch.h"
@@ -22,6 +22,8 @@ struct WaitingTask {
 [[nodiscard]] std::string closed_text(const std::vector<std::string>& addresses);
 // It was cancelled for a closed pull request lately, and is taken up if that opens again.
 [[nodiscard]] bool awaits_reopening(const core::Run& run);
+// It is a job that ended when its pull request was open. Later pushes there still get its checks.
+[[nodiscard]] bool awaits_pushes(const core::Run& run);
 
 class Follower {
  public:
@@ -35,6 +37,8 @@ class Follower {
         checks_(ports) {}
 
   [[nodiscard]] Jobs::Pause turn();
+  // As of the last turn.
+  [[nodiscard]] bool checks_pushes() const { return checks_pushes_; }
   // As of the last turn; empty: none.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
@@ -47,6 +51,7 @@ class Follower {
   [[nodiscard]] Result<Jobs::Pause> advance();
   void begin_wait(const core::Run& run, const core::Task& task);
   [[nodiscard]] Status serve(const Cow<core::Run>& run, const WaitingTask& waiting);
+  [[nodiscard]] Result<bool> renew_publication(const Cow<core::Run>& run);
   [[nodiscard]] Result<Step> look(const Cow<core::Run>& run, std::uint32_t round);
   [[nodiscard]] Result<Step> next_round();
   [[nodiscard]] Result<Step> end_following();
@@ -54,6 +59,8 @@ class Follower {
   [[nodiscard]] bool may_pass(const Error& error);
   [[nodiscard]] Status watch_conflict(const Cow<core::Run>& run, const WaitingTask& waiting);
   [[nodiscard]] Status watch_closed(const core::Run& run);
+  [[nodiscard]] Status watch_pushes(const Cow<core::Run>& run);
+  [[nodiscard]] Status check_heads();
   [[nodiscard]] Status ask_for_person(const core::Run& run, const core::Task& task);
   [[nodiscard]] Status release(const core::Task& task) const;
   [[nodiscard]] Status signal(const Value& output, const Error* failure = nullptr) const;
@@ -76,7 +83,8 @@ class Follower {
   std::int64_t look_at_ms_ = 0;  // whatever the watchlist says
   std::int64_t refused_since_ms_ = 0;
   std::int64_t closed_since_ms_ = 0;
-  bool is_resumed_ = false;  // by another run, since its pull request was reopened
+  bool checks_pushes_ = false;
+  bool is_done_ = false;  // of a run that has ended: its pull request has too, or another run has it
 };
 
 }  // namespace ez::teamwork

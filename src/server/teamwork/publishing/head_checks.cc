@@ -15,6 +15,7 @@
 #include "orchestration/review_job.h"
 #include "security/sealed_input.h"
 #include "teamwork/publishing/derived_runs.h"
+#include "teamwork/publishing/dismissals.h"
 #include "teamwork/publishing/judged_heads.h"
 #include "teamwork/publishing/requirements.h"
 
@@ -134,13 +135,14 @@ bool was_hindered(const core::Run& run) {
 
 // Without its name and address. The first task that is red decides.
 forge::CommitStatus status_of_tasks(const core::Run& run, const std::vector<std::uint32_t>& tasks,
-                                    bool is_trusted) {
+                                    const std::string& commit, bool is_trusted) {
   forge::CommitStatus status;
   for (const std::uint32_t i : tasks) {
     const auto judged = head_verdict(run, i);
     status.failed =
         judged ? stops_merge(*judged, is_trusted) : run.tasks[i].state == core::TaskState::kFailed;
-    status.description = judged          ? status_line(*judged)
+    const bool may_be_dismissed = judged && status.failed && !stops_merge(*judged, /*is_trusted=*/true);
+    status.description = judged          ? status_line(*judged, may_be_dismissed ? dismissal_of(commit) : "")
                          : status.failed ? "failed on this commit"
                                          : "passed on this commit";
     if (status.failed) break;
@@ -193,7 +195,7 @@ Status HeadChecks::start_on(const Publication& publication, const Proposal& prop
   Checking checking;
   checking.repository = proposal.target->status_project().url();
   checking.request = proposal.status_request();
-  checking.is_trusted = !proposal.target->fork || commit == proposal.queue_commit;
+  checking.is_trusted = commit == proposal.queue_commit;
   const bool judges = run.definition().job.is_change() && !run.goal;
   std::vector<orchestration::Task> tasks;
   std::map<std::string, std::uint32_t> distinct;
@@ -236,6 +238,15 @@ Status HeadChecks::start_on(const Publication& publication, const Proposal& prop
       again = !started.ok() || (*started)->state == core::RunState::kCancelled ||
               (was_hindered(**started) && ++checking.hindered < kMaxHinderedRuns);
     }
+    EZ_ASSIGN(const Cow<core::Run> started, ports_.find_run(checking.run));
+    for (const auto& [name, its_tasks] : checking.tasks) {
+      EZ_TRY(proposal.target->status_project().set_request_status(checking.request, commit,
+                                                                  {.name = name,
+                                                                   .description = "is being checked",
+                                                                   .url = ports_.link_to(*started),
+                                                                   .job = "",
+                                                                   .pending = true}));
+    }
   }
   commits_[commit] = std::move(checking);
   return {};
@@ -256,7 +267,7 @@ Result<bool> HeadChecks::report() {
                            (was_hindered(*run) && checking.hindered < kMaxHinderedRuns);
         continue;
       }
-      forge::CommitStatus status = status_of_tasks(*run, at->second, checking.is_trusted);
+      forge::CommitStatus status = status_of_tasks(*run, at->second, commit, checking.is_trusted);
       status.name = at->first;
       status.url = ports_.link_to(*run);
       EZ_TRY(project->set_request_status(checking.request, commit, status));

@@ -64,14 +64,16 @@ bool stops_merge(const verdict::Verdict& verdict, bool is_trusted) {
          (verdict.outcome == verdict::Outcome::kNeedsReview && !is_trusted);
 }
 
-std::string status_line(const verdict::Verdict& verdict) {
+std::string status_line(const verdict::Verdict& verdict, const std::string& dismissal) {
   constexpr std::size_t kMaxStatusBytes = 130;
-  if (verdict.findings.empty() || verdict.findings.front().severity != verdict::Severity::kReview)
-    return single_line(verdict.headline(), kMaxStatusBytes);
-  const verdict::Finding& first = verdict.findings.front();
-  return single_line(std::string(title_of(verdict.outcome)) + ": " + first.label + " (" + first.subject +
-                         "); " + verdict.summary,
-                     kMaxStatusBytes);
+  std::string line = verdict.headline();
+  if (!verdict.findings.empty() && verdict.findings.front().severity == verdict::Severity::kReview) {
+    const verdict::Finding& first = verdict.findings.front();
+    line = std::string(title_of(verdict.outcome)) + ": " + first.label + " (" + first.subject + ")";
+    if (dismissal.empty()) line += "; " + verdict.summary;
+  }
+  const std::string advice = dismissal.empty() ? "" : "; if intended, comment " + dismissal;
+  return single_line(line, kMaxStatusBytes - advice.size()) + advice;
 }
 
 }  // namespace ez::teamwork

@@ -15,9 +15,11 @@ namespace ez::teamwork {
 
 // Nullopt: it is another kind of task, or it has not judged.
 [[nodiscard]] std::optional<verdict::Verdict> head_verdict(const core::Run& run, std::uint32_t task);
-// `is_trusted`: somebody who may write to the project has pushed the commit, or put it into the merge queue.
+// `is_trusted`: somebody who may write to the project has accepted the commit, as by putting it into the
+// merge queue.
 [[nodiscard]] bool stops_merge(const verdict::Verdict& verdict, bool is_trusted);
-// For the description of a status. What needs a look comes first.
-[[nodiscard]] std::string status_line(const verdict::Verdict& verdict);
+// For the description of a status. What needs a look comes first, and last the comment that accepts it, if
+// any.
+[[nodiscard]] std::string status_line(const verdict::Verdict& verdict, const std::string& dismissal);
 
 }  // namespace ez::teamwork

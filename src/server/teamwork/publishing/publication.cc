@@ -100,6 +100,16 @@ Status say_once(forge::Project& project, std::int64_t number, const std::string&
   return project.reply(number, has_thread ? thread : "", with_mark(text, key));
 }
 
+bool names_later_run(const forge::PullRequest& request, RunId run) {
+  const std::string& body = request.body;
+  const std::string start = std::string(kMarkStart) + "begin r";
+  const std::size_t at = body.find(start);
+  if (at == body.npos) return false;
+  RunId other;
+  std::from_chars(body.data() + at + start.size(), body.data() + body.size(), other.value);
+  return other.value > run.value;
+}
+
 Value last_record(const core::Run& run) {
   if (run.definition().publish.is_null()) return {};
   for (std::uint32_t round = orchestration::kMaxFollowUps + 1; round > 0; --round) {
@@ -187,14 +197,8 @@ bool Publication::is_queued() const {
 }
 
 bool Publication::is_handed_over(const Proposal& proposal) const {
-  if (!run_->definition().branch || !proposal.is_recorded || !proposal.is_open()) return false;
-  const std::string& body = proposal.request.body;
-  const std::string start = std::string(kMarkStart) + "begin r";
-  const std::size_t at = body.find(start);
-  if (at == body.npos) return false;
-  RunId other;
-  std::from_chars(body.data() + at + start.size(), body.data() + body.size(), other.value);
-  return other.value > run_->id.value;
+  return run_->definition().branch && proposal.is_recorded && proposal.is_open() &&
+         names_later_run(proposal.request, run_->id);
 }
 
 bool Publication::has_try_left() const {

@@ -38,6 +38,9 @@ struct Proposal {
 [[nodiscard]] Status say_once(forge::Project& project, std::int64_t number, const std::string& thread,
                               const std::string& text, const std::string& key);
 
+// Whether a later run has written its description.
+[[nodiscard]] bool names_later_run(const forge::PullRequest& request, RunId run);
+
 class Publication {
  public:
   // `rules`: as Workflow::publish.

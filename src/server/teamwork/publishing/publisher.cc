@@ -67,7 +67,7 @@ void Publisher::start() {
 void Publisher::finished(const core::Run& run) {
   if (run.definition().publish.is_null()) return;
   outcomes_.wake();
-  if (!jobs_.wake(to_text(run.id)) && awaits_reopening(run)) look_at(run.id, true);
+  if (!jobs_.wake(to_text(run.id)) && (awaits_reopening(run) || awaits_pushes(run))) look_at(run.id, true);
 }
 
 void Publisher::look_at(RunId run, bool is_recovered) {
@@ -79,8 +79,18 @@ void Publisher::look_at(RunId run, bool is_recovered) {
         const std::lock_guard lock(mutex_);
         problems_.erase(run);
         if (!follower->problem().empty()) problems_[run] = follower->problem();
+        if (pause && follower->checks_pushes()) {
+          checking_pushes_.insert(run);
+        } else {
+          checking_pushes_.erase(run);
+        }
         return pause;
       });
+}
+
+bool Publisher::checks_pushes() const {
+  const std::lock_guard lock(mutex_);
+  return !checking_pushes_.empty();
 }
 
 Value Publisher::view(const core::Run& run) const {

@@ -4,6 +4,8 @@
 // Thread-safe; four runs are served at a time.
 #pragma once
 
+#include <set>
+
 #include "teamwork/jobs.h"
 #include "teamwork/outcomes/outcome_watch.h"
 #include "teamwork/ports.h"
@@ -21,6 +23,8 @@ class Publisher {
   // None of these waits.
   void look_at(RunId run, bool is_recovered);
   void finished(const core::Run& run);
+  // Whether a run that has ended still has an open pull request whose pushes are checked.
+  [[nodiscard]] bool checks_pushes() const;
   void take_webhook(const forge::WebhookSubject& subject) { watchlist_.take_webhook(subject); }
   // `done` gets {run, state, problem, requests}. The forge is asked about requests that outlived the run.
   void show(const Cow<core::Run>& run, const std::function<void(const Value&)>& done);
@@ -38,6 +42,7 @@ class Publisher {
   OutcomeWatch& outcomes_;
   mutable std::mutex mutex_;
   std::map<RunId, std::string> problems_;
+  std::set<RunId> checking_pushes_;
   Jobs jobs_{4};
   Watchlist watchlist_{ports_, jobs_};
 };
