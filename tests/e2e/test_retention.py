@@ -2,6 +2,7 @@
 import unittest
 
 from harness import Problem, Sandbox, Server, ez, wait_until
+from test_do import DoCase
 
 PLAIN = "name: plain\ntasks:\n  - {id: a, run: 'echo made > $EZ_ARTIFACTS/out.txt'}\n"
 OWN = "name: own\nretention: {runs: 1}\ntasks:\n  - {id: a, run: 'true'}\n"
@@ -69,6 +70,19 @@ class RetentionTest(unittest.TestCase):
         for option in (["--retain-days", "0"], ["--retain-runs", "many"]):
             answer = ez("up", *option, data=self.box.data)
             self.assertEqual(answer.returncode, 2, answer.stderr)
+
+
+class OpenJobsTest(DoCase):
+    def test_work_that_is_ready_stays(self):
+        for name in "abc":
+            self.ez("do", f"Write {name} by: echo {name} > {name}.md", "--no-review")
+        self.ez("discard", "r2")
+        self.ez("down")
+        server = Server(self.box.data, extra=["--retain-runs", "1"]).start()
+        self.addCleanup(server.stop)
+        wait_until(lambda: [run["id"] for run in server.call("GET", "/v1/runs")["items"]] == ["r3", "r1"], "the removal of r2 alone")
+        self.ez("apply", "r1")
+        self.assertEqual((self.repository / "a.md").read_text(), "a\n")
 
 
 if __name__ == "__main__":

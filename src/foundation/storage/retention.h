@@ -1,5 +1,6 @@
 // Retention: finished runs that are old, or too many, leave history; their references to blobs and their logs
-// go with them. What is live is not in history and is never touched.
+// go with them. What is live is not in history and is never touched, and neither is work that is still
+// needed.
 //
 // A rule for one workflow replaces the rule for all. Each step removes a bounded number of runs: references
 // and logs first, then the rows, so that a crash between leaves rows that the next step removes.
@@ -8,6 +9,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -33,8 +36,11 @@ class Retention {
   Retention(History& history, BlobStore& blobs, AttemptLogs& logs)
       : history_(history), blobs_(blobs), logs_(logs) {}
 
+  // The runs that no rule removes. It is asked at most once a step, and only if a rule would remove any.
+  using Needed = std::function<Result<std::set<RunId>>()>;
   // How many runs were removed; kRunsPerStep: there may be more to do.
-  [[nodiscard]] Result<std::size_t> step(std::span<const RetentionRule> rules, std::int64_t now_ms);
+  [[nodiscard]] Result<std::size_t> step(std::span<const RetentionRule> rules, std::int64_t now_ms,
+                                         const Needed& needed);
 
  private:
   [[nodiscard]] Status remove(const std::vector<RunId>& ids);

@@ -263,8 +263,9 @@ class Running final : public serving::Role {
                                             options.report_fd >= 0, shells_ ? shells_->key() : "", notice_}));
     }
     start_healer(options);
-    housekeeping_ = std::make_unique<datadir::Housekeeping>(data_, *stores_.history, *stores_.blobs,
-                                                            *stores_.logs, system_clock());
+    housekeeping_ = std::make_unique<datadir::Housekeeping>(
+        data_, *stores_.history, *stores_.blobs, *stores_.logs,
+        std::bind_front(&api::Api::runs_of_open_jobs, api_.get()), system_clock());
     learn_rules();
     backups_->start();
     return {};
@@ -332,7 +333,7 @@ class Running final : public serving::Role {
         *engine_, [](const core::State& state) { return state.live_runs > 0 || !state.schedules.empty(); });
     const auto triggers = messaging::stored_triggers(*queue_manager_);
     return idle_->may_end(!busy.ok() || *busy || !triggers.ok() || !triggers->empty() ||
-                          api_->has_followers() ||
+                          api_->has_followers() || forges_.team().publisher().checks_pushes() ||
                           !previews_->list([](const auto&) { return true; }).empty());
   }
   bool keep_house() override {

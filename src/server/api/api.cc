@@ -8,6 +8,7 @@
 #include "api/context.h"
 #include "api/follow_ups.h"
 #include "api/forge_setup.h"
+#include "api/job_list.h"
 #include "api/job_replies.h"
 #include "api/knowledge.h"
 #include "api/mcp_calls.h"
@@ -140,6 +141,8 @@ void Api::add_routes(Router& router) {
 std::function<void(const Access&)> Api::on_access() {
   return [metrics = context_->http_metrics.get()](const Access& access) { metrics->observe(access); };
 }
+
+Result<std::set<RunId>> Api::runs_of_open_jobs() const { return api::runs_of_open_jobs(*context_); }
 
 bool Api::has_followers() const { return context_->followers > 0; }
 

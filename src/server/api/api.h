@@ -18,6 +18,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "base/clock.h"
@@ -159,6 +160,8 @@ class Api {
   void stop();
   // Counts requests and their latencies by route; after add_routes(). Valid as long as the Api.
   [[nodiscard]] std::function<void(const Access&)> on_access();
+  // Of all callers. Waits for the engine, the history and git.
+  [[nodiscard]] Result<std::set<RunId>> runs_of_open_jobs() const;
   [[nodiscard]] bool has_followers() const;  // open event streams
   // The figures of that server enter the metrics; it must be told nullptr before the server goes.
   void observe(const Server* server);

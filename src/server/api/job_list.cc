@@ -50,7 +50,8 @@ std::int64_t last_midnight_ms(std::int64_t now_ms) {
 
 class JobList {
  public:
-  JobList(const Services& services, const Deferred& caller, const JobQuery& query)
+  // `caller` null: the server itself, which reads all.
+  JobList(const Services& services, const Deferred* caller, const JobQuery& query)
       : services_(services), caller_(caller), query_(query) {}
 
   Result<Value::List> read(const std::vector<Cow<core::Run>>& live) {
@@ -95,7 +96,7 @@ class JobList {
 
   [[nodiscard]] bool may_list(std::string_view name_space, security::Object object) const {
     return (name_space_ == "*" || name_space_ == name_space) &&
-           caller_.may(security::Permission::kRunRead, name_space, object);
+           (caller_ == nullptr || caller_->may(security::Permission::kRunRead, name_space, object));
   }
 
   void add(RunId id, jobs::JobRun run, const Value& digest) {
@@ -219,6 +220,7 @@ class JobList {
         all, {query_.run.valid() ? to_text(query_.run) : "", last_midnight_ms(services_.clock.now_ms())});
     if (query_.only_open) std::erase_if(views, std::not_fn(jobs::is_open_job));
     std::ranges::stable_partition(views, jobs::is_open_job);
+    if (caller_ == nullptr) return views;
     views.resize(std::min(views.size(), query_.limit));
     std::map<std::string, Value*> with_work;
     for (Value& view : views) {
@@ -239,9 +241,9 @@ class JobList {
   }
 
   const Services& services_;
-  const Deferred& caller_;
+  const Deferred* caller_;
   const JobQuery& query_;
-  std::string name_space_ = caller_.name_space();
+  std::string name_space_ = caller_ == nullptr ? "*" : caller_->name_space();
   std::vector<std::string> tops_;  // of the repository that is asked for
   std::map<RunId, jobs::JobRun> runs_;
   std::set<std::string> read_;  // workflows
@@ -249,7 +251,7 @@ class JobList {
   std::size_t decoded_ = 0;
 };
 
-Result<Value::List> read_jobs(Context& context, const Deferred& caller, const JobQuery& query) {
+Result<Value::List> read_jobs(Context& context, const Deferred* caller, const JobQuery& query) {
   using Runs = std::vector<Cow<core::Run>>;
   const auto ask = [&](auto done) {
     scan_live(context, RunId(), kMaxLiveJobRuns, core::belongs_to_job, done);
@@ -273,7 +275,7 @@ Status list_jobs(Context& context, Request& request, const DeferredPtr& answer) 
     if (!query.run.valid()) return Error(Code::RequestInvalid, "run: is no id of a run");
   }
   transfer(context, answer, [&context, answer, query] {
-    Result<Value::List> items = read_jobs(context, *answer, query);
+    Result<Value::List> items = read_jobs(context, answer.get(), query);
     if (!items.ok()) return answer->problem(items.error());
     for (Value& job : *items) jobs::give_review_its_result_status(job);
     answer->json(200, Value(Value::Map{{"items", *items}}));
@@ -284,12 +286,23 @@ Status list_jobs(Context& context, Request& request, const DeferredPtr& answer) 
 }  // namespace
 
 Result<Value> job_with_run(Context& context, const Deferred& caller, RunId run) {
-  EZ_ASSIGN(const Value::List found, read_jobs(context, caller, {"", run}));
+  EZ_ASSIGN(const Value::List found, read_jobs(context, &caller, {"", run}));
   return found.empty() ? Value() : found[0];
 }
 
 Result<Value::List> jobs_of_repository(Context& context, const Deferred& caller, const std::string& top) {
-  return read_jobs(context, caller, {top, RunId()});
+  return read_jobs(context, &caller, {top, RunId()});
+}
+
+Result<std::set<RunId>> runs_of_open_jobs(Context& context) {
+  EZ_ASSIGN(const Value::List open, read_jobs(context, nullptr, {"", RunId(), true}));
+  std::set<RunId> runs;
+  for (const Value& job : open) {
+    for (const char* list : {"runs", "checks"}) {
+      for (const std::string& name : texts_at(job, list)) runs.insert(parse_run_id(name).value_or(RunId()));
+    }
+  }
+  return runs;
 }
 
 void add_job_list_routes(Router& router, Context& context) {

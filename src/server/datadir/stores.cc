@@ -123,7 +123,7 @@ bool Housekeeping::remove_runs() {
     std::lock_guard lock(mutex_);
     rules = rules_;
   }
-  const auto removed = retention_.step(rules, clock_.now_ms());
+  const auto removed = retention_.step(rules, clock_.now_ms(), needed_);
   if (!removed.ok()) {
     EZ_LOG(kWarning, "up", "finished runs are not removed", {"error", removed.error().to_string()});
     return false;

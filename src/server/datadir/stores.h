@@ -56,12 +56,13 @@ class Housekeeping {
   static constexpr std::size_t kRunsPerStep = 1'000;
 
   Housekeeping(std::string data, storage::History& history, storage::BlobStore& blobs,
-               storage::AttemptLogs& logs, Clock& clock,
+               storage::AttemptLogs& logs, storage::Retention::Needed needed, Clock& clock,
                std::uint64_t log_budget_bytes = storage::AttemptLogLimits{}.total_bytes)
       : data_(std::move(data)),
         history_(history),
         blobs_(blobs),
         logs_(logs),
+        needed_(std::move(needed)),
         clock_(clock),
         log_budget_(log_budget_bytes),
         retention_(history, blobs, logs) {}
@@ -80,6 +81,7 @@ class Housekeeping {
   storage::History& history_;
   storage::BlobStore& blobs_;
   storage::AttemptLogs& logs_;
+  const storage::Retention::Needed needed_;
   Clock& clock_;
   const std::uint64_t log_budget_;
   storage::Retention retention_;

@@ -45,10 +45,11 @@ class WarmStandby final : public Standby {
     engine_->tell(&numbers_.emplace(*backing.witness));
     EZ_TRY(engine_->start());
     member_.observe(log_);
-    housekeeping_ = std::make_unique<datadir::Housekeeping>(options_.data, *stores_.history, *stores_.blobs,
-                                                            *stores_.logs, system_clock());
-    datadir::learn_retention_rules(*engine_, *housekeeping_, options_.retain_days, options_.retain_runs);
     EZ_TRY(serve_reads());
+    housekeeping_ = std::make_unique<datadir::Housekeeping>(
+        options_.data, *stores_.history, *stores_.blobs, *stores_.logs,
+        std::bind_front(&api::Api::runs_of_open_jobs, api_.get()), system_clock());
+    datadir::learn_retention_rules(*engine_, *housekeeping_, options_.retain_days, options_.retain_runs);
     return reception_.refresh();
   }
 
