@@ -13,7 +13,8 @@ x-ez: &ez
 services:
   server:
     <<: *ez
-    command: [up, --listen, ":7878", --host, server, --public-url, "http://127.0.0.1:7878", --agents, "0"]
+    # Without TLS, since only the worker and this machine's loopback reach it.
+    command: [up, --listen, ":7878", --tls, "off", --host, server, --public-url, "http://127.0.0.1:7878", --agents, "0"]
     ports: ["127.0.0.1:7878:7878"]
     environment: [ANTHROPIC_API_KEY, OPENAI_API_KEY, GEMINI_API_KEY]
     volumes: ["data:/var/lib/ez", "repositories:/srv/ez"]

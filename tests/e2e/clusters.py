@@ -62,7 +62,8 @@ class Member(Process):
         self.url = f"{'https' if self.tls else 'http'}://{host}:{self.port}"
         self.token = ""
         agents = [] if "--agents" in options else ["--agents", "0"]
-        super().__init__([EZ, "up", "--data", str(self.data), "--listen", f"{host}:{self.port}", "--node", name, *agents, *options],
+        plain = [] if self.tls else ["--tls", "off"]
+        super().__init__([EZ, "up", "--data", str(self.data), "--listen", f"{host}:{self.port}", "--node", name, *agents, *plain, *options],
                          root / f"{name}.log")
 
     def start(self) -> "Member":

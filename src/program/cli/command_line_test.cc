@@ -241,6 +241,22 @@ TEST_F(CommandLine, LogsAreOfTheNewestAttempt) {
   EXPECT_EQ(remote({"logs", "r1", "later"}), 3);
 }
 
+TEST_F(CommandLine, AServerBeyondLoopbackSpeaksTlsUnlessToldNotTo) {
+  for (const auto& [listen, speaks] : {std::pair("7878", false),
+                                       {"127.0.0.1:1", false},
+                                       {"localhost:1", false},
+                                       {"[::1]:1", false},
+                                       {":1", true},
+                                       {"0.0.0.0:1", true},
+                                       {"[::]:1", true},
+                                       {"192.0.2.1:1", true}}) {
+    EXPECT_EQ(ez({"up", "--data", folder_, "--listen", listen}), 0);
+    EXPECT_EQ(served_.tls, speaks) << listen;
+  }
+  EXPECT_EQ(ez({"up", "--data", folder_, "--listen", ":1", "--tls", "off"}), 0);
+  EXPECT_FALSE(served_.tls);
+}
+
 TEST_F(CommandLine, UpAndAgentPassTheirOptionsOn) {
   EXPECT_EQ(ez({"up", "--data", folder_ + "/", "--listen", "0.0.0.0:80", "--agents", "0", "--host", "a,b",
                 "--host", "c"}),

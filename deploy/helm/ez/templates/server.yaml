@@ -104,9 +104,7 @@ spec:
             - --host={{ . }}
             {{- end }}
             - {{ include "ez.publicUrl" . | print "--public-url=" | quote }}
-            {{- if $server.tls }}
-            - --tls=auto
-            {{- end }}
+            - --tls={{ ternary "auto" "off" $server.tls }}
             {{- range keys $server.config | sortAlpha }}
             - --{{ . }}=/etc/ez/{{ . }}.yaml
             {{- end }}

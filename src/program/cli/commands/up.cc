@@ -8,6 +8,7 @@
 #include "cli/commands/commands.h"
 #include "cli/embedded_server.h"
 #include "cli/server_file.h"
+#include "http/gate.h"
 #include "http/url.h"
 #include "orchestration/file/definition.h"
 
@@ -47,7 +48,11 @@ Status read_tls(const Arguments& arguments, config::ServeOptions& options) {
   const bool own = arguments.has("tls-cert") || arguments.has("tls-key");
   if (own && (options.tls_certificate.empty() || options.tls_key.empty()))
     return Error(Code::InvalidArgument, "--tls-cert and --tls-key go together, each with a file");
-  const std::string mode = arguments.text("tls", own ? "auto" : "off");
+  const std::size_t colon = options.listen.rfind(':');
+  const bool stays_here =
+      colon == std::string::npos ||
+      http::is_loopback_name(strip(std::string_view(options.listen).substr(0, colon), "[]"));
+  const std::string mode = arguments.text("tls", own || !stays_here ? "auto" : "off");
   options.tls = mode == "auto";
   if (!options.tls && (mode != "off" || own))
     return Error(Code::InvalidArgument, "--tls takes auto, or off when no certificate is given");
@@ -141,11 +146,11 @@ Command up_command() {
       "up",
       "Start a server on this machine, with a worker of its own",
       "  ez up\n"
-      "  ez up --listen 0.0.0.0:7878 --host build.example --tls auto --agents 0\n"
+      "  ez up --listen 0.0.0.0:7878 --host build.example --agents 0\n"
       "  ez up --data /var/lib/ez --agents 8 --capabilities cpp,rust\n"
       "  ez up --agent-types exec,claude,gpt --agents 2\n"
       "  ez up --queue 'redis://ez@127.0.0.1:6379?password_file=/etc/ez/redis.password'\n"
-      "  ez up --cluster etcd://a,b,c --blobs s3://bucket --listen :7878 --tls auto\n"
+      "  ez up --cluster etcd://a,b,c --blobs s3://bucket --listen :7878\n"
       "  ez up --retain-days 90 --retain-runs 100000\n",
       {{"--data", "DIR", "data directory (EZ_DATA; else ~/.local/state/ez)"},
        {"--listen", "ADDRESS:PORT", "where to listen; port 0 takes a free one (127.0.0.1:7878)"},
@@ -155,7 +160,8 @@ Command up_command() {
         "agent types that it serves, --agents of each (those whose program or key is here)", true},
        {"--show", "A,B", "more folders or programs that its tasks see, read-only, besides the tools on PATH",
         true},
-       {"--tls", "MODE", "auto: TLS 1.3 with certificates of a built-in authority; or off (off)"},
+       {"--tls", "MODE",
+        "auto: TLS 1.3 with certificates of a built-in authority; or off (off on loopback, else auto)"},
        {"--tls-cert", "FILE", "TLS with your certificate and its chain, in PEM; read again when it changes"},
        {"--tls-key", "FILE", "the private key of that certificate"},
        {"--host", "NAME", "a further name that clients use for this server", true},
