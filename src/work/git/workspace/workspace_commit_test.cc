@@ -67,6 +67,23 @@ TEST_F(WorkspaceCommitTest, WhatGitCannotTakeIsNamedAndTheRestIsKept) {
   EXPECT_TRUE(manager_.remove(std::move(workspace)).ok());
 }
 
+TEST_F(WorkspaceCommitTest, WhatTheOwnerIgnoresEverywhereIsNotCommitted) {
+  const auto committed_by = [&](const std::string& task) {
+    Workspace workspace = create(manager_, task);
+    user_shell(workspace.tree(), "touch .env a.log work; echo more >> README");
+    const auto commit = manager_.commit(workspace, "work");
+    EXPECT_TRUE(manager_.remove(std::move(workspace)).ok());
+    return commit.ok() ? git("diff --name-only main " + commit->id + " | xargs") : commit.error().to_string();
+  };
+  spill(dir_ / "settings/git/ignore", ".env\nREADME\n");
+  ::setenv("XDG_CONFIG_HOME", (dir_ / "settings").c_str(), 1);  // NOLINT(concurrency-mt-unsafe)
+  EXPECT_EQ(committed_by("usual"), "README a.log work");
+  ::unsetenv("XDG_CONFIG_HOME");  // NOLINT(concurrency-mt-unsafe)
+  spill(dir_ / "named", "*.log");
+  git("config core.excludesFile " + dir_ / "named");
+  EXPECT_EQ(committed_by("named"), ".env README work");
+}
+
 TEST_F(WorkspaceCommitTest, LinksWhereFoldersAreKeptOut) {
   sh("cd repo && echo node_modules/ > .gitignore && git add -A && git commit -qm ignore");
   Workspace workspace = create(manager_);

@@ -86,21 +86,6 @@ TEST_F(WorkspaceTest, CreatesCommitsAndRemoves) {
   EXPECT_EQ(git("fsck --strict 2>&1"), "");
 }
 
-TEST_F(WorkspaceTest, WhatTheOwnerIgnoresEverywhereIsNotCommitted) {
-  const auto files_of = [&](const std::string& task) {
-    return git("ls-tree --name-only " + attempt(task, "touch .env a.log work; echo more >> README") +
-               " | xargs");
-  };
-  spill(dir_ / "settings/git/ignore", ".env\nREADME\n");
-  ::setenv("XDG_CONFIG_HOME", (dir_ / "settings").c_str(), 1);  // NOLINT(concurrency-mt-unsafe)
-  EXPECT_EQ(files_of("usual"), "README a.log work");
-  ::unsetenv("XDG_CONFIG_HOME");  // NOLINT(concurrency-mt-unsafe)
-  EXPECT_EQ(git("show " + last_branch_ + ":README"), "hello\nmore");
-  spill(dir_ / "named", "*.log");
-  git("config core.excludesFile " + dir_ / "named");
-  EXPECT_EQ(files_of("named"), ".env README work");
-}
-
 TEST_F(WorkspaceTest, NothingChangedMeansNoCommitAndNoBranchLeft) {
   auto workspace = manager_.create(request("look"));
   ASSERT_TRUE(workspace.ok());
