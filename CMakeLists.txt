@@ -65,6 +65,10 @@ endif()
 add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wall> $<$<COMPILE_LANGUAGE:CXX>:-Wextra>
   $<$<CXX_COMPILER_ID:GNU>:-Wshadow=local> $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor>
   $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual> $<$<COMPILE_LANGUAGE:CXX>:${EZ_WERROR}>)
+if(EZ_PACKAGE)
+  # libstdc++ asks to unroll loops, and Clang warns where it cannot.
+  add_compile_options($<$<CXX_COMPILER_ID:Clang>:-Wno-pass-failed>)
+endif()
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
   # Bytes and sums as on x86-64: a log is replayed on either.
   add_compile_options(-fsigned-char -ffp-contract=off)
