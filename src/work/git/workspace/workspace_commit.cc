@@ -20,6 +20,7 @@
 #include <filesystem>
 #include <set>
 
+#include "base/name_list.h"
 #include "git/workspace/file_lock.h"
 #include "git/workspace/git_diff.h"
 #include "git/workspace/workspace.h"
@@ -100,6 +101,7 @@ class Taking {
     if (overrun) EZ_TRY(leave_out_large());
     EZ_ASSIGN(const bool has_large, take_large(git_, workspace_, call_.git_dir));
     EZ_TRY(add());
+    EZ_TRY(note_ignored_by_owner());
     EZ_ASSIGN(std::string tree, write_tree());
     EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git_, workspace_.start(), tree));
     EZ_TRY(keep_unconverted(changes));
@@ -170,6 +172,18 @@ class Taking {
       }
     }
     if (more > 0) commit_.left_out.push_back(std::to_string(more) + " more files, for the same reason");
+    return {};
+  }
+
+  // The agent's own git does not have those rules, so it cannot know.
+  Status note_ignored_by_owner() {
+    GitCall call = call_;
+    call.excludes = workspace_.git_call().excludes;
+    if (call.excludes == call_.excludes || !commit_.left_out.empty()) return {};
+    call.arguments = {"ls-files", "--others", "--exclude-standard", "--directory", "--no-empty-directory",
+                      "-z"};
+    EZ_ASSIGN(const std::string listed, git_.text(call));
+    if (!listed.empty()) note("left out by your global ignore file: " + name_list(split_zero(listed)));
     return {};
   }
 

@@ -73,15 +73,16 @@ TEST_F(WorkspaceCommitTest, WhatTheOwnerIgnoresEverywhereIsNotCommitted) {
     user_shell(workspace.tree(), "touch .env a.log work; echo more >> README");
     const auto commit = manager_.commit(workspace, "work");
     EXPECT_TRUE(manager_.remove(std::move(workspace)).ok());
-    return commit.ok() ? git("diff --name-only main " + commit->id + " | xargs") : commit.error().to_string();
+    if (!commit.ok()) return commit.error().to_string();
+    return git("diff --name-only main " + commit->id + " | xargs") + "; " + commit->notes.at(0);
   };
   spill(dir_ / "settings/git/ignore", ".env\nREADME\n");
   ::setenv("XDG_CONFIG_HOME", (dir_ / "settings").c_str(), 1);  // NOLINT(concurrency-mt-unsafe)
-  EXPECT_EQ(committed_by("usual"), "README a.log work");
+  EXPECT_EQ(committed_by("usual"), "README a.log work; left out by your global ignore file: .env");
   ::unsetenv("XDG_CONFIG_HOME");  // NOLINT(concurrency-mt-unsafe)
-  spill(dir_ / "named", "*.log");
+  sh("echo '*.log' > dotfile; ln -s dotfile named");
   git("config core.excludesFile " + dir_ / "named");
-  EXPECT_EQ(committed_by("named"), ".env README work");
+  EXPECT_EQ(committed_by("named"), ".env README work; left out by your global ignore file: a.log");
 }
 
 TEST_F(WorkspaceCommitTest, LinksWhereFoldersAreKeptOut) {

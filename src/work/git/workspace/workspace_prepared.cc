@@ -122,8 +122,9 @@ Status add_owners_excludes(const Git& git, const Workspace& workspace, GitCall& 
                    "--default=" + (settings.empty() ? "~/.config" : settings) + "/git/ignore",
                    "core.excludesFile"};
   EZ_ASSIGN(const std::string named, git.text(ask));
-  const auto file = std::filesystem::path(git.top()) / named;
-  if (std::error_code failed; !std::filesystem::is_regular_file(file, failed)) return {};
+  std::error_code failed;
+  const auto file = std::filesystem::canonical(std::filesystem::path(git.top()) / named, failed);
+  if (failed || !std::filesystem::is_regular_file(file, failed)) return {};
   EZ_ASSIGN(std::string lines, read_file(file, kMaxExcludeBytes));
   if (!call.excludes.empty()) {
     EZ_ASSIGN(const std::string own, read_file(call.excludes, 2 * kMaxExcludeBytes));
