@@ -22,6 +22,9 @@ TEST(LostTests, OnlyAComputedNameIsMadeUpForAndNotByAFile) {
   EXPECT_THAT(lost("other", true), testing::ElementsAre("a.test.js::label"));
   EXPECT_THAT(lost("a.test.js", false), testing::ElementsAre("a.test.js::label"));
   EXPECT_THAT(lost("group > label", true), testing::IsEmpty());
+  const TestResults earlier{{{"a", "adds"}, {"b", "at 1"}}}, now{{{"b", "at 2"}}};
+  const auto has_adds = [](const auto& names) { return std::ranges::contains(names, "adds"); };
+  EXPECT_THAT(ids_of(lost_tests(earlier, now, {}, has_adds).vanished), testing::ElementsAre("a::adds"));
 }
 
 TEST(RunnerCommands, OutputThatTheScriptReadsStaysAsItIs) {

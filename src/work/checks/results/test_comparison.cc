@@ -34,6 +34,8 @@ bool has_whole_word(std::string_view text, std::string_view word) {
 
 namespace {
 
+constexpr std::size_t kMaxNamesAskedSingly = 20;
+
 using FailureWords = std::vector<std::string>;
 
 FailureWords failure_words(const TestResult& test) {
@@ -108,10 +110,16 @@ LostTests lost_tests(const TestResults& earlier, const TestResults& now, const T
   const auto others = std::ranges::count_if(appeared, [&](const auto& one) {
     return !is_among_titles(read.added, *one.second) && !languages::is_program(one.second->name);
   });
-  if (lost.vanished.empty() || others < std::ssize(lost.vanished)) return lost;
+  if (lost.vanished.empty() || others == 0) return lost;
   std::vector<std::string_view> names;
   for (const TestResult& test : lost.vanished) names.push_back(bare_test_name(test.name));
-  if (!is_written(names)) lost.vanished.clear();
+  TestList written;
+  if (is_written(names)) {
+    if (names.size() == 1 || names.size() > kMaxNamesAskedSingly) return lost;
+    std::ranges::copy_if(lost.vanished, std::back_inserter(written),
+                         [&](const TestResult& test) { return is_written({bare_test_name(test.name)}); });
+  }
+  if (others >= std::ssize(lost.vanished) - std::ssize(written)) lost.vanished = std::move(written);
   return lost;
 }
 
