@@ -145,7 +145,7 @@ class Evidence(ItemCase):
         self.sources(count=1, **{".gitignore": "*.out\n__pycache__\n"})
         self.agent("Path('shop.py').write_text('TOTAL = 1  # shared')")
         said = self.sweep("touch a.out; git grep -q shared || ls a.out src/*.py")
-        self.assertRegex(said, "(?s)Partly checked: .*not all by a change of their own.*nobody changed their files: src/m0.py")
+        self.assertRegex(said, "(?s)Partly checked: .*but not all of them were changed.*nobody changed their files: src/m0.py")
         self.assertIn("name no tracked file: a.out", said)
 
     def test_the_first_agent_may_do_other_items_than_its_own(self):

@@ -173,7 +173,7 @@ class Deriver {
     if ((items.left > 0 || has_untouched) && out_.outcome == Outcome::kChecked)
       out_.outcome = Outcome::kPartlyChecked;
     out_.summary.insert(0, std::to_string(items.total - items.left) + " of " + std::to_string(items.total) +
-                               (has_untouched ? " items are off the list, not all by a change of their own; "
+                               (has_untouched ? " items are off the list, but not all of them were changed; "
                                               : " items are done; "));
     for (const auto& [cause, names] : items.left_by_cause)
       out_.findings.push_back(

@@ -477,7 +477,10 @@ void say_ready(const config::ServeOptions& options, const std::string& url) {
   if (options.report_fd >= 0) {
     report(options.report_fd, "ready " + url);
   } else {
-    const std::string line = "ez: ready at " + url + " (data " + options.data + ")\n";
+    std::string line = "ez: ready at " + url + " (data " + options.data + ")\n";
+    if (options.tls && options.tls_certificate.empty())
+      line += "ez: other machines call it by a name of --host, with a copy of " + options.data +
+              "/tls/ca.pem as --ca-file\n";
     (void)!::write(STDOUT_FILENO, line.data(), line.size());
   }
 }
