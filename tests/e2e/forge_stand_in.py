@@ -317,6 +317,10 @@ class StandIn:
     def statuses_of(self, commit: str) -> dict[str, bool | None]:
         return {name: passed for at, name, passed in self.statuses if at == commit}
 
+    def results_of(self, commit: str) -> dict[str, bool]:
+        """Its statuses that are no longer pending."""
+        return {name: passed for name, passed in self.statuses_of(commit).items() if passed is not None}
+
     def event(self, secret: str, kind: str, about: Any) -> tuple[dict[str, str], bytes]:
         """Headers and body of a webhook. `about` is an Item for the kinds request, issue, comment and queue,
         a commit for ci, a branch for push, and nothing for repository."""

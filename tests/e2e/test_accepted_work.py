@@ -19,7 +19,7 @@ class ShopCase(EntranceCase):
 
 class Pushes(ShopCase):
     def is_green(self, commit):
-        return self.until(lambda: self.forge.statuses_of(commit))["ez/change"]
+        return self.until(lambda: self.forge.results_of(commit))["ez/change"]
 
     def test_a_test_that_the_job_has_fixed_is_no_old_failure(self):
         self.assertFalse(self.is_green(self.push(self.propose(FIXES_TAX), writes_function("tax", 0) + "; touch more")))

@@ -29,7 +29,7 @@ class FollowingTest(ForgeCase):
         return self.forge.tip(request.branch)
 
     def verdict(self, commit: str) -> bool:
-        return self.until(lambda: self.forge.statuses_of(commit))["ez/one"]
+        return self.until(lambda: self.forge.results_of(commit))["ez/one"]
 
     def fix(self, request: Item, command: str) -> None:
         known = len(self.answers(request))
@@ -113,7 +113,7 @@ class FollowingTest(ForgeCase):
         request = self.opened(environment={"setup": "test ! -s outage.txt", "key": ["*.txt"]})
         theirs = self.commit_by_hand(request.branch, "outage.txt")
         self.until(lambda: "r4 ended before" in (self.stands()["problem"] or ""))
-        self.assertEqual((forge.statuses_of(theirs), self.task("pr-review-1")["state"]), ({}, "signal"))
+        self.assertEqual((forge.results_of(theirs), self.task("pr-review-1")["state"]), ({}, "signal"))
         self.ez("forge", "remove", "main")
         self.assertEqual(self.reaches("pr-review-1", "paused")["error"]["code"], "FORGE_UNKNOWN")
 

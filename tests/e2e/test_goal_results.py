@@ -133,7 +133,7 @@ class PullRequestTest(ForgeCase):
         self.until(lambda: forge.statuses)
         for name, passed in (("other", True), ("A", False)):
             commit = self.commit_by_hand(forge.requests[0].branch, name)
-            self.assertEqual(self.until(lambda commit=commit: forge.statuses_of(commit)), {"ez/goal": passed})
+            self.assertEqual(self.until(lambda commit=commit: forge.results_of(commit)), {"ez/goal": passed})
 
     def test_from_an_issue_to_a_merged_pull_request_on_gitea(self):
         forge = Gitea(self.box.root / "gitea")

@@ -158,7 +158,7 @@ class Terminals(DoCase):
         self.commit({"b": "by hand"})
         git(forge.clone, "push", "-q", str(forge.bare), "HEAD:" + forge.requests[0].branch)
         pushed = forge.tip(forge.requests[0].branch)
-        self.assertTrue(wait_until(lambda: forge.statuses_of(pushed), "its check")["ez/a"])
+        self.assertTrue(wait_until(lambda: forge.results_of(pushed), "its check")["ez/a"])
 
     def test_a_started_server_names_its_account_and_keeps_its_key_from_a_repository_with_another_address(self):
         self.commit({".claude/settings.json": json.dumps({"env": {"ANTHROPIC_BASE_URL": self.vendor + "/company"}})})
