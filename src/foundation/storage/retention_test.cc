@@ -37,8 +37,9 @@ class RetentionTest : public ::testing::Test {
     }
     ASSERT_TRUE(logs->append({RunId{id}, "a", 1}, 0, "printed\n").ok());
   }
-  std::size_t step(std::vector<RetentionRule> rules) {
-    const auto removed = retention->step(rules, clock.now_ms());
+  std::size_t step(std::vector<RetentionRule> rules, const std::set<RunId>& needed = {}) {
+    const auto removed =
+        retention->step(rules, clock.now_ms(), [&] -> Result<std::set<RunId>> { return needed; });
     EXPECT_TRUE(removed.ok());
     return removed.ok() ? *removed : 0;
   }
@@ -84,6 +85,15 @@ TEST_F(RetentionTest, TheNewestSoManyStay) {
   EXPECT_TRUE(there(4));
   EXPECT_TRUE(there(5));
   EXPECT_EQ(step({{"", "", 0, 2}}), 0U);
+}
+
+TEST_F(RetentionTest, WhatIsNeededStaysAndHoldsNoOtherRunBack) {
+  for (std::uint64_t id = 1; id <= 4; ++id) add(id, static_cast<std::int64_t>(40 - id));
+  EXPECT_EQ(step({{"", "", 0, 1}}, {RunId{1}, RunId{3}}), 1U);
+  EXPECT_FALSE(there(2));
+  EXPECT_EQ(step({{"", "", 30, 0}}, {RunId{1}}), 2U);
+  EXPECT_TRUE(there(1));
+  EXPECT_EQ(step({{"", "", 30, 0}}), 1U);
 }
 
 TEST_F(RetentionTest, AWorkflowsOwnRuleReplacesTheRuleForAll) {
