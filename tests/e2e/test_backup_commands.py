@@ -214,6 +214,26 @@ class Operation(BackupCase):
         self.assertEqual([(one["reason"], one["version"]) for one in listed(self.folder)], [("before-upgrade", "0.0.1")])
         self.assertIn(str(self.folder), must("upgrade", "--backup", self.folder, data=self.data))
 
+    def test_a_key_that_was_revoked_after_the_backup_stays_out(self) -> None:
+        def new_key() -> tuple[str, dict[str, str]]:
+            key = server.call("POST", "/v1/keys", {"account": "ci"})["key"]
+            return key[:16], {"Authorization": "Bearer " + key}
+
+        server, where = self.serve(), (self.folder, "--key", make_key(self.root / "key"))
+        must("account", "add", "ci", "--service", "--role", "admin", data=self.data)
+        revoked, caller = new_key()
+        back_up(self.data, *where)
+        must("key", "revoke", revoked, data=self.data)
+        server.stop()
+        self.data = self.root / "restored"
+        must("restore", *where, data=self.data)
+        server = self.serve()
+        self.assertRaisesRegex(Problem, "^401", server.call, "GET", "/v1/runs", None, caller)
+        self.assertIn(revoked, must("key", "list", data=self.data))
+        _, caller = new_key()
+        server.stop()
+        self.assertEqual(self.serve().call("GET", "/v1/runs", None, caller)["items"], [])
+
     def test_only_administrators_back_up_and_only_the_token_says_where(self) -> None:
         server = self.serve("--backup", self.folder, "--backup-every", "off")
         for role, body in (("operator", {}), ("admin", {"location": str(self.root / "mine")})):

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from backups import Load, back_up, listed, make_key, must, refused
 from clusters import ASKS, Cluster, ClusterCase, Etcd, started
-from harness import SOAK, Sandbox, Server, wait_until
+from harness import SOAK, Problem, Sandbox, Server, wait_until
 from seaweed import SECRET, Seaweed
 
 MOMENTS = int(os.environ.get("EZ_BACKUP_MOMENTS", 2))
@@ -89,6 +89,8 @@ class Clusters(ClusterCase):
         leader, = self.cluster.start(1)
         run = leader.start_run(ASKS)
         leader.call("POST", "/v1/secrets/deploy", {"value": "the deploy token"})
+        must("account", "add", "ci", "--service", "--role", "viewer", data=leader.data)
+        by_key = {"Authorization": "Bearer " + leader.call("POST", "/v1/keys", {"account": "ci"})["key"]}
         folder = self.cluster.root / "backups"
         self.assertIn("expose its token and keys", refused("backup", folder, data=leader.data))
         where = (folder, "--key", make_key(self.cluster.root / "key"))
@@ -102,6 +104,7 @@ class Clusters(ClusterCase):
         leader.kill()
         self.assertIn("belongs to the cluster", refused("up", "--listen", "127.0.0.1:0", "--agents", 0, *new.options, data=leader.data))
         self.assertEqual(first.start().wait().token, leader.token)
+        self.assertRaisesRegex(Problem, "^401", first.call, "GET", "/v1/runs", None, by_key)
         first.call("POST", f"/v1/runs/{run}/tasks/ask/approve", {})
         self.assertEqual(first.wait_for_run(run)["state"], "succeeded")
         self.assertIn("deploy", first.ez("secrets", "list"))

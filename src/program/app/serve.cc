@@ -1,5 +1,6 @@
 #include "app/serve.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -24,6 +25,7 @@
 #include "app/served_types.h"
 #include "app/shell_workers.h"
 #include "backup/command.h"
+#include "backup/restore/restoration.h"
 #include "backup/service.h"
 #include "base/json.h"
 #include "base/random.h"
@@ -38,6 +40,7 @@
 #include "healing/child_agent.h"
 #include "http/problem.h"
 #include "http/server.h"
+#include "identity/after_restore.h"
 #include "identity/authenticator.h"
 #include "identity/forge_logins.h"
 #include "identity/identity.h"
@@ -351,7 +354,9 @@ class Running final : public serving::Role {
   Status open_identity(const security::SecurityFile& file, const std::string& data) {
     EZ_ASSIGN(const auto master, secrets::open_master_key(file, data));
     EZ_ASSIGN(identity_, identity::Identity::open(data, file, *authorizer_, master, system_clock()));
-    return {};
+    struct stat restored{};
+    if (::stat((data + backup::kRestoredFromFile).c_str(), &restored) != 0) return {};
+    return identity::end_restored_credentials(identity_->realm, (restored.st_mtim.tv_sec + 1) * 1'000);
   }
 
   Status open_backups(const config::ServeOptions& options) {

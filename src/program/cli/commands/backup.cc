@@ -201,6 +201,7 @@ Result<int> backup_restore(Session& session, const Arguments& arguments) {
   std::string outcome =
       "Restored. Stop the old server and its workers, then run: ez up --data " + pasteable_word(data);
   if (arguments.has("cluster")) outcome += " --cluster …\nGive the other members empty data directories.";
+  outcome += "\nAPI keys, invitations and sessions end at its first start, since some may have been revoked.";
   if (!report.bool_or("restored", false)) {
     outcome =
         "BACKUP_DAMAGED: not restored. Choose another backup with --id, or take the rest with --partial.";

@@ -1,0 +1,12 @@
+// A backup cannot know which of its credentials were revoked after it was taken, so none outlasts a restore.
+#pragma once
+
+#include "identity/realm.h"
+
+namespace ez::identity {
+
+// Lets the API keys and invitations expire, and ends the sessions, that were made until `restored_ms`.
+// Schedules that were set with such a key go on. Repeating it changes nothing.
+[[nodiscard]] Status end_restored_credentials(Realm& realm, std::int64_t restored_ms);
+
+}  // namespace ez::identity
