@@ -191,7 +191,7 @@ class Warden final : public ProcessHooks {
       bytes += size.bytes;
       complete = complete && size.complete;
     }
-    struct stat info {};
+    struct stat info{};
     if (!now_please && ::stat(spec_.measured[0].c_str(), &info) == 0) {
       bytes += deleted_file_bytes(init_, max_processes_ + 2, info.st_dev);
     }
@@ -269,7 +269,7 @@ class Warden final : public ProcessHooks {
   }
 
   [[nodiscard]] std::uint64_t free_bytes() const {
-    struct statvfs info {};
+    struct statvfs info{};
     if (spec_.measured.empty() || ::statvfs(spec_.measured[0].c_str(), &info) != 0) return 0;
     return static_cast<std::uint64_t>(info.f_bfree) * info.f_frsize;
   }
