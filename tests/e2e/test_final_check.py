@@ -98,14 +98,13 @@ class FinalCheckTest(ScriptedAgents):
         self.assertIn("100", self.merged("tests/test_price.sh"))
         self.ez("cancel", self.run_id)
 
-    def test_the_check_of_a_script_is_a_warning_without_a_gate_and_binding_with_one(self):
+    def test_the_failed_check_of_a_script_holds_a_deployment_until_a_person_decides(self):
         tasks = {name: {"run": keys["script"], "verify": keys["verify"]} for name, keys in (("price", PRICE), ("label", BREAKS))}
-        self.start(tasks)
-        self.assertIn("price: warning: its check fails on the final tree", self.ez("follow", self.run_id))
-        self.assertIn("warning: failed on", self.ez("proof", self.run_id))
-        self.start(tasks, gate="test -s price")
+        self.start(tasks | {"deploy": {"run": "true", "workspace": "read"}})
         self.assertEqual(self.paused("label")["attempt"], 1)  # a script is not run again
-        self.ez("cancel", self.run_id)
+        self.assertEqual(self.server.call("GET", f"/v1/runs/{self.run_id}/tasks/deploy")["attempt"], 0)
+        self.ez("approve", self.run_id, "label")
+        self.assertIn("price: warning: its check is red on the final tree", self.ez("follow", self.run_id))
 
     def test_a_superseded_check_is_not_run_and_the_gate_guards_each_merge(self):
         self.start({"price": PRICE, "label": {**BREAKS, "supersedes": ["price"]},

@@ -210,9 +210,12 @@ class PullRequestTest(ForgeCase):
     def test_a_status_is_green_only_where_its_check_passed(self) -> None:
         self.up(forge := self.stand_in(GitHub))
         self.start([script("one", verify="test ! -e two.txt"), script("two", dependencies=["one"])])
+        self.until(lambda: self.server.run(self.run_id)["waiting_for_person"])
+        self.assertEqual(forge.requests, [])
+        self.ez("approve", self.run_id, "two")
         self.succeeds()
         self.assertEqual(forge.statuses, [(forge.tip(forge.requests[0].branch), "ez/one", False)])
-        self.assertIn("Failed: `test ! -e two.txt` fails on the final tree", forge.requests[0].body)
+        self.assertIn("Not checked: `test ! -e two.txt` fails on the final tree; token:local waived it", forge.requests[0].body)
         self.start([{"id": "nothing", "run": "true"}])
         self.succeeds()
         self.assertIn("no work", self.ez("pr", "r2", status=3))

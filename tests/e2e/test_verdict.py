@@ -31,7 +31,7 @@ RUNS = [
     ([work("a", verify=SUITE, old_failures="accept")], f"Checked: `{SUITE}` passes except for tests that failed before (test_it.T::test_red)"),
     ([script("a", verify="test -s a.txt"), script("b")], "Partly checked: `test -s a.txt` passes, but there is no check for b"),
     ([work("a", "echo 'def broken(:' > a.py", verify="true")], "Not checked: there is no check"),
-    ([script("a", verify="test ! -e b.txt"), script("b", dependencies=["a"])], "Failed: `test ! -e b.txt` fails on the final tree"),
+    ([script("a", verify="test ! -e b.txt"), script("b", dependencies=["a"], **ONCE)], "Failed: a check fails with the work of b"),
     ([work("a", verify="false", **ONCE)], "Failed: a check fails with the work of a"),
     ([work("a", "sed -i '7,$d' test_it.py", verify=SUITE)], "Needs review: the work of a is flagged"),
     ([work("a", "true", verify="test -s test_it.py")], "Nothing was changed"),

@@ -60,7 +60,7 @@ void World::check_final_tree(const core::Run& run) {
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const core::Task& task = run.tasks[i];
     if (task.state != core::TaskState::kSucceeded || task.get().head.empty() ||
-        !run.definition_of(task).verify || !core::is_check_binding(run, task))
+        !run.definition_of(task).verify)
       continue;
     const Value verdict = core::final_verdict(task);
     const bool green = verdict.bool_or("passed", false) && verdict.string_or("commit", "") == run.head;

@@ -20,6 +20,7 @@
 namespace ez::core {
 namespace {
 
+constexpr std::uint32_t kBindingChecksSemantics = 17;
 constexpr std::uint32_t kMaxCheckErrors = 3;  // in a row, of a check that could not be run
 // A lease has time for the check, its repetition, and a bisection of all merges that a run may have.
 constexpr std::int64_t kChecksPerLease = 20;
@@ -114,7 +115,8 @@ Value verdict_with_facts(const Context& context, const std::string& commit, bool
 }
 
 // The tasks of each distinct check that is in force and has no verdict for that commit.
-std::vector<std::vector<std::uint32_t>> distinct_checks(Run& run, const std::string& commit) {
+std::vector<std::vector<std::uint32_t>> distinct_checks(const Context& context, Run& run,
+                                                        const std::string& commit) {
   const auto superseded = superseded_checks(run);
   std::map<std::uint32_t, std::string> surroundings;
   std::map<std::string, std::size_t> places;
@@ -123,7 +125,8 @@ std::vector<std::vector<std::uint32_t>> distinct_checks(Run& run, const std::str
     if (!has_check_on(run, run.tasks[i], commit)) continue;
     const orchestration::Task& definition = run.definition_of(run.tasks[i]);
     const Value earlier = final_verdict(run.tasks[i]);
-    const bool decided = earlier.bool_or("passed", false) || !is_check_binding(run, run.tasks[i]);
+    const bool decided =
+        earlier.bool_or("passed", false) || !is_check_binding(run, run.tasks[i], context.semantics);
     if (earlier.find("waived_by") != nullptr || (decided && earlier.string_or("commit", "") == commit))
       continue;
     if (const auto by = superseded.find(definition.id); by != superseded.end()) {
@@ -143,9 +146,10 @@ std::vector<std::vector<std::uint32_t>> distinct_checks(Run& run, const std::str
 
 // The first is the task that runs the check. It was green at the merge of the newest one, which leaves the
 // fewest merges to search.
-std::vector<std::string> keys_of_check(const Run& run, std::vector<std::uint32_t> tasks) {
+std::vector<std::string> keys_of_check(const Context& context, const Run& run,
+                                       std::vector<std::uint32_t> tasks) {
   const auto rank = [&](std::uint32_t index) {
-    return std::pair(is_check_binding(run, run.tasks[index]), run.tasks[index].done_index);
+    return std::pair(is_check_binding(run, run.tasks[index], context.semantics), run.tasks[index].done_index);
   };
   std::iter_swap(tasks.begin(), std::ranges::max_element(tasks, {}, rank));
   std::vector<std::string> keys;
@@ -189,11 +193,11 @@ void offer_checks(Context& context, Run& run) {
 void begin_final_check(Context& context, Run& run) {
   FinalCheck check;
   check.commit = final_commit(run);
-  for (std::vector<std::uint32_t>& tasks : distinct_checks(run, check.commit)) {
+  for (std::vector<std::uint32_t>& tasks : distinct_checks(context, run, check.commit)) {
     // A check that could only warn is not worth a second build; its verdict says that it was not clean.
     const bool binds =
         context.semantics >= kStrictChecksSemantics && std::ranges::any_of(tasks, [&](std::uint32_t index) {
-          return is_check_binding(run, run.tasks[index]);
+          return is_check_binding(run, run.tasks[index], context.semantics);
         });
     const auto passed = std::ranges::find_if(
         tasks, [&](std::uint32_t index) { return passed_at_merge(run.tasks[index], check.commit, binds); });
@@ -203,7 +207,7 @@ void begin_final_check(Context& context, Run& run) {
       for (const std::uint32_t index : tasks) give_verdict(run, index, verdict);
       continue;
     }
-    check.pending.push_back(keys_of_check(run, std::move(tasks)));
+    check.pending.push_back(keys_of_check(context, run, std::move(tasks)));
   }
   std::ranges::reverse(check.pending);
   run.final_check = std::make_shared<const FinalCheck>(std::move(check));
@@ -249,7 +253,7 @@ void begin_repair(Context& context, Run& run, const std::vector<std::vector<std:
   FinalCheck check{run.final_check->commit, {}, 0, "", ""};
   std::string findings, error;
   for (const std::vector<std::uint32_t>& tasks : red) {
-    std::vector<std::string> keys = keys_of_check(run, tasks);
+    std::vector<std::string> keys = keys_of_check(context, run, tasks);
     const Task& owner = run.tasks[run.find(keys.front())];
     const Value verdict = final_verdict(owner);
     const std::string culprit(verdict.string_or("broken_by", keys.front()));
@@ -306,14 +310,15 @@ void take_verdict(Context& context, Run& run, std::uint32_t index, const pb::Rep
   });
   for (const std::string& key : *keys) {
     const std::uint32_t member = run.find(key);
-    give_verdict(run, member, verdict, passed || is_check_binding(run, run.tasks[member]) ? "" : warning);
+    give_verdict(run, member, verdict,
+                 passed || is_check_binding(run, run.tasks[member], context.semantics) ? "" : warning);
   }
   run.tasks.write(index).edit().findings =
       passed ? std::string_view() : utf8_prefix(result.findings(), kMaxFindingsBytes);
   check.pending.erase(std::next(keys).base());
   check.tries = 0;
   if (is_checking(run)) return offer_checks(context, run);
-  const auto red = distinct_checks(run, commit);
+  const auto red = distinct_checks(context, run, commit);
   if (red.empty()) return release_held_tasks(context, run);
   begin_repair(context, run, red);
 }
@@ -339,8 +344,8 @@ bool waits_for_final_check(const Run& run, std::uint32_t index) {
   return task.instance == kNoInstance && !is_author(run.definition(), run.definition_of(task));
 }
 
-bool is_check_binding(const Run& run, const Task& task) {
-  return run.definition().gate || run.definition_of(task).prompt;
+bool is_check_binding(const Run& run, const Task& task, std::uint32_t semantics) {
+  return semantics >= kBindingChecksSemantics || run.definition().gate || run.definition_of(task).prompt;
 }
 
 std::string check_surroundings(const orchestration::Task& definition) {

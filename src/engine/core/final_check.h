@@ -28,8 +28,8 @@ class ReportResult;
 [[nodiscard]] bool is_repairing(const Run& run, const Task& task);
 // The task may not begin yet, although its dependencies are complete.
 [[nodiscard]] bool waits_for_final_check(const Run& run, std::uint32_t index);
-// Whether a red check of that task keeps the run from succeeding; otherwise it is a warning.
-[[nodiscard]] bool is_check_binding(const Run& run, const Task& task);
+// Whether a red check of that task keeps the run from succeeding. In older logs it may be only a warning.
+[[nodiscard]] bool is_check_binding(const Run& run, const Task& task, std::uint32_t semantics);
 // Equal for tasks whose checks get the same sandbox, environment and secrets.
 [[nodiscard]] std::string check_surroundings(const orchestration::Task& definition);
 // Equal where that script is the same command in the same place. `surroundings`: the task's own.

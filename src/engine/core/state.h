@@ -24,7 +24,7 @@
 namespace ez::core {
 
 // Semantics of the commands that this binary knows. A log that asks for more is refused (VERSION_BARRIER).
-inline constexpr std::uint32_t kSemantics = 16;
+inline constexpr std::uint32_t kSemantics = 17;
 inline constexpr std::uint32_t kStrictChecksSemantics = 9;
 inline constexpr std::uint32_t kSpendingSemantics = 10;
 inline constexpr std::uint32_t kLongGoalSemantics = 11;

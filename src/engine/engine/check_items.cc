@@ -124,7 +124,7 @@ Status make_final_check(protocol::WorkItem& item, const core::Run& run, const co
   const std::string checked = core::checked_commit(task);
   // A verdict on this very tree was in doubt, so it tells nothing of where the check was green.
   const std::string& green = checked.empty() || checked == commit ? item.workspace.base : checked;
-  if (core::is_check_binding(run, task)) item.merge.green_at = green;
+  item.merge.green_at = green;
   item.checks.set("checked", checked.empty() ? green : checked);
   item.checks.set("work", task.get().commit);
   Value later;

@@ -163,7 +163,7 @@ class CheckList {
     protocol::MergeCheck& check = **added;
     if (item_.merge.checks.size() > known) earlier_bytes_ += check.item.size() + check.script.size();
     if (check.required) return;
-    check.in_force = check.in_force || (in_force && core::is_check_binding(*work.run, work.task()));
+    check.in_force = check.in_force || in_force;
     if (check.took_ms == 0)
       check.took_ms = parsed_or_null(work.task().get().merge_evidence).int_or("took_ms", 0);
   }
@@ -307,7 +307,7 @@ bool is_last_merge(const QueuedWork& work, std::span<const QueuedWork> ahead,
                    std::span<const QueuedWork> own) {
   const core::Run& run = *work.run;
   if (core::is_each_job(run)) return true;  // it has few merges, and only the next list can tell
-  if (run.goal || !core::is_check_binding(run, work.task())) return false;
+  if (run.goal) return false;
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const core::Task& task = run.tasks[i];
     if (core::is_terminal(task.state) ||
