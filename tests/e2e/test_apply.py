@@ -204,6 +204,7 @@ class Applying(ApplyCase):
         hook = self.repository / ".git/hooks/pre-commit"
         hook.write_text("#!/bin/sh\nkill -9 $(cut -d' ' -f4 /proc/$PPID/stat) $PPID\n")
         hook.chmod(0o755)
+        self.git("config", "ez.trustHooks", "true")
         self.ez("apply", status=-9)
         wait_until(lambda: not (self.repository / ".git/ez-apply").exists(), "the apply to be taken back")
         self.assertEqual((self.state(), self.statuses()), (before, {"r1": "ready"}))

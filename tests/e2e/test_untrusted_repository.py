@@ -53,7 +53,7 @@ class UntrustedRepositoryTest(DoCase):
         for name in (".hooks/pre-commit", ".hooks/pre-push", "tools/message"):
             (self.repository / name).chmod(0o755)
         self.commit({})
-        for key, value in (("core.hooksPath", ".hooks"), ("filter.x.smudge", "sh ./smudge.sh"), ("include.path", "../shared.config"),
+        for key, value in (("core.hooksPath", ".hooks"), ("ez.trustHooks", "true"), ("filter.x.smudge", "sh ./smudge.sh"), ("include.path", "../shared.config"),
                            ("merge.x.driver", f"{self.repository}/tools/merge %A")):
             git(self.repository, "config", key, value)
         head = git(self.repository, "rev-parse", "HEAD")

@@ -27,8 +27,10 @@ struct AppliedRuns {
                                        const jobs::Applying& applying);
 
 // Before anything is spent on --pr. `server` is null when one will be started on `data`.
-// FORGE_UNKNOWN, or FORGE_REFUSED for a ruleset, with the way out.
-[[nodiscard]] Status prepare_pull_request(Session& session, const std::string& repository, Api* server,
+// FORGE_UNKNOWN, or FORGE_REFUSED for a ruleset, with the way out. REPOSITORY_INVALID: it would
+// publish commits without the person's consent.
+[[nodiscard]] Status prepare_pull_request(Session& session, const Arguments& given,
+                                          const std::string& repository, Api* server,
                                           const std::string& data);
 
 }  // namespace ez::cli

@@ -1,6 +1,7 @@
 #include "jobs/applied.h"
 
 #include <algorithm>
+#include <set>
 
 #include "base/clock.h"
 #include "base/split.h"
@@ -8,6 +9,7 @@
 namespace ez::jobs {
 namespace {
 
+constexpr std::string_view kAppliedAt = "Applied by ez at ";
 constexpr std::string_view kNothingRecorded = "-";
 constexpr std::size_t kMaxApplyListBytes = 64 << 20;
 
@@ -100,7 +102,7 @@ Status record_apply(const agents::Git& git, const ApplyRecord& record, const std
   agents::GitCall call;
   call.arguments = {"commit-tree", tree, "-F", "-"};
   for (const std::string& parent : parents) call.arguments.insert(call.arguments.end(), {"-p", parent});
-  call.input = "Applied by ez at " + format_time(system_clock().now_ms()) + "\n\n" + record_line(record);
+  call.input = std::string(kAppliedAt) + format_time(system_clock().now_ms()) + "\n\n" + record_line(record);
   EZ_ASSIGN(const std::string id, git.text(call));
   std::vector<std::string> heads = record.includes;
   heads.push_back(record.head);
@@ -120,6 +122,31 @@ Status forget_apply(const agents::Git& git, const ApplyRecord& record) {
       commands.append("delete ").append(kAppliedRefs).append(each.found_by + "\n");
   }
   return update_apply_refs(git, std::move(commands));
+}
+
+Status expire_applies(const agents::Git& git) {
+  constexpr std::int64_t kRecordLifeMs = 30LL * 24 * 3'600'000;
+  const std::string oldest = std::string(kAppliedAt) + format_time(system_clock().now_ms() - kRecordLifeMs);
+  agents::GitCall call;
+  call.arguments = {"for-each-ref", "--format=%(refname)%09%(contents:subject)%09%(contents:body)",
+                    std::string(kAppliedRefs)};
+  call.max_output_bytes = kMaxApplyListBytes;
+  EZ_ASSIGN(const std::string listed, git.text(call));
+  std::string commands;
+  std::optional<std::set<std::string>> branches;
+  for (std::string_view line : split_ended<std::string_view>(listed, '\n')) {
+    const std::string_view ref = take_until(line, '\t'), subject = take_until(line, '\t');
+    const std::optional<ApplyRecord> record = parse_record_line(line);
+    if (!record || subject >= oldest) continue;
+    if (!branches) {
+      call.arguments = {"for-each-ref", "--format=%(refname:lstrip=2)", "refs/heads/"};
+      EZ_ASSIGN(const std::string names, git.text(call));
+      const std::vector<std::string> all = split_ended(names, '\n');
+      branches.emplace(all.begin(), all.end());
+    }
+    if (!branches->contains(record->source)) commands.append("delete ").append(ref).push_back('\n');
+  }
+  return commands.empty() ? Status() : update_apply_refs(git, std::move(commands));
 }
 
 Status restore_draft_record(const agents::Git& git, const ApplyRecord& replacing) {

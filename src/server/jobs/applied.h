@@ -43,6 +43,9 @@ struct ApplyRecord {
 [[nodiscard]] Result<std::vector<ApplyRecord>> list_applies(const agents::Git& git, std::size_t most = 0);
 [[nodiscard]] Status record_apply(const agents::Git& git, const ApplyRecord& record, const std::string& tree);
 [[nodiscard]] Status forget_apply(const agents::Git& git, const ApplyRecord& record);
+// Removes the records that are older than 30 days and whose run's branch is gone. They hold text that the
+// person has never committed.
+[[nodiscard]] Status expire_applies(const agents::Git& git);
 // Of the draft that a stored record has replaced.
 [[nodiscard]] Status restore_draft_record(const agents::Git& git, const ApplyRecord& replacing);
 

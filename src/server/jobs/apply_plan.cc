@@ -1,13 +1,17 @@
 #include "jobs/apply_plan.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/name_list.h"
 #include "base/split.h"
 #include "git/workspace/git_changes.h"
+#include "git/workspace/git_diff.h"
 #include "jobs/apply_draft.h"
 #include "jobs/hook_files.h"
+#include "jobs/own_filters.h"
 #include "jobs/own_git.h"
+#include "jobs/sandboxed_hooks.h"
 #include "orchestration/applied_check.h"
 
 namespace ez::jobs {
@@ -16,7 +20,7 @@ namespace {
 constexpr int kMaxMergeChecks = 3;
 
 // The person's git runs outside of the sandbox, and nobody may have read the work yet.
-Result<std::vector<std::string>> hook_files_of(const std::string& top, const CheckoutUpdate& update,
+Result<std::vector<std::string>> hook_files_of(const std::string& top, const TreeChange& change,
                                                bool commits) {
   const auto listed = [&](const std::vector<std::string>& arguments) -> Result<std::vector<std::string>> {
     EZ_ASSIGN(const std::string out, own_git(top, {.arguments = arguments, .runs_hooks = true}));
@@ -29,7 +33,7 @@ Result<std::vector<std::string>> hook_files_of(const std::string& top, const Che
   EZ_ASSIGN(setting.config, listed({"config", "--null", "--list"}));
   EZ_ASSIGN(setting.tracked, listed({"ls-files", "-z"}));
   EZ_ASSIGN(const auto changed,
-            listed({"diff-tree", "-r", "-z", "--name-only", "--no-renames", update.from, update.to, "--"}));
+            listed({"diff-tree", "-r", "-z", "--name-only", "--no-renames", change.from, change.to, "--"}));
   return files_run_by_git(setting, changed);
 }
 
@@ -75,7 +79,8 @@ class Applier {
 
   Status admit(const ApplyPlan& plan) const {
     EZ_ASSIGN(CheckoutUpdate update, update_of(plan));
-    EZ_TRY(heed_hooks(plan, update));
+    EZ_TRY(hooks_to_skip(plan, update));
+    EZ_TRY(pass_filters(git_, update));
     return check_update(git_, update);
   }
 
@@ -86,12 +91,22 @@ class Applier {
     if (plan.commits && now != plan.at) return false;
     if (plan.commits) EZ_TRY(refuse_stopped_operation(git_));
     EZ_ASSIGN(CheckoutUpdate update, update_of(plan));
-    EZ_ASSIGN(const std::vector<std::string> hooks, heed_hooks(plan, update));
-    if (!hooks.empty())
+    EZ_ASSIGN(const std::vector<std::string> hooks, hooks_to_skip(plan, update));
+    const bool is_trusted = are_hooks_trusted(git_.top());
+    update.runs_hooks = is_trusted && hooks.empty();
+    if (!hooks.empty()) {
       answers_[plan.steps[0].offer].notes.push_back("Your commit hooks did not run, since it changes " +
                                                     name_list(hooks) +
                                                     ". Read that before your next commit.");
+    } else if (!is_trusted) {
+      EZ_TRY(run_hooks_aside(plan, update));
+    }
+    EZ_TRY(pass_filters(git_, update));
     EZ_TRY(carry_out(plan, update));
+    if (is_trusted && !update.commits.empty())
+      (void)own_git_line(
+          git_.top(), {"hook", "run", "--ignore-missing", "post-merge", "--", applying_.squash ? "1" : "0"});
+    (void)expire_applies(git_);
     return true;
   }
 
@@ -230,15 +245,15 @@ class Applier {
   }
 
   // Gives the files for which the commit hooks are turned off.
-  Result<std::vector<std::string>> heed_hooks(const ApplyPlan& plan, CheckoutUpdate& update) const {
+  Result<std::vector<std::string>> hooks_to_skip(const ApplyPlan& plan, const CheckoutUpdate& update) const {
     const bool commits = !update.commits.empty() && update.commits[0].existing.empty();
-    EZ_ASSIGN(const std::vector<std::string> files, hook_files_of(git_.top(), update, commits));
+    const TreeChange change{update.from, update.to};
+    EZ_ASSIGN(const std::vector<std::string> files, hook_files_of(git_.top(), change, commits));
     if (files.empty()) return files;
     if (commits && !applying_.squash && plan.steps.size() == 1) {
-      EZ_ASSIGN(const std::vector<std::string> of_others, hook_files_of(git_.top(), update, false));
-      update.runs_hooks = !of_others.empty();
+      EZ_ASSIGN(const std::vector<std::string> of_others, hook_files_of(git_.top(), change, false));
+      if (of_others.empty()) return files;
     }
-    if (!update.runs_hooks) return files;
     return Error(
         Code::RepositoryInvalid,
         "the work changes what your git hooks or filters may run outside the sandbox. Read it first: " +
@@ -246,20 +261,53 @@ class Applier {
         by_hand(offers_[plan.steps[0].offer].work) + " then takes it over.");
   }
 
+  [[nodiscard]] Error with_way_around(const ApplyPlan& plan, const Error& error) const {
+    if (!error.message().starts_with("git commit")) return error;
+    const std::string& job = offers_[plan.steps[0].offer].name();
+    return Error(
+        error.code(), error.message(),
+        join_texts({std::string(error.hint()), "`ez apply --no-commit " + job + "` changes only your files."},
+                   " "));
+  }
+
+  void note_changes_of_hooks(const ApplyPlan& plan, const std::vector<std::string>& paths) {
+    if (paths.empty()) return;
+    answers_[plan.steps.back().offer].notes.push_back("After the check, your hooks changed or staged " +
+                                                      name_list(paths) + ", and that is committed too.");
+  }
+
+  Status run_hooks_aside(const ApplyPlan& plan, CheckoutUpdate& update) {
+    const std::string planned = update.to;
+    if (const Status passed = pass_sandboxed_hooks(git_, update); !passed.ok())
+      return with_way_around(plan, passed.error());
+    if (update.to == planned) return {};
+    // The agent's code may have run there.
+    EZ_ASSIGN(const std::vector<std::string> files, hook_files_of(git_.top(), {planned, update.to}, true));
+    if (!files.empty())
+      return Error(Code::RepositoryInvalid, "while your hooks ran, something changed " + name_list(files) +
+                                                ", which git may run outside the sandbox");
+    EZ_ASSIGN(const std::vector<agents::Change> changes, agents::diff_trees(git_, planned, update.to));
+    note_changes_of_hooks(
+        plan, changes | std::views::transform(&agents::Change::path) | std::ranges::to<std::vector>());
+    return {};
+  }
+
   Status carry_out(const ApplyPlan& plan, CheckoutUpdate& update) {
-    for (const PlanStep& step : plan.steps) {
+    std::string before = update.from;
+    bool is_rewritten = false;  // by filters, or by hooks in the sandbox
+    for (std::size_t i = 0; i < plan.steps.size(); ++i) {
+      const PlanStep& step = plan.steps[i];
       EZ_ASSIGN(update.records.emplace_back(), record_of(step, update));
+      const std::string& tree = update.commits.empty() ? update.to : update.commits[i].tree;
+      is_rewritten = is_rewritten || tree != step.commit.tree;
+      std::string& planned = update.records.back().record.planned;
+      if (is_rewritten) {
+        EZ_ASSIGN(planned, agents::write_scratch_commit(git_, tree, {before}, "Work as it is committed"));
+      }
+      before = planned;
     }
     const Result<UpdatedCheckout> updated = update_checkout(git_, update);
-    if (!updated.ok()) {
-      const Error& error = updated.error();
-      if (!error.message().starts_with("git commit")) return error;
-      return Error(error.code(), error.message(),
-                   join_texts({std::string(error.hint()), "`ez apply --no-commit " +
-                                                              offers_[plan.steps[0].offer].name() +
-                                                              "` changes only your files."},
-                              " "));
-    }
+    if (!updated.ok()) return with_way_around(plan, updated.error());
     for (std::size_t i = 0; i < plan.steps.size(); ++i) {
       Applied& answer = answers_[plan.steps[i].offer];
       answer.commit = update.commits.empty() ? "" : updated->commits[i];
@@ -268,14 +316,7 @@ class Applier {
         answer.notes.push_back("It is not recorded, so `ez apply --undo` does not know it: " +
                                updated->recorded.error().message());
     }
-    if (!updated->changed_by_hooks.empty()) {
-      answers_[plan.steps.back().offer].notes.push_back("After the check, your hooks changed or staged " +
-                                                        name_list(updated->changed_by_hooks) +
-                                                        ", and that is committed too.");
-    }
-    if (!update.commits.empty())
-      (void)own_git_line(
-          git_.top(), {"hook", "run", "--ignore-missing", "post-merge", "--", applying_.squash ? "1" : "0"});
+    note_changes_of_hooks(plan, updated->changed_by_hooks);
     return {};
   }
 

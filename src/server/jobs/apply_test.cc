@@ -37,9 +37,10 @@ class ApplyTest : public testing::Test {
                "'index.lock|ez-apply$' || true") +
            files();
   }
+  // It runs in the checkout. apply_hooks_test.cc has those in the sandbox.
   void hook(const std::string& script) {
     agents::spill(repository.top + "/.git/hooks/pre-commit", "#!/bin/sh\n" + script + "\n");
-    shell("chmod +x .git/hooks/pre-commit");
+    shell("chmod +x .git/hooks/pre-commit; git config ez.trustHooks true");
   }
   // One that names no file of the work.
   void outside_hook(const std::string& script) {

@@ -10,6 +10,7 @@
 #include "jobs/apply_draft.h"
 #include "jobs/checkout_update.h"
 #include "jobs/line_merge.h"
+#include "jobs/sandboxed_hooks.h"
 
 namespace ez::jobs {
 namespace {
@@ -38,6 +39,7 @@ class ApplyUndo {
     EZ_ASSIGN(const std::optional<std::string> branch_at, branch_to_restore());
     update_.records = {{record_, true, branch_at}};
     update_.program = program;
+    update_.runs_hooks = are_hooks_trusted(git_.top());
     EZ_ASSIGN(const UpdatedCheckout updated, update_checkout(git_, update_));
     keep_edited_draft();
     if (!rewritten_.empty())

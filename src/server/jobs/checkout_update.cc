@@ -2,14 +2,17 @@
 
 #include <algorithm>
 #include <map>
+#include <print>
 #include <set>
 
 #include "base/ascii.h"
+#include "base/display_text.h"
 #include "base/name_list.h"
 #include "base/split.h"
 #include "git/workspace/git_changes.h"
 #include "git/workspace/git_diff.h"
 #include "jobs/apply_draft.h"
+#include "jobs/held_signals.h"
 #include "jobs/line_merge.h"
 #include "jobs/own_git.h"
 #include "jobs/own_index.h"
@@ -231,6 +234,7 @@ class Update {
                     folder_ + "/commit",
                     commit.message + "\n",
                     update_.runs_hooks};
+    call.is_interruptible = true;
     EZ_TRY(agents::copy_index_file(next_index_, call.index));
     EZ_TRY(move_index(git_, call.index, staged_, tree));
     if (!own_git(git_.top(), {{"var", "GIT_COMMITTER_IDENT"}}).ok())
@@ -256,6 +260,7 @@ Result<UpdatedCheckout> update_checkout(const agents::Git& git, const CheckoutUp
   EZ_ASSIGN(const agents::FileLock lock, lock_updates(git));
   EZ_TRY(recover_update(git));
   const AbortOnDeath guard(update.program, git.top());
+  const HeldSignals held;
   for (int tries = 1;; ++tries) {
     Result<UpdatedCheckout> updated = Update(git, update).run();
     if (updated.ok()) return updated;
@@ -266,6 +271,9 @@ Result<UpdatedCheckout> update_checkout(const agents::Git& git, const CheckoutUp
                    "Once that is cured, `ez apply --abort` restores your files.");
     }
     if (recovered->completed) return *recovered->completed;
+    // The signal ends this process before anybody could show the error.
+    if (HeldSignals::interruption().cancelled() && !recovered->kept.empty())
+      std::println(stderr, "{}", printable(recovered->kept));
     if (error.code() != Code::RepositoryBusy || !recovered->was_under_way || tries == kMaxSwapTries)
       return Error(error.code(), error.message(),
                    join_texts({recovered->kept, std::string(error.hint())}, " "));

@@ -31,7 +31,7 @@ struct CheckoutUpdate {
   std::string from, to;                // commits or trees; with commits, `from` is that of `at`
   std::vector<PlannedCommit> commits;  // the last has the tree `to`; none: only files change
   bool signoff = false;
-  bool runs_hooks = true;
+  bool runs_hooks = false;  // as the person, in their checkout
   // Started with `apply --abort` if this process dies halfway. Empty: the next update takes it back.
   std::string program = "";
   std::optional<TreeChange> files = std::nullopt;  // where they change otherwise than the branch

@@ -6,13 +6,13 @@
 
 #include "base/ascii.h"
 #include "base/shortened.h"
+#include "jobs/held_signals.h"
 #include "sandbox/process.h"
 #include "sandbox/system_program.h"
 
 namespace ez::jobs {
 namespace {
 
-constexpr std::chrono::minutes kHookPatience{30};   // a pre-commit hook may run the tests
 constexpr std::size_t kMaxOwnGitBytes = 256 << 20;  // the names of all files
 constexpr std::size_t kMaxOwnGitErrorBytes = 2'000;
 
@@ -35,9 +35,12 @@ Result<std::string> own_git(const std::string& repository, const OwnGitCall& cal
   if (!call.index.empty()) spec.environment.push_back("GIT_INDEX_FILE=" + call.index);
   spec.directory = repository;
   spec.input = call.input;
+  spec.keeps_terminal = true;
   spec.timeout = kHookPatience;
   spec.max_capture_bytes = kMaxOwnGitBytes;
-  EZ_ASSIGN(agents::ProcessOutcome ended, agents::run_process(spec));
+  EZ_ASSIGN(
+      agents::ProcessOutcome ended,
+      agents::run_process(spec, nullptr, call.is_interruptible ? &HeldSignals::interruption() : nullptr));
   if (ended.succeeded() && !ended.cut) return std::move(ended.out);
   const std::string said = shortened(strip(ended.err + ended.out), kMaxOwnGitErrorBytes);
   return Error(Code::GitFailed, "git " + call.arguments[0] + ": " +

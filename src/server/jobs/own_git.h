@@ -1,6 +1,7 @@
-// The person's own git, with their settings, filters and credentials. It runs outside the sandbox.
+// The person's own git, with their settings, filters, credentials and terminal. It runs outside the sandbox.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -8,12 +9,15 @@
 
 namespace ez::jobs {
 
+inline constexpr std::chrono::minutes kHookPatience{30};  // a pre-commit hook may run the tests
+
 struct OwnGitCall {
   std::vector<std::string> arguments;
   std::string index = "";  // in place of theirs
   std::string input = "";
   bool runs_hooks = false;
   std::vector<std::string> settings = {};  // NAME=value, over theirs
+  bool is_interruptible = false;           // also by a signal that only ez has got (held_signals.h)
 };
 
 // What it prints. GIT_FAILED.

@@ -386,7 +386,9 @@ class Day {
                                       "git diff --cached --name-only --diff-filter=d | xargs -r git add"};
     const std::string script = kHooks[below(std::size(kHooks))];
     has_hook_ = !script.empty();
-    tell("hook", script);
+    const std::string is_trusted = ++hooks_set_ % 2 == 0 ? "false" : "true";
+    tell("hook", script + ", trusted: " + is_trusted);
+    agents::user_shell(top_, "git config ez.trustHooks " + is_trusted);
     EXPECT_TRUE(
         agents::write_file(top_ + "/.git/hooks/pre-commit", "#!/bin/sh\n" + script + "\n", 0755).ok());
   }
@@ -490,6 +492,7 @@ class Day {
   std::vector<DayJob> jobs_;
   int lines_ = 0;
   bool has_hook_ = false;
+  int hooks_set_ = 0;
 };
 
 TEST(WorkingDays, NoLineIsLostOrReturnsAndEveryJobLands) {

@@ -43,6 +43,7 @@ struct ChildPlan {
   int error_pipe;
   pid_t parent;
   bool outlives_us;
+  bool keeps_terminal;
   int* scratch;  // room for descriptor_count + 1 numbers
 };
 
@@ -64,7 +65,7 @@ constexpr int kScratchFloor =
     errno = enter_place_of_child(plan.place);
     if (errno != 0) child_fail(error_pipe, 6);
   }
-  if (::setsid() < 0) child_fail(error_pipe, 1);
+  if (!plan.keeps_terminal && ::setsid() < 0) child_fail(error_pipe, 1);
   if (plan.outlives_us) {
     ::signal(SIGPIPE, SIG_IGN);  // nobody may be left to read what it says
   } else if (!die_with_parent() || ::getppid() != plan.parent) {
@@ -89,7 +90,7 @@ constexpr int kScratchFloor =
       child_fail(error_pipe, 3);
   }
   if (::chdir(plan.directory) != 0) child_fail(error_pipe, 4);
-  ::umask(022);
+  if (!plan.keeps_terminal) ::umask(022);
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
@@ -173,7 +174,8 @@ class Run {
     const ChildPlan plan{argv.data(),         environment.data(), spec_.directory.c_str(),
                          descriptors.data(),  descriptors.size(), spec_.limits.data(),
                          spec_.limits.size(), spec_.place,        failure.write.get(),
-                         ::getpid(),          spec_.outlives_us,  scratch.data()};
+                         ::getpid(),          spec_.outlives_us,  spec_.keeps_terminal,
+                         scratch.data()};
     began_ = Steady::now();
     const pid_t pid = start_child(plan);
     if (pid < 0) return io_error("start of " + spec_.argv[0]);
@@ -279,7 +281,8 @@ class Run {
   }
 
   void drain() {
-    const auto until = Steady::now() + kDrainWait;
+    const auto until =
+        Steady::now() + (spec_.keeps_terminal && outcome_.signal != 0 ? kCleanUpWait : kDrainWait);
     while (out_.valid() || err_.valid()) {
       const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Steady::now()).count();
       if (left <= 0) return;
@@ -291,7 +294,7 @@ class Run {
   }
 
   void kill_group(int number) const {
-    if (pid_ > 0) ::kill(-pid_, number);
+    if (pid_ > 0) ::kill(spec_.keeps_terminal ? pid_ : -pid_, number);
   }
 
   void reap() {
@@ -340,7 +343,7 @@ Result<ProcessOutcome> run_process(const ProcessSpec& spec, ProcessHooks* hooks,
   // A child that ends before it has read all its input must not end this process with it. Children start with
   // the default again.
   static const bool ignored = [] {
-    struct sigaction present {};
+    struct sigaction present{};
     if (::sigaction(SIGPIPE, nullptr, &present) == 0 && present.sa_handler == SIG_DFL)
       ::signal(SIGPIPE, SIG_IGN);
     return true;

@@ -52,6 +52,9 @@ struct ProcessSpec {
   bool join_streams = false;           // standard error goes into the same pipe as standard output
   // Short commands that must not end halfway: when ez dies, the process goes on to its end, its output lost.
   bool outlives_us = false;
+  // As a person's shell would start it: with our process group, terminal and umask. What it leaves behind
+  // goes on. If a signal ends it, those processes get kCleanUpWait to close its output.
+  bool keeps_terminal = false;
 };
 
 // What the caller adds to the life of a process. All calls come from the thread of run_process().
@@ -85,6 +88,7 @@ struct ProcessOutcome {
 };
 
 inline constexpr std::chrono::milliseconds kDrainWait{500};
+inline constexpr std::chrono::milliseconds kCleanUpWait{30'000};
 
 // Runs to the end. Errors only when it could not be started: INVALID_ARGUMENT (no such program, not
 // executable, no such directory), IO_FAILED, or what hooks.started() said.

@@ -60,8 +60,8 @@ void offer_space(std::ostream& out, environments::EnvironmentStore& store, bool 
   out << "Prepared environments take " << size_text(bytes) << ", and are made again when they are needed"
       << (asks ? ".\n" : "; `ez env rm --all` removes them.\n");
   if (!asks || !prompt_yes(out, "Remove them?")) return;
-  for (const environments::EnvironmentEntry& entry : store.list())
-    [[maybe_unused]] const Status unless_in_use = store.remove(entry.key);
+  for (const environments::EnvironmentEntry& entry : store.list()) [[maybe_unused]]
+    const Status unless_in_use = store.remove(entry.key);
   out << size_text(bytes - std::min(bytes, unused_bytes(store))) << " are free again.\n";
 }
 
@@ -82,6 +82,10 @@ Result<int> clean(Session& session, const Arguments& arguments) {
   EZ_ASSIGN(request.live_runs, live_runs(session, arguments, request.unmerged));
   EZ_ASSIGN(request.applied_as, applied_commits(request.repository));
   EZ_ASSIGN(const std::vector<agents::CleanBranch> branches, agents::clean_branches(request));
+  if (!request.dry_run) {
+    EZ_ASSIGN(const agents::Git git, agents::Git::open(request.repository));
+    EZ_TRY(jobs::expire_applies(git));
+  }
   if (!request.dry_run && config::is_repository_address(arguments.text("REPOSITORY"))) {
     if (const Status packed = agents::pack_objects(request.repository, agents::Packing::kNow); !packed.ok())
       session.err << "The mirror is not packed now: " << printable(packed.error().message()) << "\n";

@@ -166,7 +166,7 @@ Result<int> run_do(Session& session, const Arguments& given) {
   }
   if (!earlier) say("project", project_line(about.repository, top));
   EZ_ASSIGN(const auto server, session.connect_if_running(given));
-  if (about.request.pull_request) EZ_TRY(prepare_pull_request(session, top, server.get(), data));
+  if (about.request.pull_request) EZ_TRY(prepare_pull_request(session, given, top, server.get(), data));
   EZ_ASSIGN(const FoundAgent agent, earlier
                                         ? find_agent(given.text("agent", earlier->agent), data, server.get())
                                         : find_author(given.text("agent"), data, server.get()));

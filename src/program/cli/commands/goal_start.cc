@@ -119,7 +119,8 @@ Status prepare_new_goal(Session& session, const Arguments& given, Api* server, W
                            wanted.repository.requirements);
   EZ_TRY(jobs::check_options(wanted.request));
   EZ_ASSIGN(const std::string prompt, jobs::prompt_of(goal));
-  if (wanted.request.pull_request) EZ_TRY(prepare_pull_request(session, wanted.place.top, server, data));
+  if (wanted.request.pull_request)
+    EZ_TRY(prepare_pull_request(session, given, wanted.place.top, server, data));
   EZ_ASSIGN(wanted.planner, find_goal_agents(given, data, server, wanted.request));
   return find_unfinished_goal(session, given, prompt, wanted);
 }

@@ -4,7 +4,9 @@
 #include <charconv>
 
 #include "base/ascii.h"
+#include "base/name_list.h"
 #include "git/mirror/published_branch.h"
+#include "git/workspace/filtered_files.h"
 #include "orchestration/issue_labels.h"
 #include "orchestration/publishing.h"
 #include "teamwork/markdown.h"
@@ -434,6 +436,12 @@ Status Publication::push(Proposal& proposal, bool is_ours) const {
     EZ_ASSIGN(const bool advances, may_advance(proposal));
     EZ_ASSIGN(const bool pushes, advances ? Result<bool>(true) : is_leftover(proposal, note));
     if (!pushes) return {};
+    EZ_ASSIGN(const auto plain, agents::plainly_committed(git, target.base.commit, target.part.head));
+    if (!plain.empty())
+      return Error(
+          Code::RepositoryInvalid,
+          "nothing is pushed, since " + name_list(plain) + " would be in plain form, without its git filter",
+          "`ez apply --squash` commits it with your filter. Push that commit.");
     const Value details(Value::Map{
         {"repository", target.project->url()}, {"branch", proposal.branch}, {"commit", proposal.head}});
     EZ_TRY(ports_.authorizer.audit().record({.principal = "ez",

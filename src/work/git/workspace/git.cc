@@ -366,7 +366,8 @@ Result<ProcessOutcome> Git::run_once(const GitCall& call, const Cancellation* ca
   };
   const auto& overrides = call.as_owner ? owner_overrides() : overrides_;
   const char* home = std::getenv("HOME");
-  add("PATH", kPath);
+  const char* path = std::getenv("PATH");  // it leads to their filters
+  add("PATH", call.as_owner && path != nullptr ? std::string(kPath) + ":" + path : std::string(kPath));
   add("HOME", call.as_owner && home != nullptr ? home : "/nonexistent");
   add("LC_ALL", "C.UTF-8");
   add("GIT_DIR", call.git_dir.empty() ? common_dir_ : call.git_dir);

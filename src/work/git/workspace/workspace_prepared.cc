@@ -16,6 +16,7 @@
 #include "environments/copy.h"
 #include "environments/hazards.h"
 #include "git/workspace/git_diff.h"
+#include "git/workspace/installed_folders.h"
 #include "git/workspace/workspace.h"
 #include "git/workspace/workspace_parts.h"
 #include "languages/ecosystem.h"
@@ -28,27 +29,6 @@ namespace {
 constexpr std::size_t kMaxIndexBytes = 512ULL << 20;
 constexpr std::size_t kMaxExcludeBytes = 1 << 20;
 constexpr std::size_t kMaxNamed = 10;
-
-// Folders that package managers make; where .gitignore does not name them, they are kept out all the same.
-// What a setup leaves besides, a task would commit as its own work.
-bool is_installed(const std::filesystem::path& folder) {
-  static const auto names = languages::list_of_all(&languages::Ecosystem::installed);
-  return std::ranges::any_of(names, [&](std::string_view name) {
-    const std::size_t slash = name.find('/');
-    return languages::fits_any({name.substr(0, slash)}, folder.filename().string()) &&
-           (slash == std::string_view::npos || languages::is_present(folder / name.substr(slash + 1)));
-  });
-}
-
-// A line of an exclude file that means this path and no other.
-std::string exclude_line(std::string_view path) {
-  std::string line = "/";
-  for (const char c : path) {
-    if (c == '\\' || c == '*' || c == '?' || c == '[' || c == ' ') line += '\\';
-    line += c;
-  }
-  return line + "/\n";
-}
 
 Status copy_index(const std::string& from, const std::string& to) {
   EZ_ASSIGN(const std::string bytes, read_file(from, kMaxIndexBytes));
@@ -254,8 +234,8 @@ Result<std::vector<std::string>> WorkspaceManager::become_ground(Workspace works
     for (std::string path : split_zero(list)) {
       const bool is_folder = path.ends_with('/');
       if (is_folder) path.pop_back();
-      if (is_folder && is_installed(workspace.tree_ + "/" + path) && path.find('\n') == std::string::npos &&
-          excludes.size() < kMaxExcludeBytes) {
+      if (is_folder && is_installed_folder(workspace.tree_ + "/" + path) &&
+          path.find('\n') == std::string::npos && excludes.size() < kMaxExcludeBytes) {
         excludes += exclude_line(path);
         continue;
       }
