@@ -21,7 +21,7 @@ class GuardedApply : public testing::Test {
                ? ""
                : applied.refusal.error().to_string() + std::string(applied.refusal.error().hint());
   }
-  void undo() { given(undo_apply(applying, given(list_applies(repository.git()))[0])); }
+  void undo() { given(undo_apply(applying, given(list_applies(repository.git())).at(0))); }
   std::string shell(const std::string& script) const { return repository.shell(script); }
   [[nodiscard]] std::string state() const {
     return shell("git rev-parse HEAD; git status --short; git diff HEAD");
@@ -84,6 +84,15 @@ TEST_F(GuardedApply, AHookThatFailsNamesTheConsentWithWhichItRunsInTheCheckout) 
                                                 testing::HasSubstr("ez.trustHooks true")));
   shell("git config ez.trustHooks true");
   EXPECT_EQ(apply(offer).fate, Applied::Fate::kCommitted);
+}
+
+TEST_F(GuardedApply, AScriptOfAHookThatTheWorkHasChangedRunsThereAndIsNamed) {
+  hook("pre-commit", "sh lint.sh");
+  EXPECT_THAT(refusal_of(repository.job("echo 'echo no; false' > lint.sh")),
+              testing::HasSubstr("git commit: no"));
+  EXPECT_THAT(apply(repository.job("echo 'touch ../ran || true' > lint.sh")).notes,
+              testing::ElementsAre(testing::HasSubstr("may run: lint.sh")));
+  EXPECT_EQ(shell("ls .."), "repo");
 }
 
 TEST_F(GuardedApply, CodeInTheSandboxCannotPlantWhatGitWouldRun) {

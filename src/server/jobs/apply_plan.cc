@@ -79,7 +79,7 @@ class Applier {
 
   Status admit(const ApplyPlan& plan) const {
     EZ_ASSIGN(CheckoutUpdate update, update_of(plan));
-    EZ_TRY(hooks_to_skip(plan, update));
+    EZ_TRY(changed_hook_files(plan, update, are_hooks_trusted(git_.top())));
     EZ_TRY(pass_filters(git_, update));
     return check_update(git_, update);
   }
@@ -91,16 +91,15 @@ class Applier {
     if (plan.commits && now != plan.at) return false;
     if (plan.commits) EZ_TRY(refuse_stopped_operation(git_));
     EZ_ASSIGN(CheckoutUpdate update, update_of(plan));
-    EZ_ASSIGN(const std::vector<std::string> hooks, hooks_to_skip(plan, update));
     const bool is_trusted = are_hooks_trusted(git_.top());
+    EZ_ASSIGN(const std::vector<std::string> hooks, changed_hook_files(plan, update, is_trusted));
     update.runs_hooks = is_trusted && hooks.empty();
-    if (!hooks.empty()) {
-      answers_[plan.steps[0].offer].notes.push_back("Your commit hooks did not run, since it changes " +
-                                                    name_list(hooks) +
-                                                    ". Read that before your next commit.");
-    } else if (!is_trusted) {
-      EZ_TRY(run_hooks_aside(plan, update));
-    }
+    if (!hooks.empty())
+      answers_[plan.steps[0].offer].notes.push_back(
+          (is_trusted ? "Your commit hooks did not run, since it changes "
+                      : "It changes what your commit hooks may run: ") +
+          name_list(hooks) + ". Read that before your next commit.");
+    if (!is_trusted) EZ_TRY(run_hooks_aside(plan, update));
     EZ_TRY(pass_filters(git_, update));
     EZ_TRY(carry_out(plan, update));
     if (is_trusted && !update.commits.empty())
@@ -244,13 +243,14 @@ class Applier {
     return PlannedCommit{tree, std::move(message)};
   }
 
-  // Gives the files for which the commit hooks are turned off.
-  Result<std::vector<std::string>> hooks_to_skip(const ApplyPlan& plan, const CheckoutUpdate& update) const {
+  // The files of the work that only a commit hook would start. Refuses others that git would run.
+  Result<std::vector<std::string>> changed_hook_files(const ApplyPlan& plan, const CheckoutUpdate& update,
+                                                      bool is_trusted) const {
     const bool commits = !update.commits.empty() && update.commits[0].existing.empty();
     const TreeChange change{update.from, update.to};
     EZ_ASSIGN(const std::vector<std::string> files, hook_files_of(git_.top(), change, commits));
     if (files.empty()) return files;
-    if (commits && !applying_.squash && plan.steps.size() == 1) {
+    if (commits && (!is_trusted || (!applying_.squash && plan.steps.size() == 1))) {
       EZ_ASSIGN(const std::vector<std::string> of_others, hook_files_of(git_.top(), change, false));
       if (of_others.empty()) return files;
     }
@@ -282,7 +282,7 @@ class Applier {
       return with_way_around(plan, passed.error());
     if (update.to == planned) return {};
     // The agent's code may have run there.
-    EZ_ASSIGN(const std::vector<std::string> files, hook_files_of(git_.top(), {planned, update.to}, true));
+    EZ_ASSIGN(const std::vector<std::string> files, hook_files_of(git_.top(), {planned, update.to}, false));
     if (!files.empty())
       return Error(Code::RepositoryInvalid, "while your hooks ran, something changed " + name_list(files) +
                                                 ", which git may run outside the sandbox");
