@@ -9,6 +9,7 @@ from pathlib import Path
 
 from backups import Stored, back_up, listed, make_key, must, refused
 from harness import Problem, Sandbox, Server, git, make_repository, wait_until
+from people import PASSWORD, invite
 
 UP = ("up", "--listen", "127.0.0.1:0", "--agents", "0")
 COMMENTS = "/v1/runs/r1/comments"
@@ -222,6 +223,8 @@ class Operation(BackupCase):
         server, where = self.serve(), (self.folder, "--key", make_key(self.root / "key"))
         must("account", "add", "ci", "--service", "--role", "admin", data=self.data)
         revoked, caller = new_key()
+        person = invite(server, "ada", "viewer")
+        invitation = server.call("POST", "/v1/accounts", {"name": "bob", "roles": ["viewer"]})["invitation"]
         back_up(self.data, *where)
         must("key", "revoke", revoked, data=self.data)
         server.stop()
@@ -229,6 +232,8 @@ class Operation(BackupCase):
         must("restore", *where, data=self.data)
         server = self.serve()
         self.assertRaisesRegex(Problem, "^401", server.call, "GET", "/v1/runs", None, caller)
+        self.assertRaisesRegex(Problem, "^401", server.call, "GET", "/v1/runs", None, person.headers)
+        self.assertRaisesRegex(Problem, "SIGN_IN_FAILED", server.call, "POST", "/v1/signin/invitation", {"invitation": invitation, "password": PASSWORD})
         self.assertIn(revoked, must("key", "list", data=self.data))
         _, caller = new_key()
         server.stop()

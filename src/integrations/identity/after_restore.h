@@ -5,8 +5,8 @@
 
 namespace ez::identity {
 
-// Lets the API keys and invitations expire, and ends the sessions, that were made until `restored_ms`.
+// Lets all API keys and invitations expire, and ends all sessions.
 // Schedules that were set with such a key go on. Repeating it changes nothing.
-[[nodiscard]] Status end_restored_credentials(Realm& realm, std::int64_t restored_ms);
+[[nodiscard]] Status end_restored_credentials(Realm& realm);
 
 }  // namespace ez::identity

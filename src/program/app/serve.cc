@@ -1,6 +1,5 @@
 #include "app/serve.h"
 
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -51,6 +50,7 @@
 #include "sandbox/private_paths.h"
 #include "secrets/master_key.h"
 #include "security/audit/audit_log.h"
+#include "security/crypto/private_file.h"
 #include "security/token_file.h"
 #include "security/token_file_authenticator.h"
 #include "serving/abuse_limits.h"
@@ -354,9 +354,8 @@ class Running final : public serving::Role {
   Status open_identity(const security::SecurityFile& file, const std::string& data) {
     EZ_ASSIGN(const auto master, secrets::open_master_key(file, data));
     EZ_ASSIGN(identity_, identity::Identity::open(data, file, *authorizer_, master, system_clock()));
-    struct stat restored{};
-    if (::stat((data + backup::kRestoredFromFile).c_str(), &restored) != 0) return {};
-    return identity::end_restored_credentials(identity_->realm, (restored.st_mtim.tv_sec + 1) * 1'000);
+    if (security::is_absent(data + backup::kRestoredFromFile)) return {};
+    return identity::end_restored_credentials(identity_->realm);
   }
 
   Status open_backups(const config::ServeOptions& options) {
