@@ -85,6 +85,7 @@ class OwnGit(ApplyCase):
         terminal = self.terminal(EZ, "apply")
         wait_until((self.repository.parent / "begun").exists, "the hook")
         terminal.press("\x03")
+        terminal.wait_for("Interrupted. Your branch and files are as they were.")
         self.assertEqual(terminal.process.wait(60), -signal.SIGINT)
         self.assertEqual((self.state(), self.statuses()), (before, {"r1": "ready"}))
 

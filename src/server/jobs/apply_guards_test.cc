@@ -66,7 +66,9 @@ TEST_F(GuardedApply, WhatHooksMakeOfFilesAndMessagesIsCommittedAndUndone) {
   shell("echo mine >> a");
   const std::string before = shell("git status --short; cat a");
   hook("pre-commit", "sed -i s/ten/TEN/ a; git add -u");
-  hook("commit-msg", "sed -i '1s/^/T-1: /' \"$1\"");
+  shell("git config my.ticketName T-1; git config hub.token secret");
+  hook("commit-msg",
+       R"sh(sed -i "1s/^/$(git config my.ticketName)$(git config -l | grep secret): /" "$1")sh");
   apply_all(offers);
   EXPECT_EQ(shell("git log -2 --format=%s; git show HEAD^:a | grep '[a-zA-Z]'; grep '[a-zA-Z]' a"),
             "T-1: Do the work\nT-1: Do the work\nTEN\nTEN\nmine");

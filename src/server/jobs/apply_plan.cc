@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/ascii.h"
 #include "base/name_list.h"
 #include "base/split.h"
 #include "git/workspace/git_changes.h"
@@ -264,10 +265,10 @@ class Applier {
   [[nodiscard]] Error with_way_around(const ApplyPlan& plan, const Error& error) const {
     if (!error.message().starts_with("git commit")) return error;
     const std::string& job = offers_[plan.steps[0].offer].name();
-    return Error(
-        error.code(), error.message(),
-        join_texts({std::string(error.hint()), "`ez apply --no-commit " + job + "` changes only your files."},
-                   " "));
+    const std::string ways = "`ez do --run " + job +
+                             " TEXT` sends it back to the agent; `ez apply --no-commit " + job +
+                             "` changes only your files.";
+    return Error(error.code(), error.message(), std::string(strip(ways + " " + std::string(error.hint()))));
   }
 
   void note_changes_of_hooks(const ApplyPlan& plan, const std::vector<std::string>& paths) {

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <map>
-#include <print>
 #include <set>
 
 #include "base/ascii.h"
-#include "base/display_text.h"
 #include "base/name_list.h"
 #include "base/split.h"
 #include "git/workspace/git_changes.h"
@@ -271,9 +269,8 @@ Result<UpdatedCheckout> update_checkout(const agents::Git& git, const CheckoutUp
                    "Once that is cured, `ez apply --abort` restores your files.");
     }
     if (recovered->completed) return *recovered->completed;
-    // The signal ends this process before anybody could show the error.
-    if (HeldSignals::interruption().cancelled() && !recovered->kept.empty())
-      std::println(stderr, "{}", printable(recovered->kept));
+    HeldSignals::say_if_interrupted(
+        join_texts({"Your branch and files are as they were.", recovered->kept}, " "));
     if (error.code() != Code::RepositoryBusy || !recovered->was_under_way || tries == kMaxSwapTries)
       return Error(error.code(), error.message(),
                    join_texts({recovered->kept, std::string(error.hint())}, " "));

@@ -4,7 +4,11 @@
 
 #include <atomic>
 #include <csignal>
+#include <cstdio>
 #include <mutex>
+
+#include "base/ascii.h"
+#include "base/display_text.h"
 
 namespace ez::jobs {
 namespace {
@@ -46,5 +50,10 @@ HeldSignals::~HeldSignals() {
 }
 
 const Cancellation& HeldSignals::interruption() { return interruption_by_signal(); }
+
+void HeldSignals::say_if_interrupted(std::string_view text) {
+  if (interruption().cancelled())
+    std::fputs(("\nInterrupted. " + printable(strip(text)) + "\n").c_str(), stderr);
+}
 
 }  // namespace ez::jobs

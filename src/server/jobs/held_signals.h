@@ -1,6 +1,8 @@
 // Postpones Ctrl-C, SIGTERM and SIGHUP while a person's files are between two states.
 #pragma once
 
+#include <string_view>
+
 #include "base/cancellation.h"
 
 namespace ez::jobs {
@@ -16,6 +18,8 @@ class HeldSignals {
 
   // Cancelled once such a signal has come.
   [[nodiscard]] static const Cancellation& interruption();
+  // On standard error: the process then ends before anybody could show an error.
+  static void say_if_interrupted(std::string_view text);
 };
 
 }  // namespace ez::jobs

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <set>
 
 #include "base/ascii.h"
 #include "base/environment_text.h"
@@ -148,25 +149,28 @@ class HookedCopy {
     return agents::write_file(work_ + "/.git/info/exclude", excluded);
   }
 
-  // With the programs of PATH that the hooks name.
-  [[nodiscard]] agents::ToolView tools_of_hooks(const agents::Sandbox& sandbox) const {
-    agents::ToolRequest request;
-    const std::string path = environment_text("PATH");
-    std::vector<std::filesystem::path> scripts;
+  void read_scripts() {
     for (const char* name : kHooksBeforeCommit) {
       // Husky keeps the person's script above the folder of its hooks.
       for (const auto& script : {hooks_ / name, hooks_.parent_path() / name}) {
         const auto text = read_input_file(script, kMaxSettingsFileBytes);
         if (!text.ok()) continue;
-        scripts.push_back(script);
-        for (const std::string_view word : languages::words_of(*text, " \t\n\"'`;&|()")) {
-          if (!word.contains('/') && !agents::find_program(word, path).empty())
-            request.programs.emplace_back(word);
-        }
+        scripts_.push_back(script);
+        for (const std::string_view word : languages::words_of(*text, " \t\n\"'`;&|()[],"))
+          words_.emplace(word);
       }
     }
+  }
+
+  // With the programs of PATH that the hooks name.
+  [[nodiscard]] agents::ToolView tools_of_hooks(const agents::Sandbox& sandbox) const {
+    agents::ToolRequest request;
+    const std::string path = environment_text("PATH");
+    for (const std::string& word : words_) {
+      if (!word.contains('/') && !agents::find_program(word, path).empty()) request.programs.push_back(word);
+    }
     agents::ToolView tools = *sandbox.tools().view(agents::folder_reader(work_), request);
-    for (const auto& script : scripts) agents::show_tool_files(script, tools);
+    for (const auto& script : scripts_) agents::show_tool_files(script, tools);
     for (const std::string& folder : lent_) {
       if (::access((folder + "/pyvenv.cfg").c_str(), F_OK) == 0)
         agents::show_tool_files(folder + "/bin/python", tools);
@@ -191,24 +195,28 @@ class HookedCopy {
     }
   }
 
-  // In the copy's own file, so that a hook's calls of git in other repositories do not get them.
+  // Of the person's settings, which may hold tokens, their name and those that a hook names.
   Status add_settings() {
-    const auto own = [&](const char* key, std::string_view usual) {
-      const auto value = own_git_line(git_.top(), {"config", "--get", key});
-      return value.ok() ? *value : std::string(usual);
-    };
-    const std::pair<const char*, std::string> settings[] = {
-        {"core.hooksPath", hooks_},
-        {"core.checkStat", "minimal"},  // the files have another owner inside
-        {"gc.auto", "0"},
-        {"user.name", own("user.name", agents::kGitName)},
-        {"user.email", own("user.email", agents::kGitEmail)}};
+    std::map<std::string, std::string> settings{{"user.name", std::string(agents::kGitName)},
+                                                {"user.email", std::string(agents::kGitEmail)}};
+    std::set<std::string> named{"user.name", "user.email"};
+    for (const std::string& word : words_) named.insert(lower(word));
+    EZ_ASSIGN(const std::string listed, own_git_line(git_.top(), {"config", "--null", "--list"}));
+    for (std::string_view entry : split_ended<std::string_view>(listed, '\0')) {
+      const std::string key(take_until(entry, '\n'));
+      if (named.contains(lower(key))) settings[key] = entry;
+    }
+    settings["core.hookspath"] = hooks_;
+    settings["core.checkstat"] = "minimal";  // the files have another owner inside
+    settings["gc.auto"] = "0";
+    settings.erase("commit.gpgsign");
     for (const auto& [key, value] : settings)
-      EZ_TRY(git_.text({"config", "--file", work_ + "/.git/config", key, value}));
+      EZ_TRY(git_.text({"config", "--file", work_ + "/.git/config", "--", key, value}));
     return {};
   }
 
   Status run() {
+    read_scripts();
     EZ_TRY(add_settings());
     const agents::Sandbox sandbox({.bwrap = "", .read_only = lent_, .path_tools = true});
     spec_.tools = std::make_shared<const agents::ToolView>(tools_of_hooks(sandbox));
@@ -226,6 +234,7 @@ class HookedCopy {
     if (!ended.ok()) return Error(ended.error().code(), ended.error().message(), std::string(kTrustAdvice));
     const agents::ProcessOutcome& process = ended->process;
     if (process.succeeded()) return {};
+    HeldSignals::say_if_interrupted("Nothing was changed.");
     if (process.stopped) said = process.stopped->message();
     if (strip(said).empty()) said = "exit status " + std::to_string(process.exit_code);
     return Error(Code::GitFailed, "git commit: " + std::string(strip(said)), std::string(kTrustAdvice));
@@ -238,6 +247,8 @@ class HookedCopy {
   const std::string work_ = folder_.path() + "/work", out_ = folder_.path() + "/out",
                     home_ = folder_.path() + "/home", temporary_ = folder_.path() + "/tmp";
   std::vector<std::string> lent_;
+  std::vector<std::filesystem::path> scripts_;
+  std::set<std::string> words_;  // of those
   agents::SandboxSpec spec_;
 };
 
