@@ -4,7 +4,7 @@ import signal
 import subprocess
 import unittest
 
-from harness import EZ, Sandbox, Server, ez, git, make_repository
+from harness import EZ, Sandbox, Server, ez, git, make_repository, wait_until
 
 WORKFLOW = """
 name: made
@@ -23,6 +23,7 @@ tasks:
     dependencies: [first]
     for_each: ${{ inputs.letters }}
     max_parallel: 1
+    on_failure: pause
     workspace: write
     env: {LETTER: "${{ item }}"}
     run: echo "$LETTER" > "each-$LETTER.txt"
@@ -49,6 +50,9 @@ class ChecksTest(unittest.TestCase):
     def finished(self, source: str = WORKFLOW, **inputs) -> str:
         name = self.server.register(source)["name"]
         run = self.server.start_run(name, {"repo": str(self.repository), **inputs})
+        view = wait_until(lambda: ((now := self.server.run(run))["finished_at"] or now["waiting_for_person"]) and now, "the run", 120)
+        if not view["finished_at"]:  # `first` has counted the files of its own moment
+            self.server.call("POST", f"/v1/runs/{run}/tasks/each.0/approve", {})
         self.assertEqual(self.server.wait_for_run(run)["state"], "succeeded", self.server.run(run)["tasks"])
         return run
 

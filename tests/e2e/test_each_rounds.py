@@ -104,6 +104,7 @@ class PullRequest(ForgeCase):
         git(forge.clone, "add", "-A")
         git(forge.clone, "commit", "-qm", "Add items")
         git(forge.clone, "push", "-q", os.fspath(forge.bare), "HEAD")
+        git(forge.clone, "update-ref", "refs/remotes/origin/main", "HEAD")
         self.up(forge)
         done = ez("do", "Rename the word", "--each", "grep -l old item*", "--verify", "test -s item0.txt", "--agent", "renamer", "--no-review", *more,
                   data=self.box.data, cwd=forge.clone)

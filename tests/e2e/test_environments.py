@@ -29,7 +29,7 @@ class EnvironmentsTest(EnvironmentCase):
         logs = self.finished(
             {"id": "each", "for_each": "${{ ['a', 'b', 'c'] }}", "run": "cat deps/versions > made-${{ item }}",
              "verify": "grep -q one deps/versions && test -e made-${{ item }}"},
-            {"id": "newer", "dependencies": ["each"], "run": "echo two > versions"},
+            {"id": "newer", "dependencies": ["each"], "supersedes": ["each"], "run": "echo two > versions"},
             {"id": "after", "dependencies": ["newer"], "workspace": "read", "run": "grep two deps/versions"})
         self.assertEqual(logs.count("INSTALLED\n"), 2, logs)
         listed = self.listed()
