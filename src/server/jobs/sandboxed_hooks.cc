@@ -179,16 +179,17 @@ class HookedCopy {
   }
 
   void set_environment(const agents::ToolView& tools) {
-    auto& variables = spec_.environment = tools.variables;
+    auto& variables = spec_.environment;
+    variables = tools.variables;
     // Programs of the project, as in an active virtual environment.
     std::string path;
     for (const std::string& entry : split_between(environment_text("PATH"), ':')) {
       const auto holds = [&](const std::string& folder) { return agents::lies_below(entry, folder); };
       if (std::ranges::any_of(lent_, holds)) path += entry + ":";
     }
-    variables.insert(
-        variables.end(),
-        {{"PATH", path + tools.path}, {"HOME", "/home/ez"}, {"PRE_COMMIT_HOME", pre_commit_cache()}});
+    variables.emplace_back("PATH", path + tools.path);
+    variables.emplace_back("HOME", "/home/ez");
+    variables.emplace_back("PRE_COMMIT_HOME", pre_commit_cache());
     for (const char* name : kHookVariables) {
       if (const std::string value = environment_text(name); !value.empty())
         variables.emplace_back(name, value);
