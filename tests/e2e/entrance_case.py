@@ -48,6 +48,7 @@ class EntranceCase(ForgeCase):
         self.main = self.commit("main", PROJECT)
         git(clone, "reset", "-q", "--hard", self.main)
         git(clone, "push", "-q", remote, "main")
+        git(clone, "update-ref", "refs/remotes/origin/main", "main")
 
     def commit(self, on: str, change: str) -> str:
         """A person's commit, on no branch."""

@@ -146,7 +146,9 @@ class MergeQueueTest(unittest.TestCase):
     def test_a_check_that_holds_only_for_a_while_does_not_keep_a_script_from_landing(self):
         run = self.start([{"id": "a", "run": "touch a", "verify": "[ ! -e b ]"}, *touches("b", "c")])
         self.worker()
-        self.assertEqual((self.server.wait_for_run(run)["state"], self.landed()), ("succeeded", list("abc")))
+        ended = self.server.wait_for_run(run)
+        self.assertEqual((ended["state"], self.landed()), ("failed", list("abc")))
+        self.assertIn("the check of a fails on the final tree", ended["error"]["message"])
 
     def test_runs_on_one_branch_share_a_batch(self):
         runs = [self.start(touches(name), name=name, gate=COUNTED) for name in "abc"]
