@@ -249,7 +249,8 @@ TEST_F(ManagerTest, AGroupThatIsDroppedWhileABrokerIsAwayIsDroppedThereToo) {
   for (const char* group : {"one", "two", "back"}) {
     auto consumer = join("orders.#", group);
     served_by("redis", *consumer, "orders.new");
-    EXPECT_TRUE(at_redis(group));
+    // The marker may have come back for an earlier group.
+    EXPECT_TRUE(eventually([&] { return at_redis(group); }));
   }
   ASSERT_TRUE(drop("one").ok());
   EXPECT_TRUE(eventually([&] { return !at_redis("one"); }));
@@ -265,7 +266,7 @@ TEST_F(ManagerTest, AGroupThatIsDroppedWhileABrokerIsAwayIsDroppedThereToo) {
   EXPECT_TRUE(eventually([&] { return !at_redis("two"); }));
   again = join("orders.#", "back");
   served_by("redis", *again, "orders.new");
-  EXPECT_TRUE(at_redis("back"));
+  EXPECT_TRUE(eventually([&] { return at_redis("back"); }));
 }
 
 TEST_F(ManagerTest, WhatOthersPublishComesInOnce) {
