@@ -35,6 +35,7 @@ class Upstream:
     def __init__(self):
         upstream = self
         self.answered = 0
+        self.input_tokens = 7
         self.keys: set = set()
         self.hangs: threading.Event | None = None  # the first request is not answered before that
         self.lock = threading.Lock()
@@ -53,7 +54,7 @@ class Upstream:
                 body = json.dumps({
                     "id": "m", "type": "message", "role": "assistant", "model": "claude-test", "content": [],
                     "stop_reason": "end_turn", "stop_sequence": None,
-                    "usage": {"input_tokens": 7, "output_tokens": 50}}).encode()
+                    "usage": {"input_tokens": upstream.input_tokens, "output_tokens": 50}}).encode()
                 self.send_response(200)
                 self.send_header("Content-Type", "application/json")
                 self.send_header("Content-Length", str(len(body)))
@@ -177,6 +178,15 @@ class ModelsTest(unittest.TestCase):
         self.assertEqual(costs["cost_microusd"], statuses.count(200) * EACH)
         self.assertEqual(self.upstream.answered, statuses.count(200))
         self.assertEqual(self.upstream.keys, {SECRET})
+
+    def test_what_is_billed_above_the_bound_counts_and_stops_further_calls(self):
+        self.upstream.input_tokens = 1_000_000
+        run = self.server.start_run("paid")
+        key = self.take()["model_gateway"]["key"]
+        self.assertEqual(self.call(key), 200)
+        wait_until(lambda: self.server.run(run)["cost_microusd"], "the cost")
+        self.assertNotEqual(self.call(key), 200)
+        self.assertEqual((self.check(run, 101 * CENT)["cost_microusd"], self.upstream.answered), (1_000_500, 1))
 
     def test_no_key_is_anywhere(self):
         self.server.start_run("paid")

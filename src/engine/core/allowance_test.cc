@@ -29,7 +29,8 @@ class Allowance : public ::testing::Test {
     body->set_fresh(fresh);
     return world.send(std::move(command));
   }
-  void meter(std::int64_t cost, std::int64_t give_back = 0, const std::string& model = "m") {
+  void meter(std::int64_t cost, std::int64_t give_back = 0, const std::string& model = "m",
+             std::int64_t excess = 0) {
     pb::Command command;
     auto* row = command.mutable_meter_usage()->add_rows();
     row->set_fence(lease.fence.value);
@@ -40,6 +41,7 @@ class Allowance : public ::testing::Test {
     row->set_input_tokens(10);
     row->set_output_tokens(5);
     row->set_cost_microusd(cost);
+    row->set_excess_microusd(excess);
     if (give_back > 0) {
       auto* given = command.mutable_meter_usage()->add_returns();
       given->set_fence(lease.fence.value);
@@ -68,6 +70,15 @@ class Allowance : public ::testing::Test {
   RunId run;
   Lease lease;
 };
+
+TEST_F(Allowance, WhatIsBilledAboveItCountsAndLeavesNothingForTheNextCall) {
+  begin("budget: {cost_usd: 10}\n");
+  EXPECT_EQ(draw(kDollar).microusd, kDollar);
+  meter(kDollar, 0, "m", 11 * kDollar);
+  EXPECT_EQ(cost_of(CostSource::kGateway), 12 * kDollar);
+  EXPECT_EQ(now().granted_microusd(), 10 * kDollar);
+  EXPECT_EQ(draw(1).microusd, 0);
+}
 
 TEST_F(Allowance, ItIsTakenOutOfWhatTheLeaseMayCostAndNeverMore) {
   begin("budget: {cost_usd: 10}\n");

@@ -223,14 +223,15 @@ void note_included_usage(Context& context, Run& run, const Lease& lease, CostKey
   add_cost(context, run, cost_key(context.state, lease, CostSource::kSubscription, std::move(key)), sum);
 }
 
-void charge_extra_usage(Context& context, Run& run, Lease& lease, CostKey key, CostSum sum) {
+void charge_unreserved(Context& context, Run& run, Lease& lease, CostSource source, CostKey key,
+                       CostSum sum) {
   if (run.cost_microusd >= config::kMaxMoneyMicrousd) return;
   const std::int64_t missing = sum.microusd + lease.open_microusd - lease.reserve_microusd;
   if (run.budget_shares > 1 && !lease.merge && missing > 0)
     lend_from_others(context, run, lease, std::min(missing, credit_of(run, lease)));
   spend_reserve(context, run, lease, std::min(sum.microusd, lease.reserve_microusd - lease.open_microusd));
-  run.extra_usage_microusd += sum.microusd;
-  add_cost(context, run, cost_key(context.state, lease, CostSource::kExtraUsage, std::move(key)), sum);
+  if (source == CostSource::kExtraUsage) run.extra_usage_microusd += sum.microusd;
+  add_cost(context, run, cost_key(context.state, lease, source, std::move(key)), sum);
   for (Run* at = &run; at != nullptr && at->budget_microusd != 0 && unreserved(*at) < 0;) {
     const std::int64_t overrun = -unreserved(*at);
     at->budget_microusd += overrun;

@@ -64,9 +64,9 @@ void forfeit_reserve(Context& context, Run& run, Lease lease);
 
 // What an agent on a subscription has reported; `sum.microusd` is its list price.
 void note_included_usage(Context& context, Run& run, const Lease& lease, CostKey key, CostSum sum);
-// The same where it is billed. The money is gone, so all of it counts: what does not fit is added to the
-// budget, as Run::overrun_microusd.
-void charge_extra_usage(Context& context, Run& run, Lease& lease, CostKey key, CostSum sum);
+// What was billed without a reservation: a subscription's extra usage, or a call above its bound. The money
+// is gone, so all of it counts: what does not fit is added to the budget, as Run::overrun_microusd.
+void charge_unreserved(Context& context, Run& run, Lease& lease, CostSource source, CostKey key, CostSum sum);
 // The child's budget has grown by so much. Gives the parent; null: it has none with a budget.
 Run* reserve_with_parent(Context& context, const Run& run, std::int64_t microusd);
 

@@ -20,7 +20,6 @@
 namespace ez::core {
 namespace {
 
-constexpr std::uint32_t kBindingChecksSemantics = 17;
 constexpr std::uint32_t kMaxCheckErrors = 3;  // in a row, of a check that could not be run
 // A lease has time for the check, its repetition, and a bisection of all merges that a run may have.
 constexpr std::int64_t kChecksPerLease = 20;
@@ -345,7 +344,7 @@ bool waits_for_final_check(const Run& run, std::uint32_t index) {
 }
 
 bool is_check_binding(const Run& run, const Task& task, std::uint32_t semantics) {
-  return semantics >= kBindingChecksSemantics || run.definition().gate || run.definition_of(task).prompt;
+  return semantics >= kSafeDefaultsSemantics || run.definition().gate || run.definition_of(task).prompt;
 }
 
 std::string check_surroundings(const orchestration::Task& definition) {

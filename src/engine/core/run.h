@@ -277,7 +277,7 @@ struct Run {
   TaskError error;
   std::int64_t subscription_microusd = 0;  // at list price, with that of its children; no part of the cost
   std::int64_t extra_usage_microusd = 0;   // part of the cost
-  std::int64_t overrun_microusd = 0;       // part of the budget that nobody granted (charge_extra_usage)
+  std::int64_t overrun_microusd = 0;       // part of the budget that nobody granted (charge_unreserved)
   bool from_issue = false;
   std::string client;  // the MCP client that started it for the principal; empty: none
   std::string principal;

@@ -31,6 +31,7 @@ inline constexpr std::uint32_t kLongGoalSemantics = 11;
 inline constexpr std::uint32_t kProductSemantics = 12;
 inline constexpr std::uint32_t kItemBatchSemantics = 13;
 inline constexpr std::uint32_t kGoalJobsSemantics = 16;
+inline constexpr std::uint32_t kSafeDefaultsSemantics = 17;
 inline constexpr std::uint32_t kRunTimer = UINT32_MAX;          // in TimerKey::task: the run's deadline
 inline constexpr std::uint32_t kRunWarnTimer = UINT32_MAX - 8;  // likewise: the warning before it
 inline constexpr std::int64_t kIdempotencyMs = 24LL * 3600 * 1000;

@@ -106,6 +106,7 @@ void EngineBank::record(models::UsageBatch batch, std::function<void(const Statu
     out.set_output_tokens(row.sum.output_tokens);
     out.set_cost_microusd(row.sum.microusd);
     out.set_unconfirmed_microusd(row.sum.unconfirmed_microusd);
+    out.set_excess_microusd(row.sum.excess_microusd);
   }
   for (const models::AllowanceReturn& given : batch.returns) {
     core::pb::MeterUsage::Return& out = *meter.add_returns();

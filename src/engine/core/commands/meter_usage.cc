@@ -35,7 +35,11 @@ void apply_meter_usage(Context& context, const pb::MeterUsage& command) {
   for (const pb::MeterUsage::Row& row : command.rows()) {
     auto [key, sum] = metered_line(row);
     if (context.semantics >= kLongGoalSemantics) sum.unconfirmed_microusd = row.unconfirmed_microusd();
+    CostSum excess;
+    if (context.semantics >= kSafeDefaultsSemantics)
+      excess.microusd = std::clamp<std::int64_t>(row.excess_microusd(), 0, config::kMaxMoneyMicrousd);
     if (row.fence() == 0) {
+      sum.microusd += excess.microusd;
       key.name_space = bounded(row.namespace_());
       add_cost_line(state.cost_totals, kMaxCostTotals, std::move(key), sum);
       continue;
@@ -43,7 +47,9 @@ void apply_meter_usage(Context& context, const pb::MeterUsage& command) {
     Lease* lease = live(state, row.fence());
     if (lease == nullptr) continue;
     Run& run = *state.write_run(lease->run);
-    meter_usage(context, run, *lease, std::move(key), sum);
+    meter_usage(context, run, *lease, key, sum);
+    if (excess.microusd > 0)
+      charge_unreserved(context, run, *lease, CostSource::kGateway, std::move(key), excess);
     settle(context, run);  // nothing may be left for what waits
   }
   for (const pb::MeterUsage::Return& given : command.returns()) {
@@ -57,16 +63,18 @@ Status apply_meter_subscription(Context& context, const pb::MeterSubscription& c
     return Error(Code::LeaseStale, "the lease " + std::to_string(command.fence()) + " has ended");
   Run& run = *context.state.write_run(lease->run);
   lease->metered = true;
-  const auto count = [&](const pb::MeterUsage::Row& row, const auto& add) {
+  const auto count = [&](const pb::MeterUsage::Row& row, bool is_billed) {
     auto [key, sum] = metered_line(row);
     sum.microusd =
         std::clamp<std::int64_t>(sum.microusd, 0, config::kMaxMoneyMicrousd - lease->reported_microusd);
     lease->reported_microusd += sum.microusd;
-    add(context, run, *lease, std::move(key), sum);
+    if (is_billed)
+      return charge_unreserved(context, run, *lease, CostSource::kExtraUsage, std::move(key), sum);
+    note_included_usage(context, run, *lease, std::move(key), sum);
   };
   if (std::exchange(lease->last_report, command.report()) != command.report()) {
-    for (const pb::MeterUsage::Row& row : command.included()) count(row, note_included_usage);
-    for (const pb::MeterUsage::Row& row : command.extra()) count(row, charge_extra_usage);
+    for (const pb::MeterUsage::Row& row : command.included()) count(row, false);
+    for (const pb::MeterUsage::Row& row : command.extra()) count(row, true);
   }
   if (!lease->cancelled) context.effects.reply.stop = refuse_next_turn(context.state, run, *lease);
   settle(context, run);

@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::size_t kMaxDroppedBytes = 1'000;
 constexpr std::size_t kMaxErrorBytes = 64 * 1024;
-constexpr std::int64_t kMaxTokens = 1'000'000'000'000;  // of one call; more is no figure
+constexpr std::int64_t kMaxCredibleTokens = 100'000'000;  // far above any model's window
+constexpr std::int64_t kMaxTokens = 1'000'000'000'000;    // of one call; more is no figure
 constexpr std::chrono::milliseconds kRoomPoll{100};
 constexpr std::chrono::milliseconds kLinger{1'000};
 constexpr std::uint32_t kMaxSilenceTimers = 1'024;  // more streams than that at once are not watched
@@ -278,8 +279,11 @@ UsageSum Call::sum_of(const Usage& usage) {
   sum.cache_write_tokens = tokens(usage.cache_write_tokens);
   sum.output_tokens = tokens(usage.output_tokens);
   const std::int64_t claimed = claimed_cost(target(), usage);
-  if (claimed > target().upper_microusd) core_.metrics.claimed_too_much(target().provider->name);
   sum.microusd = std::min(claimed, target().upper_microusd);
+  if (claimed == sum.microusd) return sum;
+  core_.metrics.claimed_too_much(target().provider->name);
+  if (std::max(usage.total_input(), usage.output_tokens) <= kMaxCredibleTokens)
+    sum.excess_microusd = claimed - sum.microusd;
   return sum;
 }
 

@@ -226,8 +226,8 @@ void Call::settle(UsageSum sum) {
   if (sent && !provider_ended_it) note_reachability(attempt_, sum);
   UsageKey key = sent ? usage_key() : UsageKey{"", plan_.model, "", false, request_.role};
   if (sum.microusd > plan_.upper_microusd) sum.microusd = plan_.upper_microusd;
-  core_.metrics.usage(key, sum);
-  settled_.add(sum);
+  core_.metrics.usage(key, sum.with_excess());
+  settled_.add(sum.with_excess());
   core_.ledger.settle(request_.account, held_microusd, std::move(key), sum);
 }
 

@@ -413,7 +413,7 @@ TEST_F(GatewayTest, UsageThatCannotBeIsNotBelieved) {
     ASSERT_TRUE(client->wait());
     const UsageSum sum = settled();
     EXPECT_GE(sum.microusd, 0);
-    EXPECT_LE(sum.microusd, upper());
+    EXPECT_LE(sum.with_excess().microusd, upper());
   }
 }
 

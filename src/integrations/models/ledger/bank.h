@@ -46,7 +46,9 @@ struct UsageSum {
   std::uint64_t output_tokens = 0;
   std::int64_t microusd = 0;
   std::int64_t unconfirmed_microusd = 0;  // the part of it that is an upper bound
+  std::int64_t excess_microusd = 0;       // billed beside it, above the bound of the calls
   void add(const UsageSum& other);
+  [[nodiscard]] UsageSum with_excess() const;  // in `microusd`
 };
 
 struct UsageKey {

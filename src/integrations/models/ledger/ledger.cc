@@ -27,6 +27,13 @@ void UsageSum::add(const UsageSum& other) {
   output_tokens += other.output_tokens;
   microusd += other.microusd;
   unconfirmed_microusd += other.unconfirmed_microusd;
+  excess_microusd += other.excess_microusd;
+}
+
+UsageSum UsageSum::with_excess() const {
+  UsageSum sum = *this;
+  sum.microusd += std::exchange(sum.excess_microusd, 0);
+  return sum;
 }
 
 AccountPtr Ledger::find(Fence fence) const {
@@ -233,7 +240,7 @@ void Ledger::settle(const AccountPtr& account, std::int64_t reserved_microusd, U
   }
   --account->calls_;
   sum.unconfirmed_microusd = std::min(sum.unconfirmed_microusd, sum.microusd);
-  account->total_.add(sum);
+  account->total_.add(sum.with_excess());
   account->rows_[std::move(key)].add(sum);
   changed(account, lock);
 }
