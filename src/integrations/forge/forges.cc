@@ -11,6 +11,7 @@ namespace {
 // Its name; empty when the address is not of that forge, or the namespace may not use it.
 std::string usable_project(const ForgeSettings& forge, const std::string& name_space,
                            std::string_view address) {
+  if (forge.may_use_own_token && !forge.may_use_own_token()) return "";
   const std::string name = repository_on(forge, address);
   return matches_any(forge.namespaces, name_space) && matches_any(forge.repositories, name) ? name : "";
 }
@@ -56,10 +57,10 @@ Result<std::unique_ptr<Project>> Forges::project(const std::string& name_space,
     if (!name.empty() && !is_tracker(connection->settings().type)) return project_on(connection, name);
   }
   // What stands before an @ may be a password.
-  return Error(Code::ForgeUnknown,
-               "the namespace " + name_space + " has no forge for " +
-                   std::string(address.substr(address.rfind('@') + 1, 200)) +
-                   ": connect it with `ez forge add URL`, or give the server GITHUB_TOKEN or GITLAB_TOKEN");
+  return Error(Code::ForgeUnknown, "the namespace " + name_space + " has no forge for " +
+                                       std::string(address.substr(address.rfind('@') + 1, 200)) +
+                                       ": connect it with `ez forge add URL`, or give a server without "
+                                       "accounts GITHUB_TOKEN or GITLAB_TOKEN");
 }
 
 Result<std::unique_ptr<Tracker>> Forges::tracker(const std::string& name_space,

@@ -95,6 +95,7 @@ void add_public_forge(std::vector<ForgeSettings>& forges, const std::string& hos
   forge.url = "https://" + host;
   forge.api = usual_api(forge);
   forge.token.variable = variable;
+  forge.may_use_own_token = [] { return true; };
   if (std::ranges::count(forges, forge.url, &ForgeSettings::url) == 0 && forge.token.read().ok())
     forges.push_back(std::move(forge));
 }

@@ -2,6 +2,7 @@
 // gives only chooses among them, so a token goes to no other host.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -60,6 +61,8 @@ struct ForgeSettings {
   std::string ssh_host;  // besides the host of `url`
   std::string user;      // at Jira Cloud: the mail address that goes with the token
   SecretSource token;
+  // Set where the token is simply that of the account which runs the server: whether it may be used now.
+  std::function<bool()> may_use_own_token;
   std::string app_id;
   Credential app_key;  // PEM
   SecretSource webhook_secret;

@@ -135,10 +135,16 @@ class Running final : public serving::Role {
     EZ_ASSIGN(auto secret_store,
               secrets::Secrets::open(security_file, options.data, authorizer_->audit(), system_clock()));
     secrets_ = std::make_unique<api::SecretServices>(std::move(secret_store));
-    EZ_ASSIGN(auto mirror_options, serving::read_mirror_options(security_file, options.data, options.tls,
+    // Behind a proxy a team's server has no TLS either.
+    const auto is_private = [this, tls = options.tls] {
+      const identity::Realm& realm = identity_->realm;
+      return !tls && realm.settings.providers.empty() &&
+             realm.store.read([](const identity::Records& records) { return records.accounts.empty(); });
+    };
+    EZ_ASSIGN(auto mirror_options, serving::read_mirror_options(security_file, options.data, is_private,
                                                                 limits, *secrets_->store));
     EZ_TRY(forges_.load(options, limits.outbound, secrets_->store->records(),
-                        leadership_ ? &leadership_->member() : nullptr));
+                        leadership_ ? &leadership_->member() : nullptr, is_private));
     forges_.give_logins(mirror_options);
     if (leadership_) mirror_options.replica = leadership_->mirror_replica();
     repositories_ = std::make_unique<api::RepositoryServices>(std::move(mirror_options));

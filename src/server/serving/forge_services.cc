@@ -7,7 +7,8 @@
 namespace ez::serving {
 
 Status ForgeServices::load(const config::ServeOptions& options, const http::AddressGuard& outbound,
-                           secrets::SealedRecords& records, const cluster::Member* member) {
+                           secrets::SealedRecords& records, const cluster::Member* member,
+                           const std::function<bool()>& is_private) {
   data_ = options.data;
   const auto file = [&](const std::string& named, const std::string& usual) {
     return named.empty() && !security::is_absent(data_ + usual) ? data_ + usual : named;
@@ -20,7 +21,10 @@ Status ForgeServices::load(const config::ServeOptions& options, const http::Addr
     EZ_ASSIGN(const auto older, member->older_members("seals_forge_tokens"));
     return older.empty();
   });
-  for (forge::ForgeSettings& one : settings) tokens.attach(one);
+  for (forge::ForgeSettings& one : settings) {
+    tokens.attach(one);
+    if (one.may_use_own_token) one.may_use_own_token = is_private;
+  }
   forges_.emplace(std::move(settings), outbound, stop_);
   registry_.emplace(*forges_, tokens,
                     options.forges_file.empty() ? data_ + "/forges.yaml" : options.forges_file, data_,

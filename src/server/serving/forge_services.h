@@ -15,9 +15,11 @@ namespace ez::serving {
 
 class ForgeServices {
  public:
-  // `member` is null on a single server. Errors: INVALID_ARGUMENT with file, line and column.
+  // `member` is null on a single server; `is_private` is as in mirror_options.h.
+  // Errors: INVALID_ARGUMENT with file, line and column.
   [[nodiscard]] Status load(const config::ServeOptions& options, const http::AddressGuard& outbound,
-                            secrets::SealedRecords& records, const cluster::Member* member);
+                            secrets::SealedRecords& records, const cluster::Member* member,
+                            const std::function<bool()>& is_private);
   // Call it now and then: the master key may be away at the start, or a member not upgraded yet.
   void seal_tokens();
   // Git gets the token of a repository's forge.

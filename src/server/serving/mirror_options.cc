@@ -59,11 +59,13 @@ Result<agents::RemoteAccess> access_by_rule(const RemoteRule& rule, const std::s
 }  // namespace
 
 Result<agents::MirrorOptions> read_mirror_options(const security::SecurityFile& file, const std::string& data,
-                                                  bool shared, const AbuseLimits& limits,
-                                                  secrets::Secrets& store) {
+                                                  const std::function<bool()>& is_private,
+                                                  const AbuseLimits& limits, secrets::Secrets& store) {
   agents::MirrorOptions options;
   security::Section section = file.section("git");
-  options.own_credentials = section.flag("own_credentials").value_or(!shared);
+  options.own_credentials = [said = section.flag("own_credentials"), is_private] {
+    return said ? *said : is_private();
+  };
   if (const auto keep = section.duration_ms("keep_mirrors"))
     options.limits.keep = std::chrono::milliseconds(*keep);
   options.limits.megabytes =

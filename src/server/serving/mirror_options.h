@@ -7,10 +7,11 @@
 
 namespace ez::serving {
 
-// `shared`: the server is taken to have several users. The store outlives the options.
+// `is_private`: whether nobody but its owner can use the server now. The store outlives the options.
 // SECURITY_CONFIG_INVALID.
 [[nodiscard]] Result<agents::MirrorOptions> read_mirror_options(const security::SecurityFile& file,
-                                                                const std::string& data, bool shared,
+                                                                const std::string& data,
+                                                                const std::function<bool()>& is_private,
                                                                 const AbuseLimits& limits,
                                                                 secrets::Secrets& store);
 

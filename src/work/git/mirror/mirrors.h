@@ -41,8 +41,9 @@ struct RemoteAccess {
 };
 
 struct MirrorOptions {
-  std::string data;             // the server's directory
-  bool own_credentials = true;  // those of the user who runs the server serve every run
+  std::string data;  // the server's directory
+  // Whether those of the user who runs the server serve every run. It is asked for each transfer.
+  std::function<bool()> own_credentials = [] { return true; };
   MirrorLimits limits;
   MirrorReplica* replica = nullptr;  // in a cluster; it outlives the mirrors
   http::AddressGuard guard;

@@ -70,10 +70,10 @@ std::string renamed_location(const MirrorOptions& options, const std::string& na
 Result<Upstream> Upstream::open(const MirrorOptions& options, const Cancellation& stopping,
                                 const std::string& name_space, const config::RepositorySource& source) {
   Upstream upstream(source, stopping, options.guard);
+  const bool own_credentials = upstream.call_.as_owner = options.own_credentials();
   EZ_TRY(upstream.pass_guard(options));
   EZ_ASSIGN(RemoteAccess access, options.access(name_space, source));
   upstream.depth_ = access.depth;
-  upstream.call_.as_owner = options.own_credentials;
   std::vector<std::string>& environment = upstream.call_.environment;
   environment = {source.host.empty() ? "GIT_ALLOW_PROTOCOL=file" : "GIT_ALLOW_PROTOCOL=https:http:ssh",
                  "GCM_INTERACTIVE=never"};
@@ -81,13 +81,12 @@ Result<Upstream> Upstream::open(const MirrorOptions& options, const Cancellation
     if (const char* value = std::getenv(name)) environment.push_back(std::string(name) + "=" + value);
   };
   std::for_each(std::begin(kNetworkVariables), std::end(kNetworkVariables), pass_on);
-  if (options.own_credentials)
-    std::for_each(std::begin(kKeyringVariables), std::end(kKeyringVariables), pass_on);
+  if (own_credentials) std::for_each(std::begin(kKeyringVariables), std::end(kKeyringVariables), pass_on);
   upstream.set("core.fsync", "committed,reference");
   upstream.set("core.askPass", "");
   upstream.set("protocol.version", "2");
   upstream.set("fetch.unpackLimit", "1");  // a pack arrives whole or not at all
-  if (source.scheme == "ssh") EZ_TRY(upstream.use_ssh(access, options.own_credentials));
+  if (source.scheme == "ssh") EZ_TRY(upstream.use_ssh(access, own_credentials));
   if (!source.scheme.starts_with("http")) return upstream;
   upstream.new_location_ = [&options, name_space, source] {
     return renamed_location(options, name_space, source);
@@ -95,7 +94,7 @@ Result<Upstream> Upstream::open(const MirrorOptions& options, const Cancellation
   if (access.login.token.empty() && options.login) {
     EZ_ASSIGN(access.login, options.login(name_space, source));
   }
-  if (access.login.token.empty() && options.own_credentials)
+  if (access.login.token.empty() && own_credentials)
     access.login.token = token_of_environment(source.origin());
   EZ_TRY(upstream.use_http(access.login, access.ca_file));
   return upstream;
@@ -108,8 +107,7 @@ void Upstream::set(const std::string& name, const std::string& value) {
 Status Upstream::pass_guard(const MirrorOptions& options) {
   if (source_.host.empty()) return {};
   // The user's configuration of ssh may know the name, and so may a proxy.
-  if (source_.scheme == "ssh" && options.own_credentials &&
-      environments::look_up(source_.host, source_.port).empty())
+  if (source_.scheme == "ssh" && call_.as_owner && environments::look_up(source_.host, source_.port).empty())
     return {};
   const bool may_be_unknown = source_.scheme == "https" && has_https_proxy();
   EZ_ASSIGN(const std::string pin,
