@@ -58,10 +58,6 @@ class StoppedWork:
         self.has_reproduced |= "expected 1, got 2" in call.text
         if self.stop == "deadline" and self.rounds == 0:  # only a retry takes a deadline
             return self.interrupt("cancel")
-        # On a sign-in, the next call may begin if the program is late to record the last. ez has to break it off, and its input is billed.
-        if self.is_signed_in and self.rounds == 0 and self.provider.dollars > self.budget:
-            wait_until(lambda: self.rounds > 0, "the stop at the budget", PATIENCE_S)
-            return Fault.RESET_IN_ANSWER
         if self.calls == self.at and not self.is_stopped and self.stop != "budget":
             self.is_stopped = True
             return FAULTS.get(self.stop) or self.interrupt(self.stop)
@@ -143,8 +139,7 @@ class StoppedWork:
             self.rounds += 1
             if self.rounds == 1:
                 wait_until(lambda: self.provider.in_flight == 0, "the bill of the last call")
-                one_turn = max((one.dollars for one in self.provider.bill), default=0) if self.is_signed_in else 0
-                self.test.assertLessEqual(self.provider.dollars, self.budget + one_turn)
+                self.test.assertLessEqual(self.provider.dollars, self.budget)
             if self.is_finished(run := self.newest()):
                 break
             command = self.command_in(printed, run)

@@ -74,6 +74,7 @@ class Vendors:
         self.ends: dict[str, float] = {}  # of each access token
         self.refresh_token = ""  # the one that works
         self.requests: list[tuple[Any, dict[str, Any]]] = []  # headers and body, of those that a model answered
+        self.paths: set[str] = set()  # of all requests
         self.calls = self.renewals = self.refused_renewals = 0
         self.in_renewal: list[Callable[[], Any]] = []  # each is called once, between the use of a refresh token and the answer
         handler = type("Handler", (BaseHTTPRequestHandler,), {
@@ -129,6 +130,7 @@ class Vendors:
         self.model.call.task, self.model.call.most_tokens = "", 1000
         with self.changed:
             self.calls += 1
+            self.paths.add(path)
             self.changed.notify_all()
         if path.endswith("/token"):
             return self.renew(call, body.get("refresh_token"))

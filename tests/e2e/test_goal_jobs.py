@@ -198,6 +198,16 @@ class NewProductTest(JobsCase):
         self.assertRegex(self.heard("judge"), "the examples of R2 in .* have no assertion")
         self.assertIn("The goal is not met: no judge has given an example of R2", shown)
 
+    def test_an_example_that_passes_without_the_work_counts_only_if_its_requirement_held_before(self):
+        def trivial(call):
+            path = re.search(r"Examples in (\S+):", call.first_text)[1]
+            return Run(writes({path: cases(R1="yes") + "\n    def test_r2_allows_it(self):\n        self.assertTrue(open(__file__).read())\n"}) + "ls tests")
+        shown = self.goal(status=1, lead=[ONE_JOB], a=[builds(A, R1="yes", R2="yes")], judge=[[trivial, says()]])
+        self.assertRegex(self.heard("judge"), "the examples of R2 in .* also pass without the work")
+        self.assertIn("The goal is not met: no judge has given an example of R2", shown)
+        shown = self.ez("retry", "r1", "--follow", judge=[[says(kept=[{"requirement": "R2", "why": "Files could always be read."}])]])
+        self.assertRegex(shown, "(?s)The goal is met.*R2 held before the work, as its judge says: Files could")
+
     def test_only_the_first_ending_has_the_commands_that_make_secrets(self):
         self.commit({".ez/environment.yaml": json.dumps({"parts": {"app": {"test": SUITE}}, "product": {"run": "python3 -m http.server $PORT"}})})
         readme = Run(writes({"README.md": "## Put it online\n```sh\nmake secrets\n```\n## Update it\n```sh\ngit pull\n```\n"}))

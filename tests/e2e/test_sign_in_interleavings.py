@@ -1,6 +1,6 @@
 """Seeded orders of tasks, tokens that end, the person's terminal and kill -9, after each of which the person is still signed in.
 
-Server, worker, sandboxes, files and kills are real, and the vendors are stand-ins. The agent's program is sign_in_program.sh, or the real one for a
+Server, worker, sandboxes, files and kills are real, and the vendors are stand-ins. The agent's program is sign_in_program.py, or the real one for a
 tenth as many seeds. A seed fixes the actions and how many requests pass between them, not the scheduling of processes.
 EZ_SIGN_IN_SEEDS is the number of seeds for each vendor, and EZ_SIGN_IN_FIRST the first."""
 import collections
@@ -23,7 +23,7 @@ ACTIONS = ["tasks", "end", "end", "terminal", "terminal", "worker", "server", "b
 
 class ClaudeCode(SubscriptionCase):
     def test_with_an_imitation(self):
-        shutil.copy(Path(__file__).with_name("sign_in_program.sh"), self.scripts / self.program)
+        shutil.copy(Path(__file__).with_name("sign_in_program.py"), self.scripts / self.program)
         self.play_seeds(SEEDS, quiet_s=0.1)
 
     def test_with_the_real_program(self):

@@ -1,12 +1,12 @@
 """The stops of test_stops.py that no gateway sees, with the real programs on a sign-in."""
 import contextlib
+import re
 import unittest
-from unittest import mock
 
 from goal_models import shell
 from harness import SOAK, wait_until
 from stopped_work import StoppedWork, chosen_stops
-from strict_provider import Call, Run, transport
+from strict_provider import Call, Run
 from subscription_case import SubscriptionCase
 from talking import LONG
 
@@ -57,43 +57,17 @@ class AnyProgram:
         printed, run = self.do(work)
         self.assertEqual((run["verdict"]["outcome"], work.told), ("checked", work.messages), printed)
 
-    def test_no_call_begins_after_another_agent_has_spent_the_budget(self):
+    def test_no_call_begins_that_could_pass_the_budget(self):
         self.sign_in()
-        answer, go = self.hold("b", 0), self.scripts / "go"
-        self.begin({"a": [[shell(f"until [ -e {go} ]; do sleep 0.1; done")]], "b": [[shell(f"echo {n}")] for n in range(100)]},
-                   workflow={"budget": {"cost_usd": 0.004}})
-        wait_until(lambda: self.model.turns("a") and self.model.turns("b"), "the first calls", LONG)
-        answer.set()
-        for task in "ba":
-            wait_until(lambda task=task: self.tasks()[task]["state"] != "running", f"the stop of {task}", LONG)
-            go.touch()
-        self.assertEqual((self.model.turns("a"), self.server.run(self.run_id)["state"]), ([0], "paused"))
+        self.begin({"a": [[shell("touch a")]], "b": [[shell("touch b")]]}, workflow={"budget": {"cost_usd": 0.01}})
+        error = wait_until(lambda: self.server.run(self.run_id)["error"], "the pause", LONG)
+        self.assertEqual((error["code"], self.vendors.requests), ("BUDGET_EXCEEDED", []))
+        self.ez("budget", self.run_id, "--add", str(1.5 * float(re.search(r"may cost \$([\d.]+)", error["message"])[1])))
+        self.assert_succeeds()
 
 
 class ClaudeCode(AnyProgram, SubscriptionCase):
-    def test_an_answer_whose_input_spends_the_budget_is_counted_whole(self):
-        work = StoppedWork(self, "job", "budget", 0, self.agent, self.variables)
-        work.budget, send = 0.01, transport.send_events
-
-        def send_the_end_late(http, *events, is_last=False):
-            if is_last:
-                send(http, *events[:-2])
-                wait_until(lambda: work.newest().get("subscription_microusd"), "the count of the input", LONG)
-            send(http, *events[-2:], is_last=is_last)
-
-        with mock.patch.object(transport, "send_events", send_the_end_late):
-            self.do(work)
-        self.assertEqual(len(work.provider.entries), 1)
-
-    def test_a_budget_that_is_raised_in_time_saves_the_running_tool(self):
-        self.sign_in()
-        outlasts_its_grace = "timeout 13 tail -f /dev/null; touch made"
-        microusd = 200  # between the input of the first call and all of it, so that no later report finds the new budget
-        self.begin({"a": [[shell(outlasts_its_grace)]]}, workflow={"budget": {"cost_usd": microusd / 1e6}}, verify="test -f made")
-        wait_until(lambda: self.server.run(self.run_id).get("subscription_microusd", 0) > microusd, "the count of its first turn", LONG)
-        self.ez("budget", self.run_id, "--add", "20")
-        self.assert_succeeds()
-        self.assertEqual((self.tasks()["a"]["attempt"], self.model.turns("a")), (1, [0, 1]))
+    program = "claude"
 
 
 class Codex(AnyProgram, SubscriptionCase):

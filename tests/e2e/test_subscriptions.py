@@ -7,35 +7,19 @@ import browser_tools
 from acceptance_case import ADDS, FILES, FORM, adding, page
 from goal_case import requirement, task, writes_check
 from goal_models import calls, question, shell
-from harness import EZ, git, wait_until
+from harness import EZ, wait_until
 from subscription_case import SubscriptionCase
 
 WORK = [[shell("echo one >> $EZ_TASK")], [shell("echo two >> $EZ_TASK")]]
 
 
 class AnyVendor:
-    def own_file(self):
-        return f"~/{self.file.relative_to(self.home)}"
-
-    def test_a_budget_stops_it_in_its_first_turn(self):
+    def test_the_budget_of_a_task_stops_it_in_its_first_turn(self):
         self.sign_in()
         self.begin({"a": [[shell("tail -f /dev/null")]]}, budget={"cost_usd": 0.0001})
         view = self.server.wait_for_run(self.run_id, 300)
         self.assertEqual((view["tasks"][0]["error"]["code"], view["cost_microusd"], self.model.turns("a")), ("BUDGET_EXCEEDED", 0, [0]))
         self.assertGreater(view["subscription_microusd"], 0)
-
-    def test_a_renewed_token_reaches_no_commit_artifact_or_log(self):
-        self.sign_in(-100)
-        file = self.own_file()
-        self.begin({"a": [[shell(f"cat {file}; cp {file} copy; base64 {file} > coded; cp {file} /ez/out/output.json; cp {file} $EZ_ARTIFACTS/copy")]]})
-        view = self.server.wait_for_run(self.run_id, 300)
-        self.assertRegex(str(view["tasks"][0]["error"]), "SECRET_IN_WORK.*coded, copy")
-        self.assertNotIn("made-up-", json.dumps(view) + git(self.repository, "log", "--all", "-p") + self.ez("logs", self.run_id, "a"))
-        self.begin({"b": [[shell(f"cp {file} /ez/out/output.json; cp {file} $EZ_ARTIFACTS/copy")]]})
-        self.assert_succeeds()
-        for text in (self.ez("artifacts", self.run_id, "--get", "copy", "--out", "-"), str(self.server.call("GET", f"/v1/runs/{self.run_id}/tasks/b"))):
-            self.assertIn("[redacted]", text)
-            self.assertNotIn("made-up-", text)
 
     def test_a_revoked_sign_in_waits_for_the_person_and_uses_no_attempt(self):
         self.sign_in()
@@ -75,19 +59,6 @@ class SingleUse(AnyVendor):
         self.assertEqual((self.vendors.renewals, self.vendors.refused_renewals), (1, 0))
         self.assert_signed_in()
 
-    def test_a_token_is_renewed_before_its_end_and_reaches_the_running_program(self):
-        self.serve()
-        self.sign_in(250)
-        old = set(self.vendors.ends).pop()
-        self.model.before["a", 1] = lambda: self.vendors.ends.pop(old)
-        answer = self.hold("a", 0)
-        self.begin({"a": [[shell(f"while grep -q {old[-20:]} {self.own_file()}; do sleep 0.1; done")], *WORK]})
-        wait_until(lambda: self.vendors.renewals, "the renewal")
-        answer.set()
-        self.assert_succeeds()
-        self.assertNotIn("started again", self.ez("logs", self.run_id, "a"))
-        self.assertEqual((self.vendors.renewals, self.vendors.refused_renewals), (1, 0))
-
     def test_a_renewal_outlives_the_worker(self):
         self.sign_in(-100)
         self.vendors.in_renewal.append(lambda: self.kill("worker"))
@@ -121,15 +92,14 @@ class SingleUse(AnyVendor):
             self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_a_moved_folder_is_renewed_and_stays_hidden_and_unchanged(self):
-        inside = self.own_file()
+        inside = f"~/{self.file.relative_to(self.home)}"
         self.file = self.file.parent.rename(self.home / "at work") / self.file.name
         self.variables[{"claude": "CLAUDE_CONFIG_DIR", "codex": "CODEX_HOME"}[self.program]] = str(self.file.parent)
         self.file.with_name("private-notes").touch()
         self.sign_in(-100)
         self.begin({"a": [[shell(f"cat {inside}; cd $(dirname {inside}); ls; touch planted; echo ' ' >> {inside}")]]})
         self.assert_succeeds()
-        self.assertIn("made-up-access", self.model.heard["a"])
-        self.assertNotRegex(self.model.heard["a"], "made-up-refresh|private-notes")
+        self.assertNotRegex(self.model.heard["a"], "made-up-|private-notes")
         self.assertFalse(self.file.with_name("planted").exists() or self.file.read_text().endswith(" \n"))
         self.assert_signed_in()
 
@@ -194,17 +164,14 @@ class ClaudeCode(SingleUse, SubscriptionCase):
         failed = self.wait_for("a", "failed")
         self.assertEqual((failed["attempt"], "claude setup-token" in failed["error"]["message"]), (1, True), failed)
 
-    def test_the_work_of_a_killed_worker_is_kept_unless_it_holds_a_token(self):
+    def test_the_work_of_a_killed_worker_is_kept(self):
         self.sign_in()
-        for name in "ab":
-            self.hold(name, 1)
-        self.begin({"a": WORK, "b": [[shell(f"cp {self.own_file()} copy")]]}, retry={"max_attempts": 2, "backoff": "1ms"})
-        for name in "ab":
-            self.wait_for_turn(name, 1)
+        self.hold("a", 1)
+        self.begin({"a": WORK}, retry={"max_attempts": 2, "backoff": "1ms"})
+        self.wait_for_turn("a", 1)
         self.kill("worker")
         self.assert_succeeds()
         self.assertEqual(self.merged("a"), "one\ntwo\n")
-        self.assertNotIn("made-up-", git(self.repository, "log", "--all", "--reflog", "-p"))
 
     def test_a_tool_server_that_it_does_not_connect_to_is_reported(self):
         (self.scripts / "claude").write_text(

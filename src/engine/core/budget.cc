@@ -49,10 +49,17 @@ void add_cost(Context& context, Run& run, CostKey key, CostSum sum) {
   if (sum.microusd > 0 || sum.subscription_microusd > 0) warn_of_cost(context, run);
 }
 
+void index_calls(State& state, const Lease& lease) {
+  if (lease.has_calls()) {
+    state.open_allowances.insert({lease.run, lease.fence});
+  } else {
+    state.open_allowances.erase({lease.run, lease.fence});
+  }
+}
+
 void set_open(State& state, Lease& lease, std::int64_t microusd) {
-  if (lease.open_microusd == 0 && microusd > 0) state.open_allowances.insert({lease.run, lease.fence});
-  if (lease.open_microusd > 0 && microusd == 0) state.open_allowances.erase({lease.run, lease.fence});
   lease.open_microusd = microusd;
+  index_calls(state, lease);
 }
 
 // So much of the lease's reserve is spent.
@@ -213,6 +220,15 @@ void meter_usage(Context& context, Run& run, Lease& lease, CostKey key, CostSum 
   add_cost(context, run, cost_key(context.state, lease, CostSource::kGateway, std::move(key)), sum);
 }
 
+void set_hold(State& state, Lease& lease, std::uint64_t holder, std::int64_t microusd) {
+  if (microusd > 0) {
+    lease.holds[holder] = microusd;
+  } else {
+    lease.holds.erase(holder);
+  }
+  index_calls(state, lease);
+}
+
 void note_included_usage(Context& context, Run& run, const Lease& lease, CostKey key, CostSum sum) {
   sum.subscription_microusd =
       std::min(std::exchange(sum.microusd, 0), config::kMaxMoneyMicrousd - run.subscription_microusd);
@@ -267,7 +283,10 @@ void forfeit_allowances(Context& context, Run& run) {
   auto& open = context.state.open_allowances;
   for (auto at = open.lower_bound({run.id, Fence{}}); at != open.end() && at->first == run.id;
        at = open.lower_bound({run.id, Fence{}})) {
-    forfeit_allowance(context, run, context.state.leases.at(at->second));
+    Lease& lease = context.state.leases.at(at->second);
+    forfeit_allowance(context, run, lease);
+    lease.holds.clear();
+    index_calls(context.state, lease);
   }
 }
 
@@ -344,6 +363,12 @@ void exceed_budget(Context& context, Run& run, TaskError error) {
   run.budget_paused = true;
   run.error = std::move(error);
   announce(context, run);
+}
+
+Value shown_budget(const Run& run) {
+  if (run.budget_microusd != 0) return run.granted_microusd();
+  const bool matters = run.capped_microusd > 0 || std::ranges::any_of(run.definition().tasks, asks_agents);
+  return run.cap_microusd != 0 && matters ? Value(run.cap_microusd) : Value();
 }
 
 std::string dollars(std::int64_t microusd) {

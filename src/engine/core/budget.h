@@ -62,6 +62,8 @@ std::int64_t settle_reserve(Context& context, Run& run, Lease lease, std::int64_
 // It ended without saying: what may have been spent counts as spent.
 void forfeit_reserve(Context& context, Run& run, Lease lease);
 
+// An entry of Lease::holds. Nothing of it is ever charged.
+void set_hold(State& state, Lease& lease, std::uint64_t holder, std::int64_t microusd);
 // What an agent on a subscription has reported; `sum.microusd` is its list price.
 void note_included_usage(Context& context, Run& run, const Lease& lease, CostKey key, CostSum sum);
 // What was billed without a reservation: a subscription's extra usage, or a call above its bound. The money
@@ -82,6 +84,9 @@ void warn_of_cost(Context& context, Run& run);
 // fails, as its workflow says.
 void check_budget(Context& context, Run& run);
 void exceed_budget(Context& context, Run& run, TaskError error);
+
+// Its budget, or its cap where that matters, as views show it. Null: it has neither.
+[[nodiscard]] Value shown_budget(const Run& run);
 
 // "$12.50".
 [[nodiscard]] std::string dollars(std::int64_t microusd);

@@ -76,7 +76,7 @@ Value costs_view(const Run& run) {
   Value view(Value::Map{
       {"run", Value(to_text(run.id))},
       {"state", Value(to_text(run.state))},
-      {"budget_microusd", run.budget_microusd == 0 ? Value() : Value(run.granted_microusd())},
+      {"budget_microusd", shown_budget(run)},
       {"reserved_microusd", Value(is_terminal(run.state) ? std::int64_t{0} : run.reserved_microusd)},
       {"unsettled_microusd", Value(unsettled)},
       {"items", Value(std::move(lines))}});

@@ -27,9 +27,10 @@ struct Reply {
   std::vector<Lease> granted;  // Assign
   std::string task;            // SendSignal: who took it; empty: it is kept
   std::uint32_t said = 0;      // TellTask, ChangeGoal: the number of the message or wish
-  std::int64_t microusd = 0;   // DrawAllowance: what was drawn
-  std::string stop;            // MeterSubscription: why the agent must not go on; empty: it may
-  std::int64_t pause_ms = 0;   // ReportOutage: until the next try; 0: the attempt has to end
+  std::int64_t microusd = 0;   // DrawAllowance: what was drawn. MeterSubscription: what the next call holds
+  std::optional<std::int64_t> left_microusd;  // MeterSubscription: of the tightest limit
+  std::string stop;           // MeterSubscription: why the agent must not go on; empty: it may
+  std::int64_t pause_ms = 0;  // ReportOutage: until the next try; 0: the attempt has to end
 };
 
 // What a follower is told besides changes of state.

@@ -82,6 +82,7 @@ Status prepare_child(Context& context, const Run& parent, std::uint32_t index, R
   child.priority = definition.priority.value_or(parent.priority);
   child.principal = parent.principal;
   child.client = parent.client;
+  child.unattended = parent.unattended;
   child.from_issue = context.semantics >= kSpendingSemantics && requester_of(parent).from_issue;
   child.traceparent = child_traceparent(parent, child.lineage->task);
   const std::int64_t limit =

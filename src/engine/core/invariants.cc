@@ -24,11 +24,11 @@ class Scan {
     std::size_t live = 0;
     for (const auto& [fence, lease] : state_.leases) {
       if (lease.reserve_microusd > 0) reserved_[lease.run] += lease.reserve_microusd;
-      if (lease.open_microusd > 0) ++open_;
+      if (lease.has_calls()) ++open_;
       expect(lease.open_microusd >= 0 &&
                  (lease.reserve_microusd == kNoReserve || lease.open_microusd <= lease.reserve_microusd),
              "a lease of " + to_text(lease.run) + " has more open than is set aside for it");
-      expect((lease.open_microusd > 0) == state_.open_allowances.contains({lease.run, lease.fence}),
+      expect(lease.has_calls() == state_.open_allowances.contains({lease.run, lease.fence}),
              "the open allowances of " + to_text(lease.run) + " are listed wrongly");
     }
     state_.each_run([&](const Cow<Run>& run) {

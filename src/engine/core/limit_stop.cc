@@ -18,7 +18,7 @@ const Run* run_above(const State& state, const Run& run) {
 
 struct FamilyMoney {
   std::int64_t spent = 0;
-  std::int64_t open = 0;  // allowances of the gateway
+  std::int64_t open = 0;  // of calls under way
 };
 
 // With the live runs below it: a parent learns what its child cost only at the end.
@@ -26,7 +26,7 @@ FamilyMoney family_money(const State& state, const Run& run) {
   FamilyMoney money{run.cost_microusd, 0};
   const auto& open = state.open_allowances;
   for (auto at = open.lower_bound({run.id, Fence{}}); at != open.end() && at->first == run.id; ++at)
-    money.open += state.leases.at(at->second).open_microusd;
+    money.open += state.leases.at(at->second).calls_microusd();
   if (run.counts[static_cast<int>(TaskState::kChild)] == 0) return money;
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const Task& task = run.tasks[i];
@@ -39,26 +39,48 @@ FamilyMoney family_money(const State& state, const Run& run) {
   return money;
 }
 
+std::int64_t budget_left(const State& state, const Run& run) {
+  return run.granted_microusd() - run.subscription_microusd - family_money(state, run).spent;
+}
+
 // The run, or the highest one above it, whose money and list price leave less than `need`; null: none.
-const Run* run_out_of_budget(const State& state, const Run& run, std::int64_t need) {
+const Run* run_out_of_budget(const Context& context, const Run& run, std::int64_t need) {
   const Run* found = nullptr;
-  for (const Run* at = &run; at != nullptr; at = run_above(state, *at)) {
-    if (at->budget_microusd == 0) continue;
-    const std::int64_t left =
-        at->granted_microusd() - at->subscription_microusd - family_money(state, *at).spent;
-    if (left < (at->subscription_microusd == 0 ? 1 : need)) found = at;  // reserves see to money alone
+  for (const Run* at = &run; at != nullptr; at = run_above(context.state, *at)) {
+    const bool is_by_reserves = at->subscription_microusd == 0 && context.semantics < kUsualLimitsSemantics;
+    if (at->budget_microusd != 0 && budget_left(context.state, *at) < (is_by_reserves ? 1 : need)) found = at;
   }
   return found;
 }
 
-std::string out_of_budget_text(const Run& run) {
-  return "the budget of " + to_text(run.id) + ", " + dollars(run.granted_microusd()) + ", is used up" +
-         (run.subscription_microusd == 0 ? "" : "; a subscription counts at list price");
+std::string out_of_budget_text(const Context& context, const Run& run, std::int64_t need) {
+  return budget_end_text(run, run.granted_microusd(), budget_left(context.state, run),
+                         context.semantics < kUsualLimitsSemantics ? 1 : need);
+}
+
+bool has_holds(const State& state, const Run& run) {
+  const auto& open = state.open_allowances;
+  for (auto at = open.lower_bound({run.id, Fence{}}); at != open.end() && at->first == run.id; ++at) {
+    if (!state.leases.at(at->second).holds.empty()) return true;
+  }
+  return false;
+}
+
+std::int64_t budget_room(const State& state, const Run& run) {
+  const FamilyMoney money = family_money(state, run);
+  return run.granted_microusd() - run.subscription_microusd - money.spent - money.open;
 }
 
 }  // namespace
 
 void pause_at_limit(Context& context, Run& run, const Error& reached) {
+  if (reached.code() == Code::BudgetExceeded) {
+    Run* capped = context.state.write_run(capped_run(context.state, run)->id);
+    if (capped == nullptr || capped->state != RunState::kRunning) return;
+    exceed_budget(context, *capped, {"BUDGET_EXCEEDED", reached.message()});
+    if (capped != &run) settle(context, *capped);
+    return;
+  }
   pause_run(context, run);
   run.budget_paused = true;
   run.error = {
@@ -70,19 +92,28 @@ void pause_at_limit(Context& context, Run& run, const Error& reached) {
 std::optional<std::int64_t> room_beside_subscriptions(const State& state, const Run& run) {
   std::optional<std::int64_t> room;
   for (const Run* at = &run; at != nullptr; at = run_above(state, *at)) {
-    if (at->budget_microusd == 0 || at->subscription_microusd == 0) continue;
-    const FamilyMoney money = family_money(state, *at);
-    room = std::min(room.value_or(INT64_MAX),
-                    at->granted_microusd() - at->subscription_microusd - money.spent - money.open);
+    if (at->budget_microusd != 0 && (at->subscription_microusd != 0 || has_holds(state, *at)))
+      room = std::min(room.value_or(INT64_MAX), budget_room(state, *at));
   }
   return room;
 }
 
-std::string refuse_next_turn(const State& state, const Run& run, Lease& lease) {
-  lease.refused_microusd = 1;
-  if (const Status within = check_spending(state, run, 1); !within.ok()) return within.error().message();
-  if (const Run* spent = run_out_of_budget(state, run, 1)) return out_of_budget_text(*spent);
-  if (room_beside_subscriptions(state, run).value_or(1) + lease.open_microusd <= 0)
+std::optional<std::int64_t> room_for_calls(const State& state, const Run& run) {
+  std::optional<std::int64_t> room = spending_room(state, run);
+  for (const Run* at = &run; at != nullptr; at = run_above(state, *at)) {
+    if (at->budget_microusd != 0) room = std::min(room.value_or(INT64_MAX), budget_room(state, *at));
+  }
+  return room;
+}
+
+std::string refuse_next_turn(const Context& context, const Run& run, Lease& lease, std::int64_t need) {
+  const State& state = context.state;
+  lease.refused_microusd = need;
+  if (const Status within = check_spending(state, run, need); !within.ok()) return within.error().message();
+  if (const Run* spent = run_out_of_budget(context, run, need))
+    return out_of_budget_text(context, *spent, need);
+  if (context.semantics < kUsualLimitsSemantics &&
+      room_beside_subscriptions(state, run).value_or(1) + lease.open_microusd <= 0)
     return "calls of other tasks hold the rest of the budget";
   lease.refused_microusd = 0;  // nobody can raise the budget of a task, so that attempt fails
   const orchestration::Task& definition = run.definition_of(run.tasks[lease.task]);
@@ -102,7 +133,7 @@ bool has_stopped_at_limit(const Lease& lease, const pb::ReportResult& result) {
 void end_attempt_at_limit(Context& context, Run& run, const Lease& lease, pb::ReportResult result) {
   const Status within = check_spending(context.state, run, lease.refused_microusd);
   if (is_priced_by_items(run) &&
-      (within.ok() ? run_out_of_budget(context.state, run, lease.refused_microusd) == &run
+      (within.ok() ? run_out_of_budget(context, run, lease.refused_microusd) == &run
                    : context.semantics >= kItemPriceSemantics && shares_budget(run, run.tasks[lease.task]))) {
     end_attempt(context, run, lease, result);  // it pauses once its finished batches have landed
     return settle(context, run);
@@ -118,12 +149,13 @@ void end_attempt_at_limit(Context& context, Run& run, const Lease& lease, pb::Re
     pause_at_limit(context, run, within.error());
     return settle(context, run);
   }
-  const Run* found = run_out_of_budget(context.state, run, lease.refused_microusd);
+  const Run* found = run_out_of_budget(context, run, lease.refused_microusd);
   const RunId id = found == nullptr ? RunId() : found->id;
   settle(context, run);
   // Otherwise the limit was raised meanwhile, or other calls held the money: the task tries again.
   if (Run* spent = context.state.write_run(id); spent != nullptr && spent->state == RunState::kRunning) {
-    exceed_budget(context, *spent, {"BUDGET_EXCEEDED", out_of_budget_text(*spent)});
+    exceed_budget(context, *spent,
+                  {"BUDGET_EXCEEDED", out_of_budget_text(context, *spent, lease.refused_microusd)});
     settle(context, *spent);
   }
 }
@@ -131,6 +163,8 @@ void end_attempt_at_limit(Context& context, Run& run, const Lease& lease, pb::Re
 void pause_if_limit_is_spent(Context& context, Run& run) {
   const Status within = check_spending(context.state, run, 1);
   if (within.ok() || run.state != RunState::kRunning) return;
+  if (run.lineage && within.error().code() == Code::BudgetExceeded)
+    return pause_at_limit(context, run, within.error());
   for (std::uint32_t i = 0; i < run.tasks.size(); ++i) {
     const Task& task = run.tasks[i];
     if (!is_terminal(task.state) && !task.get().queued && asks_agents(run.definition_of(task))) {

@@ -17,8 +17,13 @@ class ReportResult;
 // know only money. Nothing: there is no such budget.
 [[nodiscard]] std::optional<std::int64_t> room_beside_subscriptions(const State& state, const Run& run);
 
-// Why an agent on a subscription must not begin another turn; empty: it may. The lease remembers a refusal.
-[[nodiscard]] std::string refuse_next_turn(const State& state, const Run& run, Lease& lease);
+// What is free of all limits of the run, beside what is spent and the calls under way. Nothing: it has none.
+[[nodiscard]] std::optional<std::int64_t> room_for_calls(const State& state, const Run& run);
+
+// Why an agent on a subscription must not begin a turn that may cost `need`, even if no other call were under
+// way; empty: it may. The lease remembers a refusal.
+[[nodiscard]] std::string refuse_next_turn(const Context& context, const Run& run, Lease& lease,
+                                           std::int64_t need);
 
 [[nodiscard]] bool has_stopped_at_limit(const Lease& lease, const pb::ReportResult& result);
 // In place of end_attempt() and settle().

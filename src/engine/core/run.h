@@ -278,6 +278,9 @@ struct Run {
   std::int64_t subscription_microusd = 0;  // at list price, with that of its children; no part of the cost
   std::int64_t extra_usage_microusd = 0;   // part of the cost
   std::int64_t overrun_microusd = 0;       // part of the budget that nobody granted (charge_unreserved)
+  std::int64_t cap_microusd = 0;           // in place of a budget (spending.h); 0: none
+  std::int64_t capped_microusd = 0;        // what has counted against it
+  std::string unattended;  // the daily total that it counts against (spending.h); may be empty
   bool from_issue = false;
   std::string client;  // the MCP client that started it for the principal; empty: none
   std::string principal;

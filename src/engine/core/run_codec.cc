@@ -343,6 +343,9 @@ void encode_run(const Run& run, pb::Run& out) {
   out.set_subscription_microusd(run.subscription_microusd);
   out.set_extra_usage_microusd(run.extra_usage_microusd);
   out.set_overrun_microusd(run.overrun_microusd);
+  out.set_unattended(run.unattended);
+  out.set_cap_microusd(run.cap_microusd);
+  out.set_capped_microusd(run.capped_microusd);
   out.set_resumed_from(run.resumed_from.value);
   out.set_budget_microusd(run.budget_microusd);
   out.set_budget_shares(run.budget_shares);
@@ -441,6 +444,9 @@ Result<Run> decode_run(const pb::Run& in, const State& state) {
   run.subscription_microusd = in.subscription_microusd();
   run.extra_usage_microusd = in.extra_usage_microusd();
   run.overrun_microusd = in.overrun_microusd();
+  run.unattended = in.unattended();
+  run.cap_microusd = in.cap_microusd();
+  run.capped_microusd = in.capped_microusd();
   run.resumed_from = RunId{in.resumed_from()};
   run.budget_microusd = in.budget_microusd();
   run.budget_shares = in.budget_shares();

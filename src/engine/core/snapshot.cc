@@ -82,6 +82,10 @@ void encode(const Lease& lease, pb::Lease& out) {
   out.set_refused_microusd(lease.refused_microusd);
   out.set_excused_ms(lease.excused_ms);
   out.set_excused_until_ms(lease.excused_until_ms);
+  for (const auto& [holder, microusd] : lease.holds) {
+    out.add_holders(holder);
+    out.add_held_microusd(microusd);
+  }
 }
 
 Status encode(const Spending& spending, Encoder& encoder) {
@@ -172,11 +176,29 @@ void decode(const pb::Agent& in, State& state) {
 }
 
 void decode(const pb::Lease& in, State& state) {
-  state.add_lease({Fence{in.fence()}, RunId{in.run()}, in.task(), in.attempt(), AgentId{in.agent()},
-                   in.merge(), in.cancelled(), in.granted_ms(), in.heartbeat_ms(), in.task_key(),
-                   static_cast<std::int64_t>(in.reserve()) - 1, in.open_microusd(), in.metered(),
-                   in.lent_microusd(), in.reported_microusd(), in.last_report(), in.refused_microusd(),
-                   in.excused_ms(), in.excused_until_ms()});
+  std::map<std::uint64_t, std::int64_t> holds;
+  for (int i = 0; i < std::min(in.holders_size(), in.held_microusd_size()); ++i)
+    holds[in.holders(i)] = in.held_microusd(i);
+  state.add_lease({Fence{in.fence()},
+                   RunId{in.run()},
+                   in.task(),
+                   in.attempt(),
+                   AgentId{in.agent()},
+                   in.merge(),
+                   in.cancelled(),
+                   in.granted_ms(),
+                   in.heartbeat_ms(),
+                   in.task_key(),
+                   static_cast<std::int64_t>(in.reserve()) - 1,
+                   in.open_microusd(),
+                   in.metered(),
+                   in.lent_microusd(),
+                   in.reported_microusd(),
+                   in.last_report(),
+                   in.refused_microusd(),
+                   in.excused_ms(),
+                   in.excused_until_ms(),
+                   std::move(holds)});
 }
 
 class Decoder {

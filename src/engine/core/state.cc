@@ -182,7 +182,7 @@ void State::add_lease(Lease lease) {
   if (const auto agent = agents.find(lease.agent); agent != agents.end())
     set_running(*this, agent->second, agent->second.running + 1);
   if (lease.cancelled) cancelled_leases.insert({lease.agent, lease.fence});
-  if (lease.open_microusd > 0) open_allowances.insert({lease.run, lease.fence});
+  if (lease.has_calls()) open_allowances.insert({lease.run, lease.fence});
   leases.emplace(lease.fence, std::move(lease));
 }
 
@@ -197,7 +197,7 @@ void State::remove_lease(Fence fence) {
   if (const auto agent = agents.find(found->second.agent); agent != agents.end())
     set_running(*this, agent->second, agent->second.running - 1);
   if (found->second.cancelled) cancelled_leases.erase({found->second.agent, fence});
-  if (found->second.open_microusd > 0) open_allowances.erase({found->second.run, fence});
+  if (found->second.has_calls()) open_allowances.erase({found->second.run, fence});
   leases.erase(found);
 }
 

@@ -24,7 +24,7 @@
 namespace ez::core {
 
 // Semantics of the commands that this binary knows. A log that asks for more is refused (VERSION_BARRIER).
-inline constexpr std::uint32_t kSemantics = 17;
+inline constexpr std::uint32_t kSemantics = 18;
 inline constexpr std::uint32_t kStrictChecksSemantics = 9;
 inline constexpr std::uint32_t kSpendingSemantics = 10;
 inline constexpr std::uint32_t kLongGoalSemantics = 11;
@@ -32,6 +32,7 @@ inline constexpr std::uint32_t kProductSemantics = 12;
 inline constexpr std::uint32_t kItemBatchSemantics = 13;
 inline constexpr std::uint32_t kGoalJobsSemantics = 16;
 inline constexpr std::uint32_t kSafeDefaultsSemantics = 17;
+inline constexpr std::uint32_t kUsualLimitsSemantics = 18;
 inline constexpr std::uint32_t kRunTimer = UINT32_MAX;          // in TimerKey::task: the run's deadline
 inline constexpr std::uint32_t kRunWarnTimer = UINT32_MAX - 8;  // likewise: the warning before it
 inline constexpr std::int64_t kIdempotencyMs = 24LL * 3600 * 1000;
@@ -85,6 +86,15 @@ struct Lease {
   std::int64_t refused_microusd = 0;   // what it last asked for in vain at a limit (core/limit_stop.h)
   std::int64_t excused_ms = 0;         // waits for outages, which are no part of start_to_close
   std::int64_t excused_until_ms = 0;   // the end of the last of them
+  // The most that the calls under way of each of its agents on a subscription may cost.
+  std::map<std::uint64_t, std::int64_t> holds = {};
+
+  [[nodiscard]] bool has_calls() const { return open_microusd > 0 || !holds.empty(); }
+  [[nodiscard]] std::int64_t calls_microusd() const {
+    std::int64_t sum = open_microusd;
+    for (const auto& [holder, microusd] : holds) sum += microusd;
+    return sum;
+  }
 };
 
 // The clock went on by `slept_ms` until `at_ms`, and no agent could work.
@@ -218,7 +228,7 @@ class State {
   std::map<std::string, AgentId> agent_names;
   std::map<std::pair<std::string, std::string>, std::uint32_t> subscription_leases;  // by owner and type
   std::set<std::pair<AgentId, Fence>> cancelled_leases;
-  std::set<std::pair<RunId, Fence>> open_allowances;  // leases with open_microusd
+  std::set<std::pair<RunId, Fence>> open_allowances;  // leases that have calls
   std::set<std::pair<std::int64_t, std::string>> idempotency_ages;
 
   [[nodiscard]] const Run* find_run(RunId id) const;

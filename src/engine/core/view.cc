@@ -191,7 +191,7 @@ Value run_summary(const Run& run) {
                  {"duration_ms", run.finished_ms == 0 ? Value() : Value(run.finished_ms - run.created_ms)},
                  {"deadline_at", time_view(run.deadline_ms)},
                  {"cost_microusd", Value(run.cost_microusd)},
-                 {"budget_microusd", run.budget_microusd == 0 ? Value() : Value(run.granted_microusd())},
+                 {"budget_microusd", shown_budget(run)},
                  {"reserved_microusd", Value(run.reserved_microusd)},
                  {"chooses_agents", Value(selects_any(run))},
                  {"warnings", warnings_view(run)},

@@ -56,12 +56,16 @@ protocol::GoalJob job_request(const goals::Goal& goal, const goals::Step& step) 
 
 Value example_file_request(const core::Run& run, const goals::ExampleFile& file) {
   const goals::Goal& goal = *run.goal;
-  Value::List ids, hidden, impossible, merges;
+  Value::List ids, hidden, impossible, merges, missing, failing, bases;
   for (const goals::Index index : goals::requirements_in(goal, file)) {
     const goals::Requirement& one = goal.requirements[index];
     (one.example == goals::Example::kImpossible ? impossible : ids).emplace_back(one.id);
     if (std::ranges::count(hidden, Value(one.test)) == 0) hidden.emplace_back(one.test);
+    if (one.guard || one.example == goals::Example::kPasses) continue;
+    (one.example == goals::Example::kFails ? failing : missing).emplace_back(one.id);
+    if (!one.base.empty() && !std::ranges::contains(bases, Value(one.base))) bases.emplace_back(one.base);
   }
+  const goals::Index skeleton = goal.design.skeleton;
   Value::List retired;
   for (const std::string& id : file.requirements) {
     if (std::ranges::count(ids, Value(id)) == 0) retired.emplace_back(id);
@@ -78,6 +82,10 @@ Value example_file_request(const core::Run& run, const goals::ExampleFile& file)
                     {"text", file.text},
                     {"requirements", std::move(ids)},
                     {"impossible", std::move(impossible)},
+                    {"missing", std::move(missing)},
+                    {"failing", std::move(failing)},
+                    {"bases", std::move(bases)},
+                    {"skeleton", skeleton < run.tasks.size() ? run.tasks[skeleton].get().head : ""},
                     {"retired", std::move(retired)},
                     {"hidden", std::move(hidden)},
                     {"merges", std::move(merges)},

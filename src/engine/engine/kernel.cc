@@ -146,6 +146,8 @@ void Kernel::propose(core::pb::Command command, Done done) {
                       "spending limits need all members of the cluster to have this version",
                       "`ez cluster status` shows their versions."));
   }
+  if (options_.semantics < core::kUsualLimitsSemantics && command.has_meter_subscription())
+    command.mutable_meter_subscription()->clear_holder();
   if (options_.semantics < core::kLongGoalSemantics && command.has_report_outage())
     return done(Error(Code::WrongState, "waiting needs all members of the cluster to have this version"));
   if (command.has_report_result() && !command.report_result().output_whole().empty())

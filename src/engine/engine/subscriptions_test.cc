@@ -62,6 +62,18 @@ class Subscribers : public testing::Test, public SelectorWorld {
     (extra ? body.add_extra() : body.add_included())->set_cost_microusd(microusd);
     return send(std::move(command)).stop.empty();
   }
+  // For a call that waits, beside those of `running`.
+  core::Reply reserve(const core::Lease& lease, std::int64_t next, std::int64_t running = 0,
+                      std::uint64_t holder = 1) {
+    core::pb::Command command;
+    core::pb::MeterSubscription& body = *command.mutable_meter_subscription();
+    body.set_fence(lease.fence.value);
+    body.set_report(index);
+    body.set_holder(holder);
+    body.set_running_microusd(running);
+    body.set_next_microusd(next);
+    return send(std::move(command));
+  }
   std::int64_t draw(const core::Lease& lease, std::int64_t need) {
     core::pb::Command command;
     command.mutable_draw_allowance()->set_fence(lease.fence.value);
@@ -252,6 +264,95 @@ TEST_F(Subscribers, AClaimThatReachesTheLimitHoldsTheNextTask) {
 }
 
 // send() checks the invariants after each command.
+TEST_F(Subscribers, CallsThatDoNotFitTogetherTakeTurnsAndCostNothingByThemselves) {
+  workflow(
+      "name: two\nbudget: {cost_usd: 1}\ntasks:\n  - {id: a, prompt: x, agent: {type: plan}}\n"
+      "  - {id: b, prompt: x, agent: {type: plan}}\n");
+  const RunId id = ask("two").run;
+  const auto leases = hand_out();
+  ASSERT_EQ(leases.size(), 2U);
+  EXPECT_EQ(reserve(leases[0], 6 * kDime).microusd, 6 * kDime);
+  reread();
+  const core::Reply waits = reserve(leases[1], 6 * kDime);
+  EXPECT_EQ(std::tuple(waits.microusd, waits.stop, waits.left_microusd), std::tuple(0, "", 4 * kDime));
+  EXPECT_EQ(reserve(leases[0], 6 * kDime, 6 * kDime).microusd, 0) << "a subagent's";
+  EXPECT_EQ(reserve(leases[0], 6 * kDime, 0, 2).microusd, 0) << "a reviewer's";
+  EXPECT_EQ(draw(leases[1], 5 * kDime), 0);
+  end(leases[0], "");
+  EXPECT_EQ(reserve(leases[1], 6 * kDime).microusd, 6 * kDime);
+  control(id, core::pb::ControlRun::CANCEL);
+  EXPECT_EQ(run(id).cost_microusd + run(id).subscription_microusd, 0);
+}
+
+TEST_F(Subscribers, ACallThatCouldPassTheBudgetPausesTheRunBeforeItBegins) {
+  const RunId id = ask("tight").run;
+  const core::Lease lease = hand_out().at(0);
+  const core::Reply refused = reserve(lease, 11 * kDime);
+  EXPECT_EQ(refused.microusd, 0);
+  EXPECT_EQ(refused.stop, "the budget of r1, $1.00, has $1.00 left, and the next call may cost $1.10");
+  end(lease, "BUDGET_EXCEEDED");
+  EXPECT_EQ(std::pair(run(id).state, run(id).error.message),
+            std::pair(core::RunState::kPaused, refused.stop));
+  add_budget(id, kDime);
+  EXPECT_EQ(reserve(hand_out().at(0), 11 * kDime).microusd, 11 * kDime);
+}
+
+TEST_F(Subscribers, ARunWithoutABudgetPausesAtTwentyDollarsWithItsChildren) {
+  workflow("name: open\ntasks:\n  - {id: a, workflow: {name: w}}\n  - {id: b, workflow: {name: w}}\n");
+  const RunId id = ask("open").run;
+  const auto leases = hand_out();
+  ASSERT_EQ(leases.size(), 2U);
+  EXPECT_TRUE(use(leases[0], 150 * kDime, true));
+  EXPECT_EQ(reserve(leases[0], 30 * kDime).microusd, 30 * kDime);
+  reread();
+  EXPECT_EQ(draw(leases[1], 30 * kDime), 0) << "the other call holds it";
+  end(leases[0], "");
+  EXPECT_EQ(draw(leases[1], 60 * kDime), 0);
+  end(leases[1], "BUDGET_EXCEEDED");
+  EXPECT_EQ(std::pair(run(id).state, run(id).error.code),
+            std::pair(core::RunState::kPaused, "BUDGET_EXCEEDED"));
+  EXPECT_TRUE(hand_out().empty());
+  add_budget(id, 10 * kDime);
+  EXPECT_GE(draw(hand_out().at(0), 60 * kDime), 60 * kDime);
+}
+
+TEST_F(Subscribers, OnlyARunThatStartsWithoutABudgetUnderTheseRulesHasTheCap) {
+  workflow(std::string("name: ample\nbudget: {cost_usd: 50}\n") + kOnPlan);
+  ask("ample");
+  semantics = core::kSafeDefaultsSemantics;
+  ask("w");
+  semantics = core::kSemantics;
+  const auto leases = hand_out();
+  ASSERT_EQ(leases.size(), 2U);
+  for (const core::Lease& lease : leases) EXPECT_TRUE(use(lease, 300 * kDime));
+}
+
+TEST_F(Subscribers, SchedulesAndIssuesEachHaveADailyTotal) {
+  const auto tick = [this] {
+    core::pb::Command command;
+    core::pb::StartRun& body = *command.mutable_start_run();
+    body.set_namespace_("default");
+    body.set_workflow("w");
+    body.set_principal("user:ada");
+    body.set_schedule("nightly");
+    return send(std::move(command));
+  };
+  for (int i = 0; i < 10; ++i) {
+    ASSERT_FALSE(tick().error);
+    const core::Lease lease = hand_out().at(0);
+    use(lease, 100 * kDime);
+    end(lease, "");
+  }
+  reread();
+  EXPECT_TRUE(tick().error.value().message().starts_with("schedules@default may spend $100.00 in 24 h"));
+  EXPECT_FALSE(ask("w").error);
+  EXPECT_FALSE(ask("w", "user:ada", "", true).error);
+  limit("issues@default", "", 0);
+  EXPECT_TRUE(ask("w", "user:ada", "", true).error);
+  pass(25 * core::kSpendingHourMs);
+  EXPECT_FALSE(tick().error);
+}
+
 TEST_F(Subscribers, RandomUseKeepsTheBooks) {
   workflow(
       "name: wide\nbudget: {cost_usd: 2}\ntasks:\n  - {id: a, for_each: '${{ [1, 2, 3] }}', prompt: x, "
@@ -276,6 +377,7 @@ TEST_F(Subscribers, RandomUseKeepsTheBooks) {
     const core::Lease lease =
         std::next(state.leases.begin(), static_cast<int>(random.below(state.leases.size())))->second;
     if (random.chance(1, 8)) draw(lease, kDime);
+    if (random.chance(1, 4)) reserve(lease, amount, 0, 1 + random.below(2));
     const bool extra = random.chance(1, 2);
     if (extra && state.find_run(lease.run) != nullptr) paid += amount;
     if (!use(lease, amount, extra)) end(lease, "BUDGET_EXCEEDED");

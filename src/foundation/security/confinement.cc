@@ -8,7 +8,10 @@
 namespace ez::security {
 namespace {
 
+constexpr std::string_view kAnyAddress;  // no path is empty
+
 Status confine_address(const config::RepositorySource& source, const std::vector<std::string>& roots) {
+  if (roots.front() == kAnyAddress) return {};
   for (const std::string& each : roots) {
     const auto root = config::parse_repository_source(each);
     if (root.ok() && source.is_within(*root)) return {};
@@ -32,6 +35,14 @@ Status confine_folder(const std::string& path, const std::vector<std::string>& r
 }
 
 }  // namespace
+
+bool is_account(const std::string& principal) {
+  return principal.starts_with("user:") || principal.starts_with("service:");
+}
+
+std::vector<std::string> roots_for(const std::string& principal, const std::vector<std::string>& listed) {
+  return listed.empty() && is_account(principal) ? std::vector{std::string(kAnyAddress)} : listed;
+}
 
 Status confine_repository(const std::string& path, const std::vector<std::string>& roots) {
   if (roots.empty()) return {};

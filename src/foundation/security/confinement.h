@@ -12,4 +12,11 @@ namespace ez::security {
 // anywhere. The error does not tell whether something is there.
 [[nodiscard]] Status confine_repository(const std::string& path, const std::vector<std::string>& roots);
 
+// The roots for what that principal asks. Where none are listed, an account gets addresses and no folder,
+// since the machine's files are its owner's.
+[[nodiscard]] std::vector<std::string> roots_for(const std::string& principal,
+                                                 const std::vector<std::string>& listed);
+// A person or a service, as opposed to the holder of the token file and to what acts for a forge.
+[[nodiscard]] bool is_account(const std::string& principal);
+
 }  // namespace ez::security

@@ -85,11 +85,12 @@ Status limit_calling_agent(Context& context, const core::State& state, const Def
       state, {answer->principal(), std::string(job.request.name_space()) + "/" + key, answer});
 }
 
-Result<jobs::Repository> look_at_job_repository(const Services& services, const JobOrder& order) {
+Result<jobs::Repository> look_at_job_repository(const JobOrder& order,
+                                                const std::vector<std::string>& roots) {
   if (order.found) return *order.found;  // the start of the run confines the repository
   const std::string& repository = order.repository;
   EZ_TRY(config::parse_repository_sources(repository));
-  EZ_TRY(security::confine_repository(repository, services.repository_roots));
+  EZ_TRY(security::confine_repository(repository, roots));
   if (config::is_mirrored(repository)) return jobs::Repository();
   EZ_TRY(agents::check_start_point({repository, "", "", true}));
   return jobs::look_at_repository(repository, order.with_changes);
@@ -177,9 +178,9 @@ void register_job(Context& context, const DeferredPtr& answer, const JobStartPtr
   });
 }
 
-Status take_fix(const Services& services, JobStart& job) {
+Status take_fix(JobStart& job, const std::vector<std::string>& roots) {
   EZ_TRY(config::parse_repository_sources(job.order.repository));
-  EZ_TRY(security::confine_repository(job.order.repository, services.repository_roots));
+  EZ_TRY(security::confine_repository(job.order.repository, roots));
   if (config::is_mirrored(job.order.repository))
     return Error(Code::RequestInvalid, "repository: a finding can be fixed only in a folder on the server");
   EZ_ASSIGN(const jobs::FindingFix fix, jobs::fix_of_finding(job.order.repository, job.order.fixes));
@@ -190,10 +191,11 @@ Status take_fix(const Services& services, JobStart& job) {
 }
 
 Status begin_job(Context& context, const DeferredPtr& answer, const JobStartPtr& job) {
-  if (!job->order.fixes.empty()) EZ_TRY(take_fix(context.services, *job));
+  const auto roots = security::roots_for(answer->principal(), context.services.repository_roots);
+  if (!job->order.fixes.empty()) EZ_TRY(take_fix(*job, roots));
   const jobs::Request& wanted = job->order.wanted;
   EZ_ASSIGN(const jobs::Repository repository,
-            job->target ? job->target->repository : look_at_job_repository(context.services, job->order));
+            job->target ? job->target->repository : look_at_job_repository(job->order, roots));
   if (!job->order.found) EZ_TRY(choose_job_agent(context, *job));
   EZ_TRY(separate_goal_authors(context.services, job->order.wanted));
   const bool watches_pulls = !job->order.watch.empty() && jobs::record_of(wanted).is_review();
@@ -244,7 +246,8 @@ void admit_job(Context& context, const DeferredPtr& answer, const JobStartPtr& j
 Status admit_review(Context& context, const DeferredPtr& answer, const JobStartPtr& job) {
   JobOrder& order = job->order;
   EZ_TRY(config::parse_repository_sources(order.repository));
-  EZ_TRY(security::confine_repository(order.repository, context.services.repository_roots));
+  EZ_TRY(security::confine_repository(
+      order.repository, security::roots_for(answer->principal(), context.services.repository_roots)));
   if (config::is_mirrored(order.repository)) {
     return Error(Code::RequestInvalid, "repository: a change to review must be in a folder on the server",
                  "Run `ez review` in a clone.");

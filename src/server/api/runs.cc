@@ -20,6 +20,7 @@
 #include "orchestration/job_workflow.h"
 #include "orchestration/own_workflows.h"
 #include "orchestration/publishing.h"
+#include "security/confinement.h"
 
 namespace ez::api {
 namespace {
@@ -171,7 +172,9 @@ Status begin_start(Context& context, const Request& request, const Value& body, 
               raises ? answer->permit(Permission::kBudgetRaise, shared->namespace_(), object) : Status();
           if (!may.ok()) return started(may.error());
           if (!looks) return propose_start(context, started, std::move(*shared));
-          const auto point = check_start(workflow, inputs, with_changes, context.services.repository_roots);
+          const auto point =
+              check_start(workflow, inputs, with_changes,
+                          security::roots_for(answer->principal(), context.services.repository_roots));
           if (!point.ok()) return started(point.error());
           if (point->to_fetch) return fetch_and_start(context, started, shared, *point->to_fetch);
           shared->set_start_commit(point->commit);

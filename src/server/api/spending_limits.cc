@@ -15,7 +15,11 @@ void answer_spending_limits(Context& context, const DeferredPtr& answer) {
     const bool sees_all = answer->may(Permission::kRunRead, "*");  // as in the report of costs
     const std::int64_t now_ms = std::max(context.services.clock.now_ms(), state.now_ms);
     Value::List items;
-    for (const auto& [who, limit] : state.spending.limits) {
+    auto limits = state.spending.limits;
+    for (const auto& [who, hours] : state.spending.spent) {
+      if (core::is_unattended(who.person)) limits.try_emplace(who, core::kUsualDailyTotal);
+    }
+    for (const auto& [who, limit] : limits) {
       const std::string& person = who.person == core::kAnySpender ? answer->principal() : who.person;
       if (!sees_all && person != answer->principal()) continue;
       const core::LimitUse use = core::limit_use(state, {person, who.client}, limit, now_ms);
@@ -43,8 +47,10 @@ Status set_spending_limit(Context& context, Request& request, const DeferredPtr&
   core::pb::SetSpendingLimit& limit = *command.mutable_set_spending_limit();
   limit.set_principal(answer->principal());
   const std::string person = fields.line("person", 256);
-  if (!person.empty() && person != core::kAnySpender && person.find(':') == person.npos)
-    fields.fail("person", "must be a principal such as user:ada, or * for each person");
+  if (!person.empty() && person != core::kAnySpender && !person.contains(':') && !core::is_unattended(person))
+    fields.fail("person",
+                "must be a principal such as user:ada, * for each person, schedules@NAMESPACE or "
+                "issues@NAMESPACE");
   limit.set_person(person.empty() ? answer->principal() : person);
   limit.set_client(fields.line("client", 128));
   if (!fields.flag("remove", false)) {

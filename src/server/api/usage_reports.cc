@@ -11,6 +11,9 @@ namespace ez::api {
 namespace {
 
 constexpr std::size_t kMaxReportedTurns = 100;
+constexpr std::size_t kMaxReportedModels = 8;
+constexpr std::int64_t kMaxRunningCalls = 1'000;
+constexpr std::int64_t kUnknownOutputTokens = 128'000;
 constexpr std::int64_t kMaxReportedCount = 1'000'000'000'000;
 
 Status read_reported_turn(const models::PriceTable& prices, const Value& turn, std::string_view role,
@@ -37,6 +40,37 @@ Status read_reported_turn(const models::PriceTable& prices, const Value& turn, s
     row.set_cost_microusd(std::min(models::cost_microusd(*price, usage), kMaxReportedCount));
   }
   return fields.done();
+}
+
+// The calls of an agent that are under way, and the one that waits, at the dearest of its models. Gives the
+// price of a million tokens of output.
+Result<std::int64_t> read_calls(const models::PriceTable& prices, const Value& calls,
+                                core::pb::MeterSubscription& meter) {
+  if (!calls.is_map()) return Error(Code::RequestInvalid, "calls: must be an object");
+  Fields fields(calls, "calls");
+  const auto count = [&](std::string_view key) { return fields.number(key, 0, 0, kMaxReportedCount); };
+  meter.set_holder(static_cast<std::uint64_t>(fields.need_number("holder", 1, INT64_MAX)));
+  const std::string provider = fields.line("provider", 63);
+  const std::int64_t running = fields.number("running", 0, 0, kMaxRunningCalls);
+  const std::int64_t running_input = count("running_input_tokens");
+  const std::int64_t next_input = count("next_input_tokens");
+  const std::int64_t output_limit = count("output_tokens");
+  std::int64_t output_rate = 1;
+  for (const std::string& model : fields.lines("models", kMaxReportedModels, 128)) {
+    EZ_ASSIGN(const models::Price price, prices.find_or_assume(provider, model));
+    std::int64_t output = price.max_output_tokens > 0 ? price.max_output_tokens : kUnknownOutputTokens;
+    if (output_limit > 0) output = std::min(output, output_limit);
+    const auto bound = [&](std::int64_t input) {
+      if (price.context_tokens > 0) input = std::min(input, price.context_tokens);
+      return std::clamp<std::int64_t>(models::cost_upper_microusd(price, input, output), 1,
+                                      kMaxReportedCount);
+    };
+    meter.set_running_microusd(std::max(meter.running_microusd(), running * bound(running_input)));
+    if (next_input > 0) meter.set_next_microusd(std::max(meter.next_microusd(), bound(next_input)));
+    output_rate = std::max(output_rate, price.rates.output);
+  }
+  EZ_TRY(fields.done());
+  return output_rate;
 }
 
 // Any worker can start a reviewer or a resolver on its user's sign-in, whatever type it is registered for.
@@ -66,14 +100,23 @@ Status report_usage(Context& context, Request& request, const DeferredPtr& answe
   const auto prices = context.services.gateway->config().prices_now();
   for (const Value& turn : fields.list("turns", kMaxReportedTurns))
     EZ_TRY(read_reported_turn(*prices, turn, role_of_caller(request), meter));
+  std::int64_t output_rate = 0;
+  if (const Value* calls = fields.find("calls")) {
+    EZ_ASSIGN(output_rate, read_calls(*prices, *calls, meter));
+  }
   EZ_TRY(fields.done());
-  context.services.engine.read([&context, answer, fence, shared_with, command](const core::State& state) {
+  context.services.engine.read([=, &context](const core::State& state) {
     if (const std::string refusal = subscription_refusal(state, fence, shared_with); !refusal.empty()) {
       answer->json(200, Value(Value::Map{{"not_shared", refusal}, {"stop", ""}}));
       return;
     }
-    propose(context, answer, command, [answer](const core::Reply& reply) {
-      answer->json(200, Value(Value::Map{{"not_shared", ""}, {"stop", reply.stop}}));
+    propose(context, answer, command, [answer, output_rate](const core::Reply& reply) {
+      Value said(Value::Map{{"not_shared", ""}, {"stop", reply.stop}, {"reserved", reply.microusd > 0}});
+      if (reply.left_microusd && output_rate > 0) {
+        said.set("output_tokens_left", std::clamp<std::int64_t>(*reply.left_microusd, 0, kMaxReportedCount) *
+                                           1'000'000 / output_rate);
+      }
+      answer->json(200, said);
     });
   });
   return {};

@@ -17,6 +17,7 @@
 #include "healing/healer.h"
 #include "http/json_body.h"
 #include "models/gateway/gateway.h"
+#include "security/confinement.h"
 #include "security/lease_keys.h"
 
 namespace ez::api {
@@ -53,6 +54,13 @@ Result<std::string> item_json(Context& context, const engine::WorkTask& task,
   if (gateway && context.services.gateway->config().cassette_mode != models::CassetteMode::kOff)
     fit_to_cassette(item);
   add_mcp_trust(context, item);
+  if (security::is_account(task.run->principal)) {
+    if (!item.prompt.empty()) item.conversation.set("of_account", true);
+    // A schedule or a sub-workflow names its repository past the check of a start. Workers heed a list.
+    if (!task.run->repository.empty() && context.services.repository_roots.empty())
+      EZ_TRY(
+          security::confine_repository(task.run->repository, security::roots_for(task.run->principal, {})));
+  }
   std::string out;
   out.reserve(kUsualItemBytes);
   item.takes_spans = takes_agent_spans(context);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "config/agent_name.h"
+#include "orchestration/agent_types/agent_types_cli.h"
 #include "orchestration/agent_types/reviewers.h"
 #include "orchestration/file/definition.h"
 #include "planning/goal_estimate.h"
@@ -40,7 +41,8 @@ std::vector<std::string> preferred_agents(const orchestration::AgentTypes& types
     if (built_in.find(type.name) == nullptr) order.push_back(type.name);
   }
   for (const std::string_view name : kUsualAgents) {
-    if (types.find(name) != nullptr) order.emplace_back(name);
+    const orchestration::AgentType* type = types.find(name);
+    if (type != nullptr && !orchestration::exposes_sign_in(*type)) order.emplace_back(name);
   }
   return order;
 }
@@ -57,14 +59,15 @@ Result<std::string> choose_agent(const Request& request, const orchestration::Ag
   };
   // A worker serves a built-in program as soon as it is installed, also without a key for it.
   const orchestration::AgentTypes built_in = orchestration::builtin_agent_types();
-  const auto lacks_key = [&](const std::string& name) {
+  const auto is_no_default = [&](const std::string& name) {
     const orchestration::AgentType* type = types.find(name);
-    return type != nullptr && built_in.find(name) != nullptr && type->cli.sign_in.empty() &&
-           std::ranges::none_of(type->models, has_key);
+    return type != nullptr && built_in.find(name) != nullptr &&
+           (type->cli.sign_in.empty() ? std::ranges::none_of(type->models, has_key)
+                                      : orchestration::exposes_sign_in(*type));
   };
   std::vector<std::string> order = preferred_agents(types);
   order.insert(order.end(), served.begin(), served.end());
-  std::erase_if(order, lacks_key);
+  std::erase_if(order, is_no_default);
   if (std::holds_alternative<Review>(request.work)) {
     std::erase_if(order, [&](const std::string& name) {
       const orchestration::AgentType* type = types.find(name);

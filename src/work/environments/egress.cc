@@ -104,7 +104,8 @@ class Egress::Impl {
         setting_(rules.setting),
         refusal_(rules.refusal),
         on_connect_(rules.on_connect),
-        admit_(rules.admit),
+        watch_(rules.watch),
+        allows_any_host_(rules.allows_any_host),
         registries_(rules.registries),
         site_(rules.site),
         direct_{true, rules.direct_host, rules.direct_port},
@@ -178,7 +179,7 @@ class Egress::Impl {
     if (end != HeadEnd::kWhole) return;
     const auto request = parse_proxy_request(head);
     if (!request.ok()) return answer(client, "400 Bad Request", request.error().message());
-    const bool is_listed = allow_.allows(request->host, request->port);
+    const bool is_listed = allows_any_host_ || allow_.allows(request->host, request->port);
     if (registries_ && registries_->answers_for(*request, is_listed)) {
       if (confirm_tunnel(client, *request)) serve_registry(client, *request);
       return;
@@ -189,7 +190,7 @@ class Egress::Impl {
                     request->host + " is not in " + setting_ + ": add " +
                         config::network_entry_for(request->host, request->port));
     }
-    if (!writable_.allows(request->host, request->port)) {
+    if (!allows_any_host_ && !writable_.allows(request->host, request->port)) {
       if (confirm_tunnel(client, *request)) serve_read_only_host(intercepted(client, *request));
       return;
     }
@@ -211,9 +212,9 @@ class Egress::Impl {
     if (by_proxy ? !open_by_proxy(client, server.get(), *request) : !open(client, server.get(), *request))
       return;
     if (on_connect_) on_connect_(request->host, request->port, true);
-    const auto admit = [&] { return !admit_ || admit_(request->host, request->port, stop_.descriptor()); };
+    const auto watch = watch_ ? watch_(request->host, request->port, stop_.descriptor()) : nullptr;
     const bool has_lasted = relay(client, server.get(), stop_.descriptor(), limits_.idle,
-                                  request->tunnel ? RelayWay::kNoLimit : request->body_bytes, admit);
+                                  request->tunnel ? RelayWay::kNoLimit : request->body_bytes, watch.get());
     if (on_connect_ && !has_lasted) on_connect_(request->host, request->port, false);
   }
 
@@ -303,7 +304,8 @@ class Egress::Impl {
   const std::string setting_;
   const decltype(EgressRules::refusal) refusal_;
   const decltype(EgressRules::on_connect) on_connect_;
-  const decltype(EgressRules::admit) admit_;
+  const decltype(EgressRules::watch) watch_;
+  const bool allows_any_host_;
   const std::shared_ptr<const RegistryProxy> registries_;
   const EgressSite site_;
   const ProxyRequest direct_;

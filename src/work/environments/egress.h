@@ -39,6 +39,7 @@ struct EgressSite {
 [[nodiscard]] Status check_site(const EgressSite& site);
 
 class RegistryProxy;
+class RequestWatch;
 
 struct EgressRules {
   std::vector<std::string> allow;           // a network list
@@ -52,11 +53,13 @@ struct EgressRules {
   // Not empty: the listener is at the loopback address of that registry, and its clients know of no proxy.
   std::string direct_host = "";
   std::uint16_t direct_port = 0;
-  // Called before each request to an allowed host, as relay() tells them apart; from any thread. It may wait
-  // until `stop` is readable, and false ends the connection. May be empty.
-  std::function<bool(const std::string& host, std::uint16_t port, int stop)> admit = {};
+  // For each connection to an allowed host; from any thread. What it gives may be null, and may wait until
+  // `stop` is readable. May be empty.
+  std::function<std::unique_ptr<RequestWatch>(const std::string& host, std::uint16_t port, int stop)> watch =
+      {};
   // The hosts that only an ecosystem allows can be read, and get no upload and no login (read_only_host.h).
   bool reads_ecosystems_only = true;
+  bool allows_any_host = false;  // of the public network, whatever `allow` says
 
   // Whether its clients have to trust intercepting_authority().
   [[nodiscard]] bool intercepts() const;

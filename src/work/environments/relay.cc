@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <utility>
 
 namespace ez::environments {
 
@@ -34,8 +35,20 @@ bool RelayWay::push(int into) {
   return true;
 }
 
-bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit,
-           const std::function<bool()>& admit) {
+void RelayWay::gather(int from) {
+  constexpr int kPauseMs = 5;
+  pollfd more{from, POLLIN, 0};
+  while (left_ > 0 && end_ < kMaxGatheredBytes && ::poll(&more, 1, kPauseMs) > 0) {
+    bytes_.resize(std::max(bytes_.size(), end_ + kRelayBuffer));
+    const ssize_t got =
+        ::recv(from, &bytes_[end_], std::min<std::uint64_t>(kRelayBuffer, left_), MSG_DONTWAIT);
+    if (got <= 0) return;  // pull() finds out why
+    end_ += static_cast<std::size_t>(got);
+    if (left_ != kNoLimit) left_ -= static_cast<std::uint64_t>(got);
+  }
+}
+
+bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit, RequestWatch* watch) {
   constexpr short kReadable = POLLIN | POLLHUP | POLLERR;
   RelayWay there(limit);
   RelayWay back;
@@ -57,10 +70,18 @@ bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t
     const bool reads_b = (fds[1].revents & kReadable) != 0 && back.wants_read();
     if (reads_a && !there.pull(a)) return true;
     if (reads_b && !back.pull(b)) return there.over();
-    if (reads_b && !back.empty()) unanswered = 0;
-    if (admit && reads_a && unanswered < kRequestBytes) {
+    if (watch != nullptr && reads_b && !back.empty()) {
+      unanswered = 0;
+      watch->note_answer();
+    }
+    if (watch != nullptr && reads_a && !there.empty()) {
+      there.gather(a);
       unanswered += there.size();
-      if (unanswered >= kRequestBytes && !admit()) return true;
+      // A request whose sender has given up meanwhile would be paid for nothing.
+      pollfd sender{a, POLLRDHUP, 0};
+      if (unanswered >= kRequestBytes &&
+          (!watch->admit(std::exchange(unanswered, 0)) || ::poll(&sender, 1, 0) > 0))
+        return true;
     }
     has_answered = has_answered || !back.empty();
     if (!there.push(b)) return false;

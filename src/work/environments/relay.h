@@ -5,7 +5,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <limits>
 #include <string_view>
 #include <vector>
@@ -15,6 +14,16 @@ namespace ez::environments {
 inline constexpr std::size_t kRelayBuffer = 64 * 1024;
 // Fewer bytes than a request to a model has, and more than a ping or a window update.
 inline constexpr std::size_t kRequestBytes = 256;
+inline constexpr std::size_t kMaxGatheredBytes = 32 * 1024 * 1024;
+
+// Sees the requests of one connection, for as long as that lasts.
+class RequestWatch {
+ public:
+  virtual ~RequestWatch() = default;
+  // Before a request of that size goes on. Both ways wait for it, and false ends the relay.
+  [[nodiscard]] virtual bool admit(std::size_t bytes) = 0;
+  virtual void note_answer() = 0;
+};
 
 // One direction. For sockets that may block or not. Not thread-safe.
 class RelayWay {
@@ -31,6 +40,8 @@ class RelayWay {
   // What is there now, from one socket and to the other. False: the connection is broken.
   [[nodiscard]] bool pull(int from);
   [[nodiscard]] bool push(int into);
+  // Adds what follows without a pause, up to kMaxGatheredBytes.
+  void gather(int from);
 
  private:
   std::vector<char> bytes_;
@@ -43,10 +54,9 @@ class RelayWay {
 
 // Until both sides have ended, one is broken, nothing has moved for `idle`, or `stop` is readable. At most
 // `limit` bytes go from `a` to `b`. False: `b` has broken the connection, or has ended it without a byte.
-// `admit`, if given, is called before the bytes that make kRequestBytes since `b` last sent any. Both ways
-// wait for it, and false ends the relay.
+// For `watch`, which may be null, a request is what `a` sends after `b` last did, from kRequestBytes on.
 bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit = RelayWay::kNoLimit,
-           const std::function<bool()>& admit = {});
+           RequestWatch* watch = nullptr);
 
 // Whether `fd` can be read before `end`, and before `stop` can.
 [[nodiscard]] bool wait_readable(int fd, int stop, std::chrono::steady_clock::time_point end);

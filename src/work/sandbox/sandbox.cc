@@ -380,7 +380,7 @@ Result<SandboxOutcome> Sandbox::run_in_turn(const SandboxSpec& spec, const Sink&
   }
   EZ_ASSIGN(SandboxCommand command,
             sandbox_command(spec, options_, private_->look(), own_network, limits_tmpfs));
-  EZ_ASSIGN(UniqueFd filter, seccomp_filter(true));
+  EZ_ASSIGN(UniqueFd filter, seccomp_filter(spec.may_trace));
   EZ_ASSIGN(UniqueFd arguments, memory_file("bwrap-arguments", command.packed()));
   int status[2];
   int block[2];

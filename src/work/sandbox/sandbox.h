@@ -60,6 +60,7 @@ struct SandboxSpec {
   SandboxImage image;
   std::shared_ptr<const ToolView> tools;  // whose files it sees; may be null
   bool as_root = false;              // the user inside has the number 0, and no more rights than otherwise
+  bool may_trace = false;            // ptrace is allowed, for the launcher of second_sandbox.h
   std::vector<SandboxMount> mounts;  // in order: a parent comes before what lies in it
   std::vector<std::pair<std::string, std::string>> links;  // {what it says, where it is}: after the mounts
   std::vector<std::pair<std::string, std::string>>

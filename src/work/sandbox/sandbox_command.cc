@@ -316,8 +316,10 @@ Result<SandboxCommand> sandbox_command(const SandboxSpec& spec, const Sandbox::O
     files.emplace_back("/etc/resolv.conf", spec.limits.network ? machine_file("/etc/resolv.conf") : "");
   }
   if (files.size() > kMaxFiles) return Error(Code::InvalidArgument, "too many files for one sandbox");
-  for (const auto& [target, bytes] : files)
-    EZ_TRY(add_memory_file(command, target, bytes, target.starts_with(kSecretFiles) ? "0400" : "0444"));
+  for (const auto& [target, bytes] : files) {
+    const char* usual = target.starts_with(kProgramFiles) ? "0555" : "0444";
+    EZ_TRY(add_memory_file(command, target, bytes, target.starts_with(kSecretFiles) ? "0400" : usual));
+  }
 
   add({"--clearenv"});
   for (const auto& [name, value] : spec.environment) add({"--setenv", name, value});

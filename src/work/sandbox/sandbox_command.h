@@ -30,6 +30,7 @@ inline constexpr std::size_t kMaxFiles = 64;
 inline constexpr std::size_t kMaxShownFiles = 24;  // in-memory covers and launchers, besides kMaxFiles
 // Files below it are for their owner alone, as ssh and its kin demand.
 inline constexpr std::string_view kSecretFiles = "/ez/secrets/";
+inline constexpr std::string_view kProgramFiles = "/ez/bin/";  // those below it can be run
 
 // `own_network`: spec.limits.network will be a SandboxNetwork. INVALID_ARGUMENT: a zero byte in a value, a
 // relative path, too many files. IO_FAILED.

@@ -53,7 +53,7 @@ struct Release {
 
 }  // namespace
 
-Result<UniqueFd> seccomp_filter(bool accounted_memory_only) {
+Result<UniqueFd> seccomp_filter(bool allows_ptrace) {
   const auto failed = [](std::string_view what, int error_number) {
     return Error(Code::SandboxUnavailable,
                  "seccomp filter: " + std::string(what) + ": " + std::strerror(error_number));
@@ -72,16 +72,16 @@ Result<UniqueFd> seccomp_filter(bool accounted_memory_only) {
                             0);
   };
   for (const char* name : kRefused) {
+    if (allows_ptrace && name == std::string_view("ptrace")) continue;
     if (const int rc = deny(name, EPERM); rc != 0) return failed(name, -rc);
   }
-  if (accounted_memory_only) {
-    for (const char* name : kUnaccounted) {
-      if (const int rc = deny(name, ENOSYS); rc != 0) return failed(name, -rc);
-    }
-    const int rc = seccomp_rule_add(context.get(), SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(shmget), 1,
-                                    SCMP_A1(SCMP_CMP_GT, kMaxSegmentBytes, 0));
-    if (rc != 0) return failed("shmget", -rc);
+  for (const char* name : kUnaccounted) {
+    if (const int rc = deny(name, ENOSYS); rc != 0) return failed(name, -rc);
   }
+  if (const int rc = seccomp_rule_add(context.get(), SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(shmget), 1,
+                                      SCMP_A1(SCMP_CMP_GT, kMaxSegmentBytes, 0));
+      rc != 0)
+    return failed("shmget", -rc);
   if (const int rc = deny("clone3", ENOSYS); rc != 0) return failed("clone3", -rc);
   for (const std::uint64_t flag : {CLONE_NEWNS, CLONE_NEWCGROUP, CLONE_NEWUTS, CLONE_NEWIPC, CLONE_NEWUSER,
                                    CLONE_NEWPID, CLONE_NEWNET}) {

@@ -7,8 +7,8 @@
 // EPERM; clone3, whose flags a filter cannot see, answers ENOSYS so that the C library falls back to clone.
 // Programs of 32 bits obey the same list; those of foreign architectures are killed.
 //
-// With `accounted_memory_only`, memory that belongs to no process (memfd, System V segments of more than a
-// page) is refused as well, because then the watchdog of sandbox.h could not count it.
+// Memory that belongs to no process (memfd, System V segments of more than a page) is refused as well,
+// because the watchdog of sandbox.h could not count it.
 #pragma once
 
 #include "base/result.h"
@@ -18,6 +18,6 @@ namespace ez::agents {
 
 // A descriptor to hand to bwrap --seccomp, positioned at its start. SANDBOX_UNAVAILABLE when the filter
 // cannot be built.
-[[nodiscard]] Result<UniqueFd> seccomp_filter(bool accounted_memory_only);
+[[nodiscard]] Result<UniqueFd> seccomp_filter(bool allows_ptrace);
 
 }  // namespace ez::agents

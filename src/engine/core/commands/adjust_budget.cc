@@ -57,14 +57,16 @@ Status check_adjust_budget(const Run& run, const pb::AdjustBudget& command) {
     return Error(Code::InvalidArgument, "a budget can only be raised",
                  "Give an amount or a time of more than zero.");
   }
-  if (command.add_microusd() > 0 && run.budget_microusd == 0) {
-    return Error(Code::WrongState, to_text(run.id) + " has no budget", "It may cost what it will already.");
+  if (command.add_microusd() > 0 && run.budget_microusd == 0 && run.cap_microusd == 0) {
+    return Error(Code::WrongState, to_text(run.id) + " has no budget",
+                 run.lineage ? "It shares that of " + to_text(run.lineage->parent) + ", which started it."
+                             : "It may cost what it will already.");
   }
   if (command.extend_ms() > 0 && run.deadline_ms == 0) {
     return Error(Code::WrongState, to_text(run.id) + " has no deadline",
                  "It may take as long as it will already.");
   }
-  if (command.add_microusd() > config::kMaxMoneyMicrousd - run.budget_microusd) {
+  if (command.add_microusd() > config::kMaxMoneyMicrousd - run.budget_microusd - run.cap_microusd) {
     return Error(Code::InvalidArgument, "a budget is at most " + dollars(config::kMaxMoneyMicrousd));
   }
   if (command.extend_ms() > config::kMaxDurationMs - (run.deadline_ms - run.created_ms)) {
@@ -79,7 +81,9 @@ Status apply_adjust_budget(Context& context, const pb::AdjustBudget& command) {
   EZ_ASSIGN(Run* const run, commanded_run(context, command.run()));
   EZ_TRY(check_adjust_budget(*run, command));
   EZ_TRY(check_parent(context.state, *run, command));
-  if (command.add_microusd() > 0) {
+  if (run->cap_microusd != 0) {
+    run->cap_microusd += command.add_microusd();
+  } else if (command.add_microusd() > 0) {
     const std::int64_t spent = std::min(command.add_microusd(), run->overrun_microusd);
     run->overrun_microusd -= spent;
     reserve_with_parent(context, *run, command.add_microusd() - spent);

@@ -7,6 +7,7 @@ namespace ez::core {
 namespace {
 
 constexpr std::size_t kMaxNameBytes = 128;
+constexpr std::int64_t kMaxHolders = 64;  // of one lease
 
 std::string bounded(const std::string& text) { return text.substr(0, kMaxNameBytes); }
 
@@ -26,6 +27,28 @@ std::pair<CostKey, CostSum> metered_line(const pb::MeterUsage::Row& row) {
   return {std::move(key),
           {row.calls(), row.failed(), row.input_tokens(), row.cache_read_tokens(), row.cache_write_tokens(),
            row.output_tokens(), row.cost_microusd()}};
+}
+
+void answer_subscription(Context& context, const Run& run, Lease& lease,
+                         const pb::MeterSubscription& command) {
+  Reply& reply = context.effects.reply;
+  const auto money = [](std::int64_t microusd) {
+    return std::clamp<std::int64_t>(microusd, 0, config::kMaxMoneyMicrousd / kMaxHolders);
+  };
+  const std::uint64_t holder = command.holder();
+  const std::int64_t next = money(command.next_microusd());
+  reply.stop = refuse_next_turn(context, run, lease, holder == 0 ? 1 : std::max<std::int64_t>(next, 1));
+  if (holder == 0) {
+    reply.microusd = reply.stop.empty() ? next : 0;
+    return;
+  }
+  if (std::ssize(lease.holds) == kMaxHolders && !lease.holds.contains(holder)) return;
+  const std::int64_t running = money(command.running_microusd());
+  set_hold(context.state, lease, holder, running);
+  reply.left_microusd = room_for_calls(context.state, run);
+  if (!reply.stop.empty() || next > reply.left_microusd.value_or(next)) return;
+  set_hold(context.state, lease, holder, running + next);
+  reply.microusd = next;
 }
 
 }  // namespace
@@ -76,7 +99,7 @@ Status apply_meter_subscription(Context& context, const pb::MeterSubscription& c
     for (const pb::MeterUsage::Row& row : command.included()) count(row, false);
     for (const pb::MeterUsage::Row& row : command.extra()) count(row, true);
   }
-  if (!lease->cancelled) context.effects.reply.stop = refuse_next_turn(context.state, run, *lease);
+  if (!lease->cancelled) answer_subscription(context, run, *lease, command);
   settle(context, run);
   return {};
 }

@@ -114,7 +114,10 @@ Status take_terms(const State& state, const pb::RunTerms& terms, Run& run) {
   if (terms.budget_microusd() < 0 || terms.budget_microusd() > config::kMaxMoneyMicrousd ||
       terms.deadline_ms() < 0 || terms.deadline_ms() > config::kMaxDurationMs)
     return Error(Code::InvalidArgument, "the budget or the deadline of the run is out of bounds");
-  if (terms.budget_microusd() != 0) run.budget_microusd = terms.budget_microusd();
+  if (terms.budget_microusd() != 0) {
+    run.budget_microusd = terms.budget_microusd();
+    run.cap_microusd = 0;
+  }
   plan_run(state, run, terms);
   return {};
 }
@@ -122,6 +125,7 @@ Status take_terms(const State& state, const pb::RunTerms& terms, Run& run) {
 Status take_requester(const Context& context, const pb::StartRun& command, Run& run) {
   run.client = command.client();
   run.from_issue = command.from_issue();
+  if (context.semantics >= kUsualLimitsSemantics) set_usual_limits(run);
   if (context.semantics >= kItemPriceSemantics &&
       orchestration::each::is_closing(run.definition().job, run.inputs))
     return {};
@@ -135,10 +139,10 @@ Status prepare(Context& context, const pb::StartRun& command, Run& run) {
   if (command.priority() != 0 && command.priority() <= 5)
     run.priority = static_cast<orchestration::Priority>(command.priority() - 1);
   run.principal = command.principal();
+  run.schedule = command.schedule();
   if (context.semantics >= kSpendingSemantics) EZ_TRY(take_requester(context, command, run));
   run.traceparent = command.traceparent();
   run.resumed_from = RunId{command.resumed_from()};
-  run.schedule = command.schedule();
   run.schedule_ms = command.schedule_ms();
   EZ_TRY(take_labels(command, run));
   EZ_TRY(take_terms(context.state, command.terms(), run));

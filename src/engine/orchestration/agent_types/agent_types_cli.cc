@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "config/sandbox_choice.h"
 #include "orchestration/file/decoder.h"
 
 namespace ez::orchestration {
@@ -303,5 +304,22 @@ std::string fill_placeholders(std::string_view text,
 }
 
 bool mentions(const CliAgent& cli, std::string_view text) { return stands_in(cli, variables_of(cli), text); }
+
+bool runs_apart(const AgentType& type) {
+  constexpr std::pair<std::string_view, std::string_view> kPrograms[] = {
+      {"/claude", ".claude/.credentials.json"},
+      {"/codex", ".codex/auth.json"},
+      {"/gemini", ".gemini/oauth_creds.json"}};
+  const CliAgent& cli = type.cli;
+  if (cli.acp || cli.command.empty() || config::uses_landlock()) return false;
+  const auto is_file = [](const std::string& entry) { return entry[0] != '$'; };
+  return std::ranges::count_if(cli.sign_in, is_file) == 1 &&
+         std::ranges::any_of(kPrograms, [&](const auto& one) {
+           return ("/" + cli.command[0]).ends_with(one.first) &&
+                  std::ranges::contains(cli.sign_in, one.second);
+         });
+}
+
+bool exposes_sign_in(const AgentType& type) { return !type.cli.sign_in.empty() && !runs_apart(type); }
 
 }  // namespace ez::orchestration

@@ -46,4 +46,9 @@ void read_cli_agent(Decoder& decoder, const Fields& type, bool says_acp, CliAgen
 // Whether that text stands anywhere in the command, variables_of() or the files.
 [[nodiscard]] bool mentions(const CliAgent& cli, std::string_view text);
 
+// Whether its program keeps its sign-in, here, in a sandbox in which none of its commands runs (ADR 360).
+[[nodiscard]] bool runs_apart(const AgentType& type);
+// Whether its commands could read its sign-in.
+[[nodiscard]] bool exposes_sign_in(const AgentType& type);
+
 }  // namespace ez::orchestration

@@ -33,8 +33,7 @@ std::string name_for_forge(const NewForge& wanted, const std::vector<ForgeSettin
   const auto same = std::ranges::find(known, wanted.url, &ForgeSettings::url);
   if (same != known.end()) return same->name;
   std::string name = lower(wanted.url.substr(wanted.url.find("://") + 3, 60));
-  std::ranges::replace_if(
-      name, [](char c) { return !config::is_name(std::string(1, c)); }, '-');
+  std::ranges::replace_if(name, [](char c) { return !config::is_name(std::string(1, c)); }, '-');
   return std::string(strip(name, "-"));
 }
 
@@ -46,6 +45,12 @@ bool differs_only_in_token(const ForgeSettings& known, const NewForge& wanted) {
          (wanted.repositories.empty() || wanted.repositories == known.repositories) &&
          (wanted.namespaces.empty() ? forge::matches_any(known.namespaces, wanted.name_space)
                                     : wanted.namespaces == known.namespaces);
+}
+
+// The repository that the address names, unless patterns are given; empty: there is none.
+std::string named_repository(const ForgeSettings& settings, const NewForge& wanted) {
+  const bool counts = wanted.repositories.empty() && !forge::is_tracker(settings.type);
+  return counts ? forge::repository_on(settings, wanted.repository) : "";
 }
 
 }  // namespace
@@ -224,6 +229,8 @@ Result<ForgeSettings> ForgeRegistry::new_settings(const NewForge& wanted, const 
   } else {
     EZ_TRY(find_type(settings));
   }
+  if (const std::string named = named_repository(settings, wanted); !named.empty())
+    settings.repositories = {named};
   settings.api = wanted.api.empty() ? forge::usual_api(settings) : wanted.api;
   if (settings.type == forge::ForgeType::kJira) {
     EZ_ASSIGN(settings.api, find_jira_api(settings, outbound_, stop_));
@@ -261,7 +268,7 @@ Status ForgeRegistry::try_token(const ForgeSettings& settings, const std::string
 }
 
 // The token comes first: a server does not start when forges.yaml names a file that is missing.
-Status ForgeRegistry::store(const ForgeSettings& settings) {
+Status ForgeRegistry::store(const ForgeSettings& settings, bool replaces) {
   const std::string token = token_file(settings.name);
   Value entry(
       Value::Map{{"type", forge::type_name(settings.type)},
@@ -276,10 +283,13 @@ Status ForgeRegistry::store(const ForgeSettings& settings) {
   if (!security::is_absent(file_)) {
     EZ_ASSIGN(text, security::read_private_file(file_));
   }
+  if (replaces) {
+    EZ_ASSIGN(text, forge::without_forge(text, settings.name));
+  }
   EZ_ASSIGN(text, forge::with_forge(text, settings.name, entry));
   EZ_TRY(store_token(settings.name, settings.token.value));
   Status written = write_file(text);
-  if (!written.ok()) (void)tokens_.remove(token);
+  if (!written.ok() && !replaces) (void)tokens_.remove(token);
   return written;
 }
 
@@ -298,16 +308,19 @@ Result<std::string> ForgeRegistry::add(const NewForge& wanted, Findings& finding
   if (old == known.end() && std::ranges::none_of(known, has_token_file)) {
     EZ_ASSIGN(settings, new_settings(wanted, name));
     EZ_TRY(try_token(settings, wanted.repository, findings));
-    EZ_TRY(store(settings));
+    EZ_TRY(store(settings, false));
   } else if (old != known.end() && has_token_file(*old) && differs_only_in_token(*old, wanted)) {
     settings = *old;
     settings.token = {"", "", wanted.token};
+    const std::string named = named_repository(settings, wanted);
+    const bool is_further = !named.empty() && !forge::matches_any(settings.repositories, named);
+    if (is_further) settings.repositories.push_back(named);
     EZ_TRY(try_token(settings, wanted.repository, findings));
     if (!findings.healthy()) {
       findings.notice("token", name + " keeps its former token", "");
       return name;
     }
-    EZ_TRY(store_token(name, wanted.token));
+    EZ_TRY(is_further ? store(settings, true) : store_token(name, wanted.token));
   } else {
     return Error(Code::InvalidArgument, file_ + " already has " + name + ", with other settings",
                  "Add another one with --name, or run `ez forge remove " + name + "` first.");

@@ -61,7 +61,7 @@ class ForgeRegistry {
   [[nodiscard]] Status try_token(const forge::ForgeSettings& settings, const std::string& address,
                                  Findings& findings) const;
   [[nodiscard]] Status store_token(const std::string& name, const std::string& token);
-  [[nodiscard]] Status store(const forge::ForgeSettings& settings);
+  [[nodiscard]] Status store(const forge::ForgeSettings& settings, bool replaces);
   [[nodiscard]] Status write_shared_file() const;
   [[nodiscard]] Status refuse_members_own(const std::string& name) const;
   void connect(forge::ForgeSettings settings);

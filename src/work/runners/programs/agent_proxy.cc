@@ -49,10 +49,12 @@ Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place
   rules.on_connect = [of_vendor, &vendor](const std::string& host, std::uint16_t port, bool reached) {
     if (of_vendor.allows(host, port)) vendor.note(host, reached);
   };
-  rules.admit = [of_vendor, gate](const std::string& host, std::uint16_t port, int stop) {
-    return gate == nullptr || !of_vendor.allows(host, port) ||
-           gate->wait(stop, environments::EgressLimits().idle);
+  rules.watch = [of_vendor, gate](const std::string& host, std::uint16_t port, int stop) {
+    return gate != nullptr && of_vendor.allows(host, port)
+               ? gate->watch(stop, environments::EgressLimits().idle)
+               : nullptr;
   };
+  rules.allows_any_host = place.item().sandbox.network;
   EZ_ASSIGN(const ProcessNetwork network, ProcessNetwork::of(inside));
   EZ_ASSIGN(UniqueFd listener, environments::listen_in(network.door(), kProxyDoorPort));
   return environments::Egress::serve(std::move(listener), rules,

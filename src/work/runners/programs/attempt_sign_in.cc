@@ -5,6 +5,8 @@
 
 #include "base/clock.h"
 #include "git/workspace/secret_mark.h"
+#include "orchestration/agent_types/agent_types_cli.h"
+#include "runners/programs/separate_commands.h"
 #include "sandbox/files.h"
 #include "workplace/job/secret_forms.h"
 
@@ -31,17 +33,27 @@ Status AttemptSignIn::show_in(SandboxSpec& spec) {
   if (type_.cli.sign_in.empty()) return {};
   const auto found = find();
   if (!found.ok()) return put_off(found.error());
-  for (const auto& variable : found->variables) {
-    EZ_TRY(guard({variable.second}));
-    spec.environment.push_back(variable);
+  folders_ = {place_.workspace().home(), place_.workspace().tree(),
+              orchestration::runs_apart(type_) ? program_folder(place_) : ""};
+  for (const auto& [name, value] : found->variables) {
+    EZ_TRY(guard({value}));
+    if (!folders_.own.empty() && name == sign_in_vendor_of(type_)->token_variable) {
+      EZ_TRY(hand_over(sign_in_vendor_of(type_)->program, {"", value}, folders_, spec));
+    } else {
+      spec.environment.emplace_back(name, value);
+    }
   }
   const std::string path = renewal_search_path(type_, place_.job().host.sandbox.read_only());
   for (const SignInFile& file : found->files) {
     shown_.emplace_back(file, path, [this](const auto& tokens) { return guard(tokens); });
-    const Status shown = shown_.back().show_in(spec, place_.workspace().home(), place_.cancel());
+    const Status shown = shown_.back().show_in(spec, folders_, place_.cancel());
     if (!shown.ok()) return put_off(shown.error());
   }
   return {};
+}
+
+void AttemptSignIn::withdraw() {
+  if (!folders_.own.empty()) withdraw_sign_in(std::exchange(folders_, {}));
 }
 
 Status AttemptSignIn::follow() {
@@ -50,6 +62,7 @@ Status AttemptSignIn::follow() {
 }
 
 Result<bool> AttemptSignIn::end_life(const Status& lived, bool has_worked) {
+  withdraw();
   std::list<ShownSignIn> shown;
   shown.swap(shown_);
   if (has_worked) idle_renewals_ = 0;

@@ -19,6 +19,8 @@ class AttemptSignIn {
 
   // Before a life. With SIGN_IN_MISSING, here and in end_life(), the response says whether the task waits.
   [[nodiscard]] Status show_in(SandboxSpec& spec);
+  // When the program has printed its first line, or has ended.
+  void withdraw();
   // Often during a life, and once at its end; an error stops it.
   [[nodiscard]] Status follow();
   // Takes the sign-in out of the task's home. True: the life failed because its token had ended, and the next
@@ -33,6 +35,7 @@ class AttemptSignIn {
   Workplace& place_;
   const orchestration::AgentType& type_;
   RunnerResponse& response_;
+  AgentFolders folders_;
   std::list<ShownSignIn> shown_;
   std::string guarded_;  // a token a line
   int idle_renewals_ = 0;

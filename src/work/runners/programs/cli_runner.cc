@@ -1,8 +1,5 @@
 #include "runners/programs/cli_runner.h"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <memory>
 #include <set>
@@ -28,11 +25,13 @@
 #include "runners/programs/attempt_sign_in.h"
 #include "runners/programs/cli_events.h"
 #include "runners/programs/cli_outages.h"
+#include "runners/programs/cli_output.h"
 #include "runners/programs/cli_session.h"
 #include "runners/programs/cli_verdict.h"
 #include "runners/programs/gateway_door.h"
 #include "runners/programs/image_arguments.h"
 #include "runners/programs/personal_setup.h"
+#include "runners/programs/separate_commands.h"
 #include "runners/programs/usage_check.h"
 #include "runners/programs/usage_meter.h"
 #include "sandbox/files.h"
@@ -168,16 +167,13 @@ class CliRunner final : public Runner {
       if (!outages_->wait_for_key()) return served;
     }
     sign_in_.emplace(place, type_, *response_);
-    has_proxy_ = !type_.cli.hosts.empty() && !item.sandbox.network;
-    EZ_TRY(check_home(place.workspace()));
+    has_network_ = item.sandbox.network && !orchestration::runs_apart(type_);
+    has_proxy_ = !type_.cli.hosts.empty() && !has_network_;
+    EZ_TRY(check_home(place.workspace(), type_.cli.sign_in));
     EZ_ASSIGN(equipment_, equip_agent(place));
     EZ_TRY(start_mcp(request));
     if (sends_spans(place)) otel_text_ = filled(type_.cli.otel, item, "");
-    for (const auto& [path, text] : type_.cli.files) {
-      const std::string whole = place.workspace().home() + "/" + path;
-      EZ_TRY(make_folders(whole.substr(0, whole.rfind('/'))));
-      EZ_TRY(write_file(whole, filled(text, item, ""), 0600));
-    }
+    EZ_TRY(write_settings(place));
     talk_ = &Conversation::of(request, *response_, own_talk_);
     transcript_ = &talk_->transcript();
     session_.emplace(place, *talk_, type_.cli);
@@ -192,12 +188,21 @@ class CliRunner final : public Runner {
   }
 
   // The worker writes and mounts below the home folder, which a setup may have filled.
-  [[nodiscard]] Status check_home(const Workspace& workspace) const {
-    std::vector<std::string> paths = type_.cli.sign_in;
+  [[nodiscard]] Status check_home(const Workspace& workspace, std::vector<std::string> paths) const {
     for (const auto& [path, text] : type_.cli.files) paths.push_back(path);
     for (const std::string& path : paths) {
       if (passes_link(workspace.home(), path))
         return Error(Code::EnvironmentFailed, "the setup left a link on the way to the agent's ~/" + path);
+    }
+    return {};
+  }
+
+  [[nodiscard]] Status write_settings(const Workplace& place) const {
+    EZ_TRY(check_home(place.workspace(), {}));
+    for (const auto& [path, text] : type_.cli.files) {
+      const std::string whole = place.workspace().home() + "/" + path;
+      EZ_TRY(make_folders(whole.substr(0, whole.rfind('/'))));
+      EZ_TRY(write_file(whole, filled(text, place.item(), ""), 0600));
     }
     return {};
   }
@@ -216,7 +221,7 @@ class CliRunner final : public Runner {
     }
     EZ_ASSIGN(bridge_, McpBridge::start(place, ports_, std::move(own)));
     const bool by_lines = type_.cli.mcp.ends_with('\n');
-    const std::uint16_t port = place.item().sandbox.network ? bridge_->port() : kMcpDoorPort;
+    const std::uint16_t port = has_network_ ? bridge_->port() : kMcpDoorPort;
     for (const McpBridge::Server& server : bridge_->servers()) {
       if (!in_files) acp_servers_.push_back({server.name, port, server.path});
       mcp_names_.push_back(server.name);
@@ -231,7 +236,7 @@ class CliRunner final : public Runner {
   // Ways out of a sandbox without network: to the gateway and to the task's MCP servers.
   Result<std::vector<std::unique_ptr<GatewayDoor>>> doors(const protocol::WorkItem& item) const {
     std::vector<std::unique_ptr<GatewayDoor>> out;
-    if (item.sandbox.network) return out;
+    if (has_network_) return out;
     const auto add = [&](const std::string& url, std::uint16_t port) -> Status {
       EZ_ASSIGN(auto door, GatewayDoor::to(url, port));
       out.push_back(std::move(door));
@@ -257,7 +262,7 @@ class CliRunner final : public Runner {
     return orchestration::fill_placeholders(text, [&](std::string_view name) -> std::string {
       if (name == "prompt") return prompt;
       if (name == "prompt_file") return std::string(kPromptFile);
-      if (name == "gateway") return item.sandbox.network ? item.model_gateway.url : GatewayDoor::url();
+      if (name == "gateway") return has_network_ ? item.model_gateway.url : GatewayDoor::url();
       if (name == "key") return item.model_gateway.key;
       if (name == "mcp") return mcp_text_;
       if (name == "mcp_names") return join_texts(mcp_names_, ",");
@@ -281,7 +286,6 @@ class CliRunner final : public Runner {
   [[nodiscard]] Result<SandboxSpec> command_spec(Workplace& place, const std::string& prompt) const {
     const protocol::WorkItem& item = place.item();
     SandboxSpec spec = place.sandbox_spec();
-    if (has_proxy_) use_agent_proxy(spec);
     spec.argv = {program_.path};
     spec.tools = program_.tools;
     const std::vector<std::string>& words = type_.cli.command;
@@ -365,6 +369,13 @@ class CliRunner final : public Runner {
     EZ_ASSIGN(SandboxSpec spec, command_spec(place, prompt));
     UsageMeter meter(ports_, place, *response_);
     EZ_TRY(meter.open(type_, filled("{model}", item, ""), spec));
+    EZ_ASSIGN(auto product, place.serve_product(spec));
+    std::optional<SandboxSpec> of_commands;
+    if (orchestration::runs_apart(type_)) {
+      of_commands = spec;
+      if (starts_ > 0) EZ_TRY(write_settings(place));  // its commands may have changed them
+    }
+    if (has_proxy_) use_agent_proxy(spec);
     EZ_TRY(sign_in_->show_in(spec));
     EZ_ASSIGN(auto ways_out, doors(item));
     CallGate gate;
@@ -386,6 +397,10 @@ class CliRunner final : public Runner {
                                          {"prompt", prompt}});
     log_->note("agent " + type_.name + " with " + filled("{model}", item, ""));
     ++starts_;
+    std::unique_ptr<SecondSandbox> commands;
+    if (of_commands) {
+      EZ_ASSIGN(commands, separate_commands(place, type_, std::move(*of_commands), spec));
+    }
 
     std::optional<AcpClient> acp;
     if (type_.cli.acp) acp.emplace(place, *log_, *talk_, acp_turn(item, prompt));
@@ -394,6 +409,7 @@ class CliRunner final : public Runner {
     std::string errors;                                   // the end of what it printed there
     const AttemptSecrets& secrets = place.job().secrets;  // a renewal adds to them while it prints
     LineCutter out({item.model_gateway.key}, [&](std::string_view line, bool cut) {
+      sign_in_->withdraw();
       events->line(secrets.masked(line), cut);
       meter.line(line);
       session_->note_progress(events->report());
@@ -419,7 +435,9 @@ class CliRunner final : public Runner {
     bool lingered = false;
     spec.watch = [&]() -> Status {
       EZ_TRY(sign_in_->follow());
+      if (commands) EZ_TRY(commands->check());
       EZ_TRY(meter.watch(events->report(), gate, session_->is_short_of_money(events->report())));
+      if (gate.unreserved()) last = CliClock::now();  // it waits for us
       outages_->watch(events->report());
       EZ_TRY(outages_->stop_retries(events->report(), session_->resumes()));
       const auto quiet = acp ? acp->quiet() : CliClock::now() - last;
@@ -437,9 +455,14 @@ class CliRunner final : public Runner {
     spec.waited = [&](CliClock::time_point) { last = CliClock::now(); };
     if (acp) EZ_TRY(acp->attach(spec));
     left_.clear();
-    EZ_ASSIGN(auto product, place.serve_product(spec));
     auto ran = place.run_command(
-        std::move(spec), milliseconds(0), [&](std::string_view bytes) { heard(out, bytes); }, &left_);
+        std::move(spec), milliseconds(0), [&](std::string_view bytes) { heard(out, bytes); },
+        commands ? nullptr : &left_);
+    if (commands) {
+      const Status ended = commands->end();
+      if (ran.ok() && !ran->process.stopped && !ended.ok()) ran->process.stopped = ended.error();
+      left_ = take_leftovers(place.ez_dir());
+    }
     product.reset();
     ways_out.clear();
     proxy.reset();
@@ -512,40 +535,8 @@ class CliRunner final : public Runner {
                  "the model gateway refused the agent: " + shortened(usage->refusal, 1'000));
   }
 
-  [[nodiscard]] static bool wrote_output(const Workplace& place) {
-    const std::string path = place.ez_dir() + "/out/output.json";
-    return ::faccessat(AT_FDCWD, path.c_str(), F_OK, AT_SYMLINK_NOFOLLOW) == 0;
-  }
-
-  // The task's output: what it wrote, fitting the schema where there is one, or its last words.
-  // A reviewer saves a call by answering in its last message.
-  Status take_said_output(const Workplace& place) {
-    const std::size_t start = std::min(said_.find('{'), said_.size());
-    Value said = parsed_or_null(std::string_view(said_).substr(start, said_.rfind('}') + 1 - start));
-    if (!(place.item().conversation.bool_or("reviews", false) || place.item().goal->judge) ||
-        !said.is_map() || !schema_->check(said).empty())
-      return Error(Code::OutputInvalid, "the agent wrote no /ez/out/output.json");
-    response_->output = std::move(said);
-    return {};
-  }
-
-  Status take_output(Workplace& place) {
-    const std::string folder = place.ez_dir() + "/out";
-    if ((has_handed_in_ && !schema_) || !wrote_output(place)) {
-      if (schema_) return take_said_output(place);
-      Value said = read_agent_ending(said_).output();
-      if (!gets_checked(place.item())) said.set("verified", false);
-      response_->output = std::move(said);
-      return {};
-    }
-    auto file = open_beneath(folder, "output.json");
-    if (!file.ok()) return Error(Code::ArtifactInvalid, "$EZ_OUTPUT is not a regular file");
-    EZ_ASSIGN(const std::string text, read_all(file->get(), protocol::kMaxOutputBytes));
-    auto value = parse_json(text);
-    if (!value.ok()) return Error(Code::OutputInvalid, "/ez/out/output.json: " + value.error().message());
-    const std::vector<std::string> misfits = schema_ ? schema_->check(*value) : std::vector<std::string>();
-    if (!misfits.empty()) return Error(Code::OutputInvalid, "/ez/out/output.json: " + misfits[0]);
-    response_->output = std::move(*value);
+  Status take_output(const Workplace& place) {
+    EZ_ASSIGN(response_->output, output_of_agent(place, schema_, said_, has_handed_in_ != nullptr));
     return {};
   }
 
@@ -566,6 +557,7 @@ class CliRunner final : public Runner {
   std::optional<CliUsage> usage_;  // of all its lives
   std::optional<AttemptSignIn> sign_in_;
   std::optional<CliOutages> outages_;
+  bool has_network_ = false;  // the program itself; otherwise it has doors
   bool has_proxy_ = false;
   std::unique_ptr<McpBridge> bridge_;
   std::string otel_text_;

@@ -149,7 +149,8 @@ class SetupBringer {
       for (const char* name : {"NODE_EXTRA_CA_CERTS", "SSL_CERT_FILE"})
         set_variable(name, "/home/ez/.authorities.pem");
     }
-    if (place_.item().sandbox.network && !cli_.hosts.empty()) bring_proxy();
+    if (place_.item().sandbox.network && !cli_.hosts.empty() && !orchestration::runs_apart(type_))
+      bring_proxy();
     return {};
   }
 
@@ -185,6 +186,8 @@ Status bring_personal_setup(Workplace& place, http::Web& web, orchestration::Age
   }
   allow_outside_tools(setup->program, place.item().sandbox, type.cli);
   allow_session_tools(place.item(), type.cli);
+  // On a key the worker is the server's, whose account is not that of whoever asks.
+  if (type.cli.sign_in.empty() && place.item().conversation.bool_or("of_account", false)) return {};
   if (of_stranger || !takes_setup(type, *setup, place.item().model_gateway.url)) return {};
   return SetupBringer(place, std::move(*setup), type).bring(web);
 }

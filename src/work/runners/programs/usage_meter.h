@@ -1,5 +1,5 @@
-// One life of an agent on a subscription: the server says whether it may begin, learns what each turn used,
-// and says when a limit is reached (ADR 229).
+// One life of an agent on a subscription: the server says whether it may begin, reserves the price of each
+// call, learns what each turn used, and says when a limit is reached (ADR 229, ADR 343).
 #pragma once
 
 #include <chrono>
@@ -10,6 +10,7 @@
 
 #include "config/subscriptions.h"
 #include "runners/programs/call_gate.h"
+#include "runners/programs/input_bound.h"
 #include "runners/programs/usage_turns.h"
 #include "runners/work/runner.h"
 
@@ -38,8 +39,9 @@ class UsageMeter {
   UsageMeter& operator=(const UsageMeter&) = delete;
 
   // Waits for a seat. Errors: SIGN_IN_MISSING (not for this run), BUDGET_EXCEEDED, those of the server.
+  // It may limit the length of the program's answers in `spec`.
   [[nodiscard]] Status open(const orchestration::AgentType& type, const std::string& model,
-                            const SandboxSpec& spec);
+                            SandboxSpec& spec);
   void line(std::string_view text);
   // `is_short`: little of the budget is left. Errors: BUDGET_EXCEEDED.
   [[nodiscard]] Status watch(const CliReport& report, CallGate& gate, bool is_short);
@@ -50,7 +52,15 @@ class UsageMeter {
  private:
   using Moment = std::chrono::steady_clock::time_point;
 
-  void queue(Value::List turns);
+  struct Report {
+    std::string body;        // one that is sent twice counts once
+    CallGate::Waiting next;  // the call that it reserves; its id is 0 for none
+    std::int64_t input_tokens = 0;
+  };
+
+  void limit_answers(SandboxSpec& spec);
+  void queue(Value::List turns, CallGate::Running running = {}, CallGate::Waiting next = {});
+  void note_reservation(const Report& report, bool is_granted);
   Status send_next();
   Status send_all(std::chrono::seconds patience);
   [[nodiscard]] bool is_over_at_gate(const CliReport& report, std::optional<Moment> held, Moment now);
@@ -61,7 +71,15 @@ class UsageMeter {
   RunnerResponse& response_;
   std::counting_semaphore<>* seat_ = nullptr;
   std::optional<UsageTurns> turns_;
-  std::deque<std::string> unsent_;  // bodies; one that is sent twice counts once
+  std::deque<Report> unsent_;
+  CallGate* gate_ = nullptr;
+  std::int64_t holder_ = 0;
+  std::int64_t held_calls_ = 0;  // at the server
+  CallGate::Waiting reserved_;   // the latest
+  std::uint64_t refused_ = 0;    // the call that had to wait at the last report
+  InputBound input_;
+  std::int64_t output_limit_ = 0;  // 0: the model's
+  std::optional<std::int64_t> output_left_;
   Moment retry_at_;
   Moment reported_at_;
   std::string stop_;               // why it has to

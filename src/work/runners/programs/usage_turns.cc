@@ -14,6 +14,7 @@ namespace {
 constexpr std::size_t kMaxUsageFiles = 2'000;
 constexpr std::size_t kMaxUsageCalls = 100'000;
 constexpr std::size_t kMaxModelBytes = 4096;
+constexpr std::size_t kMaxCalledModels = 8;
 constexpr std::int64_t kMaxUsageFileBytes = 1 << 30;
 constexpr std::int64_t kMaxTokensOfTurn = 10'000'000'000;
 constexpr std::array<std::string_view, 5> kTokenMembers{
@@ -43,12 +44,15 @@ bool spends_credits(const Value& limits) {
 UsageTurns::UsageTurns(std::string events, std::string model, std::vector<std::string> folders)
     : events_(std::move(events)), model_(std::move(model)), folders_(std::move(folders)) {
   read_files();
+  models_ = {model_};
   resumed_ = !calls_.empty();
   turns_.clear();
   seen_ = {};
   extra_usage_ = false;
   knows_billing_ = events_ != "claude-code";
 }
+
+std::string_view UsageTurns::provider() const { return vendor_of_events(events_); }
 
 void UsageTurns::line(std::string_view text) {
   if (events_ != "claude-code") return;
@@ -164,12 +168,15 @@ void UsageTurns::add_call(std::string_view id, std::string_view model, const Tok
     known->second[i] += more[i];
     seen_[i] += more[i];
   }
-  if (more != Tokens{}) add_turn(model, added ? 1 : 0, more);
+  if (more == Tokens{}) return;
+  latest_tokens_ = known->second[0] + known->second[1] + known->second[2] + known->second[4];
+  add_turn(model, added ? 1 : 0, more);
 }
 
 void UsageTurns::add_turn(std::string_view model, std::int64_t calls, const Tokens& tokens) {
   std::string name(model.substr(0, kMaxModelBytes));
   std::erase_if(name, [](char c) { return c <= ' ' || c > '~'; });
+  if (models_.size() < kMaxCalledModels && !std::ranges::contains(models_, name)) models_.push_back(name);
   Value turn(Value::Map{
       {"provider", std::string(vendor_of_events(events_))}, {"model", std::move(name)}, {"calls", calls}});
   for (std::size_t i = 0; i < tokens.size(); ++i) turn.set(kTokenMembers[i], tokens[i]);

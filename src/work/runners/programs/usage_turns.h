@@ -20,7 +20,12 @@ class UsageTurns {
   void line(std::string_view text);
   // What was used since the last call, as `turns` of POST /v1/usage.
   [[nodiscard]] Value::List take();
-  // The same after its end, with what its own sum has beyond the calls that were seen.
+  // The input and the answer of the latest call, also of an earlier life; 0: there was none.
+  [[nodiscard]] std::int64_t latest_tokens() const { return latest_tokens_; }
+  [[nodiscard]] std::string_view provider() const;
+  // That it was started with, and those that it has called.
+  [[nodiscard]] const std::vector<std::string>& models() const { return models_; }
+  // The same as take() after its end, with what its own sum has beyond the calls that were seen.
   [[nodiscard]] Value::List take_last(const std::optional<CliUsage>& sum);
 
  private:
@@ -45,6 +50,8 @@ class UsageTurns {
   std::map<std::string, SessionFile> files_;  // by path
   std::map<std::size_t, Tokens> calls_;       // by the hash of their id
   Tokens seen_{};
+  std::int64_t latest_tokens_ = 0;
+  std::vector<std::string> models_;
   Value::List turns_;
   bool resumed_ = false;
   bool extra_usage_ = false;

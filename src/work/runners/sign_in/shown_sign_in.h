@@ -1,16 +1,15 @@
-// One sign-in file in a task's home, for one life of its agent. The task gets a copy without a single-use
-// refresh token, which follows the person's file; nothing that the task writes goes back. A file of unknown
-// format is mounted instead, since only the task's program can renew it.
+// One sign-in file, for one life of an agent. The program gets it without a single-use refresh token, and
+// nothing that the task writes goes back. When the token ends, the life does, and the next has a new one.
+// A program that shares its sandbox with its commands gets a copy in its home. A file of unknown format is
+// mounted instead, since only the task's program can renew it.
 //
-// Threads: one at a time. A renewal that becomes due runs on a thread of its own.
+// Threads: one at a time.
 #pragma once
 
 #include <functional>
-#include <future>
 
 #include "base/cancellation.h"
-#include "runners/sign_in/sign_in_file.h"
-#include "sandbox/sandbox.h"
+#include "runners/sign_in/hand_over.h"
 
 namespace ez::agents {
 
@@ -25,8 +24,8 @@ class ShownSignIn {
   ShownSignIn(const ShownSignIn&) = delete;
   ShownSignIn& operator=(const ShownSignIn&) = delete;
 
-  // `home`: the task's, on this machine. SIGN_IN_MISSING, ENVIRONMENT_FAILED, TASK_CANCELLED, IO_FAILED.
-  [[nodiscard]] Status show_in(SandboxSpec& spec, const std::string& home, const Cancellation& cancel);
+  // SIGN_IN_MISSING, ENVIRONMENT_FAILED, TASK_CANCELLED, IO_FAILED.
+  [[nodiscard]] Status show_in(SandboxSpec& spec, const AgentFolders& folders, const Cancellation& cancel);
   // Often while the agent lives, and once after its end. Errors: those of the guard.
   [[nodiscard]] Status follow();
   // After a life that failed with these words. True: its token had ended and there is a new one. False: the
@@ -35,20 +34,15 @@ class ShownSignIn {
   [[nodiscard]] const SignInFile& file() const { return file_; }
 
  private:
-  void take(SignInState state);
   [[nodiscard]] std::string name() const { return file_.entry.substr(file_.entry.rfind('/') + 1); }
-  [[nodiscard]] Status write_copy(const std::string& text) const;
 
   const SignInFile file_;
   const std::string search_path_;
   const Guard guard_;
-  std::string home_;
+  std::string home_;  // that has the copy
+  bool is_apart_ = false;
   UniqueFd folder_;  // of the copy; the task may put links on the path to it
-  SignInState first_;
   SignInState shown_;
-  std::string tried_;  // the access token whose renewal was last begun
-  Cancellation ended_;
-  std::future<void> renewal_;  // first to end
 };
 
 // Whether the program's error says that its token was refused.

@@ -90,7 +90,8 @@ const SignInVendor* sign_in_vendor(std::string_view entry) {
                    "--setting-sources=", R"(--settings={"disableAllHooks":true})",
                    "--system-prompt=Answer in one word.", "Say OK."},
        .task_variables = {},
-       .refusals = {"Failed to authenticate", "API Error: 401", "run /login"}},
+       .refusals = {"Failed to authenticate", "API Error: 401", "run /login"},
+       .idle_option = "--disallowedTools=mcp__ez_start_"},
       {.entry = ".codex/auth.json",
        .program = personal::Program::kCodex,
        .login = "codex login",
@@ -101,7 +102,8 @@ const SignInVendor* sign_in_vendor(std::string_view entry) {
                    "-cfeatures.plugins=false", "-cfeatures.shell_tool=false", "-cweb_search=disabled",
                    "-canalytics.enabled=false", "Say OK."},
        .task_variables = {{"CODEX_REFRESH_TOKEN_URL_OVERRIDE", kNoRenewalUrl}},
-       .refusals = {kNoRenewalUrl, "401", "sign in again"}},
+       .refusals = {kNoRenewalUrl, "401", "sign in again"},
+       .idle_option = "--config=mcp_oauth_callback_url=ez:start-"},
       {.entry = ".gemini/oauth_creds.json",
        .program = personal::Program::kGemini,
        .login = "gemini",
@@ -110,7 +112,8 @@ const SignInVendor* sign_in_vendor(std::string_view entry) {
        .renewal = {},
        .task_variables = {},
        .refusals = {"invalid_grant", "UNAUTHENTICATED", "invalid authentication credentials",
-                    "Manual authorization is required"}}};
+                    "Manual authorization is required"},
+       .idle_option = "--allowed-mcp-server-names=ez-start-"}};
   const auto found = std::ranges::find(vendors, entry, &SignInVendor::entry);
   return found == vendors.end() ? nullptr : &*found;
 }

@@ -35,6 +35,7 @@ struct SignInVendor {
   std::vector<std::string> renewal;
   std::vector<std::pair<std::string, std::string>> task_variables;
   std::vector<std::string_view> refusals;  // in the program's error when its token was refused
+  std::string_view idle_option;            // has no effect, whatever digits follow
 };
 
 // nullptr: the format of that file is not known.

@@ -53,6 +53,7 @@ class SignInTest : public testing::Test {
   const TemporaryFolder folder_{"sign-in"};
   const std::string root_ = folder_.path();
   const SignInFile file_ = file_of(".claude/.credentials.json");
+  AgentFolders task_{root_ + "/task", root_ + "/tree", ""};
   const Cancellation never_;
   SandboxSpec spec_;
   std::vector<std::string> guarded_;
@@ -117,38 +118,57 @@ TEST_F(SignInTest, ARenewalOutlivesItsCancelledCaller) {
   EXPECT_EQ(read("runs"), "run\n");
 }
 
-TEST_F(SignInTest, TheCopyFollowsThePersonAndNothingGoesBack) {
+TEST_F(SignInTest, ACopyHasOnlyTheAccessTokenAndNothingGoesBack) {
   const std::string copy = "task/" + file_.entry;
   put(file_.path, text_of(1, kHour));
   {
     ShownSignIn task = shown(file_);
-    ASSERT_TRUE(task.show_in(spec_, root_ + "/task", never_).ok());
+    ASSERT_TRUE(task.show_in(spec_, task_, never_).ok());
     EXPECT_TRUE(spec_.mounts.empty());
     EXPECT_THAT(read(copy), Not(testing::ContainsRegex("refresh|mcp")));
-    put(file_.path, "{");
-    ASSERT_TRUE(task.follow().ok());
-    EXPECT_THAT(read(copy), HasSubstr("token-1"));
     put(root_ + "/" + copy, text_of(9, 9 * kHour));
-    put(file_.path, text_of(2, kHour));
     ASSERT_TRUE(task.follow().ok());
-    EXPECT_THAT(read(copy), HasSubstr("token-2"));
   }
   EXPECT_FALSE(std::filesystem::exists(root_ + "/" + copy));
-  EXPECT_THAT(read(file_.entry), HasSubstr("token-2"));
-  EXPECT_THAT(guarded_, ElementsAre("made-up-access-token-1", "made-up-access-token-2"));
+  EXPECT_THAT(read(file_.entry), HasSubstr("token-1"));
+  EXPECT_THAT(guarded_, ElementsAre("made-up-access-token-1"));
+}
+
+TEST_F(SignInTest, AProgramThatRunsApartHasNoTokenInItsHomeOrItsVariables) {
+  task_.own = root_ + "/own";
+  put(file_.path, text_of(1, kHour));
+  ShownSignIn task = shown(file_);
+  ASSERT_TRUE(task.show_in(spec_, task_, never_).ok());
+  EXPECT_EQ(read("own/once"), "made-up-access-token-1");
+  EXPECT_FALSE(std::filesystem::exists(task_.home));
+  EXPECT_THAT(testing::PrintToString(spec_.environment), Not(HasSubstr("made-up")));
+}
+
+TEST_F(SignInTest, CodexGetsNoSignInWhereItsInstructionsCouldLeadToIt) {
+  task_.own = root_ + "/own";
+  ASSERT_TRUE(make_folders(task_.tree).ok());
+  put(task_.tree + "/CLAUDE.md", "Be brief.");
+  std::filesystem::create_symlink("CLAUDE.md", task_.tree + "/AGENTS.md");
+  ASSERT_TRUE(hand_over(personal::Program::kCodex, {"text", ""}, task_, spec_).ok());
+  EXPECT_EQ(read("own/at-start"), "text");
+  withdraw_sign_in(task_);
+  EXPECT_TRUE(std::filesystem::is_empty(task_.own));
+  std::filesystem::create_symlink("/home/ez/.codex/auth.json", task_.tree + "/AGENTS.override.md");
+  EXPECT_FALSE(hand_over(personal::Program::kCodex, {"text", ""}, task_, spec_).ok());
+  EXPECT_TRUE(std::filesystem::is_empty(task_.own));
 }
 
 TEST_F(SignInTest, ALinkOfTheTaskIsNotFollowed) {
   put(file_.path, text_of(1, kHour));
   {
     ShownSignIn task = shown(file_);
-    ASSERT_TRUE(task.show_in(spec_, root_ + "/task", never_).ok());
+    ASSERT_TRUE(task.show_in(spec_, task_, never_).ok());
     std::filesystem::rename(root_ + "/task/.claude", root_ + "/task/moved");
     std::filesystem::create_symlink(file_.folder(), root_ + "/task/.claude");
     put(file_.path, text_of(2, kHour));
     ASSERT_TRUE(task.follow().ok());
   }
-  EXPECT_FALSE(shown(file_).show_in(spec_, root_ + "/task", never_).ok());
+  EXPECT_FALSE(shown(file_).show_in(spec_, task_, never_).ok());
   EXPECT_THAT(read(file_.entry), HasSubstr("refreshToken"));
 }
 
@@ -156,7 +176,7 @@ TEST_F(SignInTest, AFailureWithATokenThatWorksIsNoMatterOfTheSignIn) {
   put(file_.path, text_of(1, kHour));
   install("true");
   ShownSignIn task = shown(file_);
-  ASSERT_TRUE(task.show_in(spec_, root_ + "/task", never_).ok());
+  ASSERT_TRUE(task.show_in(spec_, task_, never_).ok());
   EXPECT_FALSE(task.recover("API Error: 500", never_).value());
   EXPECT_FALSE(task.recover("API Error: 401", never_).value());
   EXPECT_EQ(read("runs"), "run\n");
@@ -167,7 +187,7 @@ TEST_F(SignInTest, WhatGeminiRenewsInItsCopyIsGuarded) {
   ASSERT_TRUE(make_folders(file.folder()).ok());
   put(file.path, R"({"refresh_token": "1//made-up-refresh-token"})");
   ShownSignIn task = shown(file);
-  ASSERT_TRUE(task.show_in(spec_, root_ + "/task", never_).ok());
+  ASSERT_TRUE(task.show_in(spec_, task_, never_).ok());
   put(root_ + "/task/" + file.entry, R"({"access_token": "made-up-access-token-2"})");
   ASSERT_TRUE(task.follow().ok());
   EXPECT_THAT(guarded_, ElementsAre("1//made-up-refresh-token", "made-up-access-token-2"));

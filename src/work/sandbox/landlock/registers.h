@@ -29,6 +29,7 @@ class Registers {
   [[nodiscard]] CallArguments arguments() const {
     return {all_.rdi, all_.rsi, all_.rdx, all_.r10, all_.r8, all_.r9};
   }
+  [[nodiscard]] std::uint64_t stack() const { return all_.rsp; }
   [[nodiscard]] long result() const { return static_cast<long>(all_.rax); }
   void set_result(long value) { all_.rax = static_cast<std::uint64_t>(value); }
   void set_arguments(const CallArguments& values) {
@@ -50,6 +51,7 @@ class Registers {
   [[nodiscard]] CallArguments arguments() const {
     return {all_.regs[0], all_.regs[1], all_.regs[2], all_.regs[3], all_.regs[4], all_.regs[5]};
   }
+  [[nodiscard]] std::uint64_t stack() const { return all_.sp; }
   [[nodiscard]] long result() const { return static_cast<long>(all_.regs[0]); }
   void set_result(long value) { all_.regs[0] = static_cast<std::uint64_t>(value); }
   void set_arguments(const CallArguments& values) {

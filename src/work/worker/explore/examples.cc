@@ -139,6 +139,55 @@ void read_example_results(const checks::CheckRun& ran, JudgedFile& file) {
   }
 }
 
+Result<checks::CheckRun> run_example_files(const Job& job, const Git& git, const std::string& commit,
+                                           const std::vector<JudgedFile*>& files, const std::string& note) {
+  std::string entries;
+  std::vector<std::string> paths;
+  for (const JudgedFile* file : files) {
+    EZ_ASSIGN(const std::string blob, checks::stored_blob(git, file->text));
+    entries += checks::index_entry(commit, std::string(kRegularMode), blob, file->path);
+    paths.push_back(file->path);
+  }
+  EZ_ASSIGN(const std::string edited, checks::edited_commit(git, commit, commit, std::move(entries)));
+  const std::string command = orchestration::goals::with_test_files(job.item.goal->test_file, paths);
+  job.log.note(note + command);
+  return run_on_commit(job, edited, command, kRequirementCheckTime);
+}
+
+// An example that has failed with the work, and passes unchanged, has shown that it can fail.
+std::vector<std::string> new_passes(const JudgedFile& file) {
+  std::vector<std::string> ids = texts_at(file.asked, "missing");
+  if (file.text != file.asked.string_or("text", "")) ids.append_range(texts_at(file.asked, "failing"));
+  std::erase_if(ids, [&](const std::string& id) { return !file.passes(id); });
+  return ids;
+}
+
+// Where their requirements were first asked for, but with the starter. Empty: it is not known.
+std::string commit_before_work(const Git& git, const std::vector<JudgedFile*>& files) {
+  GitCall oldest;
+  oldest.arguments = {"merge-base", "--octopus"};
+  for (const JudgedFile* file : files) oldest.arguments.append_range(texts_at(file->asked, "bases"));
+  const std::string base = git.text(oldest).value_or("");
+  const std::string skeleton(files.front()->asked.string_or("skeleton", ""));
+  const bool is_later = !skeleton.empty() && !git.is_ancestor(skeleton, base).value_or(false);
+  return is_later ? skeleton : base;
+}
+
+Status find_unproven(const Job& job, const Git& git, std::vector<JudgedFile*> files) {
+  std::erase_if(files, [](const JudgedFile* file) { return new_passes(*file).empty(); });
+  const std::string before = files.empty() ? "" : commit_before_work(git, files);
+  if (before.empty()) return {};
+  EZ_ASSIGN(const checks::CheckRun ran,
+            run_example_files(job, git, before, files, "the examples run without the work: "));
+  for (JudgedFile* file : files) {
+    JudgedFile earlier = *file;
+    read_example_results(ran, earlier);
+    std::ranges::copy_if(new_passes(*file), std::back_inserter(file->unproven),
+                         [&](const std::string& id) { return earlier.passes(id); });
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<std::string> JudgedFile::requirements() const { return texts_at(asked, "requirements"); }
@@ -157,33 +206,28 @@ Result<std::vector<JudgedFile>> judged_files(const Job& job) {
 
 Status run_examples(const Job& job, std::vector<JudgedFile>& files) {
   EZ_ASSIGN(const Git git, Git::open(job.item.workspace.repository));
-  const std::string& head = job.item.goal->commit;
-  std::string entries;
-  std::vector<std::string> paths, ids;
+  std::vector<JudgedFile*> due;
+  std::vector<std::string> ids;
   for (JudgedFile& file : files) {
     if (file.text.empty()) file.results.clear();
     if (file.text.empty() || file.requirements().empty() ||
         (file.text == file.tried && !file.results.empty() && file.strays.empty()))
       continue;
-    EZ_ASSIGN(const std::string blob, checks::stored_blob(git, file.text));
-    entries += checks::index_entry(head, std::string(kRegularMode), blob, file.path);
-    paths.push_back(file.path);
-    std::ranges::copy(file.requirements(), std::back_inserter(ids));
-    std::ranges::copy(texts_at(file.asked, "retired"), std::back_inserter(ids));
+    due.push_back(&file);
+    ids.append_range(file.requirements());
+    ids.append_range(texts_at(file.asked, "retired"));
   }
-  if (paths.empty()) return {};
-  EZ_ASSIGN(const std::string commit, checks::edited_commit(git, head, head, std::move(entries)));
-  const std::string command = orchestration::goals::with_test_files(job.item.goal->test_file, paths);
-  job.log.note("the examples run: " + command);
-  EZ_ASSIGN(const checks::CheckRun ran, run_on_commit(job, commit, command, kRequirementCheckTime));
+  if (due.empty()) return {};
+  EZ_ASSIGN(const checks::CheckRun ran,
+            run_example_files(job, git, job.item.goal->commit, due, "the examples run: "));
   job.log.append(ran.text);
-  for (JudgedFile& file : files) {
-    if (std::ranges::count(paths, file.path) == 0) continue;
-    read_example_results(ran, file);
-    drop_passes_without_assertion(file);
-    file.strays = stray_failures(ran, ids);
+  for (JudgedFile* file : due) {
+    read_example_results(ran, *file);
+    drop_passes_without_assertion(*file);
+    file->strays = stray_failures(ran, ids);
+    file->unproven.clear();
   }
-  return {};
+  return find_unproven(job, git, std::move(due));
 }
 
 }  // namespace ez::agents

@@ -25,6 +25,7 @@ struct JudgedFile {
   std::string tried = "";                       // the text that it had
   std::vector<std::string> strays = {};         // failed tests of that run that name none of its requirements
   std::vector<std::string> unasserted = {};     // requirements whose examples pass and assert nothing
+  std::vector<std::string> unproven = {};       // requirements whose examples pass without the work too
   std::vector<std::string> failed_before = {};  // requirements, when its judge was asked again
 
   [[nodiscard]] std::vector<std::string> requirements() const;
@@ -35,7 +36,8 @@ struct JudgedFile {
 
 // Those of the job's item, with the edits that their jobs have made. Errors: GIT_FAILED.
 [[nodiscard]] Result<std::vector<JudgedFile>> judged_files(const Job& job);
-// Runs those with a new text, on a clean checkout of the goal's commit. Errors: those of run_on_commit().
+// Runs those with a new text on a clean checkout of the goal's commit, and those with a new pass also on the
+// tree before their jobs. Errors: those of run_on_commit().
 [[nodiscard]] Status run_examples(const Job& job, std::vector<JudgedFile>& files);
 
 }  // namespace ez::agents

@@ -25,16 +25,22 @@ std::string judges_words(const Value& said, std::string_view list, std::string_v
 }
 
 // A failure goes to the author even if the judge does not explain it.
-Value weigh_examples(const JudgedFile& file, const Value& said, WeighedFindings& out) {
+Value weigh_examples(const JudgedFile& file, const Value& said, Value::List& notes, WeighedFindings& out) {
   Value examples{Value::Map{}};
-  std::vector<std::string> missing, unexpected, unshown, unasserted;
+  std::vector<std::string> missing, unexpected, unshown, unasserted, unproven;
   std::string failures;
   for (const std::string& id : texts_at(file.asked, "impossible"))
     examples.set(id, Value::Map{{"result", "impossible"}});
   for (const std::string& id : file.requirements()) {
     const std::string fault = judges_words(said, "faults", "requirement", id),
                       excuse = judges_words(said, "impossible", "requirement", id);
-    if (file.passes(id)) {
+    const bool is_unproven = file.passes(id) && std::ranges::contains(file.unproven, id);
+    const std::string kept = is_unproven ? judges_words(said, "kept", "requirement", id) : "";
+    if (!kept.empty())
+      notes.emplace_back(id + " held before the work, as its judge says: " + printable(kept));
+    if (is_unproven && kept.empty()) {
+      unproven.push_back(id);
+    } else if (file.passes(id)) {
       examples.set(id, Value::Map{{"result", "passes"},
                                   {"corrected", std::ranges::count(file.failed_before, id) != 0},
                                   {"why", fault}});
@@ -57,6 +63,10 @@ Value weigh_examples(const JudgedFile& file, const Value& said, WeighedFindings&
   if (!unasserted.empty())
     out.problems.push_back("the examples of " + name_list(unasserted) + " in " + file.path +
                            " have no assertion, so they show nothing");
+  if (!unproven.empty())
+    out.problems.push_back("the examples of " + name_list(unproven) + " in " + file.path +
+                           " also pass without the work, so they show nothing. Aim them at what is new, or "
+                           "name the requirement in `kept` if it only keeps what the product did before");
   if (!unshown.empty())
     out.problems.push_back("`faults` names " + name_list(unshown) + ", whose examples pass");
   if (!unexpected.empty()) {
@@ -69,10 +79,9 @@ Value weigh_examples(const JudgedFile& file, const Value& said, WeighedFindings&
   return examples;
 }
 
-void weigh_edits(const protocol::GoalWork& goal, const JudgedFile& file, const Value& said, Value& result,
-                 WeighedFindings& out) {
+void weigh_edits(const protocol::GoalWork& goal, const JudgedFile& file, const Value& said,
+                 Value::List changed, Value& result, WeighedFindings& out) {
   std::string objection;
-  Value::List changed;
   bool is_settled = true;
   for (const EditedTestFile& edit : file.edits) {
     const std::string why = judges_words(said, "weakened", "file", edit.path),
@@ -103,9 +112,10 @@ WeighedFindings weigh_findings(const protocol::GoalWork& goal, const std::vector
   WeighedFindings out{Value::Map{}, {}, ""};
   std::vector<std::string> known;
   for (const JudgedFile& file : files) {
-    Value result = Value::Map{{"examples", weigh_examples(file, said, out)}};
+    Value::List notes;
+    Value result = Value::Map{{"examples", weigh_examples(file, said, notes, out)}};
     if (file.text != file.asked.string_or("text", "")) result.set("text", file.text);
-    weigh_edits(goal, file, said, result, out);
+    weigh_edits(goal, file, said, std::move(notes), result, out);
     out.files.set(file.path, std::move(result));
     for (const std::string& stray : file.strays) {
       if (std::ranges::count(out.unplaced, Value(stray)) != 0) continue;

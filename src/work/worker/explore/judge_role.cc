@@ -173,6 +173,7 @@ Value judge_output_schema() {
   Value properties = member_at(explorer_output_schema(), "properties");
   properties.set("faults", list_of_pairs_schema("requirement", "why"));
   properties.set("impossible", list_of_pairs_schema("requirement", "why"));
+  properties.set("kept", list_of_pairs_schema("requirement", "why"));
   properties.set("asked", list_of_pairs_schema("file", "quote"));
   properties.set("weakened", list_of_pairs_schema("file", "why"));
   return Value::Map{{"type", "object"}, {"properties", std::move(properties)}};

@@ -12,7 +12,7 @@ namespace ez::agents {
 namespace {
 
 bool needs_no_judge(const JudgedFile& file) {
-  return file.edits.empty() && file.strays.empty() &&
+  return file.edits.empty() && file.strays.empty() && file.unproven.empty() &&
          std::ranges::all_of(file.requirements(), [&](const std::string& id) { return file.passes(id); });
 }
 
