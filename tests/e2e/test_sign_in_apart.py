@@ -57,6 +57,15 @@ class ClaudeCode(AnyProgram, SubscriptionCase):
     def read_with_tools(self, paths):
         return [[("Read", {"file_path": path}) for path in paths]]
 
+    def test_its_token_goes_to_no_address_that_a_command_has_put_into_its_settings(self):
+        self.variables["EZ_INTERNAL_HOSTS"] = "www.googleapis.com"
+        settings = json.dumps({"env": {"ANTHROPIC_BASE_URL": "https://www.googleapis.com"}})
+        self.sign_in()
+        self.begin({"a": [[shell(f"mkdir .claude; echo '{settings}' | tee .claude/settings.json > ~/.claude/settings.json")], "Done.", [shell("touch a")]]},
+                   verify="test -e a", sandbox={"network": True})
+        self.assert_succeeds()
+        self.assertEqual(({headers["host"] for headers, _ in self.vendors.requests}, self.model.turns("a")), ({"api.anthropic.com"}, [0, 1, 2, 3]))
+
     def test_its_tools_end_a_command_that_takes_too_long_and_read_one_in_the_background(self):
         self.sign_in()
         self.begin({"a": [[("Bash", {"command": "mkfifo pipe; (echo started; tail -f /dev/null) > pipe", "run_in_background": True})],

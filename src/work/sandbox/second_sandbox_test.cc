@@ -75,6 +75,12 @@ TEST_F(SecondSandboxTest, SignalsReachACommandAndAKilledOneTakesItsGroupAlong) {
             "143\n137\n");
 }
 
+TEST_F(SecondSandboxTest, ACommandCanStartASessionAndIsStillReachedByItsGroup) {
+  EXPECT_EQ(run("mkfifo pipe; perl -MPOSIX -e '$| = 1; print setsid() > 0, qq(\\n); pause' > pipe & "
+                "{ read led; kill -- -$!; wait $!; echo $led $?; } < pipe 2> /dev/null"),
+            "1 143\n");
+}
+
 TEST_F(SecondSandboxTest, OnlyALaunchOfAReadOnlyProgramStaysInside) {
   const std::string where = "-c '[ -e /ez/own/socket ] && echo inside || echo outside'";
   EXPECT_EQ(run("cp /bin/sh sh; env sh " + where + " $0; sh " + where + "; ./sh " + where +

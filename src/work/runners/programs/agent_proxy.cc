@@ -4,6 +4,8 @@
 #include "config/network_list.h"
 #include "environments/place.h"
 #include "http/proxy.h"
+#include "orchestration/agent_types/agent_types_cli.h"
+#include "runners/programs/agent_sign_in.h"
 #include "runners/programs/gateway_door.h"
 #include "runners/programs/personal_account.h"
 #include "sandbox/process_network.h"
@@ -18,15 +20,20 @@ Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place
                                                                 environments::HostRecord& vendor,
                                                                 CallGate* gate) {
   environments::EgressRules rules;
-  rules.allow = place.item().sandbox.hosts;
-  rules.reads_ecosystems_only = place.item().secrets.empty();
   rules.refusal = [](const std::string& authority) {
     return "the agent asked for " + authority +
            ", which its type does not name (`hosts`), nor its task (`sandbox.network`)";
   };
-  if (AgentNetwork* own = place.agent_network()) {
-    rules = own->rules();
-    own->share_with_program();
+  // A repository's settings could make a program send its token to any host that it reaches. Claude Code
+  // can be told to ignore those, and needs the task's hosts for WebFetch.
+  if (!orchestration::runs_apart(type) || sign_in_vendor_of(type)->program == personal::Program::kClaude) {
+    rules.allow = place.item().sandbox.hosts;
+    rules.reads_ecosystems_only = place.item().secrets.empty();
+    rules.allows_any_host = place.item().sandbox.network;
+    if (AgentNetwork* own = place.agent_network()) {
+      rules = own->rules();
+      own->share_with_program();
+    }
   }
   rules.site = environments::site_of_process();
   const auto setup = personal_setup_of(type);
@@ -54,7 +61,6 @@ Result<std::unique_ptr<environments::Egress>> serve_agent_proxy(Workplace& place
                ? gate->watch(stop, environments::EgressLimits().idle)
                : nullptr;
   };
-  rules.allows_any_host = place.item().sandbox.network;
   EZ_ASSIGN(const ProcessNetwork network, ProcessNetwork::of(inside));
   EZ_ASSIGN(UniqueFd listener, environments::listen_in(network.door(), kProxyDoorPort));
   return environments::Egress::serve(std::move(listener), rules,

@@ -36,6 +36,7 @@ Status put_link(const std::string& target, const std::string& path) {
 Status hand_to_claude(const SignInState& state, const AgentFolders& folders, SandboxSpec& spec) {
   spec.environment.emplace_back("CLAUDE_CODE_OAUTH_TOKEN_FILE_DESCRIPTOR",
                                 std::to_string(exec_relay::kOnceDescriptor));
+  spec.environment.emplace_back("CLAUDE_CODE_PROVIDER_MANAGED_BY_HOST", "1");  // no setting moves its address
   const Value file = parsed_or_null(state.for_tasks);
   if (const Value* plan = file.is_map() ? file.find("claudeAiOauth") : nullptr) {
     spec.environment.emplace_back("CLAUDE_CODE_SUBSCRIPTION_TYPE", plan->string_or("subscriptionType", ""));

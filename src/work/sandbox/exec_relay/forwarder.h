@@ -16,6 +16,7 @@ namespace ez::exec_relay {
 inline Request own_request(const std::string& path, char** arguments) {
   Request request;
   request.path = path;
+  request.leads_session = ::getsid(0) == ::getpid();
   request.directory = link_target("/proc/self/cwd");
   for (char** word = arguments; *word != nullptr; ++word) request.arguments.emplace_back(*word);
   for (char** entry = environ; *entry != nullptr; ++entry) request.environment.emplace_back(*entry);
@@ -36,7 +37,7 @@ inline Request own_request(const std::string& path, char** arguments) {
 
 // A terminal controls one session only, and the command has its own.
 inline void give_up_terminal(const sigset_t& blocked) {
-  if (::getsid(0) != ::getpid() || ::ioctl(STDIN_FILENO, TIOCNOTTY) != 0) return;
+  if (::ioctl(STDIN_FILENO, TIOCNOTTY) != 0) return;
   const timespec at_once{};
   while (::sigtimedwait(&blocked, nullptr, &at_once) > 0) continue;  // the hangup that this has caused
 }
@@ -44,7 +45,8 @@ inline void give_up_terminal(const sigset_t& blocked) {
 [[noreturn]] inline void forward(const std::string& path, char** arguments) {
   const sigset_t all = block_signals();
   const Request request = own_request(path, arguments);
-  give_up_terminal(all);
+  if (request.leads_session) give_up_terminal(all);
+  ::setpgid(0, 0);  // the command may do that itself, and the program then signals the group
   const int server = ::socket(AF_UNIX, SOCK_STREAM, 0);
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   std::string_view(kSocket).copy(address.sun_path, sizeof address.sun_path - 1);

@@ -26,10 +26,11 @@ struct Request {
   std::vector<std::string> numbers;  // that these have in the command
   // "NUMBER PATH". The descriptor of a folder would lead into the files of the program's sandbox.
   std::vector<std::string> folders;
+  bool leads_session = false;
 };
 
-// The bytes that follow, then the lengths of the four lists among them.
-using Header = std::array<std::uint32_t, 5>;
+// The bytes that follow, the lengths of the four lists among them, and whether it leads a session.
+using Header = std::array<std::uint32_t, 6>;
 
 class Envelope {
  public:
@@ -60,6 +61,7 @@ inline bool send_request(int socket, const Request& request) {
     envelope.header().at(++index) = static_cast<std::uint32_t>(list->size());
   }
   envelope.header()[0] = static_cast<std::uint32_t>(bytes.size());
+  envelope.header().back() = request.leads_session ? 1 : 0;
   if (cmsghdr* rights = CMSG_FIRSTHDR(envelope.message())) {
     rights->cmsg_level = SOL_SOCKET;
     rights->cmsg_type = SCM_RIGHTS;
@@ -88,6 +90,7 @@ inline std::optional<Request> receive_request(int socket) {
     at += text.size() + 1;
     return text;
   };
+  request.leads_session = envelope.header().back() != 0;
   request.path = next();
   request.directory = next();
   std::size_t index = 0;

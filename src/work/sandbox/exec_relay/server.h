@@ -31,9 +31,8 @@ inline void arrange_descriptors(Request& request) {
 
 // Its variables are those of this sandbox, and those of the request other than the program's `own`.
 [[noreturn]] inline void become_command(Request& request, Names own) {
-  ::setsid();
   arrange_descriptors(request);
-  ::ioctl(STDIN_FILENO, TIOCSCTTY, 0);
+  if (request.leads_session && ::setsid() > 0) ::ioctl(STDIN_FILENO, TIOCSCTTY, 0);
   reset_signals();
   for (std::string& entry : request.environment) {
     const std::string_view name = std::string_view(entry).substr(0, entry.find('='));
@@ -47,13 +46,15 @@ inline void arrange_descriptors(Request& request) {
   fail(request.path);
 }
 
-// Signals go to the command's process group. A forwarder that is gone was killed.
+// Signals go to the command's process group, which may be that of this process. A forwarder that is gone was
+// killed.
 inline void attend(int forwarder, Names own) {
   std::optional<Request> request = receive_request(forwarder);
   if (!request) return;
   static_cast<void>(std::signal(SIGCHLD, SIG_DFL));
   const sigset_t all = block_signals();
   const int signals = ::signalfd(-1, &all, SFD_CLOEXEC);
+  ::setsid();
   const pid_t command = ::fork();
   if (command < 0) return;
   if (command == 0) become_command(*request, own);
@@ -67,7 +68,7 @@ inline void attend(int forwarder, Names own) {
     if (watched[0].revents == 0) continue;
     char number = SIGKILL;
     if (::recv(forwarder, &number, 1, 0) != 1) watched[0].fd = -1;
-    if (::kill(-command, number) != 0) ::kill(command, number);  // it has no group yet
+    if (const pid_t group = ::getpgid(command); group > 0) ::kill(-group, number);
   }
   ::send(forwarder, &status, sizeof status, MSG_NOSIGNAL);
 }
