@@ -53,6 +53,13 @@ class ReviewTest(ReviewCase):
         self.assertEqual([one["path"] for one in view["files"]], ["shop.py", "test_shop.py", "new.md"])
         self.assertRegex(view["headline"], "passes except for tests that failed before .*test_old")
 
+    def test_tests_that_an_edit_of_a_table_no_longer_generates_are_missed(self):
+        self.commit({"shop.py": "TOTAL = 1\nSIZES = ['small', 'large']\n", "test_sizes.py": (
+            "import unittest\nimport shop\nclass Sizes(unittest.TestCase):\n    pass\n"
+            "for size in shop.SIZES:\n    setattr(Sizes, 'test_' + size, lambda self, size=size: self.assertTrue(size))\n")})
+        (self.repository / "shop.py").write_text("TOTAL = 1\nSIZES = ['small']\n")
+        self.assertRegex(self.ez("review", status=1), r"(?s)Needs review.*test_large")
+
     def test_failures_have_places_and_the_change_has_no_say_in_the_settings(self):
         self.commit({".ez/environment.yaml": "parts:\n  shop: {test: python3 -m unittest, lint: '! grep -Hn DEBUG *.py'}\n",
                      "test_shop.py": TESTS + case("more", "shop.TOTAL + 1, 2")})

@@ -43,6 +43,7 @@ struct InstalledPackages {
   std::string stamp;          // changes when packages are installed or removed
   bool is_of_project = true;  // false: they may have been installed for another one
   NamedTexts generated = {};  // ignored files that the installation wrote into the project
+  std::string edited = "";    // a file among them that has changed since the installation
 };
 
 // The best first.

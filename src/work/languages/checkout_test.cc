@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "languages/ecosystem.h"
+#include "languages/installed/finished_work.h"
 #include "languages/version_range.h"
 
 namespace ez::languages {
@@ -125,6 +126,50 @@ TEST(OwnRegistries, ARepositoryCannotNameAnAddressWithoutALogin) {
   EXPECT_EQ(own.add("https://ada:p%40ss@files.test/simple", "pip.conf"), "https://files.test/simple");
   ASSERT_EQ(own.registries.size(), 1U);
   EXPECT_EQ(own.registries[0].header, basic_header("ada", "p@ss"));
+}
+
+TEST_F(CheckoutTest, AnEditInsideNodeModulesMakesThemDiffer) {
+  const CheckoutFiles files = {{"package.json", R"({"dependencies": {"words": "^1.0.0"}})"}};
+  write(files);
+  write({{"node_modules/words/package.json", R"({"version": "1.1.0"})"},
+         {"node_modules/.package-lock.json", "{}"}});
+  const auto write_later = [&](const std::string& path) {
+    write({{path, ""}});
+    fs::last_write_time(top_ / path, fs::file_time_type::clock::now() + std::chrono::minutes(1));
+  };
+  write_later("node_modules/.cache/babel/output.js");
+  EXPECT_EQ(fit_of("npm", files), PackageFit::kMatches);
+  write_later("node_modules/words/lib/index.js");
+  EXPECT_EQ(fit_of("npm", files), PackageFit::kDiffers);
+}
+
+TEST_F(CheckoutTest, PrivatePackagesOfOtherProjectsAreNotLent) {
+  write({{"go/cache/download/corp.test/!ada/other/@v/list", ""},
+         {"go/corp.test/!ada/other@v1.0.0/go.mod", ""},
+         {"go/corp.test/!ada/used@v1.0.0/go.mod", ""},
+         {"go/open.test/any@v1.0.0/go.mod", ""},
+         {"cargo/registry/cache/corp.test-1/other-1.0.0.crate", ""},
+         {"cargo/registry/src/corp.test-1/used-2-1.0.0-rc.1/Cargo.toml", ""},
+         {"cargo/registry/src/index.crates.io-1/any-1.0.0/Cargo.toml", ""},
+         {"cargo/git/db/cloned-1/config", ""},
+         {"cargo/git/checkouts/other-1/file", ""}});
+  const NamedTexts variables = {
+      {"GOMODCACHE", top_ / "go"}, {"GOPRIVATE", "corp.test/A*"}, {"CARGO_HOME", top_ / "cargo"}};
+  // NOLINTBEGIN(concurrency-mt-unsafe): there is one thread
+  for (const auto& [name, value] : variables) ::setenv(name.c_str(), value.c_str(), 1);
+  const FileTree tree =
+      tree_with({{"go.mod", "require corp.test/Ada/used v1.0.0\n"},
+                 {"Cargo.toml", ""},
+                 {"Cargo.lock", "name = \"used-2\"\nsource = \"git+https://corp.test/cloned.git#1\""}});
+  FinishedWork work;
+  find_finished_work({{top_}, tree, "", false, [&] { return tree; }, tree}, work);
+  std::set<std::string> hidden;
+  for (const FinishedFolder& folder : work.folders) hidden.merge(folder.contents(folder.source, {}).hidden);
+  for (const auto& [name, value] : variables) ::unsetenv(name.c_str());
+  // NOLINTEND(concurrency-mt-unsafe)
+  EXPECT_EQ(hidden, (std::set<std::string>{"cache/vcs", "cache/download/corp.test/!ada/other/@v",
+                                           "corp.test/!ada/other@v1.0.0",
+                                           "cache/corp.test-1/other-1.0.0.crate", "checkouts/other-1"}));
 }
 
 TEST(VersionRange, NpmPipAndPoetry) {

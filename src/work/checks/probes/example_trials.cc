@@ -34,7 +34,7 @@ void mark_replaced(std::span<ProbeTrial> earlier, const std::vector<ProbeTrial>&
 }  // namespace
 
 Status ProbeTrials::run_together(const Job& job, std::vector<ProbeTrial*> left, const std::string& commit,
-                                 ProbeRun ProbeTrial::*result) const {
+                                 ProbeRun ProbeTrial::* result) const {
   while (!left.empty()) {
     const std::string_view setup = left.front()->setup();
     const auto others =
@@ -66,7 +66,7 @@ void ProbeTrials::run_examples(std::span<ProbeTrial> examples, const Cancellatio
   if (all.empty()) return;
   within_time(cancel, [&](const Job& job) -> Status {
     EZ_TRY(run_together(job, all, work_, &ProbeTrial::after));
-    std::erase_if(all, [](const ProbeTrial* one) { return !one->fails(); });
+    std::erase_if(all, [](const ProbeTrial* one) { return one->after.status < 0; });
     return run_together(job, all, base_, &ProbeTrial::before);
   });
   for (ProbeTrial& one : examples) {

@@ -190,7 +190,10 @@ verdict::ReviewEvidence ReviewRecord::evidence(std::size_t room) const {
   out.record = sha256;
   out.examples.withdrawn = withdrawn_examples;
   for (const ProbeTrial& one : examples) {
-    if (!one.name.empty() && one.after.status >= 0) ++(one.fails() ? out.examples.failed : out.examples.held);
+    if (one.name.empty()) continue;
+    if (one.fails()) ++out.examples.failed;
+    // One that passes without the work too may assert nothing.
+    if (one.after.status == 0 && one.before.status > 0) ++out.examples.held;
   }
   for (const auto* list : {&findings, &refused}) {
     for (const ReproducedProbe& one : *list) {

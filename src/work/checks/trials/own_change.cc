@@ -40,6 +40,12 @@ bool removes_sources(const WorkChanges& changes) {
   });
 }
 
+bool edits_sources(const WorkChanges& changes) {
+  return std::ranges::any_of(changes.files(), [](const WorkFile& file) {
+    return !file.is_new() && !file.guarded && !languages::is_prose(file.path);
+  });
+}
+
 Result<FilesByName> files_with_names(const Git& git, const std::string& commit,
                                      const std::set<std::string>& names) {
   GitCall search;

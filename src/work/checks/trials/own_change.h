@@ -16,6 +16,8 @@ namespace ez::agents::checks {
                                                     const EditedTests& edited, const WorkFile& file);
 // Whether it deletes or moves a file that no protected tree restores. Runners may have found tests by it.
 [[nodiscard]] bool removes_sources(const WorkChanges& changes);
+// Whether it changes such a file. Tests may be generated from it.
+[[nodiscard]] bool edits_sources(const WorkChanges& changes);
 [[nodiscard]] Result<FilesByName> files_with_names(const Git& git, const std::string& commit,
                                                    const std::set<std::string>& names);
 

@@ -251,7 +251,7 @@ bool TreeRuns::has_time() const {
 
 // `new_tests` shows what the work's code makes vanish, and `protected` what its tests and settings do.
 bool TreeRuns::lacks_earlier_tests() const {
-  if (is_own_ && !removes_sources(changes_)) return false;
+  if (is_own_ && !removes_sources(changes_) && (work_.is_slow() || !edits_sources(changes_))) return false;
   if (const auto& job = place_.item().goal->job; job && !job->runs_suite)
     return false;  // its merge compares them
   const auto known = elsewhere_.find("new_tests");

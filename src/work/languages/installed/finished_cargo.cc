@@ -99,10 +99,34 @@ FolderContents cargo_profile_contents(const std::set<std::string>& own, const st
   return out;
 }
 
-bool add_cargo_downloads(FinishedWork& out) {
+// Other projects' crates of private registries, and their git dependencies.
+void hide_foreign_crates(const std::filesystem::path& source, const std::string& locks,
+                         FolderContents& found) {
+  static const RE2 kCrate(R"((.+?)-\d+\.\d+\.\d+.*)");
+  for (const std::string kind : {"cache/", "src/"}) {
+    for (const std::string& registry : names_in_folder(source / kind)) {
+      if (registry.starts_with("index.crates.io-")) continue;
+      for (const std::string& file : names_in_folder(source / kind / registry)) {
+        if (std::string name;
+            RE2::FullMatch(file, kCrate, &name) && !locks.contains("name = \"" + name + "\""))
+          found.hidden.insert((std::filesystem::path(kind) / registry / file).string());
+      }
+    }
+  }
+  for (const std::string kind : {"db/", "checkouts/"}) {
+    for (const std::string& clone : names_in_folder(source / kind)) {
+      if (!has_match(locks, R"re((?i)"git\+[^"]*/)re" + RE2::QuoteMeta(clone.substr(0, clone.rfind('-'))) +
+                                "[.?#/]"))
+        found.hidden.insert(kind + clone);
+    }
+  }
+}
+
+bool add_cargo_downloads(const std::string& locks, FinishedWork& out) {
   const std::filesystem::path home = rust::cargo_home();
-  const auto contents = [](const std::filesystem::path& source, const FolderUse&) {
+  const auto contents = [locks](const std::filesystem::path& source, const FolderUse&) {
     FolderContents found = only_entries(source, "cache|index|src|db|checkouts");
+    hide_foreign_crates(source, locks, found);
     for (const std::string& clone : names_in_folder(source / "db"))
       found.searched.insert(found.searched.end(), {"db/" + clone + "/FETCH_HEAD", "db/" + clone + "/config"});
     return found;
@@ -144,7 +168,9 @@ bool add_cargo_profiles(const WorkSearch& search, const std::string& lock, Finis
 void find_cargo_work(const WorkSearch& search, FinishedWork& out) {
   if (!search.tree.has("Cargo.toml")) return;
   const std::string lock = search.checkout.text("Cargo.lock");
-  const bool has_crates = add_cargo_downloads(out), is_built = add_cargo_profiles(search, lock, out);
+  std::string locks = lock;
+  for (const std::string& file : search.top.files("Cargo.lock", "Cargo.lock")) locks += search.top.text(file);
+  const bool has_crates = add_cargo_downloads(locks, out), is_built = add_cargo_profiles(search, lock, out);
   // Without the ignored lock file, Cargo would choose other versions than those that are built.
   if (is_built && !search.tree.has("Cargo.lock"))
     out.generated.emplace_back(search.checkout.folder + "Cargo.lock", lock);

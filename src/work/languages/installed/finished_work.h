@@ -65,6 +65,7 @@ struct WorkSearch {
   std::string commands;            // that will run
   bool is_closed;                  // they run without an agent and without a network
   std::function<FileTree()> base;  // reads that folder before the change
+  FileTree top;                    // the whole checked tree, whose parts share a cache
 
   // A real folder of the checkout that the tree does not have.
   [[nodiscard]] bool has_own_folder(const std::string& name) const;

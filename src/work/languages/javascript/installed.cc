@@ -15,6 +15,9 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kMaxInstalledPackages = 50'000;
+constexpr std::size_t kMaxInstalledFiles = 1'000'000;
+constexpr std::chrono::seconds kWritesAfterInstall{5};
+constexpr std::chrono::seconds kScriptsAfterInstall{300};
 constexpr std::string_view kNodeLocks =
     "pnpm-lock.yaml yarn.lock package-lock.json npm-shrinkwrap.json bun.lock bun.lockb";
 
@@ -283,6 +286,30 @@ class NodeComparison {
   PackageMatch match_;
 };
 
+// A file of a package that was written well after the installer's record; empty: none.
+// Entries with a dot are the installer's own, or caches. A project's scripts may patch packages for a while.
+std::string edited_package_file(const fs::path& folder, bool has_scripts) {
+  std::error_code failed;
+  fs::file_time_type installed = fs::file_time_type::min();
+  for (const char* record : {".package-lock.json", ".modules.yaml", ".yarn-integrity", ".yarn-state.yml"})
+    installed = std::max(installed, fs::last_write_time(folder / record, failed));
+  if (installed == fs::file_time_type::min()) return "";
+  installed += has_scripts ? kScriptsAfterInstall : kWritesAfterInstall;
+  std::size_t seen = 0;
+  for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, failed),
+       end;
+       !failed && at != end && ++seen <= kMaxInstalledFiles; at.increment(failed)) {
+    const std::string name = at->path().filename();
+    std::error_code gone;
+    if (name.starts_with('.') && name != ".pnpm") {
+      at.disable_recursion_pending();
+    } else if (!at->is_symlink(gone) && at->is_regular_file(gone) && at->last_write_time(gone) > installed) {
+      return at->path().lexically_relative(folder.parent_path());
+    }
+  }
+  return "";
+}
+
 std::optional<InstalledPackages> find_node_modules(const Checkout& checkout, const ComparedTrees& trees,
                                                    const std::string& /*target*/) {
   InstalledPackages out;
@@ -293,6 +320,12 @@ std::optional<InstalledPackages> find_node_modules(const Checkout& checkout, con
     if (!is_there && member.empty()) return std::nullopt;
     if (!is_there) continue;
     out.folders.push_back({folder, checkout.folder + name});
+    if (out.edited.empty()) {
+      const Value scripts = member_at(trees.tree.document("package.json"), "scripts");
+      out.edited =
+          edited_package_file(folder, has_setting(scripts, "postinstall") || has_setting(scripts, "prepare"));
+      out.stamp += out.edited;
+    }
     out.stamp += stamp_of_paths({folder, folder / ".package-lock.json", folder / ".pnpm/lock.yaml",
                                  folder / ".yarn-integrity", folder / ".yarn-state.yml"});
   }
@@ -326,8 +359,11 @@ std::vector<std::string> workspace_folders(const FileTree& folder) {
 
 void add_installed(Ecosystem& out) {
   out.checkout.find = find_node_modules;
-  out.checkout.compare = [](const Checkout& checkout, const ComparedTrees& trees, InstalledPackages&) {
-    return NodeComparison(checkout, trees).compare();
+  out.checkout.compare = [](const Checkout& checkout, const ComparedTrees& trees,
+                            InstalledPackages& packages) {
+    const PackageMatch match = NodeComparison(checkout, trees).compare();
+    if (match.fit >= PackageFit::kDiffers || packages.edited.empty()) return match;
+    return PackageMatch{PackageFit::kDiffers, packages.edited + " was changed after the installation"};
   };
 }
 

@@ -23,8 +23,8 @@ void plan_finished_work(const PlanSources& from, project::GuessSources& guess, E
       const auto tree = project::commit_tree(from.git, plan.base);
       return tree.ok() ? tree->in(folder) : guess.tree.in(folder);
     };
-    languages::find_finished_work({{plan.own->top, folder}, guess.tree.in(folder), commands, is_closed, base},
-                                  work);
+    languages::find_finished_work(
+        {{plan.own->top, folder}, guess.tree.in(folder), commands, is_closed, base, guess.tree}, work);
   }
   guess.shorten = [&work](const std::string& folder, languages::Installer& installer) {
     for (auto [at, end] = work.shortcuts.equal_range(folder); at != end; ++at) at->second(installer);
