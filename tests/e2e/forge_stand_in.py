@@ -122,6 +122,7 @@ class StandIn:
     api: str
     id_root: str  # the path of a repository by its id, which is 1, and 2 for the fork
     fork_name = "bot/app"
+    visibility = "private"
     page_size = 2
     lag = 0  # so many calls are refused that use a new token of an app (GitHub), or propose a new branch (GitLab)
     account = "bot"
@@ -430,4 +431,5 @@ class StandIn:
     @route("GET ~")
     def repository(self) -> Json:
         head = (self.fork_bare if self.current.in_fork else self.bare) / "HEAD"
-        return {"default_branch": head.read_text().strip().removeprefix("ref: refs/heads/"), **self.facts(self.current.in_fork)}
+        return {"default_branch": head.read_text().strip().removeprefix("ref: refs/heads/"), "visibility": self.visibility,
+                **self.facts(self.current.in_fork)}

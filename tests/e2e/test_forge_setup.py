@@ -151,6 +151,20 @@ class ForgeSetupTest(ForgeCase):
         holders = [path for path in [self.server.log, *self.box.data.rglob("*")] if path.is_file() and forge.token.encode() in path.read_bytes()]
         self.assertEqual(holders, [])
 
+    def test_a_token_serves_only_the_repositories_that_were_named(self) -> None:
+        forge = self.stand_in(AdministeredGitHub)
+        self.bare_server()
+        self.add(forge.token, forge.address, "--repositories", "other/*", status=2)
+        self.add(forge.token, forge.url, "--repositories", "other/*")
+        self.add(forge.token, forge.address)
+        [known] = json.loads(self.ez("forge", "list", "--json"))["items"]
+        self.assertEqual(known["repositories"], ["other/*", forge.name])
+        self.ez("forge", "remove", known["name"])
+        self.add(forge.token, forge.address)
+        self.server.kill()
+        self.server.start()
+        self.assertEqual(json.loads(self.ez("forge", "list", "--json"))["items"][0]["repositories"], [forge.name])
+
     def test_a_file_of_a_person_keeps_its_bytes(self) -> None:
         forge = self.stand_in(AdministeredGitLab)
         self.bare_server()

@@ -207,6 +207,15 @@ class PullRequestTest(ForgeCase):
         self.succeeds()
         self.assertEqual(forge.statuses, [(forge.tip(forge.requests[0].branch), "ez/one", True)])
 
+    def test_pushes_are_checked_after_the_run_has_ended_and_only_a_private_request_shows_prompts(self) -> None:
+        self.up(forge := self.stand_in(GitHub))
+        for forge.visibility in ("private", "public"):
+            self.start([work("one", verify="test ! -e two.txt")], publish={"pull_request": {}, "follow_up": {"tries": 0}})
+            self.succeeds()
+        self.assertEqual(["Asked:" in request.body for request in forge.requests], [True, False])
+        commit = self.commit_by_hand(forge.requests[1].branch, "two.txt")
+        self.assertEqual(self.until(lambda: forge.results_of(commit)), {"ez/one": False})
+
     def test_a_status_is_green_only_where_its_check_passed(self) -> None:
         self.up(forge := self.stand_in(GitHub))
         self.start([script("one", verify="test ! -e two.txt"), script("two", dependencies=["one"])])

@@ -5,7 +5,7 @@ import unittest
 
 from forge_case import ForgeCase
 from github_stand_in import GitHub
-from harness import Problem, Server, ez
+from harness import Problem, Server, ez, make_repository, wait_until
 from people import PASSWORD, Client, TeamTest
 
 FOUR_EYES = """policy:
@@ -95,6 +95,19 @@ class Roles(TeamTest):
         self.assertIn("is version 1 of nightly; the newest is 2", ci.ez("run", str(file), *given))
         self.assertIn("nightly version 2", ci.ez("run", "nightly", *given))
         self.assertIn("nightly version 3", lead.ez("run", str(file), *given))
+
+    def test_only_the_owner_names_a_folder_of_the_server(self) -> None:
+        folder = {"repo": str(make_repository(self.box.root / "private"))}
+        self.server.register(json.dumps({"name": "inner", "inputs": {"repo": {"type": "git"}}, "repository": "${{ inputs.repo }}",
+                                         "tasks": [{"id": "a", "agent": {"type": "asker"}, "prompt": "Go.", "workspace": "read"}]}))
+        bob = Member(self.server, "bob", "maintainer@default")
+        self.assertEqual([bob.code("/v1/runs", workflow="inner", inputs=folder), bob.code("/v1/jobs", repository=folder["repo"], review={})],
+                         ["REPOSITORY_INVALID"] * 2)
+        runs = [self.start(bob, {"id": "a", "workflow": {"name": "inner", "inputs": folder}}), self.server.start_run("inner", folder)]
+        agent = self.server.call("POST", "/v1/agents", {"name": "one", "type": "asker", "capacity": 2})["agent"]
+        given = self.server.call("POST", "/v1/work", {"agent": agent, "want": 2, "wait_ms": 20_000})["tasks"]
+        self.assertEqual([item["run"] for item in given], runs[1:])
+        self.assertEqual(wait_until(lambda: self.server.run(runs[0])["tasks"][0]["error"], "the refusal")["code"], "REPOSITORY_INVALID")
 
     def test_one_namespace_needs_no_name_and_several_are_named_in_the_hint(self) -> None:
         self.serve(FOUR_EYES + "    - {allow: run.read, principals: 'user:guest', namespaces: default}")

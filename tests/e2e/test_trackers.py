@@ -7,7 +7,7 @@ from typing import Any
 from forge_case import ForgeCase
 from forge_stand_in import Json
 from github_stand_in import GitHub
-from harness import EZ, Server
+from harness import EZ, Server, git
 from jira_stand_in import JiraCloud, JiraDataCenter, ScopedJiraCloud, node
 from linear_stand_in import Linear, parsed
 from pictures import png, sha256
@@ -294,6 +294,15 @@ class LinearTest(EveryTracker, TrackerCase):
     def test_the_description_finds_mistakes(self) -> None:
         for query in ("{ viewer { login } }", "{ issue { id } }", '{ issues(filter: {number: {eq: "1"}}) { nodes { id } } }'):
             self.assertRaises(AssertionError, parsed, query)
+
+    def test_a_public_pull_request_has_only_the_key_of_its_ticket(self) -> None:
+        self.serve("--state", "ready", task=CHANGE)
+        self.forge.visibility = "public"
+        self.provider.plan = [Step("echo one > one.txt")]
+        self.tracker.edit(self.tracker.file("bob", age_s=DAY), "bob", state="Ready")
+        [request] = self.until(lambda: self.forge.requests)
+        self.assertRegex(request.title, "^ENG-1: ")
+        self.assertNotRegex(request.title + request.body + git(self.forge.bare, "log", request.branch), "One is missing|Add one")
 
 
 if __name__ == "__main__":

@@ -56,6 +56,8 @@ RepositoryFacts Project::facts_of(const Value& repository, const std::string& na
   if (const std::string parent = text_at(repository, parent_key + "." + name_key); !parent.empty())
     out.parent_url = settings().url + "/" + parent;
   out.archived = repository.bool_or("archived", false);
+  const bool is_closed = repository.bool_or("private", true) || repository.bool_or("internal", false);
+  out.is_public = repository.string_or("visibility", is_closed ? "" : "public") == "public";
   return out;
 }
 

@@ -20,6 +20,7 @@ struct RepositoryFacts {
   std::optional<bool> is_admin;
   bool archived = false;
   bool has_issues = true;
+  bool is_public = false;
 };
 
 struct Branch {

@@ -13,6 +13,7 @@
 #include "cli/repository.h"
 #include "cli/session.h"
 #include "cli/text.h"
+#include "config/sandbox_choice.h"
 #include "jobs/agents.h"
 #include "orchestration/agent_types/roles.h"
 #include "runners/programs/agent_sign_in.h"
@@ -107,6 +108,8 @@ class AgentSearch {
       if (std::ranges::count(reasons, found.error().message()) == 0)
         reasons.push_back(found.error().message());
     }
+    if (config::uses_landlock())
+      reasons.emplace_back("with Landlock, commands could read a sign-in, so only `--agent` chooses one");
     return missing("no agent was found: " + join_texts(reasons, "; "));
   }
 

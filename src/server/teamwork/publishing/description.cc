@@ -170,7 +170,7 @@ std::string verdict_section(const core::Run& run, const Layer& layer, const Line
   return verdict ? verdict_text(*verdict, links, bytes) : "";
 }
 
-std::string task_story(const core::Run& run, std::uint32_t index) {
+std::string task_story(const core::Run& run, std::uint32_t index, bool is_public) {
   const core::Task& task = run.tasks[index];
   const orchestration::Task& definition = run.definition_of(task);
   std::string out;
@@ -178,7 +178,7 @@ std::string task_story(const core::Run& run, std::uint32_t index) {
     if (!text.empty()) out += label + ":\n\n" + code_block(text_start(text, kExcerptBytes));
   };
   if (!is_added_task(run, index)) {
-    add("Asked", shown_template(run, task, definition.prompt));
+    if (!is_public) add("Asked", shown_template(run, task, definition.prompt));
     if (definition.run && (!task.get().head.empty() || task.state == TaskState::kFailed))
       add("Ran", definition.run->source());
   }
@@ -246,10 +246,10 @@ std::string title_line(std::string_view text, const std::string* issue) {
 }
 
 // For a run with neither an issue nor a description: the first line of a summary, if it reads like a title.
-std::string title_of_work(const core::Run& run, const Layer& layer) {
+std::string title_of_work(const core::Run& run, const Layer& layer, bool hides_title) {
   const auto summaries = summaries_of(run, layer);
   if (!layer.name.empty()) return run.definition().name;
-  std::string listed = title_line(core::run_title(run), nullptr);
+  std::string listed = hides_title ? "" : title_line(core::run_title(run), nullptr);
   if (listed.empty()) listed = run.definition().name;
   if (summaries.empty()) return listed;
   const std::string line(strip(headline_of(summaries.front().second), "*. "));
@@ -359,24 +359,25 @@ std::string status_name(const core::Run& run, const CheckResult& check) {
   return "ez/" + run.key_of(run.tasks[check.task]);
 }
 
-Result<std::string> request_title(const core::Run& run, const Value& rules, const Layer& layer) {
+Result<std::string> request_title(const core::Run& run, const Value& rules, const Layer& layer,
+                                  bool is_public) {
   EZ_ASSIGN(std::string title, rendered_rule(run, rules, "title"));
   const std::string* issue = orchestration::find_label(run.get_labels(), orchestration::kIssueTitleLabel);
   title = title_line(title, issue);
-  if (title.empty() && issue != nullptr) title = *issue;
-  if (title.empty()) title = title_line(headline_of(description_of(run)), nullptr);
-  if (title.empty()) title = title_of_work(run, layer);
+  const std::string key = orchestration::ticket_key(run.get_labels());
+  const bool hides_title = is_public && !key.empty();  // a tracker has its own readers
+  if (title.empty() && issue != nullptr && !hides_title) title = *issue;
+  if (title.empty() && !hides_title) title = title_line(headline_of(description_of(run)), nullptr);
+  if (title.empty()) title = title_of_work(run, layer, hides_title);
   // By the key, a tracker's own integration finds the pull request.
-  if (const std::string key = orchestration::ticket_key(run.get_labels());
-      !key.empty() && title.find(key) == title.npos)
-    title.insert(0, key + ": ");
+  if (!key.empty() && !title.contains(key)) title.insert(0, key + ": ");
   // Anybody may have written a part of it, and it becomes the subject of the merge commit.
   title = single_line(without_mentions(without_closing_keywords(single_line(title, 160))), 200);
   return title + (layer.name.empty() ? "" : ": " + layer.name);
 }
 
 Result<std::string> request_text(const Ports& ports, const core::Run& run, const Value& rules,
-                                 const Layer& layer, const LineLinks& links) {
+                                 const Layer& layer, const LineLinks& links, bool is_public) {
   EZ_ASSIGN(const std::string asked, rendered_rule(run, rules, "body"));
   const auto check_text = [&](const CheckResult& check) {
     const orchestration::Task& definition = run.definition_of(run.tasks[check.task]);
@@ -388,12 +389,13 @@ Result<std::string> request_text(const Ports& ports, const core::Run& run, const
   const std::string requirements = shows_requirements(run, layer) ? requirements_section(run) : "";
   const std::size_t left = kEvidenceBytes - std::min(kEvidenceBytes, checks.size() + requirements.size());
   std::string out = summaries_section(run, layer) + verdict_section(run, layer, links, left) + requirements;
-  const std::string wish = prose_within(asked.empty() ? description_of(run) : asked, kAskedBytes);
+  const std::string wish =
+      prose_within(asked.empty() && !(is_public && run.goal) ? description_of(run) : asked, kAskedBytes);
   out += (out.empty() || wish.empty() ? "" : "### Request\n\n") + wish;
   if (!checks.empty()) out += "### Output of the checks\n\n" + checks;
   out += "### Tasks\n\n| task | state | agent, models | files | cost |\n|---|---|---|---|---|\n";
   out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_row(run, i); }) + "\n";
-  out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_story(run, i); });
+  out += bounded_section(layer.tasks, [&](std::uint32_t i) { return task_story(run, i, is_public); });
   out += preview_link(ports, run, layer.commit);
   out += "[Run " + to_text(run.id) + "](" + ports.link_to(run) + ") of " + code_span(run.definition().name) +
          " cost " + core::dollars(run.cost_microusd - core::unconfirmed_cost(run)) +

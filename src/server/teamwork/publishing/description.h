@@ -34,11 +34,13 @@ struct CheckResult {
 [[nodiscard]] std::string check_output(const Ports& ports, const core::Run& run, const CheckResult& check);
 [[nodiscard]] std::string status_name(const core::Run& run, const CheckResult& check);
 
-// `rules`: Workflow::publish. Errors: those of expressions.
-[[nodiscard]] Result<std::string> request_title(const core::Run& run, const Value& rules, const Layer& layer);
+// `rules`: Workflow::publish. `is_public`: anybody can read it, so it shows no prompt and no ticket's title.
+// Errors: those of expressions.
+[[nodiscard]] Result<std::string> request_title(const core::Run& run, const Value& rules, const Layer& layer,
+                                                bool is_public);
 // Within what all forges take.
 [[nodiscard]] Result<std::string> request_text(const Ports& ports, const core::Run& run, const Value& rules,
-                                               const Layer& layer, const LineLinks& links);
+                                               const Layer& layer, const LineLinks& links, bool is_public);
 
 // ez's part of a description stands between two marks; what people write around it stays.
 [[nodiscard]] std::string framed_text(const std::string& text, const std::string& run_mark);

@@ -96,7 +96,7 @@ bool awaits_reopening(const core::Run& run) {
 }
 
 bool awaits_pushes(const core::Run& run) {
-  return run.state == core::RunState::kSucceeded && run.definition().job.is_change() && !run.goal &&
+  return run.state == core::RunState::kSucceeded && run.find(orchestration::kOpenTask) != UINT32_MAX &&
          !list_at(last_record(run), "requests").empty() &&
          run.find(orchestration::review_task(1)) == UINT32_MAX &&
          system_clock().now_ms() < end_of_following(run);

@@ -22,7 +22,7 @@ struct WaitingTask {
 [[nodiscard]] std::string closed_text(const std::vector<std::string>& addresses);
 // It was cancelled for a closed pull request lately, and is taken up if that opens again.
 [[nodiscard]] bool awaits_reopening(const core::Run& run);
-// It is a job that ended when its pull request was open. Later pushes there still get its checks.
+// It ended when its pull request was open. Later pushes there still get its checks.
 [[nodiscard]] bool awaits_pushes(const core::Run& run);
 
 class Follower {

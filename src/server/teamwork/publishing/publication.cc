@@ -332,11 +332,12 @@ Status Publication::publish_layer(Proposal& proposal, const std::string& base, b
 Status Publication::describe(Proposal& proposal, const std::string& base, bool is_top) const {
   forge::Project& project = *proposal.target->project;
   const bool is_recorded = proposal.is_recorded;
-  EZ_ASSIGN(const std::string title, request_title(*run_, rules_, proposal.layer));
+  EZ_ASSIGN(const std::string title,
+            request_title(*run_, rules_, proposal.layer, proposal.target->is_public));
   agents::RepositoryPart published = proposal.target->part;
   published.head = proposal.head;
-  EZ_ASSIGN(std::string text,
-            request_text(ports_, *run_, rules_, proposal.layer, line_links(project, published)));
+  EZ_ASSIGN(std::string text, request_text(ports_, *run_, rules_, proposal.layer,
+                                           line_links(project, published), proposal.target->is_public));
   if (is_top && (!run_->goal || is_goal_met(*run_))) {
     EZ_ASSIGN(const std::string closing, closing_line(ports_, *run_, project));
     text += closing;

@@ -100,6 +100,7 @@ Result<Target> find_target(const Ports& ports, const core::Run& run, const Value
                 std::move(own.project),
                 std::move(fork),
                 reports_to_fork,
+                own.facts.is_public,
                 own.source,
                 remote,
                 usual,

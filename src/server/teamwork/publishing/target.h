@@ -14,6 +14,7 @@ struct Target {
   std::unique_ptr<forge::Project> project;  // has the pull requests and their base
   std::unique_ptr<forge::Project> fork;     // has their branches; null: `project` has them
   bool reports_to_fork = false;             // the token cannot set statuses in `project`
+  bool is_public = false;                   // `project` is
   config::RepositorySource upstream;        // of `project`
   config::RepositorySource remote;          // of the branches
   std::string default_branch;               // of `remote`

@@ -47,12 +47,6 @@ bool differs_only_in_token(const ForgeSettings& known, const NewForge& wanted) {
                                     : wanted.namespaces == known.namespaces);
 }
 
-// The repository that the address names, unless patterns are given; empty: there is none.
-std::string named_repository(const ForgeSettings& settings, const NewForge& wanted) {
-  const bool counts = wanted.repositories.empty() && !forge::is_tracker(settings.type);
-  return counts ? forge::repository_on(settings, wanted.repository) : "";
-}
-
 }  // namespace
 
 ForgeRegistry::ForgeRegistry(forge::Forges& forges, forge::StoredTokens tokens, std::string file,
@@ -229,13 +223,28 @@ Result<ForgeSettings> ForgeRegistry::new_settings(const NewForge& wanted, const 
   } else {
     EZ_TRY(find_type(settings));
   }
-  if (const std::string named = named_repository(settings, wanted); !named.empty())
-    settings.repositories = {named};
   settings.api = wanted.api.empty() ? forge::usual_api(settings) : wanted.api;
   if (settings.type == forge::ForgeType::kJira) {
     EZ_ASSIGN(settings.api, find_jira_api(settings, outbound_, stop_));
   }
   return settings;
+}
+
+// The repository that `wanted` names, and the one that it is a fork of, where its pull requests go.
+bool ForgeRegistry::add_named_repository(ForgeSettings& settings, const NewForge& wanted, bool is_new) const {
+  const std::string named = forge::repository_on(settings, wanted.repository);
+  if (named.empty() || !wanted.repositories.empty() || forge::is_tracker(settings.type)) return false;
+  if (is_new) settings.repositories.clear();
+  if (forge::matches_any(settings.repositories, named)) return false;
+  settings.repositories.push_back(named);
+  const auto facts =
+      forge::project_on(std::make_shared<forge::Connection>(settings, outbound_, stop_), named)->facts();
+  if (!facts.ok()) return true;  // try_token() says why
+  for (const std::string& name : {facts->name, forge::repository_on(settings, facts->parent_url)}) {
+    if (!name.empty() && !forge::matches_any(settings.repositories, name))
+      settings.repositories.push_back(name);
+  }
+  return true;
 }
 
 Status ForgeRegistry::try_token(const ForgeSettings& settings, const std::string& address,
@@ -307,14 +316,13 @@ Result<std::string> ForgeRegistry::add(const NewForge& wanted, Findings& finding
   ForgeSettings settings;
   if (old == known.end() && std::ranges::none_of(known, has_token_file)) {
     EZ_ASSIGN(settings, new_settings(wanted, name));
+    add_named_repository(settings, wanted, true);
     EZ_TRY(try_token(settings, wanted.repository, findings));
     EZ_TRY(store(settings, false));
   } else if (old != known.end() && has_token_file(*old) && differs_only_in_token(*old, wanted)) {
     settings = *old;
     settings.token = {"", "", wanted.token};
-    const std::string named = named_repository(settings, wanted);
-    const bool is_further = !named.empty() && !forge::matches_any(settings.repositories, named);
-    if (is_further) settings.repositories.push_back(named);
+    const bool is_further = add_named_repository(settings, wanted, false);
     EZ_TRY(try_token(settings, wanted.repository, findings));
     if (!findings.healthy()) {
       findings.notice("token", name + " keeps its former token", "");

@@ -58,6 +58,7 @@ class ForgeRegistry {
   [[nodiscard]] Status find_type(forge::ForgeSettings& settings) const;
   [[nodiscard]] Result<forge::ForgeSettings> new_settings(const NewForge& wanted,
                                                           const std::string& name) const;
+  bool add_named_repository(forge::ForgeSettings& settings, const NewForge& wanted, bool is_new) const;
   [[nodiscard]] Status try_token(const forge::ForgeSettings& settings, const std::string& address,
                                  Findings& findings) const;
   [[nodiscard]] Status store_token(const std::string& name, const std::string& token);
