@@ -1,6 +1,7 @@
 #include "jobs/checkout_update.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <set>
 
@@ -11,6 +12,7 @@
 #include "git/workspace/git_diff.h"
 #include "jobs/apply_draft.h"
 #include "jobs/held_signals.h"
+#include "jobs/hook_leavings.h"
 #include "jobs/line_merge.h"
 #include "jobs/own_git.h"
 #include "jobs/own_index.h"
@@ -108,6 +110,18 @@ Result<FilePlan> plan_files(const agents::Git& git, const CheckoutUpdate& update
   return plan;
 }
 
+// Who could not read a file cannot read its new version.
+void keep_private(const std::string& old, const std::string& fresh) {
+  namespace fs = std::filesystem;
+  std::error_code failed;
+  const fs::file_status before = fs::symlink_status(old, failed);
+  if (!fs::is_regular_file(before) || !fs::is_regular_file(fs::symlink_status(fresh, failed))) return;
+  for (const auto& [read, all] : {std::pair(fs::perms::group_read, fs::perms::group_all),
+                                  std::pair(fs::perms::others_read, fs::perms::others_all)}) {
+    if ((before.permissions() & read) == fs::perms::none) fs::permissions(fresh, all, fs::perm_options::remove, failed);
+  }
+}
+
 // Writes the new files aside, through the person's filters.
 Result<FileSwap> stage_files(const agents::Git& git, const FilePlan& plan, const std::string& index) {
   FileSwap swap{git.top(), stage_folder(git), {}};
@@ -117,14 +131,16 @@ Result<FileSwap> stage_files(const agents::Git& git, const FilePlan& plan, const
   for (const agents::Change& change : plan.changes) {
     if (!change.new_mode.empty()) paths += change.path + '\0';
   }
-  if (!paths.empty()) {
-    EZ_TRY(own_git(git.top(),
-                   {{"checkout-index", "--prefix=" + swap.stage + "/new/", "-z", "--stdin"}, index, paths}));
-  }
+  OwnGitCall write{{"checkout-index", "--prefix=" + swap.stage + "/new/", "-z", "--stdin"}, index, paths};
+  // Git takes attributes from the index only where its working tree has none.
+  if (std::ranges::any_of(plan.changes, [](const auto& one) { return ("/" + one.path).ends_with("/.gitattributes"); }))
+    write.arguments = {"--work-tree=" + swap.stage + "/new", "checkout-index", "-z", "--stdin"};
+  if (!paths.empty()) EZ_TRY(own_git(git.top(), write));
   for (const agents::Change& change : plan.changes) {
     const std::string stamp = change.new_mode.empty() ? "" : stamp_of(swap.stage + "/new/" + change.path);
     if (stamp.empty() && !change.new_mode.empty())
       return Error(Code::GitFailed, "git has not written " + change.path);
+    if (!stamp.empty()) keep_private(git.top() + "/" + change.path, swap.stage + "/new/" + change.path);
     swap.files.push_back({change.path, plan.stamps.at(change.path), stamp});
   }
   return swap;
@@ -151,7 +167,7 @@ class Update {
                                 update_.to, std::move(records)};
     EZ_TRY(write_journal(git_, journal));
     EZ_TRY(swap_files(swap));
-    if (!update_.commits.empty()) EZ_TRY(commit_all());
+    if (!update_.commits.empty()) EZ_TRY(commit_all(swap));
     return complete_update(git_, journal, commits_);
   }
 
@@ -204,7 +220,7 @@ class Update {
     return {};
   }
 
-  Status commit_all() {
+  Status commit_all(const FileSwap& swap) {
     (void)own_git(git_.top(), {{"update-index", "-q", "--refresh"}, next_index_});
     std::string planned = update_.from, made = update_.from;
     for (const PlannedCommit& commit : update_.commits) {
@@ -213,7 +229,7 @@ class Update {
       EZ_ASSIGN(const MergedWork next, merge_work(git_, {planned, made, commit.tree}));
       if (!next.conflicts.empty())
         return Error(Code::GitFailed, "a hook has changed " + name_list(next.conflicting_paths()));
-      EZ_TRY(commit.existing.empty() ? make_commit(commit, next.tree) : move_branch(commit.existing));
+      EZ_TRY(commit.existing.empty() ? make_commit(commit, next.tree, swap) : move_branch(commit.existing));
       EZ_ASSIGN(made, git_.commit_of("HEAD"));
       commits_.push_back(made);
       planned = commit.tree;
@@ -226,15 +242,15 @@ class Update {
     return {};
   }
 
-  // From an index of its own, which lacks what the person has staged.
-  Status make_commit(const PlannedCommit& commit, const std::string& tree) {
+  Status make_commit(const PlannedCommit& commit, const std::string& tree, const FileSwap& swap) {
     OwnGitCall call{{"commit", "--quiet", update_.signoff ? "--signoff" : "--no-signoff", "--file=-"},
-                    folder_ + "/commit",
+                    commit_index(git_),
                     commit.message + "\n",
                     update_.runs_hooks};
     call.is_interruptible = true;
     EZ_TRY(agents::copy_index_file(next_index_, call.index));
     EZ_TRY(move_index(git_, call.index, staged_, tree));
+    if (update_.runs_hooks) EZ_TRY(keep_files_before_hooks(git_, swap, call.index, commit.tree));
     if (!own_git(git_.top(), {{"var", "GIT_COMMITTER_IDENT"}}).ok())
       call.settings = {"user.name=" + std::string(agents::kGitName),
                        "user.email=" + std::string(agents::kGitEmail)};

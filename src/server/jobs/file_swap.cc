@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
 #include <unordered_set>
 
 #include "base/split.h"
@@ -30,7 +31,9 @@ Error in_the_way(const std::string& path) {
 
 // Never over something else. False: something is there.
 Result<bool> move_to_free_place(const std::string& from, const std::string& to) {
-  EZ_TRY(agents::make_folders(folder_of(to)));
+  std::error_code failed;
+  std::filesystem::create_directories(folder_of(to), failed);  // under the person's umask, as git does
+  if (failed) return system_error(Code::IoFailed, Code::DiskFull, "creation of " + folder_of(to), failed.value());
   ::rmdir(to.c_str());
   if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) == 0) return true;
   if (errno == EEXIST) return false;
@@ -70,6 +73,9 @@ enum class Edited { kNot, kStays, kGoesAside };
 // text, or a formatter in a hook. `old`: empty if the swap has added it.
 Result<Edited> mend_edited_file(const std::string& path, const std::string& place, const std::string& old,
                                 const Result<std::string>& added) {
+  std::error_code no_link;
+  if (const std::string target = std::filesystem::read_symlink(place, no_link); !no_link)
+    return added.ok() && target == *added ? Edited::kNot : Edited::kGoesAside;
   const auto now = agents::read_file(place, kMaxMendedBytes);
   const auto before = old.empty() ? std::string() : agents::read_file(old, kMaxMendedBytes);
   if (!now.ok() || !before.ok() || !added.ok()) return Edited::kGoesAside;

@@ -155,6 +155,7 @@ class HookReach {
         name += (name.empty() ? "" : "/") + part;
       }
     }
+    if (word.find_first_not_of("0123456789") == word.npos) return;  // of `exit 1` or `>&2`
     static const auto files_of_tools = languages::list_of_all(&languages::Ecosystem::read_in_git_hooks);
     for (const auto& [tools, files] : files_of_tools) {
       if (!fits_a_pattern(tools, name.substr(name.rfind('/') + 1))) continue;

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <csignal>
 #include <cstdlib>
 
 #include "base/ascii.h"
@@ -38,9 +39,12 @@ Result<std::string> own_git(const std::string& repository, const OwnGitCall& cal
   spec.keeps_terminal = true;
   spec.timeout = kHookPatience;
   spec.max_capture_bytes = kMaxOwnGitBytes;
-  EZ_ASSIGN(
-      agents::ProcessOutcome ended,
-      agents::run_process(spec, nullptr, call.is_interruptible ? &HeldSignals::interruption() : nullptr));
+  const Cancellation* interruption = call.is_interruptible ? &HeldSignals::interruption() : nullptr;
+  EZ_ASSIGN(agents::ProcessOutcome ended, agents::run_process(spec, nullptr, interruption));
+  // Ctrl-C reaches git too, while ez has postponed its own end until the files are in order.
+  if (ended.signal == SIGINT && !call.is_interruptible && !call.runs_hooks) {
+    EZ_ASSIGN(ended, agents::run_process(spec));
+  }
   if (ended.succeeded() && !ended.cut) return std::move(ended.out);
   const std::string said = shortened(strip(ended.err + ended.out), kMaxOwnGitErrorBytes);
   return Error(Code::GitFailed, "git " + call.arguments[0] + ": " +

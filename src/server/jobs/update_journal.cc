@@ -15,6 +15,7 @@
 #include "base/read_integer.h"
 #include "base/split.h"
 #include "git/workspace/git_diff.h"
+#include "jobs/hook_leavings.h"
 #include "jobs/own_git.h"
 #include "jobs/own_index.h"
 #include "jobs/work.h"
@@ -109,6 +110,7 @@ Result<agents::FileLock> lock_updates(const agents::Git& git) {
 }
 
 std::string journal_folder(const agents::Git& git) { return git.own_dir() + "/ez-apply"; }
+std::string commit_index(const agents::Git& git) { return journal_folder(git) + "/commit"; }
 std::string stage_folder(const agents::Git& git) { return place_beside_files(git, "ez-apply-files"); }
 
 Status lock_index(const agents::Git& git) {
@@ -196,6 +198,7 @@ Result<Recovery> recover_update(const agents::Git& git) {
     EZ_TRY(own_git(git.top(),
                    {{"update-ref", "-m", "ez apply: taken back", "HEAD", journal.at.commit, now.commit}}));
   }
+  EZ_TRY(take_back_hooks(git, journal.swap, commit_index(git)));
   const std::string kept = place_beside_files(git, "ez-kept");
   const auto new_text = [&](const std::string& path) {
     return own_git(git.top(), {{"cat-file", "--filters", journal.files_tree + ":" + path}});

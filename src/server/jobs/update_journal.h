@@ -22,6 +22,8 @@ struct UpdateJournal {
 
 // An empty one. It also holds the person's next index, as `index`.
 [[nodiscard]] std::string journal_folder(const agents::Git& git);
+// The index from which a commit is made. It lacks what the person has staged.
+[[nodiscard]] std::string commit_index(const agents::Git& git);
 [[nodiscard]] std::string stage_folder(const agents::Git& git);
 // git's own lock, so that nobody stages or commits meanwhile. REPOSITORY_BUSY.
 [[nodiscard]] Status lock_index(const agents::Git& git);
