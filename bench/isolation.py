@@ -26,7 +26,7 @@ INSTALLS = {
     "pip": (PYPI, "python3 -m venv v", "v/bin/pip install flask requests"),
     "uv": (PYPI, "uv init --bare", "uv add flask requests"),
     "go": (["go", "proxy.golang.org", "sum.golang.org"], "go mod init a.test/a", "go get github.com/google/uuid@v1.6.0"),
-    "cargo": (["cargo", "index.crates.io", "static.crates.io"], "cargo init --name a", "cargo add regex && cargo fetch"),
+    "cargo": (["crates", "index.crates.io", "static.crates.io"], "cargo init --name a", "cargo add regex && cargo fetch"),
     "maven": (["maven", "repo.maven.apache.org"], f"echo '{POM}' > pom.xml", "mvn -q -B test"),
 }
 
@@ -74,7 +74,7 @@ def main() -> None:
     path = [programs, os.environ["PATH"], *([npm_tools(), python_tools()] if tools else [])]
     server = Server(box.data, agents=1, extra=["--agent-types", "exec,together,apart"], wrapper=[
         "env", "PATH=" + ":".join(map(str, path)), "CLAUDE_CODE_OAUTH_TOKEN=made-up-for-a-measurement",
-        "EZ_INTERNAL_HOSTS=npm,pypi,go,cargo,maven"])  # a mirror may answer for them
+        "EZ_INTERNAL_HOSTS=npm,pypi,go,crates,maven"])  # a mirror may answer for them
     try:
         server.start()
         figures = command_ms(server, options.rounds)

@@ -151,6 +151,14 @@ class ForgeSetupTest(ForgeCase):
         holders = [path for path in [self.server.log, *self.box.data.rglob("*")] if path.is_file() and forge.token.encode() in path.read_bytes()]
         self.assertEqual(holders, [])
 
+    def test_the_token_of_whoever_started_the_server_is_not_for_a_team(self) -> None:
+        self.server = Server(self.box.data, wrapper=["env", "GH_TOKEN=made-up", "HTTPS_PROXY=http://127.0.0.1:9", "NO_PROXY=127.0.0.1"]).start()
+        self.addCleanup(self.server.stop)
+        self.assertEqual(len(self.names()), 1)
+        self.ez("account", "add", "bob", "--role", "maintainer@default")
+        done = ez("forge", "check", "https://github.com/ada/app", data=self.box.data)
+        self.assertIn("has no forge", done.stdout + done.stderr)
+
     def test_a_token_serves_only_the_repositories_that_were_named(self) -> None:
         forge = self.stand_in(AdministeredGitHub)
         self.bare_server()

@@ -1,10 +1,11 @@
 """`ez do` and `ez goal` reach the vendor as the same real program does when the person starts it by hand."""
+import contextlib
 import json
 import unittest
 
 from goal_case import checked, task
 from goal_models import calls, shell
-from harness import EZ, git
+from harness import EZ, Problem, Server, git
 from subscription_case import SubscriptionCase
 from subscription_vendors import HOURS
 
@@ -75,6 +76,15 @@ class ClaudeCode(AnyProgram, SubscriptionCase):
         lines = json.loads(self.in_terminal(EZ, "cost", "r1", "--json").stdout)["items"]
         self.assertEqual({(line["role"], line["model"]) for line in lines},
                          {("planner", self.strong), ("author", self.middle), ("reviewer", self.middle)})
+
+    def test_a_server_behind_a_proxy_does_not_spend_the_stored_key(self):
+        self.use_gateway()
+        for options in (["--public-url", "https://ez.example.test"], []):
+            server = Server(self.box.data, wrapper=["env", "-i", *map("=".join, self.variables.items())], extra=options).start()
+            with contextlib.suppress(Problem), contextlib.ExitStack() as stack:
+                stack.callback(server.stop)
+                server.call("POST", "/v1/messages", {"model": self.middle, "max_tokens": 9, "stream": True, "messages": [{"role": "user", "content": "Hi"}]})
+            self.assertEqual(len(self.vendors.requests), 0 if options else 1)
 
 
 class Codex(AnyProgram, SubscriptionCase):

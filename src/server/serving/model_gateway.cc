@@ -23,7 +23,8 @@ void settle_personal_setup(const config::ServeOptions& options) {
   const bool is_port = options.listen.find(':') == std::string::npos;
   const auto own = http::called_host((is_port ? "http://localhost:" : "http://") + options.listen);
   // A server for others does not spend the stored keys of whoever started it.
-  if (!own.ok() || !http::is_loopback_name(own->name) || !options.cluster_url.empty())
+  if (!own.ok() || !http::is_loopback_name(own->name) || !options.cluster_url.empty() ||
+      !options.public_url.empty())
     ::setenv(personal::kSwitchVariable, "off", 0);
   // The shell may be set up as a client of this very gateway.
   for (const char* name : {"ANTHROPIC_BASE_URL", "OPENAI_BASE_URL", "GOOGLE_GEMINI_BASE_URL"}) {
