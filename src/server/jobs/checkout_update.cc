@@ -118,7 +118,8 @@ void keep_private(const std::string& old, const std::string& fresh) {
   if (!fs::is_regular_file(before) || !fs::is_regular_file(fs::symlink_status(fresh, failed))) return;
   for (const auto& [read, all] : {std::pair(fs::perms::group_read, fs::perms::group_all),
                                   std::pair(fs::perms::others_read, fs::perms::others_all)}) {
-    if ((before.permissions() & read) == fs::perms::none) fs::permissions(fresh, all, fs::perm_options::remove, failed);
+    if ((before.permissions() & read) == fs::perms::none)
+      fs::permissions(fresh, all, fs::perm_options::remove, failed);
   }
 }
 
@@ -133,7 +134,8 @@ Result<FileSwap> stage_files(const agents::Git& git, const FilePlan& plan, const
   }
   OwnGitCall write{{"checkout-index", "--prefix=" + swap.stage + "/new/", "-z", "--stdin"}, index, paths};
   // Git takes attributes from the index only where its working tree has none.
-  if (std::ranges::any_of(plan.changes, [](const auto& one) { return ("/" + one.path).ends_with("/.gitattributes"); }))
+  if (std::ranges::any_of(plan.changes,
+                          [](const auto& one) { return ("/" + one.path).ends_with("/.gitattributes"); }))
     write.arguments = {"--work-tree=" + swap.stage + "/new", "checkout-index", "-z", "--stdin"};
   if (!paths.empty()) EZ_TRY(own_git(git.top(), write));
   for (const agents::Change& change : plan.changes) {

@@ -33,13 +33,14 @@ Error in_the_way(const std::string& path) {
 Result<bool> move_to_free_place(const std::string& from, const std::string& to) {
   std::error_code failed;
   std::filesystem::create_directories(folder_of(to), failed);  // under the person's umask, as git does
-  if (failed) return system_error(Code::IoFailed, Code::DiskFull, "creation of " + folder_of(to), failed.value());
+  if (failed)
+    return system_error(Code::IoFailed, Code::DiskFull, "creation of " + folder_of(to), failed.value());
   ::rmdir(to.c_str());
   if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) == 0) return true;
   if (errno == EEXIST) return false;
   if (errno != EINVAL) return rename_failed(to);
   // Some file systems lack that flag.
-  struct stat info {};
+  struct stat info{};
   if (::lstat(to.c_str(), &info) == 0) return false;
   if (::rename(from.c_str(), to.c_str()) != 0) return rename_failed(to);
   return true;
@@ -83,7 +84,7 @@ Result<Edited> mend_edited_file(const std::string& path, const std::string& plac
   if (old.empty()) return Edited::kGoesAside;
   const agents::rules::TextMerge merged = agents::rules::merge_text(path, {*added, *now, *before}, true);
   if (merged.problem.empty()) {
-    struct stat info {};
+    struct stat info{};
     EZ_TRY(
         agents::write_file(place, merged.text, ::stat(old.c_str(), &info) == 0 ? info.st_mode & 0777 : 0644));
     return Edited::kStays;
@@ -94,7 +95,7 @@ Result<Edited> mend_edited_file(const std::string& path, const std::string& plac
 }  // namespace
 
 std::string stamp_of(const std::string& path) {
-  struct stat info {};
+  struct stat info{};
   if (::lstat(path.c_str(), &info) != 0 || S_ISDIR(info.st_mode)) return "";
   return std::to_string(info.st_ino) + ":" + std::to_string(info.st_size) + ":" +
          std::to_string(info.st_mtim.tv_sec) + "." + std::to_string(info.st_mtim.tv_nsec);

@@ -126,8 +126,7 @@ class HookReach {
         for (std::size_t i = 1; i < parts.size(); i += 2) add_name(parts[i], only_scripts);
       }
       constexpr std::string_view kBetweenWords = "\t\r\"'`;&|<>(){}[]=,:!@\\";
-      std::ranges::replace_if(
-          line, [&](char c) { return kBetweenWords.find(c) != kBetweenWords.npos; }, ' ');
+      std::ranges::replace_if(line, [&](char c) { return kBetweenWords.find(c) != kBetweenWords.npos; }, ' ');
       std::string before;
       for (const std::string& word : split_between(line, ' ')) {
         if (word.empty()) continue;

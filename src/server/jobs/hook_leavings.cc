@@ -31,8 +31,9 @@ Status file_status(const std::error_code& failed, const std::string& path) {
 }
 
 Result<std::set<std::string>> paths_unlike(const agents::Git& git, const std::string& index) {
-  EZ_ASSIGN(const std::string listed,
-            own_git(git.top(), {{"diff", "--name-only", "-z", "--no-renames", "--ignore-submodules"}, index}));
+  EZ_ASSIGN(
+      const std::string listed,
+      own_git(git.top(), {{"diff", "--name-only", "-z", "--no-renames", "--ignore-submodules"}, index}));
   return split_ended(listed, '\0') | std::ranges::to<std::set>();
 }
 
@@ -42,7 +43,8 @@ Status put_back(const std::string& copy, const std::string& place) {
     fs::remove(place, failed);
   } else {
     fs::create_directories(fs::path(place).parent_path(), failed);
-    fs::copy(copy, copy + ".back", fs::copy_options::copy_symlinks | fs::copy_options::overwrite_existing, failed);
+    fs::copy(copy, copy + ".back", fs::copy_options::copy_symlinks | fs::copy_options::overwrite_existing,
+             failed);
     if (!failed) fs::rename(copy + ".back", place, failed);
   }
   return file_status(failed, place);
@@ -97,7 +99,8 @@ Status take_back_hooks(const agents::Git& git, const FileSwap& swap, const std::
   EZ_ASSIGN(const std::vector<agents::Change> by_hooks, agents::diff_trees(git, planned, staged));
   for (std::size_t number = 0; const std::string& path : split_ended(list, '\0')) {
     const std::string place = swap.top + "/" + path, copy = copy_of(swap, number++);
-    const bool is_lost = stamp_of(place).empty() ? !fs::is_directory(place, failed) : fs::is_empty(place, failed);
+    const bool is_lost =
+        stamp_of(place).empty() ? !fs::is_directory(place, failed) : fs::is_empty(place, failed);
     if (is_lost || !unlike.contains(path)) {
       if (!fs::is_directory(fs::symlink_status(place, failed))) EZ_TRY(put_back(copy, place));
     } else if (std::ranges::contains(by_hooks, path, &agents::Change::path)) {

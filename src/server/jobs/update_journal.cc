@@ -46,8 +46,8 @@ bool holds_index_lock(const agents::Git& git) {
 
 // A rename cannot leave its file system.
 std::string place_beside_files(const agents::Git& git, const std::string& name) {
-  struct stat of_git {};
-  struct stat of_top {};
+  struct stat of_git{};
+  struct stat of_top{};
   const bool is_same = ::stat(git.own_dir().c_str(), &of_git) == 0 &&
                        ::stat(git.top().c_str(), &of_top) == 0 && of_git.st_dev == of_top.st_dev;
   return is_same ? git.own_dir() + "/" + name : git.top() + "/." + name;
