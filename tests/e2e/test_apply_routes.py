@@ -76,6 +76,10 @@ class ApplyRoutes(ApplyCase):
         key = self.ez("key", "create", "ada").split()[0]
         for path, body in (("applies/steps", order), ("runs/r1/undo", {}), ("applies", {"repository": str(self.repository), "branch": "main"})):
             self.assertRaisesRegex(Problem, "PERMISSION_DENIED", self.server.call, "POST", "/v1/" + path, body, {"Authorization": "Bearer " + key})
+        self.assertIn("limits.repositories", self.ez("apply", "r1", EZ_TOKEN=key, status=2))
+        self.server.stop()
+        (self.box.data / "security.yaml").write_text(f"limits: {{repositories: [{self.repository}]}}")
+        self.serve()
         self.assertIn("1 test passes together", self.ez("apply", "r1", EZ_TOKEN=key))
 
 

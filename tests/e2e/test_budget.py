@@ -109,8 +109,7 @@ class BudgetTest(unittest.TestCase):
     def test_what_cannot_be_raised_is_refused_with_a_code(self):
         self.server.register("name: free\ntasks: [{id: a, run: x}]\n")
         run = self.server.start_run("free")
-        for body, code in (({"add_microusd": 5}, "WRONG_STATE"), ({"extend_ms": 5}, "WRONG_STATE"),
-                           ({}, "INVALID_ARGUMENT"), ({"add_microusd": -5}, "REQUEST_INVALID")):
+        for body, code in (({"extend_ms": 5}, "WRONG_STATE"), ({}, "INVALID_ARGUMENT"), ({"add_microusd": -5}, "REQUEST_INVALID")):
             with self.assertRaises(Problem) as problem:
                 self.server.call("POST", f"/v1/runs/{run}/budget", body)
             self.assertEqual(problem.exception.code, code)

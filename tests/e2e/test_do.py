@@ -89,7 +89,8 @@ class DoTest(DoCase):
         home = self.box.root / "home"
         (home / ".local/bin").mkdir(parents=True)
         (home / ".local/bin/gemini").write_text("""#!/bin/sh
-grep -q refresh_token ~/.gemini/oauth_creds.json && touch a && echo '{"type": "result", "status": "success"}'
+read -r stored < $GOOGLE_APPLICATION_CREDENTIALS
+[ "${stored#*refresh_token}" != "$stored" ] && touch a && echo '{"type": "result", "status": "success"}'
 """)
         (home / ".local/bin/gemini").chmod(0o755)
         path = f"{home}/.local/bin:/usr/bin:/bin"

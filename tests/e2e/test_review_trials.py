@@ -29,10 +29,11 @@ class TrialsCase(ReviewCase):
 
 
 class FewTreesTest(TrialsCase):
-    def test_a_green_change_runs_once_and_its_new_tests_alone(self):
+    def test_a_green_change_runs_its_new_tests_alone_and_a_quick_base_for_an_edited_source(self):
         self.begin({})
-        self.assertEqual(self.judge({"shop.py": "TOTAL = 2 - 1\n"}), [])
-        self.assertEqual(self.judge(TESTED), [NEW])
+        self.assertEqual(self.judge({"tax.py": "TAX = 2\n"}), [])
+        self.assertEqual(self.judge({"shop.py": "TOTAL = 2 - 1\n"}), [BASE])
+        self.assertEqual(self.judge(TESTED), [NEW, BASE])
         self.assertEqual(self.verdict["outcome"], "checked")
 
     def test_an_agents_work_keeps_all_trials(self):
@@ -79,7 +80,7 @@ class NeedlessStopsTest(TrialsCase):
         self.begin({"check.sh": "python3 -m unittest || exit\nfor name in $(cut -d' ' -f1 shop.py); do grep -q $name test_*.py || { echo $name is not covered; exit 1; }; done\n"},
                    test="sh check.sh")
         longer = TESTS + "        self.assertEqual(shop.TAX, 2)\n"
-        self.assertEqual(self.judge({**TAXED, "test_shop.py": longer}), [EARLIER])
+        self.assertEqual(self.judge({**TAXED, "test_shop.py": longer}), [EARLIER, BASE])
         self.judge({"shop.py": TAXED["shop.py"] + "FEE = 3\n", "test_shop.py": longer + case("more", "1, 1"), "check.sh": "python3 -m unittest\n"}, 1)
         self.assertRegex(self.flags, "(?s)protected_changed: .*check.sh.*FEE is not covered")
 

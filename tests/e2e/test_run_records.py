@@ -28,7 +28,7 @@ def listed(server: Server, query: str = "", headers: dict | None = None) -> dict
 class Records(SecureCase):
     def setUp(self) -> None:
         super().setUp()
-        (self.box.data / "security.yaml").write_text(json.dumps({**POLICY, "encryption": {"at_rest": True}}))
+        (self.box.data / "security.yaml").write_text(json.dumps({**POLICY, "encryption": {"at_rest": True}, "limits": {"repositories": [str(self.box.root)]}}))
         self.server = Server(self.box.data).start()
         self.addCleanup(self.server.stop)
         self.ez("account", "add", "ci", "--service", "--role", "operator@default")

@@ -62,7 +62,7 @@ class AnyProgram:
         self.begin({"a": [[shell("touch a")]], "b": [[shell("touch b")]]}, workflow={"budget": {"cost_usd": 0.01}})
         error = wait_until(lambda: self.server.run(self.run_id)["error"], "the pause", LONG)
         self.assertEqual((error["code"], self.vendors.requests), ("BUDGET_EXCEEDED", []))
-        self.ez("budget", self.run_id, "--add", str(1.5 * float(re.search(r"may cost \$([\d.]+)", error["message"])[1])))
+        self.ez("budget", self.run_id, "--add", f"{1.5 * float(re.search(r'may cost \$([\d.]+)', error['message'])[1]):.3f}")
         self.assert_succeeds()
 
 

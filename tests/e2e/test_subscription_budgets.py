@@ -25,6 +25,7 @@ class SubscriptionBudgetsTest(unittest.TestCase):
         self.box.data.mkdir()
         (self.box.data / "agents.yaml").write_text(json.dumps({"version": 1, "types": {"plan": PLAN}}))
         self.repository = make_repository(self.box.root / "shop")
+        (self.box.data / "security.yaml").write_text(f"limits: {{repositories: [{self.repository}]}}")
         self.server = Server(self.box.data).start()
         self.addCleanup(self.server.stop)
 

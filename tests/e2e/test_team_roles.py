@@ -97,17 +97,24 @@ class Roles(TeamTest):
         self.assertIn("nightly version 3", lead.ez("run", str(file), *given))
 
     def test_only_the_owner_names_a_folder_of_the_server(self) -> None:
+        self.serve("")
         folder = {"repo": str(make_repository(self.box.root / "private"))}
         self.server.register(json.dumps({"name": "inner", "inputs": {"repo": {"type": "git"}}, "repository": "${{ inputs.repo }}",
                                          "tasks": [{"id": "a", "agent": {"type": "asker"}, "prompt": "Go.", "workspace": "read"}]}))
         bob = Member(self.server, "bob", "maintainer@default")
-        self.assertEqual([bob.code("/v1/runs", workflow="inner", inputs=folder), bob.code("/v1/jobs", repository=folder["repo"], review={})],
+        self.assertEqual([bob.code("/v1/runs", workflow="inner", inputs=folder), bob.code("/v1/jobs", repository=folder["repo"], tasks=[{"prompt": "Go."}])],
                          ["REPOSITORY_INVALID"] * 2)
         runs = [self.start(bob, {"id": "a", "workflow": {"name": "inner", "inputs": folder}}), self.server.start_run("inner", folder)]
         agent = self.server.call("POST", "/v1/agents", {"name": "one", "type": "asker", "capacity": 2})["agent"]
-        given = self.server.call("POST", "/v1/work", {"agent": agent, "want": 2, "wait_ms": 20_000})["tasks"]
-        self.assertEqual([item["run"] for item in given], runs[1:])
-        self.assertEqual(wait_until(lambda: self.server.run(runs[0])["tasks"][0]["error"], "the refusal")["code"], "REPOSITORY_INVALID")
+        given = []
+
+        def refusal() -> dict | None:
+            given.extend(item["run"] for item in self.server.call("POST", "/v1/work", {"agent": agent, "want": 1})["tasks"])
+            inner = [self.server.run(run["id"]) for run in self.server.call("GET", "/v1/runs?workflow=inner")["items"]]
+            return given and next(filter(None, (run["tasks"][0].get("error") for run in inner)), None)
+
+        self.assertEqual(wait_until(refusal, "the refusal")["code"], "REPOSITORY_INVALID")
+        self.assertEqual(given, runs[1:])
 
     def test_one_namespace_needs_no_name_and_several_are_named_in_the_hint(self) -> None:
         self.serve(FOUR_EYES + "    - {allow: run.read, principals: 'user:guest', namespaces: default}")

@@ -57,7 +57,9 @@ Result<std::string> item_json(Context& context, const engine::WorkTask& task,
   if (security::is_account(task.run->principal)) {
     if (!item.prompt.empty()) item.conversation.set("of_account", true);
     // A schedule or a sub-workflow names its repository past the check of a start. Workers heed a list.
-    if (!task.run->repository.empty() && context.services.repository_roots.empty())
+    // A preview has the repository and a commit of a run that the account may read.
+    const bool is_preview = task.run->definition().job.is_preview() && !task.run->start_commit.empty();
+    if (!task.run->repository.empty() && !is_preview && context.services.repository_roots.empty())
       EZ_TRY(
           security::confine_repository(task.run->repository, security::roots_for(task.run->principal, {})));
   }
