@@ -106,6 +106,7 @@ class Taking {
     EZ_ASSIGN(const std::vector<Change> changes, diff_trees(git_, workspace_.start(), tree));
     EZ_TRY(keep_unconverted(changes));
     EZ_TRY(drop_ignored_links(changes));
+    drop_bytecode(changes);
     EZ_TRY(take_from_modules());
     if (has_large || !commit_.left_out.empty() || !workspace_.modules().empty()) commit_.is_settled = false;
     if (edits_.empty() && commit_.in_modules.empty()) return tree;
@@ -290,6 +291,15 @@ class Taking {
       at = end + 1;
     }
     return {};
+  }
+
+  // Python writes it whenever an agent runs the code, also where no .gitignore names it.
+  void drop_bytecode(const std::vector<Change>& changes) {
+    for (const Change& change : changes) {
+      if (change.old_mode.empty() && change.path.ends_with(".pyc") &&
+          ("/" + change.path).contains("/__pycache__/"))
+        edit("0", std::string(change.new_blob.size(), '0'), change.path);
+    }
   }
 
   // `node_modules/` means folders only, and a link to one is none to git.

@@ -85,6 +85,14 @@ TEST_F(WorkspaceCommitTest, WhatTheOwnerIgnoresEverywhereIsNotCommitted) {
   EXPECT_EQ(committed_by("named"), ".env README work; left out by your global ignore file: a.log");
 }
 
+TEST_F(WorkspaceCommitTest, PythonsCacheIsNotCommitted) {
+  Workspace workspace = create(manager_);
+  user_shell(workspace.tree(), "mkdir __pycache__; touch a.py __pycache__/a.cpython-315.pyc sample.pyc");
+  const auto commit = manager_.commit(workspace, "work");
+  ASSERT_TRUE(commit.ok()) << commit.error().to_string();
+  EXPECT_EQ(git("diff --name-only main " + commit->id + " | xargs"), "a.py sample.pyc");
+}
+
 TEST_F(WorkspaceCommitTest, LinksWhereFoldersAreKeptOut) {
   sh("cd repo && echo node_modules/ > .gitignore && git add -A && git commit -qm ignore");
   Workspace workspace = create(manager_);
