@@ -163,11 +163,12 @@ TEST_F(Allowance, AnUpstreamThatClaimsMoreThanIsOpenIsNotBelieved) {
   EXPECT_EQ(now().cost_microusd, kDollar);
 }
 
-TEST_F(Allowance, WithoutABudgetItIsOnlyCounted) {
+TEST_F(Allowance, WithoutABudgetNothingIsReservedAndTheCapHolds) {
   begin("", 0);
   EXPECT_EQ(lease.reserve_microusd, kNoReserve);
-  EXPECT_EQ(draw(kDollar, 50 * kDollar).microusd, 50 * kDollar);
-  meter(3 * kDollar, 47 * kDollar);
+  EXPECT_EQ(draw(21 * kDollar).microusd, 0);
+  EXPECT_EQ(draw(5 * kDollar).microusd, 5 * kDollar);
+  meter(3 * kDollar, 2 * kDollar);
   world.reread();
   report(9 * kDollar);
   EXPECT_EQ(now().cost_microusd, 3 * kDollar);

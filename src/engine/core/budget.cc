@@ -62,6 +62,12 @@ void set_open(State& state, Lease& lease, std::int64_t microusd) {
   index_calls(state, lease);
 }
 
+void end_calls(Context& context, Run& run, Lease& lease) {
+  lease.holds.clear();
+  forfeit_allowance(context, run, lease);
+  index_calls(context.state, lease);
+}
+
 // So much of the lease's reserve is spent.
 void spend_reserve(Context& context, Run& run, Lease& lease, std::int64_t microusd) {
   if (lease.reserve_microusd == kNoReserve) return;
@@ -283,15 +289,12 @@ void forfeit_allowances(Context& context, Run& run) {
   auto& open = context.state.open_allowances;
   for (auto at = open.lower_bound({run.id, Fence{}}); at != open.end() && at->first == run.id;
        at = open.lower_bound({run.id, Fence{}})) {
-    Lease& lease = context.state.leases.at(at->second);
-    forfeit_allowance(context, run, lease);
-    lease.holds.clear();
-    index_calls(context.state, lease);
+    end_calls(context, run, context.state.leases.at(at->second));
   }
 }
 
 std::int64_t settle_reserve(Context& context, Run& run, Lease lease, std::int64_t spent_microusd) {
-  forfeit_allowance(context, run, lease);
+  end_calls(context, run, lease);
   const std::int64_t spent = lease.metered ? 0 : std::max<std::int64_t>(spent_microusd, 0);
   const std::int64_t counted =
       lease.reserve_microusd == kNoReserve ? spent : std::min(spent, lease.reserve_microusd);
@@ -305,7 +308,7 @@ std::int64_t settle_reserve(Context& context, Run& run, Lease lease, std::int64_
 }
 
 void forfeit_reserve(Context& context, Run& run, Lease lease) {
-  forfeit_allowance(context, run, lease);
+  end_calls(context, run, lease);
   if (run.budget_microusd == 0 || lease.reserve_microusd <= 0) return;
   free_reserve(context, run, lease);
   if (lease.metered) return;  // what it spent is known

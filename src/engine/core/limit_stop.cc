@@ -106,14 +106,15 @@ std::optional<std::int64_t> room_for_calls(const State& state, const Run& run) {
   return room;
 }
 
-std::string refuse_next_turn(const Context& context, const Run& run, Lease& lease, std::int64_t need) {
+std::string refuse_next_turn(const Context& context, const Run& run, Lease& lease,
+                             std::optional<std::int64_t> reserved) {
   const State& state = context.state;
+  const std::int64_t need = std::max<std::int64_t>(reserved.value_or(1), 1);
   lease.refused_microusd = need;
   if (const Status within = check_spending(state, run, need); !within.ok()) return within.error().message();
   if (const Run* spent = run_out_of_budget(context, run, need))
     return out_of_budget_text(context, *spent, need);
-  if (context.semantics < kUsualLimitsSemantics &&
-      room_beside_subscriptions(state, run).value_or(1) + lease.open_microusd <= 0)
+  if (!reserved && room_beside_subscriptions(state, run).value_or(1) + lease.calls_microusd() <= 0)
     return "calls of other tasks hold the rest of the budget";
   lease.refused_microusd = 0;  // nobody can raise the budget of a task, so that attempt fails
   const orchestration::Task& definition = run.definition_of(run.tasks[lease.task]);

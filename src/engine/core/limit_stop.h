@@ -20,10 +20,10 @@ class ReportResult;
 // What is free of all limits of the run, beside what is spent and the calls under way. Nothing: it has none.
 [[nodiscard]] std::optional<std::int64_t> room_for_calls(const State& state, const Run& run);
 
-// Why an agent on a subscription must not begin a turn that may cost `need`, even if no other call were under
-// way; empty: it may. The lease remembers a refusal.
+// Why an agent on a subscription must not begin a turn; empty: it may. The lease remembers a refusal. A turn
+// for which an amount is to be `reserved` can wait for other calls, so what those hold does not count.
 [[nodiscard]] std::string refuse_next_turn(const Context& context, const Run& run, Lease& lease,
-                                           std::int64_t need);
+                                           std::optional<std::int64_t> reserved);
 
 [[nodiscard]] bool has_stopped_at_limit(const Lease& lease, const pb::ReportResult& result);
 // In place of end_attempt() and settle().

@@ -106,14 +106,15 @@ TEST_F(ResolverOfMerge, TheRunsBudgetIsTheEnd) {
 TEST_F(ResolverOfMerge, WithoutABudgetOfTheRunItsOwnHolds) {
   begin("", kClaude);
   EXPECT_EQ(live().reserve_microusd, 2 * kDollar);
-  EXPECT_EQ(draw(kDollar, 5 * kDollar).microusd, 2 * kDollar);
+  EXPECT_EQ(draw(2 * kDollar, 5 * kDollar).microusd, 2 * kDollar);
   EXPECT_TRUE(draw(1).error.has_value());
 }
 
-TEST_F(ResolverOfMerge, WithoutAnyBudgetItMayCostWhatItWill) {
+TEST_F(ResolverOfMerge, WithoutAnyBudgetOnlyTheCapHolds) {
   begin("", kOpen);
   EXPECT_EQ(may_cost(now(), live()), kNoReserve);
-  EXPECT_EQ(draw(50 * kDollar).microusd, 50 * kDollar);
+  EXPECT_EQ(draw(21 * kDollar).microusd, 0);
+  EXPECT_EQ(draw(20 * kDollar).microusd, 20 * kDollar);
 }
 
 TEST_F(ResolverOfMerge, AMergeWithoutOneGetsNothing) {

@@ -294,6 +294,7 @@ TEST_F(Subscribers, ACallThatCouldPassTheBudgetPausesTheRunBeforeItBegins) {
   EXPECT_EQ(std::pair(run(id).state, run(id).error.message),
             std::pair(core::RunState::kPaused, refused.stop));
   add_budget(id, kDime);
+  pass(600'000);
   EXPECT_EQ(reserve(hand_out().at(0), 11 * kDime).microusd, 11 * kDime);
 }
 
@@ -313,6 +314,7 @@ TEST_F(Subscribers, ARunWithoutABudgetPausesAtTwentyDollarsWithItsChildren) {
             std::pair(core::RunState::kPaused, "BUDGET_EXCEEDED"));
   EXPECT_TRUE(hand_out().empty());
   add_budget(id, 10 * kDime);
+  pass(600'000);
   EXPECT_GE(draw(hand_out().at(0), 60 * kDime), 60 * kDime);
 }
 

@@ -54,7 +54,8 @@ class RelayWay {
 
 // Until both sides have ended, one is broken, nothing has moved for `idle`, or `stop` is readable. At most
 // `limit` bytes go from `a` to `b`. False: `b` has broken the connection, or has ended it without a byte.
-// For `watch`, which may be null, a request is what `a` sends after `b` last did, from kRequestBytes on.
+// For `watch`, which may be null, a request is what `a` sends after `b` last did, or after the last request,
+// from kRequestBytes on.
 bool relay(int a, int b, int stop, std::chrono::milliseconds idle, std::uint64_t limit = RelayWay::kNoLimit,
            RequestWatch* watch = nullptr);
 

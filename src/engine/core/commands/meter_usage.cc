@@ -37,7 +37,7 @@ void answer_subscription(Context& context, const Run& run, Lease& lease,
   };
   const std::uint64_t holder = command.holder();
   const std::int64_t next = money(command.next_microusd());
-  reply.stop = refuse_next_turn(context, run, lease, holder == 0 ? 1 : std::max<std::int64_t>(next, 1));
+  reply.stop = refuse_next_turn(context, run, lease, holder == 0 ? std::nullopt : std::optional(next));
   if (holder == 0) {
     reply.microusd = reply.stop.empty() ? next : 0;
     return;
