@@ -6,9 +6,9 @@
 #include <mutex>
 #include <optional>
 
-#include "base/authorities.h"
 #include "config/network_list.h"
 #include "environments/proxy_request.h"
+#include "http/shared_authorities.h"
 
 namespace ez::environments {
 namespace {
@@ -113,8 +113,7 @@ class WebReader::Impl {
     ::curl_easy_setopt(call, CURLOPT_PROTOCOLS_STR, "http,https");
     ::curl_easy_setopt(call, CURLOPT_HTTPHEADER, list);
     ::curl_easy_setopt(call, CURLOPT_USERAGENT, "ez");
-    if (const std::string trusted = trusted_authorities_file(); !trusted.empty())
-      ::curl_easy_setopt(call, CURLOPT_CAINFO, trusted.c_str());
+    if (authorities_.empty()) http::use_shared_authorities(call);
     curl_blob own{authorities_.data(), authorities_.size(), CURL_BLOB_NOCOPY};
     if (!authorities_.empty()) ::curl_easy_setopt(call, CURLOPT_CAINFO_BLOB, &own);
     ::curl_easy_setopt(call, CURLOPT_NOSIGNAL, 1L);
