@@ -49,6 +49,22 @@ std::optional<Host> host_of(const std::string& url) {
   return out.name.empty() ? std::nullopt : std::optional(out);
 }
 
+// Installers open dozens of connections at once. Name servers drop some of that many questions, and each then
+// waits five seconds.
+CURLSH* shared_names() {
+  static std::recursive_mutex mutex;
+  static CURLSH* const share = [] {
+    const curl_lock_function lock = [](CURL*, curl_lock_data, curl_lock_access, void*) { mutex.lock(); };
+    const curl_unlock_function unlock = [](CURL*, curl_lock_data, void*) { mutex.unlock(); };
+    CURLSH* made = ::curl_share_init();
+    ::curl_share_setopt(made, CURLSHOPT_LOCKFUNC, lock);
+    ::curl_share_setopt(made, CURLSHOPT_UNLOCKFUNC, unlock);
+    ::curl_share_setopt(made, CURLSHOPT_SHARE, CURL_LOCK_DATA_DNS);
+    return made;
+  }();
+  return share;
+}
+
 }  // namespace
 
 class WebReader::Impl {
@@ -58,6 +74,7 @@ class WebReader::Impl {
     static std::once_flag once;
     std::call_once(once, [] { ::curl_global_init(CURL_GLOBAL_DEFAULT); });
     call_.reset(::curl_easy_init());
+    ::curl_easy_setopt(call_.get(), CURLOPT_SHARE, shared_names());  // a reset keeps it
     if (auto list = config::NetworkList::parse(site.internal); list.ok()) internal_ = std::move(*list);
   }
 
